@@ -157,8 +157,9 @@ export class Authority {
       if (this.#fits(change)) return this.change(change);
       this.revocations.add([id]);
     }
-    // If the revoked node was an issuer, remove it from the charter's issuers too. Nodes of earlier versions do not
-    // read the separate revocations, and would otherwise still accept the passes that it signed.
+    // If the revoked node was an issuer, remove it from the charter's issuers too. Its revocation may be stored outside
+    // the charter, where nodes of earlier versions do not look. Those nodes would otherwise still accept the passes
+    // that this issuer signed.
     return others.length < issuers.length ? this.change({ issuers: others }) : this.#charter;
   }
 
@@ -182,8 +183,9 @@ export class Authority {
   #united(one: Charter, other: Charter): Partial<Charter> {
     const union = unionOf(one, other);
     const issuers = union.issuers.filter(({ id }) => !this.revocations.has(id));
-    // The merged charter may be too small for all revocations. The rest go into the revocations file, which nodes of
-    // earlier versions do not read. Revocations that both charters contain are put into the merged charter first.
+    // The merged charter may not have room for all revocations. Those that do not fit go into a separate file of
+    // revocations, which nodes of earlier versions do not read. Revocations that both charters contain are put into the
+    // merged charter first.
     const isInBoth = (id: string) => one.revoked.includes(id) && other.revoked.includes(id);
     const ids = [...union.revoked].sort((a, b) => Number(isInBoth(b)) - Number(isInBoth(a)));
     let count = Math.min(ids.length, MAX_REVOKED);

@@ -79,12 +79,14 @@ export class CharterKeeper {
     if (this.#parts.followed.size === 0) return;
     this.#save.run();
     this.rules.start();
-    // Save the known members as seeds every minute, except on a leaf. A leaf lists no members, so it would only wear
-    // out its SD card by rewriting the same file.
+    // Every minute, save members from the directory as seeds for this node's next start. A leaf skips this, because it
+    // has no list of members. It would only rewrite the same file, which wears out an SD card.
     if (!this.#parts.options.isLeaf) this.#saveTimer = setInterval(() => this.#save.run(), SAVE_SEEDS_MS).unref();
   }
 
-  /** Saves this node's new addresses in the membership file, from which `mesh invite` reads them. */
+  /**
+   * Saves this node's new addresses in `membership.json` in its data directory, from which `mesh invite` reads them.
+   */
   addressesChanged(): void {
     if (this.#saveTimer !== undefined) this.#save.run();
   }
@@ -128,8 +130,8 @@ export class CharterKeeper {
   }
 
   /**
-   * Called when a member reports the version numbers (`MeshLinks.serials`) of its signed documents about linked meshes.
-   * Pulls the documents from that member if this node lacks any of these versions.
+   * Called when a member reports which versions (`serials`) it has of the signed documents about linked meshes, such as
+   * the list of links. If this node lacks any of these versions, it fetches the documents from that member.
    */
   async peerHasLinks(mesh: string, serials: readonly number[], peerId: string): Promise<void> {
     const { topics, admissions } = this.#parts;

@@ -1,10 +1,10 @@
 /**
  * Implements the operation `mesh.documents`, with which one member pulls signed documents from another. The documents
- * are the mesh's links and the charters of other meshes. A mesh with a backbone can have many of these charters, so
- * they are not broadcast when a node joins.
+ * are the mesh's list of links and the charters of other meshes. A mesh with a backbone can have many of these
+ * charters. A joining node therefore pulls them, instead of having them broadcast to all members.
  *
- * `CharterKeeper` owns the exchange. It runs one pull at a time for each mesh, and pauses for 10 s after a pull that
- * found nothing new.
+ * `CharterKeeper` owns the `DocumentExchange`. That object runs one pull at a time for each mesh, and pauses for 10 s
+ * after a pull that found nothing new.
  */
 import { DecodeError } from "@meshwork/protocol";
 import type { Handler } from "../api/types.js";
@@ -15,14 +15,15 @@ export const DOCUMENTS_OPERATION = "mesh.documents";
 const PAGE_BYTES = 512 * 1_024;
 const PAUSE_MS = 10_000;
 /**
- * The maximum number of documents that one exchange pulls, so that an endless answer cannot keep this node busy. An
- * honest member has at most 1,000 charters of other meshes, plus its own mesh's links.
+ * The maximum number of signed documents that this node accepts in one pull from a member, so that an endless answer
+ * cannot keep it busy. An honest member has at most 1,000 charters of other meshes, plus its own mesh's list of links.
  */
 const MAX_DOCUMENTS = 2_000;
 
 /**
- * The request's body is the number of documents that the caller already has. The reply is a list of base64 documents,
- * which is empty after the last page.
+ * Returns the handler that serves a mesh's list of links and the charters of other meshes, page by page. The request's
+ * body is the number of documents that the caller has received in earlier pages. The reply is a list of base64
+ * documents, which is empty after the last page.
  */
 export function documentsHandler(admissions: MeshAdmissions, mesh: string): Handler {
   return ({ json }) => {

@@ -44,7 +44,10 @@ const request =
     return reply.outcome !== "refused";
   };
 
-/** Sends a frame on a new stream and returns the answer. */
+/**
+ * Returns a function that sends `frame` to a node on a new stream. That function resolves with true if the node answers
+ * and `isServed` accepts the answer.
+ */
 const ask =
   (tag: number, frame: Uint8Array, isServed = (_answer: Uint8Array) => true): Way =>
   async (peer, { id }) => {
@@ -65,7 +68,7 @@ const WAYS: Record<string, Way> = {
     return done !== true;
   },
   request: request("echo"),
-  // This entry point reads the kept events of a topic.
+  // Tries to read the stored events of a topic.
   topic: ask(
     StreamTag.stream,
     encodeRequest({ requestId: 1, operation: "mesh.topic.read", deadlineMs: timeoutMs, body: Buffer.from("") }),
@@ -89,7 +92,7 @@ async function sendSilently(peer: Transport, node: MeshNode): Promise<void> {
   await new MessageClient(peer).send(node.id, frame, deadline).catch(() => {});
 }
 
-/** Tries all entry points, and returns the names of those at which the node serves the peer. */
+/** Makes `peer` send the node each kind of request in `WAYS`. Returns the names of the kinds that the node serves. */
 async function openTo(peer: Transport, node: MeshNode): Promise<string[]> {
   const open: string[] = [];
   for (const [name, way] of Object.entries(WAYS)) if (await way(peer, node).catch(() => false)) open.push(name);
@@ -141,8 +144,8 @@ test("a node of a linked mesh may call what is offered, and ask for members and 
   const guest = lima.guest({ topics: [TOPIC, OPEN_TOPIC] });
   await connect(guest, node);
   await sendSilently(guest, node);
-  // The entry point `topic` is open, because a guest may read the topics that its own mesh stores at this node
-  // (events/tenants.test.ts).
+  // The guest's request to read a topic is admitted, because a guest may read the topics that its own mesh stores at
+  // this node. events/tenants.test.ts tests such reads.
   expect(await openTo(guest, node)).toEqual(["request", "topic", "directory"]);
   await expect.poll(() => messages).toEqual([guest.id]);
   expect(node.neighbors()).not.toContain(guest.id);

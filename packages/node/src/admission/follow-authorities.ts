@@ -4,8 +4,8 @@
  *
  * 1. If the node has the authority's file, it issues its own pass and becomes an issuer. The first node of a mesh
  * becomes an issuer at once, and a later node only after it has joined.
- * 2. A stored pass is used if it has the same authority as the node's ticket.
- * 3. Otherwise the node redeems its ticket.
+ * 2. If the node has a ticket that it has not used yet, it exchanges the ticket for a pass.
+ * 3. Otherwise the node uses the pass in its data directory, provided that this pass is from the same authority.
  */
 import { isNoSpace } from "@meshwork/log";
 import { isNodeId, MAX_ISSUERS, MeshError, type Ticket } from "@meshwork/protocol";
@@ -62,9 +62,9 @@ export async function followAuthorities(
   try {
     if (followed.size > 0) writeMembership(dataDir, { mesh: ownMesh, type, addresses: [], meshes: followed });
   } catch (error) {
-    // A full disk is normally tolerated, because the running node retries writing the membership file. However, startup
-    // fails if any of the node's authorities is not yet in that file. After a restart, the node might otherwise not
-    // know that the mesh has this authority.
+    // A full disk is normally tolerated, because the running node retries writing `membership.json`. However, startup
+    // fails if that file does not yet name the authority of one of the node's meshes. After a restart, the node might
+    // otherwise not know that the mesh has this authority.
     const isKnown = [...followed].every(([mesh, { root }]) => stored.get(mesh)?.root === root);
     if (!isKnown || !isNoSpace(error)) throw error;
   }
@@ -72,9 +72,9 @@ export async function followAuthorities(
 }
 
 /**
- * Admits a node that has the authority's file, and normally makes it an issuer at once. `mayBeOld` means that somebody
- * may have signed newer charters with another copy of the file. The node then becomes an issuer only after it has
- * joined the mesh (`LateIssuer`).
+ * Issues a pass for a node that has the authority's file, and normally makes the node an issuer at once. `mayBeOld`
+ * means that somebody may have signed newer charters with another copy of the file. The node must then first join the
+ * mesh to learn the newest charter, and `LateIssuer` makes it an issuer afterwards.
  */
 function enrol(
   file: Authority,
@@ -86,7 +86,8 @@ function enrol(
 ): StoredMesh {
   evenIfFull(() => file.revocations.adopt(known?.rules ?? []));
   evenIfFull(() => known?.charter && file.adopt(known.charter));
-  // If the charter has no room for another issuer, the node starts as an ordinary member instead of failing.
+  // A node that has the authority's file normally makes itself an issuer. If the charter has no room for another
+  // issuer, the node starts as an ordinary member instead of failing.
   const isFull = file.charter.issuers.length >= MAX_ISSUERS;
   const waits = isFull || (mayBeOld && !file.isRevoked(id));
   const { bytes: charter } = waits ? file.charter : file.addIssuer(id);
@@ -96,9 +97,9 @@ function enrol(
 }
 
 /**
- * Runs `adopt`, which copies a newer signed document into the authority's files. If the disk is full, the error is
- * ignored and the document applies in memory only. The node's data directory still has a copy, so a later start can
- * save the document.
+ * Runs `adopt`, which copies a signed document, such as a charter, from the node's data directory into the authority's
+ * files if it is newer. If the disk is full, the error is ignored and the document applies in memory only. The document
+ * stays in the data directory, so a later start can copy it.
  */
 function evenIfFull(adopt: () => void): void {
   try {
@@ -109,9 +110,9 @@ function evenIfFull(adopt: () => void): void {
 }
 
 /**
- * Whether the stored pass came from this ticket. A node that runs as a service is given the same ticket at every start,
- * but should redeem it only once. A different ticket is redeemed even if a pass is stored, because the stored pass
- * becomes invalid if its issuer is revoked.
+ * Whether the node's stored pass came from this ticket. A node that runs as a service is given the same ticket at every
+ * start, but should redeem it only once. A different ticket is redeemed even if a pass is stored. This lets the
+ * operator replace a pass that has become invalid because its issuer was revoked.
  */
 export function isRedeemed({ grant }: Ticket, known: StoredMesh | undefined): boolean {
   if (known?.pass === undefined) return false;

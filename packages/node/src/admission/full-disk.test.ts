@@ -1,5 +1,5 @@
 /**
- * Tests nodes whose disk is full while they save a charter or record the use of an invitation. The nodes run on an
+ * Tests nodes whose disk is full while they save a charter or record the use of a ticket. The nodes run on an
  * in-process network.
  */
 import { openSync } from "node:fs";

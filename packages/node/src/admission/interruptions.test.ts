@@ -40,7 +40,10 @@ function usedBy(): string[] {
   return usedBy.map(({ id }) => id);
 }
 
-/** Sends only the request that redeems the ticket, with the new node's identity, but does not start that node. */
+/**
+ * Asks the issuer to exchange the ticket for a pass, without starting a node. The request uses the identity in
+ * `guestDir`, with which the test can start a node later.
+ */
 async function redeemOnly(ticket: string): Promise<{ id: string; link: LinkConnection }> {
   const { id, release } = loadIdentity(guestDir);
   release();

@@ -1,10 +1,10 @@
 /**
- * Stores an issuer's invitations in `invitations/` of its data directory. Each invitation is one file, named by the
- * hash of the ticket's secret. `mesh invite` and the console create invitations, and the running node counts their
- * uses. Only the issuer's clock decides when an invitation expires.
+ * An invitation is an issuer's record of a ticket. Each invitation is one file in `invitations/` of the issuer's data
+ * directory, named by the hash of the ticket's secret. `mesh invite` and the console create invitations, and the
+ * running issuer counts their uses. Only the issuer's clock decides when an invitation expires.
  *
- * The issuer records a new node's id before it sends the pass. If the answer is lost, the same node can therefore ask
- * again, and no use is counted twice.
+ * The issuer records a new node's id in the invitation before it sends that node a pass. If the pass is lost on the
+ * way, the same node can therefore ask again, and no use is counted twice.
  */
 import { createHash, randomBytes } from "node:crypto";
 import { chownSync, existsSync, readdirSync, rmSync, statSync } from "node:fs";
@@ -23,7 +23,7 @@ export interface InvitationTerms {
   readonly label?: string | undefined;
   /** How many nodes may use the invitation. */
   readonly uses: number;
-  /** Unix time in ms, by the issuer's clock. */
+  /** When the ticket expires, as a Unix time in ms by the issuer's clock. */
   readonly expiresAtMs: number;
 }
 
@@ -64,14 +64,14 @@ function checkLabel({ label, uses, role }: InvitationTerms): void {
 }
 
 /**
- * The refusal for every unknown ticket. The text is the same if the request names the wrong mesh, so a stranger cannot
- * find out this node's mesh by guessing names.
+ * The text with which an issuer refuses an unknown ticket. A node that asks to join the wrong mesh gets the same text,
+ * so a stranger cannot find out the name of the issuer's mesh by guessing.
  */
 export const UNKNOWN_TICKET = "the issuer does not know this ticket; it may have expired";
 
 /**
- * Returns the invitation to this mesh that has this secret, or undefined if there is none. Throws if the invitation's
- * file is damaged.
+ * Returns the issuer's record (invitation) of the ticket with this secret. Returns undefined if there is no such ticket
+ * for this mesh. Throws if the invitation's file is damaged.
  */
 export function findInvitation(dataDir: string, secret: Uint8Array, mesh: string): Invitation | undefined {
   const invitation = readPrivateJson(pathOf(dataDir, secret), readInvitation);
@@ -81,9 +81,10 @@ export function findInvitation(dataDir: string, secret: Uint8Array, mesh: string
 export type Use = { readonly ok: true; readonly invitation: Invitation } | { readonly ok: false; readonly why: string };
 
 /**
- * Records that the new node `guest` uses the invitation. Repeated uses by the same node count once. If any node that
- * used the ticket has been revoked, the ticket admits no new nodes, because the revoked node could otherwise return
- * under a new identity. A refusal's `why` is shown to the new node's operator.
+ * Records that the new node `guest` uses the ticket with this secret. Repeated uses by the same node count once. If any
+ * node that used the ticket has been revoked, the ticket admits no new nodes, because the revoked node could otherwise
+ * return under a new identity. If the ticket is refused, the result's field `why` gives the reason for the new node's
+ * operator.
  */
 export function useInvitation(
   dataDir: string,
@@ -128,7 +129,10 @@ function filesIn(directory: string): string[] {
   return existsSync(directory) ? readdirSync(directory).filter((name) => name.endsWith(".json")) : [];
 }
 
-/** Returns undefined for a damaged file, so that the other invitations still work. */
+/**
+ * Reads the file in which an issuer records one ticket. If the file is damaged, returns undefined instead of throwing,
+ * so that the caller can go on to the files of other tickets.
+ */
 function readIntact(path: string): Invitation | undefined {
   try {
     return readPrivateJson(path, readInvitation);
@@ -150,8 +154,9 @@ function removeExpired(directory: string, nowMs: number): number {
 }
 
 /**
- * How long an expired invitation is kept. During this time, a new node is told that its ticket has expired. A node that
- * has redeemed the ticket but never received the issuer's answer can still ask again.
+ * How long an issuer keeps its record of a ticket after the ticket has expired. During this time, a new node is told
+ * that the ticket has expired, and not that it is unknown. Also, a node that used the ticket in time but never received
+ * its pass can still ask again.
  */
 const KEPT_MS = 86_400_000;
 
@@ -159,7 +164,10 @@ function pathOf(dataDir: string, secret: Uint8Array): string {
   return join(dataDir, DIRECTORY, `${hashOfSecret(secret)}.json`);
 }
 
-/** Returns an invitation's id. The id is a hash, so it does not reveal the ticket's secret. */
+/**
+ * Returns the id of an invitation, which is the issuer's stored record of a ticket. The id is a hash, so it does not
+ * reveal the ticket's secret.
+ */
 export function hashOfSecret(secret: Uint8Array): string {
   return createHash("sha256").update(secret).digest("hex").slice(0, 32);
 }

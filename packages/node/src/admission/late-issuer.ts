@@ -16,12 +16,18 @@ export class LateIssuer {
   readonly #parts: AdmissionParts;
   readonly #publish: (page: Uint8Array) => void;
   readonly #files: readonly string[];
-  /** The authority files that this node could not use at its last attempt. Each failure is reported only once. */
+  /**
+   * The paths of the authority files with which this node's last attempt to become an issuer failed. While a path is in
+   * this set, the node does not warn about it again.
+   */
   readonly #failed = new Set<string>();
   /** The newest charter of each mesh. A mesh has an entry only after this node has had a neighbour there. */
   readonly #newest = new Map<string, SignedCharter>();
 
-  /** `publish` applies a signed page of the revocation list, and broadcasts it. */
+  /**
+   * Revocations that do not fit into the charter are stored in signed pages. `publish` puts one such page into effect
+   * at this node, and broadcasts it.
+   */
   constructor(parts: AdmissionParts, publish: (page: Uint8Array) => void) {
     this.#publish = publish;
     this.#parts = parts;
@@ -65,8 +71,9 @@ export class LateIssuer {
         if (inForce !== undefined) authority.adopt(inForce.bytes);
         const isFull = authority.charter.issuers.length >= MAX_ISSUERS;
         admissions.learnCharter((isFull ? authority.charter : authority.addIssuer(identity.id)).bytes);
-        // Publish the last two pages of the revocation list. They hold any revocations that did not fit into the merged
-        // charter.
+        // A charter has room for only a limited number of revoked nodes, and further revocations go into separate
+        // signed pages. Publish the last two pages, because merging the charters above may have added revocations to
+        // them.
         for (const { bytes } of authority.revocations.pages.slice(-2)) this.#publish(bytes);
         this.#failed.delete(path);
       } catch (error) {

@@ -61,7 +61,7 @@ test("a node calls the offered type by its name, its type and its id, and stays 
   expect([...ours, ...theirs].map((node) => node.directory.size)).toEqual([2, 2, 2, 2]);
   expect(await outcome(desk.request({ mesh: "m", type: "issuer" }, "who", "", call))).toBe("MESH_E_NOT_ADMITTED");
   expect(await outcome(desk.request(issuer.id, "who", "", call))).toBe("MESH_E_NOT_ADMITTED");
-  // The directory lists only nodes that the guest may call.
+  // When the guest `desk` asks for a node's directory, the answer lists only the nodes that the guest may call.
   const named = await desk.directoryOf(formatSeed(parseSeed(issuer.seed)).slice(0, 64), call);
   expect(named.map(({ name }) => name)).toEqual([broker.name]);
 });
@@ -91,8 +91,8 @@ test("a node of an open mesh that was called may only answer, too", async () => 
   const caller = await mesh.join(ours[0].admission.invite(), { contacts: { shop: [contact.seed] } });
   let calls = 0;
   caller.handle("who", () => ++calls);
-  // The seller has everything that it needs to call the node `caller` back: it lists that node as a contact, and that
-  // node's request opens a connection. The seller's call must fail anyway.
+  // Give the seller everything that it needs to call `caller` back. The seller lists `caller` as a contact, and the
+  // request from `caller` opens a connection between the two. The seller's call must fail anyway.
   const seller = await mesh.nodes.start("seller", {
     mesh: "plaza",
     seeds: [contact.seed],

@@ -1,13 +1,14 @@
 /**
  * Holds the links of this node's meshes, and decides which rights the links grant to guests. A guest may call a handler
  * on this node if the link offers that handler, or all handlers of this node's type. The guest may also look up members
- * of the offered types. Everything else is refused.
+ * of the offered types, and use topics as far as the link offers them.
  *
  * A guest may have been revoked while this node was off. After a start, the node therefore admits guests only once its
  * signed documents about linked meshes match those of another member. If no member answers within 10 s, the node admits
- * guests anyway (`open`).
+ * guests anyway.
  *
- * `MeshAdmissions` owns this object, which holds one `MeshLinks` for each mesh that has an authority.
+ * `MeshAdmissions` owns this object. The object holds one set of links (`MeshLinks`) for each mesh that has an
+ * authority.
  */
 import {
   type Admission,
@@ -33,8 +34,8 @@ export const CHARTER_OPERATION = "mesh.charter";
 /** The only built-in operations that every guest may call. */
 const GUEST_OPERATIONS: readonly string[] = ["mesh.directory", CHARTER_OPERATION, RULES_OPERATION];
 /**
- * The operations with which a guest writes and reads the topics that its own mesh stores here. Only nodes of the
- * offered types serve them.
+ * The operations with which a guest writes and reads the topics that its own mesh stores at this mesh's keepers. A node
+ * serves them only if this mesh's offer to the guest's mesh includes that node's type.
  */
 const TOPICS_OF_GUESTS: readonly string[] = [
   TOPIC_OPERATIONS.give,
@@ -96,7 +97,10 @@ export class LinkedMeshes {
     return new Map(this.of(this.#ownMesh)?.links.map(({ name, seeds }) => [name, seeds]));
   }
 
-  /** `listener` is called when this node begins to admit guests, and when documents about other meshes have changed. */
+  /**
+   * `listener` is called when this node begins to admit guests, and when a signed document about a linked mesh, such as
+   * its charter, has changed.
+   */
   onChange(listener: () => void): void {
     this.#onChange = listener;
   }
@@ -114,9 +118,10 @@ export class LinkedMeshes {
   }
 
   /**
-   * Called with the version numbers (`serials`) of another member's documents about linked meshes. If this node has the
-   * same versions, it is up to date and starts admitting guests. A member with older versions proves nothing, because
-   * that member may have just started, like this node.
+   * After a start, this node admits no guests until it knows that its signed documents about linked meshes are up to
+   * date. This method receives the version numbers (`serials`) of another member's documents. If this node has the same
+   * versions, it starts admitting guests. Having newer versions than that member is not enough, because both nodes may
+   * have just started with outdated documents.
    */
   memberHas(serials: readonly number[]): void {
     if (this.of(this.#ownMesh)?.isLevelWith(serials) === true) this.open();
@@ -157,8 +162,9 @@ export class LinkedMeshes {
   #offersTo({ mesh, via }: LinkedPeer): readonly string[] {
     const link = this.#isOpen ? this.of(this.#ownMesh)?.links.find(({ name }) => name === (via ?? mesh)) : undefined;
     // If this mesh is linked with a backbone, the link's offers apply only to the meshes that the backbone vouches for.
-    // The backbone's own members (the speakers) are offered nothing. Otherwise a speaker could still call after the
-    // mesh that it represents has revoked it, because the speaker's pass for the backbone stays valid.
+    // The backbone's own members (the speakers) are offered nothing. The reason is that a speaker's pass for the
+    // backbone stays valid when its own mesh revokes it. An offer to speakers would therefore let a revoked speaker
+    // keep calling this mesh.
     const isSpeaker = link?.pass !== undefined && via === undefined;
     return isSpeaker ? [] : (link?.offers ?? []);
   }
@@ -198,8 +204,9 @@ export class LinkedMeshes {
   }
 
   /**
-   * Builds a refusal that names the command with which this mesh's operator can add the offer. `missing` is a type, or
-   * one handler of a type.
+   * Returns the error message for a guest that has asked for something that this mesh does not offer. `missing` is what
+   * the guest asked for: a node type, one handler of a type, or a topic (`topic:NAME`). The message names the command
+   * with which this mesh's operator can extend the offer.
    */
   missingOffer(guest: LinkedPeer, missing: string): string {
     const offers = [...this.#offersTo(guest), missing].join();

@@ -1,7 +1,7 @@
 /**
- * The file in which the operator stores a mesh's links, such as `mesh1.links`. It lies beside `mesh1.authority` and has
- * the same file permissions. It is a separate file because earlier versions drop unknown fields when they rewrite the
- * authority's file.
+ * Stores a mesh's links in a file such as `mesh1.links`. That file lies beside the authority's file, `mesh1.authority`,
+ * and has the same permissions. The links need their own file, because earlier versions of meshwork drop unknown fields
+ * when they rewrite the authority's file.
  */
 import {
   decodeLinks,

@@ -1,6 +1,6 @@
 /**
- * Tests a second issuer that starts with a copy of the authority's file and reaches no member for a while. The issuer
- * then signs a charter without knowing the newest one, so the two charters conflict.
+ * Tests a second issuer that starts with a copy of the authority's file and reaches no member for a while. Meanwhile it
+ * signs a new charter. It has not seen the charter that the first issuer has signed, so the two charters conflict.
  */
 import { cpSync } from "node:fs";
 import { join } from "node:path";

@@ -103,7 +103,8 @@ test("a mesh with 10,000 revocations admits a new node as fast as one without", 
     }
   }
   const [without, withMany] = sides.map(({ timesMs }) => timesMs.sort((a, b) => a - b)[10]!) as [number, number];
-  // The median time to join was measured as 13 ms without revocations and 16 ms with them. The limit is generous,
-  // because both nodes share one thread here, so downloading the revocations slows the join.
+  // The median time to join was measured as 13 ms without revocations and 16 ms with them. The assertion allows much
+  // more, because the issuer and the joining node share one thread in this test. Transferring the revocations therefore
+  // takes CPU time from the join.
   expect(withMany).toBeLessThan(2 * without + 50);
 });

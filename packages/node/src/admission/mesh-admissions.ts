@@ -1,6 +1,7 @@
 /**
- * Decides which peers may take part in this node's meshes. It holds one `Admission` per mesh, and this node's own
- * passes. The transport consults it for every peer, and the directories consult it for every record.
+ * Decides which peers may take part in this node's meshes. This object holds the node's own passes. For each mesh, it
+ * also holds an `Admission`, which has the mesh's charter and checks passes. The transport consults this object for
+ * every peer, and the directories consult it for every record.
  *
  * A peer may connect if it is admitted to at least one mesh that it shares with this node. A guest may connect if a
  * link offers it something. If no mesh of the node has an authority, every peer may connect.
@@ -91,8 +92,9 @@ export class MeshAdmissions implements Gatekeeper {
   }
 
   /**
-   * Applies a document from `rules.json`, and warns if the rules are damaged. The file also holds lists of revoked
-   * nodes. A rejected list causes no warning, because it may just belong to a mesh that is no longer linked.
+   * Applies a document from `rules.json`. A document holds either a mesh's rules or a list of revoked nodes. Damaged
+   * rules cause a warning. A list that cannot be applied causes no warning, because it may just belong to a mesh that
+   * is no longer linked.
    */
   #restore(mesh: string, document: Uint8Array): void {
     if (this.offerRules(mesh, document) === "applied" || isRevocationPage(document) || !this.of(mesh)) return;
@@ -104,8 +106,8 @@ export class MeshAdmissions implements Gatekeeper {
   }
 
   /**
-   * `onDocument` is called when a new charter or list of links takes effect. It is called only for documents that came
-   * from a peer's handshake or from a program.
+   * `onDocument` is called when a new charter or list of links takes effect. It is called only for documents that a
+   * peer has sent in its handshake, or that a program has passed to this node.
    */
   attach(isKnown: (peerId: string) => boolean, onDocument: (mesh: Swarm, content: Uint8Array) => void): void {
     this.#isKnown = isKnown;
@@ -155,10 +157,11 @@ export class MeshAdmissions implements Gatekeeper {
     }));
     const { backbone } = this.#ownLinks() ?? {};
     if (backbone === undefined) return shown;
-    // This mesh has a voucher, which is the pass with which a backbone vouches for the mesh. The voucher is sent to
-    // peers like a charter, and each charter must be announced by a credential in the handshake. The voucher's
-    // credential comes first, because a peer accepts this mesh's charter only after the voucher. A peer reads only
-    // charters that seem newer than its own, so the credential claims the highest possible `charterSerial`.
+    // This mesh has a voucher: a document that proves that a backbone vouches for the mesh. The handshake carries the
+    // voucher as if it were a charter. Each charter needs an entry in the list of credentials, so add an entry for the
+    // voucher. This entry comes first, because a peer accepts this mesh's charter only after the voucher. The entry
+    // claims the highest possible version (`charterSerial`), because a peer reads only charters that seem newer than
+    // its own.
     const pass = this.passOf(backbone.mesh);
     return [{ mesh: backbone.mesh, charterSerial: Number.MAX_SAFE_INTEGER, ...(pass && { pass }) }, ...shown];
   }
@@ -274,9 +277,9 @@ export class MeshAdmissions implements Gatekeeper {
       const standing = standingOf(admission, peerId, hello);
       if (!standing.admitted) {
         deniedTopics.add(mesh.topic);
-        // Report why this mesh refuses the peer only if the peer asked to join this mesh in its handshake
-        // (`hello.topics`). A revocation is always reported. Otherwise a revoked leaf would not learn the reason,
-        // because a leaf's `hello.topics` is empty.
+        // Report this mesh's reason for refusing the peer only if the peer has asked to join this mesh. The peer's
+        // handshake lists the meshes that it wants to join, in `hello.topics`. A revocation is always reported, because
+        // a leaf lists no meshes there, and would otherwise never learn that it is revoked.
         if (hello?.topics.includes(mesh.topic) === true || standing.why === "revoked") refused = standing.why;
       } else if (mesh.role === "member" && standing.pass !== undefined && standing.pass.types.length > 0) {
         provenType = typeOf(hello);

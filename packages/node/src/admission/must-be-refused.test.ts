@@ -118,7 +118,7 @@ test("a ticket that was used by another node, has expired, or is for another typ
   const why = (message: string) => ({ code: "MESH_E_TICKET", message: expect.stringContaining(message) });
   await expect(mesh.join(ticket)).rejects.toMatchObject(why(`it was already used, by ${first.name}`));
   await first.close();
-  // The first node can use the ticket again.
+  // The node that redeemed the ticket can redeem it again after losing its stored pass.
   rmSync(join(dataDir, "membership.json"));
   await (await mesh.join(ticket, { dataDir })).close();
   // The issuer refuses a node of the wrong type, even if the type was removed from the ticket string.

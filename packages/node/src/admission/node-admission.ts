@@ -1,6 +1,7 @@
 /**
- * Enforces admission in a running node. It applies charters, answers guests, guards the node's handlers, and reports if
- * the mesh refuses the node. The node owns this object and ends it with `stop`.
+ * Enforces the admission rules of a closed mesh in a running node. It applies charters, answers guests, and refuses
+ * calls that a peer has no right to make. It also tells the operator if the mesh refuses this node. The node owns this
+ * object and ends it with `stop`.
  */
 import {
   formatSeed,
@@ -24,8 +25,9 @@ import { admissionHandlers } from "./operations.js";
 import { redeemServer } from "./redeem-server.js";
 
 /**
- * A starting node normally waits for another member to answer before it admits guests or becomes an issuer. After this
- * time without an answer, it admits guests anyway, and becomes an issuer if it has the authority's file.
+ * A starting node may have missed revocations. It therefore waits to hear from another member before it admits guests
+ * or becomes an issuer. If no member answers within this time, the node admits guests anyway, and becomes an issuer if
+ * it has the authority's file.
  */
 const ALONE_MS = 10_000;
 
@@ -78,8 +80,9 @@ export class NodeAdmission {
     if (event.kind === "refused") this.#refused(event.peerId, event.why);
     if (event.kind !== "peer-connected") return;
     void this.charters.rules.tellLinked(event.peer.id, event.peer.hello);
-    // If the peer's hello message shows that it has newer rules, pull them at once. If only the lists of revoked nodes
-    // differ, wait until the nodes next synchronise their directories, because those lists can be large.
+    // A peer's handshake says which version of the rules it has. If that version is newer, pull the rules at once. If
+    // only the two nodes' lists of revoked nodes differ, pull nothing now. Those lists can be large, so they wait until
+    // the nodes next synchronise their directories.
     for (const { mesh, rules } of event.peer.hello?.credentials ?? []) {
       if (rules !== undefined && rules.serial > (this.#parts.admissions.of(mesh)?.rules?.serial ?? 0))
         void this.charters.rules.peerHas(mesh, rules, event.peer.id);
@@ -121,15 +124,16 @@ export class NodeAdmission {
     if (this.#isOfMesh(peerId)) return undefined;
     const { transport, admissions, options } = this.#parts;
     const linked = transport.peer(peerId)?.linked;
-    // Refuse a peer that is no longer known as a guest. Its connection or its mesh's link may have ended since the peer
-    // opened the stream.
+    // Refuse a peer that is neither a member nor a guest. It may have been a guest when it began this call, if its
+    // connection or its mesh's link has ended since then.
     if (linked === undefined) return "the caller does not belong to this mesh";
     return admissions.links.refusalOf(linked, options.type, operation);
   }
 
   /**
-   * Wraps `accept` so that it receives only streams from peers of this mesh. If `isCall` is true, it also receives
-   * streams from guests, and must then check each operation with `refusalOf`.
+   * Wraps the callback `accept`, so that it receives only streams from peers of this mesh. If `isCall` is true,
+   * `accept` also receives streams from guests. `accept` must then use the method `refusalOf` to check whether the
+   * guest may call the requested operation.
    */
   guard(accept: (stream: InboundStream) => unknown, isCall = false): (stream: InboundStream) => void {
     return (stream) => {

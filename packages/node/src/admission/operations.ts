@@ -41,8 +41,9 @@ export function admissionHandlers(parts: AdmissionParts): Readonly<Record<string
 }
 
 /**
- * Sends `links`, the signed list of the mesh's links, to a member. Returns the member's copy of that list, or zero
- * bytes if the member has no copy. Returns undefined if the member does not answer or runs an earlier version.
+ * Sends `links`, the signed list of the mesh's links, to a member. Returns the member's copy of that list, or an empty
+ * array if the member has no copy. Returns undefined if the member does not answer, or runs an old version that lacks
+ * this operation.
  */
 export async function exchangeLinks(
   node: MeshNode,

@@ -1,7 +1,7 @@
 /**
- * Redeems a new ticket for a stopped node that already has a pass. If the issuer refuses the ticket, this function
- * fails, whereas a starting node would fall back to its old pass. The node does not start, so its events are not
- * touched.
+ * Redeems a new ticket for a stopped node that already has a pass. If the issuer refuses the ticket, `replacePass`
+ * fails. This differs from starting the node with the ticket, where the node would fall back to its old pass.
+ * `replacePass` never starts the node, so the node's events are not touched.
  */
 import type { Ticket } from "@meshwork/protocol";
 import { askAsGuest, bindIrohEndpoint, CloseCode, systemClock } from "@meshwork/transport";

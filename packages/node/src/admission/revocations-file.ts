@@ -63,7 +63,10 @@ export class RevocationsFile {
     });
   }
 
-  /** Appends the nodes to the revocation list and saves it. The caller must still publish the changed pages. */
+  /**
+   * Appends the nodes to the revocation list and saves it. The list consists of signed pages, and the caller must still
+   * publish the pages that have changed.
+   */
   add(ids: readonly string[]): void {
     const { mesh, root } = this.#authority;
     const rest = [...new Set(ids.map((id) => id.slice(0, REVOKED_DIGITS)))].filter((id) => !this.has(id));
@@ -85,8 +88,8 @@ export class RevocationsFile {
   }
 
   /**
-   * Adopts pages of the revocation list that were signed with another copy of the authority's file. Ignores all other
-   * documents.
+   * Adds revocations that were made elsewhere, with another copy of the authority's key file. Only those `documents`
+   * that are signed pages of this mesh's revocation list are used.
    */
   adopt(documents: readonly Uint8Array[]): void {
     if (documents.map((document) => this.#list.offer(document)).includes("applied")) this.#save();

@@ -21,8 +21,8 @@ export class RulesFile {
   readonly path: string;
   readonly #authority: Authority;
   /**
-   * Holds the current rules. Running nodes use the class `Admission` too, so they and this class always pick the same
-   * winner among two versions of the rules.
+   * Holds the current rules, and decides which of two versions of the rules is newer. Running nodes use the same class,
+   * `Admission`, so they always reach the same decision.
    */
   readonly #admission: Admission;
 
@@ -71,8 +71,9 @@ export class RulesFile {
   }
 
   /**
-   * Adopts rules that were signed with another copy of the authority's file, if nodes would prefer them to the current
-   * rules.
+   * Adopts and saves rules that were signed with another copy of the authority's file, if they are newer than the
+   * current rules. "Newer" means the same as on every node: the higher serial number wins, and a tie is broken by
+   * comparing the bytes.
    */
   adopt(content: Uint8Array): void {
     if (!areRules(content) || this.#admission.offer(content) !== "applied") return;

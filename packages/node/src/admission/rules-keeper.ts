@@ -1,12 +1,12 @@
 /**
  * Keeps a running node's rules and its list of revoked nodes up to date, and saves them. Both consist of signed
  * documents, and new documents arrive as broadcasts. Peers also report their version of these documents when they
- * connect or sync directories. A node that has missed a broadcast thus sees a different version, and pulls the missing
- * documents with the request `mesh.rules`. Revocations are also pushed to linked meshes, both by `mesh revoke` and by
- * each member that connects to a linked mesh.
+ * connect or sync directories. A node that has missed a broadcast thus sees that a peer's version differs from its own,
+ * and pulls the missing documents with the request `mesh.rules`. Revocations are also pushed to linked meshes, both by
+ * `mesh revoke` and by each member that connects to a linked mesh.
  *
  * `CharterKeeper` owns this object and ends it with `stop`. At most `MAX_PULLS` pulls run at once, and at most one push
- * for each link. The object remembers the last `MAX_ASKED` pulls and pushes.
+ * for each link. The object remembers the last `MAX_ASKED` pulls and pushes, so that it does not repeat them too soon.
  */
 import { textOf } from "@meshwork/events/values";
 import {
@@ -50,13 +50,15 @@ export class RulesKeeper {
   readonly #parts: AdmissionParts;
   readonly #onRevoked: (mesh: Swarm) => void;
   readonly #save: RetriedWrite;
-  /** The mesh and the peer of each running pull. */
+  /**
+   * The running requests for missing rules and revocations. Each entry names the mesh and the peer that is being asked.
+   */
   readonly #pulls = new Set<string>();
   /** The names of the linked meshes to which this node is currently pushing revocations. */
   readonly #pushes = new Set<string>();
   /**
-   * The time at which each recent pull or successful push ended. A key names the peer or linked mesh, and the version
-   * of the rules or revocations.
+   * When this node recently finished asking a peer for rules, or successfully sent revocations to a linked mesh. Each
+   * map key names that peer or mesh, and the version of the rules or revocations.
    */
   readonly #askedAtMs = new Map<string, number>();
   #isStopped = false;
@@ -127,8 +129,8 @@ export class RulesKeeper {
 
   /**
    * Answers the request `mesh.rules` with the rules and revocations that the caller lacks. A guest gets none of them,
-   * but may deliver revocations of its own mesh. The reply then lists only which parts of that mesh's revocation list
-   * this node has.
+   * but may use the request to deliver revocations of its own mesh. The reply to a guest says only which of those
+   * revocations this node has.
    */
   readonly answer: Handler = ({ from, body }) => {
     const { topics, admissions, transport } = this.#parts;
@@ -179,8 +181,8 @@ export class RulesKeeper {
     this.#pushes.add(linked.mesh);
     const peer = { id: peerId, name: hello.name };
     const ask = async (body: Uint8Array) => (await calls.request(() => peer, RULES_OPERATION, body)).body;
-    // The push can fail if the peer runs an earlier version of meshwork, or if the peer's mesh offers nothing to this
-    // mesh. The push is retried on the next connection.
+    // Sending the revocations can fail if the peer runs an earlier version of meshwork, or if the peer's mesh allows no
+    // calls from this mesh. They are then sent again when a node of that mesh next connects.
     const isTold = await pushRules(ask, pages).catch(() => false);
     this.#pushes.delete(linked.mesh);
     if (isTold) setNewest(this.#askedAtMs, version, performance.now(), MAX_ASKED);
@@ -193,9 +195,9 @@ export class RulesKeeper {
   async #pull(swarm: Swarm, peer: { readonly id: string; readonly name: string }): Promise<void> {
     const { admissions, calls, transport, broadcast } = this.#parts;
     const before = admissions.rulesVersionOf(swarm.mesh)?.digest;
-    // A node pulls only from peers whose version of the rules differs from its own. A peer with the same outdated
-    // version as this node therefore does not know that it is outdated. If one of the connected peers has that version,
-    // broadcast the rules and revocations that this pull brings.
+    // A node notices that its rules are outdated only when a peer reports a different version. A peer that has the same
+    // outdated version as this node therefore could not notice it from this node's report. If such a peer is connected,
+    // broadcast the new rules and revocations that this node now pulls.
     const isBehindToo = ({ mesh, rules }: HelloCredential) => mesh === swarm.mesh && rules?.digest === before;
     for (let hasMore = true; hasMore && !this.#isStopped; ) {
       const held = admissions.rulesDocuments(swarm.mesh);
@@ -204,9 +206,9 @@ export class RulesKeeper {
       const news = this.take(swarm, documents);
       if (transport.peers().some(({ hello }) => hello?.credentials?.some(isBehindToo)))
         for (const document of news) broadcast(swarm, document);
-      // Ask for more only if this node's rules or revocations have changed since the request. It is not enough to check
-      // whether this reply had new documents (`news`), because a parallel pull may have applied the same documents
-      // first.
+      // Ask the peer for further documents only if this node's rules or revocations have changed since it sent the last
+      // request. It is not enough to check whether the reply had new documents (`news`), because a parallel pull may
+      // have applied the same documents first.
       const hasChanged = admissions.rulesVersionOf(swarm.mesh)?.digest !== digestOfDocuments(held);
       hasMore = documents.length === MAX_EXCHANGED_DOCUMENTS && hasChanged;
     }

@@ -5,11 +5,11 @@ export interface IncomingRequest extends Content {
   /** The name of the operation that was called. */
   readonly operation: string;
   /**
-   * The caller. The connection proves its `id`. The `name` is undefined if this node does not know the caller yet. The
-   * `type` is set only if a pass of this mesh proves it, so a handler can rely on it. A caller from a linked mesh has
-   * `guest` instead of `type`, and its `mesh` and `name` begin with the name of the link. If the caller's mesh is
-   * connected through a backbone instead of a direct link, `guest.via` names that backbone. See
-   * docs/how-to/connect-meshes.md.
+   * The caller. Its `id` is authenticated by the connection. The `name` is undefined if this node does not know the
+   * caller yet. The `type` is set only if a pass of this mesh proves it, so a handler can rely on it. A caller from a
+   * linked mesh has `guest` instead of `type`. In its `mesh` and `name`, the caller's mesh has the name that this mesh
+   * gave to the link. If the caller's mesh is connected through a backbone instead of a direct link, `guest.via` names
+   * that backbone. See docs/how-to/connect-meshes.md.
    */
   readonly from: {
     readonly id: string;
@@ -19,8 +19,9 @@ export interface IncomingRequest extends Content {
     readonly guest?: { readonly mesh: string; readonly type: string | undefined; readonly via?: string };
   };
   /**
-   * When this node closes, running handlers get some time to finish (the option `drainMs`), and then the signal aborts.
-   * If the caller expects a reply, the signal also aborts when the caller cancels, disconnects or reaches its deadline.
+   * Tells the handler to stop. When this node closes, running handlers get some time to finish (the option `drainMs`),
+   * and then the signal aborts. If the caller expects a reply, the signal also aborts when the caller cancels,
+   * disconnects or reaches its deadline.
    */
   readonly signal: AbortSignal;
   /**
@@ -37,8 +38,9 @@ export interface OutgoingReply {
 
 /**
  * Answers requests for an operation. The handler returns the reply's body: a string, bytes or any JSON value. It may
- * also wrap the body as `{ body }`. If it returns nothing, the reply is empty. If it throws, the caller gets
- * MESH_E_HANDLER_FAILED with the thrown error's message. The field `handlerCode` then holds the thrown error's `code`.
- * To refuse a request, throw a `MeshError` with MESH_E_REFUSED or MESH_E_OVERLOADED, and the caller gets that code.
+ * also wrap the body as `{ body }`. If it returns nothing, the reply is empty. If it throws, the caller gets the error
+ * MESH_E_HANDLER_FAILED with the thrown error's message. In the caller's error, the field `handlerCode` holds the
+ * thrown error's `code`. To refuse a request, throw a `MeshError` with MESH_E_REFUSED or MESH_E_OVERLOADED, and the
+ * caller gets that code.
  */
 export type Handler = (request: IncomingRequest) => unknown;

@@ -12,7 +12,10 @@ export interface ProfileWindow {
   readonly cpuMs: number;
   /** The threads, sorted by CPU time with the highest first. Null on platforms other than Linux. */
   readonly threads: readonly ThreadShare[] | null;
-  /** The number of connections that this node or its peers opened during the period. */
+  /**
+   * The number of connections between the profiled node and its peers that were opened during the measured period, by
+   * either side.
+   */
   readonly connectionsOpened: number;
   readonly frames: NodeStats["frames"];
 }

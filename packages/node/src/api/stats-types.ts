@@ -36,7 +36,10 @@ export interface NodeStats {
   readonly frames: Readonly<
     Record<string, { sent: number; received: number; sentBytes: number; receivedBytes: number }>
   >;
-  /** The rate of sent frames over the last 60 s, or over the uptime if that is shorter. */
+  /**
+   * The rate at which the node has sent frames (protocol messages of any kind) over the last 60 s, or over its uptime
+   * if that is shorter.
+   */
   readonly framesSentPerMinute: number;
   readonly framesReceivedPerMinute: number;
   /** Ids of the node's gossip neighbours (its HyParView active view), by mesh. */
@@ -74,12 +77,12 @@ export interface NodeStats {
   /** Number of spans that could not be exported, over all destinations. */
   readonly telemetryDropped: number;
   /**
-   * For each queue, the number of messages that the node has refused or lost since it started because the queue was
-   * full. Nodes of older versions do not report this field.
-   * - `requests` and `replies` count the requests of other nodes and their replies.
-   * - `calls` counts this node's own requests.
-   * - `topics` counts messages for slow listeners.
-   * - `mqtt` counts messages with QoS 0 for slow MQTT clients.
+   * For each queue, the number of messages that were refused or lost because the queue was full. The counts begin when
+   * the node starts. Nodes of older versions do not report this field. The queues are:
+   * - `requests` and `replies`: the requests of other nodes, and the replies to them.
+   * - `calls`: this node's own requests.
+   * - `topics`: published messages that wait for slow subscribers.
+   * - `mqtt`: messages with QoS 0 that wait for slow MQTT clients.
    */
   readonly overflows?: Readonly<Record<string, number>>;
   /**

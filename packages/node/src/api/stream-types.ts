@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import type { IncomingRequest } from "./handler-types.js";
 
 export interface IncomingStream {
-  /** The name under which the peer opened the stream. */
+  /** The operation that the peer passed to `openStream`. It selects the stream's handler. */
   readonly operation: string;
   /** The bytes of the `body` that the peer passed to `openStream`, such as the name of a file. */
   readonly body: Uint8Array;
@@ -23,7 +23,10 @@ export interface IncomingStream {
 export interface OpenStreamOptions {
   /** The time limit for opening the stream. It does not apply to the open stream. Default: 5,000. */
   readonly timeoutMs?: number;
-  /** The signal cancels the opening. It has no effect on the open stream. Default: none. */
+  /**
+   * Aborting this signal cancels the attempt to open the stream. It has no effect once the stream is open. Default:
+   * none.
+   */
   readonly signal?: AbortSignal;
   /** A string, bytes or any JSON value for the other node's handler, such as the name of a file. Default: none. */
   readonly body?: unknown;

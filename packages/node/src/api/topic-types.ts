@@ -5,8 +5,8 @@ export interface TopicMessage extends Content {
   /** The topic to which the message was published. */
   readonly topic: string;
   /**
-   * The publisher. Its signature proves the `id`. The id and the name are undefined if the sender is not a meshwork
-   * node.
+   * The node that published the message. The message's signature proves that `id` is genuine. The id and the name are
+   * undefined if the publisher is not a meshwork node.
    */
   readonly from: { readonly id: string | undefined; readonly name: string | undefined };
   /**

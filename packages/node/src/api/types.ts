@@ -54,8 +54,8 @@ export type Target =
   | string
   | {
       /**
-       * The mesh in which a node is picked. `MeshNode.meshes` lists the meshes that this node can call. Default: the
-       * node's own mesh.
+       * The mesh from which the target node is picked. `MeshNode.meshes` lists the meshes that the calling node can
+       * call. Default: the calling node's own mesh.
        */
       readonly mesh?: string;
       readonly type?: string;
@@ -63,11 +63,11 @@ export type Target =
       readonly tags?: Readonly<Record<string, string>>;
       /**
        * How to choose among the matching nodes. `random` is the default. `least-loaded` picks a node that reports the
-       * lowest load, on the scale `idle`, `normal`, `high`, `full`. `others` picks at random, but never picks the
-       * calling node.
+       * lowest load, on the scale `idle`, `normal`, `high`, `full`. `others` is like `random`, but never picks the
+       * calling node, even if `includeSelf` is set.
        */
       readonly pick?: "random" | "least-loaded" | "others";
-      /** Whether the calling node may be picked too. Default false. */
+      /** Whether the calling node may pick itself as the target. Default false. */
       readonly includeSelf?: boolean;
       /**
        * If `id` is set, the message goes to exactly that node. A directory entry has an `id`, so you can pass the whole
@@ -95,15 +95,15 @@ export interface RequestOptions extends SendOptions {
 }
 
 export interface JoinedOptions {
-  /** The call waits for members of this mesh. Default: this node's mesh. */
+  /** `joined()` waits for members of this mesh. Default: this node's mesh. */
   readonly mesh?: string;
-  /** The call counts only members of this type. Default: all types. */
+  /** `joined()` counts only members of this type. Default: all types. */
   readonly type?: string;
-  /** The call counts only members that have all these tags. Default: none. */
+  /** `joined()` counts only members that have all these tags. Default: none. */
   readonly tags?: Readonly<Record<string, string>>;
-  /** How many matching members the call waits for, besides this node. Default: 1. */
+  /** How many matching members `joined()` waits for, besides this node. Default: 1. */
   readonly count?: number;
-  /** How long the call waits before it rejects. Default: 30,000. */
+  /** How long `joined()` waits before it rejects. Default: 30,000. */
   readonly timeoutMs?: number;
   /** The call is cancelled when this signal aborts. Default: none. */
   readonly signal?: AbortSignal;
@@ -153,7 +153,10 @@ export interface CallableMesh {
    * values may be added.
    */
   readonly as: "member" | "observer" | "contact" | "link" | "backbone";
-  /** The seeds of the nodes from which this node learns the mesh's members. */
+  /**
+   * The ids and addresses of the nodes that this node asks for the member list of `mesh`. Each entry has the form of a
+   * seed.
+   */
   readonly contacts?: readonly string[];
   /**
    * The time since this node last called the mesh. It is absent before the first call, and for a mesh that the node
@@ -183,8 +186,8 @@ export interface NodeDirectory {
   /** Number of live members. */
   readonly size: number;
   /**
-   * Yields each further change, until the node closes.
-   * A reader that falls more than 1,024 changes behind loses the oldest, and gets a change of kind `lagged` instead.
+   * Yields each change of the directory from now on, until the node closes. If your loop falls more than 1,024 changes
+   * behind, it loses the oldest changes, and gets a change of kind `lagged` instead.
    */
   changes(): AsyncIterableIterator<DirectoryChange>;
   /** Calls `listener` for each change of the directory from now on. Returns a function that removes the listener. */
@@ -270,9 +273,9 @@ export interface MeshNode {
   table<T = unknown>(topic: string, options?: TableOptions): Promise<TopicTable<T>>;
   /**
    * Calls `result` for each event of one topic, and stores the return values in another topic. All readers see the
-   * results in the same order. Each result is stored once, even after a crash, provided that a keeper with the earlier
-   * results can be reached. If the function throws, it gets the same event again. Resolves when the node has learned
-   * from a keeper which source events already have results.
+   * results in the same order. Each result is stored once, even after a crash, provided that the node can reach a
+   * keeper that has the results from before the crash. If `result` throws, it is called again with the same event.
+   * `derive` resolves when the node has learned from a keeper which source events already have results.
    */
   derive<T = unknown>(options: DeriveOptions<T>, result: DeriveFunction<T>): Promise<DerivedTopic>;
   /** The roster, which lists all sites of the mesh, including offline sites. See docs/how-to/sites.md. */
@@ -320,8 +323,8 @@ export interface MeshNode {
    */
   watchStats(target: Target, options?: { intervalMs?: number; signal?: AbortSignal }): AsyncIterableIterator<NodeStats>;
   /**
-   * Asks another node for its directory. The reply has all live members, and as many departed members as fit. It leaves
-   * out meshes that this node may not use.
+   * Asks another node for its directory. The reply has all live members, and as many departed members as its size limit
+   * allows. It leaves out meshes that the asking node is not allowed to use.
    */
   directoryOf(target: Target, options?: RequestOptions): Promise<readonly RemoteDirectoryEntry[]>;
   /**
@@ -334,9 +337,9 @@ export interface MeshNode {
     options: { readonly durationMs: number; readonly signal?: AbortSignal },
   ): Promise<NodeProfile>;
   /**
-   * Receives telemetry that other nodes send over the mesh. Only members and observers of this node's meshes can send it.
-   * `take` gets an OTLP export request in protobuf. It returns false if it has no room now, and throws if it rejects the request.
-   * Returns a function that stops receiving.
+   * Receives telemetry that other nodes send over the mesh. Only members and observers of this node's meshes can send
+   * it. `take` gets an OTLP export request in protobuf. `take` must return false if it has no room for the request now,
+   * and must throw to reject the request. `takeTelemetry` returns a function that stops receiving.
    */
   takeTelemetry(take: (kind: "traces" | "metrics", body: Uint8Array) => boolean): () => void;
   /**
@@ -422,8 +425,8 @@ export interface InviteOptions {
   /** How long the ticket is valid. Default 24 h. */
   readonly forMs?: number;
   /**
-   * With true, the ticket is for members of other meshes, which only observe this mesh and call its nodes. Default:
-   * false.
+   * If true, the ticket admits observers instead of members. An observer belongs to another mesh, and only watches this
+   * mesh and calls its nodes. Default: false.
    */
   readonly observer?: boolean;
   /**
@@ -446,8 +449,8 @@ export interface RemoteDirectoryEntry {
   /** The addresses that the member has announced. */
   readonly addresses: readonly string[];
   /**
-   * The URL of the member's relay. It is present only when a node searches for certain members, and not when it asks
-   * for the whole directory.
+   * The URL of the member's relay. It is present only in the reply to a search for certain members, such as those of
+   * one type. A reply with the whole directory omits it.
    */
   readonly relayUrl?: string;
   /**
@@ -456,15 +459,18 @@ export interface RemoteDirectoryEntry {
    */
   readonly relayNode?: { readonly id: string; readonly addresses: readonly string[] };
   /**
-   * The member's tags. They are present only when a node searches for certain members, and not when it asks for the
-   * whole directory.
+   * The member's tags. They are present only in the reply to a search for certain members, such as those of one type. A
+   * reply with the whole directory omits them.
    */
   readonly tags?: Readonly<Record<string, string>>;
-  /** The time since the answering node last received the member's record. */
+  /** The time since the member's record last arrived at the node whose directory you asked for. */
   readonly ageMs: number;
   /** `alive` or `suspected` for a live member; `left`, `dead` or `expired` for a departed one. Later versions may add states. */
   readonly state: string;
-  /** The time since the member entered this state, if the answering node reports it. */
+  /**
+   * The time since the member entered its current `state`. It is absent if the node whose directory you asked for does
+   * not report it.
+   */
   readonly stateAgeMs?: number;
   /** For a dead member, the nodes that declared it dead, beginning with the node that did so first. */
   readonly by?: readonly RemoteAccuser[];

@@ -85,8 +85,8 @@ export class DirectoryBucket implements OpenedBucket {
   }
 
   /**
-   * Runs `work`, and rejects as soon as `signal` aborts. It does not wait for `work`, because a call to a dead network
-   * share can hang and cannot be cancelled.
+   * Runs `work` and returns its result. If `signal` aborts, the promise rejects at once, while `work` may still be
+   * running. The reason is that a call to a dead network file system can hang and cannot be cancelled.
    */
   async #request<T>(action: string, signal: AbortSignal, work: (isMarked: boolean) => Promise<T>): Promise<T> {
     let onAbort = (): void => {};
@@ -136,8 +136,8 @@ export class DirectoryBucket implements OpenedBucket {
       await file.close();
       await rename(temporary, path);
     } catch (error) {
-      // Ignore errors of the cleanup, because the first error names the cause. A later upload deletes any leftover
-      // file.
+      // Ignore errors during this cleanup, so that they do not hide `error`, which says why the upload failed. A later
+      // upload deletes any leftover file.
       await file.close().catch(() => {});
       await unlink(temporary).catch(() => {});
       throw error;
@@ -156,8 +156,8 @@ export class DirectoryBucket implements OpenedBucket {
 
 /**
  * Lists a directory repeatedly until a scan finds no new name. While files are being created, a single scan can miss
- * one file and still show a later file. That matters if two keepers upload objects with the same number. The earlier
- * object wins, so the listing must not omit it.
+ * one file and still show a file that was created later. Such a miss matters if two keepers upload archive objects with
+ * the same number. Only the object that was stored first is valid, so the listing must not omit it.
  */
 async function stableNames(path: string, after: string): Promise<string[]> {
   let known = new Set<string>();

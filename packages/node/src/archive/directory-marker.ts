@@ -1,9 +1,9 @@
 /**
  * Distinguishes an empty archive from a directory whose disk is not mounted.
  *
- * The first upload puts a marker file into the archive's directory. Once a node has seen the marker, it saves the
- * archive's path in its own data directory. If the marker is missing later, the node treats the archive as unavailable
- * instead of empty.
+ * The first upload puts a marker file into the archive's directory. A node remembers that it has seen the marker by
+ * saving the archive's path in the node's data directory. If the marker is missing later, the node treats the archive
+ * as unavailable instead of empty.
  */
 import { access, readFile } from "node:fs/promises";
 import { join } from "node:path";

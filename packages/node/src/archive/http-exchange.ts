@@ -31,13 +31,14 @@ const IDLE_MS = 4_000;
 const MAX_ERROR_BYTES = 64 << 10;
 export const SLICE_BYTES = 64 << 10;
 /**
- * How much of an upload Linux may buffer in the socket. Node.js sees no progress while this buffer drains, so the stall
- * timeout is extended by the time that draining may take.
+ * How much of an upload Linux may buffer in the socket. A request fails if it makes no progress for a while, but
+ * Node.js sees no progress while this buffer drains. The timeout is therefore extended by the time that draining may
+ * take.
  */
 const SEND_BUFFER_BYTES = 4 << 20;
 /**
- * The slowest expected uplink sends this many bytes from the socket's buffer within one stall timeout (`stallMs`). With
- * a timeout of 30 s, that is 70 kbit/s.
+ * The slowest expected uplink sends this many bytes within `stallMs`, the time for which a request may make no
+ * progress. With a `stallMs` of 30 s, that is 70 kbit/s.
  */
 const BYTES_PER_STALL = 256 << 10;
 

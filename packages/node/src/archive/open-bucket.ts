@@ -15,9 +15,11 @@ export interface BucketOptions {
 
 /**
  * Opens the bucket without sending a request or writing anything, so a keeper can start while its bucket is
- * unreachable. Throws MESH_E_BAD_OPTION if the address or the key file is not valid. If the archive is a directory, the
- * node records in `dataDir` that it has seen the archive in that directory. After a restart, this record lets the node
- * tell an unmounted disk from an empty archive.
+ * unreachable. Throws MESH_E_BAD_OPTION if the address or the key file is not valid.
+ *
+ * `dataDir` matters only if the archive is a directory. Once the node has seen the archive there, it saves that fact in
+ * `dataDir`. If the archive is missing after a restart, the node then knows that a disk is not mounted, and does not
+ * assume that the archive is empty.
  */
 export function openBucket({ url, keyFile }: BucketOptions, dataDir?: string): OpenedBucket {
   const directory = directoryOf(url.trim());
@@ -35,8 +37,8 @@ export function openBucket({ url, keyFile }: BucketOptions, dataDir?: string): O
 }
 
 /**
- * Returns the directory that the address names, or undefined for a server's address. A one-letter scheme is a Windows
- * drive.
+ * Returns the directory that an archive's address names, or undefined if the address names a server. A single letter
+ * before a colon, as in `C:/`, is a Windows drive and not a URL scheme.
  */
 function directoryOf(url: string): string | undefined {
   if (url === "") throw bad("the archive's address is empty; name a bucket's URL or a directory");

@@ -66,7 +66,10 @@ export function inRegion(address: S3Address, region: string): S3Address {
 
 export const regionInHost = (host: string): string | undefined => REGION_IN_HOST.exec(host)?.[1];
 
-/** Signatures need the encoding of RFC 3986, which escapes five more characters than JavaScript does. */
+/**
+ * Percent-encodes one segment of a URL. The signatures of S3 requests need the encoding of RFC 3986, which escapes five
+ * more characters than `encodeURIComponent` does.
+ */
 export function encodeSegment(text: string): string {
   return encodeURIComponent(text).replace(/[!'()*]/g, (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`);
 }
@@ -74,7 +77,8 @@ export function encodeSegment(text: string): string {
 function atAmazon(bucket: string, region: string): Pick<S3Address, "origin" | "bucketPath"> {
   if (!/^[\w.-]+$/.test(bucket)) throw bad("begins with s3://, which is only for Amazon; write https://HOST/BUCKET");
   const host = `s3.${region}.amazonaws.com${region.startsWith("cn-") ? ".cn" : ""}`;
-  // Put only simple bucket names into the host, because Amazon's certificates do not cover names with a dot.
+  // Make the bucket's name part of the host name only if it consists of lower-case letters, digits and dashes. Amazon's
+  // TLS certificates do not cover bucket names with a dot.
   if (/^[a-z\d-]+$/.test(bucket)) return { origin: `https://${bucket}.${host}`, bucketPath: "" };
   return { origin: `https://${host}`, bucketPath: `/${bucket}` };
 }

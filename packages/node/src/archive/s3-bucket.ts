@@ -28,7 +28,7 @@ export class S3Bucket implements OpenedBucket {
   readonly url: string;
   readonly #settings: S3Settings;
   readonly #firstKey: AccessKey;
-  /** Holds one entry for each call that has not ended yet. */
+  /** For each running S3 request, this set holds the function that aborts the request. */
   readonly #running = new Set<() => void>();
   #client: S3Client | undefined;
   #isClosed = false;

@@ -34,15 +34,16 @@ export interface S3Request<T> {
   /** Reads a successful answer. If it throws DecodeError, the request is repeated. */
   readonly read: (answer: Answer) => T;
   /**
-   * Returns the request's result if the store answers NoSuchKey. Without this function, NoSuchKey fails the request.
+   * Provides the request's result if the S3 server answers NoSuchKey, which means that the object does not exist.
+   * Without this function, that answer fails the request.
    */
   readonly ifMissing?: () => T;
 }
 
 const ATTEMPTS = 5;
 /**
- * The client adopts the store's time if the clocks differ by more than this. Amazon refuses a signature that is off by
- * 15 minutes, and other stores may be stricter.
+ * If this machine's clock differs from the S3 server's by more than this, the client signs its requests with the
+ * server's time. Amazon refuses a signature whose time is off by 15 minutes, and other servers may be stricter.
  */
 const MAX_SKEW_MS = 60_000;
 const NO_BODY = new Uint8Array();
@@ -76,8 +77,8 @@ export class S3Client {
       if (!outcome.isTransient || attempt === ATTEMPTS)
         throw archiveError(`${request.action} in ${this.#address.url} failed: ${outcome.why}`, outcome.hint);
       await sleep(this.#settings.backOffMs * 2 ** (attempt - 1) * (0.5 + Math.random() / 2), undefined, { signal });
-      // Reload the key file before every retry, not only after the store has refused the key. If the store closes the
-      // connection during an upload, its refusal looks like a network error.
+      // Reload the access key from its file before every retry, even after a network error. The S3 server may refuse an
+      // outdated key by closing the connection during an upload, which looks like a network error.
       this.#reloadKey();
     }
   }

@@ -15,7 +15,10 @@ export interface Page {
   readonly nextToken: string | undefined;
 }
 
-/** The most XML elements that are parsed. A normal page has 1,000 objects with about ten elements each. */
+/**
+ * The maximum number of XML elements that are parsed. A normal page of an S3 listing has 1,000 objects with about ten
+ * elements each.
+ */
 const MAX_ELEMENTS = 200_000;
 /** Matches text, CDATA, a declaration, a comment or a tag. */
 const TOKEN = /([^<]+)|<!\[CDATA\[(.*?)\]\]>|<\?.*?\?>|<!--.*?-->|<(\/?)(?:\w+:)?([\w.-]+)(?:\s[^<>]*?)?(\/?)>/gsy;
@@ -51,7 +54,8 @@ function objectOf(entry: Element): ListedObject {
   const name = field(entry, "Key");
   const size = field(entry, "Size")?.trim() ?? "";
   const time = field(entry, "LastModified")?.trim() ?? "";
-  // Check the format first, because `Date.parse` reads "1" as the year 2001, and such an object would expire at once.
+  // Check the time's format first, because `Date.parse` reads "1" as the year 2001. An archive object with such an old
+  // date would expire at once.
   const storedAtMs = /^\d{4}-\d\d-\d\dT/.test(time) ? Date.parse(time) : Number.NaN;
   if (!name || !/^\d{1,15}$/.test(size) || Number.isNaN(storedAtMs))
     throw new DecodeError("an object lacks its name, size or time");

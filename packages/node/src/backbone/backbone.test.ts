@@ -42,7 +42,8 @@ beforeAll(async () => {
   [berlin, lima, oslo] = meshes;
   const speakers = () => backbone.directory.entries().filter(({ type }) => type !== "registry");
   await vi.waitFor(() => expect(speakers()).toHaveLength(6), WAIT);
-  // A node that has just started admits guests only once it has caught up with other members.
+  // Wait until calls between the meshes work. A node that has just started admits guests only once it has compared its
+  // list of linked meshes with another member's list.
   for (const [from, mesh] of [
     [berlin!.gateway, "lima"],
     [lima!.gateway, "oslo"],
@@ -142,8 +143,8 @@ test("a node that starts later knows whom the other meshes have removed", async 
   const [removed, other] = [guestOf("berlin"), guestOf("oslo")];
   const enter = (guest: Transport, node: MeshNode) => outcome(connect(guest, node).then(() => "admitted"));
   expect(await enter(removed, lima!.broker)).toBe("admitted");
-  // Test that a new node of lima learns berlin's revocation from lima's members. The revocation is published only in
-  // lima, because berlin's speakers could otherwise send it to the new node directly.
+  // The mesh berlin revokes a node. A node that joins the mesh lima later must learn this from lima's members. The
+  // revocation is published only in lima, because berlin's speakers could otherwise send it to the new node directly.
   lima!.gateway.admission.publish(authorityOf("berlin").revoke(removed.id).bytes);
   await vi.waitFor(async () => expect(await enter(removed, lima!.broker)).toBe("MESH_E_NOT_ADMITTED"), WAIT);
   const ticket = lima!.gateway.admission.invite({ type: "broker" });
@@ -152,7 +153,10 @@ test("a node that starts later knows whom the other meshes have removed", async 
   expect(await enter(removed, late)).toBe("MESH_E_NOT_ADMITTED");
 });
 
-/** Creates a peer of the mesh that keeps presenting the current charter, and never learns of later charters. */
+/**
+ * Creates a fake member of `mesh` that calls other meshes. It always presents the charter that `mesh` has now, and
+ * never learns of later charters.
+ */
 function guestOf(mesh: string): Transport {
   const authority = authorityOf(mesh);
   const { root, charter } = authority;

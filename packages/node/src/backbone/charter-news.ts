@@ -1,10 +1,10 @@
 /**
- * Spreads new charters, so that revocations take effect across a backbone. It sends the backbone's charter to this
- * node's mesh, and this mesh's charter to all other meshes. One node of each mesh receives a charter and broadcasts it
- * there.
+ * A speaker uses this module to spread new charters, so that revocations take effect across a backbone. The speaker
+ * sends the backbone's charter to the mesh that it represents. It sends that mesh's charter to all other meshes of the
+ * backbone. In each mesh, one node receives the charter and broadcasts it there.
  *
- * `Speaker` owns this object and calls `check` regularly. A charter is sent to at most `TOLD_AT_ONCE` meshes in
- * parallel, with at most `MAX_ATTEMPTS` attempts per mesh.
+ * `Speaker` owns this object and calls its method `check` regularly. A charter is sent to at most `TOLD_AT_ONCE` meshes
+ * in parallel, with at most `MAX_ATTEMPTS` attempts per mesh.
  */
 import { forEachLimited, isRefusalCode, MeshError } from "@meshwork/protocol";
 import { CHARTER_OPERATION } from "../admission/linked-meshes.js";
@@ -13,8 +13,8 @@ import type { MeshNode } from "../api/types.js";
 const TOLD_AT_ONCE = 8;
 const ANSWER_MS = 5_000;
 /**
- * The maximum number of attempts to send a charter to a mesh that does not answer. That mesh may still receive the
- * charter from another speaker or from a guest.
+ * How many times a speaker tries to send its own mesh's charter to another mesh that does not answer. That mesh may
+ * still receive the charter from another speaker, or from a guest that presents the charter when it connects.
  */
 const MAX_ATTEMPTS = 3;
 const PAUSE_MS = 10_000;
@@ -22,7 +22,10 @@ const PAUSE_MS = 10_000;
 export class CharterNews {
   readonly #home: MeshNode;
   readonly #second: MeshNode;
-  /** The serials of the last charters that this speaker forwarded, for the backbone and for its own mesh. */
+  /**
+   * A speaker forwards the backbone's charter and its own mesh's charter. These two fields hold the serial number of
+   * each charter's last forwarded version.
+   */
   #backboneSerial = 0;
   #homeSerial: number;
   /** Meshes that have not seen the newest charter. */
@@ -69,9 +72,9 @@ export class CharterNews {
   }
 
   /**
-   * Sends the charter to one mesh, and returns whether it arrived. A refused call counts as success, because this node
-   * also presents the charter when it opens the connection. The other node has therefore read the charter before it
-   * refuses the call.
+   * Sends the charter to one mesh, and returns whether it arrived. The charter has arrived even if the called node
+   * refuses the request. This node also presents the charter when it opens the connection, so the called node has read
+   * the charter before it refuses.
    */
   #isTold(mesh: string, charter: Uint8Array): Promise<boolean> {
     return this.#home.request({ mesh }, CHARTER_OPERATION, charter, { timeoutMs: ANSWER_MS }).then(

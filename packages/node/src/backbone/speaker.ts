@@ -19,7 +19,8 @@ import { CharterNews } from "./charter-news.js";
 const CHECK_MS = 500;
 const RETRY_MS = 10_000;
 /**
- * The environment variables that the speaker's node in the backbone inherits from the node that started the speaker.
+ * A speaker runs as a second node, which joins the backbone. It inherits these environment variables from the node that
+ * starts it.
  */
 const SHARED_VARIABLES = ["MESH_RELAY_URLS", "MESH_RELAY_CA_FILE", "MESH_ALLOW_OPEN"] as const;
 
@@ -41,8 +42,8 @@ export class Speaker {
   #hasFailed = false;
   #news: CharterNews | undefined;
   /**
-   * The serial number that the charter of the speaker's own mesh had at startup. Only newer charters are sent to the
-   * other meshes, so that a mere restart does not cause a call to every mesh.
+   * The serial (version number) of this mesh's charter at the time when the speaker started. The speaker sends only
+   * newer charters to the other meshes, so that a mere restart does not cause a call to every mesh.
    */
   readonly #homeSerial: number;
 
@@ -60,8 +61,8 @@ export class Speaker {
   }
 
   /**
-   * Starts the speaker's node in the backbone, without waiting for it. The application's node, which owns the speaker,
-   * can therefore start while the backbone is unreachable.
+   * Starts the second node, which joins the backbone as the speaker. The method does not wait for that node, so the
+   * application's own node can start even while the backbone is unreachable.
    */
   #begin(): void {
     this.#starting = this.#start().then(

@@ -32,7 +32,10 @@ export function contactsOf(
   return found;
 }
 
-/** Parses `shop=<seed>,<seed>,lima=<seed>`. A seed without a name belongs to the mesh before it. */
+/**
+ * Parses `shop=<seed>,<seed>,lima=<seed>`. A seed without a prefix such as `shop=` belongs to the same mesh as the
+ * previous seed.
+ */
 function fromText(text: string): [string, string][] {
   const pairs: [string, string][] = [];
   for (const item of listItems(text)) {

@@ -19,7 +19,10 @@ export type DiscoverySetting =
 
 export const DISCOVERY_FORMS = "mdns, pkarr:<URL>, dns:<domain>[@<ip:port>] or dht[:<host:port>+<host:port>…]";
 
-/** Returns undefined if the text has none of the `DISCOVERY_FORMS`. */
+/**
+ * Parses one entry of the option `discovery`, such as `mdns` or `pkarr:<URL>`. Returns undefined if the entry is
+ * invalid.
+ */
 export function parseDiscovery(text: string): DiscoverySetting | undefined {
   const colon = text.indexOf(":");
   const kind = (colon < 0 ? text : text.slice(0, colon)).toLowerCase();
@@ -51,8 +54,8 @@ function dht(text: string): DiscoverySetting | undefined {
 }
 
 /**
- * Whether this discovery method publishes nothing beyond the machine. `isLocalNode` means that the node listens only on
- * loopback, which also confines its mDNS. DNS discovery only reads, and never publishes.
+ * Whether this discovery method publishes nothing beyond this machine. `isLocalNode` means that the node listens only
+ * on loopback. The mDNS packets of such a node stay on this machine. DNS discovery only reads, and never publishes.
  */
 export function staysOnMachine(setting: DiscoverySetting, isLocalNode: boolean): boolean {
   switch (setting.kind) {

@@ -1,6 +1,7 @@
 /**
- * Checks the option `keep`, which is a list of topic names or an object with limits per topic. In strings, `sales=30d`,
- * `sales=50GB` or `prices=compact` sets a limit, and `sales=writers:till` names a type that may write.
+ * Checks the option `keep`, which is a list of topic names or an object with limits per topic. An item of the list can
+ * also carry a setting. `sales=30d`, `sales=50GB` and `prices=compact` each set a limit, and `sales=writers:till` names
+ * a type that may write.
  */
 
 import type { KeepLimits } from "@meshwork/events/types";
@@ -119,7 +120,10 @@ function fromTexts(items: readonly string[]): [name: string, limits: KeepLimits]
   return [...topics];
 }
 
-/** Parses one limit. Days are the only unit of time, because `500M` could otherwise mean minutes. */
+/**
+ * Parses one limit of a topic, such as `30d` or `50GB`. Days are the only unit of time, so that a size such as `500M`
+ * cannot be mistaken for minutes.
+ */
 function limitOf(item: string, text: string): KeepLimits {
   if (text.toLowerCase() === "compact") return { compact: true };
   if (text.toLowerCase() === "archive") return { archive: true };

@@ -71,8 +71,8 @@ const QUANTITIES: Readonly<Record<string, Quantity>> = { ms: "ms", bytes: "bytes
 export const quantityOf = (unit = ""): Quantity => QUANTITIES[unit] ?? "number";
 
 /**
- * Reads the options of kind `number`. Each value comes from `given`, or else from its environment variable through
- * `read`.
+ * Returns the values of all numeric options that `table` defines. Each value comes from `given`, or else from the
+ * option's environment variable, which `read` looks up.
  */
 export function numberOptions<const Table extends Readonly<Record<string, OptionEntry>>>(
   table: Table,

@@ -33,7 +33,9 @@ export function swarmsOfMeshes(own: string, observed: readonly string[], hash: H
   return [swarmOf(own, own, "member", hash), ...observed.map((mesh) => swarmOf(mesh, mesh, "observer", hash))];
 }
 
-/** Returns the swarm for `name`, which is the name of a mesh or the key of a publish/subscribe topic. */
+/**
+ * Returns the swarm for `name`. That is either the name of a mesh, or `<mesh>/<topic>` for a publish/subscribe topic.
+ */
 export function swarmOf(name: string, mesh: string, role: Swarm["role"], hash: Hash): Swarm {
   const topicBytes = hash(new TextEncoder().encode(name));
   return { mesh, topic: Buffer.from(topicBytes).toString("hex"), topicBytes, role };

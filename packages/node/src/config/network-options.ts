@@ -53,7 +53,10 @@ export function networkOptions(options: NodeOptions, env: Environment) {
     /** Additional CA certificates (PEM) to trust for relays and pkarr servers. */
     relayCertificates: options.relayCertificates ?? relayCertificates(env),
     discovery: [...new Set(discovery)].map(discoverySetting),
-    /** Whether an open mesh may use relays, and publish addresses beyond this machine. */
+    /**
+     * Whether a node of an open mesh may use relays, and may announce its addresses to other machines through
+     * discovery.
+     */
     allowOpen: switchOf(env, "MESH_ALLOW_OPEN"),
   };
 }
@@ -92,9 +95,9 @@ function bad(name: NodeVariable, given: string, wanted: string): MeshError {
 }
 
 /**
- * Returns the default bind address of a node that has a ticket or a stored membership. If a seed is on another machine,
- * the node listens on all interfaces, because a loopback socket could not reach it. Otherwise returns undefined, which
- * means loopback.
+ * Chooses a node's default bind address from the seeds in its tickets and in its `membership.json`. If a seed is on
+ * another machine, the node listens on all interfaces, because a loopback socket could not reach that seed. Otherwise
+ * returns undefined, which means loopback.
  */
 export function bindOfTicket(tickets: readonly Ticket[], dataDir: string): string | undefined {
   const stored = [...(readMembership(dataDir)?.meshes.values() ?? [])].flatMap(({ seeds }) =>
@@ -111,8 +114,8 @@ const isLocal = (address: string) => isLoopback(address) || address.startsWith("
 const isLocalRelay = (url: string) => isLocal(`${new URL(url).hostname}:`);
 
 /**
- * Whether the endpoint may need relays. An endpoint that listens only on loopback uses relays only if a relay is
- * configured explicitly.
+ * Whether this node may need relays. A node that listens only on loopback uses relays only if a relay is configured
+ * explicitly.
  */
 export function usesRelays(bind: string | undefined, network: NetworkOptions): boolean {
   return network.relay !== undefined || (network.relays?.length ?? (isLocalNode(bind) ? 0 : 1)) > 0;

@@ -1,8 +1,8 @@
 /**
  * The table of all options of `startNode`, and of the environment variables that a node reads. Each entry defines an
  * option's type, its validation, its variable, its documentation, and whether the nodes of `mesh up` inherit it. `node
- * scripts/generate-docs.mjs` generates api/node-options.ts from this table. A numeric option needs no further code to
- * appear in the node's resolved options.
+ * scripts/generate-docs.mjs` generates api/node-options.ts from this table. To add a numeric option, an entry here is
+ * enough: the node then reads the option's value without any further code.
  */
 /**
  * `known-options.ts` validates strings, lists and numbers. An option of kind `other` is validated by the code that
@@ -26,8 +26,9 @@ export interface OptionEntry {
   /** Explains the setting. The manual adds the range and the default. */
   readonly text?: string;
   /**
-   * Normally `text` explains both the option and its environment variable. This field explains the option instead if it
-   * has no variable, or if its format differs from the variable's format.
+   * The manual's explanation of the option. Normally this field is absent, and the field `text` explains both the
+   * option and its environment variable. Set this field if the option has no variable, or if the option and the
+   * variable have different formats.
    */
   readonly about?: string;
 }

@@ -118,7 +118,7 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     /** Topics whose events this node keeps. */
     keep,
     archive,
-    // The name is not validated here, because the MQTT hub does that.
+    // The name of the topic that stores MQTT messages. It is not validated here, because the MQTT hub does that.
     mqttTopic:
       String(options.mqttTopic ?? env.MESH_MQTT_TOPIC ?? "")
         .trim()
@@ -148,7 +148,10 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
   };
 }
 
-/** Validates the backbone's ticket at startup. Its errors would otherwise appear only after the node is running. */
+/**
+ * Validates the ticket with which this node's speaker joins a backbone. Without this check at startup, an invalid
+ * ticket would be noticed only after the node is running.
+ */
 function checkedBackbone(text: string | undefined, ownMesh: string): string | undefined {
   if (text === undefined || text === "") return undefined;
   const { mesh, type = ownMesh, role } = parseTicket(text);
@@ -158,14 +161,17 @@ function checkedBackbone(text: string | undefined, ownMesh: string): string | un
   return text;
 }
 
-/** Converts public keys to lower case. Paths stay unchanged, and are checked when the files are opened. */
+/**
+ * Each entry is an authority's public key or the path of its file. This function converts the keys to lower case. Paths
+ * stay unchanged, and are checked when the files are opened.
+ */
 function authorities(given: readonly string[]): readonly string[] {
   return given.map((text) => (/^[0-9a-f]{64}$/i.test(text) ? text.toLowerCase() : text));
 }
 
 /**
- * Returns the node's tags, including its label. The label has its own variable, because a value in MESH_TAGS cannot
- * contain a comma.
+ * Returns the node's tags, including its label. The label has its own variable, MESH_LABEL, because a label may contain
+ * a comma, which a value in MESH_TAGS cannot.
  */
 function tagsOf(options: NodeOptions, env: Environment): Readonly<Record<string, string>> {
   const tags = checkedTags(options.tags ?? pairs(env, "MESH_TAGS"));

@@ -64,8 +64,8 @@ export function findControlGroup(
   const mount = mounts.find((path) => isReadable(join(path, "cgroup.procs")));
   if (mount === undefined) return undefined;
   const directory = join(mount, join("/", line?.path ?? ""));
-  // In a container, /proc may show the cgroup's path on the host, although only that cgroup is mounted. The path then
-  // does not exist below the mount, and the mount itself is the cgroup's directory.
+  // In a container, /proc may show the cgroup's full path on the host, while the container's own cgroup is mounted
+  // directly at `mount`. `directory` then does not exist, so use `mount` instead.
   return { directory: isReadable(directory) ? directory : mount, mount };
 }
 

@@ -228,8 +228,9 @@ async function notify(
 const LOAD_ORDER = { idle: 0, normal: 1, high: 2, full: 3 } as const;
 
 /**
- * Picks at random among the nodes with the lowest load class. Load figures can be
- * a minute old, so a fixed choice would send all callers to the same node.
+ * Picks at random among the nodes with the lowest load class (`idle`, `normal`, `high` or `full`). Load figures can be
+ * a minute old. If every caller picked the single least loaded node, that node would get all calls until its figures
+ * were updated.
  */
 function leastLoaded(candidates: readonly DirectoryEntry[]): DirectoryEntry | undefined {
   const least = Math.min(...candidates.map((entry) => LOAD_ORDER[entry.record.loadClass]));

@@ -30,7 +30,10 @@ export class PeerViews {
       /** True if the peer may use all meshes of this node, so that nothing must be hidden from it. */
       isWhole: visible.length === topics.length,
       hasMesh: (name: string) => visible.some(({ mesh }) => mesh === name),
-      /** Whether this node knows the node `id` from a mesh that the peer may use. */
+      /**
+       * Whether the asking peer may see the node `id`. It may see itself, and the members and observers of the meshes
+       * that it may use.
+       */
       hasNode: (id: string) => {
         if (id === peerId) return true;
         // Directories do not list observers. So also check the meshes that the node `id` named in its hello message

@@ -43,15 +43,15 @@ test("a full reply leaves out departed members, but never live ones", () => {
   const many = (count: number) => Array.from({ length: count }, () => member!);
   const left = Array.from({ length: 256 }, () => ({ entry: member!, state: "left" as const, sinceMs: 0, by: [] }));
   const room = encodeRemoteDirectory(many(1), 0).length;
-  // Live members alone nearly fill the reply.
+  // Use so many live members that they nearly fill the reply, which leaves room for only some of the departed members.
   const entries = many(Math.floor((MAX_BODY_BYTES - 10_000) / room));
   const text = encodeRemoteDirectory(entries, 0, left);
   expect(Buffer.byteLength(text)).toBeLessThanOrEqual(MAX_BODY_BYTES);
   const departedCount = decodeRemoteDirectory(text).length - entries.length;
   expect(departedCount).toBeGreaterThan(10);
   expect(departedCount).toBeLessThan(256);
-  // A reply never omits a live member, even if it then fails as too large. The caller would otherwise mistake a
-  // truncated list for the complete directory.
+  // A reply never omits a live member, even if the reply then becomes too large to send. The caller would otherwise
+  // mistake a truncated list for the complete directory.
   expect(decodeRemoteDirectory(encodeRemoteDirectory(many(10_000), 0)).length).toBe(10_000);
 });
 

@@ -1,11 +1,11 @@
 /**
- * Encodes the request and the reply of `mesh.directory`, with which a node queries another node's directory. If the
- * request has a filter, the reply lists only a few matching members. The reply is a JSON list of
- * `RemoteDirectoryEntry`. It holds the live members first, then the departed ones, newest first. Times are sent as
- * ages, because nodes do not share a clock.
+ * Encodes the request and the reply of `mesh.directory`, with which a node queries another node's directory. The reply
+ * is a JSON list of `RemoteDirectoryEntry`. It holds the live members first, then the departed ones, newest first.
+ * Times are sent as ages, because nodes do not share a clock.
  *
- * Without a filter, the list contains all live members. If they do not fit, the request fails with
- * MESH_E_BODY_TOO_LARGE. Departed members are added as long as there is room.
+ * The reply normally contains all live members. If they exceed the size limit of a reply, the request fails with
+ * MESH_E_BODY_TOO_LARGE. Departed members are added as long as there is room. If the request has a filter, the reply
+ * lists only a few matching members.
  */
 
 import { describe } from "@meshwork/events/values";
@@ -113,7 +113,10 @@ export function encodeRemoteDirectory(
   return `[${lines.join(",")}]`;
 }
 
-/** Encodes the reply to a request with a filter. `relayNodeOf` returns the member that runs an entry's relay. */
+/**
+ * Encodes the reply to a node that has asked for the members that match a filter. If a member uses a relay,
+ * `relayNodeOf` returns the node that runs that relay.
+ */
 export function encodeFound(
   entries: readonly DirectoryEntry[],
   nowMs: number,

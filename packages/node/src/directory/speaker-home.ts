@@ -11,7 +11,10 @@ export function homeTags(seed: string): Readonly<Record<string, string>> {
   return { [ID]: id, [ADDRESS]: address, ...(relay !== undefined && isTagValue(relay) && { [RELAY]: relay }) };
 }
 
-/** Returns undefined if the node is not a speaker. */
+/**
+ * Returns a seed of the mesh that a speaker represents. The seed is read from the speaker's tags. Returns undefined if
+ * the node is not a speaker.
+ */
 export function homeOf({
   tags = {},
 }: {

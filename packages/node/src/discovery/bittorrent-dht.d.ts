@@ -3,7 +3,10 @@ declare module "bittorrent-dht" {
   import type { EventEmitter } from "node:events";
 
   export interface DhtOptions {
-    /** The bootstrap nodes as `host:port`, or `false` for none. Default: the public nodes. */
+    /**
+     * The DHT nodes through which to join the DHT, as `host:port`, or `false` for none. Default: BitTorrent's public
+     * bootstrap nodes.
+     */
     readonly bootstrap?: readonly string[] | false;
     readonly maxTables?: number;
     readonly maxValues?: number;

@@ -46,7 +46,8 @@ runDiscoveryAcceptance("pkarr over DNS", false, async () => {
   const server = await startPkarrServer();
   return {
     open: async (identity) => {
-      // DNS discovery can only look addresses up, so publish the node's addresses through the pkarr server's HTTP API.
+      // DNS discovery can look addresses up, but cannot publish them. So publish the node's addresses over HTTP to the
+      // pkarr server, which also answers the DNS queries.
       const publisher = new PkarrDiscovery({ url: server.url, certificates: [], ...keysOf(identity) });
       const publish = (reach: Reach) => publisher.publish(reach);
       return Object.assign(new DnsDiscovery(DOMAIN, server.dns), { publish });

@@ -25,7 +25,10 @@ export interface Discovery {
   readonly republishMs: number | undefined;
   /** Replaces what this node has published before. Rejects if that fails. */
   publish(reach: Reach): Promise<void>;
-  /** Resolves with undefined if nothing is known about the node, or when the signal aborts. Rejects if the service fails. */
+  /**
+   * Looks up how to reach the node `id`. Resolves with undefined if the node is not found, or when the signal aborts.
+   * Rejects if the discovery service fails.
+   */
   lookUp(id: string, signal: AbortSignal): Promise<Reach | undefined>;
   /**
    * Returns the number of entries in each of this object's internal collections. The keys are the collections' names.

@@ -1,7 +1,7 @@
 /**
- * Discovers nodes through DNS. A pkarr server serves each node's addresses as the TXT records of `_iroh.<id>.<domain>`.
- * This class only reads these records, because nodes publish their addresses over HTTP. DNS answers are unsigned. A
- * forged answer causes only a failed connection, because the peer at the wrong address cannot prove the id.
+ * Discovers nodes through DNS. Nodes publish their addresses over HTTP to a pkarr server, which serves them as the TXT
+ * records of `_iroh.<id>.<domain>`. This class only reads these records. DNS answers are unsigned. A forged answer
+ * causes only a failed connection, because the peer at the wrong address lacks the private key of the wanted node.
  *
  * `NodeDiscovery` owns this object. `close` cancels all queries.
  */

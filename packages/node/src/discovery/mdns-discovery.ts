@@ -38,7 +38,10 @@ const MAX_LOOK_UPS = 64;
 
 export interface MdnsOptions extends MdnsSocketOptions {
   readonly id: string;
-  /** The token by which other members recognise this node as a member of their mesh. */
+  /**
+   * A string that this node includes in its mDNS announcements, so that other nodes can recognise it as a member of
+   * their mesh.
+   */
   readonly userData: string | undefined;
   readonly isMember: (id: string, userData: string) => boolean;
   /** Called whenever a member announces itself, which each member does repeatedly. */

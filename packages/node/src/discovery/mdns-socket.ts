@@ -65,7 +65,8 @@ export class MdnsSocket {
       port,
       ip: GROUP,
       bind,
-      // The library accepts a list for its option `interface`, although its types allow only one string.
+      // `multicast-dns` accepts a list for its option `interface`, although its type declarations allow only one
+      // string.
       ...(interfaces === undefined ? {} : { interface: interfaces as unknown as string }),
     });
     const isLocal = interfaces?.every((address) => address === LOOPBACK) === true;

@@ -21,7 +21,8 @@ export function meshToken({ mesh, root = "" }: TokenKey, id: string): string {
 }
 
 /**
- * Whether `text` is the discovery token that the node `id` would publish as a member of one of the meshes in `keys`.
+ * A node that announces itself through discovery includes a token, which is a hash of its id and its mesh. Returns
+ * whether `text` is the token of the node `id` for one of the meshes in `keys`.
  */
 export function isMeshToken(text: string, keys: readonly TokenKey[], id: string): boolean {
   return text.startsWith(PREFIX) && keys.some((key) => text === meshToken(key, id));

@@ -2,8 +2,8 @@
  * Runs the discovery methods that are configured for a node. It publishes the node's addresses with each method, and
  * looks up the addresses of peers. A method's code is loaded only if it is needed.
  *
- * Only a closed mesh may publish addresses beyond this machine, and loopback addresses are then left out. Relays
- * require a closed mesh too (own-relay.ts).
+ * A node may publish its addresses beyond this machine only if its mesh is closed, and it then leaves out loopback
+ * addresses. Running a relay also requires a closed mesh (see own-relay.ts).
  *
  * `NodeNetwork` owns this object and ends it with `stop`. The object runs at most `MAX_LOOK_UPS` lookups at a time,
  * remembers at most `MAX_MISSES` failed lookups, and has one timer of its own.
@@ -177,7 +177,10 @@ export class NodeDiscovery {
     }
   }
 
-  /** Returns the first result that contains an address or relay that is not in `known`. */
+  /**
+   * Looks up a node with all discovery methods at once. Returns the first result that contains an address or relay that
+   * is not in `known`.
+   */
   async #lookUp(id: string, known: readonly string[]): Promise<readonly string[]> {
     const signal = AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(LOOK_UP_MS)]);
     const news = this.#running.map(async (running) => {

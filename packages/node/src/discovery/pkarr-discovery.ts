@@ -45,8 +45,8 @@ export class PkarrDiscovery implements Discovery {
 
   async publish(reach: Reach): Promise<void> {
     const { id, sign } = this.#options;
-    // Keep the timestamps strictly increasing, because a server ignores a packet that is not newer than the previous
-    // one.
+    // Give each signed packet of addresses a later timestamp than the previous packet, because the discovery server
+    // would otherwise ignore it.
     this.#lastTime = Math.max(Date.now() * 1_000, this.#lastTime + 1);
     const body = payloadOf(signPacket(id, reach, this.#lastTime, sign));
     const answer = await this.#request(id, { body });

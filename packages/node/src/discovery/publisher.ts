@@ -24,7 +24,10 @@ export class Publisher {
     this.#onFailed = onFailed;
   }
 
-  /** Publishes the addresses in the background, unless they are the same as in the previous call. */
+  /**
+   * Publishes this node's addresses to the discovery service in the background, unless they are the same as in the
+   * previous call.
+   */
   publish(reach: Reach): void {
     if (JSON.stringify(reach) === JSON.stringify(this.#wanted)) return;
     this.#wanted = reach;

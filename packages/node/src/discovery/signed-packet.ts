@@ -35,8 +35,8 @@ export function signPacket(id: string, reach: Reach, time: number, sign: NodeKey
 }
 
 /**
- * Returns the addresses that the node `id` has published in the packet. Returns undefined if the packet is not from
- * that node or names no address.
+ * Returns the addresses that the node `id` has published in a signed discovery packet. Returns undefined if the packet
+ * is not signed by that node or names no address.
  */
 export function readPacket(id: string, packet: SignedPacket, verify: Verify): Reach | undefined {
   const { signature, time, message } = packet;
@@ -74,7 +74,8 @@ function encodeMessage(name: string, texts: readonly string[]): Uint8Array {
   const message = encode(first, name);
   message.writeUInt16BE(texts.length, ANSWER_COUNT_AT);
   const pointer = Buffer.from([0xc0, HEADER_BYTES]);
-  // Each record after the first is encoded with the name ".", which takes one byte. That byte is then replaced by a
+  // All DNS records have the same name, which is written only once to save space. Each record after the first is
+  // encoded with the placeholder name ".", which takes one byte. That byte is then replaced by a DNS compression
   // pointer to the first record's name.
   return Buffer.concat([
     message,

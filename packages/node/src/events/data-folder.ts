@@ -19,8 +19,9 @@ export function dataFolder(dataDir: string, directory: string, syncEveryMs: numb
 }
 
 /**
- * A folder that syncs a table's event log to disk before it writes the table's own file. Otherwise a power cut could
- * lose an event while its value stays in the table's file. No other node would ever receive that value.
+ * The folder in which tables save their values. Before it writes a table's file, it syncs the log of the table's topic
+ * to disk. Otherwise a power cut could lose an event while its value stays in the table's file. No other node would
+ * ever receive that value.
  */
 class TablesFolder extends NodeFolder {
   readonly #topicsPath: string;

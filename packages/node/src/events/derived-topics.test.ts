@@ -25,7 +25,7 @@ test("an event whose result fails is retried before all later events, and causes
   const warning = `${office.name}: m/toys waits for the result of event ${tried[1]} of m/sales: no database`;
   expect(warnings.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining(warning)]);
   expect(office.stats().sizes).toMatchObject({ derivedTopics: 1 });
-  // No node keeps this topic, so the call waits until the node closes.
+  // No node keeps the topic `nowhere`, so `derive` waits until `office` closes.
   const waiting = office.derive({ from: "sales", to: "nowhere" }, () => undefined);
   const closed = expect(waiting).rejects.toMatchObject({ code: "MESH_E_CLOSED" });
   await office.close();

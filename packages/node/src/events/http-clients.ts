@@ -1,18 +1,19 @@
 /**
- * Ends the reader in `pipeline(Readable.from(node.read(…)), response)` when the browser disconnects.
+ * A program can stream a topic to a browser with `pipeline(Readable.from(node.read(…)), response)`. This module ends
+ * the read when the browser disconnects.
  *
- * Node's `pipeline` notices a closed response only when the next chunk arrives. On a quiet topic, each disconnected
- * browser would therefore leak a reader, until the limit of readers is reached. This module remembers which HTTP
- * response was being handled when a stream began to read. If that response closes early, the reader's pending wait for
- * an event rejects.
+ * The `pipeline` function of Node.js notices a closed response only when the next chunk arrives. On a quiet topic, each
+ * disconnected browser would therefore leak a reader, until the node reaches its limit of readers. This module
+ * remembers which HTTP response was being handled when each read began. If that response closes early, the reader stops
+ * waiting for the next event and throws.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { subscribe } from "node:diagnostics_channel";
 import type { ServerResponse } from "node:http";
 
 /**
- * The response of the current HTTP request. The reference is weak, because timers and promises inherit the store and
- * must not keep the response's buffers alive.
+ * The response of the current HTTP request. Timers and promises that are created during the request inherit this value,
+ * and can outlive the request. The reference is weak, so that they do not keep the response's buffers in memory.
  */
 const responses = new AsyncLocalStorage<WeakRef<ServerResponse>>();
 /**
@@ -21,8 +22,8 @@ const responses = new AsyncLocalStorage<WeakRef<ServerResponse>>();
  */
 const waiting = new WeakMap<ServerResponse, Set<() => void>>();
 /**
- * The HTTP servers that belong to meshwork itself. Their responses are not tracked, because tracking slows each
- * request. The route handlers of these servers end a read themselves when the client disconnects.
+ * The HTTP servers that belong to meshwork itself. Their route handlers end a topic read themselves when the client
+ * disconnects. This module therefore need not track their responses, which would slow each request.
  */
 export const ownServers = new WeakSet<object>();
 let isWatching = false;

@@ -138,8 +138,8 @@ test("a name that the linked mesh already uses for events of its own keeps its m
   const other = await nodes.start("desk", { mesh: "partner", ticket: partner.admission.invite(), seeds: [] });
   await listEachOther([partner, other]);
   for (const node of [partner, other]) expect(await textsOf(node, "toys", inChain)).toEqual(["own"]);
-  // The mesh `chain` does not offer its topic `orders`. The name therefore refers to the topic `orders` that the
-  // reading mesh stores at chain's keepers as a tenant. That topic is empty.
+  // The mesh `chain` does not offer its own topic `orders`. `other` therefore reads the topic `orders` that its mesh,
+  // as a tenant, stores at chain's keepers. That topic is empty.
   expect(await textsOf(other, "orders", inChain)).toEqual([]);
 });
 

@@ -12,7 +12,7 @@ import { stackOf } from "../logging/stack-of.js";
 import { warn, warnOnceFor } from "../logging/warn.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 
-/** The node on which the notice arose. */
+/** The node that reports a notice, such as a warning about an unknown option. */
 export interface Reporter {
   readonly name: string;
   readonly mesh: string;
@@ -22,8 +22,8 @@ export interface Reporter {
 
 export function showNotice(node: Reporter, notice: Notice): void {
   const { name, dataDir } = node;
-  // Limit the warnings per kind, because clients choose the names of topics and groups and could cause any number of
-  // notices.
+  // Limit the number of warnings for each kind of notice. Warning once per topic or group would not be enough, because
+  // clients can make up any number of topic and group names.
   const warnOnce = warnOnceFor(notice.kind);
   switch (notice.kind) {
     case "unknown-options":

@@ -1,4 +1,4 @@
-/** Tests a remote read that filters by key, in a topic whose writer has restarted many times. */
+/** Tests reading a topic from another node with a key filter, after the topic's writer has restarted many times. */
 import { positionFromText } from "@meshwork/log";
 import { afterAll, expect, test } from "vitest";
 import type { ReadTopicOptions } from "../index.js";

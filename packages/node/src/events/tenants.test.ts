@@ -90,7 +90,8 @@ test("a linked mesh can neither read, write nor guess topics of others", async (
       );
     for (const operation of [compare, status]) expect(await attempt(operation, topic)).toBe("MESH_E_NOT_ADMITTED");
   }
-  // Acme's own topic of the same name is empty, and looks like a topic that does not exist.
+  // When the tenant acme reads `secrets`, it gets its own topic of that name, and not the topic of the tenant rome.
+  // Acme's topic is empty, and looks like a topic that does not exist.
   expect(await attempt(read, "secrets")).not.toContain("wine");
   expect(await textsOf(acme, "secrets", shop)).toEqual([]);
   expect(await textsOf(rome, "secrets", shop)).toEqual(["wine"]);

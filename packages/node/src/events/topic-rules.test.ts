@@ -45,7 +45,7 @@ async function sign(...rules: Rule[]): Promise<void> {
 
 /**
  * Appends an event as a node of an earlier version does: without the flag `isOfProgram`, which distinguishes a
- * program's events from meshwork's own records.
+ * program's events from meshwork's internal events.
  */
 const appendUnlabelled = (node: MeshNode, topic: string, event: Parameters<typeof encodeEvent>[0], timeoutMs = 5_000) =>
   new Promise((resolve) =>

@@ -1,6 +1,6 @@
 /**
- * Tests two things that keepers in a closed mesh do. They confirm events to the writers, and they report to the
- * authority which node types have written to a topic.
+ * Tests two things that keepers in a closed mesh do. They confirm events to the writers. They also tell an issuer, on
+ * request, which node types have written to a topic.
  */
 import { NodeFolder } from "@meshwork/log";
 import { encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -57,8 +57,8 @@ test("a keeper with more than 200 topics names the types that have written to th
   const office = await join("office", { keep: ["*"] });
   const [kiosk, desk] = [await join("kiosk"), await join("desk")];
   await Promise.all(Array.from({ length: 210 }, (_, n) => office.append(`logs.${n}`, "a line of the office")));
-  // The kiosk's topic is the newest, the smallest and the last by name. It would therefore be missed by a keeper that
-  // examines only 200 of its topics.
+  // The keeper has more than 200 topics, and must examine all of them to find their writers. `logs.zoo` is the newest,
+  // the smallest and the last by name. A keeper that stopped after 200 topics would therefore miss it.
   await desk.append("letters", "x", { copies: 1 });
   await kiosk.append("logs.zoo", "x", { copies: 1 });
   const writersOf = async (pattern: string) =>

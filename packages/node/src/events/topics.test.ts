@@ -126,7 +126,7 @@ test("a node uses a part of its real disk for events that wait for a keeper", as
   const { maxBytes } = reply.json<TopicFigures[]>()[0]!;
   expect(maxBytes).toBeGreaterThan(2 ** 20);
   expect(maxBytes).toBeLessThanOrEqual(2 ** 30);
-  // If the disk's size cannot be read, `space` returns undefined instead of throwing. The events package then uses its
-  // largest size limit for the log.
+  // If the disk's size cannot be read, `space` returns undefined instead of throwing. The limit on events that wait for
+  // a keeper normally depends on the disk's size, and then takes its highest value.
   expect(await new NodeFolder("/nowhere/at/all").space()).toBeUndefined();
 });

@@ -52,19 +52,20 @@ function create(dataDir: string, text: string): void {
     writeFileSync(path, text, { flag: "wx", mode: 0o600 });
   } catch (error) {
     if (!isNoSpace(error)) throw error;
-    // The disk is too full for a new file, so turn an existing file into the lock. Normally that is `lock.spare`, but
-    // earlier versions do not leave that file behind. The last resort is `sockets.json`, which a node can do without.
+    // The disk is too full for a new file, so turn an existing file into the lock. Normally that file is `lock.spare`,
+    // but it is missing if an older version of meshwork used the directory. The last resort is `sockets.json`, which a
+    // node can do without.
     const spare = [SPARE_FILE, ...strandedIn(dataDir), SOCKETS_FILE]
       .map((name) => join(dataDir, name))
       .find((file) => existsSync(file));
-    // Claim the spare file by renaming it before writing to it. If several processes try this at once, only one rename
-    // succeeds.
+    // Claim the file that is to become the lock, by renaming it before writing to it. If several processes try this at
+    // once, only one rename succeeds.
     const own = `${path}.${process.pid}`;
     if (spare === undefined || !tryRename(spare, own)) throw error;
     try {
       overwrite(own, Buffer.from(text));
-      // Check for a live owner instead of an existing file, because the failed write above may have left an empty lock
-      // file.
+      // Check whether the lock file names a running process. That the file exists proves nothing, because the failed
+      // write above may have left an empty lock file.
       const owner = ownerIn(readIfThere(path) ?? "");
       if (owner !== undefined) throw inUse(dataDir, owner);
       renameSync(own, path);
@@ -72,7 +73,8 @@ function create(dataDir: string, text: string): void {
       tryRename(own, join(dataDir, SPARE_FILE));
       throw failure;
     }
-    // Check that the lock is ours, because another process may have claimed a different spare file at the same time.
+    // Check that the lock is ours. At the same time, another process may have turned a different file into the lock and
+    // so replaced ours.
     if (readIfThere(path) !== text) throw error;
   }
 }

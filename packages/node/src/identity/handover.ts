@@ -21,9 +21,9 @@ export interface HandoverOptions {
 }
 
 /**
- * Resolves when no other process uses the directory. Rejects with MESH_E_DUPLICATE_IDENTITY if another process still
- * uses it after `limitMs`. A lock of this process is ignored, because waiting would not help a program that starts two
- * nodes in one directory.
+ * Resolves when no other process uses the data directory. Rejects with MESH_E_DUPLICATE_IDENTITY if another process
+ * still uses it after `limitMs`. It does not wait if this process itself has locked the directory, because waiting
+ * would not help a program that starts two nodes in one directory.
  */
 export async function awaitHandover(
   dataDir: string,
@@ -47,8 +47,8 @@ function otherOwner(dataDir: string): ProcessMark | undefined {
     const owner = lockOwner(dataDir);
     return owner?.pid === process.pid ? undefined : owner;
   } catch {
-    // If the lock is missing or unreadable, there is no process to wait for. `takeLock` reports an unreadable lock
-    // later.
+    // If the data directory's lock is missing or unreadable, there is no process to wait for. An unreadable lock is
+    // reported later, when this node tries to take the lock.
     return undefined;
   }
 }

@@ -141,7 +141,7 @@ test.each([
   expect(vi.getTimerCount()).toBe(0);
 });
 
-/** Triggers the identity's periodic check of its files, and waits for the result. */
+/** Advances the clock until the node checks its identity files, and then waits until the assertions in `what` pass. */
 const untilLooked = async (what: () => void) => {
   await vi.advanceTimersByTimeAsync(60_000);
   vi.useRealTimers();

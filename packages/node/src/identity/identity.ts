@@ -57,15 +57,16 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
     } catch (error) {
       if (minted || !isNoSpace(error)) throw error;
       try {
-        // Overwrite the file in place. A crash cannot damage the key, because the file is smaller than a sector and the
-        // key's bytes do not change.
+        // The disk is too full for a new file, so overwrite the identity's file in place. A crash cannot damage the
+        // secret key, because the file is smaller than a disk sector and the key's bytes do not change.
         overwrite(path, Buffer.from(`${JSON.stringify(stored.contentOf(generation))}\n`));
       } catch {
         later.run();
       }
     }
     const looking = setInterval(async () => {
-      // The check is asynchronous, because a network file system may hang.
+      // Check that the identity's file and the lock file still exist. The check is asynchronous, because a network file
+      // system may hang.
       const found = await allSettled([access(path), access(lock.path)]);
       const isMissing = found.some((look) => look.status === "rejected" && look.reason.code === "ENOENT");
       if (isMissing && !isReleased && !later.isPending && later.run())
@@ -82,9 +83,9 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
       path,
       sign: signerOf(secretKey),
       /**
-       * Increases the generation (the counter that orders the runs of a node) to `atLeast` or more. The node calls this
-       * when it receives a record that another process has published under the node's id. Does not throw if the disk is
-       * full.
+       * Increases the generation (the counter that orders the runs of a node) to `atLeast` or more, and saves it. The
+       * node calls this when it receives a record that another process has published under the node's id. Does not
+       * throw if the disk is too full to save the generation.
        */
       nextGeneration: (atLeast = 0): number => {
         generation = Math.max(generation + 1, atLeast);
@@ -98,7 +99,7 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
       holdDirectory: () => {
         if (!withDataDir(dataDir, () => lock.isHeld())) write();
       },
-      /** Removes the lock. Does not throw. */
+      /** Releases the lock on the node's data directory. Does not throw. */
       release: () => {
         isReleased = true;
         clearInterval(looking);

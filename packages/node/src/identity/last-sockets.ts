@@ -18,12 +18,13 @@ export function lastSockets(dataDir: string): string[] {
 }
 
 export function rememberSockets(dataDir: string, sockets: readonly string[]): void {
-  // Skip needless writes, because a write empties the file first, and a full disk may then refuse the content.
+  // Do not rewrite the file if the sockets are unchanged. A write empties the file first, so on a full disk the file
+  // could end up empty.
   if (lastSockets(dataDir).join() === sockets.join()) return;
   try {
     writeFileSync(join(dataDir, SOCKETS_FILE), `${JSON.stringify({ version: 1, sockets })}\n`, { mode: 0o600 });
   } catch {
-    // Ignore a failed write, because the file is optional. Without it, peers find the restarted node through a seed,
-    // discovery or its new address.
+    // Ignore a failed write, because the file is optional. Without the file, the node may get different ports at its
+    // next start. Peers then find it through a seed or discovery, or when they learn its new address.
   }
 }

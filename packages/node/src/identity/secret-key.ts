@@ -9,7 +9,7 @@ import { MeshError } from "@meshwork/protocol";
 import { readTextFile } from "../values/text-file.js";
 import { syncFile } from "./write-private-file.js";
 
-/** ASN.1 header of a raw Ed25519 seed (RFC 8410 §7). */
+/** The ASN.1 header that turns the 32 bytes of an Ed25519 secret key into a PKCS #8 key (RFC 8410 §7). */
 const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
 
 export function mintSecret(): Uint8Array {

@@ -38,8 +38,8 @@ export function verifyingKeyOf(id: string): VerifyingKey {
 }
 
 /**
- * The Ed25519 public keys that are points of small order, with the sign bit cleared. Anybody can forge signatures for
- * such a key, and only newer versions of OpenSSL refuse it by themselves.
+ * The weak Ed25519 public keys (points of small order), for which anybody can forge signatures. This module must refuse
+ * them itself, because older versions of OpenSSL accept them. Each key is listed with its sign bit cleared.
  */
 const WEAK_KEYS = new Set([
   "0000000000000000000000000000000000000000000000000000000000000000",

@@ -2,14 +2,14 @@
  * Loads a node's secret key and generation. Also defines the file in which the node stores its new generation at each
  * start.
  *
- * | key | files in the data directory |
+ * | where the key is | files in the data directory |
  * |---|---|
- * | the node's own | `identity.json`: key and generation |
- * | in a mounted file (MESH_SECRET_KEY_FILE) | `generation.json`: the id and its generation. `identity.json` is neither
- * read nor written |
+ * | in the data directory | `identity.json`: key and generation |
+ * | in a mounted file (MESH_SECRET_KEY_FILE) | `generation.json`: the id and its generation |
  *
- * A container may get an empty data directory at each start. If a node with a mounted key finds no stored generation,
- * it therefore uses the Unix time in seconds. That number exceeds the generation of the previous start.
+ * With a mounted key, `identity.json` is neither read nor written. Such a node may find no stored generation, because a
+ * container may get an empty data directory at each start. The node then uses the Unix time in seconds as its
+ * generation. That number exceeds the generation of the previous start.
  */
 import { statSync } from "node:fs";
 import { join } from "node:path";
@@ -29,7 +29,10 @@ export interface StoredIdentity {
   /** The generation of this run of the node. */
   readonly generation: number;
   readonly minted: boolean;
-  /** Throws if the file at `path` now has another key, which a write would destroy. */
+  /**
+   * Throws if the file at `path` now holds another node's secret key. Call this before writing the file, because the
+   * write would destroy that key.
+   */
   checkFile(): void;
   /** The content of the file at `path` for this generation. */
   contentOf(generation: number): object;
@@ -41,12 +44,14 @@ export function storedIdentity(dataDir: string, keyFile: string | undefined): St
 
 /**
  * Returns the id of the node that last used this data directory, or undefined if no node has used it. The function
- * takes no lock, so it also works while the node runs. Throws MESH_E_DATA_DIR or MESH_E_IDENTITY_CORRUPT.
+ * takes no lock, so it also works while the node runs. Throws MESH_E_DATA_DIR if `identity.json` cannot be read, and
+ * MESH_E_IDENTITY_CORRUPT if it is damaged.
  */
 export function storedNodeId(dataDir: string): string | undefined {
   const writtenAtMs = (name: string) => statSync(join(dataDir, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  // A start with a mounted key rewrites `generation.json`, and a start with the node's own key rewrites
-  // `identity.json`. The newer file therefore shows which key the last run used.
+  // A node normally keeps its key in `identity.json`, and rewrites that file at each start. If the key comes from
+  // MESH_SECRET_KEY_FILE, the node rewrites `generation.json` instead. The newer file therefore shows which key the
+  // last run used.
   if (writtenAtMs("generation.json") > writtenAtMs("identity.json")) {
     const { id } = readMounted(dataDir);
     return typeof id === "string" && isNodeId(id) ? id : undefined;
@@ -90,8 +95,8 @@ function mountedKey(dataDir: string, keyFile: string): StoredIdentity {
 }
 
 /**
- * Returns an empty object if the file is missing or damaged. That is harmless, because the generation then comes from
- * the clock.
+ * Reads `generation.json`, and returns an empty object if the file is missing or damaged. That is harmless, because the
+ * node then uses the current Unix time as its generation.
  */
 function readMounted(dataDir: string): { readonly id?: unknown; readonly generation?: unknown } {
   try {

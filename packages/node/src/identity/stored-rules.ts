@@ -11,7 +11,10 @@ const RULES_FILE = "rules.json";
 /** Maps each mesh's name to its signed rules and lists of revoked nodes. */
 type StoredRules = ReadonlyMap<string, readonly Uint8Array[]>;
 
-/** Throws MESH_E_AUTHORITY if the file is damaged, and MESH_E_DATA_DIR if it cannot be read. */
+/**
+ * Reads `rules.json` from the data directory. Throws MESH_E_AUTHORITY if the file is damaged, and MESH_E_DATA_DIR if it
+ * cannot be read.
+ */
 export function readStoredRules(dataDir: string): StoredRules {
   const read = ({ meshes }: Record<string, unknown>): StoredRules => {
     if (typeof meshes !== "object" || meshes === null) throw new Error("meshes is not an object");

@@ -1,10 +1,10 @@
 /**
- * Replaces a file that only its owner may read. It is written under a temporary name, synced and renamed, so that a
- * crash leaves either the old file or the new one. A replaced file keeps its owner, and a symbolic link keeps its
- * target.
+ * Replaces a file that only its owner may read. The new file is written under a temporary name, synced and renamed, so
+ * that a crash leaves either the old file or the new one. The file's owner does not change. If the path is a symbolic
+ * link, the link stays and its target is replaced.
  *
- * A bind-mounted file, as in a container, cannot be replaced. It is overwritten instead, and a crash during the write
- * can damage it.
+ * A bind-mounted file, as in a container, cannot be replaced by renaming. It is overwritten in place, and a crash
+ * during the write can damage it.
  */
 import {
   closeSync,

@@ -10,8 +10,9 @@ export const CROSS_CHECK_MS = 24 * 3_600_000;
 export const CROSS_CHECK_RETRY_MS = 3_600_000;
 
 /**
- * Returns how long a restarted leaf waits until it next fetches the charter from a member other than its home. Both
- * arguments are Unix times. If the last check lies in the future, the clock was wrong, and the leaf checks at once.
+ * A leaf regularly fetches the charter from a member other than its home. This function returns how long a restarted
+ * leaf waits until the next such fetch. `checkedAtMs` is the time of the last fetch, and both arguments are Unix times.
+ * If `checkedAtMs` lies in the future, the clock was wrong, and the leaf does not wait.
  */
 export function crossCheckDelayMs(checkedAtMs: number | undefined, nowMs: number): number {
   if (checkedAtMs === undefined || checkedAtMs > nowMs) return 0;

@@ -10,8 +10,9 @@ import { ask, type LeafParts } from "./leaf-parts.js";
 const UNKNOWN_BOOT = "0".repeat(16);
 
 /**
- * Builds the list of keepers from the directory of the node `asked`. `isEarlier` returns whether a keeper is known to
- * run an earlier version. The leaf tries such keepers last.
+ * Builds the list of keepers that a leaf normally gets from its home. The node `asked` runs an earlier version of
+ * meshwork and cannot send this list, so the list is built from that node's directory. `isEarlier` returns whether the
+ * leaf has found that a keeper runs an earlier version. The leaf tries such keepers last.
  */
 export async function welcomeOfEarlier(
   parts: LeafParts,
@@ -40,8 +41,9 @@ export async function welcomeOfEarlier(
     }
   };
   await add({ id: asked }, []);
-  // Always ask for the keepers of the roster (`SITES_TOPIC`). A leaf that has used no topic yet would otherwise learn
-  // of no keeper, and could use only the queried node as its home.
+  // Besides the keepers of the leaf's topics, always ask for the keepers of the roster (`SITES_TOPIC`). A leaf that has
+  // used no topic yet would otherwise learn of no keeper. Its only possible home would then be the node that it is
+  // asking.
   for (const topic of [...topics, SITES_TOPIC]) await add({ keeps: topic }, [topic]);
   const listed = [...keepers.values()].slice(0, LEAF_LIMITS.keepers);
   return {

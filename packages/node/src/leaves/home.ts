@@ -1,7 +1,7 @@
 /**
- * Answers visits. A visit is the request with which a leaf asks for a list of keepers and for a home. Every member
- * replies with the list, and a keeper also becomes the leaf's home. The leaf stays registered there until its
- * connection ends.
+ * Answers visits. A visit is the request with which a leaf asks for a list of keepers and for a home. Any member that
+ * gets a visit replies with the list. If the member is a keeper, it also becomes the leaf's home. The leaf stays
+ * registered at its home until their connection ends.
  *
  * `MemberLeaves` owns this object and ends it with `stop`. The number of leaves is limited by `maxLeafConnections`, and
  * their memory by the pool `overhead`.
@@ -142,8 +142,8 @@ export class Home {
   }
 
   onTransportEvent(event: TransportEvent): void {
-    // When a leaf opens a new connection, end its old registration. A restarted leaf connects before its old connection
-    // has timed out.
+    // When a leaf opens a new connection, this home treats the leaf's previous connection as ended. That is needed
+    // because a restarted leaf connects again before its previous connection has timed out.
     if (event.kind === "peer-connected") this.#end(event.peer.id, false);
     else if (event.kind === "peer-lost") this.#end(event.peerId, event.reason === "shutdown");
   }
@@ -174,8 +174,9 @@ export class Home {
       const { version } = this.#welcomeFor(id, visit);
       if (version === visit.version) continue;
       visit.version = version;
-      // The notification can fail if the leaf is busy or its uplink is down. Clearing `visit.version` makes the next
-      // check notify the leaf again.
+      // Tell the leaf to fetch the new list of keepers, charter and rules. This can fail if the leaf is busy or its
+      // uplink is down. Clearing `visit.version` marks the leaf as outdated, so that the next periodic check tells it
+      // again.
       ask(this.#parts, id, LEAF_OPERATIONS.news).catch(() => {
         visit.version = "";
       });

@@ -1,4 +1,7 @@
-/** `homes.json` holds the keepers that a leaf knows. Without the file, the leaf asks the seeds of its ticket again. */
+/**
+ * `homes.json` lists the keepers that a leaf knows. If the file is missing, the leaf finds keepers by asking the seeds
+ * in its ticket.
+ */
 import { join } from "node:path";
 import { decodeRecord, encodeRecord, type HomeChoice } from "@meshwork/protocol";
 import { listField, readPrivateJson } from "../identity/private-json.js";
@@ -14,7 +17,7 @@ export class HomesFile {
     this.#path = join(dataDir, "homes.json");
   }
 
-  /** Throws if the file is damaged. */
+  /** Loads the leaf's saved home and keepers from `homes.json` into `choice`. Throws if that file is damaged. */
   restore(choice: HomeChoice): void {
     readPrivateJson(
       this.#path,

@@ -1,6 +1,7 @@
 /**
- * Tracks the leaves that a member knows. A home knows its own leaves, and a keeper of the roster also knows the leaves
- * that other homes report. If two homes list a leaf, the more recent entry is used.
+ * Tracks the leaves that a member knows. A home knows its own leaves. Homes also stream reports about their leaves to
+ * the keepers of the roster, so these keepers know the leaves of other homes too. If two homes list a leaf, the more
+ * recent entry is used.
  *
  * `MemberLeaves` owns this object. An entry is removed when the leaf disconnects from its home, or when that home's
  * stream of reports ends.

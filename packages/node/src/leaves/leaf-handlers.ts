@@ -18,9 +18,9 @@ export function leafHandlers(
     [LEAF_OPERATIONS.news]: () => leaf.visitAgain(),
     [LEAF_OPERATIONS.dial]: async ({ body }) => {
       const { id, addresses, relayUrl } = LEAF_DIAL.decode(body);
-      // The member asks to be dialled because it has no connection to this leaf. If the leaf still has a connection to
-      // the member, that connection may lead to the member's previous process. Probe the connection, and close it if it
-      // is dead.
+      // The member `id` has no connection to this leaf, and asks through the leaf's home to be dialled. If the leaf
+      // still has a connection to that member, the connection may date from before the member restarted. Probe the
+      // connection, and close it if it is dead.
       if (transport.isConnected(id) && !(await liveness.isAlive(id))) transport.disconnect(id, CloseCode.probeTimeout);
       await leaf.dialer.connect({ id, addresses: addresses.filter(isSocketAddress), relayUrl });
     },

@@ -1,9 +1,9 @@
 /**
- * Provides the member list that the events package uses on a leaf. The list holds the leaf itself and the keepers that
- * the leaf may currently use.
+ * A leaf has no directory, so this class provides the member list that the package `@meshwork/events` needs. The list
+ * holds the leaf itself and the keepers that the leaf may currently use.
  *
- * `Leaf` owns this object, which lists at most `LEAF_LIMITS.keepers` keepers. Code that adds a listener must also
- * remove it.
+ * `Leaf` owns this object, which lists at most `LEAF_LIMITS.keepers` keepers. Code that adds a listener for changes of
+ * the list must also remove that listener.
  */
 import type { EventsHost } from "@meshwork/events";
 import { type DirectoryChange, type DirectoryEntry, MeshError, type NodeRecord, toName } from "@meshwork/protocol";

@@ -29,14 +29,17 @@ import { ANSWER_MS, type LeafParts } from "./leaf-parts.js";
 import { provenLeaf } from "./proofs.js";
 
 /**
- * A stream of reports is restarted if it has more than this many unsent bytes. The reports about 4,096 leaves take
- * about 1.5 MB.
+ * A home streams reports about its leaves to each keeper of the roster. Such a stream is restarted if it has more than
+ * this many unsent bytes. For comparison, the reports for 4,096 leaves take about 1.5 MB.
  */
 const MAX_UNSENT_BYTES = 8 * 2 ** 20;
 /** A home reports its leaves to at most this many keepers of the roster. */
 const MAX_WITNESSES = 16;
 const RETRY_MS = 5_000;
-/** The memory that is charged for a reported leaf is this amount plus three times the size of its report. */
+/**
+ * When a home reports one of its leaves to a keeper of the roster, the keeper reserves memory for that leaf. It
+ * reserves this many bytes, plus three times the size of the report.
+ */
 const LEAF_BYTES = 2_048;
 
 export const isWitness = ({ record }: DirectoryEntry): boolean =>
@@ -50,7 +53,10 @@ export class LeafReporter {
   readonly #parts: LeafParts;
   readonly #streams: ByteStreams;
   readonly #home: Home;
-  /** The stream to each keeper of the roster, or undefined while the stream is being opened. */
+  /**
+   * The streams on which this home reports its leaves, one for each keeper of the roster. A value is undefined while
+   * its stream is being opened.
+   */
   readonly #open = new Map<string, Duplex | undefined>();
   #notBeforeMs = 0;
   #isStopped = false;

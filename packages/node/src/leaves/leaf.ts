@@ -37,8 +37,9 @@ import { Uplink } from "./uplink.js";
 
 const HOUR_MS = 3_600_000;
 /**
- * If the home replaces the leaf's connection with a newer one this many times in a row, the leaf warns that another
- * machine may be using its identity. A single replacement can be harmless, e.g. after a pass has changed.
+ * A home replaces a leaf's connection when a newer connection with the same identity arrives. If that happens this many
+ * times in a row, the leaf warns that another machine may be using its identity. A single replacement can be harmless,
+ * e.g. after a pass has changed.
  */
 const SUSPICIOUS_REPLACEMENTS = 3;
 
@@ -113,8 +114,8 @@ export class Leaf {
   }
 
   /**
-   * Whether the leaf has to ask its home for the list of keepers again. That is so if its list is partial, and the
-   * leaf's topics have changed since it asked.
+   * Whether the leaf has to ask its home for the list of keepers again. A home may list only some keepers, chosen for
+   * the topics that the leaf uses. Such a partial list is outdated once the leaf's topics have changed.
    */
   get #lacksKeepers(): boolean {
     return this.#list.isPartial && this.#list.topics !== this.#choice.wishes.topics;
@@ -211,7 +212,8 @@ export class Leaf {
   #visitFailed(id: string, error: unknown): void {
     this.#lastFailure = textOf(error);
     this.#choice.failed(id, performance.now());
-    // Disconnect, because the member may consider itself this leaf's home although its answer never arrived.
+    // Disconnect from the member that this leaf has asked to be its home. The member may have accepted, although its
+    // answer never arrived.
     this.#parts.transport.disconnect(id, CloseCode.probeTimeout);
     this.#lost(id, false);
   }

@@ -1,6 +1,6 @@
 /**
- * Serves leaves on a full member. The member sends the list of keepers to leaves, acts as their home, reports them to
- * the roster, and calls them.
+ * The part of a full member that serves leaves. It sends leaves the list of keepers, acts as their home, reports them
+ * to the roster, and sends requests to them.
  *
  * `NodeRuntime` owns this object and ends it with `stop`.
  */

@@ -1,7 +1,7 @@
 /**
- * A leaf signs two kinds of messages that its home forwards: its statement that it is connected to that home, and its
- * answers to status queries. A home can therefore neither report a leaf that never connected to it, nor forge a leaf's
- * answer.
+ * A home forwards two kinds of messages for a leaf: the leaf's statement that it is connected to that home, and the
+ * leaf's answers to status queries. The leaf signs both kinds. A home can therefore neither report a leaf that never
+ * connected to it, nor forge a leaf's answer.
  */
 import {
   type DirectoryEntry,

@@ -9,8 +9,8 @@ import type { LeafParts } from "./leaf-parts.js";
 
 const MONTH_MS = 30 * 86_400_000;
 /**
- * The traffic estimate excludes this period after startup, because setting up the first connection uses as many bytes
- * as an idle hour.
+ * A leaf's estimate of its monthly traffic excludes this period after startup. Setting up the first connection uses as
+ * many bytes as an idle leaf uses in an hour.
  */
 const START_MS = 30_000;
 /** The shortest time over which the traffic rate is computed. */

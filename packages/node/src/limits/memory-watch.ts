@@ -24,13 +24,13 @@ const TRIM_MS = 250;
 const MARGIN = 1 / 4;
 const MAX_MARGIN_BYTES = 512 * MIB;
 /**
- * The pools shrink in this many discrete steps. Resizing the pools also changes the connections' flow-control windows,
- * which should not happen at each memory check.
+ * The pools shrink in this many steps, instead of continuously. Each resizing also changes the connections'
+ * flow-control windows, so the pools should not be resized at every memory check.
  */
 const STEPS = 8;
 /**
- * While less than the safety margin is free, garbage is collected whenever the process has grown by this fraction of
- * the margin.
+ * While the free memory is below the safety margin (see `MARGIN`), the node forces a garbage collection each time its
+ * memory use has grown by this fraction of the margin.
  */
 const COLLECT_AFTER = 1 / 8;
 /**
@@ -42,8 +42,8 @@ const REST = 4;
 const marginOf = (limitBytes: number): number => Math.min(MARGIN * limitBytes, MAX_MARGIN_BYTES);
 
 /**
- * Returns the fraction of their full size that the memory pools may use. It is 1 while at least twice the safety margin
- * (`MARGIN`) is free, and falls as free memory shrinks.
+ * Returns the factor by which the memory pools are scaled down. The factor is 1 while the free memory is at least twice
+ * the safety margin (see `MARGIN`). Below that, the factor falls as the free memory shrinks.
  */
 export function scaleFor(usedBytes: number, limitBytes: number): number {
   const margins = (limitBytes - usedBytes) / marginOf(limitBytes);

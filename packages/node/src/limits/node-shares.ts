@@ -11,7 +11,10 @@ import { MemoryWatch } from "./memory-watch.js";
 
 const RESOLVED = (async () => {})();
 
-/** The pools are sized for `budgetBytes`. They shrink when the process comes close to `limitBytes`. */
+/**
+ * Creates the node's pools, sized for a memory budget of `budgetBytes`. The pools shrink when the process's memory use
+ * comes close to `limitBytes`.
+ */
 export function createShares(budgetBytes: number, limitBytes: number): Shares {
   const watch = new MemoryWatch({
     limitBytes,

@@ -68,8 +68,9 @@ export class OpenConnections {
 }
 
 /**
- * Returns the key that identifies a client for per-client limits. For IPv4, the key is the whole address, even if it is
- * mapped into IPv6. For IPv6, the key is the /64 prefix, because one host can choose the last 64 bits freely.
+ * Returns the part of an IP address that identifies a client for per-client limits. For IPv4, that is the whole
+ * address, even if it is mapped into IPv6. For IPv6, it is the /64 prefix, because one host can choose the last 64 bits
+ * freely.
  */
 export function clientOfAddress(address: string | undefined): string {
   if (address === undefined) return "";

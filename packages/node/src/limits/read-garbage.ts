@@ -1,13 +1,14 @@
 /**
  * Triggers garbage collections while a table loads its topic, so that the network's receive buffers are freed early.
  *
- * These buffers are queued long enough to reach V8's old generation, so only a full collection frees them. The heap
- * hardly grows, because a table stores its values in large buffers (slabs) outside the heap. V8 would therefore start a
- * full collection only after 64 MiB of buffers have been allocated. By then, slabs and receive buffers are interleaved
- * in memory, and the allocator cannot return the freed space to the system. For 100,000 values of 200 bytes, that adds
- * 18 MB to the process.
+ * These buffers are queued long enough to reach V8's old generation, so only a full collection frees them. V8 normally
+ * starts one when the heap grows. But the heap hardly grows, because a table stores its values in large buffers (slabs)
+ * outside the heap. V8 would therefore wait until 64 MiB of buffers have been allocated. By then, slabs and receive
+ * buffers are interleaved in memory, and the allocator cannot return the freed space to the system. For 100,000 values
+ * of 200 bytes, the process would use 18 MB more memory.
  *
- * Each node owns one instance. A table reports its bytes here only while it catches up.
+ * Each node owns one instance. A table reports how many bytes it has received, but only until it has caught up with its
+ * topic.
  */
 import { getHeapStatistics } from "node:v8";
 

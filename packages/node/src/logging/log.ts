@@ -1,6 +1,7 @@
 /**
- * The log of a running node. Entries are published on a channel of `node:diagnostics_channel`, so logging costs nothing
- * while nobody listens. Errors that an operator has to act on are process warnings (warn.ts) and are not repeated here.
+ * The diagnostic log of a running node. Entries are published on a channel of `node:diagnostics_channel`, so logging
+ * costs nothing while nobody listens. Errors that an operator has to act on do not appear in this log. They are emitted
+ * as process warnings instead (warn.ts).
  */
 import { channel, subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Logger } from "../api/types.js";

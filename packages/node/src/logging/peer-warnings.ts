@@ -17,7 +17,10 @@ export class PeerWarnings {
   readonly #counts = new Map<string, { readonly sinceMs: number; count: number }>();
   readonly #keys = new Set<string>();
 
-  /** `kind` must be a constant, so that the number of kinds stays bounded. */
+  /**
+   * `kind` must be a constant string, because this object keeps a counter for each kind, and the number of counters
+   * must stay bounded.
+   */
   warn(kind: string, error: MeshError, thrown?: unknown): void {
     const nowMs = performance.now();
     let seen = this.#counts.get(kind);

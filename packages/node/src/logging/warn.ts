@@ -18,7 +18,7 @@ export function warn(error: MeshError, thrown?: unknown, message = error.message
 
 /**
  * Returns a function that warns only once for each key. The number of warnings is limited separately for each `kind`,
- * so that one kind cannot crowd out the others. `kind` must be a constant.
+ * so that one kind cannot crowd out the others. `kind` must be a constant, because the number of kinds is not limited.
  */
 export function warnOnceFor(kind: string): (key: string, error: MeshError, thrown?: unknown) => void {
   return (key, error, thrown) => {

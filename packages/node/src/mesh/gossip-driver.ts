@@ -111,7 +111,8 @@ export class GossipDriver {
   leave(swarm: Swarm): void {
     const neighbors = [...this.neighborsIn(swarm)];
     this.#handle(swarm.topic, { kind: "quit" });
-    // The router emits no neighbor-down events when it quits a swarm, so report them here.
+    // When this node quits a swarm, the gossip router does not report that the node has lost its neighbours there.
+    // Report each lost neighbour here.
     for (const peer of neighbors) this.#neighborDown(swarm, peer);
     this.#swarms.delete(swarm.topic);
   }
@@ -221,8 +222,8 @@ export class GossipDriver {
           this.#timers.start(output.afterMs, () => this.#handle(topic, { kind: "timer", timer: output.timer }));
           break;
         case "disconnect-peer":
-          // Do not close the connection, because it may still carry requests. The transport closes it once it is idle
-          // and no longer pinned.
+          // Do not close the connection to the peer, because it may still carry requests. The transport closes the
+          // connection once it is idle, unless `transport.hold` keeps it open.
           break;
         case "neighbor-up":
           this.#neighborUp(swarm, output.peer);

@@ -23,8 +23,8 @@ beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
 
 /**
- * Simulates a node in two meshes whose seed was unreachable and now answers. Both meshes dial the seed, but the seed is
- * a member only of `mesh`.
+ * Simulates a node that is a member of one mesh and observes another. The node's seed was unreachable and now answers.
+ * The node dials the seed for both meshes, but the seed is a member only of `mesh`.
  */
 async function healed(mesh: string, prepare: (directory: Directory) => void = () => {}) {
   const peer = { id: SEED.id, hello: { mesh, topics: [topic(mesh, "member").topic] } } as unknown as PeerInfo;

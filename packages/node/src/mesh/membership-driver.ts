@@ -52,7 +52,7 @@ export interface MembershipDriverOptions {
 
 export interface MembershipDriverEvents {
   rtt(rttMs: number): void;
-  /** Called if another process runs under this identity and started earlier. */
+  /** Called if another process uses this node's identity, and started before this process. */
   duplicate(error: MeshError): void;
 }
 
@@ -206,10 +206,10 @@ export class MembershipDriver {
   }
 
   /**
-   * Passes a peer's ping to the membership protocols that it concerns. A ping means that the peer considers this node a
-   * neighbour, but does not say in which mesh. The ping is normally passed to each mesh in which the peer is a
-   * neighbour. If the peer is a neighbour in no mesh, this node may have missed that the peer became one. The ping is
-   * then passed to all meshes that the two nodes share.
+   * Passes a peer's ping to the membership protocol, which runs once for each of this node's meshes. A ping means that
+   * the peer considers this node a neighbour, but does not say in which mesh. The ping is normally passed to each mesh
+   * in which this node lists the peer as a neighbour. If there is no such mesh, this node may have missed that the peer
+   * became its neighbour. The ping is then passed to all meshes that the two nodes share.
    */
   #probed(peer: string): void {
     const { gossip, transport } = this.#options;
@@ -228,8 +228,8 @@ export class MembershipDriver {
         break;
       case "synced":
         if (report.entries > 0) reports().synced(topic.mesh, report.entries, report.durationMs);
-        // Forget the addresses of departed nodes. Gossip may have spread addresses of nodes that left before this node
-        // ever listed them.
+        // Forget the addresses of departed nodes. Through gossip, the transport may also have learned the address of a
+        // node that left without ever being a live member in this node's directory.
         for (const id of transport.knownPeers()) if (this.isDeparted(id)) transport.forgetAddresses(id);
         break;
       case "mismatch":
@@ -245,9 +245,10 @@ export class MembershipDriver {
   }
 
   /**
-   * Decides whether to suppress the warning that a dialled peer is not in this mesh. Returns true if the peer is in
-   * another of this node's meshes, unless it is a former member of this mesh. Dialling that peer is normal: a seed's
-   * mesh is unknown until the seed answers, so each of this node's meshes dials the seed.
+   * This node normally warns if it dials a peer for `mesh`, and the peer is not in `mesh`. Returns true, which
+   * suppresses the warning, if the peer is in another of this node's meshes and is not a former member of `mesh`. Such
+   * a dial is normal: this node cannot know a seed's mesh until the seed answers, so it dials the seed for each of its
+   * meshes.
    */
   #isSeedOfAnother({ mesh }: Swarm, peer: string): boolean {
     const { topics, transport } = this.#options;

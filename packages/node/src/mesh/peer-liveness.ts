@@ -43,8 +43,8 @@ export class PeerLiveness {
   readonly #transport: Transport;
   readonly #doubted = new Set<string>();
   /**
-   * For each connected peer that no mesh's failure detector watches, the number of checks in a row that found no packet
-   * from it.
+   * The keys are the connected peers that no directory lists. Each value counts the periodic checks in a row that found
+   * no recent packet from that peer.
    */
   readonly #strangers = new Map<string, number>();
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
@@ -102,7 +102,8 @@ export class PeerLiveness {
   async #doubt(id: string, nonce: string): Promise<void> {
     if (this.#doubted.has(id)) return;
     this.#doubted.add(id);
-    // The restarted peer may have connected in the meantime. Its new connection must stay open.
+    // Whether the current connection still leads to the peer's process that `nonce` identifies. The peer may restart
+    // and reconnect during the probes below, and its new connection must then stay open.
     const isOld = () => this.#nonceOf(id) === nonce;
     let silent = 0;
     while (silent < PROBES && isOld() && !(await this.#answers(id))) silent++;
@@ -124,9 +125,9 @@ export class PeerLiveness {
   }
 
   /**
-   * Watches a peer that no directory lists, and disconnects the peer if it stays silent. The watch ends when the
-   * connection ends or a directory lists the peer again. If this node is a leaf, it does not need this method, because
-   * a leaf watches its own connections without extra traffic.
+   * Sends heartbeats to a peer that no directory lists, and disconnects the peer if it stays silent. This ends when the
+   * connection ends or a directory lists the peer again. A leaf does not need this method, because it detects dead
+   * connections without sending heartbeats.
    */
   watchStranger(id: string): void {
     if (!this.#strangers.has(id)) this.#strangers.set(id, 0);

@@ -1,10 +1,10 @@
 /**
- * Provides the network streams for a node's `MeshPeer`s. Each exchange of the membership protocol is called a lane, and
- * has its own stream. Directory syncs use the stream tag 0x03, and the failure detector's questions and notices use
- * 0x02.
+ * Provides the network streams for a node's `MeshPeer` objects, each of which runs the membership protocol for one
+ * mesh. Each exchange of that protocol is called a lane, and has its own stream. A stream begins with the byte 0x03 for
+ * a directory sync, and with 0x02 for a probe request or an obituary.
  *
- * `MembershipDriver` owns this object, and the `MeshPeer`s limit the number of lanes. A lane is removed when both
- * directions have ended, when `end` is called, or when its connection closes.
+ * `MembershipDriver` owns this object, and the `MeshPeer`s limit the number of lanes. A lane is removed when both nodes
+ * have finished sending, when `end` is called, or when its connection closes.
  */
 import {
   decodeProbeFrame,
@@ -37,7 +37,7 @@ interface LaneBasis {
 }
 
 interface Lane extends LaneBasis {
-  /** Settles when everything so far has been written. */
+  /** Settles when all frames that have been queued so far are written to this stream. */
   written: Promise<FramedWriter>;
   recv: FramedReader | undefined;
   /** True once the peer has finished sending. */
@@ -108,7 +108,10 @@ export class PeerStreams {
     if (!lane.isFinished) lane.written.then((send) => send.reset(0)).catch(() => {});
   }
 
-  /** Drops all exchanges with a peer after its last connection has closed, without notifying their `MeshPeer`s. */
+  /**
+   * Called when the last connection to a peer has closed. Drops all directory syncs and probes with that peer, without
+   * reporting each of them as lost.
+   */
   peerLost(peerId: string): void {
     for (const lane of [...this.#lanes.values()]) if (lane.peerId === peerId) this.#lanes.delete(lane.number);
   }
@@ -162,7 +165,8 @@ export class PeerStreams {
     lane.written = lane.written.then(async (send) => {
       if (bytes !== undefined) await send.write(bytes);
       if (isLast) await send.finish();
-      // End the exchange if this frame was the answer, and the peer has already finished sending.
+      // This node has written its only frame of a probe exchange. If the peer has finished sending too, the exchange is
+      // over.
       if (isLast && lane.kind === "probe" && lane.isRead) this.end(lane.number);
       return send;
     });

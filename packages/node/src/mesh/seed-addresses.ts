@@ -16,7 +16,10 @@ import { sample } from "../values/sample.js";
 
 const MAX_SEEDS = 64;
 const MAX_NAMES_PER_SEED = 8;
-/** The most addresses that one attempt checks. If there are more, each attempt takes a random sample. */
+/**
+ * One attempt to connect to a seed checks at most this many addresses. If the seed's host names resolve to more
+ * addresses, each attempt checks a random sample.
+ */
 const MAX_CHECKED = 32;
 const CHECKED_AT_ONCE = 4;
 const RELAY_AFTER_MS = 1_000;
@@ -72,8 +75,9 @@ export class SeedAddresses {
 
   async connect(id: string, options?: ConnectOptions): Promise<PeerInfo> {
     const failure = await this.#refresh(id);
-    // If the seed has no host name, or none of its addresses has answered, dial its configured IP addresses and its
-    // relay. A seed that is reachable only by relay never answers at an address.
+    // Normally, `#refresh` finds the seed's address by its host name. If the seed has no host name, or `#refresh` has
+    // failed, dial the seed's configured IP addresses and its relay instead. The relay is needed because some seeds
+    // cannot be reached at any IP address.
     const relay = this.#relays.get(id) ?? [];
     if (failure !== undefined || !this.#names.has(id))
       this.#transport.learnAddresses(id, [...(this.#fixed.get(id) ?? []), relay].flat());
@@ -95,8 +99,8 @@ export class SeedAddresses {
     if (names.length === 0 || transport.isConnected(id)) return undefined;
     const found = await allSettled(names.map((name) => lookUpSockets(name, this.#lookUp)));
     const named = found.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
-    // The configured IP addresses are checked like those from the lookup, because another node may be using them by
-    // now.
+    // Do not trust the seed's configured IP addresses, because another node may be using them by now. Treat them like
+    // the addresses from the DNS lookup, and check at which address the seed answers.
     const addresses = [...new Set([...named, ...(this.#fixed.get(id) ?? [])])];
     if (named.length === 0) {
       const why = found.map((result) => (result.status === "rejected" ? textOf(result.reason) : "no address"));

@@ -98,8 +98,8 @@ export class SeedDialer {
       if (attempt >= SEED_MAX_ATTEMPTS) {
         this.#dialling.delete(seed.id);
         reports.seedGivenUp(seed, attempt, reason);
-        // Hand the seed to the membership protocol, which still dials it from time to time. Do so for every mesh,
-        // because the seed's mesh is unknown until it answers.
+        // This class gives up on the seed. Hand it to the membership protocol, which will dial it from time to time. Do
+        // so for each of this node's meshes, because the seed's mesh is unknown until the seed answers.
         for (const topic of topics) membership.remember(topic, seed);
         return;
       }

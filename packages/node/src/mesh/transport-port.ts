@@ -1,6 +1,6 @@
 /**
- * Implements a `MeshPeer`'s network interface on top of the transport. Each of the node's meshes has one
- * `TransportPort`. `MembershipDriver` owns the ports and ends them with `stop`.
+ * A `TransportPort` connects one mesh's membership protocol (`MeshPeer`) to the node's transport. Each of the node's
+ * meshes has one. `MembershipDriver` owns these objects and ends them with `stop`.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { GossipInput, LaneFrame, MeshPeer, PeerPort, PeerTimer } from "@meshwork/protocol";
@@ -22,8 +22,8 @@ export interface TransportPortOptions {
   readonly addresses: SeedAddresses;
   readonly gossip: (topic: Swarm, input: GossipInput) => void;
   /**
-   * The `TransportPort` of the node's first mesh. The other meshes run their periodic checks at the same moments as
-   * that port, so that the process wakes up less often.
+   * If the node is in several meshes, this is the `TransportPort` of the first one. The other meshes check their
+   * neighbours at the same moments as the first mesh, so that the process wakes up less often.
    */
   readonly first: TransportPort | undefined;
   /** Called when a dial to a peer has failed. */
@@ -161,36 +161,40 @@ const TOGETHER_MS = 5;
 
 /**
  * The single timer of one mesh's membership protocol. A node checks its neighbours in each mesh once a second, and
- * every wake-up costs CPU time. If the node is in several meshes, these checks should therefore share one wake-up. The
- * timer of an additional mesh delays each check by up to 100 ms, until its checks coincide with those of the first
- * mesh. `TransportPort` owns the timer and ends it with `stop`.
+ * every wake-up costs CPU time. If the node is in several meshes, these checks should therefore share one wake-up. To
+ * get there, the timers of all meshes but the first shift each check by up to 100 ms, until their checks coincide with
+ * those of the first mesh. `TransportPort` owns the timer and ends it with `stop`.
  */
 export class WakeTimer {
   readonly #wake: () => void;
   readonly #first: WakeTimer | undefined;
   /**
-   * The timer is created in this async context. A call of the user's program can cause the timer to be set, and the
-   * timer must not inherit that call's context.
+   * Runs a function in the async context in which this object was created. `#timer` is always set in that context.
+   * Otherwise it could inherit the context of the user's program, because the program's API calls can cause the timer
+   * to be set.
    */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   #timer: NodeJS.Timeout | undefined;
   #armedForMs = Number.POSITIVE_INFINITY;
   /**
-   * The wake-up time that the protocol requested. `#armedForMs` is later if the timer was postponed to coincide with
-   * another mesh's timer.
+   * The wake-up time that the membership protocol requested. The timer actually fires at `#armedForMs`, which is later
+   * if it was postponed to coincide with another mesh's timer.
    */
   #askedForMs = Number.POSITIVE_INFINITY;
   #isStopped = false;
 
-  /** `first` is the timer of the node's first mesh, with which this timer aligns its checks. */
+  /**
+   * If the node is in several meshes, `first` is the timer of its first mesh. This timer shifts its periodic wake-ups
+   * until they coincide with those of `first`.
+   */
   constructor(wake: () => void, first?: WakeTimer) {
     this.#wake = wake;
     this.#first = first;
   }
 
   /**
-   * Arms the timer for `atMs`. If the timer is already armed for an earlier time, nothing changes, because the protocol
-   * sets the timer again after each wake-up.
+   * Arms the timer for `atMs`. If the timer is already armed for an earlier time, nothing changes. `atMs` is not
+   * missed, because the membership protocol sets the timer again after each wake-up.
    */
   set(atMs: number): void {
     if (this.#isStopped || atMs >= this.#armedForMs || atMs === this.#askedForMs) return;
@@ -208,8 +212,9 @@ export class WakeTimer {
   }
 
   /**
-   * Postpones this mesh's routine liveness check a little, so that it gradually coincides with the check of the node's
-   * first mesh. `atMs` is treated as a routine check if it is one second away. Any other time is returned unchanged.
+   * Returns when to wake up for the requested time `atMs`. If `atMs` is one second from now, it is taken to be the
+   * routine check of this mesh's neighbours. That check is postponed a little, so that it gradually coincides with the
+   * same check in the node's first mesh. Any other time is returned unchanged.
    */
   #meeting(atMs: number, nowMs: number): number {
     const firstMs = this.#first === undefined ? Number.POSITIVE_INFINITY : this.#first.#armedForMs;

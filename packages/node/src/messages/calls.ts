@@ -1,7 +1,7 @@
 /**
- * Calls nodes whose ids are known. This class checks the arguments, opens the client's span, sends the trace context,
- * and turns failed outcomes into typed errors. The client's and the server's span belong to one trace, even across
- * processes and meshes.
+ * Calls other nodes by their ids. This class checks the arguments, opens the caller's tracing span, sends the trace
+ * context, and turns failures into typed errors. The spans of the caller and of the called node belong to one trace,
+ * even across processes and meshes.
  */
 
 import { readersOf } from "@meshwork/events/values";
@@ -62,7 +62,10 @@ export class Calls {
     return this.#requests.refused;
   }
 
-  /** Forgets the one-way stream to a lost peer. Request streams notice the loss themselves. */
+  /**
+   * Forgets the stream on which this node sent one-way messages to a peer that is now lost. Streams that carry requests
+   * notice the loss themselves.
+   */
   peerLost(peerId: string): void {
     this.#messages.peerLost(peerId);
   }

@@ -42,7 +42,7 @@ export interface HandlerCall {
   /** Monotonic time of the caller's deadline. */
   readonly deadlineAtMs: number;
   readonly expectsReply: boolean;
-  /** How long the message waited for a handler slot. Absent if it did not wait. */
+  /** How long the call waited in a queue because too many handlers were running. Absent if it did not wait. */
   readonly queuedMs?: number;
 }
 
@@ -67,8 +67,9 @@ export class HandlerRunner {
   }
 
   /**
-   * Runs the handler, and calls `onOutcome` when it has settled or is abandoned. The span ends after `onOutcome`, so
-   * that ending it does not delay the reply.
+   * Runs the handler of a call inside a trace span. Calls `onOutcome` when the handler has returned or thrown, or when
+   * the node stops waiting for it. The span ends only after `onOutcome`, so that ending the span does not delay the
+   * reply.
    */
   run(call: HandlerCall, onOutcome: (outcome: ReplyOutcome) => void = () => {}): void {
     const { telemetry } = this.#options;
@@ -88,7 +89,8 @@ export class HandlerRunner {
     const busy = BusyTime.during(span);
     const isLong = deadlineAtMs - performance.now() >= HELD_FROM_MS;
     const release = isLong ? this.#options.transport.hold(peerId, "request") : undefined;
-    // An unsampled trace reuses the caller's span, and needs no new context.
+    // If the trace is not sampled, `startSpan` has returned the caller's span instead of a new one. The context
+    // `parent` already holds that span, so no new context is needed.
     const active = trace.getSpan(parent) === span ? parent : trace.setSpan(parent, span);
     const handled = inOwnScope(() => context.with(active, () => this.#handle(call, from)));
     run.whenOver(handled, (settled) => {
@@ -164,10 +166,11 @@ export class HandlerRunner {
 
 /**
  * The request object that a handler receives. Its `signal` is created only when the handler reads it, because creating
- * a signal takes longer than all other fields together.
+ * a signal takes longer than creating all other fields together.
  *
- * All requests share one getter function for `signal`, because creating a new getter for each request would take a
- * tenth of a request's time. The getter is an own property, so that a copy such as `{ ...request }` has a signal too.
+ * All requests share one getter function for `signal`, because creating a new getter each time would make a request
+ * about 10 % slower. The getter is defined on each object instead of on the prototype, so that a copy such as `{
+ * ...request }` has a signal too.
  */
 class IncomingCall implements IncomingRequest {
   readonly operation: string;
@@ -204,8 +207,8 @@ class IncomingCall implements IncomingRequest {
 }
 
 /**
- * Describes a caller from a linked mesh. The result has no `type`, because handlers use that field for access checks. A
- * guest's type cannot be trusted for that, because the linked mesh's authority can give its nodes any type.
+ * Describes a caller from a linked mesh. Handlers use a caller's `type` for access checks, but a guest's type cannot be
+ * trusted: the linked mesh's authority can give its nodes any type. The result therefore has no `type`.
  */
 function guestCaller(id: string, guest: LinkedPeer, hello: Hello | undefined): IncomingRequest["from"] {
   const { mesh } = guest;
@@ -214,8 +217,9 @@ function guestCaller(id: string, guest: LinkedPeer, hello: Hello | undefined): I
 }
 
 /**
- * Hides the text of this node's errors from a guest. The guest sees the text only if the handler never started, or if a
- * program's own handler refused the call or reported an overload.
+ * Hides the text of this node's errors from a guest. There are two exceptions. The guest sees the text if the handler
+ * never started. It also sees the text if a handler of the application, as opposed to a built-in handler, refused the
+ * call or reported an overload.
  */
 function toldToGuest(operation: string, outcome: ReplyOutcome): ReplyOutcome {
   const { outcome: kind, notStarted = false } = outcome;
@@ -237,7 +241,7 @@ function outcomeOf(node: string, { message, run, expectsReply }: HandlerCall, re
 /** Warns if a handler returns `{ body }` with further fields, which are silently dropped from the reply. */
 function warnOfDropped(node: string, operation: string, returned: unknown): void {
   if (typeof returned !== "object" || returned === null || !("body" in returned)) return;
-  // This check also recognises plain objects from other JavaScript realms.
+  // This check also recognises plain objects that were created in another JavaScript context (`node:vm`).
   const prototype: unknown = Object.getPrototypeOf(returned);
   const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
   const others = isPlain ? Object.keys(returned) : [];

@@ -21,8 +21,8 @@ export class Handlers<H> {
   }
 
   /**
-   * Names that start with `mesh.` are reserved for the node itself, so `mayBeReserved` is false for a program's
-   * handlers.
+   * Registers a handler, and returns a function that removes it. Operations that start with `mesh.` are reserved for
+   * meshwork itself. For an application's handler, pass `mayBeReserved` as false, so that such operations are refused.
    */
   register(operation: string, handler: H, mayBeReserved = true): () => void {
     checkOperation(operation);

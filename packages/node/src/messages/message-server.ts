@@ -38,8 +38,8 @@ export class MessageServer {
     // be released.
     send?.reset(0);
     // Limit the number of message streams per peer, because each stream can buffer one message that waits for a
-    // handler. A normal peer needs only one stream. Take the slot from the peer's overall share (`share.account`), not
-    // from the stream's share, because a buffered message can outlive its stream.
+    // handler. A normal peer needs only one stream. Reserve the slot from the peer's overall share (`share.account`),
+    // so that it stays reserved after the stream has closed. A buffered message may still be waiting then.
     const slot = share.account.tryHold("messageStreams");
     if (slot === undefined) return recv.stop(0);
     try {

@@ -67,7 +67,8 @@ describe.each(["another node", "itself"])("a node calls %s", (whom) => {
     await expect(answer(() => returned)).rejects.toMatchObject(failure);
   });
 
-  // The values are wrapped in functions, because the test runner itself fails on some of them.
+  // Each value to throw is wrapped in a function, because the test runner itself fails if it is given some of these
+  // values directly.
   test.each<[string, () => unknown, string]>([
     ["a text", () => "text", "text"],
     ["nothing", () => undefined, "undefined was thrown"],

@@ -118,7 +118,10 @@ export class RequestClient {
    * stream, so that later requests avoid an `await`.
    */
   readonly #shared = new Map<string, RequestStream | Promise<RequestStream>>();
-  /** Shared streams are opened in this context, so that they do not retain the first caller's AsyncLocalStorage. */
+  /**
+   * Runs a function in the async context in which this object was created. A stream that many requests share is opened
+   * this way, so that it does not retain the AsyncLocalStorage of its first request.
+   */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   /**
    * `#opening` counts the requests that wait for their stream to open, and `#pending` counts those that wait for a
@@ -139,8 +142,8 @@ export class RequestClient {
   }
 
   /**
-   * Resolves with the peer's reply, whatever its outcome is.
-   * Throws or rejects with MESH_E_TIMEOUT, MESH_E_CANCELLED, MESH_E_UNREACHABLE or MESH_E_OVERLOADED.
+   * Sends a request, and resolves with the peer's reply, even if the reply reports an error. Throws or rejects with
+   * MESH_E_TIMEOUT, MESH_E_CANCELLED, MESH_E_UNREACHABLE or MESH_E_OVERLOADED.
    */
   exchange(exchange: Exchange): Promise<ReplyFrame> {
     const deadline = deadlineOf(exchange);
@@ -184,11 +187,12 @@ export class RequestClient {
     opening.then((stream) => {
       if (this.#shared.get(peerId) === shared) this.#shared.set(peerId, stream);
       shared = stream;
-      // When the connection is being replaced, running requests finish on the old stream. The next request opens a new one.
+      // When the connection to the peer is being replaced, running requests finish on the old stream. The next request
+      // opens a new stream.
       stream.channel.onRetired(() => {
         forget();
-        // Retire the stream only in the next turn of the event loop, because the request for which it was opened may
-        // not have been sent yet.
+        // `retire` closes the stream as soon as no request is pending. Call it only in the next turn of the event loop,
+        // because the request for which the stream was opened may not have been sent yet.
         setImmediate(() => stream.retire());
       });
     }, forget);
@@ -259,7 +263,10 @@ interface Peer {
 class Uploads {
   readonly #peers = new Map<string, Peer>();
 
-  /** `turn` resolves when the request may be sent. `end` must be called in any case. */
+  /**
+   * Queues a large request. `turn` resolves when the request may be sent. Call `end` when the request is over, even if
+   * it was never sent.
+   */
   begin(peerId: string, bytes: number): { readonly turn: Promise<void>; readonly end: () => void } {
     const peer = this.#peers.get(peerId) ?? { bytes: 0, waiting: new Set(), started: new Set() };
     this.#peers.set(peerId, peer);
@@ -280,7 +287,10 @@ class Uploads {
   }
 }
 
-/** Starts waiting uploads in order of arrival, as long as they fit. */
+/**
+ * Starts the peer's queued large requests in order of arrival, as long as the bytes in flight stay within
+ * `MAX_UPLOAD_BYTES`.
+ */
 function startNext(peer: Peer): void {
   for (const upload of peer.waiting) {
     if (peer.bytes + upload.bytes > MAX_UPLOAD_BYTES) return;

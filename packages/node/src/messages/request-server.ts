@@ -73,7 +73,8 @@ export class RequestServer {
         const incoming = decodeRequestOrCancel(frame);
         if (incoming.kind === "request") {
           this.#answer(served, incoming.request);
-          // If the peer has used up its memory share, stop reading its requests until it has read its replies.
+          // Unsent replies count against the peer's memory share. If that share is used up, stop reading the peer's
+          // requests until the queued replies have been sent.
           if (send.queuedBytes > 0 && !peer.share.hasRoom("memory")) return send.drained();
           return served.runs.size < STARTED_AT_ONCE ? undefined : Promise.resolve();
         }

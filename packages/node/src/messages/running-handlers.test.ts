@@ -23,7 +23,7 @@ test("a peer has 1,024 places, and a message waits until one is free", async () 
   runs[0]?.end();
   runs[0]?.end();
   await vi.advanceTimersByTimeAsync(0);
-  // Two handlers waited for the slot, and only one gets it.
+  // One running handler has ended, so only one of the two waiting handlers can start.
   expect(place).toHaveBeenCalledTimes(1);
   expect(PEER.takenOf("requests")).toBe(1_024);
 });
@@ -55,7 +55,8 @@ test("a handler that never settles loses its place a minute after its caller sto
   await vi.advanceTimersByTimeAsync(60_000);
   expect(PEER.takenOf("requests")).toBe(0);
   expect(abandoned).toHaveBeenCalledTimes(1);
-  // A message has no deadline, so its handler may continue. Its signal still aborts when the node closes.
+  // Unlike a request, a one-way message has no deadline, so its handler may continue. The handler's signal still aborts
+  // when the node closes.
   expect([running.size, message.signal.aborted]).toEqual([1, false]);
   const drained = running.drain(1_000);
   await vi.advanceTimersByTimeAsync(1_000);

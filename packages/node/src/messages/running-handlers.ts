@@ -1,15 +1,15 @@
 /**
- * Tracks running handlers, with their limits and signals. Requests and one-way messages each have their own instance,
- * so that a burst of messages does not block requests.
+ * Tracks running handlers, with their limits and abort signals. A node has one tracker for requests and another for
+ * one-way messages, so that a burst of messages does not block requests.
  *
  * Each peer has a limited number of slots, and each handler that runs for the peer occupies one. The slot is freed when
  * the handler settles, or a minute after its caller stopped waiting. Handlers that never settle therefore cannot block
  * the peer permanently.
  *
- * A long body counts towards the peer's memory share while its handler has a slot. The bodies of a thousand handlers
- * would otherwise fill the memory.
+ * A large request body counts towards the peer's memory share while its handler has a slot. The requests of a thousand
+ * handlers could otherwise fill the memory.
  *
- * The node owns both instances, and ends all runs with `drain`.
+ * When the node closes, it calls `drain` on both trackers to finish or abort the remaining handlers.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { isThenable, MeshError, POOLS, type Share } from "@meshwork/protocol";
@@ -17,8 +17,9 @@ import { type Linked, LinkedList } from "../limits/linked-list.js";
 import { type Limit, SharedTimer } from "../timers/shared-timer.js";
 
 /**
- * The maximum number of running handlers that are tracked. This includes overdue handlers that no longer count towards
- * their peer's limit. Above this number, the node stops waiting for the oldest handler.
+ * The maximum number of running handlers that are tracked. Above this number, the node stops waiting for the oldest
+ * handler. The count includes handlers whose callers stopped waiting over a minute ago, although these handlers no
+ * longer count towards their peer's limit.
  */
 const MAX_RUNS = 2 * POOLS.requests.total;
 /**
@@ -34,8 +35,8 @@ export class RunningHandlers {
   readonly #runs = new LinkedList<HandlerRun>();
   readonly #limits = new SharedTimer();
   /**
-   * Signals are aborted in this context, so that their listeners do not inherit the async context of the call to
-   * `close`.
+   * Runs a function in the async context in which this object was created. The handlers' signals are aborted through
+   * it, so that abort listeners do not inherit the async context of the call to `close`.
    */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   readonly #waiting = new Set<() => void>();
@@ -78,8 +79,8 @@ export class RunningHandlers {
         this.#retry ??= setTimeout(() => this.#wake(), RETRY_MS).unref();
       });
     }
-    // Take the slot in the same turn as the check above. After another `await`, a different waiting caller could have
-    // taken it.
+    // The loop above has waited until the peer may start another handler. Start it without a further `await`, during
+    // which another waiting caller could take the free slot.
     return this.#closing ? undefined : this.start(peer, deadlineMs, bodyBytes);
   }
 
@@ -144,7 +145,7 @@ export class RunningHandlers {
 
 interface RunOwner {
   readonly limits: SharedTimer;
-  /** Releases the run's slot. */
+  /** Stops counting this handler and its request body against the peer's limits. */
   readonly leave: () => void;
   readonly end: () => void;
 }
@@ -186,7 +187,7 @@ export class HandlerRun implements Linked<HandlerRun> {
     return this.#controller.signal;
   }
 
-  /** Why the run was aborted, or undefined if it was not. */
+  /** Why the handler's signal was aborted, or undefined if it was not. */
   get abortReason(): MeshError | undefined {
     return this.#abortReason;
   }
@@ -217,7 +218,10 @@ export class HandlerRun implements Linked<HandlerRun> {
     this.#controller?.abort(reason);
   }
 
-  /** Ends the run when the handler has settled or is abandoned. */
+  /**
+   * Stops tracking the handler. Called when the handler's promise has settled, or when the node gives up waiting for
+   * it.
+   */
   end(): void {
     if (this.#ended) return;
     this.#ended = true;

@@ -1,11 +1,12 @@
 /**
- * A map for entries that live only for milliseconds and have ascending numbers as keys. Each entry occupies a slot of
- * an array, and later entries reuse that slot. If an older entry still occupies the slot, the new entry is stored in a
- * `Map` instead.
+ * A map for entries that live only for milliseconds and have ascending numbers as keys. Each entry is stored in an
+ * array, at the index `key % PLACES`. If an older entry still occupies that index, the new entry is stored in a `Map`
+ * instead.
  *
- * With only a `Map`, requests take 40 % more CPU time. V8 keeps replacing a `Map`'s hash table as entries come and go,
- * and each discarded table points to its successor. If a discarded table is in the old generation, all later tables and
- * their entries stay alive until the next major collection. A plain object is also slow when properties come and go.
+ * A node's requests take 40 % more CPU time if all entries are kept in a `Map`. V8 keeps replacing a `Map`'s hash table
+ * as entries come and go, and each discarded table points to its successor. Once a discarded table is in the garbage
+ * collector's old generation, it keeps all later tables and their entries alive until the next major collection. A
+ * plain object is also slow when properties come and go.
  */
 const PLACES = 256;
 

@@ -29,8 +29,8 @@ test.each([
   ],
   ["unknown", [["198.51.100.1:7000", A]]],
   ["unknown", []],
-  // Both members see the same public port, but they have the same IP address. The router might use another port for
-  // another destination address, so the kind of NAT stays unknown.
+  // Two members see this node at the same public port, but these two members share one IP address. The router might use
+  // another port for another destination address, so the kind of NAT stays unknown.
   [
     "unknown",
     [

@@ -101,7 +101,10 @@ export interface Sighting {
   readonly by: readonly string[];
 }
 
-/** `own` lists this machine's IP addresses. */
+/**
+ * Works out which kind of NAT this machine is behind, from the addresses at which members see it. `own` lists this
+ * machine's IP addresses.
+ */
 export function translationOf(
   sightings: readonly Sighting[],
   bound: readonly string[],
@@ -116,8 +119,8 @@ export function translationOf(
   const pairs = translated.flatMap((one, index) => translated.slice(index + 1).map((other) => [one, other] as const));
   const behindOneAddress = pairs.filter(([one, other]) => ipOf(one.seenAt) === ipOf(other.seenAt));
   if (behindOneAddress.some(([one, other]) => one.seenAt !== other.seenAt)) return "port-per-destination";
-  // Some routers use one public port per destination IP address. Equal ports therefore prove `same-port` only if the
-  // two members that saw them have different IP addresses.
+  // `same-port` means that the router uses one public port for all destinations. Some routers instead use one port per
+  // destination IP address. To rule that out, two members with different IP addresses must have seen the same port.
   return behindOneAddress.some(([one, other]) => !one.by.some((ip) => other.by.includes(ip))) ? "same-port" : "unknown";
 }
 
@@ -162,7 +165,8 @@ async function ask(endpoint: LinkEndpoint, id: string, addresses: readonly strin
     return { seenAt, roundTripMs: performance.now() - startMs, error: undefined };
   } catch (error) {
     const cause = error instanceof MeshError ? error.cause : error;
-    // Members of an open mesh refuse the protocol for guests. Such a refusal still proves that the member was reached.
+    // This check connects as a guest, and members of an open mesh refuse such connections. A refusal still proves that
+    // the member was reached.
     const isReached = cause instanceof LinkError && cause.code === "refused-alpn";
     if (!isReached) return failure(cause);
     return { seenAt: undefined, roundTripMs: performance.now() - startMs, error: undefined };

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ObservedAddresses } from "./observed-addresses.js";
 
-/** `answers` maps each peer to the address that it reports. */
+/** `answers` maps each peer to the address at which that peer claims to see this node. */
 function observer(answers, { seeds = [], own = [] } = {}) {
   const state = { peers: Object.keys(answers), answers, changes: 0, asked: [] };
   const observed = new ObservedAddresses({

@@ -73,7 +73,10 @@ export class ObservedAddresses {
     }
   }
 
-  /** Discards all reports and asks again. Call this when the node's own addresses have changed. */
+  /**
+   * Discards what peers have reported about this node's public address, and asks the peers again. Call this when the
+   * node's own addresses have changed.
+   */
   reset(): void {
     this.#round++;
     this.#asking.clear();

@@ -1,6 +1,6 @@
 /**
- * Tests that a node's relay admits clients by their membership in the node's own mesh, and not in an observed mesh. The
- * node belongs to the closed mesh `m`, and also observes an open mesh.
+ * Tests that a node's relay admits the members of the node's own mesh, and that being a member of an observed mesh is
+ * not enough. The node belongs to the closed mesh `m`, and also observes an open mesh.
  */
 import { once } from "node:events";
 import { createServer } from "node:net";

@@ -1,6 +1,6 @@
 /**
- * Starts this node's relay if the option `relay` is set. This file decides which clients the relay serves, which URL is
- * published, and which local URL the node itself uses.
+ * Starts this node's relay if the option `relay` is set. This file decides which peers may use the relay, under which
+ * URL the relay is published, and at which local URL this node reaches it.
  */
 import { isHostName, MeshError, relayUrl } from "@meshwork/protocol";
 import { splitAddress } from "../addresses/host-lookup.js";
@@ -29,7 +29,8 @@ export async function startOwnRelay(
   const { host, port } = splitAddress(network.relay);
   // The relay is imported lazily, because nodes without one need no HTTP server.
   const { startRelay } = await import("../relay/relay-server.js");
-  // Consult only this node's own mesh, because a peer that is revoked there may still belong to an observed mesh.
+  // Only this node's own mesh decides whether a peer may use the relay. A peer that is revoked there must be refused,
+  // even if it still belongs to a mesh that this node observes.
   const standingOf = (id: string): RelayStanding => {
     const admission = admissions.of(mesh);
     if (admission?.isRevoked(id) === true) return "refused";

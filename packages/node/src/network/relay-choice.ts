@@ -3,7 +3,7 @@
  * members' records. iroh measures the latency to these relays and picks a home relay, through which other nodes reach
  * this node. The node publishes the home relay's URL.
  *
- * `NodeNetwork` owns this object and calls `look` regularly.
+ * `NodeNetwork` owns this object, and regularly calls `look` to update the choice.
  */
 
 import { textOf } from "@meshwork/events/values";
@@ -12,7 +12,7 @@ import type { LinkNetwork } from "@meshwork/transport";
 import { log } from "../logging/log.js";
 import { RelayHealth } from "./relay-health.js";
 
-/** A node uses at most a home relay and two fallbacks. */
+/** A node uses at most three relays: its home relay, through which peers reach it, and two fallbacks. */
 const MAX_RELAYS = 3;
 
 export interface RelayChoiceOptions {
@@ -20,7 +20,10 @@ export interface RelayChoiceOptions {
   readonly network: LinkNetwork;
   /** The relays in the node's settings. If undefined, the node uses the relays of seeds and members. */
   readonly configured: readonly string[] | undefined;
-  /** Maps the published URL of each relay on this machine to the URL that this node uses for it. */
+  /**
+   * Returns the relays that run on this machine. Each key is a relay's URL as published to other nodes. The value is
+   * the URL at which this node itself reaches that relay.
+   */
   readonly own: () => ReadonlyMap<string, string>;
   readonly ofSeeds: () => readonly string[];
   /** Returns the relay in each live member's record. A relay appears once for each member that uses it. */
@@ -52,7 +55,10 @@ export class RelayChoice {
     return this.#home;
   }
 
-  /** False until iroh has chosen the home relay. */
+  /**
+   * False while iroh has yet to choose the relay through which peers reach this node (the home relay). True if the node
+   * uses no relay.
+   */
   get isSettled(): boolean {
     return this.#used === "" || this.#home !== undefined;
   }
@@ -67,8 +73,8 @@ export class RelayChoice {
   }
 
   /**
-   * Pings the relays in use, and moves away from silent relays. Call this when a member falls silent, because a relay
-   * may be the cause.
+   * Pings the relays in use, and stops using those that do not answer. Call this when a member stops answering, because
+   * a failed relay may be the cause.
    */
   check(): void {
     const { own, ofPeers, onSilent, network } = this.#options;
@@ -95,7 +101,8 @@ export class RelayChoice {
         log("warn", node, () => `the relays could not be set: ${textOf(error)}`);
       });
     }
-    // A node that serves a relay always uses it, so the URL can be published before iroh has chosen a home relay.
+    // The node publishes the URL of its home relay, through which peers reach it. Normally, iroh chooses that relay. A
+    // node that runs a relay itself always uses its own relay, so it need not wait for iroh's choice.
     const url = relays.length === 0 ? undefined : (network.homeRelay() ?? own().keys().next().value);
     const home = url === undefined ? undefined : relayUrl(url);
     if (home === this.#home) return;

@@ -1,6 +1,7 @@
 /**
- * Sends HTTP requests to relays and pkarr servers. This file does not use `fetch`, because these servers may have
- * certificates from a private CA, and `fetch` has no option to trust one.
+ * Sends HTTP requests to relays, and to the pkarr servers at which nodes publish their addresses. This file does not
+ * use `fetch`, because these servers may have certificates from a private CA, and `fetch` has no option to trust such a
+ * CA.
  *
  * Each request opens and closes its own connection.
  */
@@ -44,7 +45,7 @@ export async function requestWeb(url: string, request: WebRequest): Promise<WebA
 /** `authorities` replaces the CAs that Node.js trusts. */
 async function exchange(url: string, options: WebRequest, authorities?: readonly string[]): Promise<WebAnswer> {
   const { signal, maxBytes, body } = options;
-  // The modules are imported lazily, because most nodes need neither.
+  // Import `node:http` or `node:https` lazily, because most nodes need neither.
   const http = url.startsWith("https:") ? await import("node:https") : await import("node:http");
   return new Promise<WebAnswer>((resolve, reject) => {
     const request = http.request(url, {

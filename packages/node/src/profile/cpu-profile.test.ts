@@ -16,7 +16,10 @@ const recorded: CpuProfile = JSON.parse(
 
 type Tree = readonly [name: string, ...children: Tree[]];
 
-/** Numbers the call sites from 1 in the order in which they are written. Each entry of `samples` is one sample of 1,000 µs. */
+/**
+ * Builds a CPU profile from a call tree. The tree's calls get the ids 1, 2, 3… in depth-first order. Each entry of
+ * `samples` is the id of a call, and stands for 1,000 µs in that call.
+ */
 function profileOf(tree: Tree, samples: readonly number[], urls: Readonly<Record<string, string>> = {}): CpuProfile {
   const nodes: CpuProfile["nodes"][number][] = [];
   const add = ([functionName, ...children]: Tree): number => {

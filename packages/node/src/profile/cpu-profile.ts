@@ -154,8 +154,8 @@ export function unseenCpuShare(
   if (quiet.cpuMs <= 0 || quiet.durationMs <= 0 || durationMs <= 0) return null;
   const cpuCores = quiet.cpuMs / quiet.durationMs;
   const seenCores = (jsMs + gcMs) / durationMs;
-  // Clamp the result to the range from 0 to 1. Samples measure wall time, which includes the time that the main thread
-  // waited for a core. `seenCores` can therefore exceed the CPU use of the whole process.
+  // Clamp the result to the range from 0 to 1, because `seenCores` can exceed `cpuCores`. `seenCores` comes from the
+  // profiler's samples, which also count the time during which the main thread waited for a free core.
   return Math.min(1, Math.max(0, 1 - seenCores / cpuCores));
 }
 
@@ -200,7 +200,10 @@ interface Site {
   readonly profiler: boolean;
 }
 
-/** Returns all call sites below the root, each caller before its callees. A profile from a peer may contain cycles, so no site is visited twice. */
+/**
+ * Returns all call sites below the root of the profile's call tree, each caller before its callees. The walk skips call
+ * sites that it has already visited, because a profile from a peer may contain cycles.
+ */
 function walk(profile: CpuProfile): Site[] {
   const byId = new Map(profile.nodes.map((node) => [node.id, node]));
   const root = profile.nodes[0];

@@ -28,8 +28,9 @@ export interface ProfileOptions {
 }
 
 /**
- * `topic` is the id of the gossip swarm of the node's own mesh. `profiling` defaults to `mesh` for a node that listens
- * only on loopback, and to `off` otherwise.
+ * `topic` is the id of the gossip swarm of the node's own mesh. If `profiling` is `mesh`, the members and observers of
+ * that mesh may profile the node. The default is `mesh` for a node that listens only on loopback, and `off` for any
+ * other node.
  */
 export function profileHandler(
   node: MeshNode,
@@ -38,8 +39,8 @@ export function profileHandler(
   profiling?: NodeOptions["profiling"],
 ): Handler {
   return async ({ from, body, signal }) => {
-    // A node that listens on loopback may still be reachable from outside through a forwarded port, so its advertised
-    // addresses must be loopback addresses too.
+    // A node that listens on loopback may still be reachable from outside through a forwarded port. It therefore counts
+    // as local only if its advertised addresses are loopback addresses too.
     const isLocal = () => [...transport.boundAddresses(), ...node.addresses].every(isLoopback);
     if ((profiling ?? (isLocal() ? "mesh" : "off")) === "off")
       throw new MeshError("MESH_E_REFUSED", "profiling is disabled on this node (MESH_PROFILING)");

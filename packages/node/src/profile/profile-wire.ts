@@ -1,6 +1,7 @@
 /**
- * Encodes `mesh.profile`: the request is JSON and the reply is gzipped JSON. Both ends check the limits.
- * The profiled node refuses to send a profile that is too large. A reply that cannot be read counts as a protocol error of the sender.
+ * Encodes the operation `mesh.profile`, which asks a node for a CPU profile. The request is JSON, and the reply is
+ * gzipped JSON. Both nodes check the size limits. The profiled node refuses to send a profile that is too large. A
+ * reply that cannot be read counts as a protocol error of the profiled node.
  */
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";

@@ -1,13 +1,14 @@
 /**
- * CPU time and wake-ups of each thread of this process. A CPU profile shows only the main thread's
- * JavaScript. The network stack, V8's helper threads and the thread pool appear only here.
+ * Measures the CPU time and wake-ups of each thread of this process. A CPU profile shows only the main thread's
+ * JavaScript. The network stack, V8's helper threads and the thread pool appear only in these figures.
  *
  * - The figures come from /proc/self/task, so they exist only on Linux.
- * - CPU time comes from `schedstat` (ns), or from `stat` (user and system time in ticks of 10 ms) on kernels without it.
+ * - CPU time comes from `schedstat` (ns), or from `stat` (user and system time in ticks of 10 ms) on kernels without
+ *   it.
  * - A wake-up is a voluntary context switch: the thread slept until something happened.
  *
- * One reading of 11 threads takes 0.4 to 1.2 ms of CPU, and is done only around a profile.
- * `threadShares` returns at most `MAX_THREADS` rows, those with the most CPU time.
+ * Reading the figures of 11 threads takes 0.4 to 1.2 ms of CPU, and is done only before and after a CPU profile.
+ * `threadShares` returns the threads with the most CPU time, at most `MAX_THREADS` of them.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import type { ThreadShare } from "../api/profile-types.js";

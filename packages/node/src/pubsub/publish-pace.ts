@@ -7,8 +7,8 @@ import { MeshError } from "@meshwork/protocol";
 
 const BYTES_PER_MS = 4_096;
 /**
- * A publisher may send this many milliseconds' worth of bytes in one burst. That fills a quarter of a connection's send
- * queue.
+ * In one burst, a publisher may send as many bytes as its rate limit allows in this time. Such a burst fills a quarter
+ * of a connection's send queue.
  */
 const BURST_MS = 64;
 const MAX_WAIT_MS = 5_000;
@@ -17,7 +17,10 @@ export class PublishPace {
   /** The time by which all published bytes would be sent at the allowed rate. */
   #doneAtMs = 0;
 
-  /** Waits until `bytes` more may go out. Rejects with MESH_E_OVERLOADED if that takes longer than 5 s. */
+  /**
+   * Waits until the node's rate limit allows it to publish `bytes` more bytes. Rejects at once with MESH_E_OVERLOADED
+   * if earlier messages have already used up the next 5 s.
+   */
   async wait(bytes: number): Promise<void> {
     const nowMs = performance.now();
     const startMs = Math.max(this.#doneAtMs, nowMs - BURST_MS);

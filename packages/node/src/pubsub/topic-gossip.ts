@@ -13,11 +13,15 @@ import { type Hash, type Swarm, swarmOf } from "../config/meshes.js";
 import type { Directories } from "../directory/directories.js";
 import type { GossipDriver } from "../mesh/gossip-driver.js";
 
-/** How many subscribers a node keeps as fallback contacts, in case it loses its neighbours. */
+/**
+ * How many other subscribers of a topic a node remembers, so that it can rejoin the topic's swarm if it loses its
+ * neighbours.
+ */
 const MAX_CONTACTS = 16;
 /**
- * How long a request to become a subscriber's neighbour counts as pending. The request needs a dial and a round trip.
- * If the subscriber is not a neighbour after this time, gossip has chosen other neighbours.
+ * How long a request to become a subscriber's neighbour counts as pending. The time allows for a dial and a round trip.
+ * If the subscriber is still not a neighbour afterwards, this node assumes that the gossip protocol has chosen other
+ * neighbours.
  */
 const JOIN_MS = 5_000;
 
@@ -116,8 +120,8 @@ export class TopicGossip {
   }
 
   /**
-   * Asks the subscriber with the next higher id to become this node's neighbour, unless the last request already went
-   * to that subscriber.
+   * Asks the subscriber whose id comes next after this node's id to become this node's neighbour. The request is
+   * skipped if the previous request for this topic went to the same subscriber.
    */
   #meet(key: string): void {
     const { transport } = this.#options;

@@ -52,8 +52,8 @@ export const PUBLISH_OPERATION = "mesh.publish";
 const HANDOVER_MS = 1_500;
 const MAX_HANDOVERS = 4;
 /**
- * A subscriber that is about to become a gossip neighbour receives messages as direct requests. At most this many of
- * these requests may be in flight.
+ * While a subscriber is still becoming this node's gossip neighbour, this node sends it each published message in a
+ * direct request. At most this many of these requests may be in flight.
  */
 const MAX_PASSING = 256;
 const MAX_RECENT = 4_096;
@@ -80,7 +80,7 @@ interface Counts {
   readonly receivedRate: RateWindow;
 }
 
-/** This class identifies each topic by its key, "<mesh>/<topic>". */
+/** In this class, `key` is the string "<mesh>/<topic>", which identifies a topic. */
 export class Topics {
   readonly #options: TopicsOptions;
   readonly #gossip: TopicGossip;
@@ -204,8 +204,8 @@ export class Topics {
         await this.#handTo(entry, key, content);
         return;
       } catch (error) {
-        // A refusal is not a failure. The subscriber has just unsubscribed or is closing, which its record does not
-        // show yet.
+        // Do not count MESH_E_REFUSED as a failure. It means that the subscriber has just unsubscribed or is closing,
+        // and that its record in the directory does not show this yet.
         if (!(error instanceof MeshError && error.code === "MESH_E_REFUSED")) failure = error;
       }
     }
@@ -230,7 +230,10 @@ export class Topics {
     this.#inOwnContext(() => this.#handTo(next, key, content)).then(done, done);
   }
 
-  /** Broadcasts a message that another node has handed over, such as a publisher without a subscription. */
+  /**
+   * Broadcasts a message that another node has sent directly to this node. For example, a publisher that does not
+   * subscribe to the topic sends its messages this way.
+   */
   handedOver(body: Uint8Array): void {
     const { topic, content } = decodeHandover(body);
     const key = this.#keyOf(topic);
@@ -314,7 +317,10 @@ export class Topics {
   }
 }
 
-/** Returns undefined for a message from another implementation of iroh-gossip. */
+/**
+ * Decodes a published message. Returns undefined if the message is not in meshwork's format, because it comes from
+ * another implementation of iroh-gossip.
+ */
 function readPublished(content: Uint8Array): SignedPublished | undefined | "malformed" {
   try {
     return decodePublished(content);

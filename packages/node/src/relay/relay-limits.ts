@@ -10,7 +10,9 @@ export const DEFAULT_RELAY_LIMITS = {
    * the most unproven connections, and closes the oldest of these connections.
    */
   maxUnproven: 256,
-  /** The most clients that are not members, such as nodes that redeem a ticket. */
+  /**
+   * The maximum number of non-members that may use the relay at once. An example is a node that is redeeming a ticket.
+   */
   maxStrangers: 64,
   /** The rate limit and the burst size for a client that is not a member. */
   strangerBytesPerSecond: 64 << 10,
@@ -19,7 +21,7 @@ export const DEFAULT_RELAY_LIMITS = {
    * Frames for a client are dropped while more than this many bytes are queued for it. QUIC retransmits the lost data.
    */
   maxBufferedBytes: 1 << 20,
-  /** A client must prove its id within this time. */
+  /** A node that connects to the relay must prove within this time that it owns its id. */
   proofMs: 5_000,
   pingMs: 15_000,
   /** A client that is silent for this long is disconnected. */

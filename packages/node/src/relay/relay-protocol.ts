@@ -55,12 +55,15 @@ export function refusedFrame(reason: string): Buffer {
   return frame(FRAME.refused, Uint8Array.of(text.length), text);
 }
 
-/** The frame that tells a client that its id has connected again. It exists only in version 2 of the protocol. */
+/**
+ * The frame that tells a client that a new connection with the same node id has reached the relay. It exists only in
+ * version 2 of the relay protocol.
+ */
 export const REPLACED = frame(FRAME.status, Uint8Array.of(1));
 
 /**
- * Returns the id that the client proved, as 64 hex digits, or undefined if the frame is not a valid proof for this
- * challenge.
+ * A client proves its id by signing the relay's random `challenge`. Returns that id as 64 hex digits, or undefined if
+ * `message` is not a valid proof.
  */
 export function provenId(message: Buffer, challenge: Uint8Array): string | undefined {
   if (message[0] !== FRAME.proof || message.length !== PROOF_BYTES) return undefined;
@@ -76,9 +79,9 @@ export function provenId(message: Buffer, challenge: Uint8Array): string | undef
 }
 
 /**
- * Rewrites a frame in place for its destination, by replacing the destination's id with the source's id. Returns the
- * destination and the frame. Returns undefined if the frame carries no datagrams. Such a frame must not be forwarded,
- * because its receiver would disconnect from the relay.
+ * Prepares a client's frame for forwarding, by overwriting the destination's id in the frame with the sender's id.
+ * Returns the destination's id and the frame. Returns undefined if the frame carries no datagrams. Such a frame must
+ * not be forwarded, because iroh's client cannot read it and would disconnect from the relay.
  */
 export function forward(message: Buffer, source: Uint8Array) {
   const type = message[0];

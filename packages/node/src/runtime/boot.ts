@@ -66,15 +66,15 @@ export interface BootHooks {
   readonly env?: Environment;
   /** Whether to warn about unknown `MESH_*` variables. Only one of a launcher's processes needs to warn. */
   readonly reportsVariables?: boolean;
-  /** Runs inside the step's span, before the step's work. */
+  /** Called at the start of each boot step, inside the step's tracing span. */
   readonly onStep?: (step: BootStepName) => Promise<void> | void;
   /** Runs before the node creates a new identity. If the hook throws, no identity is created. */
   readonly onNewIdentity?: () => Promise<void>;
   /** Replaces the iroh endpoint, for a node on an in-process network. The endpoint must not accept any protocol yet. */
   readonly bindEndpoint?: (id: string) => LinkEndpoint;
   /**
-   * Returns the authority and this node's pass for each mesh. If this hook is set, tickets and stored passes are not
-   * used. Commands that join a mesh only briefly set it.
+   * Returns, for each mesh, the mesh's authority and this node's pass. If this hook is set, tickets and stored passes
+   * are not used. The hook is set by commands that join a mesh only briefly.
    */
   readonly follow?: (id: string) => ReadonlyMap<string, StoredMesh>;
 }
@@ -86,8 +86,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   const resolved = resolveOptions(options, env);
   checkLeafOptions(resolved);
   const { isLeaf, archive } = resolved;
-  // Open the archive's bucket only if this node keeps topics. Other nodes may share a keeper's environment variables,
-  // but lack permission to read the bucket's key file.
+  // Open the archive's bucket only if this node keeps topics. A node that keeps none may have the same environment
+  // variables as a keeper, but lack permission to read the file with the bucket's access key.
   const bucket = archive && resolved.keep.size > 0 ? openBucket(archive, resolved.dataDir) : undefined;
   let identify: (self?: { readonly id: string; readonly name: string }) => void = () => {};
   const identified = new Promise<Parameters<typeof identify>[0]>((resolve) => {
@@ -119,8 +119,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   try {
     const keyPath = resolved.secretKeyFile ?? join(resolved.dataDir, "identity.json");
     const minted = resolved.secretKeyFile === undefined && !isReadable(keyPath);
-    // Read `sockets.json` before taking the lock. If the disk is full, `takeLock` may turn that file into the lock
-    // file.
+    // Read the node's previous ports from `sockets.json` before locking the data directory. If the disk is too full for
+    // a new lock file, `sockets.json` may be reused as the lock file.
     const sockets = lastSockets(resolved.dataDir);
     const identity: Identity = await boot.step(
       minted ? SPAN.bootIdentityMinted : SPAN.bootIdentityLoaded,
@@ -174,7 +174,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
       const topics = swarmsOfMeshes(resolved.mesh, resolved.observe, hash);
       span.setAttributes({ [ATTR.topic]: topics.map((topic) => topic.topic).join(",") });
       const verifier = new Verifier();
-      // Enable the tickets' relays, because a node whose network blocks UDP can reach its issuer only through them.
+      // Enable the relays that this node's tickets name. If the node's network blocks UDP, the node can reach a
+      // ticket's issuer only through these relays.
       const ticketRelays = resolved.tickets.flatMap(({ seeds }) => seeds.flatMap(({ relay }) => relay ?? []));
       if (ticketRelays.length > 0 && !isLeaf) await endpoint.network?.setRelays([...new Set(ticketRelays)]);
       const ask: AskIssuer = (id, addresses, request, timeoutMs) =>
@@ -245,8 +246,9 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
           discovery,
           bucket,
           hash,
-          // If a host name resolves to several nodes, `answersAt` checks whether the wanted node is at a given address.
-          // That case cannot occur on an in-process network, so skip the check there.
+          // If a host name resolves to the addresses of several nodes, `answersAt` checks whether the wanted node is at
+          // a given address. Skip the check on an in-process network (`hooks.bindEndpoint`), where a name never
+          // resolves to several nodes.
           answersAt: async (id, address) =>
             hooks.bindEndpoint !== undefined || (await answersAt(id, address, resolved.bind)),
         });

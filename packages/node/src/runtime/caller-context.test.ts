@@ -122,7 +122,10 @@ test("signals do not abort in the context of the call that closes the node", asy
   expect(await seen).toBeUndefined();
 });
 
-/** Starts a node that records the parent of each span, as the program's own SDK would see it. */
+/**
+ * Starts a node and runs `work` on it. Returns the id of each span's parent, as a program's own OpenTelemetry SDK would
+ * see it.
+ */
 async function traced(work: (node: MeshNode) => Promise<void>): Promise<Map<string, string | undefined>> {
   const parents = new Map<string, string | undefined>();
   let count = 0;

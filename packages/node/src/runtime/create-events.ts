@@ -114,8 +114,8 @@ function networkOf(
     const limits = { signal: undefined, timeoutMs: OPENING_MS };
     const entry = await finder.find(id, { operation, ...limits });
     const stream = await streams.open(entry, operation, { body, isEndless: true, ...limits });
-    // Add an empty error listener, because an unhandled `error` event would end the process. The channel still reports
-    // the error to its caller.
+    // Add an empty error listener, because an unhandled `error` event would end the process. Code that uses the
+    // returned channel still receives the error.
     return channelOf(stream.on("error", () => {}));
   };
   return {
@@ -160,8 +160,8 @@ function accessOf({ identity, admissions, transport, topics }: NodeParts, links:
     isFromAuthority: (mesh, id) => admissions.isFromAuthority(mesh, id, transport.peer(id)?.hello),
     credentialOf: (mesh, id) => {
       if (id === identity.id) return admissions.passOf(mesh);
-      // Look for the pass first in the hello message that the peer sent when it connected. Some writers, such as
-      // guests, have no record in the directory.
+      // Look for the peer's pass in the hello message that the peer sent when it connected, and only then in the peer's
+      // record. Some writers, such as guests, have no record in the directory.
       const shown = transport.peer(id)?.hello?.credentials?.find((credential) => credential.mesh === mesh);
       return shown?.pass ?? links.member.directories.of(mesh)?.get(id)?.record.credential;
     },

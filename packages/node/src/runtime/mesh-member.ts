@@ -52,8 +52,8 @@ export class MeshMember {
   readonly admission: NodeAdmission;
   readonly network: NodeNetwork;
   /**
-   * The seeds through which this node joins. They come from its settings, its tickets, and the membership file of its
-   * last run.
+   * The seeds through which this node joins. They come from its settings, its tickets, and the members that it saved to
+   * disk during its last run.
    */
   readonly joinSeeds: readonly Seed[];
   /** The node's CPU and memory use. Undefined before the first sample, and if several nodes share the process. */
@@ -161,7 +161,7 @@ export class MeshMember {
     const { options, transport, admissions } = this.#parts;
     this.#startedAtMs = performance.now();
     this.#reports.published(this.network.addresses, this.network.relayUrl);
-    // The first record is sent as soon as the node has a neighbour.
+    // Create this node's first record. It is sent as soon as the node has a neighbour.
     this.#membership.tellAll({ kind: "boot" });
     if (!options.isLeaf) this.#seeds.start(this.joinSeeds);
     this.admission.start();
@@ -221,7 +221,8 @@ export class MeshMember {
 
   /**
    * Whether this node has learned who belongs to a mesh. Normally that is true once a member has sent the member list.
-   * A node without seeds assumes that it knows the mesh once discovery, if enabled, has had time to search.
+   * A node without seeds may be alone, so it does not wait for that list. It waits only until discovery, if enabled,
+   * has had time to search for members.
    */
   knows(mesh: string): boolean {
     const { transport, discovery } = this.#parts;

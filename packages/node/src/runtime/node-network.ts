@@ -31,8 +31,8 @@ const PING_OPERATION = "mesh.ping";
  */
 const LOOK_MS = 2_000;
 /**
- * The node polls for network changes at this shorter interval until it has a relay through which peers can reach it,
- * and knows its public address.
+ * At first, the node polls for network changes at this interval instead of `LOOK_MS`. It slows down once it knows its
+ * public address and has a relay through which peers can reach it.
  */
 const FIRST_LOOK_MS = 200;
 /** The timeout for pinging a relay. A relay that takes longer counts as not answering. */
@@ -46,8 +46,8 @@ export interface NetworkEvents {
   /** Called when the node's addresses or relay have changed, so that its record must be updated. */
   changed(): void;
   /**
-   * Like `changed`, but called when the machine has joined another network, or its host name resolves to another
-   * address.
+   * Called when the machine has joined another network, or its host name resolves to another address. The node's record
+   * must then be updated.
    */
   moved(): void;
 }
@@ -68,7 +68,10 @@ export class NodeNetwork {
   readonly #paths: PathWatch;
   #relays: RelayChoice | undefined;
   #ownRelay: OwnRelay | undefined;
-  /** The published addresses at the last poll. Undefined if the node's addresses cannot change. */
+  /**
+   * The addresses that the node was publishing when it last checked for network changes. Undefined if the node's
+   * addresses cannot change.
+   */
   #published: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -85,8 +88,8 @@ export class NodeNetwork {
       peers: () =>
         transport
           .peers()
-          // Skip peers that only make calls from another mesh, because they do not answer when this node asks them for
-          // its public address.
+          // Skip peers that only make calls from another mesh. They do not answer when asked at which address they see
+          // this node.
           .filter(({ hello, path }) => (hello?.topics.length ?? 0) > 0 && path?.kind === "direct")
           .map(({ id }) => ({ id, isSeed: seedIds.has(id) })),
       onChanged: () => {
@@ -98,7 +101,10 @@ export class NodeNetwork {
     this.#paths = new PathWatch(transport, neighbors, events.pathChanged);
   }
 
-  /** The addresses that the node publishes: its own addresses, and the public addresses that peers have reported. */
+  /**
+   * The addresses that the node publishes: its local or configured addresses, and the public addresses at which peers
+   * have seen it.
+   */
   get addresses(): readonly string[] {
     return [...new Set([...this.#own.list(), ...this.#observed.list()])].slice(0, MAX_ADDRESSES);
   }
@@ -168,8 +174,9 @@ export class NodeNetwork {
     const { network } = transport;
     // A leaf keeps no permanent connection to a relay, because that connection would cost 100 MB of traffic a month.
     if (network === undefined || options.isLeaf) return;
-    // Use a relay from a member's record only if the member's mesh is closed, unless `allowOpen` is set. Otherwise
-    // anybody could join an open mesh that this node observes, and thereby choose this node's relays.
+    // Members name their relays in their records. Use such a relay only if the member's mesh is closed, or if
+    // `allowOpen` is set. Without this check, anybody could choose this node's relays by joining an open mesh that this
+    // node observes.
     const mayUseRelaysOf = (name: string) => settings.allowOpen || admissions.modeOf(name) === "closed";
     this.#relays = new RelayChoice({
       node: name,
@@ -242,7 +249,10 @@ export class NodeNetwork {
     this.#relays?.check();
   }
 
-  /** Reports a change of network, and discards the public addresses that peers saw before. */
+  /**
+   * Reports that this machine has moved to another network. Discards the public addresses at which peers saw this node
+   * in the old network.
+   */
   #moved(): void {
     this.#events.moved();
     if (this.#relays !== undefined) this.#observed.reset();

@@ -145,7 +145,7 @@ export class NodeRuntime implements MeshNode {
   #isDrained = false;
   #resolveClosed: () => void = () => {};
 
-  /** Creates the parts in order, so that each depends only on earlier parts. */
+  /** Creates the node's components. Each component depends only on those that are created before it. */
   constructor(parts: NodeParts) {
     const { options, identity, transport, telemetry, topics, admissions, liveness, name } = parts;
     this.#parts = parts;
@@ -160,7 +160,7 @@ export class NodeRuntime implements MeshNode {
     });
     this.#stopLog = options.logger === undefined ? () => {} : logTo(options.logger, name);
 
-    // Create the membership components, and the client that calls other nodes by id.
+    // Create the membership components, and `Calls`, which sends requests to other nodes by their id.
     const metrics = callMetrics(telemetry);
     this.#calls = new Calls(transport, telemetry, metrics.request);
     this.#labels = new OwnLabels(options.tags);
@@ -244,8 +244,8 @@ export class NodeRuntime implements MeshNode {
   }
 
   /**
-   * Runs the fourth boot step. It registers all stream handlers before it joins the gossip, so that no stream arrives
-   * without a handler.
+   * Starts gossiping, which is the fourth step of a node's boot. This method first registers the handlers for all kinds
+   * of incoming streams, so that no stream arrives without a handler.
    */
   startGossip(): void {
     const { transport, options, topics } = this.#parts;
@@ -284,7 +284,7 @@ export class NodeRuntime implements MeshNode {
     this.#loadTimer = setInterval(() => this.#sampleLoad(), LOAD_SAMPLE_INTERVAL_MS).unref();
   }
 
-  /** Attaches a part, which then closes with this node. */
+  /** Registers a component that must be closed when this node closes. */
   attach(part: AttachedPart): void {
     this.#attached.push(part);
   }
@@ -310,7 +310,9 @@ export class NodeRuntime implements MeshNode {
     return this.#handlers.register(operation, handler, false);
   }
 
-  /** This method is not `async`, because the extra promise would take a thirtieth of a request's time. */
+  /**
+   * This method is not `async`, because `async` would create an extra promise, which makes a request about 3 % slower.
+   */
   request(target: Target, operation: string, body?: unknown, options?: RequestOptions): Promise<Reply> {
     if (this.#isDrained) return Promise.reject(new MeshError("MESH_E_CLOSED", this.name));
     return this.#requests.request(target, operation, body, options);
@@ -433,8 +435,9 @@ export class NodeRuntime implements MeshNode {
   }
 
   /**
-   * Returns a copy, because gossip changes its list of neighbours in place. A stats subscription compares each list
-   * with the previous list, and would see no change if both were the same array.
+   * Returns the ids of this node's neighbours. The array is a copy, because gossip changes its own array in place. The
+   * code that streams a node's stats compares each result with the previous one, and would see no change if both were
+   * the same array.
    */
   neighbors(mesh = this.mesh): readonly string[] {
     return [...this.#member.neighbors(mesh)];
@@ -490,9 +493,9 @@ export class NodeRuntime implements MeshNode {
   async #close(reason: string, drainMs: number): Promise<void> {
     const { telemetry, transport, identity, spool } = this.#parts;
     const startedAtMs = performance.now();
-    // First let the groups and the attached components, such as the HTTP server, finish their work in progress. The
-    // components close only afterwards, because an external worker still needs its server in order to confirm a running
-    // job.
+    // First let this node's group workers and its attached components, such as the HTTP server, finish their work in
+    // progress. Close the components only afterwards, because a client that works in a group needs the server in order
+    // to confirm its running job.
     if (this.#attached.length > 0)
       await allSettled([
         this.events.groups.close(drainMs),
@@ -518,8 +521,8 @@ export class NodeRuntime implements MeshNode {
       this.#topics.stop();
       await this.events.close();
       this.#parts.bucket?.close();
-      // Disconnect a leaf only after the logs are closed, because closing them may need a connection to a keeper of the
-      // roster.
+      // If this node is a leaf, disconnect it only now. `events.close()` above needs a connection to tell a keeper of
+      // the roster that this node is stopping.
       this.#leaf?.stop();
       this.#statsServer.stop();
       this.#member.stop();
@@ -532,8 +535,8 @@ export class NodeRuntime implements MeshNode {
     await attachedClosed;
     identity.release();
     this.#stopLog();
-    // Reject waiting calls such as `joined` only now, when all else is closed. An unhandled rejection ends the process,
-    // and would otherwise cut the shutdown short.
+    // Reject waiting calls such as `node.joined()` only now, when all else is closed. If the program does not handle
+    // such a rejection, the process ends. An earlier rejection could therefore cut the shutdown short.
     for (const end of [...this.#onClosing]) end();
     this.#resolveClosed();
   }

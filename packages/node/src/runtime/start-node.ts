@@ -35,10 +35,10 @@ let removeHandler: (() => void) | undefined;
 let uses = 0;
 
 /**
- * Closes the node on SIGTERM or SIGINT, or when the terminal is closed, and then ends the process. A second signal ends it at once.
- * With several nodes in one process, call it for each of them: the process ends when all have closed.
- * Under `nohup` the node keeps running when the terminal is closed.
- * Returns a function that removes the signal handlers.
+ * Closes the node on SIGTERM or SIGINT, or when the terminal is closed, and then ends the process. A second signal ends
+ * the process at once. If a process has several nodes, call this function for each node. The process then ends when all
+ * of them have closed. Under `nohup` the node keeps running when the terminal is closed. Returns a function that
+ * removes the signal handlers.
  */
 export function stopOnSignals(node: MeshNode): () => void {
   stoppable.add(node);

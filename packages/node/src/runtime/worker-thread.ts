@@ -1,7 +1,8 @@
 /**
  * Supports nodes in worker threads. When a thread exits by itself, this module releases the locks on the data
  * directories of the thread's nodes. The locks would otherwise stay valid as long as the process lives. No cleanup can
- * run if the thread is terminated from outside. In that case, the npm package `@number0/iroh` even aborts the process.
+ * run if the thread is terminated from outside. If such a thread uses iroh's npm package (`@number0/iroh`) instead of
+ * the native library, the whole process even aborts.
  */
 import { isMainThread } from "node:worker_threads";
 import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
@@ -13,8 +14,8 @@ const identities = new Set<Identity>();
 let isWatching = false;
 
 /**
- * Warns if a worker thread uses iroh's npm package instead of the native library. Only the native library lets the
- * process survive the thread's termination.
+ * Warns if a worker thread uses iroh's npm package instead of the native library. With the npm package, terminating the
+ * thread aborts the whole process.
  */
 export function warnInWorkerThread(binding: LinkEndpoint["binding"]): void {
   if (isMainThread || binding !== "npm") return;

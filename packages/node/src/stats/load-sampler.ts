@@ -9,7 +9,10 @@ import { orLastKnown } from "../values/last-known.js";
 const MIN_WINDOW_MS = 1_000;
 
 export interface ProcessLoad {
-  /** Cores used on average over at least the last second. The window is shorter only right after the start. */
+  /**
+   * The number of CPU cores that the process uses, averaged over at least the last second. Right after sampling has
+   * started, the average covers a shorter time.
+   */
   readonly cpuUsedCores: number;
   readonly rssBytes: number;
 }

@@ -39,8 +39,8 @@ export class LoopDelay {
   }
 
   /**
-   * Returns the event loop's delay since the last call, or undefined if nothing was measured. After a delay of a second
-   * or more, the calls of the next four seconds return that delay again, unless they measure another such delay.
+   * Returns the event loop's delay since the last call, or undefined if nothing was measured. A long delay, of a second
+   * or more, is also returned by all calls in the next four seconds, unless a newer long delay replaces it.
    */
   take(): LoopFigures | undefined {
     const figures = this.#measure();
@@ -65,7 +65,8 @@ export class LoopDelay {
     // would be with one sample for each timer tick that the stall prevented. That value is the stall's length minus 1 %
     // of the measuring period.
     const longestMs = Math.max(msOf(histogram.max), openMs) - passedMs / 100;
-    // The histogram records the whole time between two ticks. Only the part above the resolution is delay.
+    // The histogram records the whole time between two ticks of a timer. Subtract the timer's interval,
+    // `RESOLUTION_MS`, to get the delay.
     const p99Ms = Math.max(0, Math.max(msOf(histogram.percentile(99)), longestMs) - RESOLUTION_MS);
     histogram.reset();
     [this.#sinceMs, this.#times] = [nowMs, times];

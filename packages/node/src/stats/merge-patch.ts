@@ -22,7 +22,10 @@ export function createMergePatch(before: JsonObject, after: JsonObject): JsonObj
   return Object.fromEntries(changed);
 }
 
-/** The result is built from entries, so that `__proto__` is a key like any other. */
+/**
+ * Returns a patched copy of `target`. The copy is built with `Object.fromEntries`, which treats `__proto__` like any
+ * other key.
+ */
 export function applyMergePatch(target: JsonObject, patch: JsonObject): JsonObject {
   const merged = new Map(Object.entries(target));
   for (const [key, value] of Object.entries(patch)) {

@@ -1,7 +1,8 @@
 /**
  * Collects a node's statistics directly from its counters. The console, `mesh describe` and the benchmarks all get
- * their figures from here. The event-loop delay is measured separately for stats subscribers and for metrics, because
- * their intervals differ. Each measurement runs only while it has a reader.
+ * their figures from here. The event-loop delay is measured twice: for peers that subscribe to the statistics, and for
+ * the OpenTelemetry metrics. The two need their own measurements, because they are reported at different intervals.
+ * Each measurement runs only while its results are used.
  */
 import type { Telemetry } from "@meshwork/telemetry";
 import type { Transport, TransportCounters } from "@meshwork/transport";
@@ -12,7 +13,7 @@ import { LoadSampler, type ProcessLoad } from "./load-sampler.js";
 import { LoopDelay, type LoopFigures } from "./loop-delay.js";
 import { RateWindow } from "./rate-window.js";
 
-/** How long the event loop is still measured after the last subscriber has gone. */
+/** How long the node keeps measuring its event loop's delay after the last subscriber to its statistics has gone. */
 const UNWATCHED_MS = 30_000;
 
 /** The figures that the node's other components contribute to its stats. */
@@ -63,9 +64,9 @@ export class NodeStatsSource {
   }
 
   /**
-   * Starts or stops measuring the event loop's delay for stats subscribers. The measurement continues for
-   * `UNWATCHED_MS` after the last subscriber has gone. A long stall disconnects the subscribers, and they should still
-   * learn of that stall when they return.
+   * Starts or stops measuring the event loop's delay for the peers that subscribe to this node's statistics. The
+   * measurement continues for `UNWATCHED_MS` after the last subscriber has gone. The reason is that a long stall of the
+   * event loop disconnects the subscribers, who should still learn of that stall when they return.
    */
   watched(watched: boolean): void {
     clearTimeout(this.#unwatched);

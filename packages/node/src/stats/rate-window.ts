@@ -1,7 +1,7 @@
 /**
- * Computes frames per minute from a growing total. The rate covers the last 60 s, or the uptime if that is shorter. The
- * total is sampled only when somebody reads the node's statistics, and at most 13 samples are kept. If nobody has read
- * them for more than a minute, the rate covers that longer time.
+ * Computes frames per minute from a counter of frames. The rate normally covers the last 60 s, or the node's uptime if
+ * that is shorter. The counter is sampled only when somebody reads the node's statistics, and at most 13 samples are
+ * kept. If the last sample is more than a minute old, the rate covers the whole time since that sample.
  */
 export class RateWindow {
   readonly #windowMs: number;

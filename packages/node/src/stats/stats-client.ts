@@ -37,7 +37,10 @@ export function watchStats(
   });
   signal?.addEventListener("abort", onAbort, { once: true });
   if (signal?.aborted) channel.end();
-  /** Runs one subscription. Returns true if its connection was replaced, so that the caller subscribes again. */
+  /**
+   * Subscribes to a peer's statistics, and receives them until the stream ends. Returns true if a new connection to the
+   * peer has replaced the old one. The caller must then subscribe again.
+   */
   const subscribe = async () => {
     const stream = await transport.openBi(id, StreamTag.stats);
     const release = transport.hold(id, "stats");
@@ -64,7 +67,8 @@ export function watchStats(
     try {
       while (await subscribe());
     } catch {
-      // The peer disconnected or the reader stopped. In both cases the loop simply ends.
+      // The peer has disconnected, or the program has stopped iterating over the peer's statistics. In both cases the
+      // iteration ends without an error.
     } finally {
       channel.end();
     }

@@ -1,9 +1,12 @@
 /**
- * Encodes the JSON frames of a stats stream (tag 0x04). The subscriber says how often it wants the node's statistics,
- * and whether it accepts patches. The node's first frame holds all statistics. If the subscriber accepts patches, later
- * frames hold only the changes, and are about a seventh of the size. That matters, because statistics make up most of
- * the traffic of a node that observes many nodes. The decoder recognises a full frame by the node's `id`. A patch never
- * contains the id, because the id does not change.
+ * Encodes the JSON frames with which a node streams its statistics to a subscriber. Such a stream begins with the byte
+ * 0x04. The subscriber says how often it wants the statistics, and whether it accepts patches, which are frames that
+ * hold only the changes.
+ *
+ * The node's first frame holds all statistics. If the subscriber accepts patches, later frames are patches, which have
+ * about a seventh of that size. The saving matters, because statistics make up most of the traffic of a node that
+ * observes many nodes. The decoder recognises a full frame by its field `id`. A patch never contains that field,
+ * because a node's id does not change.
  */
 
 import type { NodeStats } from "../api/types.js";
@@ -13,9 +16,9 @@ const MIN_INTERVAL_MS = 250;
 const MAX_INTERVAL_MS = 60_000;
 const MAX_SUBSCRIPTION_BYTES = 256;
 /**
- * The maximum total size of the patches that may follow a frame with all statistics. At this limit, the sender sends
- * all statistics again. The reader rejects patches beyond the limit, because they could make its copy of the statistics
- * grow for ever.
+ * A node sends its full statistics once, and then patches with only the changes. Before the patches exceed this total
+ * size, it sends the full statistics again. The subscriber rejects patches beyond this size, because they could make
+ * its copy of the statistics grow for ever.
  */
 const MAX_PATCHED_BYTES = 64 * 1024;
 
@@ -32,7 +35,10 @@ export function encodeSubscription(subscription: Subscription): Uint8Array {
   return encoder.encode(JSON.stringify(subscription));
 }
 
-/** Throws if the frame is not a subscription. The interval is clamped to the allowed range. */
+/**
+ * Decodes a request to subscribe to a node's statistics, and throws if the frame is invalid. The requested time between
+ * updates is clamped to between 250 ms and 60 s.
+ */
 export function decodeSubscription(frame: Uint8Array | null): Subscription {
   if (frame === null || frame.byteLength > MAX_SUBSCRIPTION_BYTES) throw new Error("the frame is not a subscription");
   const { intervalMs, patches } = JSON.parse(decoder.decode(frame)) as { intervalMs?: unknown; patches?: unknown };
@@ -40,7 +46,10 @@ export function decodeSubscription(frame: Uint8Array | null): Subscription {
   return { intervalMs: Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, intervalMs)), patches: patches === true };
 }
 
-/** Encodes a node's statistics for one subscriber that accepts patches. */
+/**
+ * Encodes a node's statistics for one subscriber. Most frames are patches, which hold only the changes since the
+ * previous frame. The subscriber must have asked for patches.
+ */
 export class StatsEncoder {
   #last: JsonObject | undefined;
   #patchedBytes = 0;
@@ -67,8 +76,9 @@ export class StatsDecoder {
   #patchedBytes = 0;
 
   /**
-   * Throws if a frame is not an object, if a patch arrives before the first full frame, or if the patches exceed
-   * `MAX_PATCHED_BYTES`.
+   * Decodes a frame, which holds either the full statistics or a patch with their changes. Throws if the frame is not a
+   * JSON object, or if a patch arrives before the first full frame. Also throws if the patches since the last full
+   * frame exceed `MAX_PATCHED_BYTES`.
    */
   decode(frame: Uint8Array): NodeStats {
     const figures: unknown = JSON.parse(decoder.decode(frame));

@@ -64,7 +64,7 @@ export class StatsServer {
       this.#subscribers.add(timer);
       push();
       while ((await stream.recv.next()) !== null) {
-        // No further frames are expected. The subscriber ends the stream to unsubscribe.
+        // Ignore any further frames. This loop only waits until the subscriber unsubscribes by ending the stream.
       }
       await send.finish();
     } catch {

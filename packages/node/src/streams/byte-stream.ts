@@ -28,8 +28,9 @@ const FRAME_BYTES = 64 * 1024 - 4;
 /** How many bytes may be buffered in each direction before back-pressure applies. */
 export const BUFFER_BYTES = 512 * 1024;
 /**
- * Chunks up to this size may bypass the buffers of the Node.js Duplex, because the Duplex's overhead would be most of
- * their cost. Longer chunks go through those buffers, where they benefit from being joined.
+ * Chunks up to this size may bypass the buffers of the Node.js Duplex. For such short chunks, the Duplex's overhead
+ * would take most of the processing time. Longer chunks go through the buffers, so that several chunks can be handled
+ * together.
  */
 const SHORT_BYTES = 4 * 1024;
 /**
@@ -68,13 +69,16 @@ export class ByteStream extends Duplex {
    */
   readonly #reading: Promise<void>;
   readonly #sources: Sources;
-  /** Controls the handler's signal, which aborts when the stream breaks or its node closes. */
+  /**
+   * Controls the abort signal that the stream's handler gets. The signal aborts when the stream breaks or this node
+   * closes.
+   */
   readonly interruption = new AbortController();
   sentBytes = 0;
   receivedBytes = 0;
   /**
-   * A fast path that receives short chunks while the read buffer is empty. If it returns false, the chunk goes into
-   * that buffer.
+   * Code that reads the stream can set this callback as a fast path. While the read buffer is empty, each short chunk
+   * that arrives is passed to the callback. If the callback returns false, the chunk goes into the read buffer.
    */
   takeShort: (chunk: Buffer) => boolean = () => false;
   #isControlNext = false;
@@ -112,8 +116,8 @@ export class ByteStream extends Duplex {
     let quiet: NodeJS.Timeout | undefined;
     const end = () => {
       if (this.#sources.isFeeding || this.writableLength > 0 || this.writableEnded) return;
-      // If the program has written data without calling `end`, destroy the stream, so that the peer does not mistake
-      // the data for complete.
+      // End the stream normally if the program has written nothing. If the program has written data without calling
+      // `end`, destroy the stream, so that the peer does not assume that the data is complete.
       if (this.sentBytes === 0) this.end();
       else this.destroy();
     };
@@ -122,8 +126,8 @@ export class ByteStream extends Duplex {
       clearTimeout(quiet);
       quiet = setTimeout(end, QUIET_MS).unref();
     };
-    // When the whole answer has been read, close this side. If there is a `drain` listener, the program may still be
-    // writing from a loop or a `pipeline`, so wait until the writes stop.
+    // When the program has read the peer's whole answer, close this side of the stream. A `drain` listener suggests
+    // that the program is still writing, from a loop or a `pipeline`. In that case, wait until the writes stop.
     this.once("end", () => {
       if (this.listenerCount("drain") > 0) this.#onWritten();
       else end();
@@ -134,8 +138,8 @@ export class ByteStream extends Duplex {
 
   /**
    * Ignores further errors once the program is done with the stream. The program is done if it has ended its side, and
-   * has either read the whole answer or never started reading. By then, `pipeline` and `for await` have removed their
-   * error listeners, so a late failure of the peer would crash the process.
+   * has either read the whole answer or never started reading. At that point, `pipeline` and `for await` have removed
+   * their error listeners. If the peer then failed, the unhandled `error` event would crash the process.
    */
   #ignoreLaterErrors(): void {
     const isUnread = this.readableFlowing === null && this.listenerCount("readable") === 0;
@@ -181,8 +185,9 @@ export class ByteStream extends Duplex {
       return undefined;
     }
     if (this.push(this.#tinyBytes === 0 ? chunk : this.#joined(chunk))) return undefined;
-    // The read buffer is full, so reading pauses. If the `finish` event is waiting for the peer's `received` frame,
-    // emit the event now. That frame may be stuck behind data that the program never reads.
+    // The read buffer is full, so reading pauses. After `end`, this stream normally emits `finish` only when the peer
+    // confirms that it has received all data. If the stream is waiting for that confirmation, emit `finish` now,
+    // because the confirmation may be stuck behind data that the program never reads.
     this.#finished();
     return new Promise<void>((resolve) => (this.#wanted = resolve));
   }
@@ -204,8 +209,9 @@ export class ByteStream extends Duplex {
   };
 
   /**
-   * Lets the transport briefly delay small amounts of incoming data, unless the data contains the four bytes of `mark`.
-   * Undefined turns the delay off. See `LinkRecvStream.wakeOnlyFor`.
+   * Lets the transport briefly delay small amounts of incoming data, so that the JavaScript thread wakes less often.
+   * Data that contains the 32-bit pattern `mark` is delivered at once. If `mark` is undefined, nothing is delayed. See
+   * `LinkRecvStream.wakeOnlyFor`.
    */
   wakeOnlyFor(mark: number | undefined): void {
     this.#options.recv.wakeOnlyFor(mark);
@@ -343,7 +349,7 @@ export class ByteStream extends Duplex {
   override _destroy(error: Error | null, callback: (error?: Error | null) => void): void {
     const { send, recv } = this.#options;
     this.#onFinished = undefined;
-    // Drop the callback to free memory, because its closure may hold a partly received message.
+    // Drop the callback `takeShort` to free memory, because its closure may hold a partly received message.
     this.takeShort = () => false;
     this.#sources.changed();
     if (error !== null) this.interruption.abort(error);

@@ -45,8 +45,9 @@ const SMALL_BUFFER_BYTES = 32 * 1024;
 const SHORT_BODY_BYTES = 1024;
 const OPENING_MS = 10_000;
 /**
- * How long a stream opened with `isEndless` may keep using a connection after a new connection has replaced it. This
- * node then aborts the stream, so that the caller reopens it on the new connection.
+ * When a new connection to a peer replaces an old one, an endless stream may keep using the old connection for this
+ * long. An endless stream (`isEndless`) is one that its caller reopens whenever it is lost. After this time, this node
+ * aborts the stream, so that the caller reopens it on the new connection.
  */
 const MOVE_MS = 10_000;
 
@@ -63,7 +64,10 @@ export class ByteStreams {
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   #closing = false;
 
-  /** `runner` is shared with the request server. `onOpened` is called when this node has opened a stream to a peer. */
+  /**
+   * `runner` is the object that runs the handlers of ordinary requests. This class uses it to identify the caller of a
+   * stream. `onOpened` is called when this node has opened a stream to a peer.
+   */
   constructor(options: HandlerRunnerOptions, runner: HandlerRunner, onOpened: (peerId: string) => void = () => {}) {
     this.#options = options;
     this.#runner = runner;
@@ -147,8 +151,8 @@ export class ByteStreams {
   }
 
   accept(stream: InboundStream): void {
-    // Open a separate `Share` to charge the peer for the byte stream's resources, because its buffered data can outlive
-    // the QUIC stream.
+    // Open a new `Share` to count the byte stream's resources against the peer's limits. `stream.share` would not do:
+    // it ends with the QUIC stream, but the byte stream's data can stay buffered for longer.
     const share = this.#options.transport.shares.open(stream.share.user);
     this.#accept(stream, share).catch(() => {
       share.close();
@@ -160,13 +164,14 @@ export class ByteStreams {
 
   async #accept(stream: InboundStream, share: Share): Promise<void> {
     const opened = await this.#opened(stream);
-    // If the stream was refused, stop its receiving side. The peer could otherwise keep the stream open, although it
-    // counts towards none of the peer's limits.
+    // If this node has refused the stream, stop its receiving side. A refused stream counts towards none of the peer's
+    // limits, so the peer must not be able to keep it open.
     if (opened === undefined) return stream.recv.stop(0);
     const { handler, request, send } = opened;
     const { operation, body } = request;
     try {
-      // Built-in streams have their own pool, so that they do not take the slots of programs' streams.
+      // The streams of meshwork's built-in operations have their own pool, so that they do not count towards the limit
+      // on programs' streams.
       share.hold(isReservedOperation(operation) ? "topicStreams" : "byteStreams");
       // The body of the request that opened the stream stays in memory for as long as the stream is open.
       if (body.byteLength > SHORT_BODY_BYTES) share.hold("memory", body.byteLength);
@@ -186,8 +191,9 @@ export class ByteStreams {
       await this.#refuse(send, { outcome: "refused", message: "the node is closing" });
       return stream.recv.stop(0);
     }
-    // Do not await anything between this answer and the call of `#serve`, which registers the stream. If the node began
-    // to close in between, it would not wait for a stream that it has already accepted.
+    // Do not await anything between sending this reply, which accepts the stream, and calling `#serve`, which registers
+    // the stream. A closing node waits only for registered streams. If it began to close in between, it would cut off a
+    // stream that it has already accepted.
     send.tryWrite(encodeReply({ requestId: OPENING_ID, outcome: "ok" }));
     await this.#serve(handler, stream, request, send, share);
   }
@@ -234,7 +240,8 @@ export class ByteStreams {
     const span = telemetry.startSpan(name, { kind: SpanKind.SERVER, attributes }, parent);
     const traced = trace.setSpan(parent, span);
     const buffers = share.tryHold("streamBuffers", 2 * BUFFER_BYTES);
-    // Create the stream inside the trace's context, because it emits its events in the context in which it was created.
+    // Create the stream inside the tracing context of `span`. A stream's listeners run in the context in which the
+    // stream was created.
     const stream = context.with(
       traced,
       () =>

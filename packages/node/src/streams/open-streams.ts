@@ -33,8 +33,8 @@ export class OpenStreams {
   }
 
   /**
-   * Tracks a stream, and calls `onClosed` when it closes. One `close` listener does both jobs, because Node.js warns if
-   * a stream has more than ten listeners, and programs add their own listeners.
+   * Tracks a stream until it closes, and then calls `onClosed`. The callback saves the caller from adding a second
+   * `close` listener. Listeners are scarce: Node.js warns if a stream has more than ten, and programs add their own.
    */
   add(stream: ByteStream, about: About, onClosed: () => void): void {
     const sinceMs = performance.now();

@@ -10,7 +10,10 @@ import type { Duplex, Readable } from "node:stream";
 export interface SourceEvents {
   /** Called when a piped source has closed before the end of its data, and no other source feeds the byte stream. */
   readonly onFailed: (error: Error) => void;
-  /** Whether to catch the sources' errors. If false, an error without a listener ends the process. */
+  /**
+   * Whether to catch the errors of the streams that are piped into the byte stream. If false, an error without a
+   * listener ends the process.
+   */
   readonly catchesErrors: boolean;
 }
 
@@ -30,13 +33,14 @@ export class Sources {
   }
 
   get isFeeding(): boolean {
-    // If the source is a generator, `pipeline` emits no `pipe` event. However, `pipeline` adds a `drain` listener named
-    // `resume`, which stays until the generator ends. So look for that listener. Other `drain` listeners do not count,
-    // because programs often never remove them.
+    // `#open` holds the sources that were announced by a `pipe` event. If the source is a generator, Node.js's
+    // `pipeline` emits no such event. However, `pipeline` adds a `drain` listener named `resume`, which stays until the
+    // generator ends. So look for that listener too. Other `drain` listeners do not count, because many programs never
+    // remove them.
     return this.#open.size > 0 || this.#stream.listeners("drain").some(({ name }) => name === "resume");
   }
 
-  /** Resolves when no source feeds the stream any more. */
+  /** Resolves when nothing is being piped into the byte stream any more. */
   async done(): Promise<void> {
     while (this.isFeeding && !this.#stream.writableEnded && !this.#stream.destroyed)
       await new Promise<void>((resolve) => (this.#onChange = resolve));

@@ -87,7 +87,10 @@ export class DirectoryAnswers {
     return this.#sample({ keeps: topic }, "all types");
   }
 
-  /** `offers` lists the types that a guest may call. It is undefined if the caller is not a guest. */
+  /**
+   * Returns a random sample of the members that match `filter`. For a guest, `offers` lists the node types that may be
+   * returned. `offers` is undefined if the caller is not a guest.
+   */
   #sample(filter: MemberFilter, offers?: readonly string[] | "all types"): string {
     const { directories, mesh } = this.#options;
     const members = directories.entries({ mesh });
@@ -101,8 +104,8 @@ export class DirectoryAnswers {
     const relayNodeOf = ({ record: { relayUrl } }: DirectoryEntry) =>
       offers && members.find(({ record }) => record.servesRelay === true && record.relayUrl === relayUrl);
     const found = sample(matching, MAX_FOUND, Math.random);
-    // "all types" means that a guest is looking for a topic's keepers. Hide their tags, because the guest only needs to
-    // know how to reach them.
+    // `offers` is "all types" when a guest is looking for a topic's keepers. Hide the keepers' tags, because the guest
+    // only needs to know how to reach the keepers.
     const shown = offers === "all types" ? found.map(withoutTags) : found;
     return encodeFound(shown, performance.now(), relayNodeOf);
   }

@@ -1,6 +1,6 @@
 /**
- * Tests when a request to a selector is retried at another node, and when it is not. The chosen node is closing, lacks
- * the handler, has a failing handler, or is dead.
+ * Tests when a request whose target matches several nodes is retried at another node, and when it is not. In these
+ * tests, the node that is chosen first is closing, lacks the handler, has a failing handler, or is dead.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -86,8 +86,8 @@ test("A node that chose itself runs a slow request once", async () => {
   let runs = 0;
   const slow = async () => {
     runs++;
-    // The handler takes longer than `SILENT_MS`, after which a silent node is replaced by another. A node that calls
-    // itself sends no packets, but must not be considered silent.
+    // A request is retried at another node if the called node has sent no packet for `SILENT_MS`. This handler takes
+    // longer than that. A node that calls itself sends no packets, but its request must not be retried.
     await sleep(SILENT_MS + 500);
     return "done";
   };

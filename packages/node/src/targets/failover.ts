@@ -21,7 +21,7 @@ export interface FailoverOptions<T, N extends { readonly id: string }> {
   readonly ask: (node: N, signal: AbortSignal) => Promise<T>;
   readonly isIdempotent: boolean;
   readonly liveness: PeerLiveness;
-  /** The caller's own signal. */
+  /** The signal with which the caller cancels the whole request. */
   readonly signal: AbortSignal | undefined;
 }
 
@@ -44,8 +44,9 @@ export function withFailover<T, N extends { readonly id: string }>(options: Fail
   const tried = new Set<string>();
   const running = new Set<AbortController>();
   /**
-   * The newest attempt. Only its failure makes the request go to a further node, because each older attempt has already
-   * been replaced by another.
+   * The most recently started attempt to send the request. Only if this attempt fails does the request go to a further
+   * node. An older attempt that fails needs no replacement, because a newer attempt has already been started in its
+   * place.
    */
   let newest: AbortController | undefined;
   return new Promise((resolve, reject) => {
@@ -83,7 +84,8 @@ export function withFailover<T, N extends { readonly id: string }>(options: Fail
       const isReplaced = controller !== newest && running.size > 0;
       const isSafe = error.mayHaveRun !== true || (isIdempotent && error.code === "MESH_E_UNREACHABLE");
       if ((isGivenUp || (isSafe && TRANSIENT.includes(error.code))) && (isReplaced || moveOn())) return;
-      // An error from the handler is a final answer, so it ends the call even while other attempts are running.
+      // If the called node's handler has thrown this error, the error is a final answer. It ends the call even if
+      // attempts at other nodes are still running.
       const isAnswer = error.mayHaveRun === true && !SILENCE.includes(error.code);
       if (running.size > 0 && !isAnswer) return;
       reject(isGivenUp ? GIVEN_UP : error);

@@ -1,6 +1,7 @@
 /**
- * Tests that two linked meshes find each other although one has no address of the other. The first test uses real
- * nodes, and the others test each rule of `Greetings` with fakes.
+ * Tests that two linked meshes find each other although one has no address of the other. The class `Greetings` makes
+ * this work: it dials a linked mesh, which thereby learns the dialling node's address. The first test uses real nodes,
+ * and the other tests run `Greetings` with a fake node.
  */
 import { decodeCaller, encodeCaller, type Link, parseSeed, type Seed } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
@@ -56,14 +57,19 @@ const linkTo = (name: string, offers: readonly string[], ...contacts: number[]):
   offers,
 });
 
-/** Creates the `Greetings` of a fake node of the type `archive`. The test controls the node's clock and links. */
+/**
+ * Creates a fake node of the type `archive` with a real `Greetings` object, which dials the node's linked meshes. The
+ * test controls the node's clock and links.
+ */
 function archive(...links: Link[]) {
   vi.useFakeTimers();
   const state = { serial: 1, links, withoutAddress: ["lima"], connected: false };
   const greeted: string[] = [];
   const told: Uint8Array[] = [];
   const called: string[] = [];
-  /** This function completes the greeting that is in progress. */
+  /**
+   * Calling `finish` ends the node's current attempt to dial (greet) a linked mesh. The attempt ends with a refusal.
+   */
   let finish = () => {};
   let onChange = () => {};
   const linkedMeshes = {
@@ -188,8 +194,8 @@ test("the others hear at once that a linked site has got another address", async
   callFrom(1, "10.0.0.1:1");
   callFrom(1, "10.0.0.9:1");
   expect(addresses()).toEqual(["10.0.0.1:1", "10.0.0.9:1"]);
-  // A second node of the linked mesh calls. Its address is not broadcast, because the last broadcast was less than 10 s
-  // ago.
+  // A second node of the linked mesh calls. This node does not broadcast that caller's address to the other members,
+  // because it broadcast the first caller's address less than 10 s ago.
   callFrom(2, "10.0.0.8:1");
   expect(addresses()).toEqual([]);
   await vi.advanceTimersByTimeAsync(10_000);

@@ -33,8 +33,8 @@ const EVERY_MS = 60_000;
  */
 const GONE_MS = 4 * EVERY_MS;
 /**
- * When a linked mesh calls from a new host, this node broadcasts the new address. If the calling node has changed too,
- * this much time must have passed since the previous broadcast.
+ * When a linked mesh calls from a new host, this node broadcasts the new address. If the caller is a different node of
+ * that mesh than last time, this node broadcasts only if its previous broadcast is at least this old.
  */
 const NEXT_HOST_MS = 10_000;
 
@@ -52,8 +52,8 @@ export class Greetings {
   #isBusy = false;
   #isStopped = false;
   /**
-   * The serial number of the signed document that lists the mesh's links. It is recorded each time this node announces
-   * its address to the linked meshes.
+   * A signed document lists the mesh's links. This is the serial number that the document had when this node last
+   * announced its address to the linked meshes.
    */
   #serial: number | undefined;
 
@@ -84,7 +84,8 @@ export class Greetings {
 
   /** Called when a node of a linked mesh has dialled this node. */
   called({ peerId: id, linked, address }: Extract<TransportEvent, { kind: "guest-called" }>): void {
-    // Ignore the short-lived node of `mesh revoke`, whose address would only displace useful addresses.
+    // Ignore the short-lived node that `mesh revoke` starts. Remembering its address would only displace useful
+    // addresses of the linked mesh.
     if (bringsRevocations(linked)) return;
     const nowMs = performance.now();
     if (!this.#remote.called(linked.mesh, { id, address }) || address === undefined) return;
@@ -139,8 +140,8 @@ export class Greetings {
 
   #tell(mesh: string): void {
     const caller = this.#callers.get(mesh);
-    // Forget the calling node if it is gone, or if the link to its mesh has ended. Also forget the node if the link's
-    // seeds now include its address.
+    // `caller` is the node of the linked mesh that called last. Forget it if it is gone, or if the link has ended. Also
+    // forget it if its address is now among the link's seeds.
     if (caller === undefined || !this.#isThere(mesh) || !this.#remote.called(mesh, caller.seed))
       this.#callers.delete(mesh);
     else {

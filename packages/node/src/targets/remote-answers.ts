@@ -1,8 +1,8 @@
 /**
  * When this node searches another mesh for nodes, this class caches the answer for a minute.
  *
- * `RemoteMeshes` owns the cache. An answer is removed when it has expired, when all its nodes have failed, or when the
- * cache is full.
+ * `RemoteMeshes` owns the cache. An answer is removed when it has expired, when calls to all nodes in it have failed,
+ * or when the cache is full.
  */
 import { type Seed, setNewest } from "@meshwork/protocol";
 
@@ -13,8 +13,8 @@ export interface RemoteNode {
   readonly mesh: string;
   readonly type: string;
   /**
-   * The id of the member that runs the remote node's relay. It is set if a node must be connected to that member in
-   * order to use the relay.
+   * The id of the member that runs the remote node's relay. It is set if that relay serves only nodes that are
+   * connected to this member.
    */
   readonly relayNode?: string | undefined;
   /** If the remote node is a speaker in a backbone, this field holds a seed of the mesh that the speaker represents. */

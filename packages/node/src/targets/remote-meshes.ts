@@ -1,19 +1,20 @@
 /**
- * Finds nodes in other meshes, which this node calls without joining them. Every member knows its whole mesh, so this
- * node can query a contact or any node from an earlier answer. It then dials a node from the answer, and the connection
- * proves that node's id.
+ * Finds nodes in other meshes, which this node calls without joining them. To search a mesh, this node asks one of that
+ * mesh's members for matching nodes. Every member knows its whole mesh, so a contact will do, and so will any node that
+ * an earlier search has found. This node then dials one of the matching nodes, and the connection proves that node's
+ * id.
  *
- * The addresses in another mesh's link code may be missing or outdated. This node therefore also queries the nodes that
+ * The addresses in another mesh's link code may be missing or outdated. This node therefore also asks the nodes that
  * have called from that mesh (see `called`).
  *
  * For a mesh without contacts, this node looks up the mesh's speakers in the backbone. Each speaker publishes the seed
- * of a node to query. That node must then prove which mesh it belongs to.
+ * of a member to ask. That member must then prove which mesh it belongs to.
  *
- * If a node fails or refuses a call, it is forgotten, and the next node from the answer is dialled. If no node is left,
- * the query is repeated. A search times out after 4 s.
+ * If a matching node fails or refuses a call, it is forgotten, and the next matching node is dialled. If none is left,
+ * the search is repeated. A search times out after 4 s.
  *
- * The node owns this object. Besides the cache `RemoteAnswers`, it remembers up to `MAX_HELPERS` ids per mesh, for up
- * to `MAX_MESHES` meshes.
+ * The node owns this object. It caches search results in `RemoteAnswers`. For each of up to `MAX_MESHES` meshes, it
+ * also remembers up to `MAX_HELPERS` members to ask.
  */
 
 import { describe } from "@meshwork/events/values";
@@ -55,8 +56,8 @@ const MAX_HELPERS = 16;
 const MAX_BEFORE_CONTACTS = 2;
 const MAX_MESHES = 1_000;
 /**
- * The timeout of a search. It is shorter than a call's default timeout, so that the error can name the members that did
- * not answer.
+ * The timeout of a search for nodes in another mesh. It is shorter than the default timeout of the call that waits for
+ * the search. The caller thus gets the search's error, which names the members that did not answer.
  */
 const SEARCH_MS = 4_000;
 const SILENT = new MeshError("MESH_E_UNREACHABLE", "no answer");
@@ -81,7 +82,10 @@ interface Caller {
 }
 
 interface Known {
-  /** The ids of members that can be asked, starting with the member that answered last. */
+  /**
+   * The ids of the remote mesh's members that this node can ask for their directory. The member that answered most
+   * recently comes first.
+   */
   helpers: readonly string[];
   /** The monotonic time at which this node last called a node of the remote mesh. */
   calledAtMs: number | undefined;
@@ -89,7 +93,7 @@ interface Known {
    * The seeds that the mesh's speakers have published in the backbone. Empty if this node has contacts for the mesh.
    */
   homes: readonly Seed[];
-  /** The nodes that have called this mesh, most recent first. */
+  /** The remote mesh's nodes that have called this node's mesh, most recent first. */
   callers: readonly Caller[];
 }
 
@@ -123,14 +127,16 @@ export class RemoteMeshes {
   }
 
   /**
-   * Lists the meshes that this node can call, starting with its own. If this node is a member or an observer of a mesh,
-   * it finds that mesh's nodes in its directory, even if a contact is configured for the mesh.
+   * Lists the meshes that this node can call, starting with its own. Each mesh is listed once. If this node is a member
+   * or an observer of a mesh, any contact for that mesh is ignored, because the node's own directory already lists the
+   * mesh's nodes.
    */
   callable(): readonly CallableMesh[] {
     const { topics, admissions } = this.#options;
     const contacts = this.#contacts();
-    // List the meshes that were found through the backbone. `#known` also holds leftover entries of ended links. Those
-    // entries have no `homes`, which are the seeds from the backbone.
+    // List the meshes that this node has found through the backbone and has called. Only for such meshes has the
+    // backbone supplied seeds (`homes`). Checking `homes` leaves out formerly linked meshes, which may still be in
+    // `#known`.
     const called = [...this.#known].filter(
       ([mesh, { calledAtMs, homes }]) => calledAtMs !== undefined && homes.length > 0 && !contacts.has(mesh),
     );
@@ -184,8 +190,9 @@ export class RemoteMeshes {
   }
 
   /**
-   * Remembers a node of a linked mesh that has called this mesh. Returns false if the link has ended or already lists
-   * the caller's address. Whether the caller belongs to `mesh` is verified later, when this node queries the caller.
+   * Remembers a node of the linked mesh `mesh` that has called this mesh. Returns false, and remembers nothing, if
+   * `mesh` is no longer linked or if the caller's address is already among that mesh's seeds. Whether the caller
+   * belongs to `mesh` is verified later, when this node queries the caller.
    */
   called(mesh: string, caller: Caller): boolean {
     const contacts = this.#contacts().get(mesh);
@@ -255,9 +262,9 @@ export class RemoteMeshes {
     if (!isAlive) {
       if (hasOthers && transport.isConnected(id)) throw new MeshError("MESH_E_UNREACHABLE", `${id} is silent`);
       transport.disconnect(id, CloseCode.probeTimeout);
-      // A relay runs on a member, `relayNode`, and serves only nodes that are connected to that member. So also dial
-      // the member that runs the target's relay. Do not wait for that dial, because a direct path may work without the
-      // relay.
+      // The node `id` may use a relay, which runs on the member `relayNode`. That relay serves only nodes that are
+      // connected to `relayNode`, so dial `relayNode` too. Do not wait for that dial, because a direct path may work
+      // without the relay.
       if (relayNode !== undefined && relayNode !== id && !transport.isConnected(relayNode))
         this.#addresses.connect(relayNode, { forCalls: true }).catch(() => {});
       await this.#addresses.connect(id, { forCalls: true, ...(hasOthers && { timeoutMs: SILENT_MS }) });
@@ -293,10 +300,11 @@ export class RemoteMeshes {
     const known = this.#knownOf(mesh);
     known.homes = this.#contacts().has(mesh) ? [] : seeds;
     const callers = known.callers.slice(0, seeds.length > 0 ? MAX_BEFORE_CONTACTS : MAX_HELPERS);
-    // Give the transport the callers' addresses here, where a search needs them. If every incoming call added an
-    // address, the other mesh could fill the transport's address table.
+    // `callers` are nodes of the other mesh that have called this node. Give their addresses to the transport only now,
+    // when a search needs them. If every incoming call added an address, the other mesh could fill the transport's
+    // address table.
     for (const { id, address } of callers) transport.learnAddresses(id, address === undefined ? [] : [address]);
-    // Ask recent callers first, because they are probably alive.
+    // First ask the remote mesh's nodes that have called this node recently, because they are probably alive.
     const helpers = [...callers.map(({ id }) => id), ...known.helpers];
     const members = new Map(helpers.map((id) => [id, id.slice(0, NAME_ID_DIGITS)]));
     for (const { id } of seeds)
@@ -333,9 +341,10 @@ export class RemoteMeshes {
   }
 
   /**
-   * Asks members of `mesh` for the nodes that match `filter`, until one member answers. If a member is silent for 1.5
-   * s, the next member is asked too. Fails with a member's refusal, or with MESH_E_UNREACHABLE. That error lists the
-   * members that were asked, and `members` maps each member's id to the text to show there.
+   * Asks members of `mesh` for the nodes that match `filter`, until one member answers. If a member has not answered
+   * after 1.5 s, the next member is asked too. If all fail and one of them has refused this node, throws that refusal.
+   * Otherwise throws MESH_E_UNREACHABLE, with a list of the members that were asked. `members` maps the id of each
+   * member to ask to its description in that list.
    */
   async #ask(mesh: string, members: ReadonlyMap<string, string>, filter: MemberFilter) {
     const { calls, liveness } = this.#options;
@@ -358,7 +367,8 @@ export class RemoteMeshes {
             return { from: id, entries: decodeRemoteDirectory(body) };
           } catch (error) {
             if (!signal.aborted) failures.set(id, asMeshError(error));
-            // Report every failure as MESH_E_UNREACHABLE, so that the failover tries the next member.
+            // Report every failure as MESH_E_UNREACHABLE (`SILENT`). After that error, the query is retried at the
+            // remote mesh's next member.
             throw SILENT;
           }
         },
@@ -393,8 +403,8 @@ export class RemoteMeshes {
   }
 
   /**
-   * Returns a mesh's seeds, from its contacts or from an earlier lookup in the backbone. Returns undefined if there are
-   * neither.
+   * Returns another mesh's seeds. They come from the option `contacts` or from a link, or else from an earlier lookup
+   * in the backbone. Returns undefined if none of these sources knows the mesh.
    */
   #seedsOf(mesh: string): readonly Seed[] | undefined {
     return this.#contacts().get(mesh) ?? (this.#backbone === undefined ? undefined : this.#known.get(mesh)?.homes);

@@ -1,6 +1,7 @@
 /**
  * Sends a program's requests and one-way messages. `Finder` resolves the target to a node, and `Calls` calls that node.
- * If the target is a selector and the node fails, the request is sent to another matching node.
+ * A target can match several nodes, for example by type or tag. If the chosen node fails, the request is then sent to
+ * another matching node.
  */
 import { type DirectoryEntry, isNodeId, isThenable, type MeshError, parseName, toName } from "@meshwork/protocol";
 import { ATTR } from "@meshwork/telemetry";
@@ -19,14 +20,17 @@ import type { RemoteNode } from "./remote-answers.js";
 import type { RemoteMeshes } from "./remote-meshes.js";
 
 /**
- * Resolves the target of a call to a node. `Finder` implements this interface for full members, and `LeafFinder`
+ * Finds the node to which a call's target refers. `Finder` implements this interface for full members, and `LeafFinder`
  * implements it for leaves.
  */
 export interface TargetFinder {
   find(target: Target, call: TimeLimit): Callee | Promise<Callee>;
   listed(target: Target): DirectoryEntry;
   another(target: Exclude<Target, string>, except: ReadonlySet<string>): Callee | undefined;
-  /** Prepares a call to a node that `another` has returned. */
+  /**
+   * Tells the transport how to connect to `node`. A node that the method `another` has returned needs this step before
+   * it can be called.
+   */
   reach(node: Callee): Promise<void>;
 }
 
@@ -99,8 +103,9 @@ type Found = DirectoryEntry | RemoteNode;
 type ReachLeaf = (name: string) => Promise<Callee | undefined> | undefined;
 
 /**
- * Resolves a call's target to a node. A target is a name, an id or a selector. A target in one of this node's
- * directories resolves at once. A target in any other mesh needs a search over the network.
+ * Finds the node to which a call's target refers. A target is a name, an id, or a selector such as `{ type: "broker"
+ * }`. A node that is in one of this node's directories is found at once. A node in any other mesh needs a search over
+ * the network.
  */
 export class Finder implements TargetFinder {
   readonly #directories: Directories;
@@ -160,7 +165,7 @@ export class Finder implements TargetFinder {
 
   /**
    * Returns a node that matches `target` and is not in `except`, if there is one. Before calling that node, pass it to
-   * `reach`.
+   * `reach`, so that the transport can connect to it.
    */
   another(target: Exclude<Target, string>, except: ReadonlySet<string>): Found | undefined {
     const elsewhere = this.#elsewhere(target);
@@ -174,8 +179,8 @@ export class Finder implements TargetFinder {
   }
 
   /**
-   * Converts a target in another mesh into a search filter. Returns undefined if this node has a directory of the
-   * target's mesh, as a member or an observer.
+   * Returns the filter with which to search another mesh for the target. Returns undefined if no search is needed,
+   * because this node is a member or an observer of that mesh and so has its directory.
    */
   #elsewhere(target: Target): (MemberFilter & { readonly mesh: string }) | undefined {
     if (typeof target !== "string") {

@@ -156,8 +156,8 @@ test("batches from strangers and invalid batches are refused, but a full console
     throw new Error("no OTLP");
   };
   expect(await node.forwarder.deliver("traces", BATCH)).toBe("refused");
-  // This sender is not in the console's mesh, but is configured to send its batches there anyway. The console must
-  // refuse them.
+  // This sender is not in the console's mesh, but is configured to send its telemetry to the console anyway. The
+  // console must refuse that telemetry.
   const pushy = new TelemetryForwarder(
     stranger.transport,
     [topicOf(OTHER_TOPIC), topicOf(TOPIC)],

@@ -36,7 +36,10 @@ const EXCHANGE_TIMEOUT_MS = 5_000;
  */
 const MAX_ASKED = 3;
 
-/** Stores a batch and returns true, or returns false if there is no room now. Throws if the batch is invalid. */
+/**
+ * Stores a batch of telemetry and returns true, or returns false if there is no room now. Throws if the batch is
+ * invalid.
+ */
 export type StoreTelemetry = (kind: TelemetryKind, body: Uint8Array) => boolean;
 
 export class TelemetryForwarder {
@@ -45,7 +48,7 @@ export class TelemetryForwarder {
   readonly #views: PeerViews;
   readonly #topics: ReadonlySet<string>;
   #store: StoreTelemetry | undefined;
-  /** The peer that accepted the last batch. */
+  /** The peer that accepted this node's most recent batch of telemetry. */
   #lastAcceptedBy: string | undefined;
   #refused = 0;
   #passedOn = 0;
@@ -136,8 +139,8 @@ export class TelemetryForwarder {
         recv.stop(0);
         send.reset(0);
       };
-      // Check that the peer may read this node's telemetry. This node learns a peer's rights in the connection's
-      // handshake, which may have happened only just now.
+      // Check that the peer may read this node's telemetry. The check comes after opening the stream, because that may
+      // have created the connection, and this node learns a peer's rights only in the connection's handshake.
       if (!this.#mayRead(peer)) {
         end();
         return "no-intake";

@@ -41,7 +41,10 @@ export function directoryOf(mesh: string, members: readonly number[], nowMs = 0)
   return directory;
 }
 
-/** Applies an obituary of the member's first record, signed by two other nodes. */
+/**
+ * Declares the member `accused` dead in `directory`, with an obituary that the two nodes in `by` have signed. The
+ * obituary refers to the member's first record (generation 1, sequence 1).
+ */
 export function declareDead(directory: Directory, accused: number, by: readonly [number, number], nowMs: number): void {
   const accusation = { mesh: directory.mesh, accused: idOf(accused), generation: 1, sequence: 1 };
   const witness = { id: idOf(by[1]), signature: sign(new Uint8Array(1)) };

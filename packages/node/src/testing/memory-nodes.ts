@@ -24,7 +24,7 @@ export class MemoryNodes {
     this.network = network;
   }
 
-  /** Starts a node of mesh `m`. Its seed is the first node. */
+  /** Starts a node of mesh `m`. The node joins through the first node that this object has started. */
   async start(type: string, more: NodeOptions = {}): Promise<MeshNode> {
     const bindEndpoint = (id: string) => this.network.bind({ id, alpns: [] });
     const seeds = this.#nodes.slice(0, 1).map(({ seed }) => seed);

@@ -1,6 +1,7 @@
 /**
- * A pkarr server on 127.0.0.1, for tests. It stores and returns signed packets over HTTP, and serves their records by
- * DNS below `DOMAIN`. It checks no signatures, so a test can publish a forged packet.
+ * A pkarr (address lookup) server on 127.0.0.1, for tests. Nodes upload and download signed packets with their
+ * addresses over HTTP. The server also answers DNS queries for these addresses, under the domain `DOMAIN`. It checks no
+ * signatures, so a test can publish a forged packet.
  */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
@@ -21,7 +22,10 @@ export interface PkarrServer {
   close(): Promise<void>;
 }
 
-/** `host` can be an address in a test's own network namespace. */
+/**
+ * Starts a pkarr server, through which nodes publish and look up their addresses. It listens on `host`, which can be an
+ * address in a test's own network namespace.
+ */
 export async function startPkarrServer(host = "127.0.0.1"): Promise<PkarrServer> {
   const packets = new Map<string, Buffer>();
   const http = createServer(async (request, response) => {

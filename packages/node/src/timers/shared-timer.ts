@@ -29,8 +29,8 @@ export interface Limit extends Linked<Limit> {
 export class SharedTimer {
   readonly #limits = new LinkedList<Limit>();
   /**
-   * The timer runs in this async context. Otherwise all timeouts would expire in the AsyncLocalStorage context of the
-   * call that happened to arm the timer.
+   * The timer runs in the async context in which this object was created. Otherwise all timeouts would expire in the
+   * AsyncLocalStorage context of the call that happened to arm the timer.
    */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   readonly #keepsProcess: boolean;

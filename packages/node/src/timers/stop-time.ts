@@ -24,7 +24,7 @@ export const TELEMETRY_FLUSH_MS = 2_000;
 export const CLOSE_MS = MESH_FLUSH_MS + DISCOVERY_CLOSE_MS + DEFAULT_LIMITS.closeMs + TELEMETRY_FLUSH_MS;
 
 /**
- * The time that compose.yaml and the files in `deploy` allow for stopping. It exceeds what a node needs, because the
- * process has more to close, such as a console.
+ * The time that compose.yaml and the files in `deploy` give a process to stop before it is killed. It is longer than a
+ * node needs to close, because the process may also have to close other parts, such as a console.
  */
 export const STOP_GRACE_MS = 20_000;

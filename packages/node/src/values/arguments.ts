@@ -26,7 +26,9 @@ export function checkFunction(what: string, value: unknown): void {
   if (typeof value !== "function") throw invalid(what, value, "a function");
 }
 
-/** Throws if a target is invalid. A selector may leave out the mesh or the type. */
+/**
+ * Throws if the target of a call is invalid. A target of the form `{ mesh, type }` may leave out the mesh or the type.
+ */
 export function checkTarget(target: Target): void {
   if (typeof target === "string") return;
   const expected = "a name, an id or { mesh, type }";
@@ -37,7 +39,8 @@ export function checkTarget(target: Target): void {
   if (tags !== undefined && (typeof tags !== "object" || tags === null))
     throw invalid("tags", tags, 'an object such as { gpu: "yes" }');
   if (pick !== undefined && !PICKS.includes(pick)) throw invalid("pick", pick, "random, others or least-loaded");
-  // Do not warn about unknown fields if the target has an id, because it may be a whole directory entry.
+  // Do not warn about unknown fields if the target has an id. Such a target may be a whole directory entry, which has
+  // many other fields.
   if (id === undefined) warnOfUnknown("the selection of a node", Object.keys(target), SELECTION);
 }
 

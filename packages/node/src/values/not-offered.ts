@@ -7,8 +7,9 @@ import { type MeshErrorCode, OUTCOME_ERRORS, type ReplyFrame } from "@meshwork/p
 const CODE = "MESH_E_NOT_ADMITTED";
 
 /**
- * Builds the reply for an operation that the link does not offer. A program's handler cannot produce this reply: if a
- * handler throws MESH_E_NOT_ADMITTED, the caller receives MESH_E_HANDLER_FAILED.
+ * Builds the reply to a guest that calls an operation which this mesh does not offer to the guest's mesh. A program's
+ * handler cannot produce this reply: if a handler throws MESH_E_NOT_ADMITTED, the caller receives
+ * MESH_E_HANDLER_FAILED.
  */
 export function notOffered(message: string) {
   return { outcome: "refused", message, errorCode: CODE, notStarted: true } as const;

@@ -47,7 +47,9 @@ export class TextLines {
     return this.#checked(lines);
   }
 
-  /** Returns the last line, if it has no line break. */
+  /**
+   * Call this at the end of the input. If the input did not end with a line break, returns the unfinished last line.
+   */
   end(): string[] {
     const rest = this.begun + this.#decode(this.#head, true) + this.#decode(EMPTY, false);
     return this.#checked(this.#split(rest.replace(/\r$/, "")));

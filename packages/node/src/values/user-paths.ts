@@ -10,7 +10,10 @@ export function userPath(text: string): string {
   return /^~(?=$|[\\/])/.test(text) ? join(homedir(), text.slice(1)) : text;
 }
 
-/** Parses a comma-separated list of paths. A comma counts as part of a path if a file with that name exists. */
+/**
+ * Parses a comma-separated list of paths. `a,b` normally means two paths, but counts as one path if a file named `a,b`
+ * exists.
+ */
 export function pathList(text: string, cwd = "."): string[] {
   const parts = text.split(",");
   const paths: string[] = [];

@@ -25,7 +25,7 @@ export interface PeerOptions {
   /** The mesh of which the peer is a member. */
   readonly mesh?: string;
   readonly topics?: readonly string[];
-  /** Default: the name that follows from the peer's mesh, type and id. */
+  /** The name under which the peer introduces itself. By default, it is built from the peer's mesh, type and id. */
   readonly name?: string;
   readonly pass?: Uint8Array | undefined;
   /** The mesh that the pass is for. */
@@ -58,7 +58,10 @@ export class ClosedMesh {
     return this.nodes.start("broker", { ticket, seeds: [], ...options });
   }
 
-  /** The authority signs the next charter, and `through` publishes it. */
+  /**
+   * Applies `change` to the charter and signs the result as the authority. The node `through` then publishes the new
+   * charter.
+   */
   change(through: MeshNode, change: Parameters<Authority["change"]>[0]): void {
     through.admission.publish(this.authority.change(change).bytes);
   }

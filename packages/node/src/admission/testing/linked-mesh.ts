@@ -1,6 +1,6 @@
 /**
- * A test fixture: a second closed mesh, `lima`, to which a test can link its mesh `m`. Its members are plain transports
- * instead of real nodes.
+ * A test fixture: a second closed mesh, `lima`, to which a test can link its own mesh `m`. The members of `lima` are
+ * not real nodes. Each consists only of a `Transport`, a node's connection layer.
  */
 import { join } from "node:path";
 import type { Link } from "@meshwork/protocol";
