@@ -1,8 +1,8 @@
 /** Finds what somebody probably meant by a misspelt word. */
 
 /**
- * Returns the word with the smallest edit distance. The first word wins a tie. Returns undefined if more than a third
- * of the letters would have to change.
+ * Returns the entry of `words` that has the smallest edit distance to `misspelt`. The first entry wins a tie. Returns
+ * undefined if more than a third of the letters of `misspelt` would have to change.
  */
 export function nearestWord(words: Iterable<string>, misspelt: string): string | undefined {
   const wanted = misspelt.toLowerCase();

@@ -326,8 +326,8 @@ export function invariant(holds: boolean, what: string): asserts holds {
 }
 
 /**
- * Thrown if bytes from outside cannot be decoded. Decoders throw no other error. `offset` is the position where
- * decoding stopped.
+ * Thrown if bytes from outside this process cannot be decoded. Decoders throw no other error. `offset` is the index of
+ * the byte at which decoding stopped.
  */
 export class DecodeError extends Error {
   readonly offset: number | undefined;

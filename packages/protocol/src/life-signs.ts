@@ -51,10 +51,11 @@ export class LifeSigns {
   }
 
   /**
-   * Returns how to ping the peer now, or undefined if no ping is due and QUIC's acknowledgements show that the peer is
-   * alive. A ping is normally a datagram. If the peer's QUIC layer responds but its application code has not answered
-   * the last ping, the next ping uses a reliable stream. Without this rule, two lost datagrams would make the peer a
-   * suspect. The callback `look` checks the connection and returns the time of the peer's last sign of life.
+   * Returns how to ping the peer now, or undefined if no ping is needed. Pings are normally datagrams, which are sent
+   * at regular intervals and whenever the peer is silent. If the peer's QUIC layer responds but its application code
+   * has not answered the last ping, the next ping uses a reliable stream. Without that reliable ping, the peer would be
+   * suspected after only two lost datagrams. The callback `look` checks the connection and returns the time of the
+   * peer's last sign of life.
    */
   needsPing(nowMs: number, look: () => number): "datagram" | "stream" | undefined {
     const isDue = nowMs - this.#pingedAtMs >= PING_EVERY_MS - LOOK_MS / 2;

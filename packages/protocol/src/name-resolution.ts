@@ -38,8 +38,8 @@ export function resolveName<T extends Named>(entries: Iterable<T>, text: string)
 }
 
 /**
- * An index of node names, for callers that resolve a name for every message. The owner adds and removes entries as its
- * directory changes.
+ * An index of node names, for code that has to resolve a name for every message. That code must add and remove entries
+ * whenever the directory of members changes.
  */
 export class NameIndex<T extends Named> {
   /** The entries, indexed by the first six digits of their ids. */

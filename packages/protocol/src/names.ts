@@ -70,7 +70,7 @@ const TENANT = /^@([^/]+)\/(.+)$/;
  * with the name of the link, so acme's topic `orders` is called `@acme/orders` here.
  */
 export interface KeptName {
-  /** The linked mesh. Undefined for topics of the keeper's own mesh. */
+  /** The name of the linked mesh that owns the topic. Undefined for topics of the keeper's own mesh. */
   readonly tenant: string | undefined;
   readonly topic: string;
 }
@@ -94,8 +94,8 @@ export function isKeepName(text: string): boolean {
 }
 
 /**
- * Returns the pattern for all topics of the same mesh: `*` for `sales`, and `@acme/*` for `@acme/orders`. For a topic
- * key such as `shop/sales`, it returns `shop/*`.
+ * Returns the pattern that matches all topics of the mesh that owns `topic`: `*` for `sales`, and `@acme/*` for
+ * `@acme/orders`. If the name begins with a mesh, as `shop/sales` does, so does the pattern: `shop/*`.
  */
 export const patternOf = (topic: string): string => topic.slice(0, topic.lastIndexOf("/") + 1) + ALL_TOPICS;
 

@@ -12,7 +12,10 @@ export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as PromiseLike<unknown> | null | undefined)?.then === "function";
 }
 
-/** Replaces `Promise.allSettled`, whose results have no `status`, `value` and `reason` fields in Bluebird. */
+/**
+ * Use this instead of `Promise.allSettled`. A program may replace the global `Promise` with the library Bluebird, whose
+ * `allSettled` returns results without the fields `status`, `value` and `reason`.
+ */
 export function allSettled<T>(work: readonly (T | PromiseLike<T>)[]): Promise<PromiseSettledResult<T>[]> {
   return Promise.all(work.map(settled));
 }

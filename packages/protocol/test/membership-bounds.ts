@@ -22,7 +22,7 @@ import { compareVersions } from "../src/wire/version-order.js";
 export const IDS = Array.from({ length: 8 }, (_, number) => testId(number)).sort();
 export const SELF = IDS[3]!;
 const MAX_MEMBERS = 12;
-/** The most neighbours that gossip keeps. */
+/** These tests assume that a node has at most this many gossip neighbours. */
 const MAX_NEIGHBORS = 10;
 /** The maximum number of signature checks that a hostile neighbour may cause by sending 100,000 invented records. */
 const MAX_VERIFIED = 5_000;
@@ -46,7 +46,8 @@ function capsOf(topic: Topic, maxMembers: number): Record<string, number> {
     auditEntries: 64,
     witnessTries: 64,
     healingEntries: 1_024 + 64 + 64,
-    // This size counts planned syncs, running syncs, and the last sync with each neighbour.
+    // `syncPlanned` counts up to 64 planned directory syncs, two running syncs, and one entry for the last sync with
+    // each neighbour.
     syncPlanned: 64 + 2 + MAX_NEIGHBORS,
     broadcastsRejected: Number.POSITIVE_INFINITY,
   };
@@ -181,7 +182,10 @@ function endOf(open: Open, how: "well" | "badly" | "forged"): MembershipEvent {
   return { kind: "answered", helper, accusation: what, reply: answer };
 }
 
-/** Runs until `untilMs` and returns the number of ticks. Throws if the machine keeps asking for ticks without advancing time. */
+/**
+ * Runs the membership state machine until `untilMs`, and returns the number of timer ticks that it needed. Throws if
+ * the state machine asks for ticks without end.
+ */
 export function runCounting(topic: Topic, untilMs: number): number {
   let ticks = 0;
   topic.runTo(untilMs, () => {
@@ -334,7 +338,7 @@ const FLOOD_MS = 20_000;
 
 export interface Invention {
   readonly maxMembers?: number;
-  /** Whether the signatures count as valid. */
+  /** Whether the signatures of the invented records count as valid. */
   readonly holds: boolean;
   readonly status: "alive" | "leaving";
 }
@@ -369,7 +373,7 @@ export function floodWithInventions({ maxMembers, holds, status }: Invention): v
       topic.hand({ kind: "neighbor-down", peer: hostile });
       topic.hand({ kind: "neighbor-up", peer: hostile });
     }
-    // An honest node joins and connects during the flood.
+    // Halfway through the flood of invented records, an honest node joins and connects.
     if (sent === INVENTED / 2) {
       flooding = false;
       topic.receive(testSignedBy({ id: late }).bytes, late);
@@ -389,7 +393,8 @@ export function floodWithInventions({ maxMembers, holds, status }: Invention): v
     expect(members.filter((id) => directory.get(id) === undefined)).toEqual([]);
   }
   expect(directory.size).toBeLessThanOrEqual(holds && status === "alive" ? Math.min(cap, 103 + spent) : 102);
-  // Another neighbour can still deliver an honest newcomer's record.
+  // After the flood, a neighbour other than the hostile one can still deliver a new member's record. If `holds` is
+  // false, the test's fake signature check rejects this record too.
   const newcomer = testSignedBy({ id: testId(5) });
   topic.receive(newcomer.bytes, proven[0]);
   expect(directory.get(testId(5)) !== undefined).toBe(holds);

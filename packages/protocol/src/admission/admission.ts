@@ -5,16 +5,17 @@
  *
  * 1. A node trusts only the authority that it was configured with. Without an authority, it admits everybody and
  * ignores charters.
- * 2. The charter with the highest serial applies. If two charters have the same serial, the charter whose bytes sort
- * first wins.
- * 3. A revoked node is refused in every mode, and so is a node with a pass of another authority.
+ * 2. The charter with the highest serial (version number) applies. If two charters have the same serial, the charter
+ * whose bytes sort first wins.
+ * 3. A revoked node is refused, even if the mesh admits nodes without a pass. So is a node with a pass of another
+ * authority.
  * 4. A pass is valid if it was signed for this mesh, node and type. The signer must be the authority, or an issuer that
  * the charter lists.
- * 5. The current topic rules are chosen by serial, like the charter. Pages of revocations extend the charter's list of
- * revoked nodes.
+ * 5. The current topic rules are chosen by serial, like the charter. Revoked nodes that do not fit into the charter are
+ * listed in further signed documents, called pages.
  *
  * A node owns one `Admission` for each mesh whose authority it trusts. An instance holds at most one charter, one list
- * of rules, the pages of `Revocations`, and `maxProven` verified passes.
+ * of rules, the mesh's pages of revoked nodes, and `maxProven` verified passes.
  */
 import { setNewest } from "../drop-oldest.js";
 import type { MeshErrorCode } from "../errors.js";
@@ -52,18 +53,20 @@ export type Standing =
 export interface Applicant {
   readonly id: string;
   readonly role: PassRole;
-  /** The node's type. Undefined if the node's hello has no valid name. */
+  /** The node's type, which is part of its name. Undefined if the node sent no valid name when it connected. */
   readonly type: string | undefined;
   readonly credential: Uint8Array | undefined;
 }
 
 /**
+ * What a node did with a charter that it received.
+ *
  * | value | what it means |
  * |---|---|
  * | `applied` | the charter is now in force |
  * | `known` | the charter was already in force |
  * | `older` | a newer charter is in force |
- * | `conflict` | the authority signed a different charter with the same serial, which stays in force |
+ * | `conflict` | the node keeps a different charter that the authority signed with the same version number |
  * | `foreign` | the charter is for another mesh, or from an authority that this node does not trust |
  * | `invalid` | the charter cannot be decoded, or its signature is wrong |
  */
@@ -118,8 +121,8 @@ export class Admission {
   }
 
   /**
-   * The number of revoked nodes. It counts those in the charter, and those in the separate signed list that continues
-   * the charter's list.
+   * The number of revoked nodes. This includes the nodes in the charter, and the nodes that did not fit into the
+   * charter and are in a separate signed list.
    */
   get revokedCount(): number {
     return this.revocations.size + [...this.#revoked].filter((id) => !this.revocations.has(id)).length;
@@ -194,9 +197,9 @@ export class Admission {
   }
 
   /**
-   * Whether this pass ever admitted the node, even if the node or the issuer of the pass has since been revoked. This
-   * check applies to the writers of stored events, because events stay readable after their writer is revoked. `former`
-   * is an earlier charter that names the issuer.
+   * Whether the pass `credential` ever admitted the node `id`, even if the node or the pass's issuer has since been
+   * revoked. This check applies to the writers of stored events, because events stay readable after their writer is
+   * revoked. If the current charter no longer lists the issuer, `former` must be an earlier charter that does.
    */
   hasAdmitted(id: string, credential: Uint8Array, former?: Uint8Array): boolean {
     const pass = readable(credential, decodePass);
@@ -269,7 +272,10 @@ export class CharterRepeats {
     this.#admission = admission;
   }
 
-  /** Call this when a peer reports the serial of its charter. Returns this node's charter if it should be broadcast. */
+  /**
+   * Call this when a peer reports the version number of its charter. If this node's charter is newer, returns it for
+   * broadcasting, unless it was broadcast recently.
+   */
   peerHas(serial: number, nowMs: number): Uint8Array | undefined {
     const { charter } = this.#admission;
     if (charter === undefined || serial >= charter.serial) return undefined;
@@ -292,10 +298,11 @@ export interface Shown {
 }
 
 /**
- * Checks whether a node is a member of another mesh, according to the pass in the node's hello.
+ * Checks whether a node is a member of another mesh, according to the pass that the node presented when it connected.
  *
- * For a member, the result holds the node's type, unless the pass allows any type. Returns undefined if the node has no
- * valid pass with the role `member`, even if that mesh admits nodes without a pass.
+ * For a member, the result holds the node's type. If the pass allows any type, it does not prove the type that the node
+ * claims, and `type` is undefined. Returns undefined if the node has no valid pass with the role `member`, even if its
+ * mesh admits nodes without a pass.
  */
 export function memberOf(
   admission: Admission,

@@ -41,8 +41,9 @@ export interface LinkLine {
   /** The nodes that a linked mesh can ask for this mesh's member list. */
   readonly seeds: readonly Seed[];
   /**
-   * This pass is present only if the link code comes from a backbone. With the pass, the backbone vouches for the key
-   * and the name of the mesh that receives the link code (see `VouchedMeshes`).
+   * This pass is present only if the link code comes from a backbone. It is issued to the mesh that receives the link
+   * code. With the pass, the backbone vouches for that mesh's name and for its authority's public key (see
+   * `VouchedMeshes`).
    */
   readonly pass?: Uint8Array;
 }
@@ -53,7 +54,10 @@ export interface Link extends LinkLine {
    * mesh's name.
    */
   readonly name: string;
-  /** What nodes of the other mesh may call here: types of nodes, such as `broker`, or single handlers, such as `broker:produce` (offers.ts). */
+  /**
+   * Lists what the linked mesh may call in this mesh. Each entry is a node type, such as `broker`, or a single handler,
+   * such as `broker:produce` (see offers.ts).
+   */
   readonly offers: readonly string[];
 }
 
@@ -75,7 +79,7 @@ const KIND: SignedKind = {
   maxBytes: MAX_DOCUMENT_BYTES,
 };
 const isHandler = (offer: string) => parseOffer(offer)?.operation !== undefined;
-/** The field numbers differ from those of a ticket, so that a link code and a ticket cannot be confused. */
+/** A link code uses other protobuf field numbers than a ticket does, so that the two cannot be confused. */
 const LINK = new Message({
   root: nodeId(7, "root"),
   mesh: optional(meshName(8)),
@@ -151,7 +155,8 @@ function doubledName({ mesh, links }: Links): string | undefined {
 }
 
 /**
- * Formats the link code that `mesh link` prints. It holds the mesh's name, its key, its seeds and any backbone pass.
+ * Formats the link code that `mesh link` prints. The code holds the mesh's name, the public key of its authority, its
+ * seeds, and its pass from a backbone if it has one.
  */
 export function formatLinkLine({ mesh, root, seeds, pass }: LinkLine): string {
   return formatLine(mesh, LINK.encode({ root, seeds: seeds.slice(0, MAX_LINK_SEEDS), pass }));
@@ -186,10 +191,13 @@ export const CALLER_LEAD = 0x06;
 const MAX_CALLER_BYTES = 1_024;
 
 export interface Caller {
-  /** The name under which this mesh knows the caller's mesh. */
+  /** The linked mesh to which the calling node belongs, named as in this mesh's list of links. */
   readonly mesh: string;
   readonly seed: Seed;
-  /** A random number that makes each message unique, because gossip drops a message that it has recently forwarded. */
+  /**
+   * A random number that makes each broadcast unique. Gossip would drop a broadcast that is identical to one that it
+   * has recently forwarded.
+   */
   readonly nonce: number;
 }
 
@@ -197,9 +205,9 @@ const CALLER = new Message({ mesh: meshName(1), seed: seedField(2), nonce: uint(
 
 /**
  * Encodes a broadcast that a member sends after a node of a linked mesh has called it. The broadcast announces the
- * caller's id and address. If the link code contained no address, the other members have no other way to learn an
- * address of the linked mesh (docs/protocol/admission.proto). The broadcast needs no signature, because the announced
- * node has to show its pass when a member connects to it.
+ * caller's id and address. Members normally get addresses of a linked mesh from its link code. If that code contained
+ * none, this broadcast is their only way to learn an address (docs/protocol/admission.proto). The broadcast needs no
+ * signature, because the announced node has to show its pass when a member connects to it.
  */
 export function encodeCaller(caller: Caller): Uint8Array {
   return CALLER.encode(caller, [CALLER_LEAD]);

@@ -1,16 +1,17 @@
 /**
- * Holds one node's copy of its mesh's links, and the charters of the linked meshes. Like `Admission`, this is a pure
- * state machine. It takes signed documents as input, and says which linked mesh a node belongs to.
+ * Holds one node's copy of its mesh's links, and the charters of the linked meshes. This class is a pure state machine.
+ * It takes signed documents as input, and says which linked mesh a node belongs to.
  *
- * 1. The list of links with the highest serial applies, if the mesh's own authority signed it.
- * 2. Each linked mesh has its own `Admission`, which keeps that mesh's newest charter. A new list of links reuses the
- * `Admission` if the mesh's key and name are unchanged.
+ * 1. Of the lists of links that this mesh's authority has signed, the one with the highest version number (serial)
+ * applies.
+ * 2. Each linked mesh has its own `Admission` object, which keeps that mesh's newest charter. When a new list of links
+ * arrives, a linked mesh keeps its `Admission` if its name and its authority's key are unchanged.
  * 3. A node belongs to a linked mesh only if it has a member's pass, even if that mesh admits nodes without a pass.
  * 4. A mesh without a direct link is accepted if a backbone vouches for it. The backbone is either this mesh, or a
  * linked mesh that has issued a pass to this mesh.
  *
  * A node owns one instance for each mesh that has an authority. An instance holds one list of links, one `Admission`
- * for each link, and one `VouchedMeshes` for each backbone.
+ * for each link, and for each backbone the meshes for which it vouches (`VouchedMeshes`).
  */
 import { readable } from "../wire/broadcast.js";
 import type { Verify } from "../wire/signed.js";
@@ -85,8 +86,9 @@ export class MeshLinks {
   }
 
   /**
-   * This mesh's voucher, which holds the public key of its authority and the pass that the backbone has issued to it.
-   * The voucher proves to the backbone's other meshes that the key belongs to this mesh.
+   * This mesh's voucher, which holds two things: the public key of this mesh's authority, and the pass that the
+   * backbone has issued to this mesh. The voucher proves to the backbone's other meshes that the key belongs to this
+   * mesh.
    */
   get voucher(): Uint8Array | undefined {
     const pass = this.backbone?.pass;
@@ -118,7 +120,7 @@ export class MeshLinks {
     return this.#linked.flatMap(({ admission }) => admission.revocations.pages);
   }
 
-  /** Applies a page of a linked mesh's revocation list, if the page is valid and new. */
+  /** Applies a signed list of nodes that a linked mesh has revoked, if the list is valid and new. */
   offerRevocations(content: Uint8Array): CharterOutcome {
     const page = readable(content, decodeRevocationPage);
     if (page === undefined) return "invalid";
@@ -220,7 +222,10 @@ export class MeshLinks {
     return "applied";
   }
 
-  /** Whether the node has already proven that it belongs to a linked mesh. Links without any offer are ignored. */
+  /**
+   * Whether the node `id` has already proven that it belongs to a linked mesh. Only linked meshes to which this mesh
+   * offers something count.
+   */
   hasProven(id: string): boolean {
     return this.#linked.some(
       ({ link, admission, vouched }) => link.offers.length > 0 && (vouched ?? admission).hasProven(id),
@@ -244,8 +249,9 @@ export class MeshLinks {
   }
 
   /**
-   * Whether this mesh or a direct link already uses the vouched mesh's name or key. A direct link takes precedence over
-   * the backbone, and two meshes must never share a name.
+   * Checks a mesh for which a backbone vouches. Returns true if its name or its authority's key is already used by this
+   * mesh or by a directly linked mesh. A direct link takes precedence over the backbone, and two meshes must never
+   * share a name.
    */
   #isTaken({ mesh, root }: VouchedNode): boolean {
     const isSame = (other: { readonly name: string; readonly root: string }) =>

@@ -16,7 +16,8 @@ const TOPIC_PREFIX = "topic:";
 export interface Offer {
   readonly type: string;
   /**
-   * The offered operation. If it is undefined, the offer covers all handlers of the type, and the storage of topics.
+   * The operation that the linked mesh may call. If it is undefined, the linked mesh may call every handler on nodes of
+   * the offered type, and may store its topics there.
    */
   readonly operation: string | undefined;
 }
@@ -52,7 +53,10 @@ export function isOffered(offers: readonly string[], type: string, operation: st
   return offers.includes(type) || (offers.includes(handler) && !isTopic(handler));
 }
 
-/** Sorts offers in the order in which they are encoded: offers of whole types come first. */
+/**
+ * Sorts offers into the order in which they are encoded. Offers that name only a node type, such as `broker`, come
+ * before narrower offers, such as `broker:produce`.
+ */
 export function inWireOrder(offers: readonly string[]): readonly string[] {
   const isNarrow = (offer: string) => offer.includes(":");
   return [...offers.filter((offer) => !isNarrow(offer)), ...offers.filter(isNarrow)];

@@ -19,8 +19,8 @@ import {
 
 export const MAX_PASS_TYPES = 4;
 /**
- * A pass identifies a key by its first 8 bytes. A collision is harmless, because the signature is verified with the
- * whole key.
+ * A pass names the public keys of its issuer and its authority by their first 8 bytes. A collision is harmless, because
+ * the pass's signature is verified with the whole key.
  */
 export const KEY_PREFIX_DIGITS = 16;
 
@@ -36,8 +36,9 @@ export interface Pass {
   /** The first 16 digits of the key that signed the pass. */
   readonly issuer: string;
   /**
-   * The first 16 digits of the public key of the mesh's authority. If a pass has an unknown issuer, these digits show
-   * why. Either this mesh has removed the issuer, or the pass belongs to another mesh with the same name.
+   * The first 16 digits of the public key of the mesh's authority. They tell a node why it does not know a pass's
+   * issuer. If they match the node's own authority, the issuer has been removed. Otherwise the pass belongs to another
+   * mesh with the same name.
    */
   readonly root: string;
   /** The time of issue, in Unix seconds by the issuer's clock. It is only displayed, and no check depends on it. */
@@ -64,9 +65,10 @@ export interface PassHolder {
 }
 
 /**
- * Passes for meshes have their own signature domain, because they otherwise look like passes for nodes. A mesh's pass
- * holds the authority's key in place of a node id, and the mesh's name in place of a node type. With a shared domain, a
- * node of the type `berlin` could use its pass to act as the authority of a mesh called `berlin`.
+ * A pass is issued either to a node or to a whole mesh. Both kinds have the same format: a mesh's pass holds the key of
+ * the mesh's authority in place of a node id, and the mesh's name in place of a node type. To keep the kinds apart,
+ * each signature also covers a string, `domain`, that differs between them. Otherwise a node of the type `berlin` could
+ * use its pass to act as the authority of a mesh called `berlin`.
  */
 const MESH_PASS: SignedKind = { what: "pass", domain: "meshwork/mesh-pass/1", lead: [], maxBytes: MAX_PASS_BYTES };
 const NODE_PASS: SignedKind = { ...MESH_PASS, domain: "meshwork/pass/1" };

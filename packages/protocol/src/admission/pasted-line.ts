@@ -65,7 +65,10 @@ function checksum(mesh: string, content: Uint8Array): number {
   return ~crc >>> 0;
 }
 
-/** Base32 without padding (RFC 4648). It ignores case, so that the strings are easy to type or to show as a QR code. */
+/**
+ * Base32 without padding (RFC 4648). Decoding ignores case, which makes tickets and link codes easy to type or to show
+ * as a QR code.
+ */
 const ALPHABET = "abcdefghijklmnopqrstuvwxyz234567";
 
 export function toBase32(bytes: Uint8Array): string {

@@ -1,7 +1,7 @@
 /**
  * The request and the answer of the protocol `/meshwork-admission/1`, with which a node outside the mesh contacts a
- * member. The node exchanges its ticket for a pass, or sends an empty request to learn the address at which the member
- * sees it. The QUIC handshake has already authenticated both node ids.
+ * member. The node normally exchanges its ticket for a pass. It can also send an empty request, and the member then
+ * answers with the address from which that request came. The QUIC handshake has already authenticated both node ids.
  */
 import { parseSeed } from "../seeds.js";
 import {

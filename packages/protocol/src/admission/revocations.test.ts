@@ -1,5 +1,6 @@
 /**
- * Tests the documents that begin with the byte 0x07 (rules and pages of revocations), and the messages that carry them.
+ * Tests signed rules and signed lists (pages) of revoked nodes, and the messages that carry them. Both kinds of
+ * document begin with the byte 0x07.
  */
 import { expect, test } from "vitest";
 import { testId } from "../membership/testing/records.js";

@@ -18,9 +18,9 @@ export const MAX_REVOCATIONS = 100_000;
 /** The number of revoked ids in one signed page. With the longest mesh name, a full page takes about 4,020 bytes. */
 export const REVOCATIONS_PER_PAGE = 240;
 /**
- * The maximum number of revocation pages that a node stores for a mesh. The longest allowed list of revoked nodes needs
- * 416 pages, and the limit leaves room for conflicting pages. Operators with separate copies of the authority's file
- * can sign different pages with the same index, and nodes keep all of those pages.
+ * The authority signs its list of revoked nodes in numbered pages. A node stores at most this many pages for a mesh.
+ * The longest allowed list needs 416 pages, and the rest is room for conflicting pages. Operators with separate copies
+ * of the authority's file can sign different pages with the same index, and nodes keep all of those pages.
  */
 export const MAX_REVOCATION_PAGES = 1_024;
 const REVOCATIONS_KIND = 0x02;
@@ -85,11 +85,11 @@ export function decodeRevocationPage(content: Uint8Array): SignedRevocationPage 
 }
 
 /**
- * The pages of revocations that a node has for one mesh. A revocation is never forgotten:
+ * Holds a mesh's list of revoked nodes, which the authority signs in numbered pages. A revocation is never forgotten:
  *
  * 1. A new page replaces a stored page with the same index only if it contains all ids of the stored page.
- * 2. Otherwise both pages stay, and the revocations of both apply. This happens if copies of the authority's file were
- * used to revoke different nodes.
+ * 2. Otherwise both pages stay, and the revocations of both apply. Such conflicting pages arise if two copies of the
+ * authority's file were used to revoke different nodes.
  *
  * An instance belongs to the mesh's `Admission` or to the code that edits the authority's file. It holds at most
  * `MAX_REVOCATION_PAGES` pages, and refuses further pages.

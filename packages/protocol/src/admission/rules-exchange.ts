@@ -16,15 +16,19 @@ export const RULES_OPERATION = "mesh.rules";
  */
 export const MAX_EXCHANGED_DOCUMENTS = 32;
 /**
- * The maximum number of signed documents that a node holds. One document contains the topic rules. The rest are pages
- * that list the revoked nodes of the node's own mesh and of each linked mesh.
+ * The maximum number of documents with rules or revocations that a node holds. One document contains the topic rules.
+ * The others list the revoked nodes of the node's own mesh and of each linked mesh. Each mesh's list is split into
+ * documents called pages.
  */
 export const MAX_HELD_DOCUMENTS = 1 + (1 + MAX_LINKS) * MAX_REVOCATION_PAGES;
 const FINGERPRINT_BYTES = 6;
 const MAX_EXCHANGE_BYTES = 512 * 1_024;
 
 export interface RulesExchange {
-  /** The fingerprints of the documents that the sender has. */
+  /**
+   * Says which signed rules and lists of revoked nodes the sender has. Each document is identified by its fingerprint,
+   * the first bytes of its signature.
+   */
   readonly has: readonly number[];
   readonly documents: readonly Uint8Array[];
 }
@@ -48,7 +52,10 @@ export function fingerprintOf({ signature }: SignedBytes): number {
   return signature.subarray(0, FINGERPRINT_BYTES).reduce((sum, byte) => sum * 256 + byte, 0);
 }
 
-/** Returns a digest that differs if two nodes have different documents. The digest of no documents is 0. */
+/**
+ * Returns a digest of a node's signed rules and lists of revoked nodes. Two nodes compare their digests to find out
+ * whether they have the same documents. For an empty array, the digest is 0.
+ */
 export function digestOfDocuments(documents: readonly SignedBytes[]): number {
   return documents.reduce((sum, document) => (sum + fingerprintOf(document)) % 256 ** FINGERPRINT_BYTES, 0);
 }

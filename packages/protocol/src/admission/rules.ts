@@ -2,9 +2,9 @@
  * The rules of a mesh say who may write, read and keep each topic, and for how long the topic's events stay. The mesh's
  * authority signs the rules, and every node enforces the newest rules (docs/how-to/rules.md).
  *
- * The rules reach the nodes in the same way as the mesh's signed list of links (docs/protocol/admission.proto). The
- * rules are a separate document, because earlier versions of meshwork would drop unknown fields from an existing
- * document.
+ * Nodes broadcast the rules, and can also request them from each other (see docs/protocol/admission.proto). The rules
+ * are not part of another signed document, such as the charter, because earlier versions of meshwork would drop the
+ * fields that they do not know.
  */
 import { DecodeError } from "../errors.js";
 import { ALL_TOPICS, isOperationName } from "../names.js";
@@ -46,13 +46,19 @@ export interface Rule {
   readonly keepers?: readonly string[] | undefined;
   /** The node types that used to be writers. Their events stay readable, but keepers accept no new events from them. */
   readonly formerWriters?: readonly string[] | undefined;
-  /** The node types that used to be keepers. The records that they have written for groups and hubs stay valid. */
+  /**
+   * The node types that used to be keepers. What they have stored for groups and MQTT hubs, such as cursors, stays
+   * valid.
+   */
   readonly formerKeepers?: readonly string[] | undefined;
   /** Every node deletes events that are this much older than the topic's newest event. */
   readonly days?: number | undefined;
   /** True if MQTT hubs use the topic. The rule then also covers `<topic>.retained` and `<topic>.sessions`. */
   readonly isMqtt?: boolean | undefined;
-  /** If true, every node removes the topic and refuses its name. This is not allowed in a rule with a pattern. */
+  /**
+   * If true, every node deletes the topic and refuses any further use of that topic name. This flag is not allowed in a
+   * rule whose topic has a wildcard, such as `logs.*`.
+   */
   readonly isDeleted?: boolean | undefined;
 }
 

@@ -1,7 +1,8 @@
 /**
- * Shared code for the documents that an authority signs, such as charters and links. Each document consists of a
- * leading byte and a signed payload, and has the same bytes wherever it is sent or stored. The authority numbers its
- * documents, and the document with the highest serial applies.
+ * Shared code for the documents that an authority signs, such as charters and links. Each document consists of one byte
+ * that identifies its kind, and a signed payload. A document has the same bytes wherever it is sent or stored. The
+ * authority gives each new version of a document a higher serial number, and the version with the highest serial
+ * applies.
  */
 import { type Sign, type SignedBytes, type SignedKind, signPayload } from "../wire/signed.js";
 

@@ -1,6 +1,7 @@
 /**
- * A ticket is one line of text that lets a node join a closed mesh: `<mesh>:<base32>`. It names the mesh's authority, and
- * contains either an invitation, which the node redeems at an issuer, or a pass that was issued offline.
+ * A ticket is one line of text that lets a node join a closed mesh: `<mesh>:<base32>`. It names the mesh's authority,
+ * and contains either an invitation or a pass that was issued offline. An invitation is a secret that the node
+ * exchanges for a pass at an issuer.
  */
 import { MeshError } from "../errors.js";
 import { relayUrl } from "../relay-url.js";

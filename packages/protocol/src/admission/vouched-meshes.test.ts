@@ -15,7 +15,7 @@ const BERLIN = testId(200);
 const NODE = testId(7);
 const revoking = (id: string) => ({ revoked: [id.slice(0, REVOKED_DIGITS)] });
 
-/** The backbone's pass for Berlin. */
+/** Returns the pass with which the backbone vouches for the mesh `berlin`. */
 const meshPass = (changes: Partial<Pass> = {}, holder = {}, issuer = ROOT) =>
   testPass({ types: ["berlin"], ...changes }, { mesh: "backbone", id: BERLIN, isMesh: true, ...holder }, issuer).bytes;
 const charter = (changes: Partial<Charter> = {}) => testCharter({ mesh: "berlin", root: BERLIN, ...changes }).bytes;

@@ -1,12 +1,12 @@
 /**
- * The meshes for which a backbone vouches. A link with the backbone also admits the nodes of these meshes. This pure
- * state machine takes each mesh's charter and pass as input, and says which mesh a node belongs to.
+ * The meshes for which a backbone vouches. A mesh that is linked to the backbone also admits the nodes of these meshes.
+ * This pure state machine takes each mesh's charter and voucher as input, and says which mesh a node belongs to.
  *
- * 1. A mesh needs a pass for its key and its name, signed by the backbone's authority. A pass signed by an issuer is
- * not valid, and neither is a node's pass.
- * 2. The pass becomes invalid when the newest charter of the backbone revokes the mesh's key.
- * 3. A node belongs to the mesh only if it has a member's pass that is valid under the mesh's newest known charter.
- * While no charter is known, no node belongs to the mesh.
+ * 1. A voucher holds a pass for a whole mesh. That pass names the mesh and its authority's key, and must be signed by
+ * the backbone's authority. Neither a pass signed by an issuer nor a node's pass is accepted.
+ * 2. The voucher becomes invalid when the newest charter of the backbone revokes that key.
+ * 3. A node belongs to the mesh only if it has a member's pass that is valid under the mesh's charter. The newest
+ * charter received so far applies. Until a charter has arrived, no node belongs to the mesh.
  *
  * A node owns one instance for each linked backbone. An instance holds the charters of at most `maxMeshes` meshes, and
  * evicts the least recently changed charter first. It also holds up to `MAX_EARLY` charters whose voucher has not
@@ -54,8 +54,9 @@ export class VouchedMeshes {
   readonly #verify: Verify;
   readonly #maxMeshes: number;
   /**
-   * The meshes, indexed by both name and key, because the backbone may vouch for a mesh's new key before it revokes the
-   * old key.
+   * The meshes for which the backbone vouches. Each is stored under the combination of its name and its authority's
+   * key. The name alone is not unique, because the backbone may vouch for a new authority of a mesh before it revokes
+   * the old one.
    */
   readonly #meshes = new Map<string, Vouched>();
   /**
@@ -71,14 +72,15 @@ export class VouchedMeshes {
     this.#maxMeshes = maxMeshes;
   }
 
-  /** The number of known meshes. */
+  /** The number of meshes that this object holds. */
   get size(): number {
     return this.#meshes.size;
   }
 
   /** A digest that differs if two nodes have different charters. It is 0 if there are no charters. */
   get digest(): number {
-    // The first 40 bits of a signature serve as a hash. The sum of 1,000 such numbers is still a safe integer.
+    // The first 40 bits of a charter's signature serve as its hash. Even with 1,000 charters, the sum of these hashes
+    // is a safe integer.
     const partOf = ({ signature }: SignedCharter) => signature.slice(0, 5).reduce((sum, byte) => sum * 256 + byte, 0);
     return this.#complete().reduce((sum, { charter }) => sum + partOf(charter), 0);
   }
@@ -154,7 +156,7 @@ export class VouchedMeshes {
     );
   }
 
-  /** Whether the backbone's authority says that `root` is the key of the mesh with this name. */
+  /** Whether `meshPass` proves that the backbone accepts `root` as the authority's key of the mesh named `mesh`. */
   vouchesFor(mesh: string, root: string, meshPass: Uint8Array): boolean {
     const backbone = this.#backbone;
     const pass = readable(meshPass, decodePass);
@@ -177,8 +179,9 @@ export class VouchedMeshes {
 }
 
 /**
- * Returns a mesh's key in the map `#meshes`. It uses only the first digits of `root`, because a node's pass contains
- * only those digits.
+ * Returns the string under which a mesh is stored in the map `#meshes`. `root` is the public key of the mesh's
+ * authority. Only its first digits are used, because the mesh must be found from a node's pass, which contains only
+ * those digits.
  */
 function keyOf(mesh: string, root: string): string {
   return `${mesh} ${root.slice(0, KEY_PREFIX_DIGITS)}`;
@@ -195,9 +198,9 @@ export interface Voucher {
 const VOUCHER = new Message({ root: nodeId(1, "root"), pass: copied(bytes(2, MAX_PASS_BYTES, "pass")) });
 
 /**
- * Encodes a voucher, which proves that a backbone vouches for a mesh's name and public key. The voucher needs no
- * signature, because it contains the backbone's signed pass for that mesh. To introduce the mesh to the backbone's
- * other meshes, its voucher is sent first, and then its charter (docs/protocol/admission.proto).
+ * Encodes a voucher, which proves that a backbone vouches for a mesh's name and its authority's public key. The voucher
+ * needs no signature, because it contains the backbone's signed pass for that mesh. To introduce a mesh to the
+ * backbone's other meshes, a node sends that mesh's voucher and then its charter. See docs/protocol/admission.proto.
  */
 export function encodeVoucher(voucher: Voucher): Uint8Array {
   return VOUCHER.encode(voucher, [VOUCHER_LEAD]);

@@ -38,7 +38,7 @@ export class ActiveView extends PeerSet {
     this.#roleOf = roleOf;
   }
 
-  /** The number of neighbours that count against the capacity: all but observers. */
+  /** The number of neighbours that are not observers. Only they count against the capacity of the active view. */
   get sizeWithoutObservers(): number {
     return this.size - this.#count("observer");
   }
@@ -58,8 +58,8 @@ export class ActiveView extends PeerSet {
   }
 
   /**
-   * Whether the peer may claim one of the slots that are reserved for members. A member may do so while a `foreign`
-   * neighbour, which runs another gossip implementation, occupies a reserved slot.
+   * Some slots of the active view are reserved for members. Returns true if the peer is a member, and may take such a
+   * slot away from a foreign neighbour. A foreign neighbour is one that runs another gossip implementation.
    */
   hasReservedPlaceFor(peer: string): boolean {
     return this.#mustKeepMembers && this.#roleOf(peer) === "member" && this.#count("member") < MEMBER_PLACES;

@@ -16,8 +16,10 @@ export const DEFAULT_GOSSIP_CONFIG = {
   activeViewCapacity: 5,
   passiveViewCapacity: 30,
   /**
-   * A ForwardJoin travels `activeRandomWalkLength` hops (HyParView's ARWL). The node that receives it with
-   * `passiveRandomWalkLength` hops left (PRWL) adds the joiner to its passive view.
+   * A ForwardJoin message announces a joining node, and is passed from neighbour to neighbour for
+   * `activeRandomWalkLength` hops (ARWL in the HyParView paper). The node that receives it with
+   * `passiveRandomWalkLength` hops left (PRWL) adds the joining node to its passive view, the list of candidate
+   * neighbours.
    */
   activeRandomWalkLength: 6,
   passiveRandomWalkLength: 3,
@@ -32,8 +34,9 @@ export const DEFAULT_GOSSIP_CONFIG = {
   neighborRequestTimeoutMs: 500,
 
   /**
-   * Plumtree waits `graftFirstTimeoutMs` for an announced message, and then requests (grafts) it from a peer that
-   * announced it. After at least `graftNextTimeoutMs` without an answer, it asks the next announcer.
+   * In Plumtree, the broadcast protocol, some neighbours send a message itself, and others only announce its id. If an
+   * announced message has not arrived after `graftFirstTimeoutMs`, the node requests (grafts) it from a neighbour that
+   * announced it. After at least `graftNextTimeoutMs` without an answer, it asks the next such neighbour.
    */
   graftFirstTimeoutMs: 80,
   graftNextTimeoutMs: 40,
@@ -52,9 +55,12 @@ export const DEFAULT_GOSSIP_CONFIG = {
   joinRetryDelaysMs: [1_000, 2_000, 4_000],
   /** The delay before the 5th Join request and each later one. */
   joinRetrySteadyMs: 30_000,
-  /** Each delay is multiplied by a random factor in [1 - jitter, 1 + jitter]. */
+  /** Each delay between attempts to join a swarm is multiplied by a random factor in [1 - jitter, 1 + jitter]. */
   joinRetryJitter: 0.2,
-  /** The number of peers to which each retry sends a Join. Each peer forwards the Join to its whole active view. */
+  /**
+   * Each time a node retries joining a swarm, it sends its Join request to this many peers. Each of them forwards the
+   * request to its whole active view.
+   */
   joinRetryFanout: 3,
 
   /**

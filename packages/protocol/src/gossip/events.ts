@@ -1,7 +1,7 @@
 /**
- * Inputs and outputs of the gossip state machines, as plain data. The machines emit timers and get them back as inputs.
- * They receive randomness, the hash function and the time as arguments. The driver (a node or the simulator) owns
- * sockets, clocks and connections.
+ * Inputs and outputs of the gossip state machines, as plain data. To set a timer, a machine outputs it, and gets it
+ * back as an input when it is due. The machines receive randomness, the hash function and the time as arguments. The
+ * code that runs them (a node or the simulator) owns sockets, clocks and connections.
  */
 import type { GossipScope, TopicMessage } from "../wire/gossip-codec.js";
 
@@ -46,11 +46,14 @@ export type GossipInput =
       readonly protectMs?: number | undefined;
     }
   /**
-   * The failure detector has found a one-sided neighbour relation: either this node or the peer does not list the
-   * other. The node sends the peer a new Neighbor request, or a Disconnect if it has no free slot.
+   * The failure detector has found that only one of this node and the peer lists the other as a neighbour. The node
+   * sends the peer a new Neighbor request, or a Disconnect if this node has no room for another neighbour.
    */
   | { readonly kind: "repair"; readonly peer: string }
-  /** Offers members as possible neighbours, because the active view has too few peers. */
+  /**
+   * Suggests members that the gossip protocol can make neighbours. The node sends this input when it has too few
+   * neighbours.
+   */
   | { readonly kind: "replenish"; readonly peers: readonly string[] }
   /**
    * Removes the peer from this node's neighbours, and tells the peer to remove this node too. The peer stays a
@@ -85,15 +88,18 @@ export type GossipOutput =
       readonly kind: "received";
       readonly content: Uint8Array;
       /**
-       * The neighbour that delivered the message. In a swarm broadcast, `scope.round` counts the hops before that
-       * neighbour; 0 means that the neighbour is the author.
+       * The neighbour that delivered the message. If the message was broadcast to the whole swarm, `scope.round` counts
+       * the hops that it took to reach that neighbour. 0 means that the neighbour is the message's author.
        */
       readonly deliveredFrom: string;
       readonly scope: GossipScope;
     }
   | { readonly kind: "peer-data"; readonly peer: string; readonly data: Uint8Array };
 
-/** An output together with its gossip swarm. `topic` is the swarm's 32-byte id, as 64 hex digits. */
+/**
+ * An output of the gossip state machine, together with the swarm that it concerns. `topic` is the swarm's 32-byte id,
+ * as 64 hex digits.
+ */
 export interface RoutedOutput {
   readonly topic: string;
   readonly output: GossipOutput;

@@ -1,6 +1,7 @@
 /**
- * Tests how HyParView repairs one-sided neighbour relations, and how it protects peers from eviction. The simulator's
- * `gossip.test.ts` tests whole swarms.
+ * Tests how HyParView repairs one-sided relations, in which only one of two nodes lists the other as a neighbour. Also
+ * tests how it protects certain neighbours from being evicted from the active view. The simulator's `gossip.test.ts`
+ * tests whole swarms.
  */
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -23,7 +24,7 @@ test("repair sends one request to a neighbour, two to a peer that may hold the l
   feed({ kind: "own-data", data: undefined }, 0);
   expect(words(feed({ kind: "repair", peer: peer(9) }, 0))).toEqual(["neighbor high", "neighbor high"]);
   for (let number = 1; number <= 4; number++) contact(peer(number), 0);
-  // The second request is sent although the first request is still pending.
+  // Each `repair` sends peer 1 a Neighbor request, even if the previous request is still unanswered.
   expect(words(feed({ kind: "repair", peer: peer(1) }, 0))).toEqual(["neighbor low"]);
   expect(words(feed({ kind: "repair", peer: peer(1) }, 0))).toEqual(["neighbor low"]);
   expect(words(feed({ kind: "repair", peer: peer(9) }, 0))).toEqual(["neighbor low", "neighbor low"]);
@@ -108,8 +109,8 @@ test("at most eight contacts are protected, and expired protections make room fo
   for (let number = 100; number < 400; number++) for (const id of evict(peer(number), 1_000)) gone.add(id);
   expect([1, 2, 3, 4, 5, 6, 7, 8].map(peer).filter((id) => gone.has(id))).toEqual([]);
   expect([9, 10, 11, 12].map(peer).every((id) => gone.has(id))).toBe(true);
-  // A peer is protected from eviction only for a minute. Protecting a new peer removes the expired protections, even if
-  // no peer has been evicted since they expired.
+  // `contact` adds a neighbour that is protected from eviction for a minute. By now, the earlier protections have
+  // expired. This call must remove them itself, without relying on an eviction to do so.
   contact(peer(0x99), MINUTE_MS);
   expect(swarm.sizes().protectedContacts).toBe(1);
   for (let number = 400; number < 900; number++) {

@@ -238,8 +238,9 @@ describe("leaving", () => {
         from(1, { kind: "forward-join", peer: { id: peer(id), data: undefined }, ttl: 0 });
       passive(7);
       passive(8);
-      // Peer 7 refuses the request to become a neighbour, and sends a ShuffleReply before its refusal. That reply
-      // triggers no request to another peer, because the request to peer 7 still reserves the last free neighbour slot.
+      // The node has asked peer 7 to become a neighbour. Peer 7 sends a ShuffleReply (a list of candidate neighbours),
+      // and then refuses. The ShuffleReply does not make the node ask another peer, because the open request to peer 7
+      // still reserves the last free neighbour slot.
       expect(from(7, { kind: "shuffle-reply", nodes: [] })).toEqual(["disconnect-peer 7"]);
       const next = ["neighbor low to 8", "neighbor-request in 500"];
       expect(from(7, { kind: "disconnect", alive: true })).toEqual([]);

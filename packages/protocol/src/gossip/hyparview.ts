@@ -33,8 +33,8 @@ export type SwarmInput =
    */
   | { readonly kind: "join"; readonly peer: string; readonly protectMs?: number | undefined }
   /**
-   * This node has no neighbour left. It sends a Join to these peers, and a Neighbor request to one peer from its list
-   * of candidates (the passive view).
+   * Makes this node rejoin the swarm after it has lost all neighbours. The node sends a Join message to `peers`. It
+   * also asks one peer from its list of candidates (the passive view) to become its neighbour.
    */
   | { readonly kind: "rejoin"; readonly peers: readonly string[] }
   | { readonly kind: "message"; readonly from: string; readonly message: SwarmMessage };
@@ -43,8 +43,8 @@ export type SwarmInput =
 export type ConnectMs = (peer: string) => number;
 
 /**
- * The timeout of a Neighbor request is at least this multiple of the time that a recent dial took. It never exceeds
- * `NEIGHBOR_REQUEST_MAX_MS`.
+ * When this node asks a peer to become its neighbour, it waits for the answer at least this many times as long as a
+ * recent dial took. The wait never exceeds `NEIGHBOR_REQUEST_MAX_MS`.
  */
 const NEIGHBOR_REQUEST_DIALS = 3;
 const NEIGHBOR_REQUEST_MAX_MS = 15_000;
@@ -65,9 +65,9 @@ export class HyParView {
   readonly passive: PassiveView;
   readonly #requests: NeighborRequests;
   /**
-   * Peers that left the active view but are alive. A closed connection normally removes a peer from the passive view,
-   * which lists candidates for new neighbours. A peer in this set stays in the passive view, and is removed from this
-   * set instead. If the set is full, its oldest entry is removed.
+   * Peers that left the active view but are alive. When a peer's connection closes, this node normally removes the peer
+   * from the passive view, which lists candidates for new neighbours. A peer in this set is spared once: it stays in
+   * the passive view, and only loses its entry in this set. If the set is full, its oldest entry is removed.
    */
   readonly #keep: BoundedSet;
   readonly #protected = new ProtectedContacts();
@@ -177,11 +177,12 @@ export class HyParView {
   }
 
   /**
-   * Accepts the newcomer, evicting another neighbour if necessary, and announces the newcomer to all other neighbours.
+   * Accepts the sender of a Join message as a neighbour, and announces the sender to all other neighbours. If
+   * necessary, another neighbour is evicted.
    *
-   * The answer to a Join is a Neighbor message. No Neighbor message is sent while a request to the same peer is
-   * pending, so any such request is forgotten first. The Rust library iroh-gossip keeps the request, and therefore does
-   * not answer a restarted peer until the old connection times out.
+   * This node answers a Join with a Neighbor message. But it never sends that message to a peer that has not answered
+   * the previous Neighbor message. So this method first forgets any such unanswered message. The Rust library
+   * iroh-gossip omits this step, and therefore does not answer a restarted peer until the old connection times out.
    */
   #onJoin(from: string, data: Uint8Array | undefined, nowMs: number, out: GossipOutput[]): void {
     this.#requests.delete(from);
@@ -213,8 +214,8 @@ export class HyParView {
   }
 
   /**
-   * A Neighbor request and its answer look the same on the wire. The message counts as an answer if this node has a
-   * pending request to the sender.
+   * Handles a Neighbor message. A peer sends this message both to ask to become a neighbour and to accept such a
+   * request. The message counts as an acceptance if this node has a pending request to the sender.
    */
   #onNeighbor(
     from: string,
@@ -266,13 +267,14 @@ export class HyParView {
   }
 
   /**
-   * Repairs a one-sided neighbour relation, which can result when frames of an old and a new connection cross. The node
-   * sends a Neighbor request. If the peer accepts it, each node lists the other as a neighbour; if the peer refuses,
-   * neither does.
+   * Repairs the case in which only one of two nodes lists the other as a neighbour. That case can arise when frames of
+   * an old and a new connection arrive out of order. This node sends a Neighbor request, which asks the peer to be its
+   * neighbour. If the peer accepts, each node lists the other; if the peer refuses, neither does.
    *
-   * A pending request would suppress the new request, so it is forgotten first. The peer may have a pending request
-   * too, and would then mistake our request for the answer and not reply. So a peer that is not our neighbour gets a
-   * second request, which it does answer.
+   * This node first forgets any unanswered request to the peer, because it never sends a request while another is
+   * pending. Requests and answers look the same on the wire. So if the peer is itself waiting for an answer, it
+   * mistakes this node's request for that answer, and does not reply. If this node does not list the peer as a
+   * neighbour, it therefore sends the request twice, so that the peer answers at least the second one.
    */
   #repair(peer: string, out: GossipOutput[]): void {
     if (peer === this.#self) return;
@@ -286,7 +288,10 @@ export class HyParView {
     }
   }
 
-  /** A node whose neighbours are all observers asks with high priority, like a node without neighbours. */
+  /**
+   * The priority with which this node asks a peer to become its neighbour. High priority makes the peer evict another
+   * neighbour if necessary. A node uses high priority if it has no neighbours, or if all its neighbours are observers.
+   */
   get #requestPriority(): Priority {
     return this.active.sizeWithoutObservers === 0 ? "high" : "low";
   }
@@ -331,10 +336,11 @@ export class HyParView {
    * Removes a neighbour. If the peer is alive, it moves to the passive view (the candidates for new neighbours), and
    * stays there when its connection closes.
    *
-   * A Neighbor request to an evicted peer deliberately stays pending. This node then treats the peer's next Neighbor
-   * request as an answer, and does not reply. That shortens the chain reaction in which each evicted peer seeks a new
-   * neighbour and causes another eviction. If 100 nodes join through one peer at once, evictions end after 2 s instead
-   * of 100 s.
+   * This node may have asked the peer to be its neighbour, and have no answer yet. If the peer is evicted, that request
+   * deliberately stays pending. Requests and answers look the same on the wire, so this node takes the peer's next
+   * request for the answer, and does not reply. Omitting that reply shortens the chain reaction in which each evicted
+   * peer seeks a new neighbour and causes another eviction. If 100 nodes join through one peer at once, evictions end
+   * after 2 s instead of 100 s.
    */
   #remove(peer: string, reason: RemovalReason, out: GossipOutput[]): void {
     this.active.delete(peer);
@@ -353,8 +359,8 @@ export class HyParView {
   }
 
   /**
-   * Sends a Disconnect. Before that, it sends a ShuffleReply with candidates that the peer can ask to be its neighbours
-   * instead. The reply lists as many candidates as a Shuffle does.
+   * Sends the peer a Disconnect message. Before that, sends a ShuffleReply message, which lists other nodes that the
+   * peer can ask to be its neighbours. That list is as long as the list in a periodic exchange of peers (shuffle).
    */
   #sendDisconnect(peer: string, alive: boolean, out: GossipOutput[]): void {
     this.#shuffles.reply(peer, this.#config.shuffleActiveCount + this.#config.shufflePassiveCount, out);
@@ -363,8 +369,8 @@ export class HyParView {
   }
 
   /**
-   * Handles a Disconnect. If `alive` is true, the peer only drops this node as a neighbour, or refuses its request.
-   * Otherwise the peer is leaving the gossip swarm.
+   * Handles a Disconnect message. If `alive` is true, the peer stays in the gossip swarm: it only drops this node as a
+   * neighbour, or refuses to become this node's neighbour. Otherwise the peer is leaving the swarm.
    */
   #onDisconnect(from: string, alive: boolean, out: GossipOutput[]): void {
     this.#requests.delete(from);
@@ -374,9 +380,10 @@ export class HyParView {
   }
 
   /**
-   * Treats the peer as dead, unless its Disconnect message said that it stays alive. If a Neighbor request to the peer
-   * was pending, this node asks the next candidate now, because the request is removed and cannot time out. The Rust
-   * library iroh-gossip differs: it stops searching for neighbours after a failed dial.
+   * Treats the peer as dead, unless it had announced in a Disconnect message that it stays alive. If this node was
+   * waiting for the peer to accept it as a neighbour, it drops that request. It then asks another peer at once, because
+   * a dropped request can no longer time out. The Rust library iroh-gossip differs: it stops searching for neighbours
+   * after a failed dial.
    */
   #onConnectionClosed(peer: string, out: GossipOutput[]): void {
     const asked = this.#requests.delete(peer);
@@ -389,9 +396,10 @@ export class HyParView {
   }
 
   /**
-   * Asks at most one candidate to become a neighbour, if the active view has a free slot. Each neighbour and each
-   * pending Neighbor request occupies a slot, but a neighbour with a pending request counts only once. The Rust library
-   * iroh-gossip counts that neighbour twice, which leaves its active views half full.
+   * Asks at most one candidate to become a neighbour, if the active view has a free slot. A peer occupies a slot if it
+   * is a neighbour, or if it has not yet answered this node's request to become one. A peer can meet both conditions,
+   * and then still occupies only one slot. The Rust library iroh-gossip counts such a peer twice, which leaves its
+   * active views half full.
    */
   #refill(skip: string | undefined, out: GossipOutput[]): void {
     let taken = this.active.sizeWithoutObservers + this.#requests.size;
@@ -407,7 +415,7 @@ export class HyParView {
     out.push({ kind: "schedule", afterMs, timer });
   }
 
-  /** If the peer has not answered in time, asks the next candidate. */
+  /** If the peer has not answered this node's request to become a neighbour in time, asks another peer. */
   #onNeighborRequestTimer(peer: string, out: GossipOutput[]): void {
     if (this.#requests.delete(peer)) this.passive.delete(peer);
     else if (!this.#isAloneAfterRefusal(peer)) return;
@@ -415,10 +423,10 @@ export class HyParView {
   }
 
   /**
-   * Whether the most recently asked peer has refused to become a neighbour, and this node has very few neighbours. The
-   * node must then ask the next candidate when the request's timer fires, because the refusal itself triggers no new
-   * request. Without this check, two nodes that have only each other as neighbours could stay isolated until the next
-   * periodic exchange of peers (shuffle).
+   * Whether the most recently asked peer has refused to become a neighbour, and this node has very few neighbours. A
+   * refusal does not itself make a node ask another peer. If this check is true, the node asks another peer when the
+   * refused request would have timed out. Without this check, two nodes that have only each other as neighbours could
+   * stay isolated until the next periodic exchange of peers (shuffle).
    */
   #isAloneAfterRefusal(asked: string): boolean {
     return (
@@ -493,9 +501,9 @@ class ProtectedContacts {
 }
 
 /**
- * After ten refusals, a node sends no more Neighbor requests until the next periodic exchange of peers (shuffle). Each
- * refusal comes with new candidates to ask. Without this limit, a node in a small mesh would keep asking forever if the
- * active views of all other nodes were full.
+ * A node sends Neighbor requests to ask peers to become its neighbours. After ten refusals, it stops asking until the
+ * next periodic exchange of peers (shuffle). Each refusal comes with new candidates to ask. Without this limit, a node
+ * in a small mesh would keep asking forever if the active views of all other nodes were full.
  */
 const MAX_REFUSALS = 10;
 
@@ -508,13 +516,13 @@ const MAX_REFUSALS = 10;
  */
 class NeighborRequests extends BoundedSet {
   /**
-   * How many of this node's Neighbor requests were refused since the timer for the periodic exchange of peers (shuffle)
-   * last fired.
+   * How often peers have refused to become this node's neighbour. The count is reset whenever the periodic exchange of
+   * peers (shuffle) is due.
    */
   #refusals = 0;
   /**
-   * How many Neighbor requests were refused while this node had no neighbours. The count is reset at each periodic
-   * exchange of peers (shuffle), and when the node rejoins the swarm.
+   * How often peers have refused to become this node's neighbour while this node had no neighbours. The count is reset
+   * at each periodic exchange of peers (shuffle), and when the node rejoins the swarm.
    */
   #refusalsAlone = 0;
   lastAsked: string | undefined;

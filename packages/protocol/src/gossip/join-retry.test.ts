@@ -39,7 +39,10 @@ test("if all passive peers are dead, a retry asks known contacts that the passiv
 describe("join retry", () => {
   const machine = (random: () => number) => {
     const retry = new JoinRetry(gossipConfig(), random);
-    /** The delay and token of the timer that `evaluate` arms. Undefined if it arms none. */
+    /**
+     * Calls `retry.evaluate`, and returns the delay and the id (`token`) of the timer that this call sets. Returns
+     * undefined if it sets no timer.
+     */
     const evaluate = (neighbors: number) => {
       const out: GossipOutput[] = [];
       retry.evaluate(neighbors, out);

@@ -28,9 +28,8 @@ export class JoinRetry {
   }
 
   /**
-   * Schedules the next Join retry if one is needed. `TopicState` calls this after it has handled an input, such as a
-   * message or a timer. A retry is needed while the node has no neighbours in the swarm, but knows peers to join
-   * through.
+   * Schedules another attempt to join the swarm, if the node has no neighbours there but knows peers to join through.
+   * `TopicState` calls this after it has handled an input, such as a message or a timer.
    */
   evaluate(neighbors: number, out: GossipOutput[]): void {
     if (neighbors > 0) {
@@ -105,8 +104,8 @@ export class Contacts {
   }
 
   /**
-   * Returns the next `count` peers in rotation: one seed and then known peers. If there are too few known peers, more
-   * seeds fill the list.
+   * Returns the next `count` peers to try. Successive calls rotate through all peers. The result normally has one seed,
+   * followed by peers that are not seeds. If there are too few of those, more seeds fill the result.
    */
   next(count: number): string[] {
     const seeds = rotate([...this.#seeds], this.#seedTurn);

@@ -43,7 +43,10 @@ export class MessageCache {
     return this.#messages.get(id)?.message;
   }
 
-  /** Marks the id as received and caches the message in the form in which it is forwarded. */
+  /**
+   * Marks the message's id as received, and caches the message. Pass the message as this node forwards it to other
+   * peers.
+   */
   insert(message: GossipMessage, nowMs: number): void {
     const { receivedIdsCapacity, messageCacheCapacity, messageCacheMaxBytes } = this.#config;
     setNewest(this.#receivedUntilMs, message.id, nowMs + this.#config.messageIdRetentionMs, receivedIdsCapacity);

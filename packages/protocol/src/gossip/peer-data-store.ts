@@ -12,13 +12,14 @@ import { MAX_MESSAGE_SIZE, type PeerInfo } from "../wire/gossip-codec.js";
 /** A frame must stay one byte below `MAX_MESSAGE_SIZE`, because the receiver rejects a frame of exactly that size. */
 const FRAME_MAX_BYTES = MAX_MESSAGE_SIZE - 1;
 /**
- * The maximum size of a peer's contact information in the gossip message ForwardJoin. The frame needs 40 more bytes for
- * two enum tags, the peer's id, an option flag, the data's length (≤ 2 bytes) and the ttl (≤ 3 bytes).
+ * The maximum size of a peer's contact information in the gossip message ForwardJoin. The rest of the message takes up
+ * to 40 bytes: two bytes for the message's kind, the peer's id, a byte that says whether contact information follows,
+ * the length of that information (≤ 2 bytes) and the ttl (≤ 3 bytes).
  */
 const FORWARD_JOIN_DATA_MAX_BYTES = FRAME_MAX_BYTES - 40;
 /**
- * The maximum size of the list of nodes in the gossip message Shuffle. The frame needs 39 more bytes for two enum tags,
- * the original sender's id, the number of nodes (≤ 2 bytes) and the ttl (≤ 3 bytes).
+ * The maximum size of the list of nodes in the gossip message Shuffle. The rest of the message takes up to 39 bytes:
+ * two bytes for the message's kind, the original sender's id, the number of nodes (≤ 2 bytes) and the ttl (≤ 3 bytes).
  */
 const NODES_MAX_BYTES = FRAME_MAX_BYTES - 39;
 
@@ -34,7 +35,10 @@ export class PeerDataStore {
     return this.#data.size;
   }
 
-  /** Stores `data`. Returns true if it is new and not empty. */
+  /**
+   * Stores a peer's contact information. Returns true if `data` is not empty and differs from what was stored for that
+   * peer.
+   */
   store(peer: string, data: Uint8Array): boolean {
     const known = this.#data.get(peer);
     if (known !== undefined && sameBytes(known, data)) return false;
@@ -49,8 +53,8 @@ export class PeerDataStore {
 
   /**
    * Returns as many of the peers as fit into the gossip message Shuffle or ShuffleReply, each with its stored contact
-   * information. If that information does not fit, only the peer's id is included. The list ends when not even an id
-   * fits.
+   * information. If a peer's information does not fit, only the peer's id is included. Once not even an id fits, the
+   * remaining peers are left out.
    */
   infos(peers: readonly string[], last?: PeerInfo): PeerInfo[] {
     const infos: PeerInfo[] = [];

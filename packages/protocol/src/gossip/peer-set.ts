@@ -93,7 +93,7 @@ export class PassiveView extends PeerSet {
     this.capacity = capacity;
   }
 
-  /** Adds a peer. If the view is full, a random peer is removed. */
+  /** Adds a peer. If this set is full, a random peer is removed first. */
   insert(peer: string, random: () => number): void {
     if (this.has(peer)) return;
     if (this.size >= this.capacity) this.delete(this.pick(random)!);

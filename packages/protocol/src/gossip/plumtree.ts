@@ -65,8 +65,9 @@ export class Plumtree {
   readonly #cache: MessageCache;
   readonly #missing: MissingMessages;
   /**
-   * The ids of announced messages that this node still waits for before it first requests (grafts) them. An id is
-   * removed when its timer fires or the message arrives.
+   * When a neighbour announces a message that this node lacks, this node waits a while before it first requests
+   * (grafts) the message. This set holds the ids of the messages for which that wait is running. An id is removed when
+   * the wait ends or the message arrives.
    */
   readonly #graftTimers: BoundedSet;
   /**
@@ -175,8 +176,9 @@ export class Plumtree {
   }
 
   /**
-   * Forwards the first copy of a message. A duplicate shows that the broadcast tree has a redundant edge, so both ends
-   * make that edge lazy.
+   * Forwards the first copy of a message. A duplicate shows that the broadcast tree does not need the connection to the
+   * sender. This node and the sender then mark each other as lazy, and send each other only announcements instead of
+   * full messages.
    */
   #onGossip(from: string, message: GossipMessage, nowMs: number, out: GossipOutput[]): void {
     const { id, content, scope } = message;
@@ -203,8 +205,9 @@ export class Plumtree {
   }
 
   /**
-   * Queues an announcement (IHave) of the message for each lazy peer. If a peer's queue is full, the announcement is
-   * dropped. That is acceptable, because the peer's other neighbours announce the message as well.
+   * Queues an announcement (IHave) of the message for each lazy peer, which is a neighbour that does not get full
+   * messages. If a peer's queue is full, the announcement is dropped. That is acceptable, because the peer's other
+   * neighbours announce the message as well.
    */
   #lazyPush(id: string, round: number, except: string | undefined, out: GossipOutput[]): void {
     if (this.peers.lazy.size === 0) return;
@@ -232,8 +235,9 @@ export class Plumtree {
   }
 
   /**
-   * Sends the queued announcements as full messages before the node leaves, because peers cannot request (graft) a
-   * message from a node that has left. Otherwise a node with only lazy neighbours would lose its last messages.
+   * Called before this node leaves. For each queued announcement, sends the full message instead, because peers cannot
+   * request (graft) a message from a node that has left. Otherwise the node's last messages would be lost if all its
+   * neighbours are lazy, which means that they get only announcements.
    */
   #sendQueuedInFull(out: GossipOutput[]): void {
     for (const [to, queue] of this.#lazyQueue) {
@@ -246,9 +250,10 @@ export class Plumtree {
   }
 
   /**
-   * Handles a peer's announcements. The node waits 80 ms for an announced message to arrive through the broadcast tree,
-   * and then requests the message. Unlike the timeout of that request, this wait does not grow with the round-trip
-   * time, because a longer wait would delay deliveries.
+   * Handles a peer's announcements, which list the ids of messages that the peer has. This node waits 80 ms for an
+   * announced message to arrive through the broadcast tree, and then requests the message. The wait is the same even on
+   * slow connections, because a longer wait would delay deliveries. Only the request's timeout grows with the
+   * round-trip time.
    */
   #onIHave(from: string, messages: readonly IHave[], out: GossipOutput[]): void {
     if (!this.peers.has(from)) return;
@@ -264,8 +269,9 @@ export class Plumtree {
   }
 
   /**
-   * An announced message has not arrived, so the broadcast tree is broken here. The node requests the message from the
-   * first peer that announced it, and makes that peer eager.
+   * Called when the wait for an announced message ends. If the message has not arrived, this node's path in the
+   * broadcast tree is broken. The node then requests the message from the first peer that announced it. That peer also
+   * becomes eager: the two nodes now send each other full messages instead of announcements.
    */
   #onGraftTimer(id: string, out: GossipOutput[]): void {
     this.#graftTimers.delete(id);
@@ -284,8 +290,9 @@ export class Plumtree {
   }
 
   /**
-   * Shortens the broadcast tree. A peer that only announced the message may be much closer to the author, in hops, than
-   * the peer that delivered it. In that case, the announcer replaces the delivering peer in the tree.
+   * Shortens the broadcast tree after the message `id` has arrived. A peer that only announced the message may be far
+   * fewer hops away from the message's author than the peer that delivered it. In that case, the announcer replaces the
+   * delivering peer in the tree.
    */
   #optimise(from: string, id: string, round: number, out: GossipOutput[]): void {
     const announcements = this.#missing.take(id);
@@ -363,8 +370,8 @@ class EagerLazy {
   readonly lazy = new Set<string>();
 
   /**
-   * A new neighbour starts as an eager peer. If its connection turns out to be redundant in the broadcast tree, a Prune
-   * message later makes it lazy.
+   * A new neighbour starts as an eager peer, which gets full messages. If the broadcast tree turns out not to need the
+   * connection, a Prune message later makes the neighbour a lazy peer, which gets only announcements.
    */
   neighborUp(peer: string): void {
     this.lazy.delete(peer);
@@ -395,9 +402,9 @@ class EagerLazy {
  * `MissingMessages` tracks the messages that peers have announced but that have not arrived yet. Each entry lists the
  * announcers in order of announcement, with the hop count (`round`) that each announcer reported.
  *
- * `Plumtree` owns the collection. An entry is removed when the message arrives, or when its last announcer was asked or
- * has left. At `capacity` the oldest entry is removed. The node then requests that message only if a peer announces it
- * again.
+ * `Plumtree` owns the collection. An entry is removed when its message arrives, or when every announcer has either been
+ * asked for the message or has left. When the collection is full (`capacity`), the oldest entry is removed. The node
+ * then requests that entry's message only if a peer announces it again.
  */
 interface Announcement {
   readonly peer: string;

@@ -72,8 +72,8 @@ describe("closing a connection", () => {
     const { feed, from } = makeRouter();
     feed(A, JOIN);
     feed(B, JOIN);
-    // A ForwardJoin makes the node send a Neighbor request to peer 1 in swarm B. Peer 1 has not sent anything in that
-    // swarm yet.
+    // In swarm B, peer 2 forwards a Join of peer 1. The node therefore asks peer 1 to become its neighbour, although
+    // peer 1 has not sent it anything in that swarm yet.
     expect(from(B, 2, { kind: "forward-join", peer: { id: peer(1), data: undefined }, ttl: 0 })).toContainEqual({
       topic: B,
       output: { kind: "send", to: peer(1), message: NEIGHBOR },

@@ -22,8 +22,9 @@ import type { PeerRtt } from "./plumtree.js";
 import { TopicState } from "./topic-state.js";
 
 /**
- * The size limits of `#peerTopics` and `#closing`. Normally the number of connections bounds both collections. The
- * limits matter only if the code that uses the router never reports lost peers.
+ * The size limits of the router's two collections of peers, `#peerTopics` and `#closing`. Normally neither has more
+ * entries than the node has connections. The limits matter only if the code that uses the router never reports lost
+ * peers.
  */
 const PEERS_CAPACITY = 4_096;
 const CLOSING_CAPACITY = 64;
@@ -43,10 +44,14 @@ export interface GossipRouterOptions {
    */
   readonly rttMs?: PeerRtt;
   /**
-   * Estimates how long connecting to a peer takes. If this is not set, the timeouts of neighbour requests are fixed.
+   * Estimates how long connecting to a peer takes. The estimate determines the timeout when this node asks the peer to
+   * become its neighbour. If this function is not set, that timeout is fixed.
    */
   readonly connectMs?: ConnectMs;
-  /** Returns the role of a connected peer in a gossip swarm. If this is not set, all peers are members. */
+  /**
+   * Returns the role of a connected peer in a gossip swarm, such as `member` or `observer`. If this function is not
+   * set, all peers are members.
+   */
   readonly roleOf?: (peer: string, topic: string) => NeighborRole;
 }
 
@@ -57,8 +62,9 @@ export class GossipRouter {
   /** The state of each joined gossip swarm. The first `join` adds an entry, and `quit` removes it. */
   readonly #topics = new Map<string, TopicState>();
   /**
-   * The gossip swarms in which each peer has sent messages. One connection serves all of a peer's swarms, so it is
-   * closed only when no swarm is left. iroh-gossip closes the connection as soon as one swarm no longer needs the peer.
+   * For each peer, the set of gossip swarms in which it has sent messages. One connection serves all of a peer's
+   * swarms, so the connection is closed only when the set is empty. This differs from the Rust library iroh-gossip,
+   * which closes the connection as soon as one swarm no longer needs the peer.
    *
    * A swarm is removed from a peer's set when the swarm disconnects the peer, or when this node leaves the swarm. A
    * peer is removed when its connection ends. If the map is full, the oldest peer is removed.
@@ -121,8 +127,9 @@ export class GossipRouter {
   }
 
   /**
-   * Sets this node's contact information (PeerData), which its next Join, Neighbor and Shuffle messages carry. The data
-   * applies to all gossip swarms, including those that the node joins later.
+   * Sets the data that tells peers how to reach this node. The node includes this data in its next gossip messages of
+   * the kinds Join, Neighbor and Shuffle. The data applies to all gossip swarms, including those that the node joins
+   * later.
    */
   setOwnData(data: Uint8Array | undefined, nowMs: number): RoutedOutput[] {
     this.#ownData = data;

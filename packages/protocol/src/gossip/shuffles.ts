@@ -1,8 +1,10 @@
 /**
- * In a shuffle, a node exchanges candidate neighbours with a distant node of the gossip swarm (HyParView §4.4). A timer
- * sends a Shuffle to a random neighbour, from where it is forwarded on a random walk.
+ * In a shuffle, a node exchanges candidate neighbours with a distant node of the gossip swarm (HyParView §4.4). The
+ * node periodically sends a Shuffle message to a random neighbour, from where the message is forwarded on a random
+ * walk.
  *
- * `HyParView` owns the `Shuffles` instance, which reads HyParView's active and passive views.
+ * `HyParView` owns the `Shuffles` instance, which reads HyParView's lists of neighbours (the active view) and of
+ * candidates (the passive view).
  */
 import type { PeerInfo, TopicMessage } from "../wire/gossip-codec.js";
 import type { ActiveView } from "./active-view.js";
@@ -27,7 +29,7 @@ export class Shuffles {
     this.#views = views;
   }
 
-  /** Starts the shuffle timer, unless it is already running. */
+  /** Starts the timer for the periodic exchange of peers (shuffle), unless that timer is already running. */
   begin(nowMs: number, out: GossipOutput[]): void {
     if (this.#dueMs === undefined) this.#schedule(nowMs, out);
   }

@@ -1,6 +1,7 @@
 /**
- * A node's state in one gossip swarm, which iroh-gossip calls a topic. The class combines HyParView, Plumtree and the
- * join retry, and passes HyParView's neighbour changes on to Plumtree.
+ * A node's state in one gossip swarm (iroh-gossip calls a swarm a topic). The class combines HyParView, which chooses
+ * the neighbours, and Plumtree, which broadcasts through them. It passes neighbour changes on to Plumtree, and retries
+ * failed attempts to join the swarm.
  *
  * `GossipRouter` owns the instance, from the node's first join until the node leaves the swarm.
  */
@@ -12,9 +13,10 @@ import { JoinRetry } from "./join-retry.js";
 import { type PeerRtt, Plumtree } from "./plumtree.js";
 
 /**
- * The passive view is the list of candidate neighbours. If unanswered requests have shrunk it to this size, the next
- * attempt to join refills it with other peers that this node knows. This matters after a mass failure. If 80 % of 500
- * nodes die, one survivor in a thousand would otherwise know only dead peers.
+ * The passive view is the list of candidate neighbours. A candidate is dropped if it does not answer a request to
+ * become a neighbour. Once the list has shrunk to this size, the next attempt to join the swarm refills it with other
+ * peers that this node knows. This matters after a mass failure. If 80 % of 500 nodes die, one survivor in a thousand
+ * would otherwise have only dead candidates.
  */
 const FEW_PASSIVE_PEERS = 5;
 

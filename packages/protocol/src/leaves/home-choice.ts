@@ -2,12 +2,13 @@
  * Decides which node a leaf contacts ("visits"), and when. The visited node returns a list of keepers. If that node is
  * itself on the list, it becomes the leaf's home.
  *
- * 1. A leaf without a home visits the keeper that best matches the leaf's topics and wanted tags. Among equal keepers,
- * it picks one at random.
- * 2. If the leaf is backing off from all listed keepers, it asks a seed or a former keeper for a new list.
+ * 1. A leaf without a home visits the keeper that best matches the leaf's topics and its option `homeTags`. Among equal
+ * keepers, it picks one at random.
+ * 2. If visits to all listed keepers have recently failed, the leaf asks a seed or a former keeper for a new list.
  * 3. A leaf stays at its home, unless another keeper is a better match.
- * 4. After each failed visit, the leaf avoids that node for a random pause, which grows to five minutes.
- * 5. While a leaf has no home, the replicators of its topics dial no keeper.
+ * 4. After a failed visit, the leaf avoids that node for a random time. This time grows with each failure, up to five
+ * minutes.
+ * 5. While a leaf has no home, it dials no keeper to transfer events.
  *
  * The class does no I/O, and each leaf owns one instance. The instance holds the leaf's seeds, at most
  * `LEAF_LIMITS.keepers` listed keepers, and at most `LEAF_LIMITS.homes` former keepers.
@@ -32,7 +33,10 @@ const SHORT_STAY_MS = 10_000;
 
 interface Candidate {
   readonly id: string;
-  /** The keeper's record. Undefined for a seed that was never listed as a keeper. */
+  /**
+   * The record of this candidate for the leaf's home. Undefined if the candidate is a seed that has never appeared in a
+   * list of keepers.
+   */
   record: NodeRecord | undefined;
   isListed: boolean;
   isSeed: boolean;
@@ -91,8 +95,8 @@ export class HomeChoice {
   }
 
   /**
-   * Records that the leaf uses a topic. The leaf chooses its keepers by the list of these topics. Returns true if the
-   * call has changed that list.
+   * Adds a topic to the list of topics that the leaf uses. The leaf prefers keepers that keep these topics. Returns
+   * true if the call has changed the list.
    */
   uses(topic: string): boolean {
     const name = ownerOfTopic(topic) ?? topic;
@@ -119,14 +123,14 @@ export class HomeChoice {
     const isWanted = (each: Candidate) =>
       home === undefined || (each.failures < MOVE_ATTEMPTS && this.#fitOf(each) > this.#fitOf(home));
     const due = ranked.filter((each) => each.notBeforeMs <= nowMs && isWanted(each));
-    // Prefer the nodes with the fewest failures. The first back-off pauses are shorter than a dial, so one node's pause
-    // ends while the leaf is still dialling the next node. If the leaf chose by rank alone, it would keep retrying its
-    // top-ranked nodes and never reach the other nodes.
+    // Prefer the nodes with the fewest failures. After a failed dial, the leaf avoids that node for a while. At first,
+    // that pause is so short that it ends while the leaf is still dialling the next node. If the leaf always chose the
+    // best match, it would keep retrying the same few nodes and never try the others.
     const [first] = due.sort((one, other) => one.failures - other.failures);
     return first?.id ?? Math.min(...ranked.map(({ notBeforeMs }) => notBeforeMs).filter((atMs) => atMs > nowMs));
   }
 
-  /** Returns the keepers that the leaf's topics may use now, in order of preference. The home comes first. */
+  /** Returns the keepers with which the leaf may exchange events now, in order of preference. The home comes first. */
   keepers(nowMs: number): readonly NodeRecord[] {
     if (this.#home === undefined) return [];
     const rankOf = ({ id, failures }: Candidate) => (id === this.home ? -1 : failures);
@@ -145,8 +149,8 @@ export class HomeChoice {
   }
 
   /**
-   * Call this when a node has sent a list of keepers without becoming the home. The leaf then backs off from all nodes
-   * that are not on the list, because they would send the same list.
+   * Call this when a node has sent the leaf a list of keepers, but has not become the leaf's home. The leaf then waits
+   * before it dials any node that is not on that list, because such a node would only send the same list again.
    */
   asked(nowMs: number): void {
     for (const { id, isListed } of this.#candidates.values()) if (!isListed) this.failed(id, nowMs);

@@ -8,8 +8,8 @@ import type { NodeRecord } from "../wire/record.js";
 import { LEAF_LIMITS } from "./leaf-messages.js";
 
 /**
- * The keeper list of a leaf has up to this many keepers of each topic, so that the leaf can wait for that many copies
- * of an event.
+ * A leaf is told about up to this many keepers of each topic. An `append` on the leaf can therefore wait for up to this
+ * many `copies`.
  */
 const KEEPERS_OF_TOPIC = 3;
 
@@ -32,8 +32,9 @@ export function fitOf({ takesLeaves, keeps, tags }: NodeRecord, { topics, homeTa
 }
 
 /**
- * Returns the keepers to list for a leaf. `home` is always in the list if it is a keeper. Ties are broken by the leaf's
- * id, which spreads the leaves over the keepers.
+ * Chooses the keepers that a leaf is told about, and prefers those that suit the leaf best. `home` is always chosen if
+ * it is a keeper. Among equally suitable keepers, the choice depends on the leaf's id, so that different leaves get
+ * different keepers.
  */
 export function keepersFor(
   leaf: string,

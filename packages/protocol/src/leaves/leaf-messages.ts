@@ -30,18 +30,21 @@ export const LEAF_OPERATIONS = {
   dial: "mesh.leaf.dial",
   /** A keeper of the roster asks a leaf, through the leaf's home, where the leaf's log ends. */
   status: "mesh.leaf.status",
-  /** On this stream, a home tells a keeper of the roster which leaves come and go. */
+  /** A home uses this streaming operation to tell a keeper of the roster which leaves connect and disconnect. */
   report: "mesh.leaf.report",
-  /** A home tells its leaf to repeat the `visit` request, because the answer has changed. */
+  /**
+   * A home tells its leaf to repeat the `visit` request, which returns the list of keepers, because the home would now
+   * answer differently.
+   */
   news: "mesh.leaf.news",
 } as const;
 
 export const LEAF_LIMITS = {
-  /** A leaf reports at most this many of its most recently used topics. */
+  /** When a leaf asks for a list of keepers, it names at most this many of its most recently used topics. */
   topics: 64,
   /**
-   * The normal length of the list of keepers that a leaf receives. The list is longer if these keepers do not keep all
-   * topics that the leaf uses.
+   * A leaf normally receives a list of at most this many keepers. The list is longer if more keepers are needed to
+   * cover the topics that the leaf uses.
    */
   homes: 8,
   keepers: 32,
@@ -70,8 +73,8 @@ function codec<Written, Read>(
 ) {
   return {
     encode: (values: Written): Uint8Array => message.encode(values),
-    // Decode from a plain Uint8Array. `slice` of a Buffer does not copy, so a stored field would keep the whole network
-    // buffer in memory.
+    // Decode from a plain Uint8Array, whose `slice` makes a copy. `slice` of a Buffer does not copy, so keeping one
+    // decoded field would keep the whole network buffer in memory.
     decode: ({ buffer, byteOffset, byteLength }: Uint8Array): Read =>
       message.decode(new Uint8Array(buffer, byteOffset, byteLength), maxBytes, what),
   };

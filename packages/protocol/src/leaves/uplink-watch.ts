@@ -7,7 +7,10 @@
  */
 
 export const UPLINK_CHECK_MS = 1_000;
-/** A leaf gives up on a node that has not answered for this many checks. */
+/**
+ * A leaf checks each connection once a second. It considers the connection dead after this many checks without an
+ * answer.
+ */
 export const UNANSWERED_CHECKS = 15;
 /**
  * The peer counts as silent once this many sent packets are unanswered, which means that QUIC is retransmitting. One or
@@ -15,13 +18,13 @@ export const UNANSWERED_CHECKS = 15;
  */
 const REPEATED_PACKETS = 3;
 /**
- * A leaf considers its home to be hung if the home's application code answers no frame for this long. A healthy home
- * confirms events sooner.
+ * A leaf considers its home to be hung if the leaf has been sending frames for this long without receiving any. QUIC's
+ * own acknowledgements do not count. A healthy home confirms the leaf's events in less time.
  */
 const UNHEARD_MS = 120_000;
 /**
- * If the leaf's public port changes at this many keep-alives in a row, the verdict is `forgetful-nat`. The leaf then
- * assumes that its NAT drops an idle mapping before the next keep-alive can renew it.
+ * If the leaf's public port changes at this many keep-alives in a row, the problem `forgetful-nat` is reported. The
+ * leaf then assumes that its NAT drops an idle port mapping before the next keep-alive can renew it.
  */
 const NEW_PORTS = 3;
 
@@ -39,7 +42,8 @@ export interface UplinkCounters {
 
 /**
  * What is wrong with a leaf's connection. `silent` means that no packet comes back. `hung` means that the peer's QUIC
- * layer answers, but its application code does not.
+ * layer answers, but its application code does not. `forgetful-nat` means that the leaf's NAT drops its port mapping
+ * between keep-alives.
  */
 export type UplinkVerdict = "silent" | "hung" | "forgetful-nat";
 

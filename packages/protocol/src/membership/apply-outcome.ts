@@ -10,7 +10,7 @@ export interface RecordSource {
   readonly deliveredBy?: string | undefined;
   /** Whether the record arrived in a sync, in which two nodes compare their directories. */
   readonly viaSync?: boolean | undefined;
-  /** The age of the record, as the sync partner reported it. */
+  /** The age of the record, according to the peer that sent it while the two nodes synchronised their directories. */
   readonly ageMs?: number | undefined;
 }
 
@@ -46,7 +46,10 @@ export const OLDER: ApplyOutcome = { kind: "older" };
 export const STALE: ApplyOutcome = { kind: "stale" };
 export const FULL: ApplyOutcome = { kind: "full" };
 
-/** Returns the reported age of a record, but at least 0, because a negative age would extend the record's life. */
+/**
+ * Returns a record's age according to the peer that sent it. The result is at least 0, because a negative age would
+ * delay the record's expiry.
+ */
 export function carriedAge(source: RecordSource): number {
   const ageMs = source.ageMs ?? 0;
   return Math.max(ageMs, 0);

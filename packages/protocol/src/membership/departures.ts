@@ -1,7 +1,7 @@
 /**
- * Lists departed members for display: their names, and how and when they departed. The protocol does not use this list.
- * It relies on tombstones to reject the outdated records of departed members. Only the fields of `DepartedEntry` are
- * kept, because whole records would take three times the memory.
+ * Lists departed members for display: their names, and how and when they departed. The membership protocol does not use
+ * this list. The protocol relies on tombstones to reject the outdated records of departed members. The list keeps only
+ * a few fields of each member's record (`DepartedEntry`), because whole records would take three times the memory.
  *
  * `Directory` owns the list. An entry is removed when the member returns, or after 24 hours. If the list is full, the
  * oldest entry is removed.

@@ -6,8 +6,8 @@
  * generation u64 BE, sequence u64 BE). A bucket holds the XOR of these contributions. A digest with fewer buckets is
  * computed by XORing adjacent buckets.
  *
- * An attacker with many ids can craft entries whose hashes cancel out. A sync then overlooks a difference until the
- * next change, but gossip still delivers the records.
+ * An attacker with many ids can craft entries whose hashes cancel out. Two nodes that compare their digests then miss a
+ * difference between their directories, until one of these entries changes. Gossip still delivers the affected records.
  *
  * `Members` owns the digest, which takes 2 KiB per directory.
  */
@@ -50,7 +50,10 @@ export class DirectoryDigest {
     this.#words[2 * bucket + 1]! ^= high;
   }
 
-  /** Returns 2^bits digests of 8 bytes each. */
+  /**
+   * Returns the directory's digest, divided into 2^bits buckets of 8 bytes each. The first `bits` bits of a member's id
+   * select its bucket.
+   */
   at(bits: DigestBits): Uint8Array {
     const folded = new Uint32Array(2 << bits);
     for (let bucket = 0; bucket < BUCKETS; bucket++) {

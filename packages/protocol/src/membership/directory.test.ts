@@ -108,8 +108,8 @@ test("what comes by sync brings its age, and is not taken when too old", () => {
   expect(directory.apply(testSigned(), { viaSync: true, ageMs: 60_000 }, 1_000_000).kind).toBe("accepted-new");
   expect(directory.get(testId(1))?.receivedAtMs).toBe(940_000);
   expect(directory.envelopeOf(testId(1), 1_010_000)?.ageMs).toBe(70_000);
-  // The peer reports an age that would date the new record before the record that it replaces. The directory keeps the
-  // later receive time.
+  // The peer says that the new record is 80 s old, although the record that it replaces is only 60 s old. The member's
+  // `receivedAtMs` must not move back in time.
   directory.apply(testSigned({ sequence: 2 }), { viaSync: true, ageMs: 80_000 }, 1_000_000);
   expect(directory.get(testId(1))?.receivedAtMs).toBe(940_000);
   expect(directory.expire(1_030_000)).toEqual([]);
@@ -124,8 +124,8 @@ test("a newcomer in a large mesh takes its long intervals for what they are once
   directory.expectMembers(2_000, 1e9);
   expect(directory.apply(signed, sync, 1e9).kind).toBe("accepted-new");
   expect(directory.expire(1e9 + 600_000)).toEqual([]);
-  // After ten minutes, the directory forgets the large mesh size that a sync partner reported. It then applies the
-  // shorter record lifetime of a small mesh.
+  // Records stay valid for longer in a larger mesh. After ten minutes, the directory forgets that it was told to expect
+  // 2,000 members. It then applies the shorter lifetime of a small mesh, so the record expires.
   expect(directory.expire(1e9 + 610_001).length).toBe(1);
 });
 
@@ -175,7 +175,8 @@ test("any order of the same records gives the same live set and the same digest"
     leaving: fc.integer({ min: 0, max: 5 }).map((value) => value === 0),
   });
   const script = fc.array(record, { maxLength: 14 }).chain((records) =>
-    // There is one record per version, because an honest node signs each version only once.
+    // The generated list may repeat a version of a member's record with a different status. The map `leaves` below
+    // gives each version a single status, because an honest node signs each version only once.
     fc.tuple(fc.constant(records), fc.shuffledSubarray(records, { minLength: records.length })),
   );
   fc.assert(
@@ -270,7 +271,8 @@ test("a neighbour brings 2,000 new identities and 50 a second more; sync is not 
   expect(bring(1, 2_100, from, 0)).toBe(2_000);
   expect(directory.admits(testSigned({ id: testId(2_050) }), from, 0)).toBe(false);
   expect(directory.admits(testSigned({ id: testId(2_051), status: "leaving" }), from, 0)).toBe(false);
-  // Records of known or departed members use no rate-limit token. Neither do records with this node's own id.
+  // The rate limit on new members does not apply to records of listed or departed members, nor to records with this
+  // node's own id.
   expect(directory.admits(testSigned({ id: testId(1), sequence: 2 }), from, 0)).toBe(true);
   const leave = testSigned({ id: testId(1), sequence: 3, status: "leaving" });
   expect(directory.admits(leave, from, 0)).toBe(true);
@@ -301,8 +303,8 @@ test("when full, a flood of invented ids displaces itself, and nobody who was ev
     expect(directory.apply(testSigned({ id: testId(number) }), from, 1_000).kind).toBe("accepted-new");
     expect(directory.size).toBe(10);
   }
-  // The first new id evicted one member, and each further id evicted only the previous newcomer. All other members are
-  // still listed.
+  // The directory was full, so the first of the 100 new members evicted one original member. Each further new member
+  // evicted only the previous new member. All other original members are still listed.
   expect(before.filter((id) => directory.get(id) === undefined)).toEqual([testId(9)]);
   const changes = directory.takeChanges();
   expect(changes.length).toBe(200);

@@ -2,17 +2,19 @@
  * The live members of one mesh, as this node knows them. Records and obituaries must be verified before they are
  * applied.
  *
- * 1. The record with the highest (generation, sequence) wins, in whatever order records arrive.
+ * 1. Of a member's records, the one with the highest version (generation, then sequence) wins, in whatever order they
+ * arrive.
  * 2. A record with the status `leaving` (a leave) invalidates all of the member's records of that generation. An
  * obituary invalidates the records up to the version stated in the obituary.
  * 3. Receiving the same version of a record again does not postpone the member's expiry.
- * 4. A member expires if no newer record arrives in time. That time counts from the record's arrival at this node, and
- * ignores the sender's clock.
+ * 4. A member expires if no newer record arrives in time. That time counts from when its current record arrived at this
+ * node, and ignores the sender's clock.
  * 5. Only this node sets its own record. A conflicting record with this node's id is reported to the caller.
  * 6. A node that the mesh does not admit is never listed.
  *
  * The class does no I/O, and `Membership` owns it. It holds at most `maxMembers` members, max(4,096, 4 × live members)
- * tombstones, 256 token buckets, 8,192 uncollected changes and 256 departures.
+ * tombstones, 256 departed members, and 8,192 changes that wait for `takeChanges`. It also holds up to 256 token
+ * buckets, which limit how fast each neighbour may introduce new members.
  */
 import { invariant } from "../errors.js";
 import type { SignedRecord } from "../wire/envelope.js";
@@ -173,7 +175,10 @@ export class Directory {
     return this.#tombstones.deadIds();
   }
 
-  /** Returns 2^bits digests that together cover the id, generation and sequence of every member. */
+  /**
+   * Divides the members into 2^bits buckets by their ids, and returns one digest per bucket. A digest covers each
+   * member's id, and the generation and sequence number of its record.
+   */
   digest(bits: DigestBits): Uint8Array {
     return this.#members.digest(bits);
   }
@@ -196,10 +201,10 @@ export class Directory {
   }
 
   /**
-   * When this node syncs its directory with a peer, this method remembers the peer's number of live members for ten
-   * minutes. Members of a larger mesh refresh their records less often, so a directory allows records a longer lifetime
-   * in a larger mesh. Without the peer's count, a new node with a nearly empty directory would assume a small mesh, and
-   * let members expire too early.
+   * Remembers for ten minutes how many live members a peer reported while it synced its directory with this node.
+   * Members of a larger mesh refresh their records less often, so a directory allows records a longer lifetime in a
+   * larger mesh. Without the peer's count, a new node with a nearly empty directory would assume a small mesh, and let
+   * members expire too early.
    */
   expectMembers(live: number, nowMs: number): void {
     this.#expectedMembers = Math.max(this.#expectedMembers, Math.min(live, this.#maxMembers));
@@ -233,8 +238,8 @@ export class Directory {
     const { deliveredBy, viaSync } = source;
     if (viaSync === true || deliveredBy === undefined || record.id === this.self) return true;
     if (this.#members.get(record.id) !== undefined) return true;
-    // An unknown node's record counts towards the rate limit even if its status is `leaving`. That record adds no
-    // member, but it does create a tombstone.
+    // Each neighbour may introduce unknown nodes only at a limited rate. An unknown node counts towards that rate even
+    // if its record has the status `leaving`. Such a record adds no member, but it does create a tombstone.
     const tombstone = this.#tombstones.get(record.id);
     if (tombstone !== undefined && (record.status === "leaving" || buries(tombstone, record))) return true;
     return this.#newcomers.take(deliveredBy, nowMs);
@@ -284,12 +289,13 @@ export class Directory {
     if (order <= 0) return order === 0 ? DUPLICATE : OLDER;
     const ageMs = carriedAge(source);
     if (ageMs > this.stalenessMs(record)) return STALE;
-    // Callers must filter records with `wants` first. Otherwise this node would pass the record of an unadmitted node
-    // on to all other members.
+    // Callers must first call `wants`, which rejects the records of nodes that the mesh does not admit. If such a
+    // record entered the directory, this node would pass it on to all other members.
     invariant(this.#admits(record), "a node that the mesh does not admit becomes a member");
     if (member !== undefined) {
       const previous = member.signed.record;
-      // The receive time never moves back, whatever age the sender reports for the newer record.
+      // The new record's arrival time is backdated by the age that its sender reports, but never to before the arrival
+      // of the previous record.
       this.#update(member, signed, Math.max(member.receivedAtMs, nowMs - ageMs), nowMs);
       return { kind: "accepted-newer", previous };
     }
@@ -376,8 +382,8 @@ export class Directory {
   }
 
   /**
-   * Removes a member that could not be proven alive or dead. It gets no tombstone, so that it returns as soon as
-   * another node lists it.
+   * Removes a member that could not be proven alive or dead. The member gets no tombstone, so it is added again as soon
+   * as another node sends its record.
    */
   lose(id: string, nowMs: number): void {
     const member = this.#members.get(id);

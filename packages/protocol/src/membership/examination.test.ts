@@ -18,7 +18,10 @@ interface Course {
   readonly isProven?: boolean;
 }
 
-/** Runs an examination until it has a verdict. This node never hears from the suspect directly. */
+/**
+ * Runs an `Examination`, which decides whether a suspected member is dead, until it has a verdict. The examining node
+ * never hears from the suspected member directly.
+ */
 function examine({ answers = {}, isProven = false }: Course) {
   const examination = new Examination(PEER, 0);
   const rounds: number[] = [];

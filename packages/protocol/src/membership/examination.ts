@@ -28,8 +28,9 @@ import { compareVersions, type RecordVersion } from "../wire/version-order.js";
  */
 const REPORT_CHECKED_TICKS = 22;
 /**
- * The number of ticks between probes once a verdict is overdue. 20 ticks are 5 s. A verdict becomes overdue if no other
- * member confirms the suspect's death, which may mean that this node itself is cut off.
+ * The number of ticks between probes of a suspected member, once the usual time to declare it dead has passed. 20 ticks
+ * are 5 s. A member stays suspected for that long if no other member confirms its death, which may mean that this node
+ * itself is cut off.
  */
 const LATE_ROUND_TICKS = 20;
 /**
@@ -44,16 +45,25 @@ export type Verdict = "alive" | "link-broken" | "dead";
 
 export class Examination {
   readonly peer: string;
-  /** A sign of life from the suspect ends the examination only if it arrives after this time. */
+  /** A sign of life from the suspected member counts as proof that it is alive only if it arrives after this time. */
   readonly sinceMs: number;
-  /** An obituary that this examination confirms or refutes. */
+  /**
+   * The obituary that declares the suspected member dead, if this node has received one. This node is checking whether
+   * the obituary is true.
+   */
   report: Obituary | undefined;
-  /** True if the examination began because of an obituary, and not because this node noticed the silence itself. */
+  /**
+   * True if this node began to check the member because it received an obituary, and not because it noticed the
+   * member's silence itself.
+   */
   readonly isByReport: boolean;
   readonly asked = new Set<string>();
   witness: Witness | undefined;
   #ticks = 0;
-  /** The tick at which the suspect last showed a sign of life on any network path. */
+  /**
+   * The timer tick at which the suspected member last showed a sign of life on any network path. Ticks are counted from
+   * when this node began to check the member.
+   */
   #lifeTick = 0;
 
   constructor(peer: string, sinceMs: number, report?: Obituary, isByReport = report !== undefined) {
@@ -67,13 +77,13 @@ export class Examination {
     return this.#ticks > Math.min(...ASK_AT_TICKS);
   }
 
-  /** Whether the examination has run for more than 5 s without a verdict. */
+  /** Whether this node has checked the suspected member for more than 5 s without deciding whether it is alive. */
   get isLate(): boolean {
     return this.#ticks > LATE_ROUND_TICKS;
   }
 
   /**
-   * Advances the examination by one tick. Returns whether to ping the suspect now, and whether to ask other members to
+   * Call this at each timer tick. Returns whether to ping the suspected member now, and whether to ask other members to
    * probe it.
    */
   tick(): { readonly pings: boolean; readonly asks: boolean } {
@@ -94,8 +104,8 @@ export class Examination {
 
   answered(helper: string, reply: IndirectReply, held: RecordVersion): void {
     if (reply.outcome === "reached") {
-      // If the other member heard from the suspect within `LIFE_SIGN_MS`, treat the suspect as heard just now, because
-      // such a short silence is normal.
+      // `helper` is a member that this node asked to probe the suspected member. If `helper` heard from it within
+      // `LIFE_SIGN_MS`, round that time down to 0, because such a short silence is normal.
       this.livesElsewhere(reply.heardAgoMs <= LIFE_SIGN_MS ? 0 : reply.heardAgoMs);
       // The member `helper` has just reached the suspect, so allow the next round of probes to ask `helper` again.
       this.asked.delete(helper);
@@ -110,8 +120,9 @@ export class Examination {
   }
 
   /**
-   * Returns the verdict, or undefined if it is too early. `isHeard` means that this node has heard from the suspect.
-   * `isProven` means that the suspect can be declared dead without another member's confirmation.
+   * Decides whether the suspected member is alive, dead, or only unreachable from this node. Returns undefined if it is
+   * too early to tell. `isHeard` means that this node has heard from the member. `isProven` means that the member can
+   * be declared dead without another member's confirmation.
    */
   verdict(isHeard: boolean, isProven: boolean): Verdict | undefined {
     if (isHeard) return "alive";

@@ -47,8 +47,9 @@ const CHECKERS_AFTER_DEATH = 3;
 const CHECK_ALONE_MS = 1_000;
 const CHECKED_ALONE = 8;
 /**
- * The periodic check looks for members that have lost at least half of their neighbours. If it finds none, it probes a
- * random member with this probability. The probability is low, because each probe costs a connection.
+ * Each node regularly looks for a member that has lost at least half of its neighbours, and probes it. If there is no
+ * such member, the node probes a random member with this probability. The probability is low, because each probe costs
+ * a connection.
  */
 const ANY_MEMBER_SHARE = 0.2;
 const JITTER = 0.2;
@@ -58,8 +59,8 @@ export type ExaminationOutput =
   /** `lost` means that this node is an observer, and no member answers it any more. */
   | { readonly kind: "suspect" | "clear" | "lost"; readonly peer: string }
   /**
-   * The suspect is dead. If `report` holds an obituary, the caller applies it. Otherwise the caller issues a new
-   * obituary.
+   * The suspected member is dead. If `report` holds an obituary, the caller applies that obituary to the directory.
+   * Otherwise the caller issues a new obituary.
    */
   | {
       readonly kind: "dead";
@@ -82,8 +83,8 @@ export class Examinations {
   readonly #open = new Map<string, Examination>();
   #tickAtMs = Number.POSITIVE_INFINITY;
   /**
-   * True if the examinations' timer last fired late, so that their next step was postponed by `REREAD_MS`. The pause
-   * lets the node read the answers that arrived while it was busy.
+   * True while the examinations of possibly dead members pause for `REREAD_MS`, because their timer has fired late. The
+   * pause lets this node read the answers to its probes that arrived while it was busy.
    */
   #isRereading = false;
   #checkAtMs = Number.POSITIVE_INFINITY;
@@ -135,12 +136,13 @@ export class Examinations {
     const alike = [...this.#open.values()].filter((other) => other.isByReport === isByReport);
     if (alike.length >= MAX_EXAMINATIONS) return;
     this.#open.set(peer, new Examination(peer, nowMs, report));
-    // Tick at once only if no tick is scheduled. All examinations share one timer and end after a fixed number of
-    // ticks. An extra tick would therefore shorten the examinations that are already running.
+    // Schedule an immediate tick only if no tick is scheduled yet. All examinations of possibly dead members share one
+    // timer, and each ends after a fixed number of ticks. An extra tick would therefore shorten the examinations that
+    // are already running.
     if (!Number.isFinite(this.#tickAtMs)) this.#tickAtMs = nowMs;
   }
 
-  /** Ends the examination of a member that is no longer in the directory. */
+  /** Stops checking whether a member is dead. Call this when the member is no longer in the directory. */
   end(peer: string): void {
     this.#open.delete(peer);
   }
@@ -156,8 +158,8 @@ export class Examinations {
   }
 
   /**
-   * Advances the running examinations of possibly dead members. If the periodic check is due, it also picks further
-   * members to examine.
+   * Advances the running examinations of possibly dead members. At regular intervals, it also picks further members to
+   * examine.
    */
   due(nowMs: number): ExaminationOutput[] {
     if (nowMs >= this.#checkAtMs) {
@@ -168,7 +170,7 @@ export class Examinations {
     if (nowMs < this.#tickAtMs) return [];
     const lateMs = nowMs - this.#tickAtMs;
     // A very late timer means that this node's process was stalled. The node may have lost its connections meanwhile,
-    // so all examinations start over.
+    // so it restarts every running check of whether a member is dead.
     for (const { peer, report, isByReport } of lateMs > STALL_MS ? this.#open.values() : [])
       this.#open.set(peer, new Examination(peer, nowMs, report, isByReport));
     this.#isRereading = !this.#isRereading && lateMs > TICK_MS;
@@ -201,8 +203,8 @@ export class Examinations {
     const { members, random, neighbors, role } = this.#options;
     if (this.#isAlone) return members.sample(CHECKED_ALONE, random, (id) => !this.#open.has(id));
     if (role === "observer") return [];
-    // A member's record lists its neighbours. Count those that may still be monitoring the member. This node does not
-    // count, because the record may still list this node after the two have disconnected.
+    // A member's record lists its neighbours. Count the neighbours that may still be monitoring the member. Leave out
+    // this node, because the record may still list this node after it has disconnected from the member.
     const mayWatch = (id: string) => id !== members.self && members.versionOf(id) !== undefined;
     const isUnwatched = (id: string) => {
       const declared = members.neighborsOf(id);
@@ -275,8 +277,8 @@ export class Examinations {
 /**
  * Chooses the helpers, which are the members that probe the target on this node's behalf. One helper is a neighbour of
  * the target, because it already has a connection to the target. The other helpers are neighbours of this node, because
- * a new connection would cost more than the request itself. If all these nodes have been asked, a random member is
- * chosen.
+ * connecting to another member would cost more than asking it for the probe. If all neighbours of both nodes have
+ * already been asked, a random member is chosen.
  */
 export function pickHelpers(
   members: Directory,

@@ -38,8 +38,9 @@ const ANNOUNCE_GAP_MS = 5_000;
 const SYNC_WITHIN_MS = 3_000;
 const REPUBLISH_GAP_MS = 60_000;
 /**
- * After a split mesh has merged, each member republishes its record at a random time, so that members do not all
- * publish at once. The window for that time grows by this much per member.
+ * After a split mesh has merged, each member that was believed dead republishes its record. It waits for a random delay
+ * first, so that the members do not all publish at once. The maximum delay is this time multiplied by the number of
+ * live members.
  */
 const REPUBLISH_PER_MEMBER_MS = 10;
 const MIN_REPUBLISH_MS = 2_000;
@@ -68,11 +69,14 @@ export class Healing {
   readonly #left = new Map<string, HealingTarget>();
   readonly #seeds = new Map<string, HealingTarget>();
   /**
-   * The members in `#lost` that have answered a dial. After the first sync with one of them, `shouldAnnounce` decides
-   * whether to announce that a split mesh has merged.
+   * The members that were dead or expired, but have since answered a dial. After this node has first compared its
+   * directory with one of them, `shouldAnnounce` decides whether to announce that a split mesh has merged.
    */
   readonly #found = new BoundedSet(MAX_SEEDS);
-  /** The targets already dialled in the current round, while this node has no neighbours. Each round clears the set. */
+  /**
+   * While this node has no neighbours, it dials its seeds and former members in turn. This set holds the ones that it
+   * has dialled so far. The set is cleared when all of them have had their turn.
+   */
   readonly #dialledAlone = new BoundedSet(MAX_LOST + MAX_LEFT + MAX_SEEDS);
   #dialling: { readonly id: string; readonly atMs: number } | undefined;
   nextAtMs = Number.POSITIVE_INFINITY;
@@ -102,18 +106,24 @@ export class Healing {
     dropOldest(this.#left, MAX_LEFT);
   }
 
-  /** Stops looking for a member, for example because it has returned. */
+  /**
+   * Removes a departed member from the nodes that this node keeps dialling, for example because the member has
+   * returned.
+   */
   forget(id: string): void {
     this.#lost.delete(id);
     this.#left.delete(id);
   }
 
-  /** Decides when to dial next. Call this whenever the neighbours or the members change. */
+  /**
+   * Decides when this node next dials a seed or a departed member. Call this whenever the neighbours or the members
+   * change.
+   */
   changed(view: HealingView, nowMs: number): void {
     if (!this.#hasTargets(view)) this.nextAtMs = Number.POSITIVE_INFINITY;
     else if (!view.hasNeighbors) this.nextAtMs = Math.min(this.nextAtMs, nowMs + this.#periodMs(view));
-    // Many nodes lose the same members at once. Delay the first dial by a random fraction of the interval between
-    // dials, so that these nodes do not all dial together.
+    // When members become unreachable, many nodes notice it at the same time and start dialling them. Delay the first
+    // dial by a random fraction of the interval between dials, so that these nodes do not all dial together.
     else if (!Number.isFinite(this.nextAtMs)) this.nextAtMs = nowMs + this.#periodMs(view) * this.#random();
   }
 
@@ -157,8 +167,9 @@ export class Healing {
   }
 
   /**
-   * Handles another node's announcement that two parts of the mesh have merged. Returns the delays after which this
-   * node should sync and republish its record.
+   * Handles another node's announcement that two parts of the mesh have merged. Returns how soon this node should
+   * compare its directory with a neighbour's (`syncInMs`), and how soon it should republish its record
+   * (`republishInMs`). A field is missing if that step is not needed.
    */
   merged(
     { buried }: MergedDigest,

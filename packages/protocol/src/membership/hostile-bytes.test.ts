@@ -73,7 +73,8 @@ test("A sync frame is read or refused with DecodeError, and so is the mesh that 
 });
 
 test("A sync of damaged frames succeeds or fails, but never throws", () => {
-  // The valid frames that each side receives, in order. They let the test inject damage at every stage of a sync.
+  // `turns` lists, in order, the valid frames that each side of a directory sync receives. The test sends some of them
+  // before the damaged frames, so that damage can occur at every stage of a sync.
   const [root, , , buckets, ids, records, last, want] = SYNCS as [Uint8Array, ...Uint8Array[]];
   const turns = { initiator: [buckets, records, last, want], responder: [root, ids, records, last] };
   const frames = fc.array(fc.oneof(fc.constantFrom(...SYNCS), damaged(SYNCS)), { maxLength: 8 });

@@ -24,8 +24,8 @@ interface Link {
   isLeaving: boolean;
   heardMs: number;
   /**
-   * The time of the last neighbour ping. Only one of the two nodes sends these pings, to show that it still treats the
-   * other as a neighbour.
+   * When a neighbour ping was last sent to this peer or received from it. Such a ping shows that its sender still
+   * treats the receiver as a neighbour. In each pair of neighbours, only one node sends these pings.
    */
   pingedMs: number;
   /**
@@ -85,8 +85,8 @@ export class LinkWatch {
    */
   look(outputs: MembershipOutput[], nowMs: number): string[] {
     if (nowMs < this.nextAtMs) return [];
-    // A node cannot read pings while its process stalls. After a stall, reset the timers. Otherwise the node would
-    // conclude from the missing pings that its neighbours have dropped it.
+    // A node cannot read pings while its process stalls. After a stall, restart the wait for each neighbour's ping.
+    // Otherwise the node would conclude from the missing pings that its neighbours have dropped it.
     if (nowMs - this.nextAtMs > STALL_MS) for (const link of this.#links.values()) this.#agree(link, nowMs);
     this.nextAtMs = nowMs + LOOK_MS;
     const silent: string[] = [];
@@ -136,7 +136,8 @@ export class LinkWatch {
 
   /**
    * Starts watching a peer. If `MAX_LINKS` peers are watched already, the new peer replaces one that is not a
-   * neighbour. Neighbours need no limit here, because gossip limits their number.
+   * neighbour. Neighbours are never replaced. The map still stays small, because gossip limits the number of
+   * neighbours.
    */
   #add(peer: string, nowMs: number): Link {
     if (this.#links.size >= MAX_LINKS) {

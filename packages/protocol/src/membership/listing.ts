@@ -41,8 +41,8 @@ export function compareListing<M extends ListedMember>(
 }
 
 /**
- * Whether the listing has no missing and no surplus members. It stops at the first missing member, so it is fast for a
- * large mesh that has not converged yet.
+ * Whether a node's directory (`listing`) has no missing and no surplus members. The check stops at the first missing
+ * member, so it is fast for a large mesh that has not converged yet.
  */
 export function listsExactly(lister: Lister, listing: Omit<Listing, "keys">, live: readonly ListedMember[]): boolean {
   let wanted = 0;

@@ -10,8 +10,8 @@ test.each<[number | undefined, number | undefined, LoadClass | undefined, LoadCl
   [0.1, 0.7, undefined, "high"],
   [0.95, 0.1, undefined, "full"],
   [3, 0, "idle", "full"],
-  // Each load class has one threshold for entering it and a lower one for leaving it. A load between the two keeps the
-  // previous class. Below the lower threshold, the class drops.
+  // A node's load is classed as idle, normal, high or full. A node rises into a class at one threshold, and drops out
+  // of it only below a lower threshold. Between the two thresholds, the node keeps its previous class.
   [0.2, 0, "normal", "normal"],
   [0.2, 0, "idle", "idle"],
   [0.14, 0, "normal", "idle"],

@@ -6,7 +6,10 @@
 import type { LoadClass } from "../wire/record.js";
 
 const ORDER: readonly LoadClass[] = ["idle", "normal", "high", "full"];
-/** The fractions of the budget at which a node enters and leaves each class. */
+/**
+ * The thresholds of the load classes idle, normal, high and full, as fractions of the node's CPU or memory budget. A
+ * node enters a class when its use reaches `ENTER`, and leaves the class when its use falls below `LEAVE`.
+ */
 const ENTER = [0, 0.25, 0.7, 0.95] as const;
 const LEAVE = [0, 0.15, 0.6, 0.85] as const;
 

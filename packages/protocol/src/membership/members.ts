@@ -13,7 +13,10 @@ import { DirectoryDigest, type Hash } from "./directory-digest.js";
 import type { DirectoryEntry } from "./types.js";
 
 export interface Member {
-  /** The member's id. This one string is reused, so that the copies of the id in later records can be freed. */
+  /**
+   * The member's id. Every new record of the member brings its own copy of the id. The table keeps using this one
+   * string, so that those copies can be garbage-collected.
+   */
   readonly id: string;
   signed: SignedRecord;
   receivedAtMs: number;
@@ -27,8 +30,8 @@ export interface Member {
 }
 
 /**
- * A peer can prove its key by connecting before its record has arrived. The table remembers at most this many of these
- * peers.
+ * A peer proves that it owns its key by connecting to this node. That can happen before the peer's record has arrived.
+ * This node remembers at most this many proven peers that have no record yet.
  */
 const MAX_PROVEN_AHEAD = 1_024;
 const DRAWS_PER_SAMPLE = 8;
@@ -40,7 +43,8 @@ export class Members {
   readonly #digest: DirectoryDigest;
   readonly #provenAhead = new Set<string>();
   /**
-   * The members that have not proven their key, the newest last. The list is built only when a member must be evicted.
+   * The members that may be evicted from a full directory, the newest last. These members have not proven their key by
+   * connecting to this node. The list is built only when a member must be evicted.
    */
   #evictable: string[] = [];
   #suspected = 0;

@@ -39,7 +39,7 @@ export type MembershipEvent =
       readonly accusation: Accusation;
       readonly budgetMs: number;
     }
-  /** The member `helper` has reported whether it could reach the suspect, in answer to an `ask`. */
+  /** This node asked the member `helper` whether it can reach a suspected member, and `helper` has now answered. */
   | {
       readonly kind: "answered";
       readonly helper: string;
@@ -47,8 +47,8 @@ export type MembershipEvent =
       readonly reply: IndirectReply;
     }
   /**
-   * The node has finished pinging a peer, as the output `try` requested. `heardAgoMs` is the time since the peer's last
-   * sign of life, or undefined if there was no sign of life.
+   * The node has finished pinging a peer, as the membership state machine requested with its output `try`. `heardAgoMs`
+   * is the time since the peer's last sign of life, or undefined if there was no sign of life.
    */
   | { readonly kind: "tried"; readonly ask: number; readonly heardAgoMs?: number | undefined }
   /**
@@ -57,11 +57,18 @@ export type MembershipEvent =
    */
   | { readonly kind: "contacted"; readonly peer: string; readonly shared: boolean; readonly observer?: boolean }
   | { readonly kind: "dial-failed"; readonly peer: string }
-  /** A sync has delivered one record. */
+  /** A peer has sent one member's record during a directory sync. */
   | { readonly kind: "synced-record"; readonly signed: SignedRecord; readonly ageMs: number }
-  /** A sync has delivered an obituary. `ageMs` is the time since the obituary took effect at the sender. */
+  /**
+   * A peer has sent an obituary during a directory sync. `ageMs` is the time since the obituary took effect at that
+   * peer.
+   */
   | { readonly kind: "synced-obituary"; readonly obituary: Obituary; readonly from: string; readonly ageMs: number }
-  /** A sync has ended, whichever side opened it. `apart` is the number of records that were new to either side. */
+  /**
+   * A directory sync with `peer` has ended, whichever side started it. `apart` says how much the two directories
+   * differed. It is the number of members that the sync added to this node's directory, plus the number of records that
+   * this node sent.
+   */
   | { readonly kind: "synced"; readonly peer: string; readonly ok: boolean; readonly apart: number }
   | { readonly kind: "tick" };
 
@@ -76,11 +83,14 @@ export type MembershipOutput =
   | { readonly kind: "ask"; readonly helper: string; readonly accusation: Accusation; readonly budgetMs: number }
   /** Ping the peer until it answers or `budgetMs` has passed, then report the event `tried`. */
   | { readonly kind: "try"; readonly ask: number; readonly peer: string; readonly budgetMs: number }
-  /** Tell the peer that asked (event `asked`) whether this node could reach the suspected member. */
+  /**
+   * Answer a peer that has asked whether this node can reach a suspected member. The peer's question arrived as the
+   * event `asked`.
+   */
   | { readonly kind: "reply"; readonly ask: number; readonly reply: IndirectReply }
   /** Send an obituary directly to this peer, instead of broadcasting it. */
   | { readonly kind: "tell"; readonly peer: string; readonly obituary: Obituary }
-  /** Sync with the peer, then report the event `synced`. */
+  /** Sync this node's directory with the peer's directory, then report the event `synced`. */
   | { readonly kind: "sync"; readonly peer: string }
   /** Connect to the target, then report the event `contacted` or `dial-failed`. */
   | { readonly kind: "dial"; readonly target: HealingTarget }
@@ -90,7 +100,8 @@ export type MembershipOutput =
    */
   | { readonly kind: "join"; readonly peer: string; readonly protectMs?: number }
   /**
-   * Pass `drop` to gossip, which removes the peer as a neighbour. If `cut` is true, also close the peer's connections.
+   * Tell the gossip layer to remove the peer from this node's neighbours. If `cut` is true, also close the peer's
+   * connections.
    */
   | { readonly kind: "drop"; readonly peer: string; readonly cut: boolean }
   /** Tell the gossip layer that the peer is gone (`peer-lost`). If `cut` is true, also close the peer's connections. */

@@ -7,7 +7,10 @@ import { testId } from "./testing/records.js";
 import { testObituary, testSignedBy, testSigner, testVerify, testWitness } from "./testing/signatures.js";
 import { everybodyAnswers, forged, makeTopic, nobodyReaches, of, type Topic } from "./testing/topic.js";
 
-/** The ids are sorted, so that SELF has the lowest id and is therefore the end that sends the pings. */
+/**
+ * Of two neighbours, the one with the lower id pings the other. The ids are sorted so that SELF has the lowest id, and
+ * sends the pings.
+ */
 const IDS = Array.from({ length: 12 }, (_, number) => testId(number)).sort();
 const [SELF, PEER, ISSUER, WITNESS, HELPER] = IDS as [string, string, string, string, string];
 const STRANGER = testId(77);

@@ -46,8 +46,8 @@ import { tombstoneAnswer } from "./tombstones.js";
 import type { DirectoryChange, DirectoryEntry } from "./types.js";
 
 /**
- * The code that runs `Membership` provides the node's identity and key, a hash function, randomness, and what the
- * transport knows about peers.
+ * The options of the membership state machine. They supply the node's identity and key, a hash function, randomness,
+ * and what the transport knows about peers.
  */
 export interface MembershipOptions extends DirectoryOptions {
   readonly role: "member" | "observer";
@@ -339,8 +339,8 @@ export class Membership implements HealingView {
   }
 
   /**
-   * Called when the neighbours or the members have changed. Notifies the components that schedule this node's record,
-   * find new neighbours, and heal network splits.
+   * Called when the neighbours or the members have changed. Notifies the components that decide when to publish this
+   * node's record, find new neighbours, and heal network splits.
    */
   #viewChanged(nowMs: number): void {
     this.#own?.publication.live(this.live);
@@ -514,8 +514,8 @@ export class Membership implements HealingView {
   }
 
   /**
-   * Announces that a network split has healed, because the lost member `contact` is reachable again. The broadcast
-   * lists the members that either side of the split considers dead.
+   * Broadcasts that a network split has healed. `contact` is the member on the other side that this node has reached
+   * again. The broadcast lists the members that either side of the split considers dead.
    */
   #announce(contact: string): void {
     const { mesh, self } = this.#options;
@@ -549,7 +549,7 @@ export class Membership implements HealingView {
 
   /**
    * Outputs the directory's changes to the code that runs this state machine. Also passes the changes to the state
-   * machine's own components, such as `Healing` and `Examinations`.
+   * machine's own components, such as those that redial lost members and check suspected members.
    */
   #collect(nowMs: number): void {
     const changes = this.directory.takeChanges();

@@ -1,11 +1,11 @@
 /**
  * If the node has too few neighbours, this class picks members from the directory and offers them to the gossip layer
- * as candidates. The gossip layer sends the candidates low-priority requests, which never make a candidate evict one of
- * its own neighbours.
+ * as candidates. The gossip layer asks the candidates to become neighbours. It asks with low priority, so a candidate
+ * never evicts one of its own neighbours to make room.
  *
- * While fewer than three of the node's neighbours are members, eight candidates are offered after 1, 2, 4, … 64 s. The
- * offers are needed because the gossip layer may know too few peers by itself. For example, if all nodes joined through
- * one seed and that seed dies, the survivors may know no other peer.
+ * The node has too few neighbours if it has fewer than three, not counting observers. Eight candidates are then offered
+ * after 1, 2, 4, … 64 s. The offers are needed because the gossip layer may know too few peers by itself. For example,
+ * if all nodes joined through one seed and that seed dies, the survivors may know no other peer.
  *
  * The class does no I/O, and `Membership` owns it.
  */
@@ -22,8 +22,8 @@ const OFFERED = 8;
 export interface NeighborSupplyOptions {
   readonly members: Directory;
   /**
-   * No candidates are offered once this many neighbours are members. An observer sets a lower number, because its
-   * active view is small.
+   * The node stops looking for more neighbours once it has this many, not counting observers. A node that is itself an
+   * observer sets a lower number, because its active view is small.
    */
   readonly enough?: number;
   readonly random: () => number;

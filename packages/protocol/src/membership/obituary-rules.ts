@@ -19,21 +19,22 @@ import { compareVersions, type RecordVersion } from "../wire/version-order.js";
 import type { Tombstone } from "./tombstones.js";
 
 /**
- * How far an obituary's generation may be ahead of the known generation. Some margin is needed, because a node that was
- * restored from a backup has forgotten its later generations. Without a limit, two colluding members could sign an
- * obituary with a version that the accused member can never exceed.
+ * How far the generation in an obituary may be ahead of the generation that this node's directory lists for that
+ * member. Some margin is needed, because a member that was restored from a backup continues from an older generation. A
+ * member refutes an obituary by publishing a record with a higher version. Without a limit, two colluding members could
+ * sign an obituary with a version that can never be exceeded.
  */
 export const MAX_GENERATIONS_AHEAD = 1_024;
 /**
- * How far the sequence number in an obituary about this node may be ahead of this node's own sequence number. Beyond
- * this margin, the node refutes the obituary with a new generation. At one record every 2 s, the margin covers half an
- * hour.
+ * A node normally refutes an obituary about itself by publishing a record with a higher sequence number. If the
+ * obituary's sequence number is more than this far ahead of the node's, the node starts a new generation instead. At
+ * one record every 2 s, this many records take half an hour.
  */
 const MAX_SEQUENCE_AHEAD = 1_024;
 
 export type ObituaryStanding = "proven" | "claimed" | "void";
 
-/** The part of the receiver's `Directory` by which an obituary is judged. */
+/** The part of `Directory` that a node needs to judge an obituary that it has received. */
 interface KnownMembers {
   readonly mesh: string;
   versionOf(id: string): RecordVersion | undefined;

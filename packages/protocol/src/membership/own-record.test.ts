@@ -19,7 +19,7 @@ interface Process {
   readonly neighbors?: readonly string[];
 }
 
-/** Simulates a process with this identity. `kept` stands for the content of its identity file. */
+/** Simulates one run of the node `SELF`. `kept` stands for the content of the node's identity file. */
 function start({ startedAtMs = 1_000, bootNonce = NONCE, generation = 1, relayUrl, neighbors = [] }: Process = {}) {
   const kept = { generation };
   const unpublished: unknown[] = [];

@@ -49,7 +49,10 @@ export class OwnRecord {
   readonly #options: OwnRecordOptions;
   #generation: number;
   #sequence = 0;
-  /** The highest version of this node's record that an obituary has declared dead. */
+  /**
+   * An obituary about this node names a version of this node's record. This field holds the highest such version. The
+   * node's next record must exceed it.
+   */
   #toExceed: RecordVersion = { generation: 0, sequence: 0 };
   #loadClass: LoadClass = "normal";
   #state: "silent" | "publishing" | "left" = "silent";
@@ -108,7 +111,10 @@ export class OwnRecord {
     if (2 * known < neighbors.size) this.publication.neighborsChanged(nowMs);
   }
 
-  /** Schedules a record with a higher version than `version`, in order to refute an obituary. */
+  /**
+   * Refutes an obituary about this node. `version` is the version of the record that the obituary names. This method
+   * schedules a new record with a higher version.
+   */
   exceed(version: RecordVersion, nowMs: number): void {
     if (compareVersions(version, this.#toExceed) > 0) this.#toExceed = { ...version };
     this.publication.refute(nowMs);
@@ -157,7 +163,7 @@ export class OwnRecord {
    * this process has to stop.
    */
   conflict(generation: number, other: NodeRecord, nowMs: number): boolean {
-    // Several neighbours may deliver the same conflicting record before this node has published a newer one. Only the
+    // Several neighbours may deliver the other process's record before this node has published a newer record. Only the
     // first delivery counts as a conflict.
     const isNews = this.#generation < generation;
     if (isNews) this.#begin(generation);
@@ -186,9 +192,10 @@ export class OwnRecord {
 }
 
 /**
- * Compares a received record that has this node's id with the node's own last record. The received record is either an
- * echo of this node's record, or comes from another process with the same key. A copied data directory or a restored
- * backup can lead to such a process. `own` is undefined if this node is an observer or has left.
+ * Compares `claim`, a received record that has this node's id, with `own`, the last record that this node published.
+ * `claim` is either an echo of one of this node's records, or comes from another process with the same identity. Such a
+ * process can exist if a data directory was copied or a backup was restored. `own` is undefined if this node is an
+ * observer or has left.
  */
 export function compareOwn(claim: SignedRecord, own: SignedRecord | undefined): ApplyOutcome {
   if (own === undefined) return OLDER;

@@ -39,8 +39,8 @@ test("a refresh always comes before expiry, whatever the bound, among nodes that
       bound,
       (live, factor, theirs, ours) => {
         const declaredMs = refreshIntervalMs(live, theirs);
-        // The mesh may look up to nine times larger to the sender than to the receiver, whose directory may be
-        // incomplete.
+        // The node that receives a record may have an incomplete directory. In this test, the record's sender counts up
+        // to nine times as many members as the receiver.
         const ownMs = refreshIntervalMs(Math.ceil(live / factor));
         expect(stalenessLimitMs(declaredMs, ownMs, ours)).toBeGreaterThan(declaredMs * (1 + REFRESH_JITTER));
       },

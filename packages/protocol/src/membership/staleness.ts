@@ -11,7 +11,10 @@
  */
 export const MIN_REFRESH_INTERVAL_MS = 120_000;
 export const REFRESH_PER_MEMBER_MS = 5_000;
-/** Each interval varies by this fraction, so that members that started together do not refresh together. */
+/**
+ * Each refresh interval varies randomly by up to this fraction, so that members that started together do not renew
+ * their records together.
+ */
 export const REFRESH_JITTER = 0.1;
 
 const INTERVALS_UNTIL_STALE = 3;

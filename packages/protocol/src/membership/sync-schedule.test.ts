@@ -8,8 +8,9 @@ const [SMALL, SELF, LARGE, OTHER] = [0, 1, 2, 3].map(testId).sort() as [string, 
 const MINUTE_MS = 60_000;
 
 /**
- * Creates a `SyncSchedule`, with helpers that advance the time and run the syncs that become due. `end` returns whether
- * a sync succeeds, or undefined if the sync never ends.
+ * Creates a `SyncSchedule`, with helpers that advance the time and run the directory comparisons (syncs) that become
+ * due. The callback `end` decides the outcome of each sync: true for success, false for failure, and undefined for a
+ * sync that never ends.
  */
 function make(end: (peer: string) => boolean | undefined = () => true, random = new Random(7).next) {
   const schedule = new SyncSchedule(SELF, random);

@@ -22,20 +22,23 @@ const LARGER_WAITS_MS = 1_000;
 const SETTLING_DELAYS_MS = [3_000, 10_000];
 const FIRST_RETRY_MS = 500;
 const MAX_RETRIES = 4;
-/** A requested sync is skipped if a sync with the same peer succeeded at most this long before the request. */
+/**
+ * A planned directory sync is skipped if a sync with the same peer succeeded at most this long before the new sync was
+ * planned.
+ */
 const RECENT_MS = 500;
 const SPREAD_WITHIN_MS = 2_000;
 const SLOW_AFTER_MS = 5_000;
 /**
- * A running sync is forgotten after this time, which is longer than any sync lasts. This is a safeguard in case the end
- * of a sync is never reported.
+ * A directory sync no longer counts as running after this time, which is longer than any sync lasts. This is a
+ * safeguard in case the end of a sync is never reported.
  */
 const LOST_AFTER_MS = 15_000;
 const MAX_PLANNED = 64;
 
 interface Planned {
   readonly atMs: number;
-  /** The planned sync is skipped if another sync with the peer has succeeded since this time. */
+  /** This planned directory sync is skipped if another sync with the same peer has succeeded since this time. */
   readonly sinceMs: number;
   readonly retries: number;
 }
@@ -44,11 +47,11 @@ export class SyncSchedule {
   readonly #self: string;
   readonly #random: () => number;
   readonly #planned = new Map<string, Planned>();
-  /** The time of the last successful sync with each neighbour. */
+  /** The time of the last successful directory sync with each neighbour. */
   readonly #lastMs = new Map<string, number>();
-  /** The start time and the retry count of each running sync that this node opened. */
+  /** The start time and the retry count of each running directory sync that this node started. */
   readonly #running = new Map<string, { readonly sinceMs: number; readonly retries: number }>();
-  /** The planned times of syncs with a random neighbour. */
+  /** The times at which this node plans to sync its directory with a random neighbour. */
   #randomAtMs: readonly number[] = [];
 
   constructor(self: string, random: () => number) {
@@ -77,7 +80,10 @@ export class SyncSchedule {
     this.plan(peer, this.#self < peer ? 0 : LARGER_WAITS_MS, nowMs);
   }
 
-  /** Forgets all syncs with a former neighbour. The peer may be dead, and must not delay the syncs with other peers. */
+  /**
+   * Forgets all directory syncs with a former neighbour. That peer may be dead, and waiting for it would delay the
+   * syncs with other peers.
+   */
   neighborDown(peer: string): void {
     this.#planned.delete(peer);
     this.#lastMs.delete(peer);
@@ -95,7 +101,7 @@ export class SyncSchedule {
     for (const peer of neighbors) if (peer !== except) this.plan(peer, SPREAD_WITHIN_MS * this.#random(), nowMs);
   }
 
-  /** Call this when a sync has ended, whichever side opened it. */
+  /** Call this when a directory sync with `peer` has ended, whether this node or the peer started the sync. */
   ended(peer: string, isOk: boolean, isNeighbor: boolean, nowMs: number): void {
     const retries = this.#running.get(peer)?.retries ?? 0;
     this.#running.delete(peer);
@@ -104,7 +110,7 @@ export class SyncSchedule {
     else if (retries < MAX_RETRIES) this.plan(peer, FIRST_RETRY_MS * 2 ** retries, nowMs, retries + 1);
   }
 
-  /** The peers to sync with now. */
+  /** Returns the peers with which this node should sync its directory now. */
   due(neighbors: readonly string[], nowMs: number): string[] {
     if (nowMs < this.nextAtMs) return [];
     for (const [peer, { sinceMs }] of this.#running) if (nowMs - sinceMs >= LOST_AFTER_MS) this.#running.delete(peer);
@@ -134,7 +140,7 @@ export class SyncSchedule {
     return neighbors[Math.floor(this.#random() * neighbors.length)];
   }
 
-  /** The time at which the next sync may begin, unless a running sync ends earlier. */
+  /** The time at which the next directory sync may begin. It may begin earlier if a running sync ends. */
   get #freeAtMs(): number {
     const [first, second] = this.#running.values();
     if (first === undefined) return Number.NEGATIVE_INFINITY;

@@ -42,8 +42,9 @@ import { buries, tombstoneAnswer } from "./tombstones.js";
 
 export const SYNC_LIMITS = { ids: 65_536, records: 4_096, receivedBytes: 64 * 1_048_576 } as const;
 /**
- * A sync divides the members into buckets by id, and compares two directories by one digest per bucket. A directory
- * with up to this many members uses only 16 buckets, so the average bucket holds at most eight members.
+ * When two nodes compare their directories, they divide the members into buckets by id, and exchange one digest per
+ * bucket. They normally use 256 buckets. With up to this many members they use only 16, and the average bucket then
+ * holds at most eight members.
  */
 const COARSE_UP_TO_MEMBERS = 128;
 const FRAME_BUDGET_BYTES = MAX_SYNC_FRAME_BYTES - 512;
@@ -87,15 +88,18 @@ export function readSyncOpening(frame: Uint8Array): { readonly mesh: string } {
 
 export class SyncSession {
   readonly #directory: Directory;
-  /** The versions of the links and rules that this node reports in its first frame. */
+  /**
+   * The versions of this node's links and rules. The node reports them to the peer in its first frame of the directory
+   * sync.
+   */
   readonly #shown: { readonly linkSerials: readonly number[] | undefined; readonly rules: RulesVersion | undefined };
   /**
    * The version of the peer's rules. Undefined before the peer's first frame, and if the peer does not support rules.
    */
   theirRules: RulesVersion | undefined;
   /**
-   * The versions (serial numbers) of the links to other meshes, as the peer has them. Undefined before the peer's first
-   * frame, and if the peer does not support links.
+   * The version numbers (serials) of the peer's list of links, and of its copies of the linked meshes' charters.
+   * Undefined before the peer's first frame, and if the peer does not support links.
    */
   theirLinks: readonly number[] | undefined;
   /**
@@ -128,8 +132,8 @@ export class SyncSession {
   }
 
   /**
-   * Starts the sync. Only the initiating node calls this method; the responding node calls only `handle`. In a closed
-   * mesh, `charterSerial` is the serial number of this node's charter.
+   * Starts a sync, in which two nodes compare their directories. Only the initiating node calls this method; the
+   * responding node calls only `handle`. In a closed mesh, `charterSerial` is the serial number of this node's charter.
    */
   start(charterSerial?: number): readonly SyncOutput[] {
     if (this.#state !== "new") throw new RangeError("a sync session starts once");
@@ -212,8 +216,8 @@ export class SyncSession {
       }
     }
     if (this.#buckets.size === 0) {
-      // The two directories differed when the sync began, but now the digests of all their hash buckets match. End the
-      // sync.
+      // The two directories differed when the sync began, but all their digests match now. No records need to be
+      // exchanged, so end the sync.
       this.#send({ kind: "equal", ...this.#shown });
       this.#end();
       return;
@@ -235,8 +239,8 @@ export class SyncSession {
   }
 
   /**
-   * Runs on the responder. It sends the records that are newer here, and requests the records that are newer at the
-   * initiator.
+   * Runs on the node that has been asked to compare directories. This node sends each record that the peer lacks or has
+   * in an older version. It also requests each record for which the reverse is true.
    */
   #offer(nowMs: number): void {
     const newerHere: string[] = [];
@@ -302,8 +306,9 @@ export class SyncSession {
   }
 
   /**
-   * Returns true if the member has departed, and its tombstone invalidates this version of its record. In that case,
-   * any stored leave announcement or obituary is queued for the peer.
+   * Returns true if the member `id` has departed, and its tombstone invalidates this version of its record. In that
+   * case, the peer needs to learn of the departure. If this node has the member's leave announcement or obituary, it
+   * queues that message for the peer.
    */
   #contradicts(id: string, version: RecordVersion, nowMs: number): boolean {
     const tombstone = this.#directory.tombstoneOf(id);

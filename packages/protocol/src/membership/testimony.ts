@@ -60,8 +60,8 @@ export class Testimony {
     const tombstone = directory.tombstoneOf(accused);
     if (tombstone !== undefined && buries(tombstone, accusation)) {
       const { obituary } = tombstone;
-      // This node knows that the suspect has died or left, but the asking node does not. Send the obituary to the
-      // asking node. If there is no obituary, sync directories with that node instead.
+      // The node `from` asks about a member that this node knows to have died or left. Send `from` the member's
+      // obituary. If there is no obituary, sync directories with `from` instead.
       const news: MembershipOutput =
         obituary === undefined
           ? { kind: "sync", peer: from }

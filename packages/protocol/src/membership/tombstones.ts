@@ -7,7 +7,8 @@
  * | dead | two other members, by an obituary | a higher sequence |
  * | expired | only this node, which got no newer record | a higher sequence |
  *
- * A tombstone stores the leave announcement or the obituary, as the answer for nodes that still send the old record.
+ * A tombstone stores the member's leave announcement or obituary. If a peer still sends an old record of the member,
+ * this node replies with that announcement or obituary.
  *
  * `Directory` owns the tombstones. A tombstone is removed when the member returns, or after `ttlMs`. If there are too
  * many tombstones, those in the state `expired` are removed first, and then the oldest in the state `left`.
@@ -43,9 +44,9 @@ export function buries(tombstone: Tombstone, record: RecordVersion): boolean {
 }
 
 /**
- * Returns the answer for a node that still sends the departed member's record: the member's leave announcement or
- * obituary. Returns undefined if the member merely expired at this node, because other nodes may have newer records of
- * that member.
+ * Returns a departed member's leave announcement or obituary. This node sends it in reply if a peer still sends an old
+ * record of that member. Returns undefined if the member merely expired at this node, because other nodes may have
+ * newer records of that member.
  */
 export function tombstoneAnswer(tombstone: Tombstone): Uint8Array | undefined {
   return tombstone.leave ?? tombstone.obituary;

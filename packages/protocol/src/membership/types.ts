@@ -26,8 +26,8 @@ export type DirectoryChange =
   /** A member has joined. `returned` is set if this node had considered it dead or expired. */
   | { readonly kind: "joined"; readonly entry: DirectoryEntry; readonly returned?: true; readonly atMs: number }
   /**
-   * The member's address, status, version, load class, tags, topics or generation changed. A mere refresh is not
-   * reported.
+   * The member's address, status, version, load level (such as `idle` or `high`), tags, topics or generation changed. A
+   * renewed record in which none of these changed is not reported.
    */
   | {
       readonly kind: "updated";
@@ -42,8 +42,9 @@ export type DirectoryChange =
    */
   | { readonly kind: "suspected"; readonly entry: DirectoryEntry; readonly atMs: number }
   /**
-   * This node no longer suspects the member. Either the member has shown a sign of life, or this node itself had
-   * stalled, or this node has stopped watching the member.
+   * This node no longer suspects the member. There are three possible reasons: the member has shown a sign of life, the
+   * member only seemed unresponsive because this node's own process had stalled, or this node has stopped watching the
+   * member.
    */
   | { readonly kind: "refuted"; readonly entry: DirectoryEntry; readonly atMs: number }
   /**
@@ -52,8 +53,8 @@ export type DirectoryChange =
    */
   | { readonly kind: "dead"; readonly entry: DirectoryEntry; readonly by: readonly string[]; readonly atMs: number }
   /**
-   * No newer record arrived in time. If `evicted` is set, the member was instead removed from a full directory to make
-   * room for a newcomer.
+   * The member has expired, because it did not renew its record in time. If `evicted` is set, the member was instead
+   * removed from a full directory to make room for a newcomer.
    */
   | { readonly kind: "expired"; readonly entry: DirectoryEntry; readonly atMs: number; readonly evicted?: true }
   /**

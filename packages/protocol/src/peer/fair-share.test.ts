@@ -1,4 +1,7 @@
-/** Tests that other peers can still open probe and sync streams while one peer opens as many as it can. */
+/**
+ * Tests that one peer cannot use up a node's streams for probing suspected members and for syncing directories. Other
+ * peers must still be able to open such streams.
+ */
 import { describe, expect, test } from "vitest";
 import { Directory } from "../membership/directory.js";
 import type { MembershipEvent } from "../membership/membership-events.js";
@@ -36,7 +39,7 @@ describe("One peer cannot use up the places for", () => {
     for (let lane = 0; lane < 100; lane++) ask("greedy", lane);
     expect([countOf(asked, "greedy"), countOf(ended, "greedy")]).toEqual([64, 36]);
     for (let lane = 0; lane < 40; lane++) ask("other", lane);
-    // Each of the two peers gets half of the slots.
+    // The node serves at most 64 probe requests at once, and each of the two peers gets half of these slots.
     expect([countOf(asked, "other"), countOf(ended, "other")]).toEqual([32, 8]);
     expect(lanes.sizes().probeStreamsUnanswered).toBe(64);
   });

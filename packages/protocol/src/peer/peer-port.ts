@@ -2,8 +2,11 @@
  * The I/O interface of a `MeshPeer`. It has two implementations: `packages/node` uses the real transport, and
  * `packages/simulator` uses a simulated network.
  *
- * A **lane** is a two-way stream of frames. It carries one indirect probe and its answer, one obituary, or one sync.
- * Each end numbers the lanes that it opens.
+ * A **lane** is a two-way stream of frames between two nodes. Each node numbers the lanes that it opens. A lane carries
+ * one of the following:
+ * - an indirect probe, which asks the peer to ping a third node, and its answer
+ * - an obituary
+ * - a sync, in which the two nodes compare their directories
  */
 
 import type { GossipInput } from "../gossip/events.js";
@@ -49,8 +52,8 @@ export interface PeerPort {
   /** Sends a ping if the peer has shown no recent sign of life. If `dial` is true, connects first if necessary. */
   ping(peer: string, dial: boolean, asNeighbor: boolean): void;
   /**
-   * Whether the peer has shown a sign of life since the time `ms`. QUIC acknowledgements count too, although the port
-   * does not report them to the `MeshPeer` when they arrive.
+   * Whether the peer has shown a sign of life since the time `ms`. QUIC acknowledgements count too, although the
+   * `MeshPeer` is not notified when they arrive.
    */
   wasHeardSince(peer: string, ms: number): boolean;
   /**
@@ -84,14 +87,15 @@ export interface MeshPeerOptions {
   readonly port: PeerPort;
   readonly report: (report: PeerReport) => void;
   /**
-   * Returns the serial of this node's charter, if the mesh has an authority. `onCharterSerial` is called with the
-   * serial that another member reports.
+   * Returns the serial (version number) of the charter that this node holds, if the mesh has an authority.
+   * `onCharterSerial` is called with the serial that another member reports.
    */
   readonly charterSerial: () => number | undefined;
   readonly onCharterSerial: (serial: number) => void;
   /**
-   * Returns the serials of this node's list of links and of the linked meshes' charters (`MeshLinks.serials`).
-   * `onLinkSerials` is called with the serials that another member reports.
+   * Returns the serials (version numbers) of the documents about links that this node holds: its mesh's list of links,
+   * and the charter of each linked mesh. See `MeshLinks.serials`. `onLinkSerials` is called with the serials that
+   * another member reports.
    */
   readonly linkSerials: () => readonly number[] | undefined;
   readonly onLinkSerials: (serials: readonly number[], peer: string) => void;
@@ -106,7 +110,10 @@ export interface MeshPeerOptions {
    * to the event loop. Default: all.
    */
   readonly maxAtOnce?: number;
-  /** Replaces a record by an equal one that already exists, to save memory in simulations. */
+  /**
+   * Returns an equal record that is already in memory, if there is one. Simulations use this hook to save memory by
+   * sharing records between nodes.
+   */
   readonly same?: (signed: SignedRecord) => SignedRecord;
   /**
    * A simulation uses these hooks to inspect each event and output before it is processed. If a hook returns false,

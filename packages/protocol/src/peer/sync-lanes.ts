@@ -1,11 +1,13 @@
 /**
- * Runs directory syncs, each on its own stream (lane). The membership machine decides when to sync and with which peer.
+ * Runs directory syncs, in which two nodes exchange the records that the other lacks. Each sync has its own stream,
+ * called a lane. The membership state machine decides when to sync and with which peer.
  *
  * Received records are applied one by one. At most `maxAtOnce` records are applied per turn of the event loop, so that
- * a large sync does not block the node. A sync session has succeeded when both sides have finished sending.
+ * a large sync does not block the node. A sync has succeeded when both sides have finished sending.
  *
- * `MeshPeer` owns the instance, which runs at most 32 sessions. A session ends when it is complete, after 10 s, or when
- * its peer disconnects. It can also lose its slot to another peer (fair-share.ts).
+ * `MeshPeer` owns the instance, which runs at most 32 syncs at once. A sync ends when it is complete, after 10 s, or
+ * when its peer disconnects. If 32 syncs are running, the peer with the most syncs can also lose one, to make room for
+ * another peer (fair-share.ts).
  */
 import type { Directory } from "../membership/directory.js";
 import type { MembershipEvent, MembershipOutput } from "../membership/membership-events.js";
@@ -16,7 +18,7 @@ import { laneKey, type MeshPeerOptions, type PeerTimer } from "./peer-port.js";
 const SESSION_TIMEOUT_MS = 10_000;
 export const MAX_SESSIONS = 32;
 
-/** Hands an event to the membership machine, and returns what it decides. */
+/** Passes an event to the membership state machine, and returns the actions that the state machine requests. */
 type Tell = (event: MembershipEvent) => readonly MembershipOutput[];
 
 interface Running {
@@ -87,7 +89,10 @@ export class SyncLanes {
     this.#carryOut(running, running.session.handle(frame, port.now()));
   }
 
-  /** Call this when the peer has finished sending on the stream of this sync. */
+  /**
+   * Call this when the peer `from` has finished sending its part of a directory sync. `lane` identifies the sync's
+   * stream.
+   */
   onPeerEnd(from: string, lane: number): void {
     const running = this.#running.get(laneKey(from, lane));
     if (running === undefined) return;
@@ -193,7 +198,10 @@ export class SyncLanes {
     running.opens = false;
   }
 
-  /** Applies received records. Returns false if some of them were deferred to the next turn of the event loop. */
+  /**
+   * Applies records from the peer to this node's directory. Returns false if some of them were deferred to the next
+   * turn of the event loop.
+   */
   #apply(running: Running, records: readonly ReceivedRecord[]): boolean {
     const { port, same, maxAtOnce = Number.POSITIVE_INFINITY } = this.#options;
     const now = records.length > maxAtOnce ? records.slice(0, maxAtOnce) : records;
@@ -205,8 +213,8 @@ export class SyncLanes {
     const pausedAtMs = port.now();
     running.isWaiting = true;
     port.timer(0, () => {
-      // The remaining records were deferred until this turn of the event loop. Add the time that they waited to their
-      // age.
+      // The remaining records were deferred until this turn of the event loop. Increase each record's age by the length
+      // of that pause.
       const pauseMs = port.now() - pausedAtMs;
       const rest = records.slice(maxAtOnce).map(({ signed, ageMs }) => ({ signed, ageMs: ageMs + pauseMs }));
       running.waiting.unshift({ kind: "verify", records: rest });
@@ -223,9 +231,9 @@ export class SyncLanes {
     port.endLane(peer, lane);
     this.#tellEnd(peer, ok, applied + sent);
     report({ kind: "synced", entries: applied, durationMs: port.now() - startMs });
-    // Report the versions of the peer's charter, links and rules only now, after the sync. If these documents are
-    // outdated, the report can make this node broadcast its newer documents. An earlier broadcast could miss the peer,
-    // because a new neighbour begins to sync before gossip lists it as a neighbour.
+    // Pass the versions of the peer's charter, links and rules to the callbacks only now, after the directory sync. If
+    // the peer's documents are outdated, the callbacks can broadcast this node's newer documents. An earlier broadcast
+    // could miss the peer, because a new neighbour begins to sync before gossip lists it as a neighbour.
     if (session.theirCharter !== undefined) onCharterSerial(session.theirCharter);
     if (session.theirLinks !== undefined) onLinkSerials(session.theirLinks, peer);
     if (session.theirRules !== undefined) onRulesVersion?.(session.theirRules, peer);

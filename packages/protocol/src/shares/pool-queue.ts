@@ -13,7 +13,10 @@ import type { Pool, User } from "./pool.js";
 export interface Waiter {
   readonly user: User;
   readonly amount: number;
-  /** Called when the pool has room for this work. The callback must reserve that room before it returns. */
+  /**
+   * Called when the pool has room for the amount that this waiter has asked for. The callback must reserve that amount
+   * before it returns.
+   */
   readonly begin: () => void;
 }
 

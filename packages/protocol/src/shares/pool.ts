@@ -33,7 +33,8 @@ export class Pool {
   /** The fraction of the pool's capacity that may be reserved. It is below 1 while the node is short of memory. */
   scale = 1;
   /**
-   * The enclosing memory pool. Each unit that is reserved in this pool also reserves some bytes in the enclosing pool.
+   * The memory pool that this pool is part of, if any. Each unit that is reserved in this pool also reserves a fixed
+   * number of bytes in that memory pool.
    */
   readonly outer: Pool | undefined;
   /** Called after a reservation has been released or reduced. */
@@ -67,7 +68,10 @@ export class Pool {
     return this.outer?.lacking(user, amount * this.limits.within!.bytes);
   }
 
-  /** Whether this pool has room for the amount. Unlike `lacking`, it does not check the `outer` pool. */
+  /**
+   * Whether this pool has room for `user` to reserve `amount`. Unlike the method `lacking`, it does not check the
+   * enclosing memory pool (`outer`).
+   */
   fits(user: User, amount: number): boolean {
     const { total, perUser = total, leaves = 1, least = 0 } = this.limits;
     const own = this.takenBy(user) + amount;

@@ -16,11 +16,14 @@ export interface PoolLimits {
   readonly partOfMemory?: number;
   /** One peer or client may reserve at most this much, even if more is free. */
   readonly perUser?: number;
-  /** For each unit that a peer or client reserves, this many units of the pool must remain free. Default: 1. */
+  /**
+   * For each unit that one peer or client holds, this many units of the pool must remain free for other users. With the
+   * default of 1, one user can take about half of the pool.
+   */
   readonly leaves?: number;
   /**
-   * Each peer or client may reserve this much even if the pool is exhausted. For such reservations, the pool may exceed
-   * `total` by half.
+   * Each peer or client may reserve this much even if the pool is exhausted. Such reservations may fill the pool to 1.5
+   * times its `total`.
    */
   readonly least?: number;
   /** If true, a lack of room in this pool only slows work down, and is not counted as a refusal. */
@@ -30,8 +33,9 @@ export interface PoolLimits {
 }
 
 /**
- * Returns the setting that charges `bytes` to the pool `overhead` for each unit, such as one connection. `bytes` is an
- * estimate of the unit's memory, and a test fails if the real figure is much higher.
+ * Returns a setting for a pool that counts items, such as connections. With this setting, each item also reserves
+ * `bytes` in the pool `overhead`. `bytes` is an estimate of the item's memory, and a test fails if the real figure is
+ * much higher.
  */
 const each = (bytes: number) => ({ within: { pool: "overhead", bytes } }) as const;
 const IN_MEMORY = { isBytes: true, within: { pool: "memory", bytes: 1 } } as const;
@@ -76,8 +80,8 @@ const TABLE = {
   httpConnections: { what: "HTTP connections", total: 8_192, ...each(12 * KIB) },
   httpWaiting: { what: "HTTP requests that wait behind others on their connection", perUser: 2_000, total: 16_000 },
   httpStreams: { what: "HTTP streams of events", total: 4_096, ...each(16 * KIB) },
-  // Each of these HTTP streams needs a stream to a keeper, and a connection to a keeper allows 1,024 streams. The total
-  // is lower, because the node needs some streams for itself.
+  // If this node does not keep a topic, each HTTP stream of that topic needs a QUIC stream to a keeper. A connection to
+  // a keeper allows 1,024 streams. The pool's `total` is lower, because the node needs some streams for itself.
   keeperStreams: { what: "HTTP streams of topics that this node does not keep", total: 1_000, leaves: 1 / 4, ...each(28 * KIB) },
   // A peer accepts 1,024 concurrent requests from this node. HTTP clients may use only 1,000, so that the node's own
   // programs can still send requests.

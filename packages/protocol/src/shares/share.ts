@@ -137,7 +137,10 @@ export class Share {
     return hold.tryResize(amount) ? hold : undefined;
   }
 
-  /** Records an amount that is already in use, even if it exceeds the allowance of the peer or client. */
+  /**
+   * Charges the peer or client for an amount of `pool` that is already in use, even if the amount exceeds its
+   * allowance.
+   */
   count(pool: PoolName, amount = 0): Hold {
     const hold = new Hold(this.#holdingOf(pool));
     hold.set(amount);
@@ -159,8 +162,8 @@ export class Share {
   }
 
   /**
-   * Drops this share's references to the objects whose memory `countOnce` has charged. A reference stays if `isKept`
-   * returns true for its object.
+   * Drops this share's references to objects that several shares may hold, but whose memory is charged only once (see
+   * `countOnce`). A reference stays if `isKept` returns true for its object.
    */
   forgetObjects(isKept: (object: object) => boolean = () => false): void {
     for (const [object, bytes] of this.#objects ?? []) {
@@ -229,8 +232,8 @@ export class Share {
   }
 
   /**
-   * Resolves when the peer or client gets CPU time for its next piece of work. Unlike `step`, this method always
-   * returns a promise. Use it in code that would await anyway.
+   * Resolves when this node may spend CPU time on the next piece of work for the peer or client. Unlike `step`, this
+   * method returns a promise even if the work can start at once. Use it in code that would await anyway.
    */
   turn(): Promise<void> {
     return this.#parts.time.turn(this.user.name, this.#onWait);
@@ -271,7 +274,8 @@ export class Share {
    */
   makeRoom(bytes = 0): boolean {
     if (this.#isClosed) return false;
-    // The loop continues even after this share itself was closed, because closing a share may not free all its memory.
+    // The loop may close this share itself. It then goes on to close other shares if memory is still short, because
+    // closing a share may not free all of that share's memory.
     while (!this.hasRoom("memory", this.#isClosed ? 0 : bytes)) {
       let largest: Share | undefined;
       let most = (this.#isClosed ? 0 : this.memoryBytes + bytes) || 1;

@@ -18,7 +18,7 @@ export const clientUser = (name: string): User => ({ name: name === "" ? "the lo
 export const addressUser = (address: string): User => ({ name: `the address ${address}` });
 
 export interface SharesOptions {
-  /** Measures the CPU time that peers and clients consume. Default: work takes no time. */
+  /** Measures the CPU time that peers and clients consume. Without a clock, their CPU time counts as zero. */
   readonly clock?: ShareClock;
   /** The size of the machine's memory, which caps the sizes of the memory pools. By default there is no cap. */
   readonly memoryBytes?: number;
@@ -67,7 +67,8 @@ export class Shares {
   }
 
   /**
-   * Returns a pool for code that does its own accounting, such as a store of values. All other code should use a share.
+   * Returns a pool for code that adds and subtracts its usage directly, such as the store of retained MQTT messages.
+   * All other code should reserve through a `Share`.
    */
   pool(name: PoolName): Pool {
     return this.#parts.pools[name];
@@ -98,7 +99,7 @@ export class Shares {
     return { ...Object.fromEntries(taken), ...peers, "pool.time": time.waiting, timeAccounts: time.size };
   }
 
-  /** Counts the refusals of each pool that has refused something. */
+  /** Returns how many reservations each pool has refused. Pools that have refused none are left out. */
   overflows(): Record<string, number> {
     const counts = Object.entries(this.#parts.pools).map(([name, pool]) => [`pool.${name}`, this.#refused.get(pool)]);
     return Object.fromEntries(counts.filter(([, count]) => count));

@@ -35,30 +35,31 @@ export const SLICE_MS = 10;
 const BURST_MS = 2;
 /**
  * The refill rate of each peer's or client's token bucket: 1 ms of CPU time per 100 ms. While a bucket is not empty,
- * its owner's work runs without queueing. At this rate, even fifty busy peers or clients leave half of the CPU time for
- * queued work.
+ * its owner's work runs at once. Otherwise the work is queued. At this rate, the buckets of fifty busy peers or clients
+ * take half of the CPU time, which leaves the other half for queued work.
  */
 const REFILL = 1 / 100;
 /**
- * A token bucket can be overdrawn by at most this much. Once its peer or client is idle, the bucket is back at zero
- * within five seconds.
+ * Each peer or client has a token bucket of CPU time, which can be overdrawn by at most this much. Once the peer or
+ * client is idle, refilling pays off that debt within five seconds.
  */
 const MAX_DEBT_MS = 50;
 /**
- * The recorded CPU usage of a peer or client is halved after this much idle time. Queued work is ranked by that usage.
- * The token buckets cannot be used for ranking, because the buckets of all busy peers and clients are equally
- * overdrawn.
+ * When work waits for CPU time, the peer or client with the lowest recent CPU usage goes first. That usage is halved
+ * after this much idle time. It is tracked separately from the token buckets of CPU time. The buckets cannot decide the
+ * order, because those of all busy peers and clients are equally overdrawn.
  */
 const HALF_LIFE_MS = 5_000;
 /**
- * While new connections arrive, up to this many consecutive turns of the event loop run no queued work. A higher number
- * would empty the operating system's accept queue sooner, but would delay all queued work.
+ * Node.js accepts only one connection per turn of the event loop. While connections keep arriving, up to this many
+ * turns in a row therefore skip the work that is queued for CPU time. A higher number would accept waiting connections
+ * sooner, but would delay all queued work.
  */
 export const HURRIED_TURNS = 16;
 /**
- * Queued work is normally postponed while new connections arrive. It is no longer postponed once this many queued
- * pieces belong to closed connections. No pool limits the work of closed connections, so that work could otherwise pile
- * up.
+ * Work that waits for CPU time is normally postponed while new connections arrive. Postponing stops once this many
+ * waiting tasks belong to connections that have already closed. Such tasks count towards no limit, so they could
+ * otherwise pile up.
  */
 const MANY_URGENT = 1_000;
 const SWEEP_FROM = 4_096;
@@ -86,8 +87,8 @@ export class TimeSlices {
   /** The peers and clients whose work waits for CPU time. */
   readonly #queued = new Set<Account>();
   /**
-   * The waiting work that `hasten` has moved to the front, each piece with the `Account` to which its CPU time is
-   * charged.
+   * The waiting tasks that have been moved to the front of the queue. Each key is the function that resumes a task. Its
+   * value is the CPU account of the peer or client that pays for the task.
    */
   readonly #urgent = new Map<() => void, Account>();
   #lastTurn = Promise.resolve();
@@ -141,9 +142,10 @@ export class TimeSlices {
   }
 
   /**
-   * Resolves when the peer or client may use the CPU. Unlike `step`, it always returns a promise, and checks a caller's
-   * CPU allowance only after the previous caller has resumed. With a plain `await step()`, many simultaneous callers
-   * would all pass the check before any of them had used CPU time.
+   * Resolves when the peer or client may use the CPU. The method `step` does the same check at once, so many
+   * simultaneous callers that await it would all pass before any of them had used CPU time. This method therefore
+   * checks its callers one at a time, and lets a caller that passes run before it checks the next. Unlike `step`, it
+   * always returns a promise.
    */
   turn(user: string, onWait?: OnWait): Promise<void> {
     return new Promise((resolve) => {
@@ -171,8 +173,8 @@ export class TimeSlices {
   }
 
   /**
-   * Call this for each accepted connection. It keeps the next turn of the event loop short, because more connections
-   * may be waiting.
+   * Call this for each accepted connection. Node.js accepts only one connection per turn of the event loop, and more
+   * may be waiting. This call therefore keeps the next turn short, by postponing queued work.
    */
   hurry(): void {
     this.#hasNewConnection = true;
@@ -237,7 +239,10 @@ export class TimeSlices {
     this.#resumeNext();
   };
 
-  /** Resumes only one piece of work, so that its duration is measured before the next piece begins. */
+  /**
+   * Resumes the next piece of work that is waiting for CPU time. It resumes only one, so that each piece's duration can
+   * be measured separately.
+   */
   #resumeNext(): void {
     if (this.#queued.size === 0 || this.#usedMs >= SLICE_MS) return;
     const nowMs = this.#clock.nowMs();

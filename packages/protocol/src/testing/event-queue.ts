@@ -14,7 +14,8 @@ export class EventQueue<T> {
   #times = new Float64Array(FIRST_CAPACITY);
   #orders = new Float64Array(FIRST_CAPACITY);
   /**
-   * Indexes into `#items`. The first `#size` indexes belong to the heap's entries, and the remaining indexes are free.
+   * Each element is an index into `#items`. The first `#size` elements point to the items that are in the queue. The
+   * remaining elements point to unused places in `#items`.
    */
   #slots = Uint32Array.from({ length: FIRST_CAPACITY }, (_, slot) => slot);
   readonly #items: (T | undefined)[] = [];
@@ -34,8 +35,8 @@ export class EventQueue<T> {
     let index = this.#size++;
     const slot = slots[index]!;
     this.#items[slot] = item;
-    // The new entry has the highest insertion number, so it loses every tie. Comparing the times is therefore enough
-    // here.
+    // Entries with the same time are ordered by insertion, so the new entry comes after all of them. Comparing the
+    // times is therefore enough here.
     while (index > 0) {
       const parent = (index - 1) >> 2;
       if (times[parent]! <= atMs) break;

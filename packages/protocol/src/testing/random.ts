@@ -2,13 +2,14 @@
  * A seeded random generator: sfc32 (Chris Doty-Humphrey's Small Fast Counting generator, PractRand) with 128 bits of
  * state and a period of at least 2^32. It gives the same sequence on every machine.
  *
- * Give each part of a program its own stream, by number, by name or with `fork`. An additional draw in one part then
- * does not change what the other parts draw.
+ * Give each part of a program its own generator. Either pass a different number or name as the constructor's argument
+ * `stream`, or call `fork`. An additional draw in one part then does not change what the other parts draw.
  */
 const WARM_UP_ROUNDS = 16;
 /**
- * A new generator discards its first numbers. It discards one number fewer if its `stream` argument is a string. Do not
- * change this: the recorded seeds of soak tests would then produce different test plans.
+ * How many numbers a new generator discards if the constructor's argument `stream` is a string. Other generators
+ * discard 16. Do not remove this difference: the random seeds recorded from soak tests would no longer reproduce the
+ * same runs.
  */
 const NAMED_WARM_UP_ROUNDS = 15;
 

@@ -13,8 +13,8 @@
  * | `devices.retained` | the retained messages |
  * | `devices.sessions` | the sessions of the hubs' clients |
  *
- * The functions here also accept topic keys, such as `shop/mesh.groups.sales`. Topics of linked meshes have no
- * companions.
+ * The functions here also accept names with a mesh prefix, such as `shop/mesh.groups.sales`. Topics of linked meshes
+ * have no companions.
  */
 import { isOperationName, patternOf } from "../names.js";
 
@@ -44,7 +44,10 @@ export const isGroupsTopic = (topic: string): boolean => !topic.includes("@") &&
 
 export type RecordKind = "group" | "alone" | "again" | "reader";
 
-/** Returns the key of a record in the companion topic `mesh.groups.<topic>`, such as `group/fraud`. */
+/**
+ * Returns the event key, such as `group/fraud`, under which the companion topic `mesh.groups.<topic>` stores data about
+ * a group or a named reader.
+ */
 export const recordKey = (kind: RecordKind, name: string): string => `${kind}/${name}`;
 
 /** If this is the name of a dead-letter topic, returns the name of its group. Otherwise returns undefined. */
@@ -59,8 +62,8 @@ export const FAILED_HEADER = {
   error: "failed-error",
   attempts: "failed-attempts",
   /**
-   * This header is set if the event's content was left out, because the added headers would have made the event too
-   * large. The content is then available only in the original topic.
+   * This header is set if a failed event was dead-lettered without its content. That happens if the content and the
+   * `failed-*` headers together are too large for one event. The content is then available only in the original topic.
    */
   isEmpty: "failed-without-content",
   /**
@@ -71,9 +74,9 @@ export const FAILED_HEADER = {
 } as const;
 
 /**
- * Returns the topic to which a companion topic belongs, or undefined if the topic is not a companion. `isMqtt` returns
- * whether hubs use a topic. Without `isMqtt`, `<topic>.retained` and `<topic>.sessions` are not recognised as
- * companions, so callers that check rights or limits must pass it.
+ * Returns the topic to which a companion topic belongs, or undefined if `topic` is not a companion. `isMqtt` returns
+ * whether hubs store MQTT messages in a topic. Callers that check rights or limits must pass `isMqtt`, because
+ * `<topic>.retained` and `<topic>.sessions` are otherwise not recognised as companions.
  */
 export function ownerOfTopic(topic: string, isMqtt: (topic: string) => boolean = () => false): string | undefined {
   if (topic.includes("@")) return undefined;

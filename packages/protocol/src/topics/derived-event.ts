@@ -9,22 +9,22 @@ import { bytes, type Field, list, Message, mapped, nested, optional, text } from
 
 /** The maximum number of topics in `EventSource.earlier`, which lists the earlier topics of a chain of derivations. */
 export const MAX_EARLIER = 32;
-/** The maximum size of a source's topic key. Its longest form is "<mesh>/@<mesh>/<topic>". */
+/** The maximum size of a source topic's full name. The longest form of that name is "<mesh>/@<mesh>/<topic>". */
 export const MAX_SOURCE_BYTES = 256;
 
 export interface EventSource {
-  /** The key of the source topic: "<mesh>/<topic>". */
+  /** The full name of the source topic: "<mesh>/<topic>". */
   readonly topic: string;
   /**
-   * An encoded position of the source events that this event marks as processed. These are its own source event, and
-   * the preceding source events that produced no result.
+   * An encoded position that lists the source events that this derived event marks as processed. It lists the event
+   * from which this event was derived, and the preceding source events that produced no result.
    */
   readonly settles: Uint8Array;
   /** The topics from which the source event was itself derived. */
   readonly earlier?: readonly string[] | undefined;
   /**
-   * An encoded position that selects earlier events of the derived topic. If one of those events marks a source event
-   * as processed, this event counts as marking that source event too.
+   * An encoded position that lists earlier events of the derived topic. This event marks as processed every source
+   * event that those earlier events mark as processed.
    */
   readonly covers?: Uint8Array | undefined;
 }
@@ -49,7 +49,7 @@ const RESERVED = "$meshwork/";
 export const isReservedKey = (key: string): boolean => key.startsWith(RESERVED);
 
 /**
- * Returns the event key of a derived topic's progress snapshots. Each snapshot lists all source events processed so
- * far. `source` is the key of the source topic.
+ * Returns the event key under which a derived topic stores snapshots of its progress. Each snapshot lists all source
+ * events processed so far. `source` names the source topic as "<mesh>/<topic>".
  */
 export const settlingKeyOf = (source: string): string => `${RESERVED}derived/${source}`;

@@ -19,16 +19,17 @@ export interface EventLabels {
   /** In a derived topic, this field identifies the source events from which the event was made. */
   readonly source?: EventSource | undefined;
   /**
-   * True if a program, a client or a device has chosen the topic or the headers of this event. meshwork must then not
-   * give them any special meaning. The label is set only if the event could otherwise be mistaken for one of meshwork's
-   * internal events.
+   * True if a program, a client or a device has chosen the topic or the headers of this event. meshwork must then give
+   * that topic name and those headers no special meaning. This flag is set only if the event could otherwise be
+   * mistaken for one of meshwork's internal events.
    */
   readonly isOfProgram?: boolean | undefined;
   /** Set if a keeper has appended this event on behalf of another node. The value is that node's id. */
   readonly appendedFor?: string | undefined;
   /**
-   * True if the node itself has set the header `idempotency-key` for an HTTP client's request. This label is used only
-   * together with `isOfProgram`, which would otherwise make meshwork ignore that header.
+   * True if the node itself has set the header `idempotency-key` for an HTTP client's request. meshwork normally
+   * ignores that header on events that are marked `isOfProgram`. This flag is used only on such events, and makes
+   * meshwork honour the header.
    */
   readonly hasOwnRequestName?: boolean | undefined;
 }

@@ -33,7 +33,9 @@ export const WORK_LIMITS = {
   finished: 2_000,
   /** The highest `graceMs` that a worker can ask for when it joins. */
   graceMs: 86_400_000,
-  /** The maximum size of a message. For comparison, one event has up to 1 MiB. */
+  /**
+   * The maximum size of a message between a worker and the group's leader. For comparison, one event has up to 1 MiB.
+   */
   messageBytes: 4 * 1024 * 1024,
 } as const;
 const MAX_ID_BYTES = 128;
@@ -54,7 +56,10 @@ export interface JoinGroup {
   readonly fromNow?: boolean | undefined;
   /** A new group begins with the events from this Unix time on. This field takes precedence over `fromNow`. */
   readonly fromMs?: number | undefined;
-  /** The worker keeps its assigned events for this long, even if the mesh declares its node dead. */
+  /**
+   * If the worker loses contact with the group's leader, its jobs stay assigned to it for this long, even if the mesh
+   * declares the worker's node dead.
+   */
   readonly graceMs?: number | undefined;
   /** If true, the group acts as a lock: one worker at a time holds the lock, and no events are delivered. */
   readonly isAlone?: boolean | undefined;
@@ -78,7 +83,10 @@ export interface GroupJob {
   readonly headers: readonly (readonly [string, string])[];
   /** True if the event deletes its key from a table. */
   readonly isDeletion?: boolean;
-  /** True if a program has chosen headers that could be mistaken for meshwork's own headers (`product-headers.ts`). */
+  /**
+   * True if the program that appended the event has set headers whose names meshwork also uses, such as `mqtt`.
+   * meshwork then does not interpret these headers (see `product-headers.ts`).
+   */
   readonly isOfProgram?: boolean;
 }
 

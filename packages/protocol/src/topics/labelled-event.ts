@@ -1,7 +1,8 @@
 /**
- * Encodes events that have labels, such as a key, headers or an expiry. A labelled event consists of a marker, followed
- * by the message LabelledEvent (docs/protocol/topics.proto). An event without labels is stored as its plain body. Logs
- * and keepers treat every event as opaque bytes, so all versions can store and forward labelled events.
+ * Encodes events that have metadata, called labels, such as a key, headers or an expiry time. A labelled event consists
+ * of a fixed prefix (`MARKER`), followed by the protobuf message LabelledEvent (docs/protocol/topics.proto). An event
+ * without labels is stored as its plain body. Logs and keepers treat every event as opaque bytes, so every version of
+ * meshwork can store and forward labelled events.
  */
 import {
   bytes as bytesField,
@@ -25,8 +26,9 @@ import { quickDecode, quickEncode, quickKey } from "./quick-event.js";
 export const EVENT_LIMITS = { headers: 64, headerNameBytes: 256, headerBytes: 8_192 } as const;
 const MAX_MESSAGE_BYTES = 2 * 1024 * 1024;
 /**
- * The latest valid timestamp, which is the end of 31 December 9999. Later timestamps are refused. In a table, the
- * newest change wins, so a change with such a timestamp could never be overwritten by a change with a real date.
+ * The latest valid timestamp, which is the end of 31 December 9999. Later timestamps are refused, because in a table
+ * the newest change wins. A change with a timestamp beyond this limit could never be overwritten by a change with a
+ * real date.
  */
 export const MAX_TIME_MS = 253_402_300_799_999;
 
@@ -58,8 +60,9 @@ const EVENT = new Message({
 });
 
 /**
- * Returns the bytes that a log stores for an event. An event without labels is stored as its plain body, unless that
- * body happens to begin with `MARKER`, the prefix of labelled events.
+ * Returns the bytes that a log stores for an event. An event with labels (metadata such as a key or headers) is stored
+ * as the prefix `MARKER` and a protobuf message. An event without labels is stored as its plain body. If that body
+ * happens to begin with `MARKER`, the event is stored like an event with labels.
  */
 export function encodeEvent(event: LabelledEvent): Uint8Array {
   const { body, key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor } = event;
@@ -69,21 +72,28 @@ export function encodeEvent(event: LabelledEvent): Uint8Array {
   return quickEncode(MARKER, event) ?? encodeByTable(event);
 }
 
-/** The general encoder, which handles every event. It is exported so that tests can compare it with the fast path. */
+/**
+ * The general encoder, which handles every event. It is exported so that tests can compare it with `quickEncode`, a
+ * faster encoder that handles only common events.
+ */
 export function encodeByTable(event: LabelledEvent): Uint8Array {
   return EVENT.encode({ ...event, headers: Object.entries(event.headers ?? {}) }, [...MARKER]);
 }
 
 /**
- * Decodes an event. Bytes that begin with `MARKER` but are not a valid labelled event are returned whole, as a plain
- * body. Appended data is thus never hidden from readers. The result shares memory with `bytes`.
+ * Decodes a stored event. An event with metadata, such as a key or headers, begins with the prefix `MARKER`. Any other
+ * bytes are a plain body. If the bytes begin with `MARKER` but cannot be decoded, they are also returned whole as a
+ * plain body, so that appended data is never hidden from readers. The result shares memory with `bytes`.
  */
 export function decodeEvent(bytes: Uint8Array): LabelledEvent {
   if (!isLabelled(bytes)) return { body: bytes };
   return quickDecode(bytes, MARKER.length) ?? decodeByTable(bytes);
 }
 
-/** The general decoder, which handles every event. It is exported so that tests can compare it with the fast path. */
+/**
+ * The general decoder, which handles every event. It is exported so that tests can compare it with `quickDecode`, a
+ * faster decoder that handles only common events.
+ */
 export function decodeByTable(bytes: Uint8Array): LabelledEvent {
   try {
     const { headers, ...event } = EVENT.decode(bytes.subarray(MARKER.length), MAX_MESSAGE_BYTES, "event");

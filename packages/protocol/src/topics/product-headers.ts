@@ -15,7 +15,10 @@ export const PRODUCT_HEADER = {
   mqtt: "mqtt",
   /** A large MQTT message is stored as several events, called parts. This header holds the index of one part. */
   mqttPart: "mqtt-part",
-  /** The number of parts and the topic name of a large MQTT message. */
+  /**
+   * A large MQTT message is stored as several events, called parts. This header holds the number of parts and the
+   * message's MQTT topic name.
+   */
   mqttHead: "mqtt-parts",
 } as const;
 
@@ -37,7 +40,9 @@ export function labelsForHeaders(headers: Headers | undefined, hasOwnRequestName
   return imitatesHub || headers[PRODUCT_HEADER.requestName] !== undefined ? { isOfProgram: true } : undefined;
 }
 
-/** Whether the headers were chosen by a program or another node, and not by meshwork itself. */
+/**
+ * Whether an event's headers come from a user's program, or from another node on whose behalf the event was appended.
+ */
 export const hasForeignHeaders = ({ isOfProgram, appendedFor }: EventLabels): boolean =>
   isOfProgram === true || appendedFor !== undefined;
 

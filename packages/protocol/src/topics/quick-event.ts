@@ -1,12 +1,15 @@
 /**
- * A fast codec for events that have labels, such as a key, headers or an expiry time. It handles the common case in
- * which the key and the headers are short ASCII strings. It produces the same bytes as the general codec in
- * labelled-event.ts. All other events are left to the general codec, which takes five times as long.
+ * A fast codec for events that have metadata, such as a key, headers or an expiry time. It handles the common case in
+ * which the key and the headers are short ASCII strings. All other events are left to the general codec in
+ * labelled-event.ts. Both codecs produce the same bytes, but the general codec takes five times as long.
  */
 import type { LabelledEvent } from "./event-labels.js";
 import { isKey } from "./keys.js";
 
-/** Tags of `LabelledEvent` in topics.proto: the number of the field and its wire type. */
+/**
+ * The byte that starts each protobuf field of `LabelledEvent` (topics.proto). It encodes the field's number and wire
+ * type.
+ */
 const TAG = {
   body: 0x0a,
   key: 0x12,
@@ -190,8 +193,8 @@ class Reader {
 }
 
 /**
- * Reads only the key, and ignores the fields after it. Returns undefined if the event has no key, or needs the general
- * decoder.
+ * Reads only the key of an encoded event, and ignores the fields after it. Returns undefined if the event has no key,
+ * or needs the slower, general decoder in labelled-event.ts.
  */
 export function quickKey(bytes: Uint8Array, from: number): string | undefined {
   const reader = new Reader(bytes, from);
@@ -210,7 +213,10 @@ export function quickKey(bytes: Uint8Array, from: number): string | undefined {
   return again.isBroken ? undefined : UTF8.decode(bytes.subarray(again.at, end));
 }
 
-/** Returns undefined if the event needs the general decoder. The body shares memory with `bytes`. */
+/**
+ * Decodes an event. Returns undefined if the event needs the slower, general decoder in labelled-event.ts. The event's
+ * body shares memory with `bytes`.
+ */
 export function quickDecode(bytes: Uint8Array, from: number): LabelledEvent | undefined {
   const reader = new Reader(bytes, from);
   let body: Uint8Array | undefined;

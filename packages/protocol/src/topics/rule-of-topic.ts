@@ -14,8 +14,8 @@ import { SITES_TOPIC } from "./sites.js";
 const NOBODY = "nobody";
 
 /**
- * Returns the topic to which a companion topic belongs under these rules, or undefined if the topic is not a companion.
- * `mqttTopic` is the topic of this node's own hub.
+ * Returns the topic to which a companion topic belongs under these rules, or undefined if `topic` is not a companion.
+ * If this node is a hub, `mqttTopic` is the topic in which it stores MQTT messages.
  */
 export function ownerUnder(rules: readonly Rule[], topic: string, mqttTopic?: string): string | undefined {
   const isMqtt = (name: string) =>
@@ -23,8 +23,8 @@ export function ownerUnder(rules: readonly Rule[], topic: string, mqttTopic?: st
   const owner = ownerOfTopic(topic, isMqtt);
   const own = owner === undefined || groupOfFailed(topic) === undefined ? undefined : ruleFor(rules, topic);
   if (owner === undefined || own === undefined) return owner;
-  // A name such as `orders.payment.failed` looks like a dead-letter topic of `orders`. It is treated as an independent
-  // topic in two cases:
+  // A name such as `orders.payment.failed` normally counts as a dead-letter topic of `orders`. It is treated as an
+  // independent topic in two cases:
   // - A rule has exactly this name as its topic.
   // - A wildcard rule matches this name, and no rule matches `orders`.
   return own.topic === topic || rightsRuleFor(rules, owner, mqttTopic) === undefined ? undefined : owner;
@@ -32,8 +32,9 @@ export function ownerUnder(rules: readonly Rule[], topic: string, mqttTopic?: st
 
 /**
  * Returns the rule that defines a topic's rights. A companion topic inherits the rights of its owner, the topic to
- * which it belongs. If the companion's name also matches a more specific rule, such as `orders.*`, both rules must
- * permit an access. So a new rule for the owner can never widen access to that companion.
+ * which it belongs. If the companion's name also matches a more specific rule, such as `orders.*`, a read or write
+ * needs the permission of both rules. So a new rule for the owner never lets more node types read or write that
+ * companion.
  */
 export function rightsRuleFor(rules: readonly Rule[], topic: string, mqttTopic?: string): Rule | undefined {
   const [owner, own] = [ownerUnder(rules, topic, mqttTopic), ruleFor(rules, topic)];
@@ -44,8 +45,9 @@ export function rightsRuleFor(rules: readonly Rule[], topic: string, mqttTopic?:
 }
 
 /**
- * Adapts a wildcard rule, such as `*`, for the roster's topic, which has no rule of its own. Only the rule's `keepers`
- * may write the roster, because the rule's `writers` are meant for application topics.
+ * Adapts a wildcard rule, such as `*`, for the topic that stores the roster. It is used if that topic has no rule of
+ * its own. Only the wildcard rule's `keepers` may write the roster, because its `writers` are meant for application
+ * topics.
  */
 const ofRoster = ({ topic, keepers, formerKeepers }: Rule): Rule => ({
   ...{ topic, keepers, formerKeepers },
@@ -62,12 +64,12 @@ function narrowed(ofOwner: Rule, own: Rule): Rule {
     ...ofOwner,
     writers: inBoth("writers"),
     readers: inBoth("readers"),
-    // Allow a keeper if the main topic's rule or the companion topic's own rule allows it, because a name such as
-    // `orders.payment.failed` can have two uses. The keepers of `orders` write dead-lettered events to it, and the
-    // keepers of `orders.*` may hold it as an ordinary topic.
+    // A node type may keep the companion topic if the rule of either the main topic or the companion topic allows it.
+    // The reason is that a name such as `orders.payment.failed` can have two uses. The keepers of `orders` use it as a
+    // dead-letter topic, and the keepers of `orders.*` may hold it as an ordinary topic.
     keepers: inAny(ofOwner.keepers, own.keepers),
-    // A node type may not write if the companion topic's own rule allows it, but the main topic's rule does not. List
-    // such a type as a former writer, so that the events that it has already stored stay readable.
+    // The companion topic's own rule may list a writer type that the main topic's rule does not allow. That type can no
+    // longer write. List it as a former writer, so that the events that it has already stored stay readable.
     formerWriters: inAny(ofOwner.formerWriters, own.formerWriters, own.writers),
     formerKeepers: inAny(ofOwner.formerKeepers, own.formerKeepers),
   };

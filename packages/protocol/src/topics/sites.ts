@@ -17,7 +17,7 @@ export const SITE_TAG = {
 export const SITE_LIMITS = {
   /** The roster accepts no new site while it has this many sites that are not retired. */
   sites: 20_000,
-  /** The memory that the roster's records may take at a keeper, including the records of retired sites. */
+  /** The most memory that the roster's entries may take at a keeper, including the entries of retired sites. */
   bytes: 64 * 1024 * 1024,
   /** The maximum size of a node's label, which has to fit into a tag of the node's record. */
   labelBytes: 64,

@@ -16,13 +16,16 @@ export interface TopicReport {
   ownShare?: number;
   lateReaders?: number;
   damagedFiles?: number;
-  /** The figures of the archive are undefined if the node does not archive the topic. */
+  /** The `archive…` fields are undefined if the node does not archive the topic. */
   archiveObjects?: number;
   archiveBytes?: number;
   archiveWaiting?: number;
   archiveDamagedObjects?: number;
   archiveFailingSeconds?: number;
-  /** The readers that are expected to keep up, by name (see `TopicReaderFigures.isConstant`). */
+  /**
+   * The readers that are expected to keep up with new events, by name. These readers have a live read open, or once had
+   * one for at least a minute.
+   */
   readers?: ReadonlyMap<string, ReaderReport>;
   groups?: ReadonlyMap<string, GroupReport>;
 }
@@ -45,7 +48,7 @@ export function reportOfFigures(figures: TopicFigures): TopicReport {
   const { keeps, events, bytes, maxBytes = bytes, waiting, waitingMs = 0, damagedFiles } = figures;
   if (!keeps) {
     // `ownShare` shows how close the writer is to refusing appends for lack of space. It is 0 if keepers have confirmed
-    // all events, because the writer can then delete them at any time.
+    // all events, because the writer can then delete its own copies whenever it needs space.
     const ownShare = waiting === 0 || maxBytes === 0 ? 0 : bytes / maxBytes;
     return { bytes, damagedFiles, waiting, waitingSeconds: waitingMs / 1_000, ownShare };
   }

@@ -1,7 +1,8 @@
 /**
- * The messages with which nodes copy the events of kept topics (docs/protocol/topics.proto). Writers, keepers and
- * readers open byte streams to keepers. The first message says what the caller wants. The keeper answers with its
- * position, and events follow in the batch format of the logs. This file treats positions and batches as opaque bytes.
+ * The messages with which nodes copy a topic's events (docs/protocol/topics.proto). Writers, keepers and readers open
+ * byte streams to keepers. The first message on a stream says what the caller wants. The keeper answers with a position
+ * that lists the events that it has. Batches of events follow, in the same format as on disk. This file treats
+ * positions and batches as opaque bytes.
  */
 import { MAX_CHARTER_BYTES } from "../admission/charter.js";
 import { DecodeError } from "../errors.js";
@@ -22,8 +23,8 @@ export const TOPIC_OPERATIONS = {
   /** A keeper asks another keeper for the incarnations of a writer. */
   starts: "mesh.topic.starts",
   /**
-   * A program without a disk asks a keeper to append an event for it. The event is in the field `starts` of a
-   * `TopicGive`.
+   * A program without a disk asks a keeper to append an event for it. The request reuses the format of a push request
+   * (`TopicGive`), and carries the event in the field `starts`.
    */
   append: "mesh.topic.append",
   /** Asks for the pass that proves that the mesh once admitted a writer. Only closed meshes use this operation. */
@@ -34,15 +35,18 @@ export const TOPIC_OPERATIONS = {
   status: "mesh.topic.status",
   /** Asks for a node's figures of all topics. The answer is a list of `TopicFigures` as JSON. */
   figures: "mesh.topic.figures",
-  /** Asks for the recent history of a topic. The answer is a `TopicActivity` as JSON. */
+  /**
+   * Asks for statistics on how a topic was written and read over the last week. The answer is a `TopicActivity` as
+   * JSON.
+   */
   activity: "mesh.topic.activity",
   /** A worker joins a group that this keeper leads (`group-work.ts`). */
   work: "mesh.topic.work",
-  /** An operator asks a keeper to change a group or a named reader of a topic that has a rule. */
+  /** An operator asks a keeper to change a group or a named reader. This operation is for topics that have a rule. */
   change: "mesh.topic.change",
   /**
-   * Asks which node types have written to the topics that a new rule would cover. The rule can then list these types as
-   * former writers, which keeps their events readable.
+   * Asks which node types have written to the topics that a new rule would cover. If the rule no longer lets such a
+   * type write, it can list the type under `formerWriters`, so that the type's existing events stay readable.
    */
   writers: "mesh.topic.writers",
   /** Asks a keeper of the roster to list its sites, to change the roster, or to say whether a topic is complete. */
@@ -58,7 +62,7 @@ export const FRAMES = { offered: 1, wanted: 2 } as const;
 
 const LENGTH_BYTES = 4;
 const MAX_CLIENT_BYTES = 128;
-/** This size is enough for the position of 10,000 writers with 100 incarnations each. */
+/** The maximum size of a position that a keeper sends. It is enough for 10,000 writers with 100 incarnations each. */
 const MAX_SEEN_BYTES = 16 * 1024 * 1024;
 
 /** The state of one topic at one node, as `mesh topics NAME` shows it. */
@@ -70,7 +74,7 @@ export interface TopicStatus {
   readonly waiting: number;
   /** The position of all events that the node has, encoded as a string. */
   readonly position: string;
-  /** The keepers with which the last exchange failed. Earlier versions omit this field. */
+  /** The keepers with which this node's last exchange of events failed. Earlier versions omit this field. */
   readonly troubles?: readonly KeeperTrouble[];
   /**
    * The bytes that compressed streams have carried since the node opened the topic, before and after compression.
@@ -83,7 +87,10 @@ export interface TopicStatus {
   readonly archive?: ArchiveFigures;
 }
 
-/** A keeper cuts the address and the error in its `ArchiveFigures` to this many characters. */
+/**
+ * When a keeper reports the figures of an archive, it truncates the archive's URL and the last error message to this
+ * many characters.
+ */
 export const MAX_ARCHIVE_TEXT = 1_000;
 
 /** The figures of a topic's archive, as of the last time that the keeper listed the archive's objects. */
@@ -115,7 +122,10 @@ export interface GroupFigures {
   readonly failed: number;
   /** The number of workers in the group. */
   readonly members: number;
-  /** The time since an event was last finished, or a worker last joined or left. */
+  /**
+   * The time since the last activity of the group or named reader. Finishing an event counts as activity, and so does a
+   * worker joining or leaving.
+   */
   readonly idleMs: number;
   /** How long the oldest unfinished event has waited. */
   readonly oldestMs?: number;
@@ -133,8 +143,8 @@ export interface KeeperTrouble {
    */
   readonly lacks?: number;
   /**
-   * The error of the last exchange. Undefined if the exchange ended without an error, but the keeper did not store all
-   * events.
+   * The error that ended the last exchange of events with the keeper. An exchange also counts as failed if it ends
+   * normally but the keeper has not stored all events. This field is then undefined.
    */
   readonly error?: string;
   /** The time until the node tries again. */
@@ -154,7 +164,7 @@ export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "wai
   readonly maxBytes?: number;
   /** True if the node keeps only the newest value of each key. Earlier versions omit this field. */
   readonly compacts?: boolean;
-  /** How long the oldest of the `waiting` events has waited. */
+  /** How long this node's oldest unconfirmed event has waited for a keeper to confirm it. */
   readonly waitingMs?: number;
   /** The number of events that the node has or once had. */
   readonly events: number;
@@ -169,8 +179,8 @@ export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "wai
    */
   readonly damagedFiles: number;
   /**
-   * True if the topic may need an alert. A node lists troubled topics and groups first. Earlier versions neither send
-   * this field nor sort their lists that way.
+   * True if the console may have to raise an alert for the topic. When a node reports its figures, it lists the topics
+   * and groups that may need an alert first. Earlier versions neither send this field nor sort their lists that way.
    */
   readonly isTroubled?: boolean;
   /** The readers that have read the topic in the last week, beginning with the reader that is furthest behind. */
@@ -294,8 +304,8 @@ export interface TopicGive {
    */
   readonly frames?: number | undefined;
   /**
-   * True if the writer is a leaf. A keeper normally notifies a writer when a live read of the topic begins, but it does
-   * not notify a leaf.
+   * True if the writer is a leaf. When a live read of the topic begins, a keeper normally tells the writers to push
+   * their buffered events. It does not tell a leaf, to save traffic on the leaf's uplink.
    */
   readonly isLeaf?: boolean | undefined;
 }
@@ -318,7 +328,10 @@ export interface TopicRead {
   readonly askedMsAgo?: number | undefined;
   /** True if the caller only inspects the topic. The keeper then does not list it among the topic's readers. */
   readonly looks?: boolean | undefined;
-  /** A key filter (`keys.ts`). Earlier versions ignore it and send all events. */
+  /**
+   * Selects only the events whose key matches this filter (`keys.ts`). Keepers of earlier versions ignore the filter
+   * and send all events.
+   */
   readonly key?: string | undefined;
   /**
    * The name of the client program for which the node reads, such as `delivery`. Keepers of earlier versions ignore
@@ -336,8 +349,8 @@ export interface TopicRead {
    */
   readonly frames?: number | undefined;
   /**
-   * True if the reader is a leaf. If the read is not live, the keeper then pulls from all other keepers before it
-   * answers.
+   * True if the reader is a leaf. Before a keeper answers a leaf's non-live read, it pulls from all other keepers,
+   * because the leaf asks no other keeper.
    */
   readonly isLeaf?: boolean | undefined;
 }
@@ -351,15 +364,18 @@ export interface TopicCompare {
 /** Proves that the authority of a closed mesh has admitted a writer. */
 export interface WriterPass {
   readonly pass: Uint8Array;
-  /** A charter that names the issuer of the pass, in case the current charter no longer does. */
+  /**
+   * A version of the charter that lists the issuer of the pass. It is needed if that issuer has since been removed from
+   * the charter.
+   */
   readonly charter?: Uint8Array | undefined;
 }
 
 /** The limits by which a keeper deletes events. */
 export interface TopicLimits {
   /**
-   * True if this keeper deletes events when its disk is full. That can happen however small the topic is, so the keeper
-   * reports this setting to other keepers as a `maxBytes` of 1.
+   * True if this keeper deletes events when its disk is full. Even a tiny topic can then lose events. The keeper
+   * therefore tells other keepers that its size limit (`maxBytes`) is 1 byte.
    */
   readonly deletesWhenFull?: boolean;
   /** If the keeper compacts, this is how long it keeps the old values of keys. */
@@ -368,24 +384,29 @@ export interface TopicLimits {
   readonly compacts: boolean;
 }
 
-/** A keeper's answer on a topic stream. `position` says which events the keeper has stored on disk. */
+/**
+ * A keeper's answer to a node that pushes or reads events. `position` says which events the keeper has stored on disk.
+ */
 export interface TopicSeen {
   readonly position: Uint8Array;
   /**
-   * The events that the keeper skips because the read request has set `last` or `sinceMs`. The reader counts them as
-   * read.
+   * A position that lists the events that the keeper skips because the read request has set `last` or `sinceMs`. The
+   * reader counts these events as read.
    */
   readonly skipped?: Uint8Array;
-  /** The events that `position` includes, but that the keeper has since deleted. Earlier versions omit this field. */
+  /**
+   * A position that lists the events that the keeper has deleted. The field `position` still includes these events.
+   * Earlier versions omit `deleted`.
+   */
   readonly deleted?: Uint8Array;
   /**
-   * How long the writer may collect events before it pushes them, provided that nobody is waiting for them. Earlier
-   * versions omit this field, which means 0.
+   * How long the writer may buffer events before it pushes them, provided that nobody is waiting for them. Keepers of
+   * earlier versions omit this field, and the writer then pushes at once.
    */
   readonly mayWaitMs?: number;
   /**
-   * How often a live reader should report how many events its program has consumed (`encodeTaken`). Earlier versions do
-   * not read such reports.
+   * How often a live reader should tell the keeper how many events its program has consumed (`encodeTaken`). Keepers of
+   * earlier versions do not read such reports.
    */
   readonly takenEveryMs?: number;
   /**
@@ -401,7 +422,10 @@ export interface TopicSeen {
   readonly isCatchingUp?: boolean;
   /** True in the keeper's first answer if it agrees to compress the batches of this stream. */
   readonly isFramed?: boolean;
-  /** These three fields tell another keeper the `TopicLimits`. A keeper without limits leaves all of them out. */
+  /**
+   * These three fields tell another keeper this keeper's retention and compaction settings. A keeper with neither
+   * retention nor compaction omits all three.
+   */
   readonly maxAgeMs?: number;
   readonly maxBytes?: number;
   readonly compacts?: boolean;
@@ -494,16 +518,16 @@ export function decodeWriterPass(content: Uint8Array): WriterPass | undefined {
 /** Encodes the message with a length prefix, because further messages or batches follow on the stream. */
 export function encodeTopicSeen(seen: TopicSeen): Uint8Array {
   const bytes = SEEN.encode(seen, [0, 0, 0, 0]);
-  // Write the length by hand. A DataView would make V8 move the small array off the heap, which takes longer than the
-  // encoding.
+  // Write the length prefix byte by byte. Creating a DataView would make V8 move `bytes` off the heap, and that move
+  // takes longer than encoding the whole message.
   const length = bytes.length - LENGTH_BYTES;
   for (let at = 0; at < LENGTH_BYTES; at++) bytes[at] = length >>> (24 - 8 * at);
   return bytes;
 }
 
 /**
- * Decodes the first message of a stream. Returns undefined if the message is still incomplete. Throws only
- * `DecodeError`. The result shares memory with `bytes`.
+ * Decodes a keeper's answer at the start of `bytes`, and also returns the bytes that follow it. Returns undefined if
+ * the answer is still incomplete. Throws only `DecodeError`. The result shares memory with `bytes`.
  */
 export function takeTopicSeen(bytes: Uint8Array): { readonly seen: TopicSeen; readonly rest: Uint8Array } | undefined {
   if (bytes.length < LENGTH_BYTES) return undefined;
@@ -527,14 +551,17 @@ export function encodeTaken(events: number): Uint8Array {
   return bytes;
 }
 
-/** Decodes the reports of `encodeTaken` from the chunks of a stream. */
+/**
+ * Decodes a live reader's reports of how many events it has consumed (see `encodeTaken`). A report may be split over
+ * several chunks of the stream.
+ */
 export class TakenReader {
   readonly #word = new DataView(new ArrayBuffer(TAKEN_BYTES));
   #filled = 0;
 
   /**
-   * Consumes a chunk of the stream, and returns the event count from the last report that ends in this chunk. Returns
-   * undefined if no report ends in the chunk.
+   * Decodes the next chunk of the stream, in which a live reader reports how many events it has consumed. Returns the
+   * newest reported number, or undefined if the chunk completes no report.
    */
   push(chunk: Uint8Array): number | undefined {
     let events: number | undefined;

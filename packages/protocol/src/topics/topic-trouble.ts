@@ -8,8 +8,8 @@ import { type GroupFigures, MAX_FIGURES, type TopicFigures } from "./topic-strea
 
 /**
  * A topic may need an alert if it exceeds either of these thresholds. `DELAY_MS` is how long events may wait for a
- * keeper, a reader or a group. `OWN_SHARE` is the fraction of its size limit that a writer may fill while it has
- * unconfirmed events. No alert rule of the console has a lower threshold.
+ * keeper, a reader or a group. `OWN_SHARE` is how full a writer's log may be while it holds unconfirmed events, as a
+ * fraction of the log's size limit. No alert rule of the console has a lower threshold.
  */
 const DELAY_MS = 300_000;
 const OWN_SHARE = 0.8;
@@ -31,9 +31,10 @@ export function isTopicTroubled(figures: TopicFigures): boolean {
 }
 
 /**
- * Whether a truncated list may have omitted troubled topics or groups, which are those that may need an alert. A node
- * sorts troubled entries to the front. If the last listed entry is not troubled, no omitted entry is troubled either.
- * Earlier versions do not sort, so any list that they have truncated may hide troubled entries.
+ * A node reports only a limited number of topics and groups. Returns whether its report may have omitted a troubled
+ * one, which is one that may need an alert. A node sorts troubled entries to the front. If the last listed entry is not
+ * troubled, no omitted entry is troubled either. Nodes of earlier versions do not sort, so any list that they have
+ * truncated may hide troubled entries.
  */
 export function mayHideTrouble(topics: readonly TopicFigures[]): boolean {
   if (topics.length >= MAX_FIGURES.topics && topics.at(-1)!.isTroubled !== false) return true;

@@ -1,11 +1,11 @@
 /**
  * Decodes the gossip broadcasts of a mesh: node records, obituaries, and announcements that a split mesh has merged.
- * Charters (kind 0x03) are decoded as `unknown`, because the admission code takes them out before broadcasts reach the
- * membership protocol.
+ * Charters (kind 0x03) are decoded as `unknown`. They need no decoder here, because the admission code handles them
+ * before broadcasts reach the membership protocol.
  *
- * The first byte of a broadcast tells the kinds apart. A record starts with a protobuf tag, which is at least 0x08. The
- * other kinds start with a byte from 0x00 to 0x07, which is never a valid tag. A node that can decode only records
- * therefore rejects the other kinds.
+ * The first byte of a broadcast tells the kinds apart. A record starts with a protobuf field tag, which is at least
+ * 0x08. The other kinds start with a byte from 0x00 to 0x07, which is never a valid field tag. A node that can decode
+ * only records therefore rejects the other kinds.
  */
 import { DecodeError } from "../errors.js";
 import type { SignedRecord } from "./envelope.js";

@@ -33,8 +33,9 @@ export type TopicMessage =
  */
 export const MAX_MESSAGE_SIZE = 4096;
 /**
- * The largest broadcast that every node can forward. Of a frame's 4,095 bytes, the framing takes 38. One more byte is
- * reserved, because the hop count (`round`) needs a second byte from 128 on.
+ * The largest broadcast that every node can forward. A frame has at most 4,095 bytes, of which the fields around the
+ * broadcast's content take 38. One more byte is reserved, because the hop count (`round`) needs a second byte once it
+ * reaches 128.
  */
 export const BROADCAST_MAX_BYTES = 4056;
 /**
@@ -43,8 +44,8 @@ export const BROADCAST_MAX_BYTES = 4056;
  */
 export const IHAVE_MAX_PER_FRAME = 116;
 /**
- * The maximum size of this node's contact information (PeerData). A Shuffle message with the PeerData of eight nodes
- * must fit into one frame: (4095 - 39) / 8 - 35.
+ * The maximum size of this node's contact information (PeerData). Nodes periodically exchange the contact information
+ * of up to eight nodes in a Shuffle message, which must fit into one frame: (4095 - 39) / 8 - 35.
  */
 export const PEER_DATA_MAX_BYTES = 472;
 
@@ -87,7 +88,8 @@ export function encodeTopicMessage(message: TopicMessage): Uint8Array {
     case "neighbor":
       return writeData(open(SWARM, 4).u8(message.priority === "high" ? 0 : 1), message.data).finish();
     case "disconnect":
-      // iroh-gossip does not use the second flag (`_respond`). We send false, and ignore the flag when reading.
+      // A Disconnect message has two boolean fields. iroh-gossip calls the second one `_respond`, and does not use it.
+      // We always send false, and ignore the field when decoding.
       return open(SWARM, 5, 4).bool(message.alive).bool(false).finish();
     case "gossip": {
       const writer = open(GOSSIP, 0, 48 + message.content.length)

@@ -31,7 +31,7 @@ export interface Hello {
   readonly protocolVersion: number;
   readonly bootNonce: string;
   readonly mesh: string;
-  /** The ids of up to 64 gossip swarms, each as 64 hex digits. */
+  /** The ids of up to 64 swarms in which the sender gossips, each as 64 hex digits. */
   readonly topics: readonly string[];
   readonly role: "member" | "observer";
   /** The sender's full name, so that logs can name the peer before its record is known. */
@@ -44,8 +44,8 @@ export interface HelloCredential {
   readonly mesh: string;
   readonly pass?: Uint8Array;
   /**
-   * The version number of the sender's charter, or 0 if the sender has no charter. The charters themselves follow the
-   * hello as further frames, in the order of the hello's list `credentials`.
+   * The version number of the sender's charter for this mesh, or 0 if the sender has no such charter. The charters
+   * themselves are sent in separate frames after the `Hello` frame, in the order of `Hello.credentials`.
    */
   readonly charterSerial: number;
   /** The version of the sender's rules. Earlier releases of meshwork omit this field. */

@@ -1,11 +1,12 @@
 /**
- * A `MergedDigest` is broadcast when two parts of a split mesh have found each other again (kind 0x02,
- * wire/broadcast.ts; docs/protocol/merged.proto). It identifies the node that dialled and the node that answered. It
- * also lists the members that either part considered dead. A live member that finds itself in the list publishes its
- * record again.
+ * A `MergedDigest` is broadcast when two parts of a split mesh have found each other again. It identifies the node that
+ * dialled the other part, and the node that answered. It also lists the members that either part considered dead. A
+ * live member that finds itself in the list publishes its record again.
  *
  * The list is a bitmap that is indexed by the first ten bits of an id, so it takes 128 bytes in a mesh of any size. If
  * a live node shares its bit with a dead node, it merely publishes one unnecessary record.
+ *
+ * The broadcast has the kind 0x02 (see wire/broadcast.ts). docs/protocol/merged.proto defines its format.
  */
 import { exactBytes, Message, meshName, nodeId, uint } from "./fields.js";
 import {
@@ -24,13 +25,16 @@ export const BURIED_BYTES = 128;
 
 export interface MergedDigest {
   readonly mesh: string;
-  /** The node that dialled the other part of the split mesh. */
+  /** The node that reunited a split mesh, by dialling from one part of the mesh to the other. */
   readonly issuer: string;
   /** The node that `issuer` reached in the other part of the split mesh. */
   readonly contact: string;
   /** A counter of the announcing node, which makes each announcement unique. */
   readonly nonce: number;
-  /** A bitmap of 1,024 bits for the members that were considered dead. `buriedBit` returns the bit of an id. */
+  /**
+   * A bitmap of 1,024 bits, which marks the members that either part of the split mesh considered dead. `buriedBit`
+   * returns the index of a member's bit.
+   */
   readonly buried: Uint8Array;
 }
 
@@ -68,7 +72,10 @@ export function isBuriedIn(bitmap: Uint8Array, id: string): boolean {
   return ((bitmap[buriedBit(id) >> 3] ?? 0) & (1 << (buriedBit(id) & 7))) !== 0;
 }
 
-/** Encodes and signs a `MergedDigest`. `sign` must use the key of the node `merged.issuer`. */
+/**
+ * Encodes and signs the announcement that two parts of a split mesh have found each other again. `sign` must use the
+ * key of the node `merged.issuer`.
+ */
 export function signMerged(merged: MergedDigest, sign: Sign): SignedMerged {
   return { ...merged, ...signPayload(KIND, MERGED.encode(merged), sign) };
 }
@@ -82,7 +89,7 @@ export function decodeMerged(content: Uint8Array): SignedMerged {
   return { ...MERGED.decode(signed.payload, MAX_MERGED_BYTES, KIND.what), ...signed };
 }
 
-/** True if the digest was signed by the node `merged.issuer`. */
+/** Returns true if `merged` was signed by the node `merged.issuer`. */
 export function verifyMerged(merged: SignedMerged, verify: Verify): boolean {
   return hasSigned(merged.issuer, KIND, merged, verify);
 }

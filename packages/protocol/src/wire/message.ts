@@ -1,10 +1,11 @@
 /**
- * Frames of request streams (tag 0x10) and one-way streams (tag 0x11).
+ * Encodes and decodes the frames of request streams and one-way streams. These streams begin with the byte 0x10 and
+ * 0x11 respectively.
  *
  * Each frame is one complete request, reply, cancellation or message. Many requests can therefore share a long-lived
- * stream: a reply carries the id of its request, and replies come in any order. The first byte is the kind. Then follow
- * protobuf fields (docs/protocol/messages.proto) with the body last. Encoding copies the body once. A decoded body is a
- * view of the frame.
+ * stream: a reply carries the id of its request, and replies come in any order. A frame's first byte says which kind of
+ * frame it is. Protobuf fields follow (docs/protocol/messages.proto), and the body is the last field. Encoding copies
+ * the body once. A decoded body shares memory with its frame.
  *
  * Deadlines are relative: the milliseconds left when the frame was made. Clocks of two machines are never compared.
  */
@@ -24,7 +25,7 @@ export const MESSAGE_LIMITS = {
   traceparentBytes: 128,
   /** W3C Trace Context §3.3.1.5: at least 512 characters must be propagated. */
   tracestateBytes: 512,
-  /** Longer error messages are cut when they are written. */
+  /** An error message in a reply is truncated, so that it takes at most this many bytes. */
   messageBytes: 2_048,
   errorCodeBytes: 64,
 } as const;
@@ -93,7 +94,10 @@ const TAG = {
 const EMPTY = new Uint8Array(0);
 const encoder = new TextEncoder();
 
-/** The size of the buffer that frames share. A single frame that is still in use keeps the whole buffer in memory. */
+/**
+ * Many frames are encoded into one buffer of this size. A single frame that is still in use keeps the whole buffer in
+ * memory.
+ */
 const POOL_BYTES = 16_384;
 
 /**
@@ -189,8 +193,8 @@ export function encodeReply(frame: Omit<ReplyFrame, "body"> & { readonly body?: 
   writer.start(KIND.reply).uint(TAG.requestId, frame.requestId);
   if (frame.outcome !== "ok") writer.uint(TAG.outcome, OUTCOMES.indexOf(frame.outcome));
   if (frame.message !== undefined && frame.message !== "") {
-    // A UTF-16 code unit takes at most three bytes in UTF-8, so a message of `fits` code units is always within the
-    // limit.
+    // Truncate the error message to `fits` UTF-16 code units. A code unit takes at most three bytes in UTF-8, so the
+    // encoded message never exceeds `messageBytes`.
     const fits = Math.floor(MESSAGE_LIMITS.messageBytes / 3);
     const message = frame.message.length > fits ? `${frame.message.slice(0, fits - 3)}…` : frame.message;
     writer.bytes(TAG.message, encoder.encode(message));

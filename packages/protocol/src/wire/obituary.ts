@@ -46,7 +46,10 @@ export interface ObituarySigner {
 
 export interface Obituary extends Accusation {
   readonly issuer: ObituarySigner;
-  /** A second member that failed to reach the accused. Absent if fewer than three members are alive. */
+  /**
+   * The second signer, a member that also failed to reach the node that is declared dead. Absent if fewer than three
+   * members are alive.
+   */
   readonly witness?: ObituarySigner;
   /** The bytes that are broadcast: the leading byte and the encoded fields. */
   readonly bytes: Uint8Array;
@@ -83,7 +86,10 @@ export function obituarySignatureInput(accusation: Accusation, role: ObituaryRol
   return input;
 }
 
-/** Signs an obituary as its issuer. `sign` must use the key of `issuer` and return 64 bytes. */
+/**
+ * Creates and signs an obituary. `issuer` is the id of its first signer. `sign` must use that member's key and return
+ * 64 bytes.
+ */
 export function signObituary(accusation: Accusation, issuer: string, sign: Sign, witness?: ObituarySigner): Obituary {
   const signature = Uint8Array.from(sign(obituarySignatureInput(accusation, "issuer")));
   const { mesh, accused, generation, sequence } = accusation;
@@ -123,8 +129,9 @@ export function verifyObituary(obituary: Obituary, verify: Verify): boolean {
 }
 
 /**
- * Whether `witness`, the second signer of an obituary, has signed exactly this accusation. A node that has asked
- * another member to probe a suspect checks that member's answer with this function before using it.
+ * Whether `witness`, the second signer of an obituary, has signed exactly this accusation. A node gets that signature
+ * from a member that it has asked to probe the suspected node. It calls this function before it puts the signature into
+ * an obituary.
  */
 export function verifyWitness(accusation: Accusation, witness: ObituarySigner, verify: Verify): boolean {
   return verify(witness.id, obituarySignatureInput(accusation, "witness"), witness.signature);

@@ -61,7 +61,10 @@ export function encodeAddrInfo(info: AddrInfo, maxBytes: number = PEER_DATA_MAX_
   return head.finish();
 }
 
-/** Throws only `DecodeError`. Ignores trailing bytes. Empty input means "no information". */
+/**
+ * Decodes a node's addresses. Empty input gives no addresses, and trailing bytes are ignored. Throws only
+ * `DecodeError`.
+ */
 export function decodeAddrInfo(bytes: Uint8Array): AddrInfo {
   if (bytes.length === 0) return { relayUrl: undefined, directAddresses: [] };
   const reader = new PostcardReader(bytes);

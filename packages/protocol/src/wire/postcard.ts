@@ -1,13 +1,14 @@
 /**
- * The primitives of postcard 1.x (https://postcard.jamesmunns.com/wire-format) that iroh-gossip/1 uses.
+ * Reads and writes the primitive types that iroh-gossip/1 uses. Their format is postcard 1.x
+ * (https://postcard.jamesmunns.com/wire-format).
  *
- * Unsigned integers are LEB128 varints of at most 3 (u16), 5 (u32) or 10 (u64) bytes. Like the Rust decoder, the reader
- * accepts varints that are longer than necessary. Enums are a varint u32 index, followed by their fields. Structs have
- * no tags.
+ * Unsigned integers are LEB128 varints of at most 3 (u16), 5 (u32) or 10 (u64) bytes. Like the Rust decoder,
+ * `PostcardReader` accepts varints that are longer than necessary. An enum is the index of its variant as a u32,
+ * followed by the variant's fields. A struct is just its fields, without names or field numbers.
  *
- * The reader throws only `DecodeError`. It compares each claimed length with the bytes that are left before it
- * allocates anything. It returns copies, because a message that is cached for 30 s would otherwise keep its network
- * buffer in memory.
+ * `PostcardReader` throws only `DecodeError`. Before it allocates memory for a value, it checks that the value's length
+ * prefix does not exceed the remaining input. It returns copies of bytes, because a gossip message that is cached for
+ * 30 s would otherwise keep its network buffer in memory.
  */
 import { DecodeError } from "../errors.js";
 import { bytesToHex, NODE_ID_BYTES, nodeIdToBytes } from "../ids.js";
@@ -17,7 +18,7 @@ const U32_MAX = 0xffff_ffff;
 const utf8Decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const utf8Encoder = new TextEncoder();
 
-/** Reads values from `bytes` one after another. Each decoding call creates its own reader. */
+/** Decodes values from `bytes` one after another. Create a new reader for each input. */
 export class PostcardReader {
   readonly #bytes: Uint8Array;
   #offset = 0;
@@ -30,7 +31,7 @@ export class PostcardReader {
     return this.#bytes.length - this.#offset;
   }
 
-  /** A DecodeError at the current position. */
+  /** Returns a DecodeError for a byte offset in the input, by default the current offset. */
   error(message: string, offset: number = this.#offset): DecodeError {
     return new DecodeError(message, offset);
   }
@@ -50,7 +51,7 @@ export class PostcardReader {
     return this.#varint(5, U32_MAX);
   }
 
-  /** Reads a boolean, or the tag of an option, which is true if a value follows. */
+  /** Reads a boolean, or the byte that says whether an optional value follows. */
   bool(): boolean {
     const byte = this.u8();
     if (byte > 1) throw this.error(`a bool or option must be 0 or 1, got ${byte}`, this.#offset - 1);
@@ -58,8 +59,8 @@ export class PostcardReader {
   }
 
   /**
-   * The length of a sequence whose elements take at least `minElementBytes` each. Throws if it exceeds `limit` or if
-   * the remaining input is too short for that many elements.
+   * Reads the number of elements in a sequence. Throws if that number exceeds `limit`, or if the remaining input is too
+   * short for that many elements of at least `minElementBytes` each.
    */
   length(minElementBytes: number, limit: number = U32_MAX): number {
     const start = this.#offset;
@@ -146,7 +147,7 @@ export class PostcardWriter {
     return this.#varint(value, U16_MAX);
   }
 
-  /** Writes a boolean, or the tag of an option, which is true if a value follows. */
+  /** Writes a boolean, or the byte that says whether an optional value follows. */
   bool(value: boolean): this {
     return this.u8(value ? 1 : 0);
   }

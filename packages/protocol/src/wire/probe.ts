@@ -22,7 +22,10 @@ export const PROBE_LEAD = 0x02;
 export type ProbeFrame =
   | {
       readonly kind: "indirect-request";
-      /** The node to probe, and the version of its record that the answer refers to. */
+      /**
+       * Names the node that the receiver is asked to probe, and a version of that node's record. If the probe fails,
+       * the receiver signs an obituary for that version or a newer one.
+       */
       readonly accusation: Accusation;
       /** How long the requester waits for the answer. */
       readonly budgetMs: number;
@@ -38,8 +41,9 @@ export type IndirectReply =
    */
   | { readonly outcome: "reached"; readonly heardAgoMs: number }
   /**
-   * The asked member did not reach the target in time, and supplies the second signature for an obituary. The signature
-   * covers the requested version of the target's record, or a newer version if the asked member knows one.
+   * The member that was asked to probe the target did not reach it in time. That member supplies the second signature
+   * for the target's obituary. The signature covers the version of the target's record that the request named, or a
+   * newer version if the signing member knows one.
    */
   | {
       readonly outcome: "unreached";
@@ -48,8 +52,8 @@ export type IndirectReply =
       readonly signature: Uint8Array;
     }
   /**
-   * The asked member declines to probe, because it has stalled, does not know the target, or receives too many
-   * requests.
+   * The member that was asked to probe the target declines. It does so if its own process has stalled, if it does not
+   * know the target, or if it receives too many requests.
    */
   | { readonly outcome: "declined" };
 
@@ -85,8 +89,8 @@ export function encodeProbeFrame(frame: ProbeFrame): Uint8Array {
 }
 
 /**
- * Decodes an indirect probe, its reply or an obituary (kinds 2, 3 and 4). Any other frame, including a ping or a pong,
- * causes a `DecodeError`. No other error is thrown.
+ * Decodes a request to probe another node (kind 2), the reply to such a request (kind 3), or an obituary (kind 4). Any
+ * other frame, including a ping or a pong, causes a `DecodeError`. No other error is thrown.
  */
 export function decodeProbeFrame(bytes: Uint8Array): ProbeFrame {
   if (bytes.length > MAX_PROBE_FRAME_BYTES) throw new DecodeError(`a probe frame of ${bytes.length} bytes`);

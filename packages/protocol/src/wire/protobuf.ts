@@ -34,8 +34,8 @@ export class ProtoReader extends BinaryReader {
   }
 
   /**
-   * Reads an unsigned integer up to 2^53 - 1. Up to four bytes are read without a bigint, because most numbers are
-   * small.
+   * Reads an unsigned integer up to 2^53 - 1. Most numbers are small, so varints of up to four bytes take a fast path
+   * that creates no bigint.
    */
   uint53(): number {
     const source = this.#source;
@@ -116,7 +116,7 @@ export function decodeProto<T>(
   }
 }
 
-/** Writes an unsigned integer up to 2^53 - 1 as a varint. Needs no bigint below 2^32. */
+/** Writes an unsigned integer up to 2^53 - 1 as a varint. A value below 2^32 is written without creating a bigint. */
 export function writeUint53(writer: BinaryWriter, value: number): BinaryWriter {
   return value <= 0xffff_ffff ? writer.uint32(value) : writer.uint64(BigInt(value));
 }

@@ -1,9 +1,9 @@
 /**
- * A message that a node publishes to a topic, as gossip carries it (docs/protocol/published.proto).
+ * The format in which gossip carries a message that a node publishes to a topic (docs/protocol/published.proto).
  *
- * The message starts with four fixed bytes, which distinguish it from the raw messages of other implementations on the
- * same topic. The publisher signs the message, because it reaches subscribers through other subscribers. Each message
- * has a random nonce, so that gossip does not drop a repeated body as a duplicate.
+ * The message starts with four fixed bytes. They distinguish it from messages that programs other than meshwork gossip
+ * on the same topic. The publisher signs the message, so that the subscribers that pass it on cannot alter it. Each
+ * message has a random nonce, so that gossip does not drop a repeated body as a duplicate.
  */
 import { MeshError } from "../errors.js";
 import { bytes, hex64, Message, nodeId, optional, orElse, printableText } from "./fields.js";
@@ -39,8 +39,8 @@ const PUBLISHED = new Message({
   body: orElse(bytes(15), new Uint8Array(0)),
 });
 /**
- * The length of a W3C `traceparent` of version 00. Only this length is sent, because the longer values of later
- * versions might not fit into the broadcast.
+ * The length of a W3C `traceparent` of version 00. A `traceparent` of any other length is left out of a published
+ * message, because the longer values of later versions might make the message too large to broadcast.
  */
 const TRACEPARENT_BYTES = 55;
 
@@ -56,8 +56,8 @@ export interface Published {
 export interface SignedPublished extends Published, SignedPayload {}
 
 /**
- * Returns the content of the broadcast. The signature covers `topic`, the 32-byte id of the gossip swarm, so the
- * message is not valid in another swarm. Throws MESH_E_BROADCAST_TOO_LARGE.
+ * Encodes and signs a message, ready to be broadcast. The signature covers `topic`, the 32-byte id of the gossip swarm,
+ * so the message is not valid in another swarm. Throws MESH_E_BROADCAST_TOO_LARGE.
  */
 export function encodePublished(message: Published, topic: Uint8Array, sign: Sign): Uint8Array {
   const { publisher, nonce, traceparent, body } = message;

@@ -14,7 +14,10 @@ export interface Labels {
   readonly tags?: Readonly<Record<string, string>>;
   readonly topics?: readonly string[];
   readonly keeps?: readonly string[];
-  /** True if the node can assign events to groups, and keeps the companions of its topics (companions.ts). */
+  /**
+   * True if the node can hand out a topic's events to the workers of a group. Such a node also keeps the companion
+   * topics of each topic that it keeps (companions.ts).
+   */
   readonly servesGroups?: boolean;
 }
 
@@ -50,7 +53,10 @@ export function excessOf({ tags = {}, topics = [], keeps = [] }: Labels): string
     : undefined;
 }
 
-/** An entry of a protobuf map. */
+/**
+ * Defines a protobuf field that holds one of a node's tags. The tag's key and value are encoded like an entry of a
+ * protobuf map.
+ */
 export const tagField = (number: number): Field<readonly [string, string]> =>
   mapped(
     nested(number, LABEL_LIMITS.bytes, "tag", TAG),
@@ -61,7 +67,10 @@ export const tagField = (number: number): Field<readonly [string, string]> =>
     ([key, value]) => ({ key, value }),
   );
 
-/** Whether two records have the same labels. The order of tags and topics does not matter. */
+/**
+ * Whether two records have the same tags, subscribed topics, kept topics and `servesGroups` flag. The order of tags and
+ * topics does not matter.
+ */
 export function sameLabels(a: Labels, b: Labels): boolean {
   if (a.servesGroups !== b.servesGroups) return false;
   return sameTags(a.tags, b.tags) && sameNames(a.topics, b.topics) && sameNames(a.keeps, b.keeps);

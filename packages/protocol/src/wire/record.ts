@@ -68,8 +68,8 @@ export interface NodeRecord {
   /** The topics whose events the node keeps. */
   readonly keeps?: readonly string[];
   /**
-   * True if the node can assign events to groups, and keeps the companions (companions.ts) of each topic that it keeps.
-   * Earlier versions do neither.
+   * True if the node can hand out jobs to groups, and keeps the companion topics (see companions.ts) of each topic that
+   * it keeps. Earlier versions of meshwork do neither.
    */
   readonly servesGroups?: boolean;
   /**

@@ -35,7 +35,8 @@ test("the files contain every kind of message", () => {
 test.each(messages)("$name", ({ hex, value }) => {
   const message = messageOf(value);
   expect(decodeTopicMessage(hexToBytes(hex))).toEqual(message);
-  // The second flag of Disconnect is unused. We always write it as false.
+  // The flag `_respond`, which is the last byte of a Disconnect message, is unused. Our encoder always writes it as
+  // false.
   const written = value.Swarm?.Disconnect?._respond ? hex.replace(/01$/, "00") : hex;
   expect(bytesToHex(encodeTopicMessage(message))).toBe(written);
 });

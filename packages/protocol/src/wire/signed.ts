@@ -21,7 +21,7 @@ export interface SignedPayload {
 export const SIGNATURE_BYTES = 64;
 const SIGNED = new Message({ payload: bytes(1), signature: exactBytes(2, SIGNATURE_BYTES, "signature") });
 
-/** The default context, for signatures that cover only the domain and the payload. */
+/** A context is extra data that is signed together with a payload, but is not sent. By default it is empty. */
 const NO_CONTEXT: Uint8Array = new Uint8Array(0);
 
 function signatureInput(domain: string, context: Uint8Array, payload: Uint8Array): Uint8Array {
@@ -39,8 +39,9 @@ export interface SignedKind {
   /** A prefix of the signed bytes, which makes the signature invalid for any other kind of message. */
   readonly domain: string;
   /**
-   * The bytes that precede the payload. The first byte is from 0x00 to 0x07, so it cannot be mistaken for a protobuf
-   * tag, whose field number is never 0.
+   * The bytes with which every message of this kind begins, before its protobuf fields. The first byte is from 0x00 to
+   * 0x07. It cannot be mistaken for the start of a protobuf field, because these values would mean field number 0,
+   * which is invalid.
    */
   readonly lead: readonly number[];
   readonly maxBytes: number;

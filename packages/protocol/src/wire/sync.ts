@@ -1,7 +1,7 @@
 /**
- * Defines the frames with which two nodes sync their directories (stream tag 0x03). A frame has one byte for its kind,
- * followed by protobuf (docs/protocol/sync.proto). membership/sync.ts defines who sends which frame. This file checks
- * the sizes of frames (at most 64 KiB), digests, ids and signed records.
+ * Defines the frames with which two nodes sync their directories. A sync stream begins with the byte 0x03. A frame has
+ * one byte for its kind, followed by protobuf (docs/protocol/sync.proto). membership/sync.ts defines who sends which
+ * frame. This file checks the sizes of frames (at most 64 KiB), digests, ids and signed records.
  */
 import { DecodeError } from "../errors.js";
 import { MAX_ENVELOPE_BYTES } from "./envelope.js";
@@ -25,13 +25,14 @@ import type { RecordVersion } from "./version-order.js";
 
 export const MAX_SYNC_FRAME_BYTES = 65_536;
 /**
- * The maximum number of entries per frame, which keeps each frame within 64 KiB. A record version takes up to 50 bytes
- * plus its field headers, and a bare id takes 34 bytes.
+ * The maximum number of record versions or node ids in one frame. This limit keeps each frame within 64 KiB. A record
+ * version takes up to 50 bytes plus its protobuf field headers, and a node id alone takes 34 bytes.
  */
 export const MAX_IDS_PER_FRAME = 1_024;
 /**
- * The maximum length of the array `linkSerials`. The array holds the version numbers of the mesh's list of links and of
- * up to 16 linked meshes' charters. It also holds one digest of the meshes for which a backbone vouches.
+ * The maximum length of the field `linkSerials` in a sync frame. One entry is the version number of the mesh's list of
+ * links. Up to 16 entries are the version numbers of the linked meshes' charters. One more entry is a digest of the
+ * meshes for which a backbone vouches.
  */
 const MAX_LINK_SERIALS = 18;
 
@@ -53,7 +54,7 @@ export interface SyncItem {
   readonly ageMs: number;
 }
 
-/** The fields that each side adds to its first frame. */
+/** When two nodes sync their directories, each node adds these fields to the first frame that it sends. */
 interface ShowsLinks {
   /**
    * The version numbers of the sender's list of links and of the linked meshes' charters (`MeshLinks.serials`). Earlier
@@ -76,7 +77,7 @@ export type SyncFrame =
       readonly digest: Uint8Array;
       readonly charterSerial?: number | undefined;
     } & ShowsLinks)
-  /** This frame ends the sync, because the two directories are equal. */
+  /** This frame tells the peer that both nodes have the same directory. It ends the sync. */
   | ({ readonly kind: "equal" } & ShowsLinks)
   | { readonly kind: "refused"; readonly reason: string }
   | ({
@@ -86,8 +87,9 @@ export type SyncFrame =
       readonly digests: Uint8Array;
     } & ShowsLinks)
   /**
-   * This frame lists the sender's record versions, for the buckets of ids whose digests differ between the two nodes.
-   * `last` marks the final `ids` frame.
+   * To compare their directories, two nodes divide the members into buckets by id, and compute a digest of each bucket.
+   * This frame lists the versions of the sender's records in the buckets whose digests differ. `last` marks the final
+   * `ids` frame.
    */
   | {
       readonly kind: "ids";

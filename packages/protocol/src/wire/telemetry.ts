@@ -1,5 +1,5 @@
 /**
- * Frames of telemetry streams (tag 0x05). Each stream carries one batch and one answer.
+ * The frames of telemetry streams, whose first byte is 0x05. Each stream carries one batch of telemetry and one answer.
  *
  * A batch has three parts:
  * - its kind (u8): 1 traces, 2 metrics;
@@ -45,7 +45,7 @@ export function encodeTelemetryBatch({ kind, hops, body }: TelemetryBatch): Uint
   return frame;
 }
 
-/** Throws only `DecodeError`. The body is a view of the frame. */
+/** Throws only `DecodeError`. The returned `body` is not a copy, but shares its memory with `frame`. */
 export function decodeTelemetryBatch(frame: Uint8Array): TelemetryBatch {
   const [kindNumber = 0, hops = 0] = frame;
   const kind = KINDS[kindNumber - 1];

@@ -7,7 +7,8 @@ export interface Machine<Event, Output> {
 }
 
 /**
- * If a machine requests this many ticks in a row without any time passing, `runTo` assumes an endless loop and throws.
+ * If the state machine requests this many ticks in a row without any time passing, `runTo` assumes an endless loop and
+ * throws.
  */
 const MAX_TICKS_AT_ONCE = 1_000;
 
@@ -51,7 +52,7 @@ export class Driven<Event, Output> {
     this.nowMs = untilMs;
   }
 
-  /** Time passes without ticks, as for a frozen process. */
+  /** Advances the clock to `untilMs` without giving the state machine any ticks, as if its process were frozen. */
   sleepTo(untilMs: number): void {
     this.nowMs = untilMs;
   }

@@ -48,8 +48,8 @@ export function damaged(valid: readonly Uint8Array[]): fc.Arbitrary<Uint8Array> 
 }
 
 /**
- * Checks that `read` returns a value or throws a `DecodeError` for each damaged input. Each of the two outcomes must
- * occur at least once.
+ * Calls `read` with randomly damaged copies of the `valid` inputs. Checks that each call either succeeds or throws a
+ * `DecodeError`. Each of the two outcomes must occur at least once.
  */
 export function decodes(valid: readonly Uint8Array[], read: (bytes: Uint8Array) => void): void {
   const seen = { read: 0, refused: 0 };
