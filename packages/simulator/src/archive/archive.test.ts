@@ -8,12 +8,13 @@ import { runArchive } from "./run-archive.js";
 
 const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 500 : 30;
 /**
- * The number of schedules per test. It is small, so that each test stays far below its time limit on a busy machine.
+ * The number of simulation runs per test, each with its own random faults. The number is small, so that each test stays
+ * far below its time limit on a busy machine.
  */
 const GROUP = 10;
 /**
- * Maps each deliberately planted bug to a random seed whose schedule of faults has exposed the bug. A change of the
- * code can alter that schedule, so the test also tries the next higher seeds.
+ * Maps each deliberately planted bug to a random seed with which the simulation has exposed the bug. After a change of
+ * the code, the same seed may produce different faults, so the test also tries the following seeds.
  */
 const FIRST_SEEDS: Record<ArchiveFault, number> = {
   "follow-named-twin": 43,

@@ -9,7 +9,10 @@ type Files = ReadonlyMap<string, Uint8Array>;
  * then gives up on the upload, which still reaches the bucket after newer uploads.
  */
 const LATE_MS = [300, 2_000, 8_000, 70_000];
-/** The delay of an upload in a race between keepers. It is long enough for another keeper to take over meanwhile. */
+/**
+ * How long one keeper's upload to the archive is delayed to provoke a race between keepers. In this time, another
+ * keeper can take over the uploading.
+ */
 const RACE_MS = 10_000;
 const UPLOAD_TIMEOUT_MS = 60_000;
 
@@ -151,8 +154,8 @@ export class Faults {
   }
 
   /**
-   * Replaces the topic's files on a machine. If no keeper has a copy of an event afterwards, the event is added to
-   * `destroyed`. The checks then do not report that event as lost.
+   * Replaces the files of the simulated topic on a machine. If that removes the last copy of an event that any keeper
+   * had, the event is added to `destroyed`. The simulation's checks then do not report that event as lost.
    */
   async #setDisk(machine: VirtualMachine, files: Files): Promise<void> {
     const { mesh, keepers, destroyed } = this.#world;

@@ -29,7 +29,10 @@ export class Reader {
     this.isSlow = isSlow;
   }
 
-  /** Resumes reading after the last event. Resolves with the reason if the read fails or the node's process ends. */
+  /**
+   * Resumes reading after the last event that this reader has received. Resolves with undefined if the read ends
+   * normally. If the read fails or the node's process ends, resolves with a description of the failure.
+   */
   async read(node: VirtualNode, live: boolean): Promise<string | undefined> {
     this.#world.log(`${this.#name} reads at ${node.name}`);
     const reading = this.#read(node, live).then(() => undefined, String);
@@ -88,8 +91,8 @@ export class Reader {
   }
 
   /**
-   * Reports a failure if the reader lacks any of these events. A missing event is excused only if the bucket is damaged
-   * and the read has reported the loss in `missed`.
+   * Reports a failure if the reader lacks any of these events. A missing event is excused only if the archive's bucket
+   * is damaged and the read has reported the loss in `missed`.
    */
   expect(verdict: string, sales: readonly Sale[]): void {
     const lacking = this.lacking(sales);

@@ -35,7 +35,8 @@ const MAX_FILES = 5;
 export interface ArchiveOptions {
   readonly seed: number;
   /**
-   * Plants a bug by disabling one safeguard of the real code, to prove that the simulation then fails for some seed.
+   * Plants a bug by disabling one safeguard of the real code, to prove that the simulation detects the bug with at
+   * least one random seed.
    */
   readonly omit?: ArchiveFault | undefined;
   /**
@@ -94,7 +95,8 @@ function watchBucket(world: World): ReadonlyMap<string, number> {
     if (path.startsWith(`${BUCKET_FOLDER}/expired-`)) return;
     if (!storedAtMs.has(path)) storedAtMs.set(path, world.nowMs);
     if (change === "stored") return;
-    // Objects with the same number expire together, so their age counts from the oldest of them.
+    // Two keepers can upload archive objects with the same number. Such objects expire together, so their age counts
+    // from the earliest upload.
     const times = [...storedAtMs].flatMap(([other, atMs]) => (numberOf(other) === numberOf(path) ? atMs : []));
     if (world.plan.loss !== "expiry" || world.nowMs - Math.min(...times) < MAX_AGE_MS - 1)
       world.find("deleted-early", path);
@@ -168,8 +170,8 @@ async function judgeRecovery(world: World, live: Reader): Promise<void> {
     }
     if (!(await recovers(world, isSmall))) world.find("disk", `${name} has ${await files()} files`);
   }
-  // Of the simulation runs that test expiry, only 30 % wait for the objects to expire. The other runs return here, so
-  // that the final check can verify that recent events still exist.
+  // In some simulation runs, old archive objects expire. Only 30 % of these runs wait here until the objects are gone.
+  // The other runs do not wait, so that a later check can verify that recent events have not expired too early.
   if (plan.loss !== "expiry" || mesh.random.chance(0.7)) return;
   if (!(await recovers(world, () => settled().length <= 1))) world.find("not-expired", `the bucket has ${numbers()}`);
 }

@@ -6,7 +6,10 @@ import { type MachineOptions, type VirtualMachine, VirtualMesh, type VirtualNode
 
 export const TOPIC = "sales";
 export const BUCKET_FOLDER = `shop/${TOPIC}`;
-/** With these sizes, a file or an object holds about two events, and a keeper's disk holds one or two files. */
+/**
+ * With these sizes, a log file or an archive object holds about two events, and a keeper's disk holds one or two log
+ * files.
+ */
 const EVENT_BYTES = 400;
 const FILE_BYTES = 1_024;
 /** The interval between a keeper's uploads. A real keeper uses one hour. */
@@ -32,8 +35,8 @@ interface Plan {
   readonly keepers: number;
   readonly diskBytes: number;
   /**
-   * If true, the keepers are partitioned from the start and uploads are faulty. The keepers then race to upload objects
-   * with the same number but different events.
+   * If true, the keepers cannot reach each other from the start, and faults are injected into their uploads. The
+   * keepers then race to upload archive objects with the same number but different events.
    */
   readonly isRace: boolean;
   readonly isClosed: boolean;
@@ -137,7 +140,10 @@ export class World {
     });
   }
 
-  /** Whether the manual promises that this event still exists. */
+  /**
+   * Whether this event must still exist. It may be gone only if a fault has destroyed its last copy, or if it has
+   * expired.
+   */
   mustExist({ tag, atMs }: Sale): boolean {
     return !this.destroyed.has(tag) && (this.plan.loss !== "expiry" || this.nowMs - atMs < MAX_AGE_MS);
   }

@@ -17,7 +17,7 @@ import type { Random } from "@meshwork/protocol/testing";
 import type { Processor, WorkKind } from "./processor.js";
 import type { Scheduler, Task } from "./task.js";
 
-/** The part of the `World` that a host uses. */
+/** What a host needs from the simulation (`World`) in which it runs. */
 interface HostWorld extends Scheduler {
   readonly trace: { fold(atMs: number, where: number, what: number): void };
 }
@@ -38,8 +38,8 @@ export class Host {
   processor: Processor | undefined;
   frozenSinceMs = 0;
   /**
-   * The world time since which the host has been running without a freeze. The value is meaningless while the host is
-   * down or frozen.
+   * The time since which the host has been running without a freeze, by the simulation's global clock. The value is
+   * meaningless while the host is down or frozen.
    */
   runningSinceMs = 0;
   #lateTimers: Task[] = [];
@@ -144,7 +144,10 @@ export class Delivery implements Task {
   readonly #work: () => void;
   readonly #life: number | undefined;
 
-  /** `quic` marks packets that QUIC handles itself. A slow program does not delay them, but a frozen process does. */
+  /**
+   * `kind` is "quic" for a packet that the QUIC layer handles without the host's program. A slow program does not delay
+   * such a packet, but a frozen process does.
+   */
   constructor(host: Host, kind: WorkKind | "quic", work: () => void, life?: number) {
     this.#host = host;
     this.#kind = kind;

@@ -22,7 +22,7 @@ export class MovingTimer {
     this.#work = work;
   }
 
-  /** Sets the deadline, in the host's own time. Infinity means never. */
+  /** Sets the time at which the timer fires, by the clock of the simulated host. Infinity means never. */
   set(dueAtMs: number): void {
     this.#dueAtMs = dueAtMs;
     if (dueAtMs >= this.#armedForMs) return;

@@ -2,8 +2,8 @@
  * Simulates a slow CPU, which one or several hosts use. The CPU handles their work in order of arrival. If work arrives
  * faster than the CPU can handle it, everything on these hosts is delayed.
  *
- * The scenario owns the processor and assigns it to hosts. The backlog is bounded by the timers and messages that the
- * simulation creates.
+ * A simulation scenario creates the CPU and assigns it to hosts. The queue of waiting work has no limit of its own: it
+ * holds at most the timers and messages that the simulation creates.
  */
 import type { Scheduler, Task } from "./task.js";
 
@@ -28,7 +28,10 @@ export class Processor {
     return Math.max(0, this.#freeAtMs - this.#world.nowMs);
   }
 
-  /** Returns true if the task may run now. Otherwise the task is scheduled for its time slot. */
+  /**
+   * Returns true if the task may run now. Otherwise it schedules the task for the time at which the simulated CPU
+   * becomes free, and returns false.
+   */
   admits(task: Task, kind: WorkKind): boolean {
     if (this.#admitted.delete(task)) return true;
     if (this.#workMs[kind] === 0) return true;

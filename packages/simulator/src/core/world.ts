@@ -10,7 +10,7 @@ import type { Task } from "./task.js";
 
 export class World {
   readonly seed: number;
-  /** The true time. Hosts have their own clocks. */
+  /** The simulation's global virtual time. Each simulated host has its own clock, which may differ from this time. */
   nowMs = 0;
   events = 0;
   readonly trace = new Trace();
@@ -86,7 +86,7 @@ class Trace {
     this.#high = Math.imul(this.#high ^ this.#low, 0x01000193);
   }
 
-  /** Returns the digest as 16 hex digits. */
+  /** Returns the hash of all simulation events so far, as 16 hex digits. */
   digest(): string {
     return (this.#high >>> 0).toString(16).padStart(8, "0") + (this.#low >>> 0).toString(16).padStart(8, "0");
   }

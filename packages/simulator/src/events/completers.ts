@@ -11,8 +11,8 @@ import type { Sale, Writers } from "./writers.js";
 interface Promised {
   readonly answer: Completeness;
   /**
-   * The writers that the completeness answer covers. It covers a node only if that node was declared as a writer of the
-   * topic, or has already delivered an event.
+   * The writers to which `answer` applies. It applies to a node only if the roster lists that node as a writer of the
+   * topic, or if the answering keeper already has one of the node's events.
    */
   readonly writers: ReadonlySet<string>;
 }
@@ -21,11 +21,11 @@ export class Completers implements Workload {
   readonly #world: World;
   readonly #writers: Writers;
   readonly #promises: Promised[] = [];
-  /** Holds the error of each machine's clock at the last step. */
+  /** Holds how far each machine's clock was off at the previous simulation step. */
   readonly #clockErrorsMs = new Map<string, number>();
   /**
-   * The machines whose clock was set back. The check ignores their events. As the manual allows, these machines can
-   * date a new event before a time that was already reported as complete.
+   * The machines whose clock was set back. Such a machine can give a new event a timestamp in a period that was already
+   * reported as complete. The manual allows this, so the completeness check ignores these machines' events.
    */
   readonly #setBack = new Set<string>();
   #wasKeeperAhead = false;
@@ -46,8 +46,8 @@ export class Completers implements Workload {
         node.events.sites.expectType(random.pick(mesh.machines).name, { writes: [TOPICS.events] });
       void world.run(node, () => world.call(node, "expectType", declaring()));
     }
-    // Usually ask whether the topic is complete up to 1 ms ago, while the appends of this simulation step are still
-    // being written.
+    // Most queries ask whether the topic is complete up to 1 ms ago. They run while the appends of this simulation step
+    // are still being written.
     if (random.chance(0.5)) void world.run(node, () => this.#ask(node, random.pick([1, 1, 1, 500, 20_000])));
   }
 
@@ -74,8 +74,8 @@ export class Completers implements Workload {
 
   async finish(): Promise<void> {
     this.#watchClocks();
-    // Skip this check if a file was lost. A completeness answer cannot account for lost events, which may later come
-    // back from another keeper.
+    // Check the earlier answers that said a topic was complete, unless a fault has deleted a file. Such an answer
+    // cannot account for the file's events, which may later come back from another keeper.
     if (!this.#world.history.has("lost-file")) for (const promise of this.#promises) await this.#judge(promise);
     await this.#judgeRoster();
   }
@@ -87,8 +87,8 @@ export class Completers implements Workload {
       const epochMs = node.host.clock.wallMs() - world.mesh.machine(node.name).clockErrorMs - world.nowMs;
       for await (const { from, time, json } of node.read<Sale>(TOPICS.events, { after, live: false, looks: true })) {
         const { serial, storedAtMs } = this.#writers.offered[json().serial]!;
-        // Skip the events for which "complete" promises nothing. One example is an event without `storedAtMs`: its
-        // writer sent it to a keeper, but crashed before storing it on the writer's own disk.
+        // Skip the events that may still arrive after a topic was reported as complete. One example is an event without
+        // `storedAtMs`: its writer sent it to a keeper, but crashed before storing it on the writer's own disk.
         if (storedAtMs === undefined || !writers.has(writerOf(from.id)) || this.#setBack.has(from.id)) continue;
         if (time <= untilMs || (!this.#wasKeeperAhead && epochMs + storedAtMs < untilMs)) return serial;
       }

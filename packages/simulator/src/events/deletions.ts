@@ -12,7 +12,7 @@ const { deleted: TOPIC, lookalike: LOOKALIKE } = RULED;
 
 interface Written {
   readonly topic: string;
-  /** The serial number of the rules document that the writer had when it appended the event. */
+  /** The version number of the signed rules that the writer had when it appended the event. */
   readonly rules: number;
   isStored: boolean;
 }
@@ -22,7 +22,10 @@ export class Deletions implements Workload {
   readonly #authority: Authority;
   /** The body of each event is its index in this list. */
   readonly #written: Written[] = [];
-  /** The serial number of the rules document that most recently deleted the topic. */
+  /**
+   * The authority deletes the topic by signing a new version of the rules. This is the number of the version that
+   * deleted it most recently.
+   */
   #deletedBy = 0;
   #isDeleted = false;
 
@@ -116,8 +119,9 @@ export class Deletions implements Workload {
     for (const { name, drive } of this.#world.mesh.machines)
       for (const file of [...drive.foldersAt("topics/shop"), ...drive.textsAt("tables/shop").keys()]) {
         if (!file.includes(TOPIC) || file === LOOKALIKE) continue;
-        // The empty folder of a `.failed` topic may stay. The node cannot tell whether it is a group's dead-letter
-        // topic or a separate topic that a program created.
+        // Deleting a topic also deletes its dead-letter topics, whose names end in `.failed`. But an empty folder with
+        // such a name may stay. The node cannot tell whether that folder belongs to a dead-letter topic, or to an
+        // unrelated topic that a program created.
         const mayStay = file.endsWith(".failed") && (await heldOn(drive.diskAt(`topics/shop/${file}`))).count === 0;
         if (!mayStay) left.push(`${name} still has ${file}`);
       }

@@ -5,9 +5,7 @@ import type { Disturbance } from "./history.js";
 import { isKeeper, isUsable, TOPICS, type Workload, type World } from "./world.js";
 import type { Sale } from "./writers.js";
 
-/**
- * The check assumes that a derived event is stored within this time after the call of the function passed to `derive`.
- */
+/** The check for duplicate results assumes that `derive` stores each result within this time after computing it. */
 const STORING_MS = 5_000;
 
 export class Derivers implements Workload {
@@ -90,8 +88,8 @@ export class Derivers implements Workload {
   }
 
   /**
-   * Whether the derived topic may have two events for the same source event. The manual allows that if the node that
-   * runs `derive` could not reach any keeper that has the first of the two.
+   * Whether the derived topic may have two results for the same source event. The manual allows a second result if the
+   * node that runs `derive` could not reach any keeper that has the first result.
    */
   #mayRepeat(serial: number): boolean {
     const keepers = this.#world.keepers.map(({ name }) => name);

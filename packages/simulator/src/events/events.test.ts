@@ -11,7 +11,8 @@ import { runEvents } from "./run-events.js";
 const IS_FULL = process.env.MESH_TEST_FULL === "1";
 const SCHEDULES = IS_FULL ? 200 : 20;
 /**
- * The number of schedules per test. It is small, so that each test stays far below its time limit on a busy machine.
+ * The number of random simulation runs (schedules) per test. It is small, so that each test stays far below its time
+ * limit on a busy machine.
  */
 const GROUP = 5;
 
@@ -84,7 +85,7 @@ const WITH_FLOOD: Rule = [
 
 /**
  * Each case injects a bug, and specifies a random seed with which the simulation detects that bug. If that seed no
- * longer reveals the bug after a code change, the test tries the following seeds.
+ * longer reveals the bug after a code change, the test tries the next higher seeds.
  */
 test.each<Rule>([
   ["hand-out-every-job", "handled/never-ended", 1, workers],

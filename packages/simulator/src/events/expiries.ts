@@ -1,7 +1,7 @@
 /**
- * Simulates programs that append to a topic while the authority changes its retention (`days`). After the faults, one
- * writer is cut off while the old events expire. The writer reconnects when a new keeper starts, and every disk is then
- * checked.
+ * Simulates programs that append to a topic while the authority changes the topic's retention (`days`). When the run's
+ * random faults are over, one writer is cut off from the network while the old events expire. The writer reconnects
+ * when a new keeper starts. The simulation then checks that the expired events are gone from every disk.
  */
 import type { VirtualMachine, VirtualNode } from "@meshwork/events/testing";
 import { type EventName, Position, writerOf } from "@meshwork/log";
@@ -41,9 +41,10 @@ export class Expiries implements Workload {
   }
 
   /**
-   * When a keeper starts, this method adds the events that the keeper has received so far (`log.seen`) to `#confirmed`.
-   * Asking the keepers only at the end of the run would miss some events. If a keeper starts while the topic has no
-   * retention, it removes its deleted events from `seen`, in order to pull them again.
+   * When a keeper starts, this method records in `#confirmed` which events the keeper has received so far (`log.seen`).
+   * Reading `seen` only at the end of the run would miss some events, because `seen` can shrink. If a keeper starts
+   * while the topic has no retention, it removes the events that it has deleted from `seen`, in order to pull them
+   * again.
    */
   onStart({ name }: VirtualNode): void {
     if (!isKeeper(name)) return;
@@ -153,5 +154,5 @@ export class Expiries implements Workload {
   }
 }
 
-/** Whether no fault has changed the machine's clock. Such a change lasts for the rest of the run. */
+/** Whether the machine's clock is correct. A clock that a fault has changed stays wrong for the rest of the run. */
 const hasRightClock = ({ clockErrorMs }: VirtualMachine): boolean => clockErrorMs === 0;

@@ -106,8 +106,8 @@ export class Faults {
     await this.#world.stop(node);
     const path = `topics/shop/${TOPICS.events}`;
     const disk = drive.diskAt(path);
-    // Compare the disks only now that the keeper has stopped. A program may have appended events while the node closed,
-    // and no other keeper has those events yet.
+    // This fault deletes a log file, but only if another keeper has all of this keeper's events. Check that only now
+    // that the keeper has stopped, because a program may have appended more events while the keeper was closing.
     const [own, ...others] = await Promise.all(keepers.map((keeper) => heldOn(keeper.drive.diskAt(path))));
     if (!others.some((other) => other.contains(own!))) return;
     const files = (await disk.list()).filter((file) => file.endsWith(".log"));
@@ -119,7 +119,7 @@ export class Faults {
   }
 }
 
-/** Returns the events of the log on a disk, without changing the disk. */
+/** Resolves with a position that lists the events on this disk. The disk is not changed. */
 export async function heldOn(disk: SimulatedDisk): Promise<Position> {
   const log = await openLog(disk.copy(), { verify: undefined });
   await log.close();

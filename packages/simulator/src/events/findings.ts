@@ -5,13 +5,19 @@
 export const JUDGES = {
   /** Every event of a group ends as done or as failed. A failed event runs again when an operator retries it. */
   handled: ["never-ended", "not-run-again"],
-  /** An event runs twice only if its worker or leader has died, or if the network was split. */
+  /**
+   * A group processes an event twice only if the event's worker or the group's leader has died, or if the network was
+   * split.
+   */
   repeats: ["ran-twice"],
-  /** Two events of a key never run at the same time, and the events of one writer keep their order. */
+  /**
+   * A group never processes two events with the same key at the same time. If both come from one writer, they are
+   * processed in the order in which they were appended.
+   */
   order: ["overlapped", "overtook"],
   /**
-   * An event starts within a bounded time if a worker has spare capacity and no other event with the same key is being
-   * processed.
+   * A group starts to process an event within a bounded time, if a worker has spare capacity and no other event with
+   * the same key is being processed.
    */
   blocking: ["free-key-waits"],
   /**
@@ -27,8 +33,8 @@ export const JUDGES = {
   /** The results and errors of appends, and the topic's status, tell the truth about which events were stored. */
   counts: ["lost", "duplicated", "refused-but-stored", "held-back", "keeper-lacks", "wrong-status"],
   /**
-   * The retention (`days`) is enforced on every disk. It removes neither younger events nor events that no keeper has
-   * confirmed.
+   * Events older than the retention (`days`) are removed from every disk. An event is not removed if it is younger than
+   * that, or if no keeper has confirmed it.
    */
   days: ["stays-at-keeper", "stays-at-writer", "back-at-new-keeper", "young-lost", "unconfirmed-lost"],
   /**
@@ -37,8 +43,8 @@ export const JUDGES = {
    */
   deletion: ["left-on-disk", "not-refused", "came-back", "took-others"],
   /**
-   * A new keeper receives the history from the other keepers, and does not receive events that their retention has
-   * deleted.
+   * A new keeper receives the history from the other keepers. It does not receive events that those keepers have
+   * already deleted by retention.
    */
   replacement: ["uploaded-again", "deleted-returned", "newest-lost"],
   /**
@@ -54,8 +60,8 @@ export const JUDGES = {
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
   /**
-   * No synchronous step of a node exceeds a fixed amount of work. No position grows close to the size at which logs
-   * would refuse it.
+   * A node never does more than a fixed amount of work without yielding to the event loop. Every position stays well
+   * below the size limit for positions.
    */
   bounded: ["long-step", "heavy-position"],
 } as const;

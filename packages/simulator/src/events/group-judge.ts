@@ -128,8 +128,8 @@ export class GroupJudge {
 
   /**
    * Whether a fault since the start of this job allows the group to run the job again. A repeat is allowed if the fault
-   * may have kept the leader from learning the job's result. A repeat is normally not allowed if there was only one
-   * fault, and it was one of these:
+   * may have kept the leader from learning the job's result. The group must normally survive any single one of these
+   * faults without a repeat:
    *
    * - A keeper starts, stops or crashes.
    * - A connection breaks.
@@ -163,11 +163,13 @@ export class GroupJudge {
     const sinceMs = nowMs - FREE_KEY_MS;
     const hasRoom = (member: Member) =>
       !member.isClosing && member.node.life.isAlive && Math.max(member.sinceMs, member.fullAtMs) < sinceMs;
-    // Check only if a worker has spare capacity and there was no recent fault. After a fault, a new leader may wait
-    // `graceMs` for the previous leader's workers. The required fault-free period is therefore longer by `graceMs`.
+    // Look for needlessly waiting events only if a worker has spare capacity and there was no recent fault. After a
+    // fault, a new leader may wait `graceMs` for the previous leader's workers. The time without faults must therefore
+    // begin `graceMs` before `sinceMs`.
     if (!history.isCalmSince(sinceMs - this.#graceMs) || ![...this.members].some(hasRoom)) return;
-    // Skip the check while the group is working through a backlog of events without a key. A worker can then look idle
-    // to this check although the leader has filled all its slots, because the jobs are still in transit.
+    // Do not report waiting events while the group is working through a backlog of events without a key. The leader may
+    // then have sent a worker as many jobs as the worker can take. While these jobs are in transit, the worker wrongly
+    // seems to have spare capacity.
     const keyless = this.#stateOf(undefined);
     if (keyless.waiting.size > 0 && keyless.doneAtMs >= sinceMs) return;
     for (const [key, { waiting, open, doneAtMs }] of this.#keys) {

@@ -1,6 +1,6 @@
 /**
- * Injects the faults that affect only leaves, and checks that each leaf finds a home. The programs that run on leaves
- * belong to the other workloads.
+ * Injects the faults that affect only leaves, and checks that each leaf finds a home. Other modules of the simulation
+ * run the programs on the leaves.
  */
 import type { VirtualNode } from "@meshwork/events/testing";
 import { RECOVERY_MS } from "./history.js";
@@ -19,8 +19,8 @@ export class Leaves implements Workload {
   }
 
   /**
-   * Records the time during which a leaf has no home as a disturbance, so that the checks excuse anomalies in that
-   * time.
+   * Records a leaf as `disconnected` for as long as it has no home, so that the simulation's checks excuse anomalies in
+   * that time.
    */
   onStart({ name, ended }: VirtualNode): void {
     const world = this.#world;

@@ -57,8 +57,8 @@ async function revoke(world: World, mesh: VirtualMesh, keepers: readonly Virtual
   mesh.split("truck");
   await truck.append(TOPIC, "offline");
   mesh.revoke("truck", random.pick(keepers).name);
-  // Test a short and a long outage. After the short one, the leaf has not noticed the outage, and still uses its old
-  // connection.
+  // Test a short and a long network outage. The leaf `truck` does not notice the short outage, and still uses its old
+  // connection afterwards.
   await mesh.sleep(random.pick([2_000, SETTLE_MS]));
   mesh.heal();
   await truck.append(TOPIC, "revoked", { copies: 1, timeoutMs: 2 * SETTLE_MS }).catch(() => {});

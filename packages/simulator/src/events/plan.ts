@@ -1,6 +1,7 @@
 /**
  * Draws the random configuration of one simulation run. Each run uses only some of the programs, workloads and faults.
- * If all faults occurred in every run, the checks would have to excuse nearly every anomaly.
+ * The checks must tolerate the anomalies that an injected fault may cause. If every run had all faults, the checks
+ * would therefore find almost nothing.
  */
 import type { KeepLimits } from "@meshwork/events";
 import type { Random } from "@meshwork/protocol/testing";
@@ -39,8 +40,8 @@ export interface Plan {
   /** The keepers' retention limits for the topic that the simulated programs open as a table. */
   readonly tableLimits: KeepLimits;
   /**
-   * The fractions of events that have a key (`keyShare`), all use the same key (`hotShare`), or are large
-   * (`largeShare`).
+   * `keyShare` is the fraction of events that have a key. Of those events, the fraction `hotShare` has one and the same
+   * key. `largeShare` is the fraction of events that are large.
    */
   readonly keyShare: number;
   readonly hotShare: number;
@@ -79,8 +80,8 @@ function draw(random: Random, seed: number): Plan {
     programs: programs.length > 0 ? programs : [random.pick(all)],
     faults: FAULTS.filter(() => random.chance(faultChance)),
     isStaggered: random.chance(0.2),
-    // These fields are derived from the seed without drawing a random number, so that they do not shift the other
-    // random choices.
+    // The next four fields are computed directly from the simulation's seed. Drawing random numbers for them would
+    // change all later random choices of the run.
     leaves: seed % 5 === 0 && seed % 4 !== 0 ? 1 + (seed % 3) : 0,
     compresses: seed % 5 === 1,
     hasRules: seed % 4 === 0,

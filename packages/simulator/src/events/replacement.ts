@@ -1,6 +1,7 @@
 /**
- * Tests the manual's procedure for replacing a keeper, in a separate small mesh without signed rules. The old keeper's
- * retention has deleted events that the writer still has.
+ * Tests the manual's procedure for replacing a keeper. The test starts a small simulated mesh of its own, which has no
+ * access rules. By the time of the replacement, the old keeper's retention has deleted events that the writer still
+ * has.
  */
 import { bytesOf, recordTraffic, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import type { World } from "./world.js";

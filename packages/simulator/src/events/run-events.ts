@@ -1,6 +1,7 @@
 /**
- * Runs one random schedule of programs and faults on the real code of `@meshwork/events`. The programs use only the
- * public calls. After the faults, the mesh heals and the checks listed in `findings.ts` run. Then all nodes close.
+ * Runs one random schedule of programs and faults on the real code of `@meshwork/events`. The programs use only that
+ * package's public API. After the faults, the mesh heals and the checks listed in `findings.ts` run. Then all nodes
+ * close.
  */
 
 import { forceIncrements, PLANTED_FAULTS, type PlantedFault } from "@meshwork/events/testing";
@@ -34,8 +35,8 @@ const MAX_RUN_MS = 4 * 3_600_000;
  */
 const MAX_RANGES_OF_STEP = 2_000_000;
 /**
- * The largest estimated processing cost (weight) that a position may reach in a run. Logs refuse positions at ten times
- * this cost.
+ * A position's weight estimates the cost of processing the position. A simulation run fails if any position weighs more
+ * than this. Nodes refuse a position only if it weighs at least ten times as much.
  */
 const MAX_WEIGHT = WEIGHT_MARGIN / 10;
 
@@ -45,7 +46,10 @@ export interface EventsOptions {
   readonly omit?: PlantedFault | undefined;
   /** If this is set to any string, the result includes a trace of everything that the programs and faults did. */
   readonly traced?: string | undefined;
-  /** Overrides fields of the randomly drawn plan. */
+  /**
+   * A run's settings, such as its programs and faults, are normally chosen at random. Any settings given here override
+   * the random choices.
+   */
   readonly plan?: Partial<Plan> | undefined;
 }
 
@@ -72,8 +76,8 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
   weighed.heaviest = 0;
   const onUncaught = (error: unknown) => world.find("ends/uncaught", stackOf(error));
   const restore = omit && PLANTED_FAULTS[omit]();
-  // In two of three runs, force each cursor to be stored as a delta to the previous cursor. One of these runs uses
-  // short chains of deltas, and the other uses long chains.
+  // A cursor is stored either in full or as an incremental update. In two of three runs, force incremental updates:
+  // either 3 or 40 of them after each full write.
   const restoreIncrements = forceIncrements([0, 3, 40][seed % 3]!);
   await catchingRejections(onUncaught, () =>
     clock

@@ -18,7 +18,7 @@ interface Change {
    * The serial number of the value that the program saw when it made this change. The change must supersede that value.
    */
   readonly replaces: number | undefined;
-  /** The time at which the program was told that a keeper has the change. */
+  /** The time at which the simulated program that made this change was told that a keeper has stored it. */
   confirmedAtMs: number;
 }
 
@@ -106,8 +106,8 @@ export class Tables implements Workload {
 
   /**
    * Describes a stale value in the table, if there is one. A value is stale if a newer change of its key was confirmed
-   * before `beforeMs`. A table whose `isCurrent` is false also counts as stale, so call this method only while no fault
-   * disturbs the mesh.
+   * before `beforeMs`. A table whose `isCurrent` is false also counts as stale. During a fault, `isCurrent` may rightly
+   * be false, so call this method only while no fault disturbs the mesh.
    */
   #staleIn(handle: Handle, beforeMs: number): string | undefined {
     if (!handle.table.isCurrent) return `${handle.node.name} says that its table is not current`;
@@ -126,8 +126,9 @@ export class Tables implements Workload {
   }
 
   /**
-   * Returns the table's flag `hasMissedEvents`, which excuses missing values. Only a size limit at the keepers can make
-   * a table miss events. If the flag is set without a size limit, this method reports a violation.
+   * Returns the table's flag `hasMissedEvents`. If the flag is set, the simulation does not count missing values as a
+   * violation. Only a size limit at the keepers can make a table miss events. If the flag is set without a size limit,
+   * this method reports a violation.
    */
   #mayLackValues({ node, table }: Handle): boolean {
     const world = this.#world;

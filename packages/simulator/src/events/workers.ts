@@ -37,8 +37,8 @@ export class Workers implements Workload {
     const { random, mesh } = world;
     const from =
       topic === TOPICS.events && !world.plan.faults.includes("clock") && random.chance(0.25) ? "now" : undefined;
-    // If the handlers of this run may block their process, set a long `graceMs`, as the manual advises for such
-    // programs.
+    // If the handlers of this run may block their process, set a long `graceMs`, as the manual advises. The group then
+    // waits that long before it reassigns the jobs of a worker that does not answer.
     const graceMs = world.plan.computingShare > 0 ? 120_000 : undefined;
     this.#world = world;
     this.#writers = writers;
@@ -151,8 +151,8 @@ export class Workers implements Workload {
   }
 
   /**
-   * Resets the checks after `forget` has been called to delete the group's progress. If it is uncertain whether the
-   * call succeeded, the group is allowed, but not required, to run earlier events again.
+   * Resets the simulation's checks of the group after an attempt to delete the group's progress. If it is uncertain
+   * whether the attempt succeeded, the group is allowed, but not required, to run earlier events again.
    */
   #beginAnew(isCertain: boolean): void {
     const { offered } = this.#writers;
@@ -180,10 +180,10 @@ export class Workers implements Workload {
       this.#judge.judgeWaiting();
       const failed = new Set((await world.readAll(failedTopicOf(this.#topic, group))).map(failedIdOf));
       open = undone().filter(({ id }) => !failed.has(id));
-      // Return the amount of remaining work, because `settle` gives up if that number stops falling. `open` holds the
-      // events that the group is still required to process. If the group's progress was deleted, the group may first
-      // spend a long time on old events that are not in `open`. To make the number fall during that time, add the count
-      // of all events that are not done yet.
+      // Return the amount of remaining work, because `world.settle` stops waiting if that number stops falling. `open`
+      // holds the events that the group is still required to process. If the group's progress was deleted, the group
+      // may first spend a long time on old events that are not in `open`. To make the number fall during that time, add
+      // the count of all events that are not done yet.
       return open.length === 0 ? 0 : open.length + all.length - this.#judge.done.size;
     }, 150_000);
     // Simulate that the handler's bug is fixed, and that an operator then retries the failed events.

@@ -103,8 +103,9 @@ export class Writers implements Workload {
       // stream open without yielding again.
       if (node.isClosing) return void (random.chance(0.5) && (await new Promise(() => {})));
       if (pauseMs < STREAM_MS || !history.isCalmSince(this.#world.nowMs - STREAM_MS)) continue;
-      // If the event is not on disk yet, only mark it as late. The simulator decides whether that is a bug when
-      // `appendAll` ends. The call may have failed at an earlier event, and then does not have to store this event.
+      // The event should be on disk by now. If it is not, mark it as late, but do not fail the simulation yet.
+      // `appendAll` may have failed at an earlier event, and then does not have to store this event. The simulator
+      // learns that only when `appendAll` ends.
       if (!(await isOnDisk(node, sale))) this.offered[sale.serial]!.wasLate = true;
     }
   }

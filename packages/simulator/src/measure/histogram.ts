@@ -26,8 +26,8 @@ export class Histogram {
   }
 
   /**
-   * Returns the time within which the fraction `share` of all events happened. An event that never happened is treated
-   * as taking infinitely long.
+   * Returns the duration that the fraction `share` of all measurements did not exceed. If a measurement waited for
+   * something that never happened, it counts as infinitely long.
    */
   quantileMs(share: number): number {
     let left = Math.ceil(share * (this.count + this.missing));

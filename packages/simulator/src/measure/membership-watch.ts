@@ -2,12 +2,12 @@
  * Compares the directories of a cluster with the true state of its nodes. It records which nodes were killed, and when
  * each survivor learned of each death. It also counts the obituary broadcasts and the false deaths.
  *
- * In a false death, a node declares a member dead that was running and reachable for the whole preceding 4 s. The
- * member may have been reachable directly or through another live member. The death is false even if the declaring node
- * was frozen itself. Declaring a member's previous process dead is never false.
+ * A death is false if the member was running and reachable for the whole 4 s before it was declared dead. "Reachable"
+ * includes a path through another live member. The death is false even if the declaring node was frozen itself. If a
+ * member has restarted, a death that concerns its previous process is never false.
  *
- * The scenario owns the instance. There can be only one per cluster, because the constructor overwrites
- * `cluster.watch`.
+ * The simulation scenario owns this object. There can be only one such object per cluster, because the constructor
+ * overwrites `cluster.watch`.
  */
 import type { DirectoryChange, DirectoryEntry, NodeRecord } from "@meshwork/protocol";
 import type { Cluster } from "../node/cluster.js";
@@ -53,8 +53,8 @@ export class MembershipWatch {
   readonly #absentSinceMs = new Map<string, number>();
   readonly #mistakes = new Set<string>();
   /**
-   * The nodes that have issued an obituary. The key consists of the accused node, and of the generation and sequence
-   * number of its record.
+   * For each obituary, the nodes that have issued it. The map's key consists of the node that was declared dead, and
+   * the generation and sequence number of that node's record.
    */
   readonly #floods = new Map<string, Set<number>>();
   readonly #deaths = new Map<string, Death>();
@@ -162,9 +162,10 @@ export class MembershipWatch {
       this.#mistakes.add(`${keyOf(accused, record.generation)}.${record.sequence}`);
       this.#absentSinceMs.set(`${node}/${accused}`, nowMs);
     }
-    // A death is false only if the accused node was reachable. Normally, the path is tested from the node that marked
-    // the accused as dead. But an observer merely applies the obituaries of members, and may reach both sides of a
-    // split. For an observer, the path is therefore tested from the member that issued the obituary.
+    // A death is false only if the node that was declared dead (`accused`) was reachable. Normally this means reachable
+    // from `node`, which has marked it as dead. An observer, however, decides nothing itself and only applies the
+    // members' obituaries. During a network split, it may still reach a node that those members cannot reach. If `node`
+    // is an observer, test instead whether the member that issued the obituary could reach `accused`.
     const from = this.#cluster.observes(node) ? (by[0] ?? node) : node;
     if (this.#reachable(from, accused, record, FALSE_DEATH_MS)) {
       this.falseDeaths.push({ observer: node, accused, by, atMs: nowMs });
@@ -179,7 +180,8 @@ export class MembershipWatch {
     const sinceMs = world.nowMs - forMs;
     if (bootNonceOf(world.hosts[accused]!.life) !== bootNonce || !this.#ranSince(accused, sinceMs)) return false;
     if (!network.paths.wasFaultySince(sinceMs)) return true;
-    // The accused node also counts as reachable if a third node can reach it. That third node must not be an observer.
+    // `accused` also counts as reachable if `node` can reach it through a third node. That third node must not be an
+    // observer.
     const mayHelp = (index: number) => !this.#cluster.observes(index) && this.#ranSince(index, sinceMs);
     const others = () => world.hosts.map(({ index }) => index).filter(mayHelp);
     return network.paths.wasReachableSince(node, accused, others, sinceMs);

@@ -31,13 +31,19 @@ export class Lane {
 
 interface ConnectionEnd {
   readonly host: Host;
-  /** The value of `Host.life` when the connection was made. It changes when the host restarts. */
+  /**
+   * How many times the host had been started when the connection was made. If `Host.life` differs from this value, the
+   * host has restarted since.
+   */
   readonly life: number;
   /**
    * The time since which this end of the connection has received nothing. Undefined if it has not noticed a silence.
    */
   silentSinceMs: number | undefined;
-  /** The number of QUIC-level probes (`Network.nudge`), and of their acknowledgements, that this end has received. */
+  /**
+   * The number of QUIC probe packets and their acknowledgements that this end has received. `Network.nudge` sends such
+   * a probe, which the peer's QUIC layer acknowledges without involving its program.
+   */
   packets: number;
   /** True once this end has dropped the connection. It then answers packets with a reset. */
   isLost: boolean;

@@ -8,7 +8,7 @@
 import type { Host } from "../core/host.js";
 
 export interface Gate {
-  /** Returns the hello that this node would send now. */
+  /** Returns this node's current hello, the first message that it sends on a new connection. */
   hello(): unknown;
   /** Whether the peer is admitted. If it is not, the connection never becomes usable. */
   admits(peer: number, hello: unknown): boolean;
@@ -23,7 +23,7 @@ export class HelloExchange {
     this.#dialler = dialler;
   }
 
-  /** Records the hello that the dialler sends. */
+  /** Records the handshake message (`hello`) that the dialling node sends. */
   offer(gate: Gate): void {
     this.#offer = gate.hello();
   }

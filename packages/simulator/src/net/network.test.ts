@@ -1,4 +1,6 @@
-/** Tests the network with programs that only record what they receive. The one-way latency is always 10 ms. */
+/**
+ * Tests the simulated network with programs that only record what they receive. The one-way latency is always 10 ms.
+ */
 import { expect, test } from "vitest";
 import { World } from "../core/world.js";
 import { Network } from "./network.js";
@@ -47,7 +49,10 @@ function pair(profile: Partial<NetProfile> = {}) {
   return { world, network, a: programs[0]!, b: programs[1]! };
 }
 
-/** Like `pair`, but the hosts are already connected, and their lists of received frames are empty. */
+/**
+ * Creates two simulated hosts that are already connected. Their records of what they have received (`heard`) start
+ * empty.
+ */
 function connected(profile: Partial<NetProfile> = {}) {
   const net = pair(profile);
   net.network.send(0, 1, 0, "hello", 10);

@@ -46,7 +46,7 @@ interface Dial {
 interface Attached {
   readonly host: Host;
   program: Program | undefined;
-  /** This end's connection to each peer. */
+  /** This host's connections. Each key is the index of a peer's host. */
   readonly connections: Map<number, Connection>;
   readonly dials: Map<number, Dial>;
   dialTimes: DialTimes;
@@ -161,7 +161,9 @@ export class Network {
     if (queue.length < DIAL_QUEUE_FRAMES) queue.push({ lane, frame });
   }
 
-  /** Like `send`, but returns false if there is no connection. */
+  /**
+   * Sends a frame only if the two hosts are already connected, and returns false otherwise. `send` would dial instead.
+   */
   sendConnected(from: number, to: number, lane: number, payload: unknown, bytes: number): boolean {
     if (!this.#end(from).connections.has(to)) return false;
     this.send(from, to, lane, payload, bytes);
@@ -185,7 +187,10 @@ export class Network {
     return true;
   }
 
-  /** Sends a QUIC packet that the peer's transport acknowledges without involving its program. It is retransmitted if lost. */
+  /**
+   * Simulates a QUIC-level probe: a packet that the peer's QUIC layer acknowledges without involving application code.
+   * The packet is retransmitted if it is lost.
+   */
   nudge(from: number, to: number): void {
     const connection = this.#end(from).connections.get(to);
     if (connection !== undefined) this.#sendOwn(connection, from, to, true);
@@ -193,7 +198,7 @@ export class Network {
 
   /**
    * Counts the QUIC-level probes (see `nudge`) and probe acknowledgements that the host has received from the peer.
-   * Frames that programs send are not included.
+   * Frames from application code are not included.
    */
   receivedPackets(index: number, peer: number): number {
     const end = this.#end(index);
@@ -206,8 +211,8 @@ export class Network {
   }
 
   /**
-   * Dials the peer, unless a connection or a dial already exists. The program learns the result through `onConnected`
-   * or `onDialFailed`.
+   * Starts connecting to the peer, unless the host is already connected or connecting to it. The simulated node learns
+   * the result through its callback `onConnected` or `onDialFailed`.
    */
   dial(from: number, to: number): void {
     if (from === to) throw new RangeError(`host ${from} dials itself`);
@@ -371,7 +376,8 @@ export class Network {
     this.world.trace.fold(this.world.nowMs, host.index, FOLD.ready);
     if (known !== chosen) {
       end.connections.set(peer, chosen);
-      // The program is told only about a new or restarted peer, not about a replaced connection.
+      // Notify the simulated node only if the peer is newly connected or has restarted. Do not notify it if this
+      // connection merely replaces another connection to the same process.
       if (known === undefined || !sameLives(known, chosen)) end.program!.onConnected(peer, chosen.at(other.host).life);
     }
     const current = end.connections.get(peer);
@@ -435,7 +441,8 @@ export class Network {
   }
 
   /**
-   * Schedules an event for the process that owns the connection. The event is dropped if the host has restarted since.
+   * Schedules `work` to run on the host `to` at `atMs`. It is dropped if that host has restarted since the connection
+   * was opened.
    */
   #deliver(atMs: number, connection: Connection, to: number, kind: WorkKind | "quic", work: () => void): void {
     const { host } = this.#end(to);
@@ -460,8 +467,9 @@ export class Network {
   }
 
   /**
-   * Starts to scan all connections periodically for idle timeouts. To save time, the scans stop once `SCAN_AFTER_MS`
-   * has passed and no network fault is active. By then, every connection that a fault affected has timed out.
+   * Starts to scan all connections periodically for idle timeouts. Called when a fault begins or ends. To speed up the
+   * simulation, the scans stop once `SCAN_AFTER_MS` has passed since the last call and no network fault is active. By
+   * then, every connection that a fault affected has timed out.
    */
   #watchForSilence(): void {
     this.#scanUntilMs = this.world.nowMs + SCAN_AFTER_MS;
@@ -494,8 +502,8 @@ export class Network {
   }
 
   /**
-   * Closes idle connections that neither end needs. The programs are not notified, because gossip must not treat such a
-   * close as the loss of a peer.
+   * Closes idle connections that neither end needs. The simulated nodes are not notified, because their gossip must not
+   * treat such a close as the loss of a peer.
    */
   #sweep(): void {
     const { nowMs } = this.world;

@@ -17,7 +17,7 @@ const PAIR_FACTOR = 0x10_0000;
 
 type SideCut = (from: number, to: number) => boolean;
 
-/** Cuts all packets between the sides, in both directions. */
+/** Drops all packets between the sides of a network partition, in both directions. */
 const ALL_CUT: SideCut = () => true;
 
 interface Broken {
@@ -121,7 +121,8 @@ export class Paths {
 
   /**
    * True if at every moment since `sinceMs` the two hosts could exchange packets, directly or through one of `others`.
-   * If a fault delayed a path at any time (`clog`), that path is treated as broken for the whole period.
+   * If a fault held back a path's packets at any time since `sinceMs`, that path is treated as broken for the whole
+   * period.
    */
   wasReachableSince(a: number, b: number, others: () => readonly number[], sinceMs: number): boolean {
     const clogged = (from: number, to: number) => (this.#clogs.get(from * PAIR_FACTOR + to) ?? 0) >= sinceMs;
@@ -171,7 +172,10 @@ export class Paths {
     this.#clogs.set(from * PAIR_FACTOR + to, this.#world.nowMs + forMs);
   }
 
-  /** Cuts both directions for `downMs`, restores them for `upMs`, and repeats this until `untilMs`. */
+  /**
+   * Cuts the paths between the hosts `a` and `b` in both directions for `downMs`, restores them for `upMs`, and repeats
+   * this until `untilMs`.
+   */
   flap(a: number, b: number, upMs: number, downMs: number, untilMs: number, heals = this.#heals): void {
     if (this.#world.nowMs >= untilMs || heals !== this.#heals) return;
     this.cut(a, b);

@@ -24,20 +24,21 @@ export const QUIC = {
   /** The timeout of a dial that gets no answer. */
   dialTimeoutMs: 5_000,
   /**
-   * An overloaded host may be slow to process the answer to its own dial. The dial fails if it began at least this long
-   * ago by then.
+   * An overloaded host may be slow to process the answer to its own dial. The dial fails if the host has not processed
+   * the answer within this time after dialling.
    */
   lateDialTimeoutMs: 20_000,
   /** How long a peer may be silent until QUIC ends the connection. */
   idleTimeoutMs: 30_000,
   /**
-   * The interval between keep-alives. The idle timeout counts from the last received packet, which can be this old when
-   * a path is cut. With the defaults, a cut is therefore noticed after 25 to 30 s.
+   * The interval between keep-alive packets. The idle timeout (30 s by default) counts from the last received packet.
+   * When a network path is cut, that packet can already be one interval old. With the defaults, a cut is therefore
+   * noticed after 25 to 30 s.
    */
   keepAliveMs: 5_000,
   /**
-   * If true, a connection closes as soon as gossip releases the peer, as in iroh-gossip. If false, it closes when it
-   * becomes idle, as in meshwork.
+   * If true, a connection closes as soon as the gossip protocol no longer needs it, as in iroh-gossip. If false, it
+   * closes when it becomes idle, as in meshwork.
    */
   closesOnRelease: false,
   /** An unused connection that neither end needs is closed after this time. */
@@ -47,8 +48,8 @@ export const QUIC = {
 export type NetProfile = Readonly<typeof QUIC>;
 
 /**
- * A profile with one latency per pair, no loss and no handshake. Its results can be compared with those of
- * iroh-gossip's own simulator (`proto/sim.rs`).
+ * A network profile with a fixed latency for each pair of hosts, no packet loss and no handshake. Results with this
+ * profile can be compared with those of iroh-gossip's own simulator (`proto/sim.rs`).
  */
 export const PLAIN: NetProfile = {
   ...QUIC,

@@ -1,6 +1,6 @@
 /**
- * Drives a node's `Admission` as `packages/node` does. It checks peers by their hello, adopts and forwards newer
- * charters, and disconnects peers that are no longer admitted.
+ * Decides which peers a simulated node admits, in the same way as `packages/node`. It checks each peer's hello (its
+ * handshake message), adopts and forwards newer charters, and disconnects peers that are no longer admitted.
  *
  * `SimNode` owns the driver, which ends when its host stops. The driver stores one hello for each peer that it has
  * admitted since the host started.
@@ -57,8 +57,8 @@ export class AdmissionDriver implements Gate {
   }
 
   /**
-   * Whether the peer is admitted. If the peer's hello carries a charter that may be newer, that charter is applied
-   * first, as the real transport does.
+   * Whether the peer is admitted. If the peer's handshake message (`shown`) carries a charter that may be newer than
+   * this node's, that charter is applied first, as in the real transport.
    */
   admits(peer: number, shown: unknown): boolean {
     const hello = shown as SimHello;
@@ -68,14 +68,14 @@ export class AdmissionDriver implements Gate {
     return isAdmitted;
   }
 
-  /** Applies a charter from a peer's hello or from the operator, and broadcasts it if it is new. */
+  /** Applies a charter from a peer's handshake or from the simulated operator, and broadcasts it if it is new. */
   learn(charter: Uint8Array): void {
     if (this.admission.offer(charter) !== "applied") return;
     this.#apply();
     this.#node.broadcast(charter);
   }
 
-  /** Returns false if the broadcast is not a charter. */
+  /** Applies a charter that has arrived by gossip. Returns false if `content` is not a charter. */
   received(content: Uint8Array): boolean {
     if (content[0] !== CHARTER_LEAD) return false;
     if (this.admission.offer(content) === "applied") this.#apply();

@@ -37,8 +37,8 @@ export interface ClusterOptions {
    */
   readonly observes?: (index: number) => boolean;
   /**
-   * Makes nodes without `membership` probe their neighbours, so that they notice a dead neighbour after 3.7 s instead
-   * of QUIC's 30 s.
+   * Makes nodes probe their neighbours even if the option `membership` is not set. They then notice a dead neighbour
+   * after 3.7 s, instead of after QUIC's timeout of 30 s.
    */
   readonly probeLinks?: boolean;
   /**

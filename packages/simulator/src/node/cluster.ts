@@ -2,7 +2,8 @@
  * A simulated cluster. It holds the hosts, their identities and their running nodes, and collects statistics about
  * them. Scenarios use it to boot, kill, freeze, restart and partition nodes, and to send broadcasts.
  *
- * The scenario owns the cluster. The statistics of broadcasts accumulate until the scenario calls `untrack`.
+ * Each scenario owns its cluster. The cluster keeps the delivery statistics of broadcasts in memory until the scenario
+ * discards them with the method `untrack`.
  */
 import {
   type Admission,
@@ -37,14 +38,14 @@ export class Cluster implements ClusterContext {
   readonly crypto: SharedCrypto;
   readonly records = new RecordCache();
   /**
-   * Holds one `Admission` for each charter if the option `sharesJudgements` is set. Through it, nodes with the same
-   * charter share the passes that they have verified.
+   * With the option `sharesJudgements`, all nodes that have the same charter share one `Admission`, the object that
+   * verifies passes. Each pass is then verified only once. This map holds the shared object of each charter.
    */
   readonly judgements = new Map<string, Admission>();
   readonly topic: string;
   /** The running node of each host. Undefined if the host is down. */
   readonly nodes: (SimNode | undefined)[] = [];
-  /** Called when a node receives a tracked broadcast for the first time. */
+  /** Called when a node first receives a message that was sent with this class's method `broadcast`. */
   onFirstDelivery: () => void = () => {};
   watch: ClusterWatch = {};
   /** Set while records are copied directly into the directories of a booting mesh. */
@@ -264,11 +265,11 @@ function contentKind(content: Uint8Array): TrafficKind {
  * as many directory syncs, which would take too long to simulate.
  *
  * Nodes join the gossip swarm one after another as usual. Each published record is copied into every directory at once,
- * and each new node receives all existing records. Syncs therefore find no differences. After the boot, every node
- * republishes its record at a random time within its first refresh interval. This spreads the refreshes as in a mesh
- * that has been running for a long time.
+ * and each new node receives all existing records. Directory syncs therefore find nothing to transfer. After the boot,
+ * every node republishes its record at a random time within its first refresh interval. The nodes then refresh their
+ * records at different times, as in a mesh that has been running for long.
  *
- * `Cluster` owns the copier, which exists only during `bootLongUp`.
+ * `Cluster` owns this object, which exists only while the method `Cluster.bootLongUp` boots the mesh.
  */
 class DirectoryCopier {
   readonly #cluster: Cluster;

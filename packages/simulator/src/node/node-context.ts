@@ -34,7 +34,8 @@ export interface ClusterWatch {
    */
   judged?(node: number, peer: number, standing: Standing): void;
   /**
-   * Called for each new broadcast before the node handles it. Returns true if the broadcast was meant for the scenario.
+   * Called for each new broadcast that a node receives. Return true if the test scenario has handled the broadcast
+   * itself. The node then does not process it.
    */
   received?(node: number, content: Uint8Array): boolean;
   neighborUp?(node: number, peer: number): void;

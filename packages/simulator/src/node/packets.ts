@@ -6,7 +6,7 @@ import { encodeProbeFrame, type LaneFrame, type TopicMessage } from "@meshwork/p
 
 /** The length field before each frame of a stream. */
 export const FRAME_HEADER_BYTES = 4;
-/** The size of a ping, which consists of a tag, a kind and a nonce of 8 bytes (`packages/transport`, probe.ts). */
+/** The size of a ping: two header bytes and a nonce of 8 bytes (see probe.ts in `packages/transport`). */
 export const PING_BYTES = 10;
 
 export interface ProbePacket {
@@ -23,8 +23,8 @@ export const PONG: ProbePacket = { ping: false, asNeighbor: false };
 export type PacketKind = "ping" | "pong" | "sync" | "ask" | "answer" | "tell";
 
 /**
- * The categories under which sent bytes are counted. There is one for each kind of gossip message, of broadcast
- * content, and of other packet.
+ * The categories under which sent bytes are counted. Each kind of gossip message has a category. So does each kind of
+ * content that is broadcast, such as a record, and each kind of packet outside gossip.
  */
 export type TrafficKind = TopicMessage["kind"] | "record" | "charter" | "obituary" | "merged" | PacketKind;
 

@@ -3,9 +3,9 @@ import { type Broadcast, decodeBroadcast, dropOldest, type SignedRecord } from "
 const RECORDS_CAPACITY = 65_536;
 
 /**
- * Decodes each broadcast and record only once per run, so that all nodes share the same objects. This pays off because
- * gossip delivers the same bytes to every node, and directory syncs deliver the same records again. A record that
- * differs in any byte has its own object.
+ * Decodes each gossip broadcast and member record only once per simulation, so that all simulated nodes share the same
+ * objects. This pays off because gossip delivers the same bytes to every node, and directory syncs deliver the same
+ * records again. Two records share an object only if all their bytes are equal.
  *
  * `Cluster` owns the cache. A cached broadcast is garbage-collected together with its bytes. Above `RECORDS_CAPACITY`,
  * the oldest record is evicted.
@@ -14,7 +14,7 @@ export class RecordCache {
   readonly #broadcasts = new WeakMap<Uint8Array, Broadcast>();
   readonly #records = new Map<string, SignedRecord>();
 
-  /** Throws `DecodeError`. Failures are not cached. */
+  /** Decodes a gossip broadcast, and caches the result. Throws `DecodeError`. Failures are not cached. */
   readonly decode = (content: Uint8Array): Broadcast => {
     const known = this.#broadcasts.get(content);
     if (known !== undefined) return known;

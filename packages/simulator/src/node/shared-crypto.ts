@@ -1,8 +1,8 @@
 /**
- * Shares hashes and signature checks between all nodes of a run. The real BLAKE3 and Ed25519 algorithms are used, but
- * only once per payload. This does not change any result, because nodes forward identical bytes, and a different
- * payload is computed separately. Signatures that were made in this run count as valid without a check. A signature is
- * really verified only if it is forged or has been evicted from the cache.
+ * Caches hashes and signature checks for all nodes of a simulation run. The real BLAKE3 and Ed25519 algorithms are
+ * used, but only once per payload. The cache changes no result, because a result is reused only for identical bytes. A
+ * signature that a simulated node makes is cached as valid at once. Ed25519 therefore verifies a signature only if it
+ * is forged or has been evicted from the cache.
  *
  * Hashes are cached by payload object. Verification results are cached by signature and message, and that cache drops
  * its older half when it is full. `Cluster` owns the instance.
@@ -37,7 +37,10 @@ export class SharedCrypto {
   /** Caches the hosts' public keys, because creating a key object from an id takes as long as verifying a signature. */
   readonly #publicKeys = new Map<string, KeyObject>();
   #verified = new Map<string, Verified>();
-  /** The older half of the cache, which is dropped as a whole. Deleting single entries from the front of a large map is slow. */
+  /**
+   * The older half of the cache of verified signatures. This half is dropped as a whole, because deleting single
+   * entries from the front of a large map is slow.
+   */
   #verifiedBefore = new Map<string, Verified>();
 
   readonly hash: Hash = (bytes) => {

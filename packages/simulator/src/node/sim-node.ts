@@ -42,8 +42,8 @@ export class SimNode implements Program, NodeContext {
   readonly membership: MeshPeer | undefined;
   readonly links: LinkDetector | undefined;
   /**
-   * Maps each connected peer to the number that identifies its process (`Host.life`). A restarted peer has a different
-   * number. An entry is removed when the connection to the peer is lost.
+   * Maps each connected peer to a number that identifies the peer's current process. The number changes when the peer
+   * restarts. An entry is removed when the connection to the peer is lost.
    */
   readonly #lives = new Map<number, number>();
   /**
@@ -68,7 +68,7 @@ export class SimNode implements Program, NodeContext {
       hash: crypto.hash,
       rttMs: (peer) => cluster.network.rttMs(host.index, cluster.indexOf(peer)),
       connectMs: (peer) => this.connectMs(peer),
-      // A node of another gossip implementation does not know about roles, and treats every peer as a member.
+      // A node of another gossip implementation cannot tell observers from members, and treats every peer as a member.
       roleOf: (peer) => (isForeign ? "member" : cluster.roleOf(cluster.indexOf(peer))),
     });
     const { membership, isMember } = options;
@@ -156,8 +156,7 @@ export class SimNode implements Program, NodeContext {
   }
 
   /**
-   * Returns the number that identifies the connected peer's process (`Host.life`). A restarted peer has a different
-   * number.
+   * Returns a number that identifies the connected peer's current process. The number changes when the peer restarts.
    */
   lifeOf(peer: number): number | undefined {
     return this.#lives.get(peer);
@@ -309,8 +308,8 @@ export class SimNode implements Program, NodeContext {
 
 /**
  * Detects dead neighbours for a simulated node that does not run the whole membership protocol. QUIC alone would notice
- * a dead peer only after 30 s. The detector runs the `Membership` state machine as an observer that knows no members,
- * and acts only on the machine's outputs that concern neighbours.
+ * a dead peer only after 30 s. The detector reuses the `Membership` state machine, in the role of an observer that
+ * knows no members. It ignores all outputs of that state machine except those about neighbours.
  *
  * `SimNode` owns the detector, which monitors exactly the peers in the node's active view.
  */

@@ -1,8 +1,9 @@
 /**
- * Connects a `MeshPeer` to the simulated network, by implementing its I/O interface `PeerPort`. The port also provides
- * hooks for scenarios. `MeshPeer` itself is the same code that real nodes run.
+ * Connects a `MeshPeer` to the simulated network. A `MeshPeer` runs the membership protocol, with the same code as in
+ * real nodes. The class in this file implements its I/O interface `PeerPort`, and also provides hooks for scenarios.
  *
- * `SimNode` owns the port, which ends when its host stops. The limits of the `MeshPeer` also bound the port's memory.
+ * `SimNode` owns the instance, which ends when its host stops. The limits of the `MeshPeer` also bound the instance's
+ * memory.
  */
 import {
   type DirectoryChange,
@@ -94,8 +95,8 @@ export class SimulatedPort implements PeerPort {
   }
 
   /**
-   * A `MeshPeer` calls this to learn about signs of life that were not reported to it. There are none in a simulation,
-   * because a simulated node reports every frame and datagram that arrives.
+   * The membership protocol calls this to ask whether a peer has sent any data that was not reported to the protocol.
+   * That never happens in a simulation, because a simulated node reports every frame and datagram that arrives.
    */
   wasHeardSince(): boolean {
     return false;
@@ -204,7 +205,8 @@ function membershipOptions(node: GatedNode, options: SimMembershipOptions): Memb
 function ownOf(node: GatedNode): NonNullable<MembershipOptions["own"]> {
   const { host, cluster, index } = node;
   return {
-    // Add 1, because the host increments `life` only when it starts, which happens after this call.
+    // `host.life` counts the host's starts. Add 1, because the host is about to start and has not counted that start
+    // yet.
     bootNonce: bootNonceOf(host.life + 1),
     generation: cluster.nextGeneration(index),
     nextGeneration: (atLeast) => cluster.nextGeneration(index, atLeast),

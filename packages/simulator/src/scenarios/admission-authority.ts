@@ -47,7 +47,7 @@ export class SimAuthority {
 
   /**
    * Signs a changed charter. Pass an older charter as `base` to simulate signing with an outdated copy of the
-   * authority's file. Two charters may then have the same serial.
+   * authority's file. Two different charters may then have the same version number (`serial`).
    */
   sign(change: CharterChange, base: Charter = this.newest): SignedCharter {
     const { mesh, serial, admission, issuers, revoked, root } = base;

@@ -3,13 +3,14 @@
  * checks each decision to admit or refuse a peer.
  *
  * 1. No directory of a closed mesh lists an id without a valid pass.
- * 2. A peer that the charters at both ends admit is refused at most once. That one refusal can happen before the two
- * nodes have exchanged their charters.
- * 3. A node drops a revoked id from its directory within 5 s of being connected to a node that has the new charter.
+ * 2. If both a node's charter and its peer's charter admit the peer, the node refuses that peer at most once. That one
+ * refusal can happen before the two nodes have exchanged their charters.
+ * 3. A node drops a revoked id from its directory within 5 s of being connected to a node that knows of the revocation.
  * 4. A node never returns to an older charter.
  * 5. Nodes with different authorities never connect, and never list each other.
  *
- * Whether a pass is valid depends on the charter of the node that is being checked. The scenario owns the instance.
+ * Whether a pass is valid depends on the charter of the node that is being checked. The scenario owns the
+ * `AdmissionJudge`.
  */
 import type { Standing } from "@meshwork/protocol";
 import { lookEveryMs } from "../core/times.js";
@@ -34,8 +35,8 @@ export class AdmissionJudge {
   /** How many times in a row each node has refused a peer that it should have admitted. */
   readonly #wronged = new Map<string, number>();
   /**
-   * This map has an entry for each node and each revoked id that the node still lists. The value is the time since
-   * which the node has been connected to a peer that knows of the revocation.
+   * Has one entry for each pair of a node and a revoked member that is still in that node's directory. The value is the
+   * time since which the node has been connected to a peer that knows of the revocation.
    */
   #listedSinceMs = new Map<string, number>();
   /** Hosts whose directory changed since the last check. */

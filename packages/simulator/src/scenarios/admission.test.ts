@@ -1,6 +1,6 @@
 /**
- * Runs the admission scenario with three seeds; `npm run sim -- admission` runs more seeds. Each of the other tests
- * disables one safeguard, and expects the scenario to report a violation of the matching invariant.
+ * Runs the admission scenario with three random seeds; `npm run sim -- admission` tries more. Each of the other tests
+ * disables one safeguard, and expects the scenario to report a violation of the invariant that the safeguard protects.
  */
 import type { Admission, Standing } from "@meshwork/protocol";
 import { describe, expect, test } from "vitest";
@@ -12,7 +12,10 @@ test.each([1, 9, 22])("seed %i keeps the invariants of closed meshes", (seed) =>
   expect(runAdmission({ seed }).violations).toEqual([]);
 });
 
-/** Returns a function that applies `spoil` to the `Admission` of every node, including nodes that start later. */
+/**
+ * Returns a function that calls `spoil` for every node, including nodes that start later. `spoil` deliberately breaks
+ * one of the node's admission checks.
+ */
 const eachAdmission = (spoil: (admission: Admission, node: SimNode) => void) => (cluster: Cluster) => {
   const boot = cluster.boot.bind(cluster);
   cluster.boot = (index, contacts) => {

@@ -42,8 +42,8 @@ describe.each([1, 212_312])("seed %i", (seed) => {
     "%i nodes that join through one contact, %i ms apart, form one swarm within 15 s, without one-sided links",
     (count, spacingMs) => {
       const cluster = swarm(seed, count, spacingMs);
-      // If many nodes join through one seed at once, some of the seed's neighbour relations may be one-sided. These are
-      // repaired after 9 s.
+      // If many nodes join through one seed at once, the seed and a node may disagree about whether they are
+      // neighbours. The gossip protocol repairs such disagreements after 9 s.
       cluster.world.runFor(15_000);
       expect(partsOf(cluster)).toEqual([count]);
       cluster.world.runFor(3 * MINUTE_MS);
@@ -127,8 +127,9 @@ test("small meshes whose views cannot all be full become as idle as others", () 
       return (requests() - before) / (10 * count);
     }),
   );
-  // The traffic rate stays low because only one or two nodes have their Neighbor requests refused. Such a node stops
-  // asking after ten refusals, although the requests that it has already sent may be refused too.
+  // `rates` counts the messages with which nodes ask for neighbours or disconnect, per node and minute. The rates stay
+  // low, because only one or two nodes are refused as neighbours. Such a node sends no new requests after ten refusals.
+  // It may get a few more refusals, for requests that it has already sent.
   expect(most(rates)).toBeLessThan(6);
 });
 
@@ -144,8 +145,9 @@ describe("links", () => {
     cluster.nodes[node]!.handle({ kind, peer: cluster.idOf(other) });
 
   /**
-   * Waits until no shuffle (HyParView's periodic exchange of peers) is about to happen. All nodes shuffle at the full
-   * minute, and a shuffle that coincides with a repair can make a neighbour relation one-sided again.
+   * Waits until no shuffle (the gossip protocol's periodic exchange of peers) is about to happen. All nodes shuffle at
+   * the start of each minute. The tests below repair a one-sided neighbour relation, and a shuffle at the same moment
+   * could make it one-sided again.
    */
   const betweenShuffles = ({ world }: Cluster) => {
     if (world.nowMs % MINUTE_MS > 50_000) world.runFor(MINUTE_MS + 5_000 - (world.nowMs % MINUTE_MS));
@@ -167,7 +169,8 @@ describe("links", () => {
         const loser = cluster.indexOf(cluster.nodes[holder]!.neighbors()[seed % 3]!);
         const goodbye = { kind: "disconnect", alive: true } as const;
         cluster.nodes[loser]!.handle({ kind: "message", from: cluster.idOf(holder), message: goodbye });
-        // If there are enough nodes, a third node fills the free slot in the active view of `loser`.
+        // The node `loser` has just dropped its neighbour `holder`. If there are enough nodes, a third node takes the
+        // free place among the neighbours of `loser`.
         const third = cluster.nodes.findIndex(
           (_, index) => ![holder, loser].includes(index) && !holds(cluster, loser, index),
         );

@@ -32,7 +32,8 @@ function loadedMachine({ seed, connectionMs, inputMs }: LoadedMachineOptions) {
     membership: { mesh: "sim" },
     profile: { latencyMinMs: 0.1, latencyMaxMs: 0.3, jitterMs: 0.1 },
   });
-  // Datagrams cost no processor time, because QUIC answers keep-alives without involving the program.
+  // Datagrams serve as keep-alive probes. They cost no processor time here, because the QUIC library answers such
+  // probes without running any of the node's own code.
   const workMs = { timer: TIMER_MS, input: inputMs, connection: connectionMs, datagram: 0 };
   return { cluster, processor: new Processor(cluster.world, workMs) };
 }

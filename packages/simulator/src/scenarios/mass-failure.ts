@@ -1,7 +1,8 @@
 /**
- * Kills a fraction of the nodes of a settled gossip overlay at once. Measures how long the survivors take to form a
- * connected graph again, and how many survivors a broadcast reaches (compare HyParView §5.2–5.3, figures 2 and 4).
- * Killed processes send nothing, so nodes detect dead neighbours by their own probes, which takes 3.7 s.
+ * Lets a gossip swarm settle, and then kills a fraction of its nodes at once. Measures how long the survivors take to
+ * form a connected graph again, and how many survivors a broadcast reaches (compare HyParView §5.2–5.3, figures 2 and
+ * 4). A killed process does not close its connections, so its neighbours notice the death only by probing it, which
+ * takes 3.7 s.
  */
 import type { GossipConfig } from "@meshwork/protocol";
 import { components, overlayOf } from "../measure/overlay.js";

@@ -33,8 +33,9 @@ const HEAL_LIMIT_MS = 120_000;
 const NO_TIMES = new Histogram().data();
 
 /**
- * The default values of the case-specific results. Each case overrides the fields that it measures. membership.ts adds
- * the results that all cases have. All results are plain data, so that a worker thread can send them.
+ * The default values of the results that only some test cases of the membership simulation measure. Each case overrides
+ * the fields that it measures. membership.ts adds the results that are common to all cases. All results are plain data,
+ * so that a worker thread can send them.
  */
 export const NO_FINDINGS = {
   /**

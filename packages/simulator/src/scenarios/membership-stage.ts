@@ -11,7 +11,7 @@ const JOIN_SPACING_MS = 50;
  * that several nodes are joining at once.
  */
 const LONG_UP_SPACING_MS = 20;
-/** The pause between two cases. */
+/** The pause between two test cases of the membership scenario. */
 const REST_MS = 30_000;
 /** The number of seeds with which each observer starts. */
 const OBSERVERS_SEEDS = 3;

@@ -42,8 +42,8 @@ function runCase(name: MembershipCase, stage: Stage) {
     marks: watch.marks,
     suspicions: watch.suspicions,
     /**
-     * These fields describe the mesh at the end of the case. `divergent` is the number of directories that do not list
-     * exactly the running members. The next fields describe the graph of gossip neighbours.
+     * These fields describe the mesh at the end of the test case. `divergent` is the number of directories that do not
+     * list exactly the running members. The three fields after it describe the graph of gossip neighbours.
      */
     divergent: countDivergentDirectories(cluster),
     meanView: meanView(overlay),

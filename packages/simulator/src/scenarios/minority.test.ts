@@ -1,6 +1,7 @@
 /**
  * Tests three nodes that a partition cuts off from the other members of their mesh. A second node must confirm each
- * death, and the three nodes can ask only each other. They therefore cannot check all unreachable members at once.
+ * death, and the three nodes can ask only each other. Each node accepts only a limited number of such questions per
+ * second, so the three cannot check all unreachable members at once.
  */
 import { expect, test } from "vitest";
 import { QUIC } from "../net/profile.js";
@@ -23,8 +24,9 @@ test.each([1, 2, 3, 4, 5, 6])(
 );
 
 /**
- * A new node's first record lists only its seed as a neighbour. The seed soon drops that node in favour of the next
- * node that joins, so the record is outdated for up to 45 s.
+ * A new node's first record lists only its seed as a neighbour. The seed soon stops being its neighbour, to make room
+ * for the next node that joins. The record then names a wrong neighbour until the node renews it, which takes up to 45
+ * s.
  */
 test.each([1, 2, 3, 4, 5, 6, 7, 8])(
   "a seed and two nodes that are cut off also drop the nodes that have just joined (seed %i)",

@@ -30,8 +30,8 @@ test("after a death or a leave, only healing dials the node that is gone", () =>
     expect(world.runFor(10_000, isKnown)).toBe(true);
     world.runFor(5_000);
     network.send = send;
-    // Allow up to five dials, because the dead node's neighbours may have sent it a message before they learned of its
-    // death.
+    // Allow five attempts to connect to the dead node. It had up to five neighbours, and each may have sent it a
+    // message before learning of its death.
     expect(dialled.length).toBeLessThanOrEqual(5);
   }
 });

@@ -66,8 +66,8 @@ export function injectFault(kind: FaultKind, options: FaultOptions): void {
       host.processor = new Processor(world, { timer: workMs, input: workMs, connection: workMs, datagram: workMs });
       world.after(durationMs, () => {
         host.processor = undefined;
-        // The host has answered late until now, so other nodes may still rightly declare it dead. Reset
-        // `runningSinceMs`, so that such a death is not reported as false.
+        // The host has been slow until now, so other nodes may still have good reason to declare it dead. Reset
+        // `runningSinceMs`, so that the simulation's checks do not count such a declaration as a mistake.
         host.runningSinceMs = world.nowMs;
       });
       break;

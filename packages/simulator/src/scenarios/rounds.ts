@@ -20,7 +20,7 @@ export interface RoundsOptions {
   /** Chooses the sender: the same node in all rounds, a random node in each round, or all nodes in every round. */
   readonly senders: "single" | "random" | "all";
   readonly latencyMaxMs: number;
-  /** Breaks gossip on purpose, to test that the checks notice it. */
+  /** Settings that break gossip on purpose, to test that the simulation's checks notice the damage. */
   readonly spoil?: Partial<GossipConfig>;
 }
 

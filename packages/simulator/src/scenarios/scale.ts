@@ -16,8 +16,8 @@ const BROADCASTS = 5;
 const BROADCAST_LIMIT_MS = 5_000;
 const LOOK_MS = 1_000;
 /**
- * Test broadcasts are sent `TRIED_AFTER_MS` after the mass failure. The directories must recover within
- * `HEAL_LIMIT_MS`.
+ * The scenario kills many nodes at once, and sends test broadcasts `TRIED_AFTER_MS` later. The surviving nodes'
+ * directories must be correct again within `HEAL_LIMIT_MS`.
  */
 const TRIED_AFTER_MS = 30_000;
 const HEAL_LIMIT_MS = 180_000;
@@ -74,12 +74,12 @@ export function runScale(options: ScaleOptions) {
     lastDeliveryMs: before.lastMs,
     killed: victims.length,
     /**
-     * The time from the failure until the graph of gossip neighbours was connected again and stayed connected.
-     * Undefined if that exceeded the time limit.
+     * The time from the killing of the nodes until the graph of gossip neighbours was connected again and stayed
+     * connected. Undefined if the graph was not connected within the scenario's time limit.
      */
     connectedAfterMs,
     deliveredAfter30s: after.delivered,
-    /** The time from the failure until every directory listed exactly the survivors. */
+    /** The time from the killing of the nodes until every directory listed exactly the surviving members. */
     wholeAfterMs,
     falseDeaths: watch.falseDeaths.length,
     virtualMs: world.nowMs,

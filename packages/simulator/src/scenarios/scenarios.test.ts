@@ -1,6 +1,7 @@
 /**
- * Runs each scenario at a small size. Each test's title includes its seed, and `npm run sim -- replay SEED` prints a
- * run of the swarm scenario in full. `npm run sim -- gates` checks the limits of iroh-gossip's own tests with 20 seeds.
+ * Runs each scenario at a small size. Each test's title includes its random seed. For the scenario in swarm.ts, `npm
+ * run sim -- replay SEED` prints the whole run. `npm run sim -- gates` checks, with 20 seeds, that gossip meets the
+ * thresholds that iroh-gossip sets in its own tests.
  */
 import { expect, test } from "vitest";
 import { components, overlayOf } from "../measure/overlay.js";

@@ -6,8 +6,8 @@ import type { SimNode } from "../node/sim-node.js";
 import { runSwarm } from "./swarm.js";
 
 /**
- * This seed yields ten nodes. The runs inject only broadcasts and no faults, so any violation comes from the planted
- * bug.
+ * With this random seed, the simulated swarm has ten nodes. The runs inject only broadcasts and no faults, so any
+ * violation comes from the bug that a test has planted with `spoil`.
  */
 const SEED = 27;
 const run = (spoil?: (cluster: Cluster) => void) =>

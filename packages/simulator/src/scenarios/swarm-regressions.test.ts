@@ -1,7 +1,7 @@
 /**
- * Reruns the seeds with which the swarm scenario once failed. Each seed is listed with the bug that it found. After a
- * change of the protocol, a seed yields a different run, but still injects the same kinds of faults.
- * `swarm-regressions.full.test.ts` has the seeds with more nodes.
+ * Reruns the swarm simulation with the random seeds that once made it fail. Each seed is listed with the bug that it
+ * found. After a change of the protocol, a seed no longer reproduces exactly the same run, but it still injects the
+ * same kinds of faults. `swarm-regressions.full.test.ts` has the seeds whose runs have more nodes.
  */
 import { expect, test } from "vitest";
 import { runSwarm } from "./swarm.js";

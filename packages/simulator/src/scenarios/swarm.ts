@@ -1,20 +1,22 @@
 /**
- * Tests gossip and membership under random faults. Each seed determines a mesh size, a network, and which kinds of
- * faults are enabled (Groce et al., "Swarm Testing", ISSTA 2012). In the first phase, faults are injected and
+ * Tests gossip and membership under random faults. Each random seed determines a mesh size, a network, and which kinds
+ * of faults are enabled (Groce et al., "Swarm Testing", ISSTA 2012). In the first phase, faults are injected and
  * invariants are checked. In the second phase, all faults end, and the survivors must form one mesh again within
  * `HEAL_MS`. TigerBeetle's simulator calls these the safety phase and the liveness phase.
  *
  * These invariants are checked every 5 s of virtual time:
- * 1. A node's active and passive views are disjoint, stay within their capacities, and never contain the node itself.
- * 2. Each of a node's eager and lazy peers (Plumtree) is one of its neighbours.
+ * 1. A node's active view (its neighbours) and passive view (its spare peers) are disjoint, stay within their
+ * capacities, and never contain the node itself.
+ * 2. Every peer to which a node forwards or announces broadcasts (Plumtree's eager and lazy peers) is one of its
+ * neighbours.
  * 3. While a node's process runs, the record versions in its directory never decrease.
  * 4. A directory holds only members that exist, and a node's own record comes from its current process.
  * 5. No collection exceeds its size limit.
  *
- * A running and reachable node must never be declared dead or expire (measure/membership-watch.ts). This check is
- * suspended during a partition of the mesh, and for 20 s afterwards. Nodes on one side then rightly declare nodes on
- * the other side dead, and these obituaries may reach the other side. The state machines also check their own
- * invariants, and throw if one is violated.
+ * A running and reachable node must never be declared dead or expire (see measure/membership-watch.ts). This check is
+ * suspended during a partition of the mesh, because each side then rightly declares the other side's nodes dead. It
+ * stays suspended for 20 s afterwards, because those obituaries may still spread. The state machines for gossip and
+ * membership also check their own invariants, and throw if one is violated.
  *
  * The mesh has recovered when all of the following hold:
  * - The graph of gossip neighbours is connected.
@@ -63,7 +65,7 @@ class Swarm {
   readonly #cluster: Cluster;
   readonly #watch: MembershipWatch;
   readonly #kinds: readonly FaultKind[];
-  /** The number of members. The hosts from this index on are observers. */
+  /** The number of members. The first `#nodes` hosts run members, and the remaining hosts run observers. */
   readonly #nodes: number;
   readonly #hosts: number;
   readonly #spoil: (cluster: Cluster) => void;
@@ -73,8 +75,8 @@ class Swarm {
   #oneSidedSinceMs = new Map<string, number>();
   readonly #oldOneSided = new Set<string>();
   /**
-   * The newest version of each member's record that each process has seen. It is used to check that versions never go
-   * backwards (invariant 3).
+   * For each process and each member, the newest version of the member's record that the process has seen. It is used
+   * to check that versions never go backwards (invariant 3).
    */
   readonly #seen = new Map<string, { generation: number; sequence: number }>();
   /**
@@ -174,8 +176,8 @@ class Swarm {
     const isSpare = cluster.observes(one) || cluster.members().length > Math.max(2, this.#nodes / 2);
     const durationMs = random.between(100, 20_000);
     this.#faults++;
-    // A fault that delays a network path must end by the time the scenario stops injecting faults. Removing the delay
-    // at that time would not be enough, because frames in transit are already scheduled for their late arrival.
+    // Shorten a fault that holds frames back, so that it ends with the scenario's phase of faults (`#faultyUntilMs`).
+    // This must be done in advance, because the arrival time of a frame in transit cannot be changed later.
     const clogMs = Math.min(durationMs, Math.max(0, this.#faultyUntilMs - world.nowMs));
     injectFault(kind, { cluster, random, one, other, isSpare, durationMs, clogMs });
     if (kind === "partition" || kind === "one-way-partition")

@@ -39,7 +39,10 @@ export class EventLedger {
   readonly #expired = new Set<string>();
   /** For each event, the last time at which a disk fault destroyed a copy of it. */
   readonly #harmedAtMs = new Map<string, number>();
-  /** Events of which a copy is corrupted. A log does not notice the corruption until it reads that part of the file. */
+  /**
+   * The events that are corrupted on at least one disk. A node does not notice the corruption until it reads that part
+   * of its log file.
+   */
   readonly #damaged = new Set<string>();
   /** The deletions of events from a machine's disk that are still running, or that a crash has interrupted. */
   readonly #deletions = new Set<Deletion>();
@@ -52,7 +55,10 @@ export class EventLedger {
     return this.#confirmed.size;
   }
 
-  /** Returns the values of all events on the disks of these machines. */
+  /**
+   * Returns all events on the disks of these machines. Each event is represented by the unique string at the start of
+   * its body.
+   */
   async stored(machines: readonly TopicMachine[] = this.#world.machines): Promise<Set<string>> {
     const all = new Set<string>();
     for (const { disks, options } of machines)
@@ -136,9 +142,9 @@ export class EventLedger {
       if (own.has(value)) continue;
       if (!deletion.isKept) this.#expired.add(value);
       if (all.has(value) || this.#excused.has(value)) continue;
-      // The last copy of the event is gone. That fails the run, except in two cases:
+      // `machine` has deleted the last copy of the event. That fails the simulation, except in two cases:
       // - A keeper has deleted its copy because of its retention limit, or is doing so now.
-      // - A disk fault has destroyed another copy, and the deleting machine could not know that yet.
+      // - A disk fault has destroyed another copy, and `machine` could not know that yet.
       const isExpiring = [...this.#deletions].some((other) => !other.isKept && other.before.has(value));
       const harmedMsAgo = this.#world.clock.nowMs() - (this.#harmedAtMs.get(value) ?? Number.NEGATIVE_INFINITY);
       if (isExpiring || this.#expired.has(value) || this.#damaged.has(value) || harmedMsAgo < ANSWER_MS)

@@ -168,7 +168,10 @@ async function cutFile({ world, ledger, processes }: Simulation, machine: TopicM
   processes.restart(machine, random.int(20_000));
 }
 
-/** Flips a random bit on a disk. The log notices the damage only when it reads that part of the file. */
+/**
+ * Flips a random bit in one of the machine's files. The node notices the damage only when it reads that part of the
+ * file.
+ */
 async function damage({ world: { random }, ledger }: Simulation, machine: TopicMachine): Promise<void> {
   const disk = random.pick([...machine.disks.values()]);
   const names = (await disk.copy().list()).filter((name) => disk.bytesOf(name).length > 0).sort();

@@ -38,7 +38,8 @@ async function checkWholeRead(world: TopicWorld, machine: TopicMachine, topic: s
   const values = new Set<string>();
   for await (const events of readWhole(machine.running!.get(topic)!)) for (const { value } of events) values.add(value);
   for (const keeper of world.keepers) {
-    // A node of a linked mesh knows only the keepers that it has found.
+    // Skip keepers that the reading machine does not know. A machine in a linked mesh has to search for keepers, and
+    // may not have found them all.
     if (keeper !== machine && !machine.view.has(keeper.options.address)) continue;
     const log = keeper.running?.get(topic)?.log;
     for await (const batches of log?.read(new Position()) ?? []) {
@@ -53,8 +54,8 @@ async function checkWholeRead(world: TopicWorld, machine: TopicMachine, topic: s
 }
 
 /**
- * Makes each keeper read the topic and then refuse to store new events. The keepers are then restarted and accept
- * events again. They must promptly get the event that they had refused.
+ * Makes each keeper read the topic and then refuse to store new events. A writer then appends one event. Later, the
+ * keepers are restarted and accept events again, and they must promptly get that event.
  */
 async function checkRefusalByAll({ world, processes }: Simulation, topic: string): Promise<void> {
   const { keepers } = world;

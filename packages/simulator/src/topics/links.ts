@@ -1,6 +1,6 @@
 /**
  * Simulates the network between the machines. Each pair of machines has a connection with a latency, and faults can cut
- * it. `networkOf` provides the `Network` that a process's replicators use.
+ * the connection. `networkOf` returns the interface through which a simulated node pushes and pulls events.
  */
 
 import { forever, type Life } from "@meshwork/log/testing";
@@ -56,8 +56,8 @@ export class Links {
   }
 
   /**
-   * Called when a machine has restarted. Resets the streams of ended processes, because the new process does not know
-   * them.
+   * Called when a machine has restarted. Resets the streams to processes that have ended, because a restarted process
+   * does not know the streams of its predecessor.
    */
   hasRestarted(): void {
     this.#failStreamsOf((end) => !end.life.isAlive, RESET_MS);

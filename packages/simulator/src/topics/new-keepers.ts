@@ -12,14 +12,20 @@ const HISTORY = 12;
 const PADDING = "x".repeat(250);
 /** The retention limit. A keeper with this limit that gets `2 * HISTORY` events deletes the first half of them. */
 const MAX_BYTES = 8_000;
-/** The pause before each chunk of a slow pull. It makes the whole pull outlast every timeout of a writer. */
+/**
+ * In the scenario with a slow keeper, that keeper pauses this long before each chunk of events that it pulls. The whole
+ * pull then takes longer than any of the writer's timeouts.
+ */
 const SLOW_PULL_MS = 12_000;
 
 class Story {
   readonly simulation: Simulation;
   readonly old: TopicMachine;
   readonly writer: TopicMachine;
-  /** Holds the values of the writer's events in the order in which it wrote them. */
+  /**
+   * Each event's body begins with a unique string. This list holds these strings in the order in which the writer
+   * appended the events.
+   */
   readonly values: string[] = [];
 
   constructor(simulation: Simulation, maxBytes: number | undefined) {

@@ -64,10 +64,10 @@ export class Programs {
   /**
    * Fails the run because an event was read twice, unless the design allows the duplicate.
    *
-   * A position records only the last three incarnations of a writer. If no reachable keeper knows any of these
-   * incarnations, the serving keeper cannot tell which events were read. It then sends some events again, which is
-   * allowed. This happens if the serving keeper has lost its disk and cannot catch up. The other keepers may be
-   * unreachable, or its new disk may be full.
+   * A reader's position records only the last three incarnations of a writer. If no reachable keeper knows any of these
+   * incarnations, the keeper that serves the reader cannot tell which events were read. It then sends some events
+   * again, which is allowed. A keeper gets into this situation if it has lost its disk and cannot pull the events
+   * again, because the other keepers are unreachable or its new disk is full.
    */
   #readTwice(machine: TopicMachine, topic: string, writer: string, value: string): void {
     const { keepers, clock, healedAtMs } = this.#world;

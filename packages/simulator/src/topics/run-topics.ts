@@ -113,8 +113,8 @@ async function heal({ world, links, processes }: Simulation): Promise<void> {
 }
 
 /**
- * Makes the nodes notice damaged and lost events, because they replicate such events again only after noticing the
- * loss.
+ * Makes the nodes notice which events are damaged or lost. Nodes copy such events again only after they have noticed
+ * the loss.
  */
 async function findLosses(simulation: Simulation): Promise<void> {
   const { world, programs } = simulation;

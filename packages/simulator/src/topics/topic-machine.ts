@@ -1,4 +1,7 @@
-/** A machine of the simulation: disks, and a process with a log and a replicator for each topic. */
+/**
+ * A machine of the simulation. It has disks and a process. For each topic, the process has a log and a replicator,
+ * which exchanges the topic's events with other nodes.
+ */
 
 import {
   type Batch,
@@ -89,7 +92,7 @@ export interface Surroundings {
 export class TopicMachine {
   readonly options: MachineOptions;
   readonly disks: Map<string, SimulatedDisk>;
-  /** An old copy of the disks. */
+  /** An earlier copy of this machine's disks, which the fault `restore` puts back. */
   backup: Disks | undefined;
   readonly saved = new Map<string, Saved>();
   /** Writers whose pass this machine has stored. */
@@ -230,8 +233,8 @@ export class TopicMachine {
   }
 
   /**
-   * Whether the keepers can tell which of a writer's events this reader's saved position contains. To do so, they must
-   * know the incarnations to which the position refers.
+   * Whether the keepers can interpret the mark for `writer` in this machine's saved position. To do so, they must know
+   * the incarnations to which the mark refers.
    */
   isClear(topic: string, writer: string, keepers: readonly TopicMachine[]): boolean {
     const incarnations = new Incarnations();

@@ -1,6 +1,6 @@
 /**
- * Tests the replication of topics between simulated machines while disks, connections and processes fail. `npm run sim
- * -- topics` runs 10,000 random schedules.
+ * Tests the replication of topics between simulated machines while disks, connections and processes fail. For a longer
+ * test, `npm run sim -- topics` runs 10,000 simulations, each with a random schedule of faults.
  */
 import { INVARIANTS } from "@meshwork/replicator";
 import { expect, test } from "vitest";
@@ -8,7 +8,8 @@ import { runTopics } from "./run-topics.js";
 
 const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 200 : 40;
 /**
- * The number of schedules per test. It is small, so that each test stays far below its time limit on a busy machine.
+ * The number of simulations per test, each with its own random schedule of faults. The number is small, so that each
+ * test stays far below its time limit on a busy machine.
  */
 const GROUP = 5;
 
@@ -24,9 +25,9 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
 );
 
 /**
- * This list has one random seed for each invariant of `topic-core.ts` and docs/topic-logs.md. The simulation with that
- * seed fails if the nodes violate the invariant. A change of the code can alter what happens in a simulation, so the
- * test also tries seed + 1, seed + 2, and so on.
+ * The test below turns off each invariant of `topic-core.ts` and docs/topic-logs.md in turn, and expects a simulation
+ * to fail. For each invariant, this list has a random seed that produces such a failure. A change of the code can alter
+ * what happens in a simulation, so the test also tries seed + 1, seed + 2, and so on.
  */
 const NEEDED_BY = [8, 2, 1, 3, 1, 5, 4, 1, 1, 1, 105, 2, 112, 4, 1, 15, 5];
 const MOST_SEEDS = 50;

@@ -25,8 +25,8 @@ export class Trace {
 }
 
 /**
- * Returns a machine's name, which is the first byte of its id. If the machine is a clone, the name ends with the
- * clone's suffix.
+ * Returns a machine's name, which is the first two hex digits of its id. A cloned machine has the same id as its
+ * original, so its name ends with a suffix that tells the two apart.
  */
 export const nameOf = ({ options: { address } }: TopicMachine): string => address.slice(0, 2) + address.slice(64);
 

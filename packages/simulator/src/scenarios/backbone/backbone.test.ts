@@ -19,7 +19,9 @@ test("seed 3: callers of 20 meshes find all live members, and no removed node ge
   expect(runBackbone(SMALL)).toEqual(first);
 });
 
-/** Makes nodes ignore all charters but the first, for each mesh that `isMeant` selects. */
+/**
+ * Plants a bug: for each mesh that `isMeant` selects, nodes keep that mesh's first charter and ignore all later ones.
+ */
 const ignoresNews =
   (isMeant: (mesh: string) => boolean) =>
   ({ links }: GuestGate) => {

@@ -113,7 +113,7 @@ class Scenario {
       longestWaitMs: this.#longestWaitMs,
       /** The application bytes that an average speaker sends and receives per second while no calls are made. */
       bytesPerSpeakerSecond,
-      /** The time from the death of a speaker until the last directory had removed it. */
+      /** The time from the death of a speaker until every directory had removed that speaker. */
       speakerGoneAfterMs: this.#speakerGoneAfterMs,
       /**
        * The time from the end of the partition until all directories of the backbone were complete. Undefined if that
@@ -123,8 +123,8 @@ class Scenario {
       /** How often a speaker was declared dead although it was reachable. */
       falseDeaths: this.#falseDeaths(),
       /**
-       * `refused` counts the dials by revoked nodes that were refused. `admittedBefore` counts those that succeeded
-       * because the new charter had not arrived yet.
+       * `refused` counts how often a revoked node tried to connect and was refused. `admittedBefore` counts the
+       * attempts that succeeded because the dialled node had not yet received the charter with the revocation.
        */
       refused: this.#judge.refused,
       admittedBefore: this.#judge.admittedBefore,
@@ -188,8 +188,8 @@ class Scenario {
   }
 
   /**
-   * Calls every mesh from another mesh on the same side of the split. The caller must find all live members of the
-   * called mesh.
+   * Calls every mesh from another mesh. While the backbone is partitioned, both meshes are on the same side of the
+   * partition. The caller must find all live members of the called mesh.
    */
   #everyMeshCalls(): void {
     for (const side of [false, true]) {
@@ -209,7 +209,10 @@ class Scenario {
     if (missing.length > 0) this.#judge.report(1, `${meshName(from)}/${host} did not find ${target.name}/${missing}`);
   }
 
-  /** Kills a speaker in some meshes, and an ordinary node in some other meshes. Calls continue immediately. */
+  /**
+   * Kills a speaker in some meshes, and an ordinary node in some other meshes. The meshes then call each other at once,
+   * before the deaths have been detected.
+   */
   #churn(): void {
     const { speakers, churned } = { speakers: this.#speakers, churned: this.#count(SHARE.churn) };
     const meshes = this.#random.sample(this.#meshes(), 2 * churned);
@@ -319,8 +322,8 @@ class Scenario {
   }
 
   /**
-   * Delivers the charters again, so that they also reach the meshes that the partition had cut off. Then checks that no
-   * revoked node is admitted anywhere.
+   * Delivers the charters that contain revocations again, so that they also reach the meshes that the network partition
+   * had cut off. Then checks that no revoked node is admitted anywhere.
    */
   #endRemovals(): void {
     for (const { mesh } of this.#intruders) if (!this.#removedMeshes.has(mesh)) this.#bringCharter(mesh);

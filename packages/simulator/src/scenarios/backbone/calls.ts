@@ -8,7 +8,10 @@ import { type HomeMesh, SPEAKERS } from "./home-mesh.js";
 import type { BackboneJudge } from "./judge.js";
 import { type Speakers, speakersOf } from "./speakers.js";
 
-/** After this time without an answer, a caller asks the next node. */
+/**
+ * A simulated caller tries several nodes in turn to reach another mesh. It waits this long for each node that does not
+ * answer.
+ */
 const NEXT_AFTER_MS = 1_500;
 
 export interface CallsOptions {
@@ -22,9 +25,9 @@ export interface CallsOptions {
 }
 
 export interface Found {
-  /** Members that the caller reached. */
+  /** The members of the called mesh that the calling node reached. */
   readonly members: ReadonlySet<number>;
-  /** How long the caller waited for unresponsive nodes before it reached the first member. */
+  /** How long the calling node waited for unresponsive nodes before it reached the first member of the called mesh. */
   readonly waitedMs: number;
 }
 

@@ -1,8 +1,8 @@
 /**
- * Holds a node's documents about other meshes, and decides whether the node admits a guest from one of those meshes.
- * All decisions are delegated to `MeshLinks`, as in real nodes.
+ * A gate holds a simulated node's signed documents about other meshes, such as their charters. It decides whether the
+ * node admits a guest from one of those meshes. For that it uses the class `MeshLinks`, as real nodes do.
  *
- * Each host of the scenario owns one gate. The gate survives restarts, because real nodes keep these documents on disk.
+ * Each simulated host owns one gate. The gate survives restarts, because real nodes keep these documents on disk.
  * `MeshLinks` limits the number of stored documents.
  */
 import { CHARTER_LEAD, LINKS_LEAD, MeshLinks, type MeshLinksOptions, VOUCHER_LEAD } from "@meshwork/protocol";

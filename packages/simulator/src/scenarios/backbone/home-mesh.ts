@@ -1,8 +1,8 @@
 /**
- * A closed mesh that takes part in the backbone. Its nodes run the real gossip, membership and admission code. The
- * first two nodes are speakers, so their processes also run a node in the backbone.
+ * Simulates a closed mesh that is linked to a backbone. Its nodes run the real gossip, membership and admission code.
+ * The processes of the first two nodes also run the mesh's speakers in the backbone.
  *
- * The scenario owns all `HomeMesh` instances.
+ * The backbone scenario owns all `HomeMesh` instances.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { Cluster } from "../../node/cluster.js";
@@ -31,7 +31,8 @@ export class HomeMesh {
   readonly cluster: Cluster;
   readonly authority: SimAuthority;
   /**
-   * Each node has a gate, which decides whether the node admits a guest. The array's index is the node's host index.
+   * Each node has a gate, which decides whether the node admits a guest. The array is indexed by the number of the
+   * simulated host on which the node runs.
    */
   readonly gates: readonly GuestGate[];
   readonly #stored: StoredMembership[] = [];

@@ -1,8 +1,8 @@
 /**
  * Checks the outcome of each call and dial in the backbone scenario. The expected outcome follows from the revocations
- * so far, and from the charters that have reached each node.
+ * so far, and from the charters that have reached each node. These conditions must hold:
  *
- * 1. A caller finds every live member that a reachable mesh offers to it.
+ * 1. If another mesh is reachable, a caller finds all of that mesh's live members that it is allowed to call.
  * 2. No node admits a guest after receiving the charter that revokes that guest or the guest's mesh.
  * 3. Once a revoking charter has reached one node of a mesh, it reaches that mesh's other nodes within 5 s.
  * 4. A guest that has not been revoked is never refused.
@@ -35,8 +35,8 @@ export class BackboneJudge {
   admittedBefore = 0;
   readonly #now: () => number;
   /**
-   * The serial and the arrival time of the newest charter that each node has received. The outer key consists of the
-   * node's mesh and the charter's mesh, and the inner key is the node's host index.
+   * The version number and the arrival time of the newest charter that each node has received. The outer key is `<mesh
+   * of the node> <mesh of the charter>`. The inner key is the index of the node's simulated machine.
    */
   readonly #arrivals = new Map<string, Map<number, Arrival>>();
   /**
@@ -53,7 +53,10 @@ export class BackboneJudge {
     this.#now = now;
   }
 
-  /** Records the removal of a node or of a whole mesh. `host` is given only for a node. */
+  /**
+   * Records that version `serial` of the charter of `mesh` has revoked `id`, which identifies a node or a whole mesh.
+   * For a node, `host` is the index of its simulated machine.
+   */
   removed(mesh: string, id: string, serial: number, host?: number): void {
     this.#removals.set(`${mesh} ${id}`, serial);
     if (host !== undefined) this.#removedHosts.add(`${mesh}/${host}`);
@@ -75,8 +78,9 @@ export class BackboneJudge {
 
   /**
    * Checks whether the node at `place` was right to admit or refuse a guest. A guest can be revoked in two ways: its
-   * own mesh revokes its node id, or the backbone revokes the key of its mesh. `removals` has one entry for each way,
-   * with the revoking mesh and that id or key.
+   * own mesh revokes its node id, or the backbone revokes the key of its mesh. `removals` lists these possible
+   * revocations, whether or not they have happened. In each entry, `mesh` is the revoking mesh, and `id` is the node id
+   * or key.
    */
   dialled(place: Place, guest: string, removals: readonly { mesh: string; id: string }[], isAdmitted: boolean): void {
     const removedBy = removals.filter(({ mesh, id }) => this.#removals.has(`${mesh} ${id}`));

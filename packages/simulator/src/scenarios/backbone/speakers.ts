@@ -59,8 +59,8 @@ export class Speakers {
 
   /**
    * Simulates a guest that asks the backbone node `speaker` which nodes represent `mesh`. Returns the speakers of
-   * `mesh` that are in that node's directory. Each is given as the index of its simulated host in its own mesh. Returns
-   * undefined if the guest is refused.
+   * `mesh` that the asked node has in its directory. Each of them also runs a node in `mesh`, and the result holds the
+   * host indexes of those nodes. Returns undefined if the guest is refused.
    */
   ask(speaker: number, guest: GuestHello, mesh: number): number[] | undefined {
     const { gate, membership } = this.cluster.nodes[speaker]!;
