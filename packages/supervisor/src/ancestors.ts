@@ -22,7 +22,10 @@ const MAX_DEPTH = 64;
  */
 const POLL_MS = process.platform === "linux" ? 500 : 1_500;
 
-/** Returns a function that ends the watch. */
+/**
+ * Calls `onGone` when one of the ancestor processes that `selectAncestors` has chosen exits. Returns a function that
+ * stops the watching.
+ */
 export function watchAncestors(onGone: (ancestor: ProcessInfo) => void, pollMs = POLL_MS): () => void {
   const ancestors = selectAncestors(readChain(process.pid));
   const timer = setInterval(() => {
@@ -49,8 +52,9 @@ function readChain(pid: number): ProcessInfo[] {
 }
 
 /**
- * Selects the ancestors whose exit should stop the launcher, by the rules in this file's header. `chain` starts with
- * the parent.
+ * Selects the ancestor processes whose exit should stop the launcher. `chain` lists all ancestors, starting with the
+ * launcher's parent. The selection ends before pid 1, or before the first shell that was not started by a script runner
+ * such as npm.
  */
 export function selectAncestors(chain: readonly ProcessInfo[]): ProcessInfo[] {
   const selected: ProcessInfo[] = [];

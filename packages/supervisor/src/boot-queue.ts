@@ -44,7 +44,10 @@ export class BootQueue {
     return this.#running.size;
   }
 
-  /** Defers choosing the next node, so that nodes that are requested together are all in the queue first. */
+  /**
+   * Chooses the next node to start, but only in the next turn of the event loop. If several starts are requested
+   * together, all of them are thus queued before the choice is made.
+   */
   #plan(): void {
     if (this.#pumpPlanned) return;
     this.#pumpPlanned = true;

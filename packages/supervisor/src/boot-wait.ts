@@ -1,6 +1,6 @@
 /**
- * Waits until a node is ready. Fails if the node reports an error, exits or exceeds the time limit. A `NodeProcess` or
- * `InlineNode` creates one instance for its boot.
+ * Waits until a starting node is ready. Fails if the node reports an error, exits or takes longer than `timeoutMs`. The
+ * launcher creates one instance for each start of a node.
  */
 import type { ChildMessage } from "./child-protocol.js";
 import { SupervisorError } from "./errors.js";
@@ -20,8 +20,8 @@ export class BootWait {
       this.#resolve = resolve;
       this.#reject = reject;
     });
-    // The owner may await `ready` only later. Without this handler, a boot that fails before then would crash the
-    // launcher with an unhandled rejection.
+    // The creator of this object may not await `ready` at once. Without this `catch`, a node that fails to start in the
+    // meantime would crash the launcher with an unhandled rejection.
     this.ready.catch(() => {});
     this.#spec = options.spec;
     this.#onStep = options.onStep;

@@ -85,7 +85,10 @@ function parseReady(raw: Record<string, unknown>): ReadyInfo | undefined {
   return { id, name, mesh, type, addresses, seed, bootMs, bootTraceId, pid: pid as number };
 }
 
-/** Returns `{}` or `{ slot }`, or undefined if the slot is invalid. */
+/**
+ * Reads a message's optional field `slot`, which says which node of the child process the message concerns. Returns `{
+ * slot }` if the field is valid, `{}` if it is absent, and undefined if it is invalid.
+ */
 function slotOf(raw: Record<string, unknown>): { slot?: string } | undefined {
   if (raw.slot === undefined) return {};
   return isSlot(raw.slot) ? { slot: raw.slot } : undefined;

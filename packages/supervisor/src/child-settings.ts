@@ -8,7 +8,7 @@ import type { NodeSpec, SupervisorOptions } from "./types.js";
 import type { Watchdog } from "./watchdog.js";
 
 const OWN_SEEDS = 3;
-/** The number of seeds that a node gets for each other mesh. */
+/** The number of seeds that a node gets for each other mesh that it observes or calls. */
 const OTHER_SEEDS = 2;
 
 /**

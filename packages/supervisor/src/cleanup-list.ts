@@ -21,7 +21,7 @@ export type CleanupLine =
   | { readonly op: "goodbye" };
 
 export class CleanupList {
-  /** The entries, keyed by pid or path. */
+  /** The processes, directories and files to clean up, keyed by pid or path. */
   readonly #entries = new Map<number | string, CleanupLine>();
 
   apply(line: CleanupLine): void {

@@ -1,10 +1,11 @@
 /**
  * Implements RPC between the console process and the supervisor. The RPC messages have `kind: "rpc-…"`, and share the
- * IPC channel through which the supervisor controls its child process. Each end can make calls, answer calls, and send
- * events. If the channel breaks, all pending calls fail at once. A new `Link` is created for a restarted console.
+ * IPC channel through which the supervisor controls the console process. Each end can make calls, answer calls, and
+ * send one-way notifications. If the channel breaks, all pending calls fail at once. A restarted console gets a new
+ * channel.
  *
- * Each end limits its pending outgoing calls, its running incoming calls, and its unsent events. Above these limits,
- * calls are rejected and events are dropped.
+ * Each end limits its pending outgoing calls, its running incoming calls, and its unsent notifications. Above these
+ * limits, calls are rejected and notifications are dropped.
  */
 import { failureOf, RemoteError, SupervisorError } from "./errors.js";
 import type { ManagedNode, NodeSpec, ReadyNode, SpawnManyResult, StopOutcome } from "./types.js";
@@ -14,15 +15,18 @@ const MAX_WAITING_CALLS = 256;
 const MAX_ANSWERING_CALLS = 256;
 const MAX_QUEUED_EVENTS = 1_024;
 /**
- * This timeout exceeds the 15 s that a node may take to start. If a start hangs, the caller therefore gets the start's
- * own error instead of this timeout.
+ * The timeout of a call between the console and the supervisor. It exceeds the 15 s that a node may take to start. If a
+ * call starts a node and the node hangs, the caller therefore gets the error about that node instead of this timeout.
  */
 const CALL_TIMEOUT_MS = 20_000;
 
 /** Parameters and results by operation. Both must be JSON values. */
 export type OperationTable = Record<string, { params: unknown; result: unknown }>;
 
-/** The operations that the supervisor always answers (`supervisorHandlers`). A launcher can add others, such as `demo-start`. */
+/**
+ * The operations that the supervisor always answers (`supervisorHandlers`). The program that runs the supervisor can
+ * add more operations, such as `demo-start`.
+ */
 export type SupervisorOperations = {
   list: { params: undefined; result: readonly ManagedNode[] };
   spawn: { params: NodeSpec & { readonly count: number }; result: SpawnManyResult };
@@ -50,7 +54,7 @@ export interface Link<RemoteOps extends OperationTable> {
     params: RemoteOps[Op]["params"],
     options?: { readonly timeoutMs?: number },
   ): Promise<RemoteOps[Op]["result"]>;
-  /** Sends an event to the other process, and expects no answer. The event arrives at most once. */
+  /** Sends a notification to the other process, and expects no answer. The notification arrives at most once. */
   announce(event: string, data: unknown): void;
   onAnnounce(listener: (event: string, data: unknown) => void): () => void;
   close(): void;
@@ -87,8 +91,9 @@ interface WaitingCall {
 }
 
 /**
- * Creates one end of the RPC channel between the console and the supervisor. The launcher calls this function directly.
- * If the other process ends, calls fail with `goneCode`.
+ * Creates one end of the RPC channel between the console and the supervisor. The supervisor calls this function
+ * directly, and the console calls it through `connectSupervisor`. If the other process ends, RPC calls fail with
+ * `goneCode`.
  */
 export function createLink(
   port: LinkPort,

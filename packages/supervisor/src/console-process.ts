@@ -14,12 +14,15 @@ import type { ReadyInfo, SupervisorEvent } from "./types.js";
 export interface ConsoleOptions {
   /** JavaScript file of the console. */
   readonly entry: string;
-  /** The console's own mesh. The console observes all other meshes of the supervisor. */
+  /** The mesh of which the console is a member. The console observes all other meshes that the supervisor runs. */
   readonly mesh: string;
-  /** 0 selects a free port, which is kept after a restart. */
+  /** The console's HTTP port. 0 selects a free port, which the console uses again when it restarts. */
   readonly port: number;
   readonly token: string;
-  /** Additional environment variables. They come from the launcher, never from a request. */
+  /**
+   * Additional environment variables for the console's process. Only the launcher's own code sets them. They never come
+   * from an API request.
+   */
   readonly env?: Readonly<Record<string, string>>;
   /**
    * Handlers for additional operations that the console can call on the supervisor, besides the built-in operations.
@@ -34,8 +37,8 @@ export interface ConsoleOptions {
 }
 
 /**
- * The delays before successive attempts to restart the console. The last delay is used for all further attempts. All
- * delays are well below the 5 s within which the console has to be back.
+ * The delays before successive attempts to restart the console. The last delay is used for all further attempts. The
+ * delays are short, because a console that has died should be running again within 5 s.
  */
 const BACKOFF_MS = [50, 500, 1_000, 2_000] as const;
 const HEALTHY_AFTER_MS = 30_000;
@@ -98,7 +101,7 @@ export class ConsoleProcess {
     }
   }
 
-  /** Rejects with MESH_E_CONSOLE_GONE while the console is down. */
+  /** Calls an operation in the console's process. Rejects with MESH_E_CONSOLE_GONE while the console is down. */
   call: Link<OperationTable>["call"] = (operation, params, options) =>
     this.#link === undefined
       ? Promise.reject(new SupervisorError("MESH_E_CONSOLE_GONE", operation))

@@ -1,7 +1,7 @@
 /**
- * The supervisor's errors, in the same form as the table in `@meshwork/protocol`. They have their own table because
- * this package does not depend on `@meshwork/protocol`. `what` says what happened and `hint` what to do. A thrown error
- * adds the details. docs/errors.md lists them all.
+ * Lists the supervisor's error codes, in the same form as the error codes in `@meshwork/protocol`. This list is
+ * separate because this package does not depend on `@meshwork/protocol`. `what` says what happened, and `hint` says
+ * what to do. The code that throws an error adds the details of the case. docs/errors.md lists all error codes.
  */
 export const SUPERVISOR_ERRORS = {
   MESH_E_POOL_FULL: {

@@ -1,8 +1,8 @@
 /**
- * Runs all nodes in one process (`mesh up --inline`). The process starts with the first node. If the process has ended,
- * the next node starts a new process. Calls to kill or freeze a single node are rejected, because the nodes share the
- * process. The supervisor owns this class. The class forgets a node when the node stops or fails, or when the process
- * ends.
+ * Runs all nodes in one child process (`mesh up --inline`). The process is started when the first node is added. If the
+ * process has ended, adding another node starts a new process. Calls to kill or freeze a single node are rejected,
+ * because the nodes share the process. The supervisor owns this object. The object forgets a node when the node stops
+ * or fails, or when the process ends.
  */
 import { BootWait } from "./boot-wait.js";
 import { parseChildMessage } from "./child-protocol.js";

@@ -11,7 +11,8 @@ import type { ExitInfo } from "./types.js";
 import type { Watchdog } from "./watchdog.js";
 
 /**
- * After this fraction of the grace period, the child is also sent SIGTERM, in case it has not read the stop message.
+ * A child is asked to stop by an IPC message, and gets a grace period in which to exit. After this fraction of that
+ * period, the child is also sent SIGTERM, in case it has not read the message.
  */
 const TERM_AT_SHARE = 0.6;
 /**
@@ -89,7 +90,10 @@ export class ManagedChild {
     if (this.pid !== undefined) this.process.kill(signal);
   }
 
-  /** Sends the stop message, then SIGTERM, then SIGKILL. Thaws a frozen child first. Further calls return the same promise. */
+  /**
+   * Asks the child to stop with an IPC message. If the child does not exit, it gets SIGTERM, and after `graceMs`
+   * SIGKILL. A frozen child is resumed first. Further calls return the same promise.
+   */
   stop(reason: string, graceMs: number): Promise<"graceful" | "forced"> {
     this.#stopping ??= this.#stopByDegrees(reason, graceMs);
     return this.#stopping;

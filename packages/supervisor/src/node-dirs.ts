@@ -1,12 +1,13 @@
 /**
- * Manages the data directories of the nodes, `<dataDir>/nodes/<name>.<number>` with mode 0700. A marker file identifies
- * the launcher that uses the directory, by pid and start time.
+ * Manages the data directories of the nodes, `<dataDir>/nodes/<name>.<number>` with mode 0700. In each directory, a
+ * marker file names the supervisor that uses the directory, by pid and start time.
  *
- * Each directory contains a private key, so it is removed when the supervisor forgets its node, or at the next start
- * after a crash. A directory is kept if it is persistent (`lasts`), or if it contains stored events. The next node with
- * the same directory name then reuses it. Only `delete` removes events.
+ * Each directory contains a private key, so it is normally removed when the supervisor forgets the directory's node. If
+ * the supervisor crashes, the directory is removed at the supervisor's next start. A directory is kept if it is
+ * persistent (`lasts`), or if it contains stored events. The next node with the same `<name>` then reuses it. Only the
+ * method `delete` removes a directory with events.
  *
- * Symbolic links, directories without a marker and directories of other running launchers are left alone.
+ * Symbolic links, directories without a marker and directories of other running supervisors are left alone.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
@@ -57,8 +58,8 @@ export class NodeDirs {
   }
 
   /**
-   * Called when the supervisor forgets a node. Deletes the directory, or frees it for reuse if it is persistent or
-   * contains events.
+   * Deletes a node's data directory when the supervisor forgets the node. A directory that is persistent (`lasts`) or
+   * contains events is kept instead, and becomes free for another node.
    */
   release(path: string, lasts: boolean): void {
     if (lasts || hasEvents(path)) rmSync(join(path, MARKER), { force: true });
@@ -97,8 +98,8 @@ export class NodeDirs {
       const owner = parseMark(marker);
       // Keep a directory that has no valid marker, belongs to a running launcher, or contains events.
       if (owner === undefined || isHeld(owner) || hasEvents(path)) continue;
-      // Markers of older versions have no `lasts` field. In those versions, a directory was temporary if its name was a
-      // slot id, such as `n9-00000000`.
+      // Keep a directory if its marker file says that it is persistent (`lasts`). Older versions did not write that
+      // field. Their temporary directories are recognised by a name of the form `n9-00000000`.
       if (marker?.lasts ?? !isSlot(entry.name)) continue;
       this.delete(path);
       removed.push(entry.name);

@@ -1,7 +1,8 @@
 /**
- * Builds the environment of a node process from an allow-list. Other variables of the launcher do not reach a node, and requests cannot add any.
- * Two variables are left out on purpose. NODE_OPTIONS could load a debugger or other code into every node. With RUST_BACKTRACE, each rejected
- * signature would cost a stack walk and a long message.
+ * Builds the environment of a node process from an allow-list. Other variables of the launcher do not reach a node, and
+ * a request to start a node cannot add any. Two variables are left out on purpose. NODE_OPTIONS could load a debugger
+ * or other code into every node. With RUST_BACKTRACE, the native library would build a long stack trace each time it
+ * rejects a signature.
  */
 import { inheritedVariables } from "@meshwork/node/known-variables";
 import type { NodeSpec, TelemetryIntake } from "./types.js";

@@ -44,7 +44,7 @@ async function launch(wrap: (node: string, args: string[]) => [string, string[]]
 
 const listDir = (path: string): string[] => (existsSync(path) ? readdirSync(path) : []);
 const parentOf = (pid: number): number | undefined => readProcess(pid)?.parentPid;
-/** Finds the watchdog that replaced the first one. */
+/** Returns the pid of the launcher's new watchdog process, which has replaced the watchdog with `watchdogPid`. */
 const watchdogOf = ({ launcherPid, watchdogPid }: LauncherReport): number | undefined =>
   execFileSync("ps", ["-axo", "pid="], { encoding: "utf8" })
     .trim()

@@ -32,7 +32,8 @@ function fromProc(port: number): number | undefined {
   const tables = ["tcp", "tcp6"].map((name) => attempt(() => readFileSync(`/proc/net/${name}`, "utf8")) ?? "");
   const sockets = new Set(tables.flatMap((table) => listeningInodes(table, port)).map((inode) => `socket:[${inode}]`));
   if (sockets.size === 0) return undefined;
-  // Errors are ignored, because descriptors may close meanwhile, and other users' descriptors cannot be read.
+  // Ignore errors. A process may close a file descriptor while it is being inspected, and the descriptors of other
+  // users' processes cannot be read.
   const holds = (pid: number) =>
     attempt(() => readdirSync(`/proc/${pid}/fd`))?.some((fd) =>
       sockets.has(attempt(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? ""),

@@ -1,7 +1,7 @@
 /**
  * The table of the supervisor's nodes. It also enforces the limit `maxNodes`. A node counts towards that limit while it
- * waits, boots, runs, stops or restarts. The check and the additions happen without an `await` in between, so parallel
- * calls cannot exceed the limit together.
+ * waits to be started, boots, runs, stops or restarts. There is no `await` between checking the limit and adding the
+ * new nodes, so parallel calls cannot exceed the limit together.
  *
  * The supervisor owns the table. A node's entry is kept after the node has ended, so that a restart can reuse its
  * identity. At most `maxNodes` such entries are kept. The supervisor forgets the oldest entry first, and leaves that
@@ -16,7 +16,10 @@ import { isSlot } from "./validate.js";
  * The supervisor's internal, mutable record of a node. Callers outside the supervisor receive only copies of `node`.
  */
 export interface Entry {
-  /** The name, the id and the other reported fields are kept during a restart, because the identity stays the same. */
+  /**
+   * What the supervisor knows about the node. The fields that the node has reported, such as its name and id, are kept
+   * during a restart, because its identity stays the same.
+   */
   readonly node: { -readonly [Field in keyof ManagedNode]: ManagedNode[Field] };
   /** Whether the node's data directory is kept after the cluster stops, even if the directory holds no events. */
   readonly lasts: boolean;

@@ -7,7 +7,10 @@ import { stopSignals } from "@meshwork/telemetry/process";
 
 const IGNORE_REPEATS_MS = 1_000;
 
-/** Returns a function that removes the handlers. */
+/**
+ * Installs signal handlers that call `first` at the first stop signal, and `again` at a later one. Returns a function
+ * that removes the handlers.
+ */
 export function onStopSignals(first: (signal: NodeJS.Signals) => void, again: () => void): () => void {
   let firstAt: number | undefined;
   const listener = (signal: NodeJS.Signals): void => {

@@ -356,7 +356,8 @@ test("old entries of nodes that have ended are forgotten, but not their events",
     await exited;
   }
   expect(supervisor.sizes()).toMatchObject({ nodes: 2, exited: 2, watchedDirectories: 2 });
-  // Another node of the same type has reused the first directory.
+  // The first node's data directory holds an event and is kept. It does not add a third directory, because another node
+  // of the same type has reused it.
   expect(nodeDirs(supervisor.dataDir)).toHaveLength(2);
   expect(existsSync(join(first, "topics"))).toBe(true);
 });
@@ -415,7 +416,8 @@ test("the start removes what crashed launchers left, but for directories that la
   add("mesh1.gateway.1", { ...crashed, lasts: true });
   storeEvent(add("mesh1.compute.2", { ...crashed, lasts: false }));
   add("mesh1.unknown.1");
-  // These two directories have markers in the format of version 0.1, without the field `lasts`.
+  // In these two directories, the file `.meshwork-node.json` has the format of version 0.1. It lacks the field `lasts`,
+  // which says whether the directory is kept after the cluster stops.
   add("n9-00000000", crashed);
   add("mesh1.gateway.2", crashed);
   const outside = join(bench.dir, "outside");

@@ -1,14 +1,12 @@
 /**
  * The supervisor owns the node processes and the console of one `mesh up`. It starts, stops, kills, freezes and
- * restarts them. No matter how the launcher ends, it leaves no process behind. Private keys remain only in directories
- * that are persistent (`directoryLasts`) or contain events.
+ * restarts them. No matter how `mesh up` ends, it leaves no process behind. The nodes' data directories, which hold
+ * private keys, are then removed, unless they are persistent (option `directoryLasts`) or contain events.
  *
- * Invariants:
- * 1. There are never more than `maxNodes` nodes that have not ended (ProcessTable).
- * 2. The watchdog, which cleans up if the launcher dies, knows each child process from the child's start until its
- * exit.
- * 3. An exit changes a node's entry in the process table only if the process that exited is still the node's current
- * process.
+ * The supervisor has an entry for each node in its `ProcessTable`. Invariants:
+ * 1. There are never more than `maxNodes` nodes that have not ended.
+ * 2. A watchdog process cleans up if `mesh up` dies. It knows each child process from the child's start until its exit.
+ * 3. When a process exits, its node's entry changes only if that process is still the node's current process.
  * 4. A node's data directory exists at least as long as the node's entry. Only `delete` removes a directory that is
  * persistent or contains events.
  */
@@ -41,8 +39,9 @@ const DEFAULT_MAX_NODES = 64;
 const DEFAULT_BOOT_TIMEOUT_MS = 15_000;
 const DEFAULT_STOP_GRACE_MS = 4_000;
 /**
- * The longest grace period for nodes during `close()`. The launcher has to end within 5 s. The remaining 1.5 s cover
- * the cleanup, and the half second that the launcher may need to notice that its parent process has died.
+ * During `close()`, nodes get at most this long to stop before they are killed. The launcher has to end within 5 s. The
+ * remaining 1.5 s cover the cleanup, and the half second that the launcher may need to notice that its parent process
+ * has died.
  */
 const MAX_CLOSE_GRACE_MS = 3_500;
 /**
@@ -216,9 +215,9 @@ export class Supervisor {
   }
 
   /**
-   * Returns up to `count` seeds of ready nodes in a mesh, including the console's node. The seeds are chosen at random,
-   * so that new nodes do not all join through the same node. `except` leaves out the new node itself, by its id in the
-   * process table (`slot`).
+   * Returns up to `count` seeds through which a new node can join the mesh. The candidates are the mesh's ready nodes,
+   * including the console's node. They are chosen at random, so that new nodes do not all join through the same node.
+   * To exclude the new node itself, pass the supervisor's id for that node (`slot`) as `except`.
    */
   readonly pickSeeds = (mesh: string, count: number, except?: string): string[] => {
     const ready = this.#table
@@ -243,7 +242,10 @@ export class Supervisor {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Starts the console and resolves when it listens for the first time. There can be only one. If it dies, it is restarted within 5 s. */
+  /**
+   * Starts the console, and resolves when it first listens on its port. A supervisor can have only one console. If the
+   * console dies, it is restarted within 5 s.
+   */
   async startConsole(options: ConsoleOptions): Promise<ConsoleProcess> {
     if (this.#closing) throw new SupervisorError("MESH_E_SUPERVISOR_CLOSED", "");
     if (this.#console) throw new SupervisorError("MESH_E_BAD_STATE", "there is a console already");
@@ -428,14 +430,16 @@ export class Supervisor {
       await run.exited;
       span?.end();
     }
-    // If `stop` or `kill` was called during the restart, keep that intent, so that the node does not boot again.
+    // If `stop` or `kill` was called during the restart, it has changed `entry.intent`. Leave that value unchanged, so
+    // that `#boot` does not start the node again.
     if ((entry.intent as Entry["intent"]) === "restart") entry.intent = "run";
     return this.#boot(entry);
   }
 
   /**
-   * Updates the entry of a node whose process has ended. The entry is kept, so that the next start reuses the identity.
-   * A node that was never ready has no identity, and is forgotten.
+   * Updates the supervisor's entry for a node whose process has ended. The entry is normally kept, so that the node
+   * restarts with the same identity. If the node never became ready, the supervisor does not know its id, and removes
+   * the entry.
    */
   #settle(entry: Entry): void {
     if (entry.node.id === undefined) this.#forget(entry);
@@ -448,8 +452,8 @@ export class Supervisor {
       this.#dirs.release(entry.node.dataDir, entry.lasts);
       this.#watchdog.forgetDirectory(entry.node.dataDir);
     } catch (error) {
-      // Only log the error. The watchdog still has the directory on its cleanup list, and the next launcher also tries
-      // to remove it.
+      // Only log the error, because there are two more attempts to remove the directory. The watchdog process tries
+      // when it cleans up after this launcher, and the next `mesh up` tries too.
       this.#options.log?.(`could not remove ${entry.node.dataDir}: ${failureOf(error).message}`);
     }
     entry.node.state = "exited";
@@ -480,8 +484,8 @@ export class Supervisor {
     const outcome = await Promise.race([all, bound]);
     clearTimeout(timer);
     for (const entry of entries) this.#forget(entry);
-    // If a process survived SIGKILL, leave the watchdog running. It then tries to kill that process again when the
-    // launcher exits.
+    // The watchdog is a separate process that cleans up after the launcher. If a child process survived SIGKILL, leave
+    // the watchdog running, so that it tries to kill the child again when the launcher exits.
     if (outcome !== "late") await this.#watchdog.close();
     this.#dirs.close();
   }

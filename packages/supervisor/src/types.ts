@@ -11,7 +11,8 @@ export interface SupervisorOptions {
   readonly inlineEntry?: string;
   /**
    * The JavaScript file of the watchdog, a process that cleans up if the launcher dies. The default is
-   * `watchdog-process.js` next to this module. Bundled programs have to set this option.
+   * `watchdog-process.js` next to this module. That default does not work in a program that was built with a bundler,
+   * so such a program has to set this option.
    */
   readonly watchdogEntry?: string;
   /** Each node keeps its data in `<dataDir>/nodes`. */
@@ -26,10 +27,10 @@ export interface SupervisorOptions {
    * only directories that contain events are kept.
    */
   readonly directoryLasts?: (spec: NodeSpec) => boolean;
-  /** The maximum number of nodes. The limit also holds for concurrent calls. Default 64. */
+  /** The maximum number of nodes. The limit holds even if several nodes are started at the same time. Default 64. */
   readonly maxNodes?: number;
   /**
-   * The environment from which the allowed variables are passed on to nodes (see node-environment.ts). Default
+   * The environment that nodes inherit. They get only the variables that node-environment.ts allows. Default
    * `process.env`.
    */
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -54,7 +55,7 @@ export interface SupervisorOptions {
   readonly closeLimitMs?: number;
   /**
    * Changes how a process is started, for example to run it in another network namespace. Called before each start.
-   * `slot` is the node's id in the process table, or `console` for the console's process.
+   * `slot` is the supervisor's own id for the node, or the string `console` for the console's process.
    */
   readonly placeFor?: (slot: string, dataDir: string) => ProcessPlace;
   /** Records the spans `mesh.supervisor.spawned` and `mesh.supervisor.exited`. */

@@ -19,7 +19,7 @@ let cleaning = false;
 for (const signal of ["SIGINT", "SIGHUP", "SIGTERM"] as const) process.on(signal, () => {});
 
 function cleanUp(startedAtMs: number): void {
-  // The signal is sent again in every round, in case the first one did not end a process.
+  // Kill the launcher's remaining child processes at every poll, in case a process has survived an earlier attempt.
   if (cleanupList.killAll() > 0 && Date.now() - startedAtMs < MAX_WAIT_MS) {
     setTimeout(cleanUp, POLL_MS, startedAtMs);
     return;

@@ -5,8 +5,8 @@
  * The watchdog notices the launcher's death when the pipe between them closes. Node.js opens this pipe as
  * close-on-exec, so no other child of the launcher keeps it open.
  *
- * The supervisor owns the `Watchdog` object. `Watchdog.close()` sends a `goodbye` message, so that the watchdog exits
- * without cleaning up.
+ * The launcher owns the `Watchdog` object. At a normal shutdown, `Watchdog.close()` sends a `goodbye` message, so that
+ * the watchdog process exits without cleaning up.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { lstatSync } from "node:fs";
@@ -41,8 +41,8 @@ export class Watchdog {
   }
 
   /**
-   * Adds a child process to the cleanup list. Call this right after spawning the child, with no `await` in between,
-   * because later the pid could belong to another process.
+   * Tells the watchdog to kill this child process if the launcher dies. Call this right after spawning the child, with
+   * no `await` in between. Otherwise the child may have exited, and its pid may belong to another process.
    */
   watchProcess(pid: number): void {
     const mark = markOf(pid);
@@ -97,15 +97,15 @@ export class Watchdog {
   }
 
   #write(line: CleanupLine): void {
-    // If the watchdog is down, skip the write. The entry is in the cleanup list, and the next watchdog receives that
-    // whole list.
+    // If the watchdog is down, skip the write. The change is already in this object's list of things to clean up, and
+    // the next watchdog receives that whole list.
     if (this.#child?.stdin?.writable) this.#child.stdin.write(`${JSON.stringify(line)}\n`);
   }
 
   #start(): void {
     const startedAt = performance.now();
-    // Pass the entries of the cleanup list as arguments, so that the watchdog has them even if the launcher dies before
-    // writing to the watchdog's standard input.
+    // Pass everything that needs cleaning up as command-line arguments. Later changes go to the watchdog's standard
+    // input, but the launcher could die before it has written anything there.
     const known = this.#cleanupList.lines().map((line) => JSON.stringify(line));
     const child = spawn(process.execPath, ["--max-semi-space-size=1", this.#entry, ...known], {
       detached: true,

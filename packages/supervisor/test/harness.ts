@@ -65,7 +65,7 @@ export function createWorkbench(): Workbench {
 
 export const isRunning = (pid: number): boolean => readProcess(pid)?.alive === true;
 
-/** Polls for a condition that causes no event in this process. */
+/** Polls until `condition` is true. Use it when this process gets no notification of the change. */
 export async function until(condition: () => boolean, what: string): Promise<void> {
   const startedAt = performance.now();
   while (!condition()) {
