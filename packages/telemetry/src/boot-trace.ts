@@ -70,15 +70,19 @@ export class BootTrace {
     return this.#root.spanContext().traceId;
   }
 
-  /** Adds attributes that become known during the boot (name, id, address) to the root and to the steps that follow. */
+  /**
+   * Adds attributes to the boot trace's root span and to the spans of all later steps. Use it for facts that the node
+   * learns during its boot, such as its name, id and address.
+   */
   setAttributes(attributes: Attributes): void {
     this.#attributes = { ...this.#attributes, ...attributes };
     this.#rootNow.setAttributes(attributes);
   }
 
   /**
-   * Runs `work` in a child span, which is the active span during the call.
-   * @throws what `work` throws. The step and the root are then marked as failed and exported, and the trace ends.
+   * Runs `work` as one step of the boot. The step gets its own span, which is the active span during the call.
+   * @throws what `work` throws. The step's span and the trace's root span are then marked as failed and exported, and
+   * the trace ends.
    */
   async step<T>(name: string, attributes: Attributes, work: (step: BootStep) => Promise<T> | T): Promise<T> {
     if (this.#over) throw new Error(`boot step ${name} started after the end of the boot`);
@@ -128,7 +132,8 @@ export class BootTrace {
   }
 
   /**
-   * Ends the root with an error and exports the trace. Call it if the boot failed between two steps or was abandoned.
+   * Ends the boot trace's root span with an error, and exports the trace. Call this if the boot failed between two
+   * steps or was abandoned.
    */
   fail(error: unknown): void {
     this.#fail(error, undefined);

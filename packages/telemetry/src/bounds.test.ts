@@ -93,7 +93,8 @@ for (const [what, start] of Object.entries(DEAD)) {
     const grownBytes = heapBytes() - before;
     expect(mostQueued).toBeLessThanOrEqual(DEFAULT_SINK_LIMITS.queueSpans);
     expect(mostQueued).toBeGreaterThan(0);
-    // One full queue takes about 2.5 MB. If the queue were unbounded, the test's 10,000 spans would take about 12.5 MB.
+    // A full queue of unexported spans takes about 2.5 MB. If the queue were unbounded, the test's 10,000 spans would
+    // take about 12.5 MB.
     expect(grownBytes).toBeLessThan(6_000_000);
     await node.shutdown(100);
     const [stats] = node.stats();
@@ -197,8 +198,8 @@ test("batches take the other route if the collector does not answer, but not if 
   await dead.flush(HANG_LIMIT_MS);
   expect(dead.stats()[0]).toMatchObject({ exportedSpans: 3, reroutedSpans: 3, droppedSpans: 0, failedExports: 1 });
   expect(decodeTraceRequest(offered[0]!).map(({ name }) => name)).toEqual(Array(3).fill(SPAN.messageSent));
-  // After an export over HTTP has failed, the exporter uses only its fallback route over the mesh for a while. Spans
-  // that this route drops are lost.
+  // After an export over HTTP has failed, the exporter sends spans only through the mesh for a while. If the mesh does
+  // not accept them either, the spans are lost.
   takes = false;
   await spans(dead, 2);
   await dead.shutdown(HANG_LIMIT_MS);

@@ -1,10 +1,10 @@
 /**
- * Creates the telemetry of one node: a tracer, a meter, and a pair of exporters (`Sink`) for each collector.
+ * Creates the telemetry of one node: a tracer, a meter, and a span exporter and a metric exporter for each collector.
  *
- * Only the context manager is global. Even if several nodes share a process, each has its own resource, exporters and
- * sampling. The exporters limit their memory use and the duration of their requests (span-outbox.ts, metric-sink.ts).
- * If a collector is down, the node loses spans but is otherwise unaffected. The node owns its telemetry, and ends it
- * with `shutdown`. Spans can still be created after that, but are counted as dropped.
+ * Only OpenTelemetry's context manager is global. Even if several nodes share a process, each has its own OpenTelemetry
+ * resource, exporters and sampling. The exporters limit their memory use and the duration of their requests
+ * (span-outbox.ts, metric-sink.ts). If a collector is down, the node loses spans but is otherwise unaffected. The node
+ * owns its telemetry, and ends it with `shutdown`. Spans can still be created after that, but are counted as dropped.
  */
 import { randomBytes } from "node:crypto";
 import {
@@ -45,9 +45,9 @@ const SCOPE = "meshwork";
 
 /**
  * The default limits of each exporter:
- * - `queueSpans` is the default of the OpenTelemetry SDK.
+ * - `queueSpans` equals the default queue size of the OpenTelemetry SDK.
  * - `exportDelayMs` is short, because spans that are still waiting for export are lost if the process is killed.
- * - `exportTimeoutMs` keeps a node's `close()` within its time limit.
+ * - `exportTimeoutMs` is short enough that the last export does not make a node's `close()` exceed its time limit.
  */
 export const DEFAULT_SINK_LIMITS: SinkLimits = {
   queueSpans: 2_048,
@@ -92,7 +92,10 @@ export class Telemetry {
    * Returns the W3C trace headers of the given span, or of the active span. The headers are empty if there is no span.
    */
   readonly inject = injectHeaders;
-  /** Returns the context of a remote caller, or the root context if the headers are malformed. */
+  /**
+   * Reads a remote caller's trace context from its W3C trace headers. Returns OpenTelemetry's root context if the
+   * headers are malformed.
+   */
   readonly extract = extractHeaders;
   #ended: Promise<void> | undefined;
 
@@ -281,10 +284,10 @@ export function createTelemetry(options: TelemetryOptions): Telemetry {
 /**
  * Provides the time since the epoch with fractions of a millisecond, for the start times of spans.
  *
- * The SDK uses `Date.now()`, which returns whole milliseconds. Boot steps and loopback requests take only tenths of a
- * millisecond, so child spans could seem to start before their parents. The monotonic clock is precise enough, but
- * drifts from the wall clock. This class therefore adds an offset to the monotonic clock. Whenever `Date.now()` returns
- * t and the result is not between t and t + 1, the offset is corrected.
+ * The OpenTelemetry SDK uses `Date.now()`, which returns whole milliseconds. Boot steps and loopback requests take only
+ * tenths of a millisecond, so child spans could seem to start before their parents. The monotonic clock is precise
+ * enough, but drifts from the wall clock. This class therefore adds an offset to the monotonic clock. It corrects the
+ * offset whenever the sum is not between `Date.now()` and `Date.now()` + 1.
  */
 export class EpochClock {
   readonly #wallMs: () => number;
@@ -300,7 +303,8 @@ export class EpochClock {
   /** Converts a recent reading of the monotonic clock into the time since the epoch, in ms. */
   at(monotonicMs: number): number {
     // The process may pause between two clock readings, which would look like drift. So read the monotonic clock both
-    // before and after the wall clock. Correct the offset only if the wall time lies outside that interval.
+    // before and after the wall clock. Correct the offset between the two clocks only if the wall time, minus that
+    // offset, lies outside the two monotonic readings.
     const beforeMs = this.#monotonicMs();
     const trueMs = this.#wallMs() - this.#offsetMs;
     const afterMs = this.#monotonicMs();

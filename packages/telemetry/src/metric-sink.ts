@@ -1,10 +1,10 @@
 /**
  * Exports metrics to one collector at a fixed interval.
  *
- * A failed export is not retried. The metrics are cumulative, so the next export includes the missed counts. The SDK's
- * metric reader skips an interval while an export is still running, so it never holds more than one set of metrics.
- * `createTelemetry` creates one `MetricSink` for each collector. Exports end when the sink's `route`, which sends the
- * metrics to the collector, is closed.
+ * A failed export is not retried. The metrics are cumulative, so the next export includes the missed counts. The
+ * OpenTelemetry SDK skips an interval while an export is still running, so it never holds more than one set of metrics.
+ * `createTelemetry` creates one `MetricSink` for each collector. The object in the field `route` sends the metrics to
+ * the collector. Closing that object ends the exports.
  */
 import { type ExportResult, ExportResultCode } from "@opentelemetry/core";
 import { ProtobufMetricsSerializer } from "@opentelemetry/otlp-transformer";
@@ -18,13 +18,13 @@ import { CollectorRoute } from "./collector-route.js";
 import type { ExportReport, SinkLimits, TelemetrySink } from "./types.js";
 
 /**
- * The maximum number of distinct attribute sets for each instrument. The SDK combines further sets into a single
- * overflow set.
+ * The maximum number of distinct attribute sets for each metric. The OpenTelemetry SDK combines further sets into a
+ * single overflow set.
  */
 const CARDINALITY_LIMIT = 256;
 /**
- * The SDK's export timeout is this much longer than the HTTP request's deadline, so the request's deadline normally
- * fires first.
+ * Each export of metrics has two timeouts: one for its HTTP request, and one in the OpenTelemetry SDK. The SDK's
+ * timeout is this much longer, so the request's timeout normally fires first.
  */
 const READER_TIMER_MARGIN_MS = 250;
 
@@ -49,8 +49,9 @@ export class MetricSink {
         export: (metrics, report) => void this.#export(metrics).then(report),
         forceFlush: async () => {},
         shutdown: async () => {},
-        // Gauges use delta temporality. A cumulative gauge would keep reporting the last value of a group or reader
-        // that no longer exists.
+        // Export gauges in OpenTelemetry's delta mode, which reports only the values that were measured since the
+        // previous export. In cumulative mode, a gauge would keep reporting the last value of a group or reader that no
+        // longer exists.
         selectAggregationTemporality: (type) =>
           type === InstrumentType.OBSERVABLE_GAUGE ? AggregationTemporality.DELTA : AggregationTemporality.CUMULATIVE,
       },
@@ -65,8 +66,8 @@ export class MetricSink {
     const body = ProtobufMetricsSerializer.serializeRequest(metrics);
     if (body === undefined || performance.now() < this.#notBeforeMs) return done;
     const outcome = await this.route.post(body);
-    // If the batch could not be posted over HTTP, send it through the mesh, and do not wait for the result. Counters
-    // are cumulative, so if this batch is lost, the next export includes its counts.
+    // If the metrics could not be posted over HTTP, send them through the mesh, and do not wait for the result.
+    // Counters are cumulative, so if this export is lost, the next export includes its counts.
     if (outcome === undefined) void this.route.offer(body);
     if (outcome === undefined || outcome.kind === "accepted") return done;
     if (outcome.kind === "unavailable") this.#notBeforeMs = performance.now() + (outcome.retryAfterMs ?? 0);

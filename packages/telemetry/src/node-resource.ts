@@ -2,11 +2,11 @@
  * The OpenTelemetry resource of a node, which identifies the node on all its spans and metrics. `createTelemetry`
  * creates one for each node.
  *
- * A node's name and id are known only after its identity is loaded, so exports wait for that step. If the step hangs,
- * the boot trace must still be exported. OpenTelemetry's own async resource cannot do that: it would wait forever, and
- * it accepts no attributes once it is complete. This class stops waiting when the identity is known, when `release()`
- * is called, or after `waitMs`. It still adds attributes that arrive later. Its timer does not keep the process alive,
- * and is cleared when the wait ends.
+ * A node learns its name and id only when it loads its identity, so exports wait for that step. If the step hangs, the
+ * boot trace must still be exported. OpenTelemetry's own async resource is unsuitable: it would wait forever, and it
+ * accepts no attributes after its wait. This class stops waiting when the identity is loaded, when `release()` is
+ * called, or after `waitMs`. It still adds attributes that arrive later. Its timer does not keep the process alive, and
+ * is cleared when the wait ends.
  */
 import type { Attributes } from "@opentelemetry/api";
 import { type Resource, resourceFromAttributes } from "@opentelemetry/resources";

@@ -1,10 +1,10 @@
 /**
  * Sends OTLP/HTTP requests in protobuf to one URL of a collector.
  *
- * OpenTelemetry's own exporters (0.223) are not used, because they do not report the collector's `Retry-After` to their
- * caller. Also, their timeout detects only idle sockets. This client aborts a request at its deadline, even if the
- * collector keeps sending one byte a second. A `CollectorRoute` owns the client. The exporter's queue limits the number
- * of requests, and `close` aborts them all.
+ * OpenTelemetry's own exporters (version 0.223) are not used, because they do not report the collector's `Retry-After`
+ * to their caller. Also, their timeout detects only idle sockets. This client aborts a request at its deadline, even if
+ * the collector keeps sending one byte a second. A `CollectorRoute` owns the client. The client does not limit the
+ * number of requests, because they come from a bounded queue of telemetry. `close` aborts them all.
  */
 import type { Agent, ClientRequest, IncomingMessage } from "node:http";
 import { context } from "@opentelemetry/api";

@@ -38,8 +38,8 @@ export function installContextManager(): void {
 }
 
 /**
- * Returns the headers of `span`, or of the active span. They are empty if there is no span. OpenTelemetry's propagator
- * is not used because it needs a context, and creating one takes longer than building the headers.
+ * Returns the W3C trace headers of `span`, or of the active span. They are empty if there is no span. OpenTelemetry's
+ * propagator is not used because it needs a `Context` object, and creating one takes longer than building the headers.
  */
 export function injectHeaders(span: Span | undefined = trace.getActiveSpan()): TraceHeaders {
   const { traceId, spanId, traceFlags, traceState } = span?.spanContext() ?? INVALID_SPAN_CONTEXT;
@@ -54,8 +54,8 @@ export function continueTrace<T>(headers: TraceHeaders, work: () => T): T {
 }
 
 /**
- * Returns the context of a remote caller, or the root context if the headers are missing or malformed. The headers are
- * parsed by hand, because OpenTelemetry's propagator is slower.
+ * Reads a remote caller's trace context from its W3C trace headers. Returns OpenTelemetry's root context if the headers
+ * are missing or malformed. The headers are parsed by hand, because OpenTelemetry's propagator is slower.
  */
 export function extractHeaders({ traceparent = "", tracestate }: TraceHeaders): Context {
   const text = traceparent.trim();

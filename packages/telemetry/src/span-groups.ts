@@ -7,8 +7,8 @@ import { ProtobufTraceSerializer } from "@opentelemetry/otlp-transformer";
 import type { ReadableSpan } from "@opentelemetry/sdk-trace-base";
 
 /**
- * The protobuf tag of a message in field 1. Both an ExportTraceServiceRequest and its ResourceSpans begin with this
- * tag.
+ * The byte with which protobuf begins field 1 if that field holds a nested message. Both an ExportTraceServiceRequest
+ * and its ResourceSpans begin with this byte.
  */
 const FIRST_MESSAGE = (1 << 3) | 2;
 
@@ -39,8 +39,8 @@ export function encodeSpans(spans: ReadableSpan[]): EncodedSpans | undefined {
 }
 
 /**
- * Joins one or more groups of encoded spans. The result uses the last group's resource attributes, because they are the
- * newest description of the node.
+ * Joins one or more lists of encoded spans from one node. Each list has resource attributes, which describe the node.
+ * The result uses those of the last list, because they are the newest.
  */
 export function joinSpans(groups: readonly EncodedSpans[]): EncodedSpans {
   const [last] = groups.slice(-1) as [EncodedSpans];

@@ -24,19 +24,20 @@ import { type EncodedSpans, encodeSpans, joinSpans, requestOf } from "./span-gro
 import type { ExportReport, SinkLimits, TelemetrySink } from "./types.js";
 
 /**
- * Spans are encoded in groups of this size. Encoding a group takes about 0.07 ms, so it fits into the time that a node
- * spends waiting for a reply.
+ * Spans are encoded this many at a time, which takes about 0.07 ms. That is short enough for a node to do it while it
+ * waits for the reply to a request.
  */
 const GROUP_SPANS = 8;
 /** The most spans in one export request. A request with 512 spans has about 130 kB. */
 export const REQUEST_SPANS = 512;
 /**
- * The pauses between retries. The first pause gives a new node time to learn of the other members. If HTTP fails, the
- * node needs these members to reach the collector through the mesh.
+ * The pauses between the retries of a failed export. A node that cannot reach the collector over HTTP sends its spans
+ * through other members instead. The first pause gives a new node time to learn of these members.
  */
 const PAUSES_MS = [500, 1_000, 2_000, 4_000, 8_000, 15_000] as const;
 /**
- * Each pause varies randomly by this fraction. Otherwise, all nodes would retry a failed collector at the same moment.
+ * Each pause between retries varies randomly by this fraction. Otherwise, all nodes would retry a failed collector at
+ * the same moment.
  */
 const JITTER = 0.25;
 
@@ -138,8 +139,9 @@ export class SpanOutbox implements SpanProcessor {
   }
 
   /**
-   * Sends the remaining spans and then closes. Each batch is tried once more, and is retried only if the collector
-   * answers with `Retry-After`. There is no time limit, so a caller that cannot wait must call `close`.
+   * Sends the remaining spans and then closes this outbox. Each batch of spans normally gets one last attempt. It gets
+   * further attempts only if the collector answers with `Retry-After`. There is no time limit, so a caller that cannot
+   * wait must call `close`.
    */
   async shutdown(): Promise<void> {
     this.#isEnding = true;
@@ -270,8 +272,9 @@ export class SpanOutbox implements SpanProcessor {
 
   /**
    * The number of spans for which a flush no longer waits: exported spans, lost spans, and normally also spans that
-   * await a retry. So a flush does not wait for an unavailable collector. It does wait for retries during a shutdown,
-   * and while spans are sent through the mesh because HTTP has failed.
+   * await a retry. Counting the last kind keeps a flush from waiting for an unavailable collector. In two cases, a
+   * flush does wait for retries: during a shutdown, and while spans reach the collector through the mesh because HTTP
+   * has failed.
    */
   get #settled(): number {
     const waits = this.#isEnding || this.route.isAway;

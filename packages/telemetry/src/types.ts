@@ -8,8 +8,8 @@ export interface TelemetryOptions {
   readonly serviceVersion: string;
   readonly meshId: string;
   /**
-   * The node's name and id may be promises if the identity is not loaded yet. Exports wait for them. If a promise
-   * resolves to undefined, its attribute is left out.
+   * The node's name and id may be promises if its identity is not loaded yet. Telemetry exports wait for these
+   * promises. If a promise resolves to undefined, the telemetry is exported without that name or id.
    */
   readonly nodeName: string | Promise<string | undefined>;
   readonly nodeId: string | Promise<string | undefined>;
@@ -91,7 +91,7 @@ export interface TelemetrySink {
   readonly timeoutMs?: number;
   /** A fallback route over the mesh, which is used while the collector does not answer over HTTP. */
   readonly route?: BatchRoute;
-  /** Sends everything over `route` and nothing to `url`. */
+  /** If true, all telemetry for this collector is sent over the mesh (`route`), and none over HTTP. */
   readonly routeOnly?: boolean;
 }
 
@@ -102,11 +102,11 @@ export interface TelemetrySink {
  */
 export type RouteAnswer = "taken" | "lost" | "later";
 
-/** A fallback route to a collector. */
+/** Sends telemetry to a collector over the mesh, as a fallback for HTTP. */
 export interface BatchRoute {
   /** Makes one attempt to deliver an OTLP export request in protobuf. Never rejects. */
   offer(kind: "traces" | "metrics", body: Uint8Array): Promise<RouteAnswer>;
-  /** The route calls `retry` when a collector that was unreachable may have become reachable. */
+  /** Registers a callback, `retry`. It is called when a collector that was unreachable may have become reachable. */
   onReady?(retry: () => void): void;
 }
 

@@ -37,8 +37,8 @@ export const SPAN = {
   /** The receiver's span of a message. It is in the same trace as the sender's span. */
   messageReceived: "mesh.message.received",
   /**
-   * Like `messageSent`, for requests of the mesh itself such as `mesh.directory`. They are not application traffic, so
-   * the service graph leaves them out.
+   * Like `messageSent`, for meshwork's built-in requests such as `mesh.directory`. They are not application traffic, so
+   * the console leaves them out of its graph of calls between services.
    */
   systemSent: "mesh.system.sent",
   systemReceived: "mesh.system.received",
@@ -104,7 +104,7 @@ export const ATTR = {
   /** How long a one-way message waited until the node had a free slot for its handler. */
   queuedMs: "mesh.queued_ms",
   operation: "mesh.operation",
-  /** `<mesh>.<type>`, if the target was chosen by mesh and type. */
+  /** The target of a call as `<mesh>.<type>`. It is set only if the caller chose the target by mesh and type. */
   selector: "mesh.selector",
   outcome: "mesh.outcome",
   collection: "mesh.collection.name",

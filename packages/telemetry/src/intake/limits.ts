@@ -13,7 +13,10 @@ export const DEFAULT_INTAKE_LIMITS = {
   maxResources: 1_000,
   maxSpans: 20_000,
   maxPoints: 50_000,
-  /** This limit applies to each span, event, point and resource, and to each map or array in a value. */
+  /**
+   * The maximum number of attributes of a span, span event, data point or resource. It also limits the entries of each
+   * map or array in an attribute's value.
+   */
   maxAttributes: 256,
   maxEvents: 256,
   maxBuckets: 512,

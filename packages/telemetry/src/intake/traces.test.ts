@@ -12,7 +12,8 @@ import {
   type OnRejected,
 } from "./index.js";
 
-// ---- The expected result: protobufjs decodes the request, and this code converts it independently of the reader under test.
+// ---- Computes the expected results without using the decoder under test. protobufjs decodes each request, and the
+// code below converts its output to spans.
 
 // biome-ignore lint/suspicious/noExplicitAny: an untyped decoder's output
 type Loose = any;
@@ -153,7 +154,7 @@ function json(message: Loose): string {
   });
 }
 
-// ---- Properties
+// ---- Property-based tests
 
 test("agrees with protobufjs on any request", () => {
   fc.assert(
@@ -298,7 +299,8 @@ test("the deepest nesting that fits into a megabyte is rejected without a stack 
   let bytes = Buffer.from([0x18, 1]);
   const parts: Buffer[] = [];
   for (let size = bytes.length, i = 0; i < 100_000; i++) {
-    // Wraps the message in another AnyValue.array_value { values }. That adds two headers, which are written back to front.
+    // Nest the value one level deeper, in an `AnyValue.array_value { values }`. Each level needs two protobuf field
+    // headers. The headers are collected from the innermost to the outermost, and are reversed below.
     for (const tag of [0x0a, 0x2a]) {
       const header = Buffer.from([tag, ...varint(size)]);
       parts.push(header);

@@ -2,9 +2,9 @@
  * Decodes `POST /v1/traces` in protobuf: an ExportTraceServiceRequest becomes a list of spans (opentelemetry-proto 1.x,
  * trace/v1/trace.proto).
  *
- * Span links, scopes, trace state and dropped counts are skipped, because the console does not use them. All spans of
- * one resource share the same `resource` object. A span is rejected if its ids have the wrong length or are zero, or if
- * it exceeds a limit.
+ * Span links, scopes, trace state and the fields `dropped_*_count` are skipped, because the console does not use them.
+ * All spans of one resource share the same `resource` object. A span is rejected if its ids have the wrong length or
+ * are zero, or if it exceeds one of the limits in limits.ts.
  */
 import type { BinaryReader } from "@bufbuild/protobuf/wire";
 import type { IntakeSpan } from "../types.js";

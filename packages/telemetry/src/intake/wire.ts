@@ -44,15 +44,16 @@ export function integerValue(value: bigint | string | number): number | string {
   return Number.isSafeInteger(number) ? number : String(value);
 }
 
-/** Wire types, as in the low three bits of a tag. */
+/** Protobuf's wire types, which say how a field's value is encoded. They are the low three bits of the field's tag. */
 export const VARINT = 0;
 export const FIXED64 = 1;
 export const BYTES = 2;
 
 /**
- * Reads an export request, and calls `readItem` for each span or metric. Trace and metric requests have the same outer
- * structure: resources contain scopes, which contain the items. Protobuf fields may come in any order, so `resource`
- * may still be empty when `readItem` is called.
+ * Reads an OTLP export request, and calls `readItem` for each span or metric. Trace and metric requests have the same
+ * outer structure: resources contain scopes, which contain the spans or metrics. `readItem` also gets an object with
+ * the resource's attributes. That object may be filled only after the call, because protobuf fields can come in any
+ * order.
  */
 export function readItems(
   bytes: Uint8Array,
@@ -90,7 +91,10 @@ export function readMessage(reader: BinaryReader, parentEnd: number, read: (tag:
   readFields(reader, messageEnd(reader, parentEnd), read);
 }
 
-/** Calls `read` with the tag of each field up to `end`. `read` must read or skip the field's value. */
+/**
+ * Calls `read` for each field up to the offset `end`, and passes the field's protobuf tag (its number and wire type).
+ * `read` must read or skip the field's value.
+ */
 export function readFields(reader: BinaryReader, end: number, read: (tag: number, end: number) => void): void {
   while (reader.pos < end) read(reader.uint32(), end);
   checkEnd(reader, end);

@@ -66,8 +66,8 @@ test("marks of version 0.1 keep working: a plain pid, and a start time without t
   expect(parseMark(7)).toEqual({ pid: 7, start: undefined });
   expect(isRunning({ pid: process.ppid, start: undefined })).toBe(true);
   expect(isRunning({ pid: 2 ** 30, start: undefined })).toBe(false);
-  // The current process always records its start time, so a record with its pid but no start time must be from an
-  // earlier process.
+  // This process always stores its start time together with its pid. The same pid without a start time must therefore
+  // have been stored by an earlier process.
   expect(isRunning({ pid: process.pid, start: undefined })).toBe(false);
   const [ticks = ""] = ownMark().start?.split("@") ?? [];
   expect(isSameProcess(process.pid, ticks)).toBe(true);

@@ -1,7 +1,7 @@
 /**
  * Identifies a process by its pid and start time. A pid alone is ambiguous, because the system reuses pids, for example
- * after a reboot or in each new container. The start time is therefore checked before a signal is sent. Lock files and
- * similar files store both values (`ProcessMark`).
+ * after a reboot or in each new container. Before a signal is sent to a pid, the start time is therefore checked, to be
+ * sure that the pid still belongs to the same process. Lock files and similar files store both values (`ProcessMark`).
  *
  * On Linux this module reads /proc, and on other platforms it runs `ps`.
  */
@@ -93,8 +93,8 @@ export function parseMark(value: unknown): ProcessMark | undefined {
  * this pid is assumed to be that process. A process in another container is not visible, so it is reported as ended.
  */
 export function isRunning({ pid, start }: ProcessMark): boolean {
-  // This process always records its start time. A `ProcessMark` with this pid but no start time is therefore from an
-  // earlier process.
+  // This process always stores its start time together with its pid. If the given pid is this process's pid but has no
+  // start time, it was therefore stored by an earlier process with the same pid.
   if (start === undefined && pid === process.pid) return false;
   const now = readProcess(pid);
   if (now === undefined) return answersSignals(pid);
@@ -152,8 +152,9 @@ export function parseStat(line: string): Pick<ProcessInfo, "parentPid" | "startT
 }
 
 /**
- * Returns the kernel's boot id, which becomes part of `startTime`. Without it, two processes from different boots could
- * have the same pid and start tick.
+ * Returns the kernel's boot id, which becomes part of a process's `startTime`. Linux counts start times in clock ticks
+ * since the boot. Without the boot id, two processes from different boots could therefore have the same pid and start
+ * time.
  */
 function readBootId(): string {
   try {

@@ -15,7 +15,10 @@ process.on("SIGTERM", () => process.exit(7));
 process.send(signals);
 `;
 
-/** Resolves with the signals that the process handles, and with how it ended after SIGHUP and then SIGTERM. */
+/**
+ * Starts a child process, and sends it SIGHUP and then SIGTERM. Resolves with the result of `stopSignals` in the child,
+ * and with the child's exit code or the signal that killed it.
+ */
 async function hangUp(stdio: StdioOptions, kind = "") {
   const child = spawn(process.execPath, ["--input-type=module", "-e", PROGRAM, kind], {
     cwd: import.meta.dirname,
