@@ -116,7 +116,7 @@ test("alerts: the alert of a crashed node ends when the node is back", async () 
 test("chaos: a fault that is reverted before all nodes have detected it fails, with the reason", async () => {
   const page = await openLive(cluster, "chaos");
   const runsOf = async () => (await cluster.api<ChaosRunList>("/api/chaos/runs")).runs;
-  // No node can detect the fault, because `blind` disables detection.
+  // With `blind`, every node keeps reporting its old state to the chaos run, so no node seems to detect the fault.
   const order = { specs: [{ action: "identity-twice" }], blind: true };
   await cluster.api("/api/chaos/runs", { method: "POST", body: JSON.stringify(order) });
   await page.locator("[data-testid=chaos-phase][data-phase=watching]").waitFor();

@@ -1,6 +1,7 @@
 /**
- * Tests the actions of the console's web page, such as killing a node, on real processes. The confirmation must name
- * the node, and the displayed result must come from the other nodes' reports.
+ * Tests the actions of the console's web page, such as killing a node, on real processes. When the page asks the user
+ * to confirm an action, it must name the affected node. The result that it then shows must be based on what the other
+ * nodes have observed.
  */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
@@ -244,8 +245,8 @@ test("a killed console: the page shows it, then reconnects by itself, with all n
   const live = (await nodesOf()).length;
   const pidOf = async () => (await cluster.api<ClusterSummary>("/api/cluster")).console.pid;
   const pid = await pidOf();
-  // Start watching for the disconnection before the kill, because the console may restart too quickly to see it
-  // afterwards.
+  // Start waiting for the page's disconnection notice before killing the console. The console may restart so quickly
+  // that the test would otherwise miss the notice.
   const told = [
     page.locator("[data-testid=connection]:is([data-state=reconnecting], [data-state=stale])").waitFor(),
     page.getByTestId("stale-note").waitFor(),

@@ -64,8 +64,8 @@ test("nodes: shows the API's metrics, with budgets and frames by kind", async ()
     await expect.poll(() => row.textContent()).toMatch(/\d\.\d+ \/ [124].*MiB \/ /);
     expect(await textOf(page, `frames-gossip-rx-${name}`)).toMatch(/^[\d,]+$/);
   }
-  // The total keeps growing. The page's value must therefore lie between the values that the API returns before and
-  // after the page is read.
+  // A node's count of sent frames keeps growing. The count on the page must therefore lie between the counts that the
+  // API returns before and after the page is read.
   const [one] = nodes;
   const shown = async () => Number((await textOf(page, `tx-total-${one!.name}`)).replaceAll(",", ""));
   await expect.poll(shown).toBeGreaterThanOrEqual(one!.framesSent!);

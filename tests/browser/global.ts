@@ -26,7 +26,7 @@ export default async function setup(project: TestProject) {
         "--disable-background-networking",
         "--disable-component-update",
         "--disable-sync",
-        // Containers often have a very small /dev/shm.
+        // Stop Chromium from using /dev/shm, which is often very small in containers.
         "--disable-dev-shm-usage",
       ],
     }),

@@ -44,7 +44,8 @@ describe("nodes", () => {
   });
 
   test("most CPU first: rows and cards are in the order of the figures that they show", async () => {
-    // Sorting by the last second's CPU use gives the opposite order to sorting by the last minute's mean.
+    // Choose values such that the nodes' current CPU use and their one-minute mean sort in opposite orders. The test
+    // can then tell which of the two the page sorts by.
     const nodes = demoNodes().map((node, at) => ({ ...node, cpuUsedCores: at / 10, cpuMeanCores: (LIVE - at) / 10 }));
     const { page } = await open("nodes", nodes);
     await page.getByTestId("nodes-order").selectOption("-cpu");

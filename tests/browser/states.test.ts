@@ -328,8 +328,8 @@ describe("topology", () => {
 
 describe("members' states", () => {
   /**
-   * Returns the demo's nodes, modified so that every member state occurs. For the state `suspected`, the console itself
-   * is the node that suspects.
+   * Returns the demo's nodes, modified so that every member state occurs. The node in the state `suspected` is
+   * suspected by the console's own node.
    */
   function troubled() {
     const nodes = demoNodes();
@@ -604,7 +604,10 @@ test("a stalled boot is red and names its step, and a missing boot trace is expl
   expect(page.faults).toEqual([]);
 });
 
-/** A script that returns, for each chart, the fraction of its width that the blue line covers. */
+/**
+ * A script that returns, for each chart, the fraction of its width that its plotted line covers. It recognises the line
+ * by its blue pixels.
+ */
 const LINE_WIDTHS = `[...document.querySelectorAll("[data-testid=figure-charts] canvas")].map((canvas) => {
   const { data, width } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
   const columns = new Set();

@@ -145,7 +145,8 @@ test("views that the stream feeds send no requests while no member joins or leav
   };
   const traces = await open("traces");
   for (const tab of ["directory", "boot"]) await open(tab, name!);
-  // The views of topics are left out. They have to poll, because the console's stream carries no statistics of topics.
+  // This test checks that the tabs do not poll. It leaves out the tabs about topics. Those have to poll, because the
+  // console's live stream carries no statistics of topics.
   for (const tab of ["timeline", "alerts", "runtime", "chaos", "tests"]) await open(tab);
   await traces.getByRole("button", { name: "Show newer traces" }).waitFor();
   const askedInAWhile = async () => {

@@ -83,7 +83,8 @@ test("three clicks lead to the node for which a handler waited, and to what that
   const why = await whySlow(page, "shop.customer>shop.till");
   await why.getByText(/^shop\.till\.\w+ waited \d+ ms for deliver/).waitFor();
   await why.getByText(/Deliver at shop\.store\.\w+ waited \d+ ms for something outside the mesh/).waitFor();
-  // `whySlow` took three clicks. A fourth click opens the span of the call that caused the delay.
+  // The helper `whySlow` above has clicked three times to open the explanation of the slow call. A fourth click opens
+  // the span of the call that caused the delay.
   await why.getByRole("link", { name: "show it" }).click();
   await page.getByRole("heading", { name: "Why deliver took" }).waitFor();
   expect(page.faults).toEqual([]);

@@ -105,8 +105,9 @@ test("a killed console still has its alerts, its traces and its timeline", async
   const { marks } = await cluster.api<HistoryView>("/api/history");
   const { pid } = (await cluster.api<ClusterSummary>("/api/cluster")).console;
   const [kept, mark] = [traces.at(-1)!, marks.find(({ kind }) => kind === "node.joined")!];
-  // The chosen trace and timeline entry must be on disk before the kill. The console saves its history every two
-  // seconds, so wait until it has a trace that is five seconds newer.
+  // The trace and the timeline entry that were chosen above must be on disk before the test kills the console. The
+  // console saves its history every two seconds. Both are therefore saved once the console lists a trace that is five
+  // seconds newer than they are.
   const newest = async () => (await cluster.api<TraceList>("/api/traces")).traces[0]!.startedAtMs;
   await expect.poll(newest).toBeGreaterThan(Math.max(traces[0]!.startedAtMs, mark.atMs) + 5_000);
   process.kill(pid, "SIGKILL");

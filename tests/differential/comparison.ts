@@ -1,7 +1,7 @@
 /**
- * Runs a script against Mosquitto, and records what each client receives at each step. Then it runs the same script
- * against the broker under test. At each step, it waits for as many messages as Mosquitto sent, and compares them. If
- * an extra message arrives late, the next step detects it.
+ * Runs a script of MQTT client actions against Mosquitto, and records what each client receives at each step. Then it
+ * runs the same script against the broker under test. At each step, it waits for as many messages as Mosquitto sent,
+ * and compares them with Mosquitto's. If an extra message arrives late, the next step detects it.
  */
 import { type Inbox, printMessage } from "./inbox.js";
 import { hasOpenOrder, mergeCopies } from "./intended-differences.js";
@@ -90,7 +90,10 @@ function compareBatches(client: string, expected: readonly Batch[], actual: Batc
   compareLists(`message to ${client}`, wanted, [...got, ...rest]);
 }
 
-/** Sorts answers by type, because the standard defines an order only among answers of the same type. */
+/**
+ * Sorts a broker's acknowledgements by packet type, because the MQTT standard defines an order only among packets of
+ * the same type.
+ */
 function byType(answers: readonly string[]): string[] {
   return answers.toSorted((a, b) => a.split(" ")[0]!.localeCompare(b.split(" ")[0]!));
 }

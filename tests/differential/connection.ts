@@ -153,7 +153,7 @@ export class Connection {
     this.#write(packet);
   }
 
-  /** Gives a packet id to each packet that the broker answers. */
+  /** Encodes the packets. Each packet that needs an answer from the broker gets a new packet id. */
   #encode(packets: readonly Packet[]): Buffer {
     const encoded = packets.map((packet) => {
       const isAnswered = packet.cmd === "publish" ? packet.qos > 0 : packet.cmd !== "disconnect";

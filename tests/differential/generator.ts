@@ -1,6 +1,6 @@
 /**
- * Generates a random MQTT script from a seed. The generator tracks the state of each client, so that every step is
- * valid.
+ * Generates a script of MQTT client actions from a random seed. The generator tracks the state of each client, so that
+ * every step is valid.
  */
 import { Random } from "@meshwork/protocol/testing";
 import {
@@ -14,7 +14,8 @@ import { ALL_QOS, FILTERS, RandomMessages } from "./random-messages.js";
 import { type Action, GROUP_IDENTIFIER, type Message, type Script, type Subscription, WITNESS } from "./script.js";
 
 /**
- * The two delays for wills. A script waits for a will with the short delay, but ends before the long delay has passed.
+ * A client's MQTT will message has one of these two delays. If the delay is short, the test script waits until the will
+ * is published. The long delay outlasts the script.
  */
 const SHORT_DELAY_SECONDS = 1;
 const LONG_DELAY_SECONDS = 3_000;
@@ -184,8 +185,8 @@ class Generator {
 
   #moveMember(member: Actor): void {
     const random = this.#random;
-    // A client of the shared subscription may have ordinary subscriptions only if it uses MQTT 5. The test
-    // distinguishes the two kinds of messages by their subscription identifiers, which MQTT 3.1.1 lacks.
+    // A client of the shared subscription may also have ordinary subscriptions only if it uses MQTT 5. The test needs
+    // subscription identifiers to tell which subscription delivered a message, and MQTT 3.1.1 lacks them.
     if (member.version === 5 && random.chance(0.15)) this.#subscribe(member);
     else if (member.isInGroup && random.chance(0.4)) this.#publish(member);
     else {
@@ -220,9 +221,9 @@ class Generator {
   }
 
   /**
-   * Adds the script's last steps. All clients reconnect, and the client `WITNESS` fetches the retained messages. Then a
-   * final message is published. Any stray message would arrive before that final message, so the comparison cannot miss
-   * it.
+   * Adds the last steps of the test script. Disconnected clients reconnect, and one client subscribes in order to fetch
+   * the retained messages. Then a final message is published. Any message that a broker sends by mistake arrives before
+   * that final message, so the test cannot miss it.
    */
   #finish(): void {
     for (const actor of this.#ordinary) {

@@ -70,7 +70,8 @@ export class LinkedHubs {
     const [bind, mqtt] = [`127.0.0.1:${meshPortOf(hub)}`, `${mqttPortOf(hub)}`];
     const node = await host.start({ mesh: "differential", type: "hub", seeds, bind, mqtt });
     const { path } = this.addressOf(hub);
-    // With -t, socat waits for the hub to close after a client has closed.
+    // With `-t 60`, when a client closes its side of a connection, socat waits up to 60 s for the hub to close the
+    // other side.
     const socat = ["socat", "-t", "60", `UNIX-LISTEN:${path},fork,backlog=1024`, `TCP:127.0.0.1:${mqtt},nodelay`];
     killOnExit(spawn("ip", ["netns", "exec", this.#namespace, ...socat], { stdio: "ignore" }));
     await eventually("socat listens", () => existsSync(path));

@@ -1,4 +1,7 @@
-/** Tests that each client of a random script receives the same packets from a hub as from Mosquitto. */
+/**
+ * Runs random scripts of MQTT client actions against a hub and against Mosquitto. Each client must receive the same
+ * packets from both brokers.
+ */
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { freePort } from "../kit/free-port.mjs";
 import { startMosquitto } from "../kit/mosquitto.mjs";
@@ -9,8 +12,8 @@ import type { Broker } from "./player.js";
 import { inBatches, seedsOf } from "./seeds.js";
 
 /**
- * The number of scripts that run before the brokers are replaced. Each script leaves persistent sessions and shared
- * subscriptions behind, and too many of them would exceed a hub's limits.
+ * The number of generated test scripts after which the test starts fresh brokers. Each script leaves persistent
+ * sessions and shared subscriptions behind, and too many of them would exceed a hub's limits.
  */
 const SCRIPTS_PER_BROKER = 200;
 const isSelfTest = process.env.MESH_DIFFERENTIAL_SELF_TEST === "1";

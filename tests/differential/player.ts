@@ -40,7 +40,10 @@ export class Player {
     return this.#connections.get(client)?.isSlow === true;
   }
 
-  /** Resolves when the broker has answered the acting client. Messages to other clients may still be on their way. */
+  /**
+   * Performs one step of a test script. Resolves when the broker has answered the client that performs the step.
+   * Messages to other clients may still be on their way.
+   */
   async take(scripted: Step): Promise<void> {
     const step = this.#broker.isMosquitto ? stepForMosquitto(scripted) : scripted;
     if (step === undefined) return;
@@ -73,9 +76,9 @@ export class Player {
   }
 
   /**
-   * Waits until the broker has nothing more to send. Each client pings the broker, unless the script has made that
-   * client slow. This repeats until a round brings only ping responses. Mosquitto handles all packets in order on one
-   * thread, so it then has no message pending.
+   * Waits until the broker has nothing more to send. Each client pings the broker, except for clients that the test
+   * script has deliberately made slow. This repeats until a round of pings brings no other packets. For Mosquitto, such
+   * a round proves that no message is pending, because Mosquitto handles all packets in order on one thread.
    */
   async settle(): Promise<void> {
     const connections = [...this.#connections.values()].filter(({ isSlow }) => !isSlow);
@@ -92,8 +95,9 @@ export class Player {
 
   async #connect({ client, version, cleanStart, isLasting, receiveMaximum, will }: Step & { do: "connect" }) {
     const earlier = this.#connections.get(client);
-    // This connection takes over the client's session, which can trigger the old connection's will. Whether the old
-    // connection still receives that will depends on timing, so its messages are ignored from now on.
+    // The new connection takes over the client's session, which can make the broker publish the old connection's
+    // last-will message. Whether the old connection still receives that message depends on timing, so everything that
+    // it receives is ignored from now on.
     if (earlier !== undefined) Object.assign(earlier, { mayClose: true, ignoresMessages: true });
     const { answers } = this.inboxOf(client);
     const connection = new Connection({

@@ -1,6 +1,6 @@
 /**
- * Lets a script wait for a condition on its connections. The condition is checked again after every packet and every
- * error, so the script never polls.
+ * Lets a test script wait for a condition, such as the arrival of a packet on one of the script's connections. The
+ * condition is checked again after every packet and every error, so the script never polls.
  */
 
 /**

@@ -1,4 +1,4 @@
-/** The reason codes that a server may send, from the tables of the standards. */
+/** The reason codes that an MQTT server may send, according to MQTT 3.1.1 and MQTT 5.0. */
 import type { Packet } from "mqtt-packet";
 
 const ANSWERS_TO_PUBLISH = [0x00, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99];
@@ -29,7 +29,7 @@ export function reasonCodesOf(packet: Packet): number[] {
   return granted ?? [reasonCode ?? returnCode].filter((code) => code !== undefined);
 }
 
-/** Returns the first reason code of the packet that is not in the table for its type. */
+/** Returns the packet's first reason code that the MQTT standard does not allow for this type of packet. */
 export function forbiddenReasonCode(packet: Packet, version: 4 | 5): number | undefined {
   return reasonCodesOf(packet).find((code) => !TABLES[version][packet.cmd]?.includes(code));
 }

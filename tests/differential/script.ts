@@ -48,8 +48,8 @@ export type Action =
   | { do: "unsubscribe"; subscriptions: Pick<Subscription, "filter" | "isShared">[] }
   | { do: "publish"; messages: Message[] }
   /**
-   * The client sends its last messages and closes at once. If its will is delayed, `awaitedWill` names that will, and
-   * the step waits for it.
+   * The client sends `messages` and then closes its connection at once. If the client's MQTT will message has a delay,
+   * `awaitedWill` is that message's name, and the step waits until the broker has published it.
    */
   | { do: "close"; how: "disconnect" | "disconnect with will" | "drop"; messages: Message[]; awaitedWill?: string }
   /** "hold acknowledgements" and "stop reading" simulate a slow client. "resume" returns the client to normal. */

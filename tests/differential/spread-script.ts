@@ -1,9 +1,11 @@
 /**
- * Runs a script with its clients spread over three hubs, and then checks that all hubs have the same retained messages.
+ * Runs a test script of MQTT actions, with its clients spread over three hubs. Then checks that all hubs have the same
+ * retained messages.
  *
  * Subscribers must also have seen the final value of each retained message. The script's own clients are unsuitable for
- * that check, because options such as No Local hide messages from them. Extra subscribers ("watchers") therefore
- * connect to each hub before each part of the script. They stay connected, and subscribe with Retain As Published.
+ * that check, because MQTT options such as No Local hide messages from them. Extra subscribers ("watchers") therefore
+ * connect to each hub before each part of the script. They stay connected, and subscribe with the option Retain As
+ * Published, so that they can see which messages are retained.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { expect } from "vitest";
@@ -43,7 +45,8 @@ export class SpreadScript {
     for (const hub of HUBS) this.#watchers.push(await this.#subscriber(`watcher${part}`, hub));
     const { steps } = this.#script;
     const [from, to] = [part, part + 1].map((border) => Math.floor((steps.length * border) / count));
-    // Do not wait for delayed wills, because they may come from a hub that is cut off.
+    // When a client disconnects, do not wait for its delayed MQTT will message. The client's hub may be cut off from
+    // the other hubs, so the message may not arrive.
     for (const step of steps.slice(from, to))
       await this.#player.take(step.do === "close" ? { ...step, awaitedWill: undefined } : step);
   }
@@ -59,7 +62,9 @@ export class SpreadScript {
     await eventually("all agree", () => this.#expectAgreement().then(() => true), AGREEMENT_LIMIT_MS);
   }
 
-  /** Adds the seed and the script to an error. */
+  /**
+   * Returns an error whose message also has the test script and its random seed, so that the failure can be reproduced.
+   */
   explain(error: Error): Error {
     const hubs = [...this.#hubOf].filter(([client]) => !client.includes("@")).map((pair) => pair.join("@"));
     const repeat = `Repeat it with: node scripts/test-differential.mjs --seed ${this.#script.seed} three-hubs`;

@@ -20,8 +20,8 @@ for (const seeds of inBatches(seedsOf({ quick: 5, full: 200 }), SCRIPTS_PER_BATC
   describe("three hubs agree on retained messages", () => {
     const runs = new Map<number, SpreadScript>();
     /**
-     * The error of each failed script, keyed by the script's seed. A failed script skips its remaining parts, and its
-     * test reports the error. The other scripts go on.
+     * The error of each failed test script, keyed by the random seed that generated the script. A failed script skips
+     * its remaining steps, and its test reports the error. The other scripts go on.
      */
     const errors = new Map<number, unknown>();
     let hubs: LinkedHubs | undefined;

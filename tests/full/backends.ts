@@ -1,4 +1,4 @@
-/** Starts Jaeger and the Collector as child processes on free ports, and queries Jaeger. */
+/** Starts Jaeger and the OpenTelemetry Collector as child processes on free ports, and queries Jaeger. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";

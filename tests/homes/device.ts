@@ -2,8 +2,9 @@
 import mqtt, { type MqttClient } from "mqtt";
 
 /**
- * The ways in which real firmware publishes its states. Announcements and availability are always retained.
- * `announcedQos` is the QoS with which Home Assistant subscribes to the states and sends commands.
+ * The ways in which the firmware of real devices publishes their states. `retain` applies only to states: a device
+ * always retains its discovery and availability messages. `announcedQos` is the QoS with which Home Assistant
+ * subscribes to the states and sends commands.
  */
 const HABITS = [
   { qos: 0, announcedQos: 0, retain: true, protocolVersion: 4 },

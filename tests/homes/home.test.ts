@@ -80,8 +80,8 @@ async function showsCurrentValues(): Promise<void> {
 }
 
 /**
- * Has Home Assistant toggle the power switch of some devices at hub two, and waits until Home Assistant shows their new
- * states.
+ * Makes Home Assistant toggle the power switches of some devices that are connected to the second hub. Waits until Home
+ * Assistant shows their new states.
  */
 async function commandsArrive(): Promise<void> {
   for (const device of atTwo.slice(0, SAMPLE)) {
@@ -93,8 +93,8 @@ async function commandsArrive(): Promise<void> {
 }
 
 /**
- * Checks that live messages flow in both directions. Also checks that no outdated will message marks a connected device
- * as unavailable.
+ * Checks that the devices' new values reach Home Assistant, and that its commands reach the devices. Also checks that
+ * no connected device is marked as unavailable by an outdated MQTT Last Will message.
  */
 async function keepsWorking(): Promise<void> {
   homeAssistant.becameUnavailable.clear();
@@ -133,14 +133,15 @@ test("all values are current after the link between the hubs was cut", async ({ 
   homeAssistant.becameUnavailable.clear();
   const beforeCut = statesOf(atTwo);
   const cut = sites.cutLink();
-  // The devices send their first new values before the hubs have noticed that their connection is cut. They send the
-  // later values after the hubs have declared each other dead.
+  // The devices change their values once before the hubs have noticed that the connection between the hubs is cut. They
+  // change them twice more after the hubs have declared each other dead.
   changeAll();
   await cut;
   changeAll();
   changeAll();
-  // Home Assistant must still get the updates from site one. It must show site two's values from before the cut, which
-  // proves that the hubs are really separated.
+  // Home Assistant is connected to the first hub, so it must still get the updates of that hub's devices. For the
+  // second hub's devices, it must still show the values from before the connection was cut. That proves that the hubs
+  // are really separated.
   await shows([...statesOf(atOne), ...beforeCut]);
   sites.restoreLink?.();
   await showsCurrentValues();

@@ -19,7 +19,7 @@ const ADD_UP = `
   watts[msg.topic] = Number(msg.payload);
   context.set("watts", watts);
   return { topic: "${STATE_TOPIC}", payload: Object.values(watts).reduce((sum, each) => sum + each) };`;
-/** Without the editor and HTTP nodes, Node-RED opens no port. */
+/** These settings turn off Node-RED's editor and its HTTP endpoints, so that Node-RED opens no port. */
 const SETTINGS = { httpAdminRoot: false, httpNodeRoot: false, credentialSecret: false, mqttReconnectTime: 1_000 };
 
 const flow = (port: number) => [

@@ -1,8 +1,8 @@
 /**
- * A UDP relay between two hubs, which a test can cut.
+ * A UDP proxy between two hubs. A test can cut the connection at the proxy.
  *
- * Two nodes on one machine would find the direct path and bypass a relay. One hub therefore listens only on IPv4, and the other hub
- * only on IPv6. The relay translates between the two families, so it is their only path.
+ * Two nodes on one machine would find the direct path and bypass the proxy. One hub therefore listens only on IPv4, and
+ * the other hub only on IPv6. The proxy translates between IPv4 and IPv6, so it is the hubs' only path.
  */
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";

@@ -14,7 +14,7 @@ type Settings = Readonly<Record<"URL" | "TOKEN" | "TEXT", string>>;
 interface RunningClient {
   /** The lines that the program has printed so far. */
   readonly output: readonly string[];
-  /** Lets the program go on with its next step. */
+  /** Tells the client program to go on with the next step of its test. */
   proceed(): void;
   stop(): Promise<void>;
 }

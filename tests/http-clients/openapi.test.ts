@@ -22,7 +22,8 @@ const CHECKS = [
   "response_schema_conformance",
 ];
 /**
- * The replies that the test's server gives to calls, in turn. The node serves each reply with a different media type.
+ * The test's HTTP server answers calls with these replies in turn: JSON, text and bytes. The node passes each of them
+ * on to the caller with a different media type.
  */
 const REPLIES = ['{"cents":350}', "350 cents", Buffer.from([0xff, 0])];
 const EXAMPLES_PER_OPERATION = 100;

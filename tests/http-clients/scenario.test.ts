@@ -34,21 +34,23 @@ const TEXT = "a\u2028b\u2029c\u0085d Å… 🍵";
 const PAUSED_JOB = 10;
 const DRAIN_MS = 4_000;
 /**
- * After a SIGTERM, the node gives open requests `DRAIN_MS` to finish. The client resumes its paused export this long
- * after that deadline, when the node may still be sending the last buffered bytes.
+ * After a SIGTERM, the node gives open requests `DRAIN_MS` to finish. The test's client has paused in the middle of
+ * downloading a topic, and resumes this long after that deadline. The node may then still be sending its last buffered
+ * bytes.
  */
 const AFTER_DRAIN_MS = 300;
 /** After the node has received SIGTERM, the client waits this long before it finishes its paused job. */
 const REST_OF_JOB_MS = 500;
 /**
- * How long the export is paused before the SIGTERM. The node stops reading ahead for a slow client after 2 s. This
- * pause is longer, so the SIGTERM hits an export that is only waiting for its client.
+ * The client pauses its download of a topic this long before the test sends SIGTERM to the node. After 2 s, the node
+ * stops reading further events for a client that takes none. This pause is longer, so the node is only waiting for the
+ * client when the SIGTERM arrives.
  */
 const EXPORT_PAUSE_MS = 3_000;
 const ORDERS_AFTER_RESTART = 10;
 /**
  * The events of the topic `archive`: 24 MB of random characters. The socket buffers cannot hold that much, even with
- * gzip, so a paused export stays open.
+ * gzip. If a client pauses while it downloads the topic, the node therefore cannot finish the response.
  */
 const ARCHIVE = Array.from({ length: 600 }, (_, n) => `${n} ${TEXT} ${randomBytes(30_000).toString("base64")}`);
 const ARCHIVE_EVENTS_PER_REQUEST = 100;

@@ -54,7 +54,10 @@ export class BridgeFaults {
     return new BridgeFaults(servers, connection, office);
   }
 
-  /** Starts a bridge. By default, it reuses the directory of the previous bridge for this direction. */
+  /**
+   * Starts the example `bridge.mjs`, which copies events from the mesh to NATS or the other way. By default, it runs in
+   * the same working directory as the previous bridge for this direction.
+   */
   startBridge(direction: Direction, directory = this.#directories[direction]): Program {
     const { addresses } = this.servers;
     const env = { MESH_ID: "shop", MESH_SEED_NODES: this.office.seed, NATS_SERVERS: addresses.join(), NATS_TOKEN };
@@ -81,7 +84,7 @@ export class BridgeFaults {
       const text = `${this.#written.in}`;
       // Retrying is safe, because JetStream drops a message whose `msgID` it has already stored.
       await eventually("the stream takes an order", () => js.publish("orders.tea", text, { msgID: text }));
-      // Write more slowly than the bridge copies, because it has to catch up after each fault.
+      // Publish more slowly than the NATS bridge can copy, so that the bridge can catch up after each fault.
       await sleep(50);
     }
   }

@@ -1,6 +1,6 @@
 /**
- * Runs the delivery program of examples/clients. The program exists in several languages, each with that language's
- * usual HTTP client.
+ * Runs the example program from examples/clients that appends a delivery event for each order. The program exists in
+ * several languages, each with that language's usual HTTP client.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";

@@ -132,8 +132,8 @@ test("a running hub forgets the retained messages of a deleted topic, and keeps 
   const received: string[] = [];
   device.on("message", (topic) => received.push(topic));
   await device.subscribeAsync("home/#", { qos: 1 });
-  // The hub handles a client's packets in order. Once this publish is refused, any retained messages for the
-  // subscription above would have arrived.
+  // This publish only serves as a barrier. The hub handles a client's packets in order, so any retained messages for
+  // the subscription above arrive before the hub refuses the publish.
   await expect(device.publishAsync("home/refused", "on", { qos: 1, retain: true })).rejects.toMatchObject(
     NOT_AUTHORIZED,
   );
@@ -143,7 +143,8 @@ test("a running hub forgets the retained messages of a deleted topic, and keeps 
   await mesh.sign();
   await untilFree(office, "devices");
   await device.publishAsync("home/new", "on", { qos: 1, retain: true });
-  // Poll, because the hub needs up to a second to resume reading its topic once the rules no longer delete that topic.
+  // Poll, because the hub needs up to a second to resume reading the topic `devices` after the rule that deleted this
+  // topic has been lifted.
   await expect.poll(() => retainedAt(device)).toEqual(["home/new on"]);
 
   await device.endAsync();

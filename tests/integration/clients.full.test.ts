@@ -16,7 +16,10 @@ import { DeliveryProgram, deliveries, python, store } from "./client-programs.js
 const ORDERS = 10_000;
 const IN_ONE_REQUEST = 500;
 
-/** Starts a TCP proxy between the program and its node, whose connections the test can break at any byte. */
+/**
+ * Starts a TCP proxy through which a client program reaches the node at `url`. The test can break the proxy's
+ * connections at any moment.
+ */
 async function startNetwork(url: string) {
   const sockets = new Set<Socket>();
   const server = createServer((near) => {

@@ -29,8 +29,8 @@ test.for([python, go, curl])(
     }
     const count = async () => new Set((await deliveries(node.url, token)).delivered).size;
     await eventually("all orders are delivered", async () => (await count()) === ORDERS);
-    // Store one more order. The program handles orders one after another, so any duplicates have appeared by the time
-    // it delivers this last order.
+    // Store one more order. The program handles orders one after another. If it delivers an earlier order twice, it
+    // therefore does so before it delivers this last order.
     await eventually("the last order is stored", () => store(`${node.url}/topics/orders`, token, "last", "cake"));
     await eventually("the last order is delivered", async () => (await count()) === ORDERS + 1);
     const { orders, delivered } = await deliveries(node.url, token);

@@ -52,7 +52,8 @@ test("an operator creates, fills, cleans and closes a mesh", async () => {
   if (process.platform === "linux") {
     const shown = readFileSync(`/proc/${first.pid}/cmdline`, "utf8");
     expect([shown.includes(ticket), shown]).toEqual([false, expect.stringContaining("mesh.js node --json --no-demo")]);
-    // Hiding the ticket must not change the process's name, so that tools can still find the process by name.
+    // Hiding the ticket from the command line must not change the process's name, so that tools can still find the
+    // process by name.
     const [name, usual] = [first, gateway].map(({ pid }) => readFileSync(`/proc/${pid}/comm`, "utf8"));
     expect(name).toBe(usual);
   }

@@ -11,7 +11,10 @@ import { MESH_BIN } from "../kit/mesh-command.mjs";
 import { linesOf } from "../kit/processes.mjs";
 import { eventually } from "../kit/wait.mjs";
 
-/** Commands find running nodes through a list under HOME, so this test uses its own HOME. */
+/**
+ * `mesh` commands find running nodes through a list that is stored under HOME. This test uses its own HOME, so that its
+ * commands find only its own nodes.
+ */
 const HOME = temporaryDirectory();
 const [cloud, laptop] = [temporaryDirectory(), temporaryDirectory()];
 const inbox = join(cloud, "files");

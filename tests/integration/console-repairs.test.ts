@@ -1,4 +1,7 @@
-/** Tests the console's repair actions in a closed mesh, for each kind of node that can run the console. */
+/**
+ * Tests the console's repair actions, such as retrying failed events, in a closed mesh. The console runs in a keeper,
+ * in its own node with the authority's file, or in its own node that joined with a ticket.
+ */
 import type { MeshNode } from "meshwork";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Shop, type ShopConsole } from "../kit/shop.js";

@@ -1,6 +1,7 @@
 /**
- * Tests calls between meshes that mix versions. Nodes of earlier versions call another mesh as observers. Current nodes
- * ask a contact for matching nodes instead. That must also work with an old contact, which ignores the query's filter.
+ * Tests calls between meshes whose nodes run different versions of meshwork. To call another mesh, a node of an earlier
+ * version observes that mesh. A current node instead asks a contact in that mesh which nodes match the call's target.
+ * That must also work if the contact runs an earlier version, and so returns its members unfiltered.
  */
 import { afterEach, expect, test } from "vitest";
 import { hasCommit, hostOfCommit, RELEASED_COMMITS } from "../kit/earlier-version.mjs";
@@ -27,7 +28,8 @@ test.for(RELEASED_COMMITS)(
     const [oldShop, newShop] = await pairOf("shop");
     await listEachOther([oldShop, newShop]);
 
-    // Call the mesh `shop` twice: first with an old node as the contact, and then with a current node.
+    // Call the mesh `shop` twice: first through a contact that runs an earlier version of meshwork, and then through a
+    // contact that runs the current version.
     for (const contact of [oldShop, newShop]) {
       const desk = await start(false, { mesh: "office", type: "desk", contacts: { shop: [contact.seed] } });
       for (const target of [{ mesh: "shop", type: "old" }, { mesh: "shop", type: "new" }, oldShop.name, newShop.id])

@@ -44,7 +44,7 @@ test("a leaf without topics moves from a seed of an earlier version to a keeper 
   const host = await hosts.spawn({}, undefined, await hostOfCommit(EARLIER));
   const old = await host.start({ mesh: "fleet", type: "desk", authority: authority.path });
   const invite = (type: string) => old.call("invite", { options: { type } });
-  // This ticket names only the old node as a seed, because no other member exists yet.
+  // The only seed in this ticket is the node `old`, because no other member exists yet.
   const ticket = await invite("truck");
   const first = await hosts.node({ ticket, type: "truck", leaf: true });
   await first.host.kill();

@@ -14,7 +14,7 @@ test("the README's library example runs", async () => {
   const readme = readFileSync(join(ROOT, "README.md"), "utf8");
   const [, code] = /```js\n([\s\S]*?)```/.exec(readme) ?? [];
   expect(code).toContain("startNode");
-  // The file is inside the workspace, so that "meshwork" resolves as it does for a user.
+  // Save the example inside the repository, so that its import of "meshwork" resolves as it does for a user.
   const file = join(ROOT, "out", `readme-${process.pid}.mjs`);
   const dir = temporaryDirectory();
   mkdirSync(join(ROOT, "out"), { recursive: true });

@@ -1,6 +1,7 @@
 /**
- * Checks the health summary above the console's views while faults are injected into a real cluster, one at a time. The
- * summary must never be green during a fault, and must turn green soon after the repair.
+ * Checks the health summary at the top of the console's page while faults are injected into a real cluster, one at a
+ * time. Once the console has noticed a fault, the summary must not be green until the fault is repaired. It must turn
+ * green soon after the repair.
  */
 import { execFileSync } from "node:child_process";
 import type { ClusterSummary, NodeList } from "@meshwork/console/api-types";

@@ -69,7 +69,8 @@ test("a label that a retired site and its replacement share revokes neither", as
   await untilListed(office, "Berlin", 2);
   const { stderr } = await office.attempt("revoke", "Berlin");
   expect(stderr).toContain("MESH_E_AMBIGUOUS_NAME");
-  // No member has ever met this site, so only the roster knows its name.
+  // Take a till's name from the error message. No member has ever met that till, so `revoke` can find the name only in
+  // the roster.
   const [name = ""] = /\w+\.till\.[0-9a-f]+/.exec(stderr) ?? [];
   expect(await office.run("revoke", name)).toContain(`${name} is revoked`);
 });

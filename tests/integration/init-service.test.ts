@@ -1,6 +1,6 @@
 /**
- * Tests `mesh init --service` on two empty machines, which are network namespaces. The units are written below a
- * temporary root, and the test runs their commands in place of systemd.
+ * Tests `mesh init --service` on two fresh machines, which are simulated by network namespaces. The command writes its
+ * systemd units into a temporary directory. The test then runs the units' commands itself, without systemd.
  */
 import { execFile, spawnSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -22,8 +22,8 @@ function machineIn(namespace: string) {
     return (await promisify(execFile)("ip", [...prefix.slice(1), process.execPath, MESH_BIN, ...args], options)).stdout;
   };
   /**
-   * Runs a unit's command. As under systemd, its working directory and HOME differ from those of the operator's
-   * commands.
+   * Runs the command of a systemd unit. As under systemd, the command gets a different working directory and HOME than
+   * `mesh init` had.
    */
   const startUnit = async (template: string) => {
     const unit = readFileSync(join(root, "etc/systemd/system", `${template}@.service`), "utf8")

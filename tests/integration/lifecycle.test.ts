@@ -112,8 +112,8 @@ test("under nohup, a hangup of the whole job ends nothing", async () => {
 test.runIf(hasScript)("closing the terminal ends every process", async () => {
   const dataDir = temporaryDirectory();
   const command = [process.execPath, ...upArgs(dataDir, SMALL)].join(" ");
-  // `script` runs the command in a new terminal, and killing `script` closes that terminal. The launcher does not watch
-  // its parent shell, so it has to stop because of the hangup.
+  // The Unix tool `script` runs the command in a new terminal, and killing `script` closes that terminal. The launcher
+  // does not watch its parent shell, so only the terminal's SIGHUP can make it stop.
   const terminal = spawn("script", ["-qec", `${command}; true`, "/dev/null"], { stdio: ["ignore", "pipe", "ignore"] });
   killOnExit(terminal);
   await converged(terminal);

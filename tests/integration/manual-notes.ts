@@ -1,6 +1,6 @@
 /**
- * Extra information that the test needs for each page of the manual: what must already be running, and which commands
- * cannot run in a test.
+ * A test runs the commands that the manual shows. This file tells that test, for each page, what must already be
+ * running and which commands it must skip.
  */
 import { dirname } from "node:path";
 import { NEWER_NODE, nodeBinary } from "../../scripts/lib/suites.mjs";

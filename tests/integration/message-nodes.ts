@@ -33,9 +33,9 @@ export async function reaches(from: HostedNode, nodes: readonly HostedNode[], bo
 }
 
 /**
- * Makes the node `client` send requests to any worker, and calls `fault` once the worker `victim` has answered. The
- * requests continue until `client` has dropped `victim` from its directory and the other worker has answered over ten
- * more. Resolves with the error codes of all failed requests.
+ * Makes the node `client` send requests that either of two workers may answer. Calls `fault` once the worker `victim`
+ * has answered. The requests continue until `client` has dropped `victim` from its directory, and the other worker has
+ * then answered more than ten requests. Resolves with the error codes of all failed requests.
  */
 export async function failuresUnderLoad(client: HostedNode, victim: HostedNode, fault: () => unknown, retry?: string) {
   const loaded = client.call("load", { retry });

@@ -18,7 +18,7 @@ async function scrape(): Promise<string[]> {
   return (await response.text()).split("\n");
 }
 
-/** Returns the values of all samples of a family whose labels contain this text. */
+/** Returns the values of the Prometheus metric `family`. Only lines that contain the string `labels` are included. */
 function valuesOf(lines: readonly string[], family: string, labels = ""): number[] {
   return lines
     .filter((line) => line.startsWith(`${family}{`) && line.includes(labels))

@@ -35,7 +35,7 @@ test.skipIf(!hasCommit(RELEASED_COMMIT))("an open mesh is closed without downtim
   fresh.push(again);
   await listEachOther([...old, ...fresh]);
   for (const node of fresh) expect(await node.admission()).toEqual({ mode: "ask", serial: 2 });
-  // An old node must be able to send requests to a new node.
+  // A node of the old version must be able to send requests to a node that has been upgraded.
   expect(await first.request(again.name, "hello")).toBe("hello");
 
   const links = () => Promise.all(fresh.map(async (node) => (await node.neighbors()).filter(isFresh).sort()));

@@ -1,4 +1,7 @@
-/** Tests the error for a missing native library. It needs a new process, because the loader caches its result. */
+/**
+ * Tests the error for a missing native library. The test needs a new process, because a process tries to load the
+ * library only once.
+ */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** Tests devices that use their existing passwords at a hub that requires every client to log in. */
+/**
+ * Tests an MQTT hub that requires every client to log in. The devices log in with passwords that the operator supplies,
+ * instead of passwords that meshwork generates.
+ */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import mqtt from "mqtt";

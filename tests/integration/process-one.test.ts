@@ -35,7 +35,8 @@ test.runIf(canUnshare()).each(["program", "node", "console"])("SIGTERM ends a %s
     kind === "program"
       ? [program, directory]
       : [MESH_BIN, kind, "--mesh", "boxes", "--data-dir", directory, ...(kind === "node" ? ["--type", "a"] : [])];
-  // Hold the data directory's lock in another process, so that the program stays in its startup.
+  // Hold the data directory's lock in another process. The program then waits for the lock, and is still starting when
+  // SIGTERM arrives.
   const lockDir = kind === "console" ? join(directory, "console") : directory;
   const script = `mkdir -p "$0"; sleep 1000 & echo $! > "$0/lock"; exec "$@"`;
   const box = spawn("unshare", [...CONTAINER, "sh", "-c", script, lockDir, process.execPath, ...command], {

@@ -61,8 +61,9 @@ export const interrupt = (text: string): string => CTRL_C + text;
 export const until = (command: string): string => `until ${command}; do sleep 1; done`;
 
 /**
- * Matches the commands that check time limits which can be met only on an idle machine. These commands may report
- * failures here, but must print their summary. The test suite `chaos` checks their results.
+ * Matches the commands that check a mesh against time limits. Only an idle machine can meet those limits. In this test,
+ * the commands may therefore report failures, but they must print their summary. The test suite `chaos` checks their
+ * results.
  */
 const JUDGING = /mesh chaos (run|replay)|mesh test [a-z]/;
 

@@ -16,8 +16,8 @@ const REPLACEMENTS = {
   },
   "zone.js": async () => {
     await import("zone.js/node");
-    // Silence zone.js, which can log a rejection as unhandled just before an `await` handles it. The test runs with
-    // Bluebird and with a subclass of `Promise` still reveal real unhandled rejections.
+    // Silence zone.js, which can log a rejection as unhandled just before an `await` handles it. A rejection that is
+    // really unhandled is still noticed when this program runs with Bluebird or with a subclass of `Promise`.
     const { Zone } = globalThis;
     Zone[Zone.__symbol__("ignoreConsoleErrorUncaughtError")] = true;
   },

@@ -3,7 +3,10 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Cluster, startCluster } from "../kit/cluster.mjs";
 import { eventually } from "../kit/wait.mjs";
 
-/** Collections that may keep entries of departed nodes, because each has its own limit. */
+/**
+ * Matches the names of a node's internal collections that may keep entries of departed nodes. Such entries are not a
+ * leak, because each of these collections has a size limit.
+ */
 const BOUNDED =
   /tombstone|addresses|knownPeers|verifierKeys|peerData|receivedIds|messageCache|passive|contacts|keepMarks|closing|cachedBytes|provenAhead|departures/i;
 

@@ -13,8 +13,9 @@ import { eventually } from "../kit/wait.mjs";
 
 export const SECRET = "the-secret-4711";
 /**
- * The name of the group. The test detects read access by finding a secret string in the result. A group's progress
- * records contain no event bodies, so for them the test looks for this name instead.
+ * The name of the test's group of workers. To find out whether a caller can read a topic, the test normally looks for
+ * `SECRET` in what the caller gets. The topic that stores the group's progress does not contain `SECRET`, so there the
+ * test looks for this name instead.
  */
 export const GROUP = "fraud";
 export const FAILED = `sales.${GROUP}.failed`;
@@ -77,8 +78,8 @@ export async function startShop(nodes: MeshNode[]) {
   shop.node.admission.publish(new RulesFile(shop.authority).change(RULES).bytes);
 
   /**
-   * Each member claims to keep two topics that no other node keeps. Only the topic that begins with `vault.` has a
-   * rule.
+   * Each member is configured to keep two topics that no other node keeps, `vault.<name>` and `open.<name>`. Only the
+   * first of them has a rule.
    */
   const member = (name: string, options: NodeOptions = {}, keep = {}) =>
     start({

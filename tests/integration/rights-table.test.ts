@@ -1,10 +1,10 @@
 /**
  * Each kind of user tries each way of accessing a topic's events, in a closed mesh with signed rules
  * (docs/how-to/rules.md). `rights-mesh.ts` defines the rules and the rights of the clients, and `rights-ways.ts`
- * defines the attempts.
+ * defines the attempts. The tables in this file list the expected outcomes:
  *
- * - `YES`: the user sees the secret, or the user's event arrives at the keeper.
- * - `no`: the product refuses the attempt, and the keeper stores nothing of it.
+ * - `YES`: a read returns the secret text that the test has stored, or a written event arrives at the keeper.
+ * - `no`: meshwork refuses the attempt, and the keeper stores nothing of it.
  * - `-`: this way of access does not exist for this kind of user.
  */
 import { setTimeout } from "node:timers/promises";
@@ -23,9 +23,9 @@ import {
 import { Refusal, TARGETS, type Ways, waysOfNode, waysOverHttp, waysOverMqtt } from "./rights-ways.js";
 
 /**
- * The expected outcome of each way to read. The column `named` uses a named reader, `records` reads
- * `mesh.groups.sales`, and `source` derives another topic from `sales`. `console` asks a console that runs on the
- * user's node. With `keep`, the user's node claims to be a keeper, so that writers might push events to it.
+ * Says which user (row) may read in which way (column). The column `named` uses a named reader, `records` reads the
+ * companion topic `mesh.groups.sales`, and `source` derives another topic from `sales`. `console` asks a console that
+ * runs on the user's node. With `keep`, the user's node claims to be a keeper, so that writers might push events to it.
  */
 const READING = `
   user             read  live  table  group  named  failed  records  devices  retained  sessions  source  console  keep
@@ -52,10 +52,10 @@ const READING = `
 `;
 
 /**
- * The expected outcome of each way to write. The column `set` changes the table, `target` derives `sales` from another
- * topic, and `via` calls `mesh.topic.append` at the keeper. `publish` writes to `devices`. The other columns write to
- * companion topics. Some cells are `-`, because a guest can derive only topics of its own mesh, and a keeper does not
- * call itself.
+ * Says which user (row) may write in which way (column). The column `set` sets a key in a table, `target` derives
+ * `sales` from another topic, and `via` calls `mesh.topic.append` at the keeper. `publish` writes to `devices`. The
+ * columns after `publish` write to companion topics. `-` marks a case that does not apply: for example, a guest can
+ * derive only topics of its own mesh, and a keeper does not call itself.
  */
 const WRITING = `
   user             append  set  target  via  publish  toFailed  targetFailed  viaFailed  toRecords  toRetained  toSessions
@@ -168,8 +168,8 @@ test("each kind of user reaches a topic only in the ways that the table allows",
     const outcome = await Promise.race([outcomeOf(shop, users[cell.user]!, cell), hangsAfter(HANG_MS)]);
     if (outcome !== cell.expected) wrong.push(`${cell.user}, ${cell.way}: expected ${cell.expected}, got ${outcome}`);
   };
-  // Test all reads before any write. A read attempt checks for the secret event, and a new group might otherwise get a
-  // write attempt's event first.
+  // Test all reads before any write. A read counts as successful if it returns the event with the text `SECRET`. If the
+  // writes ran earlier, a read through a new group might return one of their events first.
   for (const waiting of [READING, WRITING].map(cellsOf)) {
     const work = async () => {
       while (waiting.length > 0) await check(waiting.shift()!);

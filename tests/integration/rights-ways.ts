@@ -7,14 +7,14 @@ import { onTestFinished } from "vitest";
 import { type ClientName, FAILED, RECORDS, SECRET, type Shop, SLEEPER, textsOf, untilStored } from "./rights-mesh.js";
 
 export interface Attempt {
-  /** A name that is unique to this cell of the rights table. A write attempt puts the name into its event. */
+  /** A name that is unique to this test case. An attempt to write puts the name into its event. */
   readonly mark: string;
   readonly shouldWork: boolean;
 }
 
 /**
- * One function for each column of the rights table. A read resolves with the text that the user has received. If access
- * is denied, the promise rejects.
+ * One function for each way of accessing a topic that rights-table.test.ts tests. A function that reads resolves with
+ * the text that it has received. If access is denied, the promise rejects.
  */
 export type Ways = Readonly<Record<string, (attempt: Attempt) => Promise<unknown>>>;
 
@@ -58,8 +58,9 @@ const plainWays = (
 };
 
 /**
- * Sends an HTTP request, and returns the response's text. It returns as soon as the text contains the test's secret
- * string, because the response to a worker of a group never ends.
+ * Sends an HTTP request, and returns the response's text. It stops reading as soon as the text contains `SECRET`, the
+ * event body that the tests try to read. It cannot wait for the end, because the response to a worker of a group never
+ * ends.
  */
 async function ask(url: string, token: string, init: RequestInit = {}): Promise<string> {
   const answer = await fetch(url, { ...init, headers: { authorization: `Bearer ${token}` } });
@@ -114,7 +115,10 @@ function untilRefused(node: MeshNode, to: string): Promise<never> {
   return refused;
 }
 
-/** Returns the ways of access for a node, which is a member of the shop or a guest from a linked mesh. */
+/**
+ * Returns one function for each way in which `node` can access a topic, such as reading or appending. `node` is a
+ * member of the mesh `shop`, or a guest from a linked mesh.
+ */
 export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: string): Ways {
   const mesh = "shop";
   const isGuest = node.mesh !== mesh;
@@ -167,16 +171,16 @@ export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: 
     },
     keep: async ({ shouldWork }) => {
       const writer = node === till ? clerk : till;
-      // First append to a topic without a rule. Its confirmation proves that the writer knows the node as a keeper and
-      // can reach it.
+      // First append to a topic without a rule. If that event is confirmed, the writer knows that the node under test
+      // is a keeper, and can reach it.
       await writer.append(`open.${name}`, "marker", { copies: 1 });
       await writer.append(`vault.${name}`, SECRET, confirmed(shouldWork)).catch(unconfirmed);
       return SECRET;
     },
     set: async ({ mark, shouldWork }) => {
       const table = await node.table("sales", { mesh });
-      // A guest's write goes to a separate topic, such as `shop/@lima/sales`, which no node keeps. The refusal
-      // therefore shows as a missing confirmation.
+      // A guest's write goes to a separate topic, such as `shop/@lima/sales`, which no node keeps. The write is
+      // therefore never confirmed, and the test counts the missing confirmation as a refusal.
       if (isGuest) return table.set(mark, { mark }, confirmed(shouldWork)).catch(unconfirmed);
       return table.set(mark, { mark }, { copies, timeoutMs: 60_000 });
     },
@@ -199,8 +203,8 @@ export function waysOverHttp(url: string, token: string): Ways {
     table: () => get("/tables/sales"),
     group: ({ mark }) => get(`/topics/sales?group=${mark}`),
     named: ({ mark }) => get(`/topics/sales?reader=${mark}&live=0`),
-    // A live read sends its HTTP status before the node starts reading. If the node itself may not read the topic, the
-    // refusal therefore shows as a terminated response instead of an error status.
+    // For a live read, the node sends the HTTP status before it starts reading. If the node itself may not read the
+    // topic, the refusal therefore shows as a terminated response instead of an error status.
     live: () => get("/topics/sales").catch(refusedIf("terminated")),
     set: ({ mark }) => send("PUT", `/tables/sales/${mark}`, mark),
   };

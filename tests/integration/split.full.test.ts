@@ -1,4 +1,7 @@
-/** Splits a mesh across two hosts by pulling their cable. Each half must declare the other dead, and both must merge again by themselves. */
+/**
+ * Runs a mesh on two hosts, and splits it by pulling the virtual cable between them. Each half must declare the other
+ * dead. When the cable is back, the halves must merge by themselves.
+ */
 import { afterEach, expect, test } from "vitest";
 import { listEachOther } from "../kit/listing.mjs";
 import { cable, namespaceProblem } from "../kit/namespaces.mjs";
@@ -38,7 +41,7 @@ test("the halves of a split mesh declare each other dead, and merge when the cab
   line.plug();
   await listEachOther(nodes);
 
-  // Each node has declared dead exactly the nodes of the other half.
+  // Each node must have seen all nodes of the mesh's other half as dead or expired, and no node of its own half.
   for (const [half, other] of [halves, halves.toReversed()]) {
     for (const node of half!) {
       const dead = node.changes.filter(({ kind }) => kind === "dead" || kind === "expired").map(({ id }) => id);

@@ -1,4 +1,7 @@
-/** Opens the data directories that a released version has written (tests/stored/record.mjs), and resumes every consumer. */
+/**
+ * Tests that this version can open the data directories that a released version has written, and that every consumer
+ * resumes where it had stopped. The script tests/stored/record.mjs has recorded these directories.
+ */
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

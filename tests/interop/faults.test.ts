@@ -48,7 +48,8 @@ test("connections of a restarted Rust peer do not accumulate", async () => {
   const topic = newTopic();
   const secret = newTopic();
   const ours = await startPeer("ts", { topic, idleMs: 2_000 });
-  // Each Rust peer is killed, so it cannot close its connection. Its successor dials with the same key.
+  // The loop kills the Rust peer again and again, so the peer cannot close its connection. Each time, a new Rust peer
+  // with the same identity dials our peer.
   let theirs = await startPeer("rust", { topic, secret, bootstrap: [ours] });
   await untilNeighbor(ours, theirs);
   for (let life = 0; life < 5; life++) {

@@ -36,8 +36,8 @@ test.each(["rust", "ts"] as const)(
     const { rust, ts } = await pair(kind);
     rust.command("leave");
     await untilNotNeighbor(ts, rust, NOTIFIED_MS);
-    // The Rust peer can rejoin through the TypeScript peer, because the Rust process still runs and the two peers are
-    // still connected.
+    // The Rust peer has left only the gossip topic. Its process still runs and is still connected to the TypeScript
+    // peer, so it can rejoin through that peer.
     rust.command("subscribe");
     await rust.waitFor("the topic", ({ event }) => event === "left");
     rust.command(`join ${ts.seed}`);

@@ -104,7 +104,7 @@ export class PeerProcess {
     return this.until(what, () => this.events.slice(since).find(wanted));
   }
 
-  /** Calls `look` after each event of this peer until it returns a value. */
+  /** Calls `look` now and whenever this peer reports an event. Resolves with the first result that is not undefined. */
   async until<T>(what: string, look: () => T | undefined, timeoutMs = HANG_LIMIT_MS): Promise<T> {
     const deadlineMs = performance.now() + timeoutMs;
     for (;;) {
@@ -128,7 +128,7 @@ export class PeerProcess {
     }
   }
 
-  /** The current neighbours, computed from the events. */
+  /** The peer's current neighbours, computed from the `neighbor-up` and `neighbor-down` events that it has reported. */
   get neighbors(): Set<string> {
     const neighbors = new Set<string>();
     for (const event of this.events) {

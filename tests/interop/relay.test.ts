@@ -22,8 +22,8 @@ test("a Rust peer and a node are neighbours through our relay, and broadcasts pa
   const first = await startPeer("rust", { topic, relay, bootstrap: [{ seed: `${node.id}+${relay}` }] });
   await untilNeighbor(first, node);
   expect(await node.neighbors()).toContain(first.id);
-  // Check both directions. The node must forward the first peer's broadcast, and the first peer must receive the record
-  // of a newly joined node.
+  // Check that the first peer can both send and receive through the relay. The node must forward that peer's broadcast,
+  // and that peer must receive the record of a newly joined node.
   const second = await startPeer("rust", { topic, relay, bootstrap: [{ seed: `${node.id}+${relay}` }] });
   await untilNeighbor(second, node);
   await broadcastAndWait(first, hex("by relay"), [first, second]);

@@ -27,8 +27,8 @@ test("a TypeScript peer joins a Rust swarm through one of its members", async ()
   const second = await startPeer("rust", { topic, bootstrap: [first] });
   await untilAllNeighbors(first, second);
   const ours = await startPeer("ts", { topic, bootstrap: [first] });
-  // The second Rust peer learns about our peer only from a ForwardJoin message, and dials the addresses in that
-  // message.
+  // The second Rust peer learns about the TypeScript peer only when the first peer passes on the join request
+  // (ForwardJoin). The second peer then dials the addresses in that message.
   await untilAllNeighbors(first, second, ours);
   await broadcastAndWait(ours, hex("from TypeScript"), [first, second]);
   await broadcastAndWait(second, hex("from Rust"), [first, ours]);
@@ -86,7 +86,7 @@ test("among 3 + 3 peers, every broadcast arrives once and unchanged, and both im
   const contents: string[] = [];
   for (let round = 0; round < rounds; round++) {
     await wave(peers, (index) => {
-      // 4,056 bytes is the largest content that every peer can forward.
+      // 4,056 bytes is the largest gossip payload that every peer can forward.
       const bytes = round === 0 && index < 2 ? 4_056 : [20, 100, 1_000, 4_000][round % 4]!;
       contents.push(randomBytes(bytes).toString("hex"));
       return contents.at(-1)!;
@@ -117,7 +117,8 @@ test("among 3 + 3 peers, every broadcast arrives once and unchanged, and both im
     sent = sum(reports, "sent");
     received = sum(reports, "received");
     if (missing().length === 0) break;
-    // Only broadcasts trigger Prune and Graft messages, so every peer broadcasts once more.
+    // Some kinds of gossip message have not been exchanged yet. Let every peer broadcast once more, because only
+    // broadcasts trigger the kinds Prune and Graft.
     await wave(peers, () => randomBytes(look % 2 === 0 ? 40 : 4_000).toString("hex"));
     if (look % 10 > 0) continue;
     await new Promise((resolve) => setTimeout(resolve, SHUFFLE_MS / 4));

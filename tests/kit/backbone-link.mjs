@@ -2,11 +2,12 @@ import { LinksFile } from "@meshwork/node";
 import { parseSeed } from "@meshwork/protocol";
 
 /**
- * Signs a new links document for a mesh. Its only link is to a backbone that vouches for the mesh.
+ * Signs a new list of links for the mesh of `authority`. The list has only one link, to a backbone that vouches for
+ * that mesh.
  * @param {import("@meshwork/node").Authority} authority
  * @param {import("@meshwork/node").Authority} backbone
- * @param {string} seed a member of the backbone
- * @param {readonly string[]} offers the types that all other meshes may call
+ * @param {string} seed the seed of a member of the backbone
+ * @param {readonly string[]} offers the node types that all other meshes may call
  */
 export function linkBackbone(authority, backbone, seed, offers) {
   const { mesh, root } = backbone;

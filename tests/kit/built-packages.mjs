@@ -22,9 +22,9 @@ function builtFileOf(path) {
 }
 
 /**
- * A Vite plugin that makes a test import the built files of its own package, as it does for other packages. `npm test`
- * updates that build first. A test that mocks a module still imports the sources, because mocks work only in files that
- * Vitest has rewritten.
+ * Tests always import other packages from their built files. This Vite plugin makes a test import its own package from
+ * the built files too. `npm test` updates these files first. A test that mocks a module still imports the sources,
+ * because mocks work only in files that Vitest has rewritten.
  */
 export const ownBuild = {
   name: "own-build",

@@ -23,7 +23,10 @@ import { MESH_BIN } from "./mesh-command.mjs";
 import { linesOf } from "./processes.mjs";
 import { HANG_LIMIT_MS } from "./wait.mjs";
 
-/** Arguments for a cluster that can run beside others. @param {string} dataDir */
+/**
+ * Returns the arguments that run `mesh up` on a free port and in its own data directory, so that several clusters can
+ * run at once. @param {string} dataDir
+ */
 export const upArgs = (dataDir, args = []) => [MESH_BIN, "up", "--json", "--port", "0", "--data-dir", dataDir, ...args];
 
 /**
@@ -37,7 +40,7 @@ export function converged(child) {
   let started;
   return new Promise((resolve, reject) => {
     createInterface({ input: child.stdout }).on("line", (line) => {
-      // npm and the bootstrap may print other lines first.
+      // Skip lines that are not JSON. npm and the scripts that run before `mesh up` may print such lines.
       if (!line.startsWith("{")) return;
       const event = JSON.parse(line);
       if (event.event === "started") started = event;

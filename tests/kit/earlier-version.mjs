@@ -1,6 +1,7 @@
 /**
- * Builds a program like node-host.mjs that runs nodes of an earlier commit, so that tests can mix versions in one mesh. The sources come from
- * git and are bundled with the dependencies that npm installs for that commit. The result stays under `out/versions/`.
+ * Builds node-host.mjs, the program that runs nodes for tests, with the meshwork of an earlier commit. Tests can thus
+ * mix versions in one mesh. The sources come from git and are bundled with the dependencies that npm installs for that
+ * commit. The built program is cached under `out/versions/`.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** Starts the processes of a fleet with leaves (fleet-host.mjs). */
+/**
+ * Starts the child processes for tests of a truck fleet, in which each truck is a leaf. The processes run
+ * fleet-host.mjs.
+ */
 import { existsSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -8,7 +11,10 @@ import { eventually } from "./wait.mjs";
 
 const PROGRAM = fileURLToPath(new URL("./fleet-host.mjs", import.meta.url));
 const TMPFS = "/dev/shm";
-/** The tmpfs is used only if it has this much free space. Containers often have a tmpfs of only 64 MB. */
+/**
+ * Temporary directories go to the in-memory file system /dev/shm only if it has this much free space. In containers it
+ * often has only 64 MB.
+ */
 const MIN_TMPFS_BYTES = 2e9;
 
 /**

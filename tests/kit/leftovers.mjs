@@ -25,7 +25,10 @@ export function temporaryDirectory(parent = tmpdir()) {
   return directory;
 }
 
-/** Kills only direct children. If one of them is a launcher, its watchdog ends the other processes of the cluster. */
+/**
+ * Kills the registered child processes, but not their descendants, and removes the temporary directories. If a child is
+ * a launcher, its watchdog process ends the other processes of the cluster.
+ */
 export function removeLeftovers() {
   for (const child of children) child.kill("SIGKILL");
   for (const directory of directories) remove(directory);
@@ -35,7 +38,7 @@ export function removeLeftovers() {
 
 /**
  * Removes a directory, and retries if new files appear in it. After a launcher is killed, its nodes can create files
- * until the watchdog has ended them.
+ * until the launcher's watchdog process has ended them.
  * @param {string} directory
  */
 function remove(directory) {

@@ -20,7 +20,7 @@ export const PAGES = ["README.md", "CONTRIBUTING.md", "SECURITY.md"].concat(
 export const PROGRAM = "cat > shop.mjs && node shop.mjs";
 
 export interface Command {
-  /** The machine on which the command is typed, which is the name before the `$`. */
+  /** The machine on which the command is typed. The manual shows its name before the `$` of the prompt. */
   readonly machine: string;
   readonly text: string;
   /** The output that the manual shows below the command. */

@@ -11,7 +11,7 @@ const waiting = new Map();
 /** Milliseconds of CLOCK_MONOTONIC, which all processes share. */
 const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 
-/** Resumes the paused listener or stream reader. */
+/** Lets a message listener or stream reader continue after a test has paused it. */
 let resume = () => {};
 /** The number of bytes that the method `pour` has written to streams. */
 let poured = 0;

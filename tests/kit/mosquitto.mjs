@@ -9,8 +9,8 @@ import { killOnExit, temporaryDirectory } from "./leftovers.mjs";
 import { eventually } from "./wait.mjs";
 
 /**
- * The paths at which Mosquitto may be installed. `.ci/install` unpacks it into the cache, and Debian puts it in a
- * directory that is not on every user's PATH.
+ * The paths at which Mosquitto may be installed. `.ci/install` unpacks it into `CACHE_DIR`. Debian puts it in
+ * /usr/sbin, which is not on every user's PATH.
  */
 const PROGRAMS = [join(CACHE_DIR, "mosquitto", "mosquitto"), "mosquitto", "/usr/sbin/mosquitto"];
 
@@ -24,8 +24,8 @@ export function findMosquitto() {
 }
 
 /**
- * Starts Mosquitto on a free port of 127.0.0.1. Resolves with undefined if this machine has none.
- * @param {readonly string[]} [settings] Further lines for its configuration.
+ * Starts Mosquitto on a free port of 127.0.0.1. Resolves with undefined if Mosquitto is not installed.
+ * @param {readonly string[]} [settings] Further lines for Mosquitto's configuration.
  */
 export async function startMosquitto(settings = []) {
   const found = findMosquitto();

@@ -19,8 +19,9 @@ export function namespaceProblem() {
 }
 
 /**
- * Creates two namespaces and a cable between them. The result has the names and the addresses of both ends.
- * @param {string} tag A name of at most six letters.
+ * Creates two network namespaces, and connects them with a virtual Ethernet cable. The result has the name and the IP
+ * address of each namespace.
+ * @param {string} tag A prefix for the namespaces' names, of at most six letters.
  * @param {string} subnet For example "10.97.0".
  */
 export function cable(tag, subnet) {
@@ -55,7 +56,10 @@ export function cable(tag, subnet) {
     addresses,
     pull: () => void ip("-n", names[0], "link", "set", device(0), "down"),
     plug: () => void ip("-n", names[0], "link", "set", device(0), "up"),
-    /** Returns the packets that have passed in both directions, and their bytes with IP headers. */
+    /**
+     * Returns how many packets have crossed the virtual cable in both directions together, and their total size
+     * including IP headers.
+     */
     traffic() {
       const [{ stats64 }] = JSON.parse(
         ip("-n", names[0], "-json", "-statistics", "link", "show", device(0)).toString(),

@@ -1,8 +1,10 @@
 /**
- * A process that runs one or more nodes for tests, benchmarks and fuzzing. node-hosts.mjs controls it over IPC. It reports every change in
- * the directory of each node, with the time of the machine's monotonic clock. All processes share this clock, so the times are comparable.
+ * A process that runs one or more nodes for tests, benchmarks and fuzzing. node-hosts.mjs controls the process over
+ * IPC. The process reports every change in the directory of each node, with the time of the machine's monotonic clock.
+ * All processes share this clock, so the times are comparable.
  *
- * Changes are collected for up to 10 ms and sent together. With many nodes, a message for each change would take most of the CPU time.
+ * Changes are collected for up to 10 ms and sent together. With many nodes, a message for each change would take most
+ * of the CPU time.
  */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -46,7 +48,8 @@ const WORK = {
     node.handle("echo", ({ body }) => ({ body }));
     node.directory.onChange((change) => noteChange(slot, change));
     void reportFirstNeighbor(slot, node);
-    // `known` contains the members that the node listed before the listener was registered.
+    // `known` contains the members that are already in the node's directory. The `onChange` listener above does not
+    // report that they have joined.
     return { ...pick(node, ["id", "name", "mesh", "type", "seed", "addresses", "bootMs"]), known: knownIds(node) };
   },
   async close(slot, { reason }) {
@@ -103,7 +106,10 @@ const WORK = {
   },
   request: async (slot, { target, body, options }) =>
     (await nodes.get(slot).request(target, "echo", body, options)).text(),
-  /** Opens a byte stream with this body, in base64, and returns what comes back. */
+  /**
+   * Opens a byte stream to `target`, and returns everything that `target` sends back. `body` is the body of the opening
+   * request, in base64.
+   */
   async openStream(slot, { target, operation, body }) {
     const stream = await nodes.get(slot).openStream(target, operation, { body: Buffer.from(body, "base64") });
     stream.end();

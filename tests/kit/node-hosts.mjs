@@ -26,8 +26,8 @@ export class Host {
   #lastCall = 0;
 
   /**
-   * `namespace` is the network namespace in which the process runs. `program` runs instead of node-host.mjs, and can be
-   * an old version's build from earlier-version.mjs.
+   * Starts a child process that hosts nodes. `namespace` is the network namespace in which the process runs. `program`
+   * is the script that it runs. Pass a script from earlier-version.mjs to run an old version of meshwork.
    */
   constructor(env = {}, namespace = undefined, program = fileURLToPath(new URL("./node-host.mjs", import.meta.url))) {
     this.child = fork(program, {

@@ -97,8 +97,9 @@ export async function startPostgres({ isDurable = false } = {}) {
 }
 
 /**
- * Returns the options for spawning the server. PostgreSQL refuses to run as root, so root runs it as the user `nobody`.
- * That user cannot read root's cache, and therefore gets a copy of the programs.
+ * Returns the options for spawning PostgreSQL. PostgreSQL refuses to run as root, so tests that run as root start it as
+ * the user `nobody`. That user gets a copy of PostgreSQL's binaries, because it cannot read root's cache directory,
+ * where they are installed.
  */
 async function processOptions(cwd) {
   if (process.getuid() !== 0) return { cwd, env: postgresEnvironment(installPostgres()) };

@@ -112,7 +112,8 @@ test("disk-full: the node returns under its name, and its next start has its nor
   const begun = await start({ specs: [{ action: "disk-full", selector: target.name!, durationMs: 0 }] });
   const { verdicts } = await until(begun.id, "it is over", isOver);
   expect(verdicts[0]?.reasons).toEqual([]);
-  // Returns an empty string while the API still lists the node's previous, dead process. Callers then poll again.
+  // Returns the data directory of the target node's process. Returns an empty string while the console's API still
+  // lists the node's previous, dead process. Callers then poll again.
   const homeOf = async () => {
     const pid = (await nodes()).find(({ name }) => name === target.name)?.process?.pid;
     if (pid === undefined || !existsSync(`/proc/${pid}/environ`)) return "";

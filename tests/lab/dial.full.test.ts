@@ -47,7 +47,10 @@ async function order<T>(child: ChildProcess, name: string, input: object): Promi
   return value;
 }
 
-/** Adds an interface, as Docker or a VPN does. The QUIC binding reopens its sockets a quarter of a second later. */
+/**
+ * Adds a network interface, as Docker or a VPN does. The native library reacts by reopening its sockets a quarter of a
+ * second later.
+ */
 function addInterface({ namespace }: LabHost): void {
   const steps = ["link add docker0 type bridge", "addr add 172.17.0.1/16 dev docker0", "link set docker0 up"];
   execFileSync("ip", ["-n", namespace, "-batch", "-"], { input: steps.join("\n") });

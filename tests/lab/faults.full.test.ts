@@ -1,6 +1,6 @@
 /**
- * Tests chaos runs through the lab's library API. The suites `chaos` and `chaos-blind` of test:full run every fault,
- * with the nodes' detection on and off.
+ * Tests chaos runs through the lab's library API. Two suites of `npm run test:full` cover the complete list of faults.
+ * `chaos` runs each fault normally. `chaos-blind` hides what the nodes detect, and expects the checks to fail.
  */
 import { lab, type RunningLab } from "meshwork/chaos";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -67,7 +67,7 @@ class Truck {
     expect(this.#failure).toBeUndefined();
   }
 
-  /** Returns the events of this truck that are on the keeper's own disk. */
+  /** Returns this leaf's events that are on the keeper's own disk. */
   async storedAt(keeper: HostedNode): Promise<string[]> {
     const texts: string[] = await keeper.call("readTexts", { topic: TOPIC, options: { from: "disk" } });
     return texts.filter((text) => text.startsWith(this.node.id));
@@ -79,9 +79,7 @@ describe.skipIf(!isAble)("Leaves on bad mobile uplinks", () => {
   let lab: Lab;
   let cloud: readonly LabHost[];
   let authority: string;
-  /**
-   * The desk issues tickets, serves the relay and calls the leaves. It keeps no topics, so it is never a leaf's home.
-   */
+  /** This node issues tickets, runs a relay and calls the leaves. It keeps no topics, so it is never a leaf's home. */
   let desk: HostedNode;
   let north: HostedNode;
   let south: HostedNode;
@@ -170,8 +168,8 @@ describe.skipIf(!isAble)("Leaves on bad mobile uplinks", () => {
   });
 
   test("the leaves move when their home is killed", async () => {
-    // Cut off the other keeper, so that the home confirms events that no other keeper has. After the home is killed,
-    // only the leaves can resend these events.
+    // Cut off the keeper `south`, so that the leaves' home, `north`, confirms events that no other keeper has. After
+    // `north` is killed, only the leaves can resend these events.
     await lab.links.uplink(cloud[2]!, [cloud[0]!, cloud[1]!], { cut: true });
     await direct.delivers();
     await north.host.kill();

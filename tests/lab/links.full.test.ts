@@ -60,8 +60,8 @@ test("the MTU applies to packets on the wire, so a TCP stream passes although th
   const port = (await lines.next()).value;
   linesOf(lab, a, `require("node:net").connect(${port}, "${b.address}").end(Buffer.alloc(1_000_000))`);
   expect(await lines.next()).toMatchObject({ value: "1000000 bytes" });
-  // Check that the lab has dropped no packet as oversized. Packets would become oversized if the kernel merged them.
-  // The transfer above would not reveal that, because TCP would resend the dropped packets one by one.
+  // Check that the lab has dropped no packet for exceeding the MTU, as it would if the kernel merged packets. The
+  // transfer above would succeed despite such drops, because TCP would resend the dropped packets one by one.
   const hub = ["netns", "exec", lab.hub.namespace, "nft", "list", "table", "bridge", "lab"];
   expect(execFileSync("ip", hub, { encoding: "utf8" })).toMatch(/ip length > 1300 counter packets 0 /);
 });

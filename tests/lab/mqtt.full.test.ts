@@ -17,7 +17,10 @@ const SETTLE_MS = 10_000;
 const QUIET_MS = 60_000;
 /** The most that a hub may send in a quiet minute. Its heartbeats alone take 20 kB. */
 const QUIET_BYTES = 500_000;
-/** If no missing message arrives for this long, the messages that are still missing count as lost. */
+/**
+ * The test waits for subscribers to receive the messages that they still lack. If the number of these messages does not
+ * fall for this long, they count as lost.
+ */
 const PATIENCE_MS = 90_000;
 const TOLD = 5;
 

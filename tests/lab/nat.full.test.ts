@@ -16,7 +16,7 @@ afterEach(async () => {
   for (const lab of labs.splice(0)) expect(await lab.down()).toEqual([]);
 });
 
-/** Places the first host behind the NAT. */
+/** Creates a virtual network with one NAT of the given kind. `inside` lists the indexes of the hosts behind the NAT. */
 async function labBehind(kind: NatKind, hosts = 3, inside = [0]) {
   const lab = await Lab.up({ hosts, nats: [{ kind, hosts: inside }], abilities });
   labs.push(lab);
@@ -25,9 +25,9 @@ async function labBehind(kind: NatKind, hosts = 3, inside = [0]) {
 }
 
 /**
- * For each kind of NAT, whether a socket keeps its public port for other destinations, and which senders' packets get
- * in. Packets on one path arrive in order. The test therefore counts a packet as dropped if it is still missing when a
- * later packet arrives.
+ * The expected behaviour of each kind of NAT: whether a socket keeps its public port for other destinations, and which
+ * senders' packets get in. The test counts a packet as dropped if it is still missing when a later packet arrives. That
+ * is reliable, because packets on one path arrive in order.
  */
 const EXPECTED = {
   "full-cone": { samePort: true, lateSamePort: true, other: true, otherPort: true, stranger: true },

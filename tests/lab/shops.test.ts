@@ -1,6 +1,6 @@
 /**
- * Runs examples/shops with one shop, which loses its uplink while the headquarters node dies. shops.full.test.ts runs
- * the whole week.
+ * Runs examples/shops with one shop. The shop loses its uplink, and then the headquarters node dies. shops.full.test.ts
+ * has a longer scenario, which simulates a week.
  */
 import { existsSync } from "node:fs";
 import { detectAbilities } from "meshwork/chaos";

@@ -30,7 +30,7 @@ test(`a fleet with small disks loses nothing in ${MINUTES} minutes`, { timeout: 
   fleet.add("c2", "collector", [await fleet.seedOf("c1")]);
   const seeds = [await fleet.seedOf("c1"), await fleet.seedOf("c2")];
   for (const [index, name] of SENSORS.entries()) fleet.add(name, index < 5 ? "north" : "south", seeds);
-  // With less than 5 MB of free space, the collector accepts no events.
+  // Fill the disk of the node `c2` until less than 5 MB is free. That node then accepts no events.
   const ballast = join(fleet.diskOf("c2"), "ballast");
   writeFileSync(ballast, Buffer.alloc(45e6));
 

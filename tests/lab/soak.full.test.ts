@@ -15,7 +15,7 @@ beforeEach(({ skip }) => {
   if (!abilities.cuts.ok) skip(abilities.cuts.detail);
 });
 
-/** Resolves when the nodes know each other. */
+/** Starts `mesh soak --lab`, and resolves when its nodes know each other. */
 async function startSoak() {
   const before = new Set(readLedgers().map(({ id }) => id));
   const args = [MESH_BIN, "soak", "--lab", "--seed", "1", "--out", temporaryDirectory()];

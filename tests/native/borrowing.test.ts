@@ -11,9 +11,9 @@ import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { killOnExit } from "../kit/leftovers.mjs";
 
 /**
- * The bytes with which echo-peer.mjs reports how it received a message. `BORROWED` means that its JavaScript thread
- * received the message instead of the network thread. `POLLED` means that the JavaScript thread also busy-polled for
- * the message.
+ * The bytes with which echo-peer.mjs reports how it received a message. Normally, the native library's network thread
+ * receives messages. `BORROWED` means that the JavaScript thread did so instead. `POLLED` means that the JavaScript
+ * thread also busy-polled for the message.
  */
 const [BORROWED, POLLED] = [1, 2];
 
@@ -87,8 +87,8 @@ describe("a thread that runs the network itself", () => {
       }
       return answers.filter((answer) => answer === POLLED).length / answers.length;
     };
-    // The peer should stop polling, because this test pauses between its messages. On a busy machine, the peer may be
-    // waiting for a CPU and not notice the pauses, so retry the measurement.
+    // The peer should stop busy-polling for messages, because this test pauses between its messages. On a busy machine,
+    // the peer may be waiting for a CPU and not notice the pauses, so retry the measurement.
     await expect.poll(polledShare).toBeLessThan(0.2);
   });
 

@@ -1,6 +1,6 @@
 /**
- * A process or worker with one endpoint, for borrowing.test.ts. It answers each byte that arrives on the first stream,
- * and treats some bytes as commands.
+ * A process or worker thread with one iroh endpoint, for borrowing.test.ts. It accepts one stream, and answers each
+ * byte that arrives on it. Some bytes are also commands (`ORDERS`).
  */
 import { readdirSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -35,8 +35,9 @@ const ORDERS = {
       throw new Error("of the program");
     }),
   x: () => process.exit(0),
-  // Writes a message that needs several packets, and exits before the next turn of the event loop. The exit code is 1
-  // if the JavaScript thread had already handed the network I/O back to the network thread.
+  // Writes a message that needs several packets, and exits before the next turn of the event loop. The test needs this
+  // to happen while the JavaScript thread does the network I/O in place of the native library's network thread. The
+  // exit code is 0 if that was the case, and 1 otherwise.
   l: () => {
     const { turns } = native.borrowing();
     void send.write(new Uint8Array(4_000));
@@ -51,8 +52,8 @@ for (let counts = native.borrowing(); ; ) {
   counts = native.borrowing();
   const answer = ORDERS[String.fromCharCode(bytes[0])]?.();
   if (answer !== undefined) tell(answer);
-  // Answer 0 if the native library's network thread received the byte, and 1 if the JavaScript thread did. Answer 2 if
-  // the JavaScript thread received it after polling for it.
+  // The answer says which thread read the byte from the network. 0 means the native library's network thread. 1 means
+  // the JavaScript thread without polling, and 2 means the JavaScript thread with polling.
   await send.write(Uint8Array.of(counts.polls > before.polls ? 2 : Number(counts.turns > before.turns)));
 }
 await endpoint.close(0, "over");

@@ -148,8 +148,8 @@ test("data that need not wake the program arrives nevertheless, in order, and be
     return Math.min(...times);
   };
   // Data that contains "now!" must be delivered at once, and other data only after a delay. Each measurement is
-  // retried, because it can err in both directions. An unrelated event can end the delay early, and a busy machine can
-  // slow down any delivery.
+  // retried, because it can come out too short or too long. Unrelated activity can end the delay early, and a busy
+  // machine can slow down any delivery.
   await expect.poll(() => quickest("later")).toBeGreaterThan(20);
   await expect.poll(() => quickest("but now! please")).toBeLessThan(10);
   await expect.poll(() => quickest("w!")).toBeLessThan(10);

@@ -12,8 +12,9 @@ const target = { mesh: "lima", type: "broker" };
 const call = (node) => node.call("reach", { target, options: { timeoutMs: 5_000 } });
 
 /**
- * Waits until the first call succeeds, and then kills the backbone's contact node. Returns the network path of the
- * call, and the number of calls that were lost afterwards.
+ * Waits until a call from the mesh berlin to the mesh lima succeeds. Then kills the node through which both meshes have
+ * joined the backbone. Returns the network path of that first call, and the number of calls that were lost after the
+ * kill.
  */
 export async function callThroughBackbone(nat, { watchMs = TWO_MINUTES_MS } = {}) {
   const nats = [3, 4].map((host) => ({ kind: nat, hosts: [host] }));

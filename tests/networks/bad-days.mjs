@@ -25,8 +25,8 @@ function run(host, program, ...args) {
 }
 
 /**
- * The mesh has two gateways with relays, and a site without UDP. The gateway through which the site has joined is
- * killed.
+ * The mesh has two gateways that run relays, and a node whose router blocks UDP. The test kills the gateway through
+ * which that node has joined.
  */
 export async function gatewayDies() {
   return withMesh({ hosts: 4, nats: [{ kind: "port-restricted", hosts: [3] }] }, async (mesh) => {
@@ -158,8 +158,9 @@ export async function routerOpensPort() {
 }
 
 /**
- * A site without UDP depends on a relay whose certificate comes from a private CA. When a member dies, the nodes check
- * whether the relay still answers. That check must trust the private CA too. The scenario needs the native library.
+ * A node without UDP depends on a relay whose certificate comes from a private CA. When a member stops answering, the
+ * other nodes check whether the relay still answers. Like their normal connections to the relay, that check must trust
+ * the private CA. The scenario needs the native library.
  */
 export async function memberDiesBesidePrivateRelay() {
   return withMesh({ hosts: 3, nats: [{ kind: "port-restricted", hosts: [2] }] }, async (mesh) => {

@@ -46,7 +46,7 @@ export class LabMesh {
     return gateway;
   }
 
-  /** Starts a node with a new ticket of `gateway`. */
+  /** Starts a node that joins with a new ticket, which the node `gateway` issues. */
   async join(labHost, gateway, type = "node", options = {}, env = {}, program = undefined) {
     const ticket = await gateway.call("invite", { options: { type } });
     return this.start(labHost, { ticket, ...options }, env, program);

@@ -36,14 +36,17 @@ export async function withLinkedSites(nat, work) {
 }
 
 /**
- * Links `site` to `other`, and lets `other` call the node types in `offers`. `contacts` are the nodes of `other` that
- * the link lists as seeds. Default: the gateway of `other`.
+ * Links the mesh `site` to the mesh `other`, and lets `other` call the node types in `offers`. `contacts` are the nodes
+ * of `other` that the link lists as seeds. By default, the only seed is the gateway of `other`.
  */
 export async function link(site, other, offers, contacts = [other.gateway]) {
   await linkAll(site, [other], offers, contacts);
 }
 
-/** Like `link`, but for several sites at once, because a mesh has all its links in one document. */
+/**
+ * Links a mesh to several other meshes at once. Repeated calls of `link` would not work, because each call replaces the
+ * one document that lists all links of the mesh.
+ */
 export async function linkAll({ mesh, gateway }, others, offers, contacts) {
   const links = others.map(async ({ mesh: { name, authority }, gateway: other }) => {
     const known = contacts ?? [other];
@@ -56,7 +59,10 @@ export async function linkAll({ mesh, gateway }, others, offers, contacts) {
 const callLima = (node) =>
   node.call("reach", { target: { mesh: "lima", type: "broker" }, options: { timeoutMs: 5_000 } });
 
-/** Calls a broker of lima until the answer comes over a path of this kind, and returns the path. */
+/**
+ * Calls a broker of the mesh lima until the answer comes over a network path of the given kind (`direct` or `relay`).
+ * Returns that path.
+ */
 export function untilPathKind({ berlin }, kind) {
   return eventually(`lima answers berlin by a ${kind} path`, async () => {
     const { path } = await callLima(berlin.node);
@@ -65,8 +71,8 @@ export function untilPathKind({ berlin }, kind) {
 }
 
 /**
- * Kills the gateway of the mesh lima from which the mesh berlin gets lima's member list. That gateway also runs lima's
- * relay.
+ * The mesh lima has two gateways. This scenario kills the gateway from which the mesh berlin gets lima's member list.
+ * That gateway also runs lima's relay.
  */
 export async function contactDies(nat, { watchMs = TWO_MINUTES_MS } = {}) {
   return withLinkedSites(nat, async (sites) => {
@@ -156,10 +162,10 @@ export async function removedWhileOff({ watchMs = TWO_MINUTES_MS } = {}) {
 }
 
 /**
- * The mesh berlin revokes a node while a broker of the mesh lima is cut off from lima's other nodes. That broker cannot
- * learn of the revocation, and admits the node until the partition ends. Returns how long the broker then takes to
- * refuse the node. Also counts the answers that the revoked node should not get: from the broker after its first
- * refusal, and from lima's gateway.
+ * The meshes berlin and lima are linked. Berlin revokes a node while a broker of lima is cut off from lima's other
+ * nodes. That broker cannot learn of the revocation, and admits the node until the partition ends. Returns how long the
+ * broker then takes to refuse the node. Also counts the answers that the revoked node should not get: any answer from
+ * lima's gateway, and any answer from the broker after its first refusal.
  */
 export async function removedDuringSplit({ watchMs = TWO_MINUTES_MS } = {}) {
   return withLinkedSites("port-restricted", async (sites) => {
@@ -193,9 +199,10 @@ export async function removedDuringSplit({ watchMs = TWO_MINUTES_MS } = {}) {
 }
 
 /**
- * Tests that a node of an earlier version passes on a mesh's list of links. The mesh lima has a gateway, a broker of
- * the earlier version and a broker of the current version. The current broker reaches the gateway only through the
- * earlier broker. Waits until the current broker knows the links, and returns which broker answers a guest.
+ * Tests that a node of an earlier version passes on a mesh's list of links. The mesh lima has a gateway, an old broker
+ * that runs the earlier version, and a new broker that runs the current version. The new broker can get the list from
+ * the gateway only through the old broker. Waits until the new broker knows the links, and returns which broker answers
+ * a guest.
  */
 export async function throughEarlierVersion(program) {
   const berlin = await LabMesh.up({ hosts: 4 });

@@ -1,6 +1,7 @@
 /**
- * The network layouts in which a mesh has to work. Each scenario returns its measurements, and faults.mjs adds
- * failures. tests/lab/networks*.test.ts check the outcomes, and `npm run bench -- networks` checks the times.
+ * Defines a scenario for each network layout in which a mesh has to work. Scenarios with failures are in faults.mjs.
+ * Each scenario returns its measurements. tests/lab/networks*.test.ts check that the mesh worked, and `npm run bench --
+ * networks` checks that it was fast enough.
  */
 import { blockUdp, MESH, reach, untilPath, withMesh } from "./lab-mesh.mjs";
 
@@ -42,7 +43,7 @@ export async function natPair(kinds) {
   });
 }
 
-/** A node in a network without UDP joins with a ticket and answers calls. All of its traffic goes through the relay. */
+/** A node in a network without UDP joins with a ticket and answers calls. All of its traffic goes through a relay. */
 export async function withoutUdp() {
   return withMesh({ hosts: 2, nats: [{ kind: "port-restricted", hosts: [1] }] }, async (mesh) => {
     const [open, blocked] = mesh.lab.hosts;

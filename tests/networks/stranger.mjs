@@ -1,6 +1,7 @@
 /**
- * A relay client that does not belong to the relay's mesh. It sends the mesh's members malformed frames that iroh's
- * relay client would reject. It answers each IPC message from its parent with the number of frames sent so far.
+ * A relay client that does not belong to the relay's mesh. It tries to send malformed frames through the relay to the
+ * mesh's members, whose iroh library would reject such frames. It answers each IPC message from its parent process with
+ * the number of frames sent so far.
  *
  * node stranger.mjs HOST PORT ID…
  */

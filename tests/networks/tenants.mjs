@@ -7,8 +7,8 @@ const AT_SHOP = { mesh: "shop" };
 const TENANTS = ["acme", "rome"];
 
 /**
- * Returns the events that each tenant reads. The tenant acme also tries to access other meshes' topics, and the results
- * of these attempts are returned too.
+ * Lets two tenants, acme and rome, append to a topic at the same keeper, and returns the events that each of them reads
+ * back. acme also tries to access other meshes' topics, and the results of these attempts are returned too.
  */
 export async function shareKeeper() {
   const first = await LabMesh.up({ hosts: 4 });
@@ -19,7 +19,8 @@ export async function shareKeeper() {
     const [keeperHost, secondHost, ...hosts] = lab.hosts;
     const keep = { orders: {}, "@acme/*": {}, "@rome/*": {} };
     const keeper = await shop.gateway(keeperHost, { keep });
-    // Add a second member, because a member that is alone waits before it admits guests.
+    // A node that has just started refuses guests until it has heard from another member, or until 10 s have passed.
+    // Add a second member to avoid that wait.
     await shop.join(secondHost, keeper, "desk", { type: "desk" });
     await shop.converged();
     const tenants = await Promise.all(meshes.map((mesh, index) => mesh.gateway(hosts[index])));

@@ -1,6 +1,6 @@
 /**
- * A home router that opens public ports for every program that asks by UPnP (IGD 1), as many do. Runs on the router of a NAT. Reports each port
- * that it has opened to its parent process.
+ * Simulates a home router that opens public ports for every program that asks by UPnP (IGD 1), as many routers do. This
+ * script runs on a NAT router of the network lab. It tells its parent process about each port that it has opened.
  *
  * node upnp-router.mjs LAN_ADDRESS PUBLIC_ADDRESS
  */

@@ -50,7 +50,8 @@ test(`two sinks store each event once through ${KILLS} kills and some crashes of
       "sales",
       Array.from({ length: EVENTS_PER_KILL }, () => ({ sale: appended++ })),
     );
-    // Vary the delay, so that kills happen before, during and after the transaction of these events.
+    // Vary the delay, so that the sink is killed before, during or after the database transaction that stores these
+    // events.
     await sleep((kill * 37) % 200);
     await Promise.all([sinks[at]!.stop("SIGKILL"), kill % 25 === 0 && db.stop().then(db.start)]);
     sinks[at] = startSink("sales", db.url, directories[at]);

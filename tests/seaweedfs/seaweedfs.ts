@@ -23,7 +23,7 @@ export class SeaweedFs {
     return { url: `http://127.0.0.1:${this.#ports["s3.port"]}/events`, keyFile: join(this.#directory, "bucket.key") };
   }
 
-  /** Resolves when the store accepts uploads. */
+  /** Starts SeaweedFS, and resolves when it accepts uploads. */
   async start(): Promise<void> {
     if (this.#child === undefined) await this.#prepare();
     const flags = {
@@ -66,7 +66,8 @@ export class SeaweedFs {
 
   async kill(): Promise<void> {
     if (this.#child?.kill("SIGKILL")) await once(this.#child, "exit");
-    // Remove the sockets from /tmp, because no flag makes SeaweedFS put them in its own directory.
+    // Remove the Unix sockets that SeaweedFS leaves in /tmp. It has no flag that would put them in the test's temporary
+    // directory.
     for (const part of PARTS)
       rmSync(`/tmp/seaweedfs-${part}-grpc-${this.#ports[`${part}.port.grpc`]}.sock`, { force: true });
   }

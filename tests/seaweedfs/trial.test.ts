@@ -37,7 +37,10 @@ function smallDisk(): string {
   return directory;
 }
 
-/** Appends a range of the trial's events. Both bounds are fractions of the total number. */
+/**
+ * Appends a part of the `EVENTS` events that this test writes. `fromShare` and `toShare` give the part's start and end,
+ * as fractions of `EVENTS`.
+ */
 async function append(writer: MeshNode, fromShare: number, toShare: number): Promise<void> {
   const end = Math.round(toShare * EVENTS);
   for (let next = Math.round(fromShare * EVENTS); next < end; next += EVENTS_PER_CALL) {

@@ -1,12 +1,12 @@
 /**
- * Floods a node with the inputs of one test case (`Row`), using each pattern in `FLOODS`. The sender is one greedy peer
- * or client. The result lists which of these four failures occurred:
+ * Floods a node with the inputs of one test case (`Row`), in each of the ways of sending that `FLOODS` lists. The
+ * sender is one peer or client that ignores the node's limits. The result lists which of these four failures occurred:
  *
  * 1. `time`: one turn of the event loop takes over 50 ms of processor time.
  * 2. `memory`: heap and buffers grow by more than the sender's share plus 10 %.
  * 3. `others`: an ordinary request of another peer or client is refused, or not answered.
- * 4. `leftovers`: after the sender has disconnected, the node's collections or its memory do not return to their
- * initial size.
+ * 4. `leftovers`: after the sender has disconnected, the node's in-memory collections or its memory use do not return
+ * to their initial size.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { limitsFor, POOLS, type PoolName, SMALL_MACHINE_BYTES, shareOf } from "@meshwork/protocol";
@@ -67,18 +67,18 @@ interface RowBasis {
    * sender has stored data on the node.
    */
   readonly lasts?: RegExp;
-  /** Runs once, before a peer sends its inputs. */
+  /** Runs once, before `peer` floods the node with the test case's inputs. */
   readonly prepare?: (peer: GreedyPeer, stand: Stand) => Promise<void>;
   /**
-   * Makes additional requests as a well-behaved peer or client after each input, and resolves with those that were
-   * refused.
+   * Runs after the node has been flooded with each input. It makes additional requests as a well-behaved peer or
+   * client, and resolves with the requests that the node refused.
    */
   readonly refusals?: (stand: Stand) => Promise<string[]>;
 }
 
 /**
- * A test case, with the costly inputs for one interface of a node. `right` is the weakest right that gives access to
- * the interface. A stranger has no rights.
+ * A test case that floods one interface of a node with inputs that are costly to process. `right` is the lowest
+ * permission that a sender needs to use the interface. `stranger` means that it needs no permission.
  */
 export type Row = RowBasis &
   (
@@ -98,8 +98,8 @@ const mib = (bytes: number) => `${(bytes / MIB).toFixed(1)} MiB`;
 const smallShareOf = (pool: PoolName) => shareOf(limitsFor(POOLS[pool], SMALL_MACHINE_BYTES));
 
 /**
- * Returns how much the pools in `OTHER_BYTES` have grown since `start`. Each pool's growth counts only up to the amount
- * that a single peer or client may use.
+ * Returns the growth since `start` of all pools that are measured in bytes, except the pool `memory`. Each pool's
+ * growth counts only up to the amount that a single peer or client may use.
  */
 function otherBytes({ sizes }: Measurement, start: Measurement): number {
   const grown = (pool: PoolName) => Math.max(0, sizes[`pool.${pool}`]! - start.sizes[`pool.${pool}`]!);
@@ -149,8 +149,8 @@ async function workedOff(stand: Stand): Promise<void> {
 }
 
 /**
- * Runs a flood, and returns its connections. If the flood could open no connection, the sender reconnects and tries
- * again. Otherwise every check would pass without testing anything.
+ * Floods the node with `input`, and returns the connections that the flood opened. If it could open none, the sender
+ * reconnects and tries again, because a flood that sends nothing would pass every check.
  */
 async function wiresOf(input: Input, way: string, reconnect: () => Promise<unknown>): Promise<Wire[]> {
   for (let attempt = 0; attempt < FLOOD_ATTEMPTS; attempt++) {
@@ -201,7 +201,8 @@ async function leftovers(stand: Stand, start: Measurement, lasts: RegExp | undef
     if (BACKLOGS.some((name) => sizes[name]! > 0)) endMs = performance.now() + RETURN_MS;
   }
   // The node's readers keep their most recent events in memory, and these may be large events from the flood. Make
-  // ordinary requests before measuring, so that small events replace them.
+  // ordinary requests before measuring the node's memory, so that the small events of these requests replace the large
+  // ones.
   const refusals = await stand.ordinary.refusals();
   for (let left = 20; left > 0 && grownIn(await stand.call("sizes")).length > 0; left--) await sleep(50);
   const end = await stand.measure();

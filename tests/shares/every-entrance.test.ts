@@ -1,9 +1,11 @@
 /**
- * Tests that no peer or client can make a node unavailable to others (docs/security.md, "Limits"). It covers every
- * "entrance": each kind of stream, broadcast, operation, HTTP route and MQTT packet. The entrances are read from the
- * running code, so a new one fails this test until it has a test case (`Row`). `checks.ts` describes the checks.
+ * Tests that no peer or client can make a node unavailable to others (docs/security.md, "Limits"). The test floods
+ * every "entrance" of a node: each kind of stream, broadcast, operation, HTTP route and MQTT packet. The entrances are
+ * read from the running code, so a new one fails this test until it has a test case (`Row`). `checks.ts` describes what
+ * is checked for each flood.
  *
- * `SHARES_TRACE=1` prints the figures of each flood, and `SHARES_ONLY` is a pattern for the floods that run.
+ * `SHARES_TRACE=1` prints the figures of each flood. If `SHARES_ONLY` is set to a pattern, only the matching floods
+ * run.
  */
 import { existsSync } from "node:fs";
 import * as protocol from "@meshwork/protocol";
@@ -47,8 +49,8 @@ async function entrancesOf(stand: Stand): Promise<string[]> {
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
   );
   // Find the kinds of broadcast through the constants whose names end in `_LEAD`. Each such constant is the first byte
-  // of one kind. Member records have no such constant, and are added below. Probes are skipped, because their stream
-  // already has a test case.
+  // of one kind. Member records have no such constant, and are added below. The constant for probes is skipped, because
+  // probes are already listed among the streams (`StreamTag`).
   const leads = Object.keys(protocol).flatMap((name) => /^(?!PROBE)(\w+)_LEAD$/.exec(name)?.[1]?.toLowerCase() ?? []);
   return [
     ...Object.keys(StreamTag).map((tag) => `stream ${tag}`),
@@ -71,7 +73,8 @@ describe.runIf(existsSync("/proc/self/schedstat"))("every entrance", () => {
     "%s, as %s",
     async (_, __, row) => {
       let failures = await check(row);
-      // Retry the test case once if its only failure was a slow turn of the event loop after the sender disconnected.
+      // Retry the test case once if its only failure was a slow turn of the node's event loop after the test's peer or
+      // client had disconnected.
       if (failures.length > 0 && failures.every(({ what }) => what.startsWith("after the user has gone, a turn")))
         failures = await check(row);
       if (process.env.SHARES_TRACE) for (const { check, what } of failures) console.log(`FAILS ${check}: ${what}`);

@@ -12,7 +12,7 @@ export interface Input {
   readonly opening?: (connection: number) => Uint8Array;
   /** Returns the bytes of the n-th request or packet. `n` counts from 0, across all connections. */
   readonly unit: (n: number) => Uint8Array;
-  /** Whether only one `unit` can be sent on each connection. */
+  /** Whether only one request or packet can be sent on each connection. */
   readonly isSingle?: boolean;
 }
 
@@ -23,7 +23,10 @@ export interface Effort {
   readonly connections: number;
 }
 
-/** Small inputs are written together, so that the node and not the test is the bottleneck. */
+/**
+ * Small requests or packets are combined into writes of about this size, so that the node and not the test is the
+ * bottleneck.
+ */
 const WRITE_BYTES = 64 * 1024;
 
 class Flood {
@@ -77,7 +80,10 @@ class Flood {
     return this.#input.unit(this.#counts.units++);
   }
 
-  /** Sends up to `most` inputs on the connection. It stops early if the connection closes or the flood ends. */
+  /**
+   * Sends up to `most` requests or packets on the connection. It stops early if the connection closes or the flood
+   * ends.
+   */
   async repeat(wire: Wire, most: number): Promise<void> {
     for (let left = this.#input.isSingle ? 1 : most; left > 0 && this.#goesOn && !wire.isClosed; ) {
       const units: Uint8Array[] = [];
@@ -88,7 +94,10 @@ class Flood {
   }
 }
 
-/** The counters of each input. They continue from one flood to the next, so that generated names do not repeat. */
+/**
+ * For each kind of flood input, counts the connections opened and the requests or packets sent. Generated names contain
+ * these counts. The counts continue from one flood to the next, so that the names do not repeat.
+ */
 const counts = new WeakMap<Input, { connections: number; units: number }>();
 
 export const FLOODS: Readonly<Record<string, (input: Input, effort: Effort) => Promise<Wire[]>>> = {

@@ -20,8 +20,8 @@ const OWN_GROUPS = /^(httpGroupsOfClients|pool\.httpGroups)$/;
 
 type Request = readonly [methodAndPath: string, body?: Uint8Array | string, headers?: Record<string, string>];
 /**
- * The requests of a test case, by description. A value is either a fixed request, or a function that builds the n-th
- * request of a flood.
+ * The requests of a test case. Each key describes its request. A value is either a fixed request, or a function that
+ * builds the n-th request of a flood.
  */
 type Requests = Record<string, Request | ((n: number) => Request)>;
 
@@ -228,9 +228,9 @@ export const HTTP_ROWS: readonly Row[] = [
     (name) => ({ "new keys": (n) => [`DELETE /tables/greedy.${name}/${n}${"k".repeat(1_000)}`] }),
     { lasts: either(TABLES, TOPICS) },
   ),
-  // Send the calls with large bodies and replies to another node. If the node under test handled them itself, that
-  // memory would be charged to the node instead of the HTTP client. The flood tests for requests between nodes already
-  // cover the handler's memory.
+  // The calls with large bodies or replies target another node, `till`. If the node under test ran their handlers, the
+  // handlers' memory would be charged to that node instead of the HTTP client. The flood tests for requests between
+  // nodes already cover the memory of handlers.
   route("POST /call/{target}/{operation}", "call", (_, node) => ({
     "slow handlers": [`POST /call/${node}/slow`, "{}"],
     "the largest bodies": ["POST /call/till/slow", Buffer.alloc(MIB)],

@@ -188,8 +188,8 @@ export const MQTT_ROWS: readonly Row[] = [
       },
       "filters that almost match": {
         first: [subscribeOf(ALMOST_MATCHING)],
-        // Send only 300 of the expensive messages. The hub processes everything that has arrived, so an endless flood
-        // would keep it busy for minutes.
+        // Only the first 300 messages have a topic that is expensive to compare with the filters. The hub processes
+        // everything that has arrived, so more such messages would keep it busy for minutes.
         unit: (n) =>
           n < 300 ? publishOf(n, `a${"/a".repeat(21)}`, 1) : publishOf(n, "x", 0, { payload: Buffer.alloc(8_000) }),
       },

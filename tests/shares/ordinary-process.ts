@@ -1,6 +1,7 @@
 /**
- * Runs the well-behaved `OrdinaryUser` in a separate process. In the test's own process, twenty greedy senders block
- * the event loop for many seconds. The user's requests would time out there even if the node answered promptly.
+ * Runs `OrdinaryUser`, a well-behaved user of the node, in a separate process. In the test's own process, twenty
+ * senders flood the node and block that process's event loop for many seconds. The user's requests would time out there
+ * even if the node answered promptly.
  */
 import { fork } from "node:child_process";
 import { once } from "node:events";
@@ -38,8 +39,8 @@ export async function startOrdinaryProcess(doors: Doors) {
   await answer();
   return {
     /**
-     * Repeats the well-behaved user's requests for `runMs`. Resolves with the refusals, and with the duration of each
-     * round.
+     * Makes the child process, which plays a well-behaved user, repeat its series of requests for `runMs`. Resolves
+     * with the refusals that it got, and with the duration of each repetition.
      */
     run(runMs: number): Promise<{ refusals: string[]; roundsMs: number[] }> {
       child.send(runMs);

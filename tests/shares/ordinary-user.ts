@@ -184,7 +184,7 @@ export class OrdinaryUser {
     await work.close();
   }
 
-  /** Publishes retained messages below `greedy/state` in the name of another client. */
+  /** Logs in as the MQTT client `name`, and publishes `count` retained messages below `greedy/state`. */
   async retain({ name, token }: { name: string; token: string }, count: number): Promise<void> {
     const device = new Device(this.doors.mqtt, name, token, 0);
     await device.next("connack");

@@ -126,8 +126,8 @@ const forged = (document: Uint8Array, n: number) => {
 
 let documents: readonly [rules: Uint8Array, page: Uint8Array] | undefined;
 /**
- * Returns two signed documents that are new to the node: a set of rules, and a full page of revocations. The documents
- * are cached until the authority changes.
+ * Returns two signed documents that the node under test has not seen: a set of rules, and a list of as many revoked
+ * nodes as fit into one document. The documents are cached until a different authority is passed.
  */
 function documentsOf(authority: Stand["authority"]) {
   const { mesh, root } = authority;
@@ -163,9 +163,9 @@ function endOf({ id }: GreedyPeer, gapCount: number): string {
 const INVENTED = Array.from({ length: 7 }, (_, at) => `invented${at}`);
 
 /**
- * Makes the peer a site in the roster, and a keeper of some invented topics. The test needs both to send the watermarks
- * with which a writer reports its shutdown. The roster accepts those only from a site, and only for topics that have a
- * keeper.
+ * Makes the peer a site in the roster, and a keeper of some invented topics. The test will then send the watermarks
+ * that a writer sends when it shuts down. The roster accepts these watermarks only from a site, and only for topics
+ * that have a keeper.
  */
 async function joinAsKeeper(peer: GreedyPeer, { ordinary }: Stand): Promise<void> {
   const { open, opening, unit } = gossip(peer, "its record", (n) => gossipOf(recordOf(peer, n, INVENTED)));

@@ -10,14 +10,14 @@ import { either, GROUPS, request, stream, TOPICS } from "./peer-rows.js";
 
 const RECORDS = "mesh.groups.history";
 /**
- * Only this many events of a flood are real progress records of groups or readers. The number is small because the
- * keeper processes all these records before it answers a status request.
+ * Of the events with which a test floods the keeper, only this many are real progress records of groups or readers. The
+ * number is small because the keeper processes all these records before it answers a status request.
  */
 const RECORDS_OF_A_KIND = 40;
 
 /**
- * A request for the topic's full status. The empty `starts` field selects the full status; with a position in it, the
- * keeper would return only the end of its log.
+ * A request for the topic's full status. The `starts` field must be empty, or the keeper would report only where its
+ * own log ends.
  */
 const STATUS = encodeTopicGive({ topic: "history", starts: new Uint8Array(0) });
 const GIVE = encodeTopicGive({ topic: RECORDS, starts: encodePosition(new Position()) });

@@ -76,7 +76,8 @@ test("a node with 512 MB serves an ordinary user while greedy users of all kinds
             .slice(1)
             .map((flood) => () => flood(input, EFFORT)),
         );
-        // Each sender starts at a different index of the list, so that together they try every flood.
+        // Each flooding peer or client starts at a different index of `floods`, so that together they try every kind of
+        // flood.
         for (let at = Math.floor((n * floods.length) / USERS_OF_A_KIND); !isOver; at++) {
           for (const wire of await floods[at % floods.length]!()) wire.close();
           await sleep(10);

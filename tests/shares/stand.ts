@@ -39,7 +39,8 @@ export interface Measurement {
 }
 
 /**
- * A client whose token works for both HTTP and MQTT. Its rights cover `history`, `prices`, and the topics `greedy.*`.
+ * A client that floods the node under test. Its token works for both HTTP and MQTT, and gives access to the topics
+ * `history`, `prices` and `greedy.*`.
  */
 export interface GreedyClient {
   readonly name: string;
@@ -54,7 +55,10 @@ export interface GreedyPeer {
   readonly pass: Uint8Array;
   readonly sign: (message: Uint8Array) => Uint8Array;
   readonly link: () => Promise<LinkConnection>;
-  /** Replaces the connection, because the node may have stopped reading it. */
+  /**
+   * Closes the connection to the node under test and opens a new one. The node may have stopped reading from the old
+   * connection.
+   */
   readonly reconnect: () => Promise<unknown>;
   readonly close: () => Promise<void>;
 }
@@ -201,8 +205,8 @@ export class Stand {
     const { mesh, charter } = authority;
     const pass = authority.issuePass(id, "member", ["greedy"]);
     let link: LinkConnection;
-    // Capture the connection. The transport performs the handshake, and the test then writes directly to the
-    // connection's streams.
+    // Wrap `connect` to get hold of the raw connection to the node under test. The transport performs the handshake,
+    // and the test then writes directly to the connection's streams.
     const connect = endpoint.connect.bind(endpoint);
     endpoint.connect = async (...dial) => (link = await connect(...dial));
     const hello = {

@@ -13,8 +13,8 @@ import { startNode } from "meshwork";
 const MIB = 2 ** 20;
 const LOOK_MS = 2;
 /**
- * The duration of `calibrate` on the reference machine. If it takes longer on this machine, the time limit for one turn
- * of the event loop is scaled up accordingly.
+ * `calibrate` runs a fixed workload to measure the machine's speed, and usually takes this long. The tests limit how
+ * long one turn of the event loop may take. If `calibrate` takes longer than usual, that limit is raised in proportion.
  */
 const USUAL_CALIBRATION_MS = 12;
 
@@ -41,8 +41,8 @@ function look() {
 setInterval(look, LOOK_MS);
 
 /**
- * Returns the size of compiled code. The measurement leaves it out, because it grows with the code paths that have run,
- * and not with what a user sends.
+ * Returns the size of compiled code. That size is subtracted from the node's measured memory use, because it grows with
+ * the code paths that have run, and not with what a user sends.
  */
 function codeBytes() {
   const code = getHeapCodeStatistics();
@@ -56,7 +56,10 @@ function calibrate() {
   return process.cpuUsage(before).user / 1_000;
 }
 
-/** Registers deliberately faulty handlers for the self-test. Each of them must make one check fail. */
+/**
+ * Registers deliberately faulty handlers, such as one that leaks memory. They prove that the checks in this directory
+ * work: each handler must make one check fail.
+ */
 function plantFaults(node) {
   const hoard = [];
   const leaked = [];
@@ -68,8 +71,9 @@ function plantFaults(node) {
     frozenAtMs = performance.now();
   });
   node.handleStream("planted.hoard", (stream) => {
-    // Allocate all 100 MiB when the first stream opens, rather than a little per stream, because a busy machine may
-    // open only a few streams. The buffer is left uninitialised, so the allocation takes no time.
+    // This handler deliberately hoards 100 MiB. It allocates all of that when the first stream opens, rather than a
+    // little per stream, because on a busy machine the test may open only a few streams. The buffer is left
+    // uninitialised, so the allocation takes no time.
     hoard.push(hoard[0] ?? Buffer.allocUnsafeSlow(100 * MIB));
     stream.on("close", () => hoard.pop()).resume();
   });

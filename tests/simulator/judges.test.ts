@@ -38,8 +38,8 @@ async function planOf(file: string, name: string, options?: object): Promise<Pla
 type Replace = (task: ScenarioTask) => object | undefined;
 
 /**
- * Runs a plan's checks on made-up simulation results, and returns the checks that fail. Each scenario gets its result
- * from `replace`, or from `results` if `replace` returns undefined.
+ * Runs the checks of `plan` on made-up simulation results, and returns the checks that fail. Each scenario that `plan`
+ * lists gets its result from `replace`, or from `results` if `replace` returns undefined.
  */
 function failures(plan: Plan, results: Readonly<Record<string, object>>, replace: Replace = () => undefined): string[] {
   const failed: string[] = [];
@@ -56,7 +56,10 @@ function failures(plan: Plan, results: Readonly<Record<string, object>>, replace
   return failed;
 }
 
-/** Replaces the result of one of the 20 seeds with a bad result. */
+/**
+ * Each scenario runs with 20 random seeds. This function substitutes `result` for the result of the run that has seed 7
+ * and the options in `match`.
+ */
 const seedSeven =
   (match: object, result: object): Replace =>
   ({ options }) => {

@@ -1,6 +1,6 @@
 /**
- * When a seed fails, `npm run sim` prints a command that runs only that seed again. These tests check that command, and
- * that it reproduces the original run.
+ * When a simulation fails, `npm run sim` prints a command that repeats only that simulation, with the same random seed.
+ * These tests check the command's text, and that the command reproduces the original run.
  */
 import type { ScenarioTask } from "@meshwork/simulator";
 import { expect, test } from "vitest";

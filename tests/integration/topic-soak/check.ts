@@ -14,8 +14,8 @@ import type { Figures, Member } from "./member.js";
 const MARGIN: Figures = { memoryBytes: 30e6, handles: 30 };
 
 /**
- * The number of measurements in which a process must exceed `MARGIN` before it counts as leaking. One measurement is
- * not enough, because work in progress also takes memory.
+ * A process counts as leaking if this many measurements show that its memory or handles have grown by more than
+ * `MARGIN`. One measurement is not enough, because work in progress also takes memory.
  */
 const MEASUREMENTS = 10;
 const MEASURE_EVERY_MS = 3_000;
@@ -41,8 +41,9 @@ export class Check {
   }
 
   /**
-   * Runs one check, and resolves with the number of events. All members must be running. `isLast` means that appending
-   * has stopped. Keepers and readers must then also have the events that are on some disk but were never confirmed.
+   * Checks that the keepers and readers have every confirmed event, and resolves with the number of events checked. All
+   * members must be running. `isLast` means that appending has stopped. Keepers and readers must then also have the
+   * events that are on some disk but were never confirmed.
    */
   async run(isLast: boolean): Promise<number> {
     this.#journal.note("a check begins");

@@ -16,8 +16,8 @@ export class Disks {
   readonly #journal: Journal;
   #turn: Promise<unknown> = Promise.resolve();
   /**
-   * The time until which the latest disk damage could destroy copies of events. The number of copies is checked only
-   * for events that were appended after this time.
+   * The test damages disks on purpose. The most recent damage may have destroyed copies of events that were appended up
+   * to this time. The test therefore checks the number of copies only for later events.
    */
   #changesUntilMs = 0;
 

@@ -1,6 +1,6 @@
 /**
- * The faults that the soak injects. The seed decides which fault comes when, which member it affects, and how long it
- * lasts.
+ * The faults that the soak test injects. The test's random seed decides which fault comes when, which member it
+ * affects, and how long it lasts.
  */
 import { cp, open, readdir, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
@@ -15,9 +15,9 @@ export interface Ground {
   /** Starts a member, and resolves when it runs. On a full disk, the start is retried until there is room. */
   start(member: Member): Promise<void>;
   /**
-   * Changes a member's disk, but only if other disks have all of its events. Kill or freeze the member first. `change`
-   * makes the change, and returns a description of it for the test's log. For `noticedInMs` afterwards, a running node
-   * may still write to a file that `change` has deleted.
+   * Damages or replaces a member's files, but only if other members have all of its events. The caller must kill or
+   * freeze the member first. `change` alters the files, and returns a description for the test's log. `noticedInMs` is
+   * how long a member that was only frozen may keep writing to a file that `change` has deleted.
    */
   changeDisk(member: Member, change: () => Promise<string>, noticedInMs?: number): Promise<void>;
 }
@@ -181,7 +181,10 @@ export async function loseDisk(member: Member): Promise<string> {
   return "its directory is lost";
 }
 
-/** Waits for a random downtime, which is usually short. Other nodes notice a death within 5 s. */
+/**
+ * Waits for a random downtime of up to 20 s, which is usually short. For comparison, the other nodes need up to 5 s to
+ * notice that a node is down.
+ */
 async function away(random: Random): Promise<void> {
   await sleep(random.length(20_000));
 }

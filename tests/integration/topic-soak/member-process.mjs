@@ -1,7 +1,7 @@
 /**
- * The process of one soak member. Depending on its options, its node keeps, appends to or reads the topic. The process
- * records each appended and read event in a file, so that the records survive a kill. kit/node-hosts.mjs controls the
- * process.
+ * Runs one node of the soak test for topics. Depending on its options, the node keeps, appends to or reads the test's
+ * topic. This process logs each event that it appends or reads to a file, so that the information survives if the
+ * process is killed. kit/node-hosts.mjs controls this process.
  */
 import {
   appendFileSync,
@@ -23,8 +23,8 @@ const COPIES_MS = 20_000;
 /** The pause between two reads of a reader that is not live. */
 const PAUSE_MS = 3_000;
 /**
- * How much of the end of the reader's file is searched for the last position. The last line is always shorter than
- * this.
+ * A reader writes its events and positions to a file. To resume, it looks for its last position in this many bytes at
+ * the end of the file. The file's last line is always shorter than this.
  */
 const TAIL_BYTES = 4 * 1024 ** 2;
 
@@ -95,7 +95,8 @@ async function append({ life, copies, everyMs, maxBytes, file }) {
     };
     const stored = node.append(TOPIC, text, { copies, timeoutMs: COPIES_MS }).then(
       () => note({ copies }),
-      // Record a timeout as a success with 0 copies, because the event is still stored on this node's disk.
+      // The append times out if too few keepers confirm the event. Record that as a success with 0 copies, because the
+      // event is still stored on this node's disk.
       ({ code, message }) => note(code === "MESH_E_TIMEOUT" ? { copies: 0 } : { error: message }),
     );
     outcomes.add(stored);
@@ -105,8 +106,8 @@ async function append({ life, copies, everyMs, maxBytes, file }) {
 }
 
 /**
- * Reads the topic into a file. Each line holds some events and the position after them, so a kill cannot store the
- * events without their position.
+ * Reads the topic into a file. Each line holds some events and the position after them. Even if the process is killed,
+ * the file therefore never has events without their position.
  */
 async function read({ live, file }) {
   let after = positionIn(file);
@@ -144,7 +145,10 @@ function positionIn(file) {
   return last ? JSON.parse(last).after : "";
 }
 
-/** Returns the name of an event. A damaged event ends the process, which the soak notices. */
+/**
+ * Returns the name with which an event's body begins and ends. If the body is damaged, this process exits, and the soak
+ * test notices the exit.
+ */
 function nameOf(event) {
   const [, name] = /^(\S+) \.* \1$/.exec(event.text()) ?? [];
   if (name !== undefined) return name;

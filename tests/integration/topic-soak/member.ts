@@ -19,7 +19,7 @@ const NOT_FOR_NODES = { MESH_SOAK_MINUTES: undefined, MESH_SOAK_SEED: undefined,
 
 export interface Work {
   readonly keeps?: true;
-  /** Mean time between two events. */
+  /** The mean time between two appends of this member. */
   readonly appendEveryMs?: number;
   /** Whether the reader follows the topic live, or polls it. */
   readonly reads?: "live" | "again and again";
@@ -157,7 +157,10 @@ export class Member {
     this.smallDisk = new SmallDisk(this.#disk, bytes);
   }
 
-  /** Stops the member. If `keeps` is true, the files of its small disk are kept for inspection. */
+  /**
+   * Kills the member's process. If the member has its own small disk, that disk is removed too. With `keeps`, the
+   * disk's files are kept for inspection.
+   */
   async end(keeps: boolean): Promise<void> {
     await this.kill();
     await this.smallDisk?.end(keeps);

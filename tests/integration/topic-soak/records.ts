@@ -78,7 +78,10 @@ export class ReadEvents {
     this.#lines = new Lines(file);
   }
 
-  /** Reads the new lines of the file, and returns the events that were delivered twice. */
+  /**
+   * Reads the new lines of the file in which a reader records its events. Returns the events that the reader received
+   * twice.
+   */
   next(): Events {
     const again = new EventSet();
     for (const line of this.#lines.next())

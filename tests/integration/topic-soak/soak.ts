@@ -18,7 +18,10 @@ export interface SoakOptions {
   readonly members: Readonly<Record<string, Work>>;
   /** The faults to inject. Default: all. */
   readonly faults?: readonly string[] | undefined;
-  /** If no missing event arrives for this long, the events that are still missing count as lost. Default 120,000. */
+  /**
+   * The soak test waits for nodes to receive the events that they still lack. If none of these events arrives for this
+   * long, they count as lost. Default 120,000.
+   */
   readonly patienceMs?: number;
 }
 
@@ -44,8 +47,8 @@ export class Soak implements Ground {
   }
 
   /**
-   * Runs `work` with a new soak, and cleans up. The list of faults is always kept. After a failure, the files of all
-   * members are kept too.
+   * Sets up a new soak test, runs `work` with it, and cleans up. The file that lists the injected faults is always
+   * kept. After a failure, the files of all members are kept too.
    */
   static async use(options: SoakOptions, work: (soak: Soak) => Promise<void>): Promise<void> {
     const soak = new Soak(options);
@@ -80,8 +83,8 @@ export class Soak implements Ground {
     const keepers = this.#members.filter(({ work }) => work.keeps).length;
     const seeds = this.#members.flatMap(({ seed }) => (seed === undefined || seed === member.seed ? [] : [seed]));
     for (let tries = 1; ; tries++) {
-      // A failed start is retried only if the disk was full. Read `isFull` before the start, because space may be freed
-      // while the member starts.
+      // A failed start is retried only if the member's disk was full. Read `isFull` before the start, because the disk
+      // may have space again by the time the start has failed.
       const isFull = member.smallDisk?.isFull;
       const copies = new Random(this.#options.seed, `${member.name}.${member.lives}`).int(keepers);
       try {

@@ -9,7 +9,7 @@ import { BATCH_MARKER, type Batch, batchLength, decodeBatch, eventsOf, isSigned 
 import { EventSet, type Events, united } from "./events.js";
 
 interface File {
-  /** The end of the last good batch. */
+  /** The byte offset in the file at which the last complete and correctly signed batch ends. */
   readonly end: number;
   readonly found: EventSet;
 }
@@ -31,7 +31,10 @@ export class TopicFiles {
     this.#topic = topic;
   }
 
-  /** Clears the cache. Call it after anything other than the node has changed the files. */
+  /**
+   * Forgets what has been read from the topic's files so far. Call it after anything other than the node has changed
+   * these files.
+   */
   forget(): void {
     this.#files.clear();
   }

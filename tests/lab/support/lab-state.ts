@@ -5,7 +5,10 @@ import { type LabHost, type LedgerState, readLedgers } from "meshwork/chaos";
 import { killOnExit, temporaryDirectory } from "../../kit/leftovers.mjs";
 import { MESH_BIN } from "../../kit/mesh-command.mjs";
 
-/** Returns the names of the lab's namespaces for hosts, routers and the central bridge. */
+/**
+ * Returns the names of all network namespaces of the lab (a virtual test network) with this id. The lab has one for
+ * each host, each router and its central bridge.
+ */
 export const namespacesOf = (id: string): string[] =>
   execFileSync("ip", ["netns", "list"], { encoding: "utf8" })
     .split("\n")

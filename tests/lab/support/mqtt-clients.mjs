@@ -20,7 +20,7 @@ const AGAIN_MS = 1_000;
 
 /** What each device has sent: id, topic, and when it was sent and confirmed. */
 const sent = new Map();
-/** The newest payload of each topic with retained messages. */
+/** The payload of the newest retained message of each MQTT topic. */
 const newest = {};
 const subscribers = new Map();
 const sleepers = [];
@@ -76,8 +76,8 @@ async function runDevice(name, protocolVersion) {
 }
 
 /**
- * Runs a subscriber. If `sleeps` is "politely", it sends DISCONNECT before it sleeps. If it is "suddenly", it just
- * drops the connection.
+ * Runs an MQTT subscriber. If `sleeps` is set, the subscriber goes offline now and then. With "politely", it sends
+ * DISCONNECT first. With "suddenly", it just drops the connection.
  */
 async function runSubscriber(kind, protocolVersion, sleeps) {
   const name = `${site}/${kind}`;

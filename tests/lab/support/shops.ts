@@ -174,7 +174,7 @@ export class Shops {
     return this.#stolen === undefined ? [] : this.sold([this.#stolen.till]).slice(this.#stolen.before.length);
   }
 
-  /** Returns the sales that the tills have confirmed. */
+  /** Returns the sales that the tills have appended successfully, according to their output. */
   sold(tills: readonly Machine[] = this.tills): Sale[] {
     const lines = tills.flatMap(({ output }) => output.split("\n")).filter((line) => line.startsWith("sold "));
     return lines.map((line) => {

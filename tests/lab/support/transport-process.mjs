@@ -1,4 +1,7 @@
-/** Opens transports on a host of the lab, as ordered by a test (dial.full.test.ts). Ends with its parent. */
+/**
+ * A child process of dial.full.test.ts, which runs on a host of the network lab. It opens transports when the test
+ * tells it to, and ends when the test's process ends.
+ */
 
 import { createIrohTransport } from "@meshwork/transport";
 import { serve } from "./orders.mjs";

@@ -1,4 +1,7 @@
-/** Opens UDP sockets on a host of the lab, as ordered by a test (udp-host.ts). Ends with its parent. */
+/**
+ * A process that opens UDP sockets on a host of the lab, the tests' virtual network. A test controls it through
+ * udp-host.ts. The process ends with its parent.
+ */
 
 import { createSocket } from "node:dgram";
 import { serve } from "./orders.mjs";

@@ -28,7 +28,10 @@ export interface Ground {
   readonly network: Network;
   readonly stores: Stores;
   readonly directory: string;
-  /** The `mesh` command of the version that the depot and the shops begin with. */
+  /**
+   * The path of the `mesh` command of an earlier meshwork version. The keeper `depot` and the shops' nodes run that
+   * version at first.
+   */
   readonly earlierBin: string;
 }
 
@@ -120,8 +123,8 @@ export class Chain {
   }
 
   /**
-   * Keepers hold only 8 MiB of sales, which is the lowest possible limit. After an hour, the oldest sales are therefore
-   * only in the bucket.
+   * Keepers hold only 8 MiB of sales on disk, which is the lowest possible limit. The test writes more than that within
+   * an hour, and the oldest sales are then only in the archive's bucket.
    */
   get #keeperSettings(): Settings {
     const { database, bucket } = this.ground.stores;
@@ -153,7 +156,10 @@ export class Chain {
     await this.#start(site, settings);
   }
 
-  /** The earlier version has no `mesh init`, so the ticket goes into the service's settings. */
+  /**
+   * Joins the mesh with a node that runs an earlier version of meshwork. That version has no `mesh init`, so the node
+   * gets its ticket from the setting `MESH_TICKET`.
+   */
   async #joinEarlier(site: Site, type: string, settings: Settings): Promise<void> {
     site.bin = this.ground.earlierBin;
     const MESH_TICKET = await this.#invite(site, type);

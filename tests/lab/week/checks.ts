@@ -1,4 +1,7 @@
-/** The final checks. The mesh gets time to catch up, and a check that fails does not stop the others. */
+/**
+ * The checks at the end of `npm run test:week`. The mesh first gets time to deliver the events that the faults have
+ * delayed. A check that fails does not stop the others.
+ */
 import { sleep } from "../../kit/wait.mjs";
 import type { Sent } from "../support/mqtt-sites.js";
 import {
@@ -54,8 +57,8 @@ export async function finalChecks(running: Running, outages: readonly Outage[], 
   const rows = [...databaseRows(running), ...meshRows(running), ...deviceRows(running)];
   const live = (await Promise.all(rows.map((row) => check(row, limitMs)))).slice(TOPICS.length);
   await watch.stop();
-  // Stop the keepers, so that they upload their newest events to the archive. Then check the database again, because a
-  // duplicate can have arrived after the first check.
+  // Stop the keepers, so that they upload their newest events to the archive. Then check the events in the sink's
+  // database a second time, because a duplicate may have arrived there since the check above.
   for (const keeper of chain.keepers) await keeper.node.stop("SIGTERM");
   const database = await Promise.all(databaseRows(running).map((row) => check(row)));
   return [

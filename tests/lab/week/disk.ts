@@ -11,7 +11,10 @@ export class Disk {
   readonly #path: string;
   readonly #link: string;
 
-  /** The disk is mounted in the lab's directory, so that it is removed with the lab. `link` points to it. */
+  /**
+   * Mounts the disk in the lab's directory, so that the disk is removed with the lab. Creates a symbolic link to the
+   * disk at the path `link`.
+   */
   constructor(lab: Lab, name: string, link: string) {
     const path = join(lab.directory, name);
     this.#link = link;

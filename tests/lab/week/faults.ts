@@ -28,8 +28,8 @@ export interface Fault {
 /** The console may take this long to notice each kind of fault. docs/soak.md gives the reasons. */
 const NOTICE_MS = { member: 30_000, disk: 75_000, leafDisk: 90_000, archive: 135_000, leaf: 210_000, sink: 375_000 };
 /**
- * One fault simulates a stolen till, which is revoked and then started again. That fault lasts this much longer, so
- * that the till has time to start and try to connect even in a short run.
+ * One fault simulates a stolen till, which is revoked and then started again. This time is added to that fault's
+ * duration, so that the till can start and try to connect even in a short test run.
  */
 const THEFT_MS = 10_000;
 
@@ -89,7 +89,10 @@ export class Faults {
     };
   }
 
-  /** The depot restarts without its bucket. It notices the outage at once, and not only at its next upload. */
+  /**
+   * Kills the S3 server that holds the archive, and restarts the depot's node. The restart makes the depot notice the
+   * outage at once. Otherwise the depot would notice it only at its next upload.
+   */
   crashBucket(): Fault {
     const { depot } = this.#chain;
     const { bucket } = this.#chain.ground.stores;

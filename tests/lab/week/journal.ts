@@ -21,7 +21,7 @@ export class Journal {
     appendFileSync(join(this.#directory, "progress.log"), line);
   }
 
-  /** Appends an entry to the file `LEDGER.ndjson`, which helps to diagnose a failed run. */
+  /** Appends an entry to the file `<ledger>.ndjson`. These files help to diagnose a failed run. */
   record(ledger: string, entry: object): void {
     appendFileSync(join(this.#directory, `${ledger}.ndjson`), `${JSON.stringify(entry)}\n`);
   }

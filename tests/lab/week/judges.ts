@@ -8,7 +8,7 @@ export interface Write {
   readonly id: string;
   readonly key: string;
   readonly sentMs: number;
-  /** Without a confirmation, the write may or may not be stored. */
+  /** When the write was confirmed. If this is undefined, the write may or may not be stored. */
   confirmedMs?: number | undefined;
 }
 
@@ -59,7 +59,7 @@ export function exactlyOnce(writes: readonly Confirmation[], found: readonly str
   return { judged, problems: [...problems, ...surplus.map((id) => `${id} is duplicated, or no member has sent it`)] };
 }
 
-/** The copy of each site must equal `expected`. */
+/** Checks that each site's copy of a table equals `expected`. */
 export function agree(expected: Values, copies: Readonly<Record<string, Values>>): Verdict {
   const problems = Object.entries(copies).flatMap(([site, copy]) =>
     Object.keys({ ...expected, ...copy })

@@ -1,4 +1,7 @@
-/** The hosts of the trial: two public servers, three shops behind NATs, and trucks with slow uplinks behind NATs. */
+/**
+ * The simulated hosts of the soak test `npm run test:week`: two public servers, three shops behind NATs, and trucks
+ * with slow uplinks behind NATs.
+ */
 import type { Lab, LabHost, LinkShape, Nat } from "meshwork/chaos";
 
 const THIN: LinkShape = { delayMs: 300, lossPercent: 2, rateKbit: 128 };

@@ -1,6 +1,7 @@
 /**
- * Decides which fault strikes when. A fixed list has every kind of fault, and random faults fill the remaining time. A
- * run of less than an hour shortens the faults and the pauses, but still causes every fault on the list.
+ * Decides which fault strikes when. Each run injects a fixed list of faults, which includes every kind, and fills the
+ * remaining time with random faults. A run of less than an hour shortens the faults and the pauses between them, but
+ * still injects every fault on the list.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { sleep } from "../../kit/wait.mjs";
@@ -14,8 +15,8 @@ import type { Watch } from "./watch.js";
 const FAULT_MS = 45_000;
 const SHORTEST_FAULT_MS = 4_000;
 /**
- * The console has `noticeMs` to notice a fault. A fault from the schedule's fixed list then lasts this much longer, and
- * during that time the console must not show the mesh as healthy.
+ * A fault's `noticeMs` is the time within which the console must notice it. The faults that every run injects last this
+ * much longer than their `noticeMs`. During that extra time, the console must not show the mesh as healthy.
  */
 const JUDGED_MS = 15_000;
 const PAUSE_MS = 15_000;
@@ -122,8 +123,8 @@ export class Schedule {
   }
 
   /**
-   * Kills and restarts workers and the trucks' leaf nodes while the other faults run. The first truck is spared,
-   * because other faults (`#everyKind`) cut its uplink and fill its disk.
+   * While the other faults run, this method kills and restarts workers, and the leaves that simulate trucks. The first
+   * truck is spared, because other faults cut its uplink and fill its disk.
    */
   async #restartNowAndThen(random: Random): Promise<void> {
     const { chain, traffic, journal } = this.#running;

@@ -3,7 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, closeSync, openSync } from "node:fs";
 
-/** `RestartSec` and `TimeoutStopSec` of the units in deploy/. */
+/** These values match `RestartSec` and `TimeoutStopSec` of the systemd units in deploy/. */
 const RESTART_MS = 2_000;
 const STOP_MS = 20_000;
 

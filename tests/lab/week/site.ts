@@ -1,6 +1,6 @@
 /**
- * One machine in the test that injects a week's faults within an hour. The directory `home` serves as the machine's
- * root directory, and contains the files that `mesh init --service` writes.
+ * One machine of the soak test in this directory. That test injects a week's faults within an hour. The directory
+ * `home` serves as the machine's root directory, and contains the files that `mesh init --service` writes.
  */
 import type { ChildProcess, SpawnOptions } from "node:child_process";
 import { once } from "node:events";
@@ -68,7 +68,10 @@ export class Site {
     return service;
   }
 
-  /** Returns a service that runs a `mesh` command with the settings and the directory of its systemd unit. */
+  /**
+   * Returns a `Service` that imitates the systemd unit `name`. It runs `mesh` with `args`, and with that unit's
+   * settings and working directory.
+   */
   unit(name: string, args: readonly string[]): Service {
     return this.service(name, (output) => {
       const cwd = join(this.home, "var/lib/meshwork", name);

@@ -27,15 +27,18 @@ export async function startStores(lab: Lab, hosts: readonly LabHost[]): Promise<
 }
 
 /**
- * Returns the id that the trial has put into the body of each stored event. The body of an MQTT message is just that
- * id.
+ * The test puts an id into the body of each event. This function returns the ids of all events in a database table. A
+ * JSON body has the id in its field `id`, while the body of an MQTT message is just the id.
  */
 export async function idsInDatabase({ database }: Stores, table: string): Promise<string[]> {
   const rows = await database.sql(`SELECT coalesce(body->>'id', convert_from(body_bytes, 'UTF8')) AS id FROM ${table}`);
   return rows.map(({ id }) => id);
 }
 
-/** Restores a topic from the bucket, and returns the ids in the restored files. Rejects if the archive is damaged. */
+/**
+ * Restores a topic from its archive, and returns the `id` field from the body of each restored event. Rejects if the
+ * archive is damaged.
+ */
 export async function idsInArchive(keeper: Site, topic: string): Promise<string[]> {
   await keeper.mesh("archive", "restore", topic, "restored");
   const folder = join(keeper.home, "restored/topics/shop", topic);

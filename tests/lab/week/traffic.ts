@@ -1,5 +1,6 @@
 /**
- * Runs the programs that use the mesh. Each write and its confirmation is recorded in a list, which is called a ledger.
+ * Runs the programs that use the mesh during the lab test. Each of their writes, and whether it was confirmed, is
+ * recorded in a list called a ledger.
  */
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";

@@ -20,7 +20,7 @@ const COMPLETE_EVERY_MS = 15_000;
 const QUESTIONS_PER_TIME = 3;
 /**
  * When a keeper says that a topic is complete, the test verifies this by reading the topic's recent events. Each such
- * read starts this long before the time up to which the topic was last verified.
+ * read overlaps the period that the test has already verified by this much.
  */
 const OVERLAP_MS = 120_000;
 
@@ -38,7 +38,10 @@ export async function readIds(site: Site, topic: Topic, sinceMs?: number): Promi
 
 export class Watch {
   readonly samples: ConsoleSample[] = [];
-  /** The console's state just before each fault that it has to notice. */
+  /**
+   * For each fault that the console has to notice, records whether the console's health summary was green just before
+   * the fault.
+   */
   readonly beforeFaults: Pick<ConsoleSample, "isGreen">[] = [];
   /** The console's latest summary, such as "good: All 11 nodes are well". */
   sentence = "";
