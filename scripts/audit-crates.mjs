@@ -1,8 +1,9 @@
 /**
- * `node scripts/audit-crates.mjs` runs `cargo audit` on the native library, and passes its arguments on.
+ * `node scripts/audit-crates.mjs` runs `cargo audit` on the native library. The script's arguments go to `cargo audit`.
  *
- * `Cargo.lock` has no `source` field for the patched crates, so the audit would not recognise them as published crates.
- * The script therefore audits a copy of the file, in which they have the `source` of their originals.
+ * The library uses patched copies of some Rust crates. `Cargo.lock` has no `source` field for these crates, so the
+ * audit would not recognise them as published crates. The script therefore audits a copy of `Cargo.lock`, in which each
+ * patched crate has the `source` of its original.
  */
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";

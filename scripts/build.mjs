@@ -42,7 +42,10 @@ const ENTRIES = [
   "test-process",
 ];
 
-/** A failure that the message explains completely. Any other error is a bug in this script and is printed with its stack. */
+/**
+ * An expected failure of the build, for which only the error's message is printed. Any other error is a bug in this
+ * script and is printed with its stack.
+ */
 class BuildError extends Error {}
 
 const startedAt = performance.now();
@@ -64,7 +67,10 @@ try {
   process.exitCode = 1;
 }
 
-/** Runs `work` unless the inputs are unchanged and all outputs exist. Skips a stage without inputs. */
+/**
+ * Runs one build stage by calling `work`. The stage is skipped if its inputs are unchanged since its last run and all
+ * its outputs exist. It is also skipped if it has no inputs.
+ */
 async function stage(name, inputs, outputs, work) {
   const stampPath = join(stamps, `${name}.stamp`);
   const before = inputs();
@@ -78,7 +84,7 @@ async function stage(name, inputs, outputs, work) {
   note(`${name.padEnd(9)} ${seconds(began)}`);
 }
 
-// The stage that builds the types.
+// The following functions form the build stage `types`, which runs the TypeScript compiler.
 
 function projects() {
   return JSON.parse(readFileSync(join(root, "tsconfig.json"), "utf8")).references.map(({ path }) => join(root, path));
@@ -101,9 +107,12 @@ async function compile() {
   await run("tsc -b", [TSC, "-b"]);
 }
 
-// The stage that builds the bundles.
+// The following functions form the build stage that bundles the package `meshwork` with esbuild.
 
-/** The source files, plus every file that the last bundle included according to its metafile. */
+/**
+ * Returns the files whose change requires bundling again. These are the sources of the package `meshwork`, the build
+ * scripts, and every file that esbuild read when it last bundled the package.
+ */
 function bundleInputs() {
   const listed = readStamp(join(stamps, "bundle.inputs"));
   const inputs = listed === undefined ? [] : JSON.parse(listed).map((path) => join(root, path));
@@ -166,7 +175,7 @@ async function bundle() {
   writeFileSync(join(stamps, "bundle.meta.json"), JSON.stringify(metafile));
 }
 
-// The stage that builds the console's page.
+// The following functions form the build stage for the console's web page.
 
 function pageInputs() {
   const dashboard = join(root, "packages/dashboard");
@@ -188,7 +197,7 @@ async function page() {
   );
 }
 
-// The stage that builds the examples.
+// The following functions form the build stage for the examples.
 
 function exampleDirs() {
   return readdirSync(join(root, "examples"), { withFileTypes: true })
@@ -226,7 +235,7 @@ async function examples() {
   }
 }
 
-// Helpers for all stages.
+// The following functions are helpers for all build stages.
 
 function isSource(path) {
   return path.endsWith(".ts") && !path.endsWith(".test.ts");

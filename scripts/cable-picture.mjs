@@ -67,8 +67,8 @@ function layCable() {
 }
 
 /**
- * Starts the till or the office in its network namespace. Returns the program's first output line, the timestamps that
- * it prints afterwards, and a function that stops it.
+ * Starts the till or the office in its network namespace. Returns the new node's seed (`first`), a growing list of the
+ * times at which it appended or received sales, and a function that stops it.
  */
 async function start(end, seed = "") {
   const program = [process.execPath, fileURLToPath(import.meta.url), end, seed];

@@ -1,11 +1,11 @@
 /**
- * The program behind `.ci/run`. It installs what the suites need, and runs them in the order of lib/suites.mjs. Then it
- * prints a table of durations and the line "N passed, N failed". A skipped test counts as a failure here.
+ * The program behind `.ci/run`. It installs what the test suites need, and runs them in the order of lib/suites.mjs.
+ * Then it prints a table of durations and the line "N passed, N failed". A skipped test counts as a failure here.
  *
  * Some suites declare their input files. Such a suite is left out if those files have not changed since it last passed
  * on this machine. `--all` runs it anyway.
  *
- * This script must work without any installed dependency, because it also starts the bootstrap.
+ * This script must not import any dependency, because it starts before the dependencies are installed.
  */
 import { stampOf } from "./lib/passed-suites.mjs";
 import { excerpt, failuresIn, runSuite, tableOf } from "./lib/run-suite.mjs";

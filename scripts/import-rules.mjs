@@ -45,7 +45,10 @@ const PLANTED = [
   ],
 ];
 
-/** These files import only a type from each other. The check may report the cycle at either file. */
+/**
+ * Two files with a deliberate import cycle, which this script's self-test must find. They import only a type from each
+ * other. The cycle may be reported at either file.
+ */
 const PLANTED_TYPE_CIRCLE = {
   "packages/log/src/hen.ts": 'import type { Egg } from "./egg.js";\nexport type Hen = { lays: Egg };\n',
   "packages/log/src/egg.ts": 'import type { Hen } from "./hen.js";\nexport type Egg = { becomes: Hen };\n',

@@ -46,17 +46,18 @@ async function bundleTypes() {
     external: /^node:/,
     plugins: [dts({ respectExternal: true, tsconfig: join(source, "tsconfig.json") }), valuesThatExist()],
   });
-  // The declarations need two references: `await using` has no types in the default libraries before ES2026, and byte
-  // streams use the types of Node.js.
+  // The type declarations need two `/// <reference>` lines. The first provides the types for `await using`, which
+  // TypeScript's default libraries lack before ES2026. The second provides the types of Node.js, which meshwork's byte
+  // streams use.
   const banner = `/// <reference lib="esnext.disposable" />\n/// <reference types="node" />`;
   await bundle.write({ dir: types, chunkFileNames: "shared-[hash].d.ts", banner });
   await bundle.close();
 }
 
 /**
- * Returns a plugin that keeps the declared exports in line with the bundle. rollup-plugin-dts declares classes and
- * constants as values even if a module exports only their types. Without this plugin, importing such a class would
- * compile, but fail at run time.
+ * Returns a Rollup plugin that makes the exports of the type declarations match those of the built JavaScript.
+ * rollup-plugin-dts declares classes and constants as values even if a module exports only their types. Without the
+ * returned plugin, importing such a class would compile, but fail at run time.
  */
 function valuesThatExist() {
   const { outputs } = JSON.parse(readFileSync(join(root, "out/build/bundle.meta.json"), "utf8"));

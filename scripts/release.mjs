@@ -27,7 +27,7 @@ for (const platform of platforms) {
   stageLibrary(join(STAGE, platform), platform, join(directory, `${platform}.node`));
   publish(join(STAGE, platform));
 }
-// Publish the main package last, because it depends on the library packages.
+// Publish the package `meshwork` last, because it depends on the packages that hold each platform's native library.
 const libraries = Object.fromEntries(platforms.map((platform) => [libraryPackageName(platform), version]));
 stagePackage(join(STAGE, "meshwork"), ({ path }) => !path.endsWith(".node"), {
   optionalDependencies: { ...optionalDependencies, ...libraries },

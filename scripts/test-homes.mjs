@@ -1,9 +1,10 @@
 /**
  * The `homes` suite of `npm run test:full`. A real Home Assistant, a real Node-RED and 300 simulated devices use two
- * connected hubs. If the two programs cannot be installed, the suite is skipped.
+ * connected hubs. If Home Assistant and Node-RED cannot be installed, the suite is skipped.
  *
- * `MESH_PYTHON` names the Python for the installation. With `MESH_HOMES_MOSQUITTO=/usr/sbin/mosquitto`, one Mosquitto
- * replaces both hubs. If a test also fails with Mosquitto, the bug is in the test and not in the hubs.
+ * `MESH_PYTHON` names the Python interpreter with which Home Assistant is installed. With
+ * `MESH_HOMES_MOSQUITTO=/usr/sbin/mosquitto`, one Mosquitto replaces both hubs. If a test also fails with Mosquitto,
+ * the bug is in the test and not in the hubs.
  */
 import { join } from "node:path";
 import { homePrograms } from "./lib/home-programs.mjs";

@@ -80,7 +80,8 @@ const scratch = mkdtempSync(join(tmpdir(), "meshwork-install-"));
 const cloned = flags.rest.includes("--without-git") ? undefined : install("git", `git+${pathToFileURL(root)}`);
 try {
   const { stdout } = await run(process.execPath, ["scripts/pack.mjs"], { cwd: root });
-  // Require the native library, because nodes would silently fall back to the npm package if it were missing.
+  // Force the nodes to use the native library. Otherwise, if the installed package lacked that library, they would
+  // silently fall back to iroh's npm package.
   if (existsSync(NATIVE_LIBRARY)) process.env.MESH_IROH_BINDING = "native";
   const unpacked = await install("tarball", join(root, stdout.split(" ")[0]));
   if (unpacked !== undefined) await checkAll("tarball", unpacked);
@@ -118,8 +119,9 @@ async function install(name, source) {
 }
 
 /**
- * Returns a digest of the installed package. It leaves out native libraries, because the tarball also has those for
- * other platforms. It covers only those fields of the manifest that the tarball keeps.
+ * Returns a digest of the installed package, used to compare an install from git with an install from the tarball. It
+ * leaves out native libraries, because the tarball also contains libraries for other platforms. Of `package.json`, it
+ * covers only the fields that are published in the tarball.
  */
 function digestOf(directory) {
   const installed = join(directory, "node_modules/meshwork");

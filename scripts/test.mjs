@@ -52,8 +52,8 @@ const costs = Object.assign({}, ...measured);
 if (Object.keys(costs).length > 1) report.log(`\n${slowestFiles(costs).join("\n")}\n`);
 if (isRecording) recordCosts(costs);
 const exitCode = report.finish({ costs });
-// A run without tests normally fails, because a file name was probably mistyped. With `changed` it succeeds, because a
-// change may affect no test.
+// A run without tests normally fails, because a file name was probably mistyped. The argument `changed` selects only
+// the tests that a code change affects. There may be none, so such a run succeeds without tests.
 process.exitCode = isChange && runs.length === 0 ? 0 : exitCode;
 
 /** Removes a word from the arguments, and returns whether it was there. The words that remain go to vitest. */
@@ -80,7 +80,8 @@ function runsOfArguments() {
 
 /** @returns {Promise<{ suite: keyof typeof CONFIGS, args: string[] }[]>} */
 async function runsOfChange() {
-  // Import this module on demand, because it loads TypeScript's parser, which the other runs do not need.
+  // Import changed.mjs only here, because it loads TypeScript's parser. The parser is needed only to select the tests
+  // that a change affects.
   const { testsOfChange } = await import("./test/changed.mjs");
   const isUnlimited = take("--all");
   const [flag, since, ...surplus] = words;

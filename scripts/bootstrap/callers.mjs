@@ -1,7 +1,7 @@
 /**
- * Finds this process's ancestors, up to the npm process that started it. Installing and building takes a while. If npm
- * is killed meanwhile, the requested script must not start, because the user could no longer stop it. (Once `mesh up`
- * runs, it watches its own ancestors.)
+ * Finds this process's ancestors, up to the npm process that started it. This process installs and builds the project
+ * before it runs a script such as `npm start`, and that takes a while. If npm is killed meanwhile, the script must not
+ * start, because the user could no longer stop it. (Once `mesh up` runs, it watches its own ancestors.)
  *
  * A process is identified by pid and start time, because pids are reused. On Linux the start time is `<clock ticks
  * since boot>@<boot id>`, as in packages/telemetry/src/process/identity.ts. Zombies count as dead.

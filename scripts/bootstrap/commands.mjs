@@ -1,7 +1,7 @@
 /**
- * Runs the bootstrap's child processes. A set-up step, such as `npm ci`, prints its output only if it fails. The job is
- * the script that the user asked for. It inherits the standard streams, receives our signals, and determines the exit
- * code.
+ * Runs the two kinds of child process of the bootstrap script. A step sets up the checkout, as `npm ci` does, and
+ * prints its output only if it fails. The job is the script that the user asked for. The job inherits the standard
+ * streams, receives the signals that this process gets, and determines this process's exit code.
  */
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
@@ -27,7 +27,10 @@ export class StepFailed extends Error {
   }
 }
 
-/** Announces the step only if it takes longer than `quietMs`. On failure throws StepFailed with the command and an excerpt of its output. */
+/**
+ * Runs one set-up command, such as `npm ci`. Prints the description `what` only if the command takes longer than
+ * `quietMs`. On failure, throws StepFailed with the command and an excerpt of its output.
+ */
 export async function runStep({ what, command, args, cwd, env, lock, quietMs }) {
   const startedAt = performance.now();
   let announced = false;
@@ -66,7 +69,7 @@ export async function runStep({ what, command, args, cwd, env, lock, quietMs }) 
   throw new StepFailed(message.trimEnd(), exitCodeOf(code, signal) || 1);
 }
 
-/** Resolves with the exit code for this process. */
+/** Runs Node.js with `args` in a child process. Resolves with the code with which this process should then exit. */
 export async function runJob(cwd, args) {
   const child = spawn(process.execPath, args, { cwd, stdio: "inherit" });
   const { code, signal, error } = await ended(child);

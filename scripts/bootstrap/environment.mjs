@@ -1,7 +1,8 @@
 /**
- * Builds the environment for `npm ci` and the build. npm passes its own settings to child processes as `npm_config_*`.
- * Under `npm start --silent`, a nested `npm ci` would therefore print nothing. With NODE_ENV=production, it would omit
- * packages that the build needs. Of npm's settings, we keep only those that control where packages come from.
+ * Prepares the environment variables for `npm ci` and the build, by removing harmful inherited settings. npm passes its
+ * own settings to child processes as `npm_config_*`. Under `npm start --silent`, a nested `npm ci` would therefore
+ * print nothing. With NODE_ENV=production, `npm ci` would omit packages that the build needs. Of npm's settings, we
+ * keep only those that control where packages come from.
  */
 const KEPT_NPM_CONFIG =
   /^npm_config_(registry|.*:registry|\/\/.*|(https?_?)?proxy|https-proxy|no_?proxy|cafile|ca|strict[_-]ssl|cache|userconfig|globalconfig|fetch[_-].*|maxsockets|(prefer[_-])?offline)$/i;

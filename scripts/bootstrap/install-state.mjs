@@ -1,9 +1,9 @@
 /**
- * Decides whether `npm ci` must run. A stamp file in node_modules records the state of the manifests and of the last
- * install. If that state is unchanged, no install is needed.
+ * Decides whether `npm ci` must run. A stamp file in node_modules holds a fingerprint of the package.json files and of
+ * the last install. If the fingerprint still matches, no install is needed.
  *
- * Otherwise we compare the installed tree with the lock file. This avoids an install if a manifest changed without any
- * effect on dependencies, or if the right packages were installed by hand.
+ * Otherwise we compare the installed packages with the lock file. This avoids an install if a package.json changed
+ * without any effect on dependencies, or if the right packages were installed by hand.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
@@ -69,7 +69,10 @@ function missingPackage(root, tree) {
   return undefined;
 }
 
-/** A digest of all manifests, plus the platform and the time of npm's last install. */
+/**
+ * Returns a fingerprint of the current install. It consists of the platform, the time of npm's last install, and a hash
+ * of all package.json files, the lock file and .npmrc.
+ */
 function stampOf(root) {
   const hash = createHash("sha256");
   for (const path of manifests(root)) hash.update(`${path}\0${readText(join(root, path)) ?? ""}\0`);

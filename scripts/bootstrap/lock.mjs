@@ -1,7 +1,7 @@
 /**
- * Allows only one set-up at a time per checkout. The lock file lists two processes: the bootstrap that holds the lock,
- * and its current child, such as `npm ci`. The lock is stale only if both are dead, because the child can keep running
- * after the bootstrap is killed.
+ * Ensures that only one bootstrap script at a time sets up a checkout of this repository. The lock file lists two
+ * processes: the script that holds the lock, and its current child, such as `npm ci`. The lock is stale only if both
+ * are dead, because the child can keep running after the script is killed.
  */
 import { randomBytes } from "node:crypto";
 import { linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -45,7 +45,7 @@ function heldLock(path) {
 function tryCreate(path) {
   const temporary = `${path}.${process.pid}.${randomBytes(4).toString("hex")}`;
   try {
-    // Write the file first and then link it, so that nobody reads a partial lock.
+    // Write a temporary file first and then hard-link it to `path`, so that no process reads a half-written lock file.
     writeFileSync(temporary, describe([process.pid]), { flag: "wx" });
     linkSync(temporary, path);
     return true;
@@ -86,7 +86,7 @@ function isAlive({ pid, start }) {
   const now = readProcess(pid);
   if (now === undefined) return answersSignals(pid);
   // A process's start time normally ends with `@` and the machine's boot id. Also accept a start time without that
-  // ending, because earlier versions of this script omit it.
+  // ending, because lock files from earlier versions of this script lack the ending.
   return now.alive && (now.start === start || now.start.startsWith(`${start}@`));
 }
 
@@ -100,8 +100,9 @@ function answersSignals(pid) {
 }
 
 /**
- * Removes a stale lock by renaming it first, which only one of several waiting processes can do. If the renamed file
- * turns out to be a new lock, it is put back.
+ * Removes a stale lock file whose content is `text`. The file is renamed first, because only one of several waiting
+ * processes can succeed in renaming it. If the renamed file has other content, another process has taken the lock in
+ * the meantime, and the file is put back.
  */
 function removeStale(path, text) {
   const taken = `${path}.stale.${process.pid}.${randomBytes(4).toString("hex")}`;

@@ -1,6 +1,7 @@
 /**
- * Runs the bootstrap. It checks the platform, and then installs and builds under a lock. Finally it starts the
- * requested script, unless the calling npm process has been killed meanwhile.
+ * Prepares a checkout before an npm script, such as `npm start`, runs. It checks the platform, and then installs the
+ * dependencies and builds the project while it holds a lock. Finally it starts the requested script, unless the calling
+ * npm process has been killed meanwhile.
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -13,7 +14,10 @@ import { acquireLock } from "./lock.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..", "..");
 
-/** The script of each job and its fixed first arguments. `prepare` only installs and builds. */
+/**
+ * For each npm script, the file to run and that file's first arguments. `prepare` runs no file, and only installs and
+ * builds.
+ */
 const JOBS = {
   start: ["packages/meshwork/bin/mesh.js", "up"],
   test: ["scripts/test.mjs"],

@@ -57,7 +57,9 @@ export class Attacker {
     return link;
   }
 
-  /** Undefined if the victim accepted no connection within HANG_LIMIT_MS. */
+  /**
+   * Connects to the node under test. Resolves with undefined if that node accepts no connection within HANG_LIMIT_MS.
+   */
   async #connect(alpn) {
     const deadlineMs = performance.now() + HANG_LIMIT_MS;
     while (performance.now() < deadlineMs && this.victim.host.isAlive) {
@@ -71,7 +73,7 @@ export class Attacker {
     return undefined;
   }
 
-  /** Accepts the victim's own dials. Reads and ignores everything it sends. */
+  /** Accepts the connections that the node under test opens. Reads and ignores everything that arrives on them. */
   async #acceptAll() {
     for (let link = await this.endpoint.accept(); link !== null; link = await this.endpoint.accept()) void serve(link);
   }

@@ -26,7 +26,8 @@ export function mutateBytes(random, bytes) {
         out = joined(out, out.subarray(0, at));
         break;
       default:
-        // A large varint, which may land where a length or a count belongs.
+        // Replace one byte with a very large varint. If that byte was a length or a count, the decoder now sees a huge
+        // value.
         out = joined(out.subarray(0, at), Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0x0f), out.subarray(at + 1));
     }
   }

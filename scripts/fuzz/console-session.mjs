@@ -81,8 +81,8 @@ export class ConsoleSession {
   }
 
   /**
-   * Reports whether the original console process still answers, and whether its memory or open handles have grown since
-   * the fuzzer began to measure them.
+   * Reports whether the console still answers and still has the same process id. Also reports whether its memory or its
+   * number of open handles has grown since the fuzzer began to measure them.
    */
   async close(report) {
     await this.vitals.judge(report);
@@ -93,7 +93,10 @@ export class ConsoleSession {
   }
 }
 
-/** Returns the forms in which the router may see a path: as sent, percent-decoded, and with `.` and `..` resolved. */
+/**
+ * Returns the forms in which the console's HTTP router may see a path: as sent, percent-decoded, and with `.` and `..`
+ * resolved.
+ */
 function candidatesOf(path) {
   const candidates = [path];
   try {

@@ -36,8 +36,8 @@ export class HttpCases {
   #contract;
   #token;
   /**
-   * Names of current and former nodes. The list always has `NAMES` entries, so that the same random seed picks the same
-   * entries in every run.
+   * The names of current and former nodes, for use in generated requests. The list has a fixed length, `NAMES`, so that
+   * the same random seed picks the same indexes in every run.
    */
   #names;
 

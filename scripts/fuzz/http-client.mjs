@@ -51,7 +51,9 @@ export class HttpClient {
     });
   }
 
-  /** Sends text over a plain socket. Resolves with the statuses received within `waitMs`. */
+  /**
+   * Sends text over a plain socket. Resolves with the HTTP status codes of the responses that arrive within `waitMs`.
+   */
   sendRaw({ text, waitMs }) {
     const { hostname, port, host } = this.#url;
     const filled = Buffer.from(text.toString("latin1").replaceAll("HOST", host), "latin1");

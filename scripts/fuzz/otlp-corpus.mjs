@@ -5,7 +5,10 @@ import { serve } from "../../tests/kit/http-server.mjs";
 
 const IDS = ["a", "b", "c"].map((letter) => letter.repeat(64));
 
-/** Returns `{ traces: Uint8Array[], metrics: Uint8Array[] }`. */
+/**
+ * Runs the real telemetry exporters, and returns the protobuf request bodies that they send, as `{ traces:
+ * Uint8Array[], metrics: Uint8Array[] }`.
+ */
 export async function protobufCorpus() {
   const caught = { traces: [], metrics: [] };
   const server = await serve(async (request, response) => {

@@ -1,7 +1,8 @@
 /**
- * `fuzz otlp`: sends mutated telemetry to the console's intake. Answers are checked as in `fuzz http`. In addition:
+ * `fuzz otlp`: sends mutated telemetry to the console's OTLP endpoints. As in `fuzz http`, each request must get an
+ * answer that the console's OpenAPI document declares. It also checks that:
  * - The trace store stays within its limits.
- * - Every view of the stored data matches the OpenAPI document.
+ * - Every API response that shows the stored data matches the OpenAPI document.
  * - `GET /metrics` contains no series twice.
  * - Afterwards the console still accepts and shows a valid trace.
  */
@@ -83,7 +84,10 @@ function brokenJson(random, value) {
   return { ...value, [key]: brokenJson(random, value[key]) };
 }
 
-/** Checks the console once a second, and once more after the last request. */
+/**
+ * Checks the responses of the console's API once a second while the fuzzer is sending requests, and once more after it
+ * has finished.
+ */
 async function pollViews(session, isSending) {
   const complaints = [];
   for (;;) {
@@ -95,8 +99,9 @@ async function pollViews(session, isSending) {
 }
 
 /**
- * Queries the console's API, and returns a complaint for each response that does not match the OpenAPI document. The
- * console may evict a listed trace before this function requests it.
+ * Queries the console's API, and returns a complaint for each response that does not match the OpenAPI document. It
+ * also requests each trace that the console lists. Such a trace need not be found, because the console may have evicted
+ * it in the meantime.
  */
 async function checkViews(session) {
   const { traces, store } = await session.json("/api/traces?limit=20");

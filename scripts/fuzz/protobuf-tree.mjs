@@ -1,7 +1,7 @@
 /**
  * Changes the content of protobuf messages but keeps them well-formed. It decodes nested fields as far as possible.
- * Then it changes, duplicates, removes or moves some fields, and recomputes all lengths. These messages get past the
- * parser, whereas most random byte changes are rejected immediately.
+ * Then it changes, duplicates, removes or moves some fields, and recomputes all lengths. The changed messages get past
+ * the receiver's protobuf parser, which would reject most random byte changes immediately.
  */
 import protobuf from "protobufjs/minimal.js";
 import { joined } from "./bytes.mjs";
@@ -12,7 +12,7 @@ const MAX_DEPTH = 12;
 /** Limits repeated fields, so that they do not fill the fuzzer's own memory. */
 const MAX_REPEATED_BYTES = 256 * 1_024;
 const [VARINT, FIXED64, BYTES, GROUP, GROUP_END, FIXED32] = [0, 1, 2, 3, 4, 5];
-/** 0, 1, 127, 128, the largest 32-bit and 64-bit values, and one with too many bytes. */
+/** Encoded varints: 0, 1, 127, 128, the largest 32-bit and 64-bit values, and an invalid varint with too many bytes. */
 const VARINTS = [[0], [1], [127], [128, 1], [255, 255, 255, 255, 15], [...Array(9).fill(255), 1], Array(11).fill(255)];
 /** Zero, NaN, infinity and -1 as doubles. */
 const DOUBLES = [0, Number.NaN, Number.POSITIVE_INFINITY, -1].map((value) =>
@@ -74,7 +74,10 @@ function change(random, fields) {
   changes[random.weighted({ value: 6, drop: 2, double: 2, number: 1, shuffle: 1, many: 0.3 })]();
 }
 
-/** Undefined if the bytes are not a message. Text sometimes parses as one, which does no harm. */
+/**
+ * Returns the fields of a protobuf message, or undefined if the bytes are not valid protobuf. The bytes of a string
+ * sometimes happen to parse as a message, which does no harm.
+ */
 function parse(bytes, depth) {
   const reader = Reader.create(bytes);
   const fields = [];

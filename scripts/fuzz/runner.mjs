@@ -2,11 +2,17 @@
 const MAX_TEXT = 500;
 
 export class Run {
-  /** Counts, for each case id, how many cases were sent and how often each result occurred. */
+  /**
+   * Fuzz cases of the same kind share an id. For each id, this map counts how many cases ran and how often each result
+   * occurred.
+   */
   tally = new Map();
   failures = [];
 
-  /** `only` selects a single case. Otherwise `isEnough(run)` decides before each case whether to stop. */
+  /**
+   * If `only` is set, only the fuzz case with that index runs. Otherwise `isEnough(run)` decides before each case
+   * whether to stop.
+   */
   constructor({ suite, seed, only, isEnough }) {
     Object.assign(this, { suite, seed, only, isEnough, next: only ?? 0 });
   }

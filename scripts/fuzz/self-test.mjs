@@ -19,8 +19,9 @@ const MAX_CASES = 10_000;
 const INTERNAL = JSON.stringify({ code: "MESH_E_INTERNAL", message: "planted", hint: "planted" });
 
 /**
- * The faults that the proxy injects. Each replaces the valid answer to the requests that match `at`. `body` turns the
- * real body into the faulty one. The fuzzer must then report a failed case whose id matches `finds` (default `at`).
+ * The faulty answers with which the self-test checks the fuzzer. A proxy in front of the console injects each of them
+ * in place of the valid answer to the requests that match `at`. `body` turns the real body into the faulty one. The
+ * fuzzer must then report a failed case whose id matches `finds` (default `at`).
  */
 const HTTP_PLANTS = [
   { title: "a status 500 from one endpoint", at: /^GET \/api\/messages(\?|$)/, status: 500, body: () => INTERNAL },
@@ -59,8 +60,9 @@ export async function findPlantedAnswers({ url, token }, report, seed) {
     await session.close(found);
     await proxy.close();
     for (const plant of plants) reportCheck(report, `found: ${plant.title}`, isFound(plant, found.ids), found);
-    // A test case that targets an endpoint without a planted fault may still receive one of the proxy's faulty answers.
-    // The fuzzer is right to report that case, so do not count it as a false alarm.
+    // The self-test's proxy deliberately gives faulty answers for some endpoints. A test case that was generated for
+    // another endpoint may still receive such an answer. The fuzzer is right to report that case, so do not count it as
+    // a false alarm.
     const isPlanted = (at) => found.reasons[at].includes("planted");
     const others = found.ids.filter((id, at) => !plants.some((plant) => names(plant, id)) && !isPlanted(at));
     reportCheck(report, `${fuzz.name} finds nothing else`, others.length === 0, found);

@@ -17,9 +17,9 @@ const MIN_SAMPLES = 10;
 const MB = 1_048_576;
 
 /**
- * How much the heap may grow during a run. Stores with a size limit, such as the console's trace store, are allowed to
- * fill up. Twice their growth is therefore subtracted from the heap's growth. The factor is needed because a stored
- * byte takes 1.7 bytes of heap.
+ * How much the heap may grow during a fuzzing run. Stores with a size limit, such as the console's trace store, are
+ * allowed to fill up, so their growth does not count. Each byte in such a store takes 1.7 bytes of heap. The check
+ * therefore subtracts two bytes from the heap's growth for each byte by which the stores have grown.
  */
 export const MAX_HEAP_GROWTH_BYTES = 32 * MB;
 /** The allowed growth of resident memory, which includes uncollected garbage. */
@@ -70,7 +70,10 @@ export class VitalSigns {
   }
 }
 
-/** `complaints` is empty if nothing grew beyond its limit. */
+/**
+ * Checks from the samples whether a process's memory or open handles have grown too much. In the result, `complaints`
+ * is empty if they have not.
+ */
 export function judgeGrowth(samples) {
   const settled = samples.slice(Math.ceil(samples.length / 5));
   if (settled.length < 4) return { complaints: [`too few samples (${samples.length})`], growth: undefined };

@@ -10,14 +10,16 @@ import { StreamTag } from "../../packages/transport/dist/index.js";
 const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
 const hasher = await createBLAKE3();
 const hashHex = (bytes) => hasher.init().update(bytes).digest("hex");
-/** Returns the id of a mesh's gossip channel, as every node computes it. */
+/**
+ * Returns the id of the swarm in which a mesh's members gossip. The id is computed in the same way as in a real node.
+ */
 export const topicOf = (mesh) => hashHex(text(mesh));
 const text = (value) => new TextEncoder().encode(value);
 const TRACEPARENT = `00-${"ab".repeat(16)}-${"cd".repeat(8)}-01`;
 
 /**
- * Returns sample frames for the fuzzer as `{ tag: frames[] }`, where the tag identifies the kind of stream. On a
- * stream, gossip frames must follow a header that names the gossip channel.
+ * Returns sample frames for the fuzzer, grouped by kind of stream. Each key is the byte that identifies a kind. Before
+ * gossip frames are sent on a stream, a header must be sent that names their swarm.
  */
 export function wireCorpus({ secretKey, id, victimId, topic }) {
   const privateKey = createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, secretKey]), format: "der", type: "pkcs8" });

@@ -82,8 +82,8 @@ export async function fuzzWire({ victim, honest }, report, { isLong, ...order })
 }
 
 /**
- * Returns the victim's number of connections, and the sizes of its internal collections that hold data for these
- * connections.
+ * Returns the number of connections of the fuzzed node (`victim`), and the sizes of its internal collections that hold
+ * data for these connections.
  */
 async function connectionSizes(victim) {
   const { connections, sizes } = await victim.stats();

@@ -1,6 +1,7 @@
 /**
- * Generates docs/api.md from the public types and their comments. It throws if a type has no section or a member has no
- * comment. It also throws if an optional setting's comment lacks a sentence that begins with "Default".
+ * Generates docs/api.md from the public types and their comments. It throws if a type is missing from `SECTIONS`, or if
+ * a property or method has no comment. It also throws if an optional setting's comment lacks a sentence that begins
+ * with "Default".
  */
 import { readFileSync } from "node:fs";
 import ts from "typescript";
@@ -131,7 +132,7 @@ function optionRow(member) {
  * section.
  */
 function linked(type) {
-  // Every optional member may be undefined, so the page does not repeat that.
+  // Omit `| undefined` from the type of an optional property, because every optional property may be undefined.
   const text = type.parent.questionToken ? textOf(type).replace(/ \| undefined$/, "") : textOf(type);
   const [target] = typesIn(text);
   return target ? `[${code(text)}](#${target.toLowerCase()})` : code(text);

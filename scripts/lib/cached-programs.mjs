@@ -1,7 +1,8 @@
 /**
- * Helps suites to install programs into the shared cache.
+ * Helps test suites to install programs into the cache that all checkouts share, by default `~/.cache/meshwork`.
  *
- * Each program is installed into a temporary directory, which gets its final name only when the installation is complete.
+ * Each program is installed into a temporary directory, which gets its final name only when the installation is
+ * complete.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
@@ -22,7 +23,10 @@ apt() { tool=$1; shift; LC_ALL=C "apt-$tool" -o Dir::State::Lists="$PWD/lists" -
 
 export const pythonIn = (directory) => join(directory, "bin", "python");
 
-/** Lets `fill` create a temporary directory, and renames it to `directory`. `programIn` returns the program's path in a directory. */
+/**
+ * Installs a program. `fill` writes the files into a temporary directory, which is then renamed to `directory`.
+ * `programIn` returns the program's path within a given directory.
+ */
 export function install(directory, programIn, fill) {
   mkdirSync(CACHE_DIR, { recursive: true });
   const temporary = mkdtempSync(`${directory}-new-`);

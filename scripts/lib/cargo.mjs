@@ -40,8 +40,8 @@ export function buildCrate(cargo, directory, options = []) {
 
 /**
  * Updates the modification times of the sources if their content differs from the last build. All checkouts share one
- * build cache, and cargo compares only modification times. It would therefore reuse a newer build that another checkout
- * made from different sources.
+ * build cache, and cargo compares only modification times. Without this update, cargo would reuse a newer build that
+ * another checkout made from different sources.
  */
 function touchIfChanged(directory) {
   const sources = relative(process.cwd(), join(directory, "src"));

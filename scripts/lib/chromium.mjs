@@ -1,4 +1,7 @@
-/** Finds Chromium. Uses only `MESH_CHROMIUM` if it is set, otherwise the usual places. Returns undefined if there is none. */
+/**
+ * Finds Chromium's executable. If `MESH_CHROMIUM` is set, only that path is tried. Otherwise the standard installation
+ * directories and `PATH` are searched.
+ */
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 
@@ -14,7 +17,10 @@ const MAC_NAMES = ["Chromium", "Google Chrome"];
 /** The headless build of Chromium, which opens a page with a third of the CPU time. */
 const HEADLESS = "chromium-headless-shell";
 
-/** With `isHeadless`, a Chromium without windows is preferred. */
+/**
+ * Returns the path of Chromium, or undefined if it is not found. With `isHeadless`, Chromium's headless build is
+ * preferred.
+ */
 export function findChromium({ env = process.env, isHeadless = false } = {}) {
   if (env.MESH_CHROMIUM) return existsSync(env.MESH_CHROMIUM) ? env.MESH_CHROMIUM : undefined;
   const directories = [...PLACES, ...(env.PATH ?? "").split(delimiter).filter((path) => path !== "")];

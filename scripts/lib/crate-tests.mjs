@@ -1,8 +1,8 @@
 /**
- * Compiles the Rust tests of the native library and of the patched crates, without optimisation.
+ * Compiles the Rust tests of the native library and of the third-party crates that we patch, without optimisation.
  *
- * All crates share one workspace. Each dependency is therefore compiled once, in the version that the library uses.
- * Only the dependencies of the tests themselves are not locked.
+ * All crates share one Cargo workspace. Each dependency is therefore compiled once, in the version that the native
+ * library uses. Dependencies that only the tests need have no locked version.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -26,7 +26,7 @@ const UNUSED =
   /^\[.*dev-dependencies\.(criterion|patchbay|testdir|indicatif|wasm-bindgen-test|futures-concurrency)\]\n(.+\n)*/gm;
 
 /**
- * Returns the test programs, or why the build failed.
+ * Compiles the Rust tests. Returns the test executables, or the reason why the build failed.
  * @param {string} cargo
  * @returns {{ programs?: { name: string, file: string, directory: string }[], failure?: string }}
  */

@@ -1,4 +1,4 @@
-/** Makes docs/errors.md from the tables of errors. */
+/** Generates docs/errors.md from the error definitions in the source code, such as `MESH_ERRORS`. */
 import { CLIENT_ERRORS } from "@meshwork/clients";
 import { CONSOLE_ERRORS } from "@meshwork/console";
 import { MESH_ERRORS } from "@meshwork/protocol";

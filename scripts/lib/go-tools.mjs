@@ -29,7 +29,10 @@ const MODULE = "github.com/jaegertracing/jaeger";
 const VERSION = "v1.76.0";
 const COLLECTOR_SOURCE = join("tests", "full", "otelcol", "main.go");
 
-/** Returns the paths and version as `{ jaeger, otelcol, version }`, or `{ reason }` if the programs are not available. */
+/**
+ * Builds Jaeger and an OpenTelemetry collector, unless they are already cached. Returns their paths and Jaeger's
+ * version as `{ jaeger, otelcol, version }`, or `{ reason }` if they cannot be built.
+ */
 export async function goTools(log) {
   const source = createHash("sha256").update(readFileSync(COLLECTOR_SOURCE)).digest("hex").slice(0, 12);
   const jaeger = join(CACHE_DIR, `jaeger-${VERSION}`);

@@ -15,7 +15,11 @@ const PAHO = "2.1.0";
 const NODE_RED = "4.1.18";
 const IS_SUITABLE_PYTHON = "import sys, ensurepip; sys.exit(sys.version_info < (3, 13, 2))";
 
-/** Returns `{ python, nodeRed, versions }` with the paths of both programs, or `{ reason }` if one cannot be installed. */
+/**
+ * Installs Home Assistant and Node-RED if necessary. Returns `{ python, nodeRed, versions }`, with the paths of the
+ * Python that runs Home Assistant and of Node-RED's start script. Returns `{ reason }` if either program cannot be
+ * installed.
+ */
 export function homePrograms(log) {
   try {
     const versions = { homeAssistant: HOME_ASSISTANT, nodeRed: NODE_RED };

@@ -1,4 +1,7 @@
-/** Installs the Python packages of the suite `http-clients` from PyPI into the shared cache. */
+/**
+ * Installs the Python packages of the suite `http-clients` from PyPI into the cache that all checkouts share, by
+ * default `~/.cache/meshwork`.
+ */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CACHE_DIR } from "./cache-dir.mjs";

@@ -7,8 +7,9 @@
  */
 
 /**
- * Returns a table row for the benchmark `age`. The row shows a cost at the baseline, and how much that cost grows with
- * ten times as many events, restarts, writers or keys.
+ * Returns a table row for the benchmark `age`, which measures how a node's costs grow with its history. The row shows
+ * one cost for a history of the usual size. It also shows the factor by which that cost grows with ten times as many
+ * events, restarts, writers or keys.
  * @param {"keeper" | "box"} node
  * @param {string} label
  * @param {string} unit

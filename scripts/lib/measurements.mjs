@@ -69,7 +69,8 @@ function tableLines(name, { title, setup, rows }, figures) {
     `| \`npm run bench -- ${name}\` | result |`,
     "|---|---|",
     ...rows
-      // Skip rows whose figure is not in the report yet. They appear when the benchmark runs again.
+      // Skip rows whose figure is missing from the benchmark's saved results. These rows appear once the benchmark has
+      // been run again.
       .filter(([, , path]) => path.split(".")[0] in figures)
       .map(([label, template, ...paths]) => `| ${label} | ${filledIn(template, paths, figures)} |`),
     "",
@@ -109,8 +110,9 @@ function comparisonLines(measured) {
 export const twoDigits = (figure) => figure.toLocaleString("en", { maximumSignificantDigits: 2 });
 
 /**
- * Replaces `%` with the figure at the first path, `%2` with the figure at the second path, and so on, rounded to two
- * digits. `#1` and `#2` stand for counts, which are not rounded.
+ * Fills in the placeholders of `template`. Each of `paths` is a dotted property path that selects a number in
+ * `figures`. `%` stands for the first number, `%2` for the second, and so on, rounded to two significant digits. `#1`
+ * and `#2` stand for the same numbers without rounding, and are meant for counts.
  * @param {string} template
  * @param {string[]} paths
  * @param {any} figures
@@ -163,8 +165,8 @@ function missedLines(measured) {
 }
 
 /**
- * Returns one table row for each missed limit. Checks that have the same limit, such as "A: ≤ 1 s" and "B: ≤ 1 s",
- * share a row.
+ * Describes each limit that the failed benchmark checks in `checks` have missed. Checks that have the same limit, such
+ * as "A: ≤ 1 s" and "B: ≤ 1 s", share one description.
  */
 function limitsOf(checks) {
   const byLimit = new Map();

@@ -18,7 +18,7 @@ const RUST = "1.95.0";
 const TOOLS = { ziglang: "0.17.1", "cargo-zigbuild": "0.24.1" };
 const TOOLS_DIR = join(CACHE_DIR, `zig-${TOOLS.ziglang}-${TOOLS["cargo-zigbuild"]}`);
 export const ZIG = join(TOOLS_DIR, "ziglang", "zig");
-/** On musl, Node.js can load the library only if the library links to the C runtime dynamically. */
+/** On musl, Node.js can load the native library only if the library links to the C runtime dynamically. */
 const DYNAMIC = "-Ctarget-feature=-crt-static";
 /**
  * The platforms whose libraries can be built on Linux. `glibc` is the oldest version on which a library runs.
@@ -60,7 +60,7 @@ const RARELY_RUN = [
   "iroh-dns",
 ];
 
-/** Returns the path of the library, or why the build failed. */
+/** Builds the native library with this machine's own compilers. Returns the library's path, or why the build failed. */
 export function buildForThisMachine(cargo) {
   const patched = join(CACHE_DIR, "patched-crates");
   const { failure } = patchCrates(cargo, patched);
@@ -69,7 +69,7 @@ export function buildForThisMachine(cargo) {
   return { library: join(BUILT_CRATES, libraryFileOf(process.platform)) };
 }
 
-/** Builds the library for a platform so that the result is byte-identical on every machine. */
+/** Builds the native library for a platform. The result is byte-identical on every machine. */
 export function buildReproducibly(cargo, platform) {
   const workspace = join(CACHE_DIR, "iroh-native");
   const { triple, glibc, flags } = TARGETS[platform];
@@ -136,8 +136,8 @@ export function buildReproducibly(cargo, platform) {
 }
 
 /**
- * Creates empty `libnode` files. napi-build requires them, although the library looks up the functions of Node.js only
- * when it is loaded.
+ * Creates empty `libnode` files, because the Rust crate napi-build requires them to exist. They can be empty, because
+ * the native library looks up the functions of Node.js at run time.
  */
 function emptyLibnode(directory) {
   mkdirSync(directory, { recursive: true });

@@ -47,7 +47,7 @@ export function readPatches() {
   });
 }
 
-/** A digest of everything in the repository that decides what the library does. */
+/** Returns a hash of the native library's sources: its Rust code, its build files and its patches. */
 export function sourcesDigest() {
   const named = ["Cargo.toml", "Cargo.lock", "build.rs"].map((name) => join(CRATE, name));
   const files = [...named, ...filesIn([join(CRATE, "src")])];
@@ -63,8 +63,8 @@ export function sourcesDigest() {
 }
 
 /**
- * Reads the manifest of the prebuilt libraries. For each platform, it has the target, the digest of the sources, and
- * the file's hash and size.
+ * Reads the list of prebuilt native libraries. Each platform's entry has the Rust compiler's target, the hash of the
+ * library's sources, and the hash and size of the library's file.
  */
 export const readManifest = () => (existsSync(MANIFEST) ? JSON.parse(readFileSync(MANIFEST, "utf8")) : {});
 
@@ -79,7 +79,7 @@ export function prebuiltLibraries() {
   return platforms.map(([platform]) => ({ platform, file: join(PREBUILT, `${platform}.node`) }));
 }
 
-/** Puts a library where nodes and `npm run pack` find it. */
+/** Copies a build of the native library into `dist/`, where nodes and `npm run pack` find it. */
 export function placeLibrary(file, sources, platform = PLATFORM) {
   const library = libraryOf(platform);
   mkdirSync(DIST, { recursive: true });
@@ -97,8 +97,8 @@ function removeOutdatedLibraries(sources) {
 }
 
 /**
- * Copies the prebuilt library for this platform into `dist/`, as part of each build. Returns a message for the user if
- * the sources have changed since that library was built.
+ * Copies the prebuilt native library for this platform into `dist/`, as part of each build. Returns a message for the
+ * user if the library's source code has changed since the library was built.
  */
 export function placePrebuiltLibrary() {
   const sources = sourcesDigest();

@@ -41,7 +41,10 @@ const FAULTS = [
   "memberDiesBesidePrivateRelay",
 ];
 
-/** Returns the lines of the section. `figures` comes from the report of `npm run bench -- networks`. */
+/**
+ * Returns the lines of the section "Meshes between networks" in docs/measurements.md. `figures` comes from the report
+ * of `npm run bench -- networks`.
+ */
 export function networksSection({ figures }) {
   const sum = (figure) => FAULTS.reduce((total, name) => total + figures[name][figure], 0);
   const pairs = Object.entries(figures.nats);

@@ -1,6 +1,6 @@
 /**
- * Generates the TypeScript type of `startNode`'s options from the option table, including the doc comments that editors
- * show.
+ * Generates the TypeScript type of `startNode`'s options, including the doc comments that editors show. The options are
+ * defined in config/option-table.ts.
  */
 import { OPTIONS, rangeOf } from "@meshwork/node/parts";
 import { required } from "./markdown.mjs";

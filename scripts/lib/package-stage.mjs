@@ -22,8 +22,8 @@ export const npm = (...args) =>
 export const libraryPackageName = (platform) => `meshwork-iroh-${platform}`;
 
 /**
- * Copies the files that `npm pack` would include into `stage`. `accept` filters the files, and `fields` are added to
- * the manifest.
+ * Fills the directory `stage` with the files that `npm pack` would pack. `accept` filters the files, and `fields` are
+ * added to the copy of `package.json`.
  */
 export function stagePackage(stage, accept = () => true, fields = {}) {
   const [{ files }] = Object.values(npm("pack", "--dry-run"));

@@ -9,8 +9,9 @@ import { join } from "node:path";
 import { CACHE_DIR } from "./cache-dir.mjs";
 
 /**
- * Takes a digest of the suite's inputs as they are now, before it runs. A suite without `inputs` never counts as
- * passed, and neither does any suite outside a git checkout.
+ * Returns whether a test suite has already passed with the current content of its input files, and a function that
+ * records a pass. Call this before the suite runs. `hasPassed` is always false for a suite without `inputs`, and
+ * outside a git checkout.
  * @param {import("./suites.mjs").Suite} suite
  * @param {{ checkout?: string, stamps?: string }} [places]
  * @returns {{ hasPassed: boolean, markPassed: () => void }}

@@ -8,8 +8,8 @@ import { filesIn } from "./digest.mjs";
 import { readPatches } from "./native-library.mjs";
 
 /**
- * The manifest from which cargo fetches the original sources. The interop crate depends on the same versions as the
- * native library, but without the patches.
+ * cargo uses this manifest to download the original sources of the crates that we patch. The crate in `interop/`
+ * depends on the same versions of these crates as the native library does, but without the patches.
  */
 const REFERENCE = join(import.meta.dirname, "..", "..", "interop", "Cargo.toml");
 
@@ -19,7 +19,7 @@ export const patchedCrates = () => [
 ];
 
 /**
- * Makes cargo use the patched crates in `directory`.
+ * Returns the command-line options that make cargo use the patched Rust crates in `directory`.
  * @param {string} directory
  */
 export const patchOptions = (directory) =>
@@ -29,7 +29,8 @@ export const patchOptions = (directory) =>
   ]);
 
 /**
- * Returns the text of a `Cargo.lock` in which the patched crates come from the same registry as all others.
+ * Rewrites the text of a `Cargo.lock`, so that the patched crates appear to come from the registry, like all other
+ * crates.
  * @param {string} lock
  */
 export function withOriginalSources(lock) {
@@ -38,8 +39,9 @@ export function withOriginalSources(lock) {
 }
 
 /**
- * Writes patched copies of the crates to `target`. Returns `{ crates }`, the directory with the original sources of all
- * crates, or `{ failure }` with an error message.
+ * Copies the Rust crates that we patch to `target`, and applies the patches. On success it returns `{ crates }`, the
+ * directory in which cargo keeps the original sources of all crates. Otherwise it returns `{ failure }` with an error
+ * message.
  * @param {string} cargo
  * @param {string} target gets a directory for each patched crate
  * @param {(crate: string) => void} [adapt] makes further changes in the directory of each crate

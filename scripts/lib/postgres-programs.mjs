@@ -21,7 +21,10 @@ apt get download -qq $wanted $missing
 for package in ./*.deb; do dpkg -x "$package" "$1"; done
 rm -rf "$1"/usr/share/locale "$1"/usr/share/doc "$1"/usr/share/postgresql/*/man "$1"/usr/lib/postgresql/*/lib/bitcode`;
 
-/** Returns the directory of the unpacked packages. Throws CannotInstall. */
+/**
+ * Unpacks the apt packages of PostgreSQL and PgBouncer into a cache directory, unless they are there already. Returns
+ * that directory. Throws CannotInstall.
+ */
 export function installPostgres() {
   const directory = join(CACHE_DIR, "postgres");
   const programIn = (root) => join(root, "usr/sbin/pgbouncer");

@@ -8,6 +8,7 @@ import { existsSync, readFileSync } from "node:fs";
 export function endedChildrenSeconds() {
   if (!existsSync("/proc/self/stat")) return 0;
   const fields = readFileSync("/proc/self/stat", "utf8").split(") ").at(-1).split(" ");
-  // The fields are cutime and cstime, in hundredths of a second.
+  // These fields are the user and system CPU time of the exited child processes (cutime and cstime), in hundredths of a
+  // second.
   return (Number(fields[13]) + Number(fields[14])) / 100;
 }

@@ -20,11 +20,12 @@ const SUMMARY = /^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$/;
 let accountedSeconds = 0;
 
 /**
- * The counts come from the suite's last line, "N passed, N failed[, N skipped]". A suite without such a line counts as one test,
- * judged by its exit code.
+ * Runs a test suite and counts its results. The counts come from the last line of the suite's output, "N passed, N
+ * failed[, N skipped]". A suite without such a line counts as one test, judged by its exit code.
  * @param {import("./suites.mjs").Suite} suite
  * @param {{ onLine?: (line: string) => void }} [options]
- * @returns {Promise<{ name: string, passed: number, failed: number, skipped: number, seconds: number, processorSeconds: number, log: string }>}
+ * @returns {Promise<{ name: string, passed: number, failed: number, skipped: number, seconds: number, processorSeconds:
+ * number, log: string }>}
  */
 export async function runSuite({ name, command: [program, ...args], env = {}, niceness = 0 }, { onLine } = {}) {
   mkdirSync(join("out", "suites"), { recursive: true });

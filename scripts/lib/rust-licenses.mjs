@@ -10,9 +10,10 @@ import { patchOptions } from "./patched-crates.mjs";
 const OWN_LICENSE = join(import.meta.dirname, "..", "..", "LICENSE");
 
 /**
- * Returns the licence texts as Markdown. Throws if cargo cannot list the packages.
+ * Returns the licence texts of the Rust packages in the native library, as Markdown. Throws if cargo cannot list the
+ * packages.
  * @param {string} cargo
- * @param {string} workspace The directory in which the library was built.
+ * @param {string} workspace The directory in which the native library was built.
  * @param {readonly string[]} targets Rust's target triples.
  */
 export function rustLicenses(cargo, workspace, targets) {
@@ -25,7 +26,10 @@ export function rustLicenses(cargo, workspace, targets) {
   return `# Licences of the Rust packages in the native library\n\n${written.join("\n")}`;
 }
 
-/** Returns the packages that are linked into the library, without those that only run during the build. */
+/**
+ * Returns the Rust packages that are linked into the native library. Packages that only run during the build are left
+ * out.
+ */
 function containedPackages(cargo, workspace, targets) {
   const filters = targets.flatMap((target) => ["--filter-platform", target]);
   const args = ["metadata", "--format-version", "1", "--locked", ...patchOptions("."), ...filters];

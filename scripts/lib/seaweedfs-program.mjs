@@ -1,4 +1,6 @@
-/** Puts SeaweedFS, a real S3 server, from conda-forge into the shared cache. */
+/**
+ * Installs SeaweedFS, a real S3 server, from conda-forge. It goes into the cache directory that all checkouts share.
+ */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CACHE_DIR } from "./cache-dir.mjs";
@@ -9,7 +11,7 @@ const DIRECTORY = join(CACHE_DIR, `seaweedfs-${SEAWEEDFS_VERSION}`);
 const weedIn = (directory) => join(directory, "bin", "weed");
 
 /**
- * Returns the path of the program. Throws CannotInstall.
+ * Installs SeaweedFS if it is not cached yet, and returns the path of its program `weed`. Throws CannotInstall.
  * @param {(line: string) => void} log
  * @returns {string}
  */

@@ -3,7 +3,7 @@
  *
  * | suite of CI | tests | processor seconds |
  * | --- | --- | --- |
- * | `test` | the unit tests, and one integration file for each capability | 480 |
+ * | `test` | the unit tests, and one integration test file for each main feature | 480 |
  * | `integration` | all other tests on real nodes, clusters and commands | 340 |
  * | `browser` | the console's page in Chromium, with a real cluster | 220 |
  * | `page` | the same page with a fake console | 50 |
@@ -15,7 +15,8 @@
  * | `lab` | the network lab, one fault, nodes behind NATs | 80 |
  * | `lint`, `types`, `rules`, `knip`, `documents`, `packages` | format, types, imports, dead code, generated pages,
  * package contents | 70 |
- * | `native` | the native library itself, and meshes with both libraries | 25; 15 minutes if it must be built |
+ * | `native` | the native library itself, and meshes that mix it with the npm package of iroh | 25; 15 minutes if it
+ * must be built |
  * | `npm-package` | the transport on iroh's npm package | 50 |
  * | `fuzz` | hostile requests, telemetry and frames, ten seconds each | 30 |
  * | `differential` | random MQTT scripts at a hub and at Mosquitto, and at three hubs with cut links | 25 |
@@ -26,12 +27,12 @@
  *
  * | other suite | tests | minutes on two cores |
  * | --- | --- | --- |
- * | `unit-full`, `integration-full`, `browser-full`, `lab-full` | the same with more seeds, cases and nodes, and a soak
- * of stored events | 18, 11, over 20, 38 |
+ * | `unit-full`, `integration-full`, `browser-full`, `lab-full` | like `test`, `integration`, `browser` and `lab`, but
+ * with more random seeds, cases and nodes, and a soak of stored events | 18, 11, over 20, 38 |
  * | `networks` | a mesh between networks | 8 |
  * | `manual` | all commands and programs of the manual, except those in `tests/integration/manual-notes.ts` | 15 |
- * | `native-check` | the delivered library comes from its sources; its Rust tests, and those of the patched crates |
- * over 15 |
+ * | `native-check` | that the prebuilt native library matches its sources; its Rust tests, and those of the patched
+ * crates | over 15 |
  * | `newer-node-full` | all unit and integration tests on the newest Node.js | |
  * | `npm-package-full` | all unit tests on iroh's npm package | |
  * | `fuzz-full` | longer fuzzing | 30 |
@@ -52,8 +53,9 @@
  *
  * `.ci/run` runs `test`, and then the other CI_SUITES four at a time, or one at a time on a slow machine. Tests that
  * start real processes often wait, so other suites can use the processor meanwhile. On two cores, a run lasts at least
- * half the sum of the processor seconds, including 40 for the build. A suite that lists its input files in `inputs` is
- * skipped if they have not changed since it passed. `interop` compiles for minutes, so it runs beside the others.
+ * half as long as its total processor time. That total is the sum of the first table, plus 40 s for the build. A suite
+ * that lists its input files in `inputs` is skipped if these files have not changed since the suite last passed.
+ * `interop` compiles for minutes, so it runs beside the others.
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -111,8 +113,8 @@ const COMPUTING = { niceness: 10 };
 const LONG = { niceness: 5 };
 
 /**
- * The inputs of the suite `interop`: the wire formats, the code that talks with other implementations, and the tests
- * themselves.
+ * The files on which the result of the suite `interop` depends: the wire formats, the code that talks with other
+ * implementations, and the tests themselves.
  */
 const INTEROP_INPUTS = [
   "packages/protocol/src/wire",
@@ -153,7 +155,10 @@ const UNIT_INPUTS = ["packages/protocol", "package-lock.json", "vitest.config.ts
 const NATIVE_TESTS = existsSync(NATIVE_LIBRARY) ? ["--", "tests/native/"] : [];
 /** These tests show the page with a fake console, so they need no cluster. */
 const PAGE_TESTS = ["page", "states", "topic-events"].map((name) => `tests/browser/${name}.test.ts`);
-/** Everything that goes into the built page, and the tests themselves. */
+/**
+ * The files on which the browser tests' result depends: the sources of the console's web page, and the tests
+ * themselves.
+ */
 const PAGE_INPUTS = [
   "packages/dashboard",
   "packages/console/src/client",

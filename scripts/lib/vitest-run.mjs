@@ -5,10 +5,11 @@ import { dirname, join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 
 /**
- * Runs vitest, and resolves with the cost of each file if the configuration measures it (tests/kit/file-cost.ts).
+ * Runs vitest. Resolves with the time that each test file took, if the vitest configuration measures it (see
+ * tests/kit/file-cost.ts).
  * - `suite` is the name under which a failure of the whole run is reported.
  * - `results` is the name of the file for vitest's results.
- * - `unexplained` is reported for a skipped test that gives no reason.
+ * - `unexplained` is the reason to report for a skipped test that gives none.
  * - `prefix` is printed before each line, to tell concurrent suites apart.
  */
 export async function runVitest(
@@ -36,7 +37,7 @@ export async function runVitest(
     ...reporters,
     ...args,
   ];
-  // The runner's own output goes to standard error, because standard output belongs to the summary.
+  // Vitest's output goes to standard error, because standard output is reserved for the summary of the test results.
   const child = spawn(process.execPath, command, {
     stdio: ["ignore", "pipe", "pipe"],
     env: { ...environmentOfTests(), ...env, MESH_VITEST_RESULTS: resultsFile, NO_COLOR: process.env.NO_COLOR ?? "1" },

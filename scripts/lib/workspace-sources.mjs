@@ -1,6 +1,6 @@
 /**
- * Lets bundlers read the TypeScript sources of this repository's packages, so that a first start need not wait for the compiler. A package exports
- * `dist/NAME.js`, which comes from `src/NAME.ts`.
+ * Lets bundlers read the TypeScript sources of this repository's packages, so that a fresh checkout can start without
+ * waiting for the compiler. Where a package exports `dist/NAME.js`, the bundler reads `src/NAME.ts`.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -9,8 +9,8 @@ import { fileURLToPath } from "node:url";
 
 const packages = join(dirname(fileURLToPath(import.meta.url)), "..", "..", "packages");
 /**
- * Matches the sources of commands, whose imports `withDirectImports` rewrites. Rewriting the other packages too would
- * double the number of files that a node loads.
+ * Matches the source files of the packages that implement the `mesh` commands. `withDirectImports` rewrites the imports
+ * of these files only. Rewriting the other packages too would double the number of files that a node loads.
  */
 const OF_COMMANDS = /[\\/]packages[\\/](meshwork|chaos)[\\/]src[\\/].*\.ts$/;
 

@@ -15,7 +15,10 @@ const MUSL_NODE = "22.20.0";
 const ARMV7_NODE = "20.11.0";
 const OLD_GLIBC = ["sysroot_linux-64=2.28=h4ee821c_9", "libstdcxx=13.3.0", "libgcc=13.3.0"];
 
-/** Node.js crashes with the musl of Debian 12, so this unpacks the musl of Debian 13 from the machine's own mirror. */
+/**
+ * Node.js crashes with the musl C library of Debian 12. This script therefore downloads and unpacks the musl of Debian
+ * 13, using this machine's apt mirror.
+ */
 const UNPACK_MUSL = `${PRIVATE_APT}
 mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep -m1 '/debian/$')
 echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" > sources.list

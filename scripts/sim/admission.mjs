@@ -1,5 +1,6 @@
 /**
- * `npm run sim -- admission [--seeds N]`: closed meshes under random schedules, one per seed. Prints only failures and a summary.
+ * `npm run sim -- admission [--seeds N]`: runs N random simulations of a closed mesh, each with its own random seed.
+ * Prints only failures and a summary.
  */
 import { runParallel } from "../../packages/simulator/dist/index.js";
 

@@ -7,8 +7,9 @@ import { worst } from "./replay.mjs";
 
 const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
 /**
- * The limits from iroh-gossip's tests, which apply to the mean over all rounds. `ldh` is the hop count of the last
- * delivery, and `rmr` is the relative message redundancy.
+ * The limits from iroh-gossip's tests, which apply to the mean over all rounds of broadcasts. `ldh` is the number of
+ * hops that a message needs to reach the last node. `rmr` (relative message redundancy) is the number of duplicates per
+ * necessary copy of a message.
  */
 const BOUNDS = [
   { senders: "single", ldh: 15, rmr: 0.2 },

@@ -1,14 +1,15 @@
 /**
- * `npm run sim -- membership` checks the limits of docs/membership.md. All pairs of nodes have a latency of 10–50 ms.
+ * `npm run sim -- membership` checks that the membership protocol stays within the limits that docs/membership.md
+ * states. All pairs of nodes have a latency of 10–50 ms.
  *
- * Each task boots one mesh and runs its test cases in turn. Booting a mesh of 1,000 nodes is expensive, so its nodes
- * start with complete directories, and all test cases with 1,000 nodes share one mesh. With the option `sample`, only
- * the short task list `SAMPLE` runs.
+ * Each entry of `TASKS` boots one mesh and runs its test cases in turn. Booting a mesh of 1,000 nodes is expensive, so
+ * its nodes start with complete directories, and all test cases with 1,000 nodes share one mesh. With the option
+ * `sample`, only the shorter list `SAMPLE` runs.
  */
 import { Histogram } from "../../packages/simulator/dist/index.js";
 import { worst } from "./replay.mjs";
 
-/** The longest tasks come first, so that all workers finish at about the same time. */
+/** The tasks run in parallel. The longest ones come first, so that no long task runs alone at the end. */
 const TASKS = [
   { nodes: 1_000, cases: ["idle", "newcomer", "mass-crash"], seeds: 1, longUp: true },
   { nodes: 100, cases: ["bad-network"], seeds: 2 },
@@ -30,8 +31,8 @@ const LIMITS = {
   /** The maximum ratio between a node's traffic in the largest mesh and in the smallest mesh. */
   bytesGrowth: 1.5,
   /**
-   * The limits for a bad network. `mistakesPerFreeze` is how often a two-second freeze may get a node declared dead.
-   * `absentMs` is how soon all nodes must then list that node again.
+   * The limits for a bad network. `mistakesPerFreeze` limits the probability that a node is declared dead when it
+   * freezes for two seconds. After such a mistake, all nodes must list that node again within `absentMs`.
    */
   mistakesPerFreeze: 1 / 10_000,
   absentMs: 5_000,

@@ -1,10 +1,11 @@
 /**
- * Helps to reproduce a failed simulation: it builds the command line for a single seed, and selects that seed's tasks.
+ * Helps to reproduce a failed simulation. It builds the command line that repeats a single random seed, and selects the
+ * simulation runs (tasks) that use that seed.
  */
 const SIZED = ["boot", "membership", "scale"];
 /**
- * The options that set the number and the size of the simulations. `replayLine` removes them, and adds the values of
- * the one simulation to repeat.
+ * The command-line options that set the number and the size of the simulations. To build the command that repeats one
+ * simulation, `replayLine` replaces these options with that simulation's size and random seed.
  */
 const AMOUNTS = ["--nodes", "--meshes", "--first", "--seeds", "--seed", "--workers"];
 
@@ -16,12 +17,15 @@ export function replayLine(command, args, { seed, nodes, meshes, observers = 0 }
   return ["npm run sim --", command, ...words, "--seed", seed].join(" ");
 }
 
-/** Returns the tasks with this seed, or all tasks if no seed is given. */
+/** Returns the simulation runs (tasks) that use this random seed, or all runs if no seed is given. */
 export function tasksOf(tasks, seed) {
   return seed === undefined ? tasks : tasks.filter(({ options }) => options.seed === seed);
 }
 
-/** Applies `measure` to the result of each run, and returns the task of the run with the largest value. */
+/**
+ * Finds the simulation run for whose result `measure` returns the largest value. Returns that run's task, which holds
+ * the options needed to repeat the run.
+ */
 export function worst(runs, measure) {
   return runs.reduce((one, other) => (measure(other.result) > measure(one.result) ? other : one), runs[0])?.task;
 }

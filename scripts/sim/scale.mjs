@@ -12,9 +12,9 @@ const SIZES = [
 const TARGETS = {
   connectedMs: 30_000,
   /**
-   * The time limits for recovering from a mass crash. `everywhere` applies if all nodes keep a directory, and `among`
-   * if most nodes only forward gossip. A node without a directory cannot declare its neighbour dead, so in the second
-   * case most deaths are found only by the slower periodic checks.
+   * The time limits for recovering from a mass crash. `everywhere` applies if all nodes keep a directory. `among`
+   * applies if most nodes have no directory and only forward gossip. Such a node cannot declare its neighbour dead.
+   * Most deaths are then found only when the other nodes periodically check their members, which is slower.
    */
   wholeMs: { everywhere: 60_000, among: 120_000 },
   maxRssBytes: LIMITS.scale.peakBytes,

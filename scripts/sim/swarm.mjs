@@ -1,11 +1,11 @@
 /**
- * `npm run sim -- swarm`: simulates a mesh under random faults, once for each seed. When the faults end, the nodes must
- * form one connected mesh again.
+ * `npm run sim -- swarm`: simulates a mesh under random faults, once for each random seed. When the faults end, the
+ * nodes must form one connected mesh again.
  */
 
 /**
- * With `isSafetyOnly`, the plan checks only the invariants. It does not check that the nodes form one mesh again after
- * the faults.
+ * Returns the simulations to run, and a function that checks their results. With `isSafetyOnly`, that function checks
+ * only that no invariant was violated. It does not check that the nodes form one mesh again after the faults.
  */
 export function swarmPlan({ first = 1, seeds = 100, observers = 0, isSafetyOnly = false } = {}) {
   const tasks = Array.from({ length: seeds }, (_, index) => ({

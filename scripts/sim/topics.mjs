@@ -1,10 +1,10 @@
 /**
- * `npm run sim -- topics [--seeds N]` simulates machines that replicate topics under random faults, with one schedule
- * for each seed. `npm run sim -- events` adds programs that use the topics, and `archive` adds a bucket. These commands
- * print only failures and a summary.
+ * `npm run sim -- topics [--seeds N]` simulates machines that replicate topics under random faults. Each random seed
+ * gives one sequence of faults. `npm run sim -- events` adds programs that use the topics, and `npm run sim -- archive`
+ * adds an archive's bucket. These commands print only failures and a summary.
  *
- * `--omit RULE` disables one rule of the algorithm. `--trace` prints the faults of one seed. For `topics`, `--trace
- * MACHINE` also prints that machine's decisions.
+ * `--omit RULE` disables one rule of the algorithm under test. `--trace` prints the faults of one seed. For `topics`,
+ * `--trace MACHINE` also prints that machine's replication decisions.
  */
 import { runParallel } from "../../packages/simulator/dist/index.js";
 

@@ -38,7 +38,8 @@ const PROGRAM_SOURCE = /^packages\/(?!simulator\/|iroh-native\/src\/|.*\.test\.t
  */
 
 /**
- * Returns the affected tests that fit into the budget, and those that do not.
+ * Finds the tests that the changed files affect. `chosen` lists the tests that fit into the time budget, and `left`
+ * lists the rest.
  * @param {readonly string[]} changed
  * @param {Checkout} checkout
  * @returns {{ chosen: string[], left: string[] }}
@@ -63,8 +64,9 @@ export function affectedTests(changed, { tests, users, capabilities, costOf }, b
     return changed.some((file) => sources.some((source) => file.startsWith(source))) ? 4 : 5;
   };
   /**
-   * Returns how many folder boundaries lie on the import path from a test to the change. A unit test gets the smallest
-   * distance of any file in its folder. That rule is not used for integration tests, because they all share one folder.
+   * Returns a test's distance from the changed files: the number of folder boundaries that the chain of imports between
+   * them crosses. A unit test gets the smallest distance of any file in its folder. An integration test gets its own
+   * distance, because all integration tests share one folder.
    * @param {string} test
    */
   const distanceOf = (test) =>
