@@ -51,8 +51,8 @@ export async function run({ log, options: { revocations, starts, seconds } }) {
         },
         { id: "no member is lost during the strangers", ok: strangers.membersLost === 0 },
       ],
-      // The rate of connection attempts is only a goal, because a slow machine cannot start that many handshakes.
-      // Unlike a failed check, a missed goal does not fail the run.
+      // The rate of connection attempts is listed under `goals`, and not under `checks`, because a slow machine cannot
+      // start 1,000 handshakes a second. Unlike a failed check, a missed goal does not fail the run.
       goals: [{ id: "1,000 strangers a second", ok: strangers.perSecond >= 0.95 * STRANGERS_PER_SECOND }],
     };
   } finally {

@@ -4,7 +4,8 @@
  * these factors changes at a time.
  *
  * `--only events,restarts` selects factors, and `--scale 0.02` shrinks the histories for a quick run. At the full
- * scale, the largest log needs 5 GB in the temporary directory. The logs are read from the page cache.
+ * scale, the largest history needs 5 GB in the temporary directory. The measured reads are served from the operating
+ * system's page cache, not from the disk.
  */
 import { measureBoxes } from "./lib/age/box.mjs";
 import { measureKeeper } from "./lib/age/keeper.mjs";

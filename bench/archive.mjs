@@ -49,7 +49,8 @@ async function withStore(measure) {
 }
 
 /**
- * A keeper counts as ready once it has returned the newest event. That time is measured from the start of its process.
+ * Measures how long a new keeper with an archive takes to become ready, and how fast its history can be read. The time
+ * to become ready runs from the start of the keeper's process until the keeper has returned the newest event.
  */
 async function measureHistory({ server, hosts, archiving }, { objects, events }) {
   const first = await hosts.node(archiving);

@@ -1,7 +1,7 @@
 /**
- * Measures how fast a guest loses access when the called mesh withdraws its offer, or when the guest's own mesh revokes
- * it. It also measures what a speaker costs in a backbone of many meshes. request.mjs measures the first call to
- * another mesh.
+ * Measures how fast a guest loses access when the called mesh withdraws its offer, or when the guest is revoked by its
+ * own mesh. This benchmark also measures the resources that a speaker uses in a backbone of many meshes. The first call
+ * to another mesh is measured in request.mjs.
  */
 import { join } from "node:path";
 import { Authority } from "@meshwork/node";
@@ -160,8 +160,8 @@ async function startSpeakers(hosts, backbone, count) {
 }
 
 /**
- * Measures an idle speaker. Its traffic is measured at a member of the backbone. Its CPU use is the difference between
- * a process with a speaker and a process without one.
+ * Measures the traffic and CPU use of an idle speaker. For the traffic, an ordinary member of the backbone stands in
+ * for the speaker. The CPU use is the difference between a process with a speaker and a process without one.
  */
 async function measureSpeaker(hosts, backbone, seconds) {
   const { gateway, ...home } = await homeMesh(hosts, "oslo", backbone);

@@ -1,6 +1,6 @@
 /**
  * Measures how much an MQTT hub writes to its SD card while devices send ten messages a second with QoS 0. It also
- * measures how much leaves write.
+ * measures how much a leaf writes to its SD card.
  */
 import { join } from "node:path";
 import mqtt from "mqtt";

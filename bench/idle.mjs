@@ -75,8 +75,8 @@ async function measureCluster(log) {
         convergedMs: cluster.converged.elapsedMs,
       },
       checks: [
-        // The limit on new connections is above zero, because gossip's peer exchanges (shuffles) and periodic checks
-        // open temporary connections.
+        // One of these checks allows an idle node two new connections a minute, instead of none. Even an idle node
+        // opens temporary connections, for gossip's peer exchanges (shuffles) and for periodic checks.
         { id: "idle CPU per node ≤ 0.005 core", ok: mean(nodes.map((row) => row.cores)) <= 0.005 },
         { id: "PSS per process ≤ 35 MB", ok: most("pssMB") <= 35 },
         { id: "RSS per process ≤ 90 MB", ok: most("rssMB") <= 90 },

@@ -166,8 +166,8 @@ async function splitRound(abilities, note) {
 }
 
 /**
- * Waits until every watcher has reported a change of one of these kinds, and returns the time of the last report. If
- * `about` is given, the change must concern that node.
+ * Waits until every node in `watchers` has reported a membership change whose kind is in `kinds`. Returns the time of
+ * the last report. If the node `about` is given, the change must concern that node.
  */
 async function heard(watchers, kinds, about, sinceMs = 0) {
   const fits = ({ kind, id }) => kinds.includes(kind) && (about === undefined || id === about.id);

@@ -1,6 +1,6 @@
 /**
- * Kills and freezes nodes in two meshes of 18 processes. Measures how soon the survivors' directories drop a killed node, and checks that
- * they keep a node that was frozen for two seconds.
+ * Kills and freezes nodes in two meshes, which together have 18 processes. Measures how soon the survivors' directories
+ * drop a killed node, and checks that they keep a node that was frozen for two seconds.
  */
 import { Random } from "../packages/protocol/dist/testing/index.js";
 import { GONE } from "../tests/kit/node-hosts.mjs";
@@ -9,8 +9,8 @@ import { percentile, round } from "./lib/stats.mjs";
 import { TwoMeshes } from "./lib/two-meshes.mjs";
 
 /**
- * How long a survivor may take to notice a death. After this time the node's record would have expired, so the death
- * counts as undetected.
+ * How long a surviving node may take to notice that another node was killed. After this time, the death counts as
+ * undetected.
  */
 const NOTICE_TIMEOUT_MS = 30_000;
 const FROZEN_MS = 2_000;
@@ -134,7 +134,7 @@ async function goneEvent(watcher, victim, sinceMs) {
   }
 }
 
-/** Counts the directories that still list this node. */
+/** Counts the nodes in `watchers` whose directory still lists `victim`. */
 async function countListed(watchers, victim) {
   const directories = await Promise.all(watchers.map((watcher) => watcher.directory()));
   return directories.filter((entries) => entries.some(({ id }) => id === victim.id)).length;

@@ -1,7 +1,7 @@
 /**
  * Measures the performance of published messages, byte streams and retried requests. Transfers through a node alternate
- * with transfers through the bare native library, so the machine's load affects both alike. `npm run bench --
- * transport` compares requests with those of an earlier commit.
+ * with transfers through the bare native library, so the machine's load affects both alike. To compare the speed of
+ * requests with an earlier commit, use `npm run bench -- transport`.
  */
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -20,12 +20,16 @@ const WARM_UP_CHUNKS = 500;
 const QUIET_MS = 60;
 const FEW = 5;
 const MESSAGE_BYTES = 3_500;
-/** The wait before measuring. New members republish their records until their neighbours have settled. */
+/**
+ * The wait before measuring. It is needed because new members republish their records for as long as their sets of
+ * neighbours keep changing.
+ */
 const SETTLED_MS = 60_000;
 
 export const title = "Messages: byte streams, topics, and a worker that is killed";
 /**
- * `mb` is the size of the file, and `rounds` is how often it is sent. `messages` is the number of published messages.
+ * The benchmark sends a file of `mb` megabytes `rounds` times over a byte stream. `messages` is the number of messages
+ * that it publishes.
  */
 export const options = { mb: 1_000, rounds: 3, messages: 300 };
 
@@ -135,7 +139,7 @@ async function measureTopics(messages) {
     for (let i = 0; i < messages; i++) {
       const body = `message ${i}`;
       const { atMs } = await nodes[i % nodes.length].call("publishTo", { topic: TOPIC, body });
-      // Wait before querying the nodes, because the queries would delay the message.
+      // Pause before asking the nodes when the message arrived. Asking at once would delay the message's delivery.
       await sleep(QUIET_MS);
       const arrivals = await Promise.all(nodes.map((node) => node.call("arrivalOf", { body })));
       delaysMs.push(Math.max(...arrivals) - atMs);

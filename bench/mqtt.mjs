@@ -1,5 +1,5 @@
 /**
- * Compares a node that serves MQTT clients with Mosquitto. The node writes each message to disk before confirming it,
+ * Compares two MQTT brokers: a meshwork node and Mosquitto. The node writes each message to disk before confirming it,
  * while Mosquitto keeps it only in memory. All clients run in this process.
  */
 import { freePort } from "../tests/kit/free-port.mjs";
@@ -23,7 +23,10 @@ const CONNECTIONS = [1, 10];
 const ARRIVALS = 1_000;
 const KEEP_ALIVE_S = 60;
 const SETTLE_S = 10;
-/** How long the idle cost is measured. Pings are spread evenly, so this can be shorter than the keep-alive interval. */
+/**
+ * For how many seconds the benchmark measures what idle clients cost the broker. The clients' pings are spread evenly
+ * over the keep-alive interval, so the measurement can be shorter than that interval.
+ */
 const WINDOW_S = 30;
 
 export async function run({ log, options: { rounds, seconds, idle } }) {

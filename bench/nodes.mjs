@@ -138,7 +138,10 @@ async function idleCost(held) {
   return { cores, pssMB: sum(sizes.map(({ pssMB }) => pssMB)), rssMB: Math.max(...sizes.map(({ rssMB }) => rssMB)) };
 }
 
-/** For each survivor, the time from the kill until its directory has dropped the first and the last victim. */
+/**
+ * Waits until the surviving nodes have dropped the killed nodes from their directories. For each survivor, returns how
+ * long after the kill it dropped the first killed node (`firstMs`) and the last one (`delaysMs`).
+ */
 async function awaitDropped(survivors, victims, killedAtMs) {
   const ids = victims.map(({ id }) => id);
   const isDone = ({ listed }) => ids.every((id) => !listed.has(id));

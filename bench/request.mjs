@@ -39,8 +39,8 @@ export async function run({ log }) {
 }
 
 /**
- * Measures first calls to another mesh, each from a new node. The node asks the contact for a broker, dials that broker
- * and sends its request.
+ * Measures first calls to another mesh, each from a new node. The node asks that mesh's contact for a node of the type
+ * `broker`, dials the broker and sends its request.
  */
 async function firstCalls() {
   const hosts = new Hosts();

@@ -1,8 +1,9 @@
 /**
  * `npm run bench [-- NAME…|all] [--check] [--json] [--out FILE]` runs benchmarks, prints a table and writes JSON. Keep
- * the machine otherwise idle. The table shows missed limits and goals. With `--check`, the command fails if a limit is
- * missed. `--NAME VALUE` sets an option that a benchmark exports, such as `membership --kills 30`. The value is a whole
- * number, unless the benchmark's `optionTypes` says otherwise.
+ * the machine otherwise idle. A benchmark can define limits that its results must meet, and goals that are only
+ * reported. The table shows which limits and goals were missed. With `--check`, the command fails if a limit is missed.
+ * `--NAME VALUE` sets an option that a benchmark exports, such as `membership --kills 30`. The value is a whole number,
+ * unless the benchmark's `optionTypes` says otherwise.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { commitOf, machineOf } from "@meshwork/chaos";

@@ -33,7 +33,10 @@ export async function run({ log, options: { sites, hours } }) {
   };
 }
 
-/** Runs the real keeper on a virtual disk. Each site is a member for five minutes, and then away for five. */
+/**
+ * Runs a keeper of the roster on a simulated disk, and measures how much it writes. Each site is alternately online and
+ * offline for five minutes.
+ */
 async function busyDay(count, hours) {
   const figures = { largestLogBytes: 0, recordsWritten: 0, records: [] };
   await VirtualMesh.test(async (mesh) => {
@@ -58,7 +61,10 @@ async function busyDay(count, hours) {
   return figures;
 }
 
-/** Appends the records from `busyDay` to a real keeper, restarts the keeper, and lists the sites from another node. */
+/**
+ * Measures how long it takes to list the sites. Stores the given roster events at a real keeper, restarts the keeper,
+ * and lists the sites first there and then from another node.
+ */
 async function timeListing(records) {
   const dataDir = temporaryDirectory();
   const filled = await startNode({ ...KEEPER, dataDir });

@@ -13,7 +13,10 @@ const BATCH = 250;
 const FLAT_MB = 5;
 
 export const title = "Strangers: thousands of peers connect to one process, one after the other";
-/** `batches` is the number of processes that connect to the measured process, each with 250 new identities. */
+/**
+ * `batches` is the number of processes that connect to the measured process, one after the other. Each of them connects
+ * 250 times, each time with a new identity.
+ */
 export const options = { batches: 14 };
 
 export async function run({ log, options: { batches } }) {

@@ -54,8 +54,8 @@ export async function run({ log, options: { rounds, seconds } }) {
 }
 
 /**
- * Returns one measuring function for each combination of a setup and a number of events in flight. Each call measures
- * the rate once.
+ * Returns one measuring function for each combination of a compared system and a number of events in flight. Each call
+ * of such a function takes one measurement of the events stored per second.
  */
 function turnsOf(stores, batches, seconds) {
   const single = IN_FLIGHT.flatMap((inFlight) =>
@@ -75,8 +75,8 @@ function turnsOf(stores, batches, seconds) {
 }
 
 /**
- * Returns each setup's rates, one for each round. The order of the setups is reversed with each round, so that a
- * temporarily slow disk affects all setups alike.
+ * Runs each measuring function in `turns` once per round, and returns the measured rates by label. The order of the
+ * functions is reversed with each round, so that a temporarily slow disk affects all compared systems alike.
  */
 async function compare(turns, rounds) {
   const rates = {};
@@ -102,8 +102,8 @@ async function load(store, inFlight, seconds) {
 }
 
 /**
- * Divides each setup's rate by the rate of the system `peer`, such as JetStream. Of that system's variants with the
- * same number of events in flight, the fastest is used.
+ * Divides each measured rate by the rate of the system `peer`, such as JetStream, at the same number of events in
+ * flight. If `peer` was measured with several batch sizes, its fastest rate is used.
  */
 function ratiosTo(rates, peer) {
   const ratios = {};

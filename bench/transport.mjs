@@ -24,8 +24,8 @@ const OWN = "native";
 const SETTLE_MS = 5_000;
 const IDLE_PARTS = 3;
 /**
- * The warm-up times for single requests, pipelined requests and bulk data. The first is long, because V8 optimises
- * traced requests only after 20,000 of them.
+ * The warm-up times for single requests, pipelined requests and bulk data. The first is long, because the single
+ * requests are traced, and V8 optimises that code only after 20,000 requests.
  */
 const WARM_UP_MS = [20_000, 2_000, 1_000];
 const REQUESTS_MS = 1_500;
@@ -48,8 +48,8 @@ const LIMITS = [
   ["bulk", RELEASED_COMMIT, "≥", 15],
   ["idleCpu", RELEASED_COMMIT, "≤", 1],
   ["idleMemory", RELEASED_COMMIT, "≤", 1],
-  // Features added since version 0.2 must not slow down a well-behaved node. The tolerance is the spread between runs
-  // of identical code.
+  // Features added since version 0.2 must not slow down a well-behaved node. A result may be 5 % worse, because runs of
+  // identical code differ by that much.
   ...["requestP50", "idleCpu", "idleMemory"].map((metric) => [metric, "748fcc80", "≤", 1.05]),
   ...["pipelined", "bulk"].map((metric) => [metric, "748fcc80", "≥", 0.95]),
   ["requestP50", "libp2p", "≤", 1],

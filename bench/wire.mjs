@@ -1,7 +1,8 @@
 /**
- * Counts the IP packets of edge devices ("boxes"), as the provider of a metered connection would. The boxes run leaves,
- * a full member and clients of Mosquitto. Each box has an uplink with a NAT and a round trip of 60 ms. Two more members
- * are connected directly, by a virtual cable. All boxes run at the same time.
+ * Counts the IP packets of edge devices ("boxes"), as the provider of a metered connection would. Each box runs a leaf,
+ * a full member or a client of the MQTT broker Mosquitto. Each box has an uplink with a NAT and a round trip of 60 ms.
+ * The benchmark also measures two full members that are connected to their meshes directly, by a virtual cable. All
+ * boxes run at the same time.
  */
 import { detectAbilities, Lab } from "@meshwork/chaos";
 import { namespaceProblem } from "../tests/kit/namespaces.mjs";
@@ -13,9 +14,10 @@ import { Uplink } from "./lib/wire/uplink.mjs";
 
 export const title = "On the wire: IP packets of one box in both directions";
 /**
- * `seconds` is how long packets are counted. The default covers two renewals of every member's record, and six
- * directory syncs. `backlog` is the number of readings that a device delivers after an outage. A run with smaller
- * values only shows that the benchmark works, and does not check the limits.
+ * `seconds` is how long packets are counted. In the default time, every member renews its record twice, and compares
+ * its directory with a neighbour's six times. `backlog` is the number of sensor readings that a device delivers after
+ * an outage. A run with smaller values only shows that the benchmark works, and does not check the traffic against its
+ * limits.
  */
 export const options = { seconds: 240, backlog: 100_000 };
 

@@ -20,8 +20,8 @@ const CHECKS = 100;
 
 /**
  * Measures the keeper's CPU time per event. On a busy machine, all work takes more CPU time, and the writers may not
- * reach the planned rate. The CPU time of a signature check is therefore measured during the same period, as a
- * reference.
+ * reach the planned rate. To show how much the machine was slowed, the function also times a fixed task, a signature
+ * check, during the same period.
  */
 export async function measureBusyKeeper() {
   const hosts = new Hosts();

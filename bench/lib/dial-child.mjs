@@ -40,8 +40,8 @@ async function strangers({ id, addresses, perSecond, seconds }) {
     begun++;
     underWay++;
     const dialled = endpoint.connect(id, addresses, ALPN_MESHWORK, { timeoutMs: STRANGER_TIMEOUT_MS });
-    // A timeout means that the node was too busy. Ignore the error, because the report already shows how many
-    // connections succeeded.
+    // A timeout means that the dialled node was too busy. Ignore the error, because the benchmark's result already
+    // shows how many connections succeeded.
     const link = await dialled.catch(() => {});
     underWay--;
     if (link === undefined) return;

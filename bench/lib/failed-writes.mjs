@@ -8,8 +8,8 @@ import { round } from "./stats.mjs";
 const TOPIC = "shop/@acme/sales";
 const LIMITS = { eventsPerSecond: 100 };
 /**
- * The number of failing writes, and the events in each. These writes must not count against the rate limit. If they
- * did, the limit would delay the writer by ten seconds.
+ * The number of failing writes, and the number of events in each. These writes must not count against the tenant's rate
+ * limit. If they did, the limit would delay the writer by ten seconds.
  */
 const FAILED = { writes: 20, events: 50 };
 

@@ -1,6 +1,6 @@
 /**
- * Compares idle nodes of this version with those of an earlier one. Two meshes of nine processes each run at the same time, so the state of the
- * machine affects both alike.
+ * Compares the CPU use of idle nodes of this version with that of an earlier version. Each version runs as a mesh of
+ * nine processes. Both meshes run at the same time, so other load on the machine affects them alike.
  */
 import { hostOfCommit, RELEASED_COMMIT } from "../../tests/kit/earlier-version.mjs";
 import { listEachOther } from "../../tests/kit/listing.mjs";
@@ -14,8 +14,8 @@ const SETTLE_MS = 50_000;
 const WINDOW_MS = 90_000;
 
 /**
- * Returns an idle node's average CPU use, in cores, for this version and for the earlier version. It also returns the
- * ratio of the two values.
+ * Returns an idle node's average CPU use, in cores, for this version and for the released version (`RELEASED_COMMIT`).
+ * It also returns the ratio of the two values.
  */
 export async function compareIdle(log) {
   const hosts = new Hosts();

@@ -15,7 +15,10 @@ import { eventually } from "../../tests/kit/wait.mjs";
 
 const [PORT, CONTROLLER_PORT] = [29_092, 29_093];
 const SERVER = `127.0.0.1:${PORT}`;
-/** The broker and the clients get the heap and the garbage collector with which Kafka's scripts start a broker. */
+/**
+ * The JVM options of Kafka's broker and clients. The heap size and the garbage collector are the same as in Kafka's own
+ * script for starting a broker.
+ */
 const JVM = ["-server", "-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:MaxInlineLevel=15"];
 /** The benchmark tries each of these settings, and reports Kafka's fastest result. */
 const PRODUCERS = {

@@ -12,7 +12,7 @@ export function launchChromium(executablePath) {
   });
 }
 
-/** Opens the page. `faults` collects the errors that it throws. */
+/** Opens the console's web page. `faults` collects the errors that the page throws. */
 export async function openConsole(browser, { url, token }) {
   const context = await browser.newContext({ viewport: VIEWPORT });
   const page = await context.newPage();
@@ -33,7 +33,7 @@ function watchPage() {
   const look = () => {
     for (const card of document.querySelectorAll("[data-testid^=card-]")) {
       const key = `${card.dataset.testid.slice(5)} ${card.dataset.ring}`;
-      // The change is visible after the next frame.
+      // Record the time in the next animation frame, because only then does the card's new state become visible.
       if (!(key in state.rings)) {
         state.rings[key] = null;
         requestAnimationFrame(() => {

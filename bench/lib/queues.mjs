@@ -19,9 +19,9 @@ export const NATS_URL = `nats://127.0.0.1:${NATS_PORT}`;
 const TIMEOUT_MS = 30_000;
 
 /**
- * Starts JetStream and Redis, if they are available on this machine. In the result, each function in `contestants`
- * stores one event. Each function in `batches` stores a list of events with one confirmation. `peers` has the version
- * of each server.
+ * Starts JetStream and Redis, if they are available on this machine. Three fields of the result have one entry per
+ * server. In `contestants`, the entry is a function that stores one event. In `batches`, it is a function that stores a
+ * list of events with one confirmation. In `peers`, it is the server's version.
  */
 export async function startQueues(directory, log) {
   const started = {};
@@ -73,9 +73,9 @@ async function startJetStream(directory) {
 }
 
 /**
- * Stores an atomic batch, for which JetStream syncs the disk only once. For single messages and fast-ingest batches,
- * JetStream syncs once per message. This function avoids the client's `startBatch`, which waits for a reply to the
- * first message although the protocol does not require one.
+ * Stores the bodies as one of JetStream's "atomic batches", for which it syncs the disk only once. For single messages,
+ * and for its other kind of batch ("fast ingest"), JetStream syncs once per message. This function does not use
+ * `startBatch` of the NATS client library, because `startBatch` needlessly waits for a reply to the first message.
  */
 async function publishBatch(connection, bodies) {
   const id = randomUUID();

@@ -48,7 +48,8 @@ const WORK = {
       const datagram = Buffer.concat([Uint8Array.of(SEND), receiver.id, Buffer.alloc(DATAGRAM_BYTES)]);
       const confirmation = Buffer.concat([Uint8Array.of(SEND), sender.id, Uint8Array.of(1)]);
       const sendWindow = () => {
-        // Send the whole window in one system call, so that the clients are not slower than the relay.
+        // Send all `WINDOW` datagrams in one system call. Otherwise the clients would be the bottleneck, and not the
+        // relay that is being measured.
         sender.socket._socket?.cork();
         for (let sent = 0; sent < WINDOW && !isOver; sent++) sender.socket.send(datagram);
         sender.socket._socket?.uncork();

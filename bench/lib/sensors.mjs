@@ -56,7 +56,8 @@ export async function measureSensors() {
 async function startMesh(number, program) {
   const hosts = new Hosts();
   const mesh = `sensors-${number}`;
-  // Point the earlier version to its own native library, because it would otherwise load the current one.
+  // If `program` is given, it runs an earlier version of meshwork. Point it to that version's native library, because
+  // it would otherwise load the current library.
   const library = program && join(dirname(program), "packages", "iroh-native", "prebuilt", `${PLATFORM}.node`);
   const env = library !== undefined && existsSync(library) ? { MESH_IROH_BINDING: library } : {};
   const keeper = await (await hosts.spawn(env, undefined, program)).start({ mesh, type: "keeper", keep: [TOPIC] });

@@ -12,8 +12,8 @@ export const round = (value, digits = 3) => Number(value.toFixed(digits));
 const OWN_KINDS = ["gossip", "probe", "sync", "hello"];
 /**
  * Returns the payload bytes of the gossip, probe, sync and hello frames that a node has sent and received, according to
- * its counters. The wire carries several times as much, because the counters leave out acknowledgements and the headers
- * of QUIC, UDP and IP (../wire.mjs).
+ * its counters. The real network traffic is several times as high, because the counters leave out acknowledgements and
+ * the headers of QUIC, UDP and IP. ../wire.mjs measures the real traffic.
  */
 export const ownBytes = ({ frames }) =>
   OWN_KINDS.reduce((sum, kind) => sum + frames[kind].sentBytes + frames[kind].receivedBytes, 0);

@@ -1,4 +1,8 @@
-/** Runs a transport without a node. With the argument `host` it accepts all peers. With `COUNT ID ADDRESS…` it connects to that host with COUNT identities, one after the other. */
+/**
+ * Runs only the QUIC transport, without a node. With the argument `host`, the process accepts connections from all
+ * peers. With `COUNT ID ADDRESS…`, it connects COUNT times in a row to such a host process, each time with a new
+ * identity.
+ */
 import { randomBytes } from "node:crypto";
 import { createIrohTransport } from "@meshwork/transport";
 

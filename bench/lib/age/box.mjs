@@ -18,13 +18,13 @@ const BOXES_PER_SIZE = 3;
 const PAUSE_MS = 33_000;
 
 /**
- * `sizes` maps names to history sizes. For each name, the result has the size, and the median costs of starting and
- * appending on an edge device with that history.
+ * Measures how the cost of starting and appending on an edge device (box) depends on the size of its event history.
+ * `sizes` maps the name of each case to a history size. For each case, the result has that size and the median costs.
  */
 export async function measureBoxes(sizes) {
   const keeperDir = temporaryDirectory();
-  // Alternate between the history sizes. The keeper is slower while it warms up, and that must not affect only one
-  // size.
+  // Order the devices (boxes) so that their history sizes alternate. The keeper is slower while it warms up, and that
+  // must not distort the results of just one size.
   const boxes = Array.from({ length: BOXES_PER_SIZE }, (_, index) =>
     Object.entries(sizes).map(([name, size]) => ({ size, topic: `${name}-${index}`, dataDir: temporaryDirectory() })),
   ).flat();

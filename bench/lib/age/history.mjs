@@ -1,7 +1,7 @@
 /**
  * Writes the logs that a keeper and a box (an edge device) would have after running for a long time. Such logs span
- * many restarts, for which real nodes would need days. So this module builds the batches itself and stores them with
- * `Log.take`.
+ * many restarts, and real nodes would need days to produce them. So this module builds the batches itself and stores
+ * them directly in the logs.
  *
  * Signing every batch would take most of the run time. A batch therefore has a real signature only if a node might
  * verify it.
@@ -19,17 +19,17 @@ export const READING = Buffer.alloc(200, "x");
 export const SILENT_KEY = "truck/silent";
 export const ACTIVE_KEY = "truck/0";
 /**
- * The benchmark's read with the option `since` returns this many of the keeper's newest events. The number is the same
- * for every history size.
+ * The benchmark measures a read that uses the option `since` to get only the newest events. That read returns this many
+ * events, however large the keeper's log is.
  */
 export const NEW_EVENTS = 1_000;
 
 const EVENTS_PER_BATCH = 10;
-/** The time between two batches of a history. */
+/** The time between the timestamps of two consecutive generated batches. */
 const STEP_MS = 1_000;
 /**
- * The number of batches at the end of a log that get real signatures. A log verifies its last 512 batches when it
- * recomputes their checksums (`MAX_BUFFERED_SUMS`).
+ * The number of batches at the end of a log that get real signatures. They need them because a node verifies the
+ * signatures of a log's last 512 batches (`MAX_BUFFERED_SUMS`) when it recomputes their checksums.
  */
 const SIGNED_LAST_BATCHES = 1_000;
 const BATCHES_PER_TAKE = 2_000;
@@ -79,8 +79,8 @@ function newIdentity() {
 const shareOf = (total, parts, index) => Math.ceil(((index + 1) * total) / parts) - Math.ceil((index * total) / parts);
 
 /**
- * Returns whether the writer restarts before this round, when `restarts` restarts are spread evenly over `rounds`
- * rounds. The result is always true for the first round.
+ * In each round, every writer adds one batch. Returns whether a writer restarts before `round`, if its restarts are
+ * spread evenly over all rounds. The result is always true for the first round.
  */
 const restartsBefore = (round, rounds, restarts) => shareOf(restarts, rounds, round) > 0;
 

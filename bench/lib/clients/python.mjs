@@ -1,5 +1,6 @@
 /**
- * Runs Python programs that append events. Pinned versions of their libraries are installed from PyPI into the cache.
+ * Runs Python programs that append events. Pinned versions of their libraries are installed from PyPI into a cache
+ * directory.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -25,8 +26,8 @@ export function pythonLibraries() {
 }
 
 /**
- * Starts a Python client. Its `measure` appends events one by one over one connection for a second, and resolves with
- * the rate.
+ * Starts a Python client. The returned function `measure` makes the client append events for a second, one by one over
+ * a single connection. It resolves with the number of events per second.
  */
 export function pythonAppender(libraries, ...args) {
   const child = spawn("python3", [PROGRAM, ...args], {

@@ -6,7 +6,10 @@ import { percentile } from "../stats.mjs";
 
 export class Comparison {
   #own;
-  /** The measured values by metric and peer, with one value for each round. */
+  /**
+   * The measured values, keyed by metric and then by transport implementation. Each entry has one value for each round
+   * of the benchmark.
+   */
   #values = {};
 
   /** `own` names the implementation that is compared with all others. */
@@ -51,7 +54,10 @@ function spread(ratios) {
 
 const significant = (value) => Number(value.toPrecision(3));
 
-/** Formats the figures as the lines of a table. `labels` describes each metric. */
+/**
+ * Formats the result of `Comparison.figures()` as the lines of a table. `labels` maps each metric to the title of its
+ * row.
+ */
 export function comparisonTable(figures, own, labels) {
   const rows = Object.entries(figures);
   if (rows.length === 0) return [];

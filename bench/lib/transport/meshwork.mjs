@@ -1,4 +1,7 @@
-/** Measures meshwork through the API of a node: requests, and one-way messages, which share one stream. */
+/**
+ * Measures the speed of requests and of one-way messages through a node's public API. All one-way messages share one
+ * stream.
+ */
 import { sleep } from "../../../tests/kit/wait.mjs";
 
 /**

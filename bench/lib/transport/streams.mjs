@@ -5,8 +5,8 @@
 import { CHUNK_BYTES, REQUEST_BYTES } from "./sizes.mjs";
 
 /**
- * Returns a function to call with the number of bytes that have just arrived. That function confirms each complete
- * chunk by passing one byte to `send`.
+ * Returns a function to call with the number of bytes that have just arrived. For every `CHUNK_BYTES` bytes received,
+ * that function passes one byte to `send` as a confirmation.
  */
 export function confirmChunks(send) {
   let open = 0;
@@ -19,8 +19,9 @@ export function confirmChunks(send) {
 }
 
 /**
- * Creates the client. `writeEcho` and `writeBulk` send bytes, and return a promise if their stream is full. The caller
- * must call `onEcho` and `onConfirmed` with the number of bytes that have arrived on each stream.
+ * Creates the benchmark's client, which uses one stream for requests and one for bulk data. `writeEcho` writes to the
+ * request stream, and `writeBulk` to the bulk stream. Each returns a promise if its stream is full. When bytes arrive,
+ * pass their number to the client's `onEcho` for the request stream, or to `onConfirmed` for the bulk stream.
  */
 export function streamClient({ writeEcho, writeBulk }) {
   const waiting = [];

@@ -12,8 +12,8 @@ import { truckReading } from "../../../tests/kit/truck-reading.mjs";
 import { eventually, sleep } from "../../../tests/kit/wait.mjs";
 
 /**
- * A backlog is published in chunks of this many messages, because MQTT's packet ids have only 16 bits. A whole chunk
- * may be in flight.
+ * A backlog is published in chunks of this many messages. All messages of a chunk may be in flight at once, and each
+ * then needs its own MQTT packet id. These ids have only 16 bits.
  */
 const PORTION = 2_000;
 

@@ -1,6 +1,6 @@
 /**
- * Simulates the edge devices ("boxes") of the `wire` benchmark that run a node. Each box has its own closed mesh, whose
- * other nodes run on the lab's cloud host.
+ * The `wire` benchmark measures the traffic of edge devices ("boxes"). This file simulates the boxes that run a node.
+ * Each box has its own closed mesh, whose other nodes run on a virtual host that stands for the cloud.
  */
 import { homeOf, memoryDirectory, newFleet, spawnFleetHost } from "../../../tests/kit/fleet-hosts.mjs";
 import { eventually, sleep } from "../../../tests/kit/wait.mjs";
@@ -45,8 +45,8 @@ export async function leafBacklog(stage, uplink) {
 }
 
 /**
- * Measures an idle full member behind a NAT. The other members cannot dial through the NAT, so the measured member gets
- * all of them as seeds. Otherwise it would have too few neighbours.
+ * Measures the traffic of an idle full member behind a NAT. The other members cannot dial it through the NAT. It
+ * therefore gets all of them as seeds, and dials them itself. Otherwise it would have too few neighbours.
  */
 export async function idleMember({ hosts, cloud, settleMs, seconds }, uplink) {
   const office = await spawnFleetHost(hosts, cloud.namespace);

@@ -42,7 +42,8 @@ export class Uplink {
     this.#lab = lab;
     this.#cloud = cloud;
     this.box = lab.addHost(lab.addNat("port-restricted"));
-    // Disable segmentation offload, because the kernel would merge packets and the meter would miss their headers.
+    // Disable segmentation offload. With it, the kernel would pass several packets on as one, and the traffic counters
+    // would count only one header for them.
     for (const { namespace } of [this.box, cloud]) ip("-n", namespace, "link", "set", "eth0", "gso_max_segs", "1");
     ip("-n", this.box.namespace, "link", "set", "eth0", "mtu", "1500");
     this.#nft(["-f", "-"], meterRules(this.box.address));
@@ -57,9 +58,9 @@ export class Uplink {
   }
 
   /**
-   * Measures steady traffic for about `seconds`. If the edge device sends every `cycleMs`, the measurement starts and
-   * ends at a delivery, so that it covers whole cycles. `arrived` returns how many sensor readings the cloud has
-   * received.
+   * Measures the uplink's steady traffic for about `seconds`. If the edge device sends its sensor readings every
+   * `cycleMs`, the measurement starts and ends just after readings have arrived, so that it covers whole cycles.
+   * `arrived` returns how many readings the receiving node has got so far.
    */
   async rate(seconds, { cycleMs = 0, arrived = () => 0 } = {}) {
     const hasCycles = cycleMs > 0 && cycleMs <= seconds * 1_000;
