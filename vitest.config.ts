@@ -5,10 +5,12 @@ import { SlowestFirst } from "./scripts/test/slowest-first.mjs";
 import { BUILT_PACKAGES, ownBuild } from "./tests/kit/built-packages.mjs";
 
 /**
- * Unit, property and in-process tests next to the code, plus tests across packages that may not import each other. Tests on real
- * processes are in `tests/` (see scripts/test.mjs).
+ * Runs the unit, property and in-process tests that lie next to the code. Also runs `tests/scripts` and
+ * `tests/simulator`. A test lies there if it needs several packages that are not allowed to import each other. Tests on
+ * real processes are elsewhere in `tests/` (see scripts/test.mjs).
  *
- * `npm run test:full -- unit-full` also runs the slow tests in `NAME.full.test.ts`, and tries more cases of each property.
+ * `npm run test:full -- unit-full` also runs the slow tests in `NAME.full.test.ts`, and tries more cases of each
+ * property.
  */
 const isFull = process.env.MESH_TEST_FULL === "1";
 const places = ["packages/*/src/**", "tests/{scripts,simulator}"];
@@ -30,7 +32,8 @@ export default defineConfig({
     pool: "forks",
     // The tests mostly wait for timers and disks, so five test files can run in parallel on two cores.
     maxWorkers: 5,
-    // Loading every module again for each file would take longer than the tests themselves.
+    // Let the test files share loaded modules. Loading every module again for each file would take longer than the
+    // tests themselves.
     isolate: false,
   },
 });
