@@ -43,7 +43,8 @@ export class LeafFinder implements TargetFinder {
     const { transport, directories, identity } = this.#parts;
     const filter = this.#filterOf(target);
     const self = directories.byId(identity.id);
-    const mayBeSelf = filter.id !== undefined || (typeof target !== "string" && target.includeSelf === true);
+    const includesSelf = typeof target !== "string" && target.includeSelf === true && target.pick !== "others";
+    const mayBeSelf = filter.id !== undefined || includesSelf;
     if (self !== undefined && mayBeSelf && matchesFilter(self.record, filter)) return self;
     const connected = this.#known(filter).find(({ id }) => transport.isConnected(id));
     return connected ?? within(deadlineOf(call), this.#search(target, filter, call), "no connection");

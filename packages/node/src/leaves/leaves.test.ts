@@ -87,6 +87,7 @@ test("a leaf calls members, and members call it by name or id", async () => {
   for (const target of [{ type: "desk" }, desk.name])
     expect((await other.request(target, "who", "", PATIENT)).text()).toBe(`truck ${other.id}`);
   await expect(truck.request(other.name, "who")).rejects.toThrow("no other leaves");
+  await expect(truck.request({ type: "truck", includeSelf: true, pick: "others" }, "who")).rejects.toThrow("no other");
   await expect(desk.request("m.truck.000000", "who")).rejects.toMatchObject({ code: "MESH_E_UNKNOWN_NAME" });
 });
 
