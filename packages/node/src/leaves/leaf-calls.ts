@@ -7,6 +7,7 @@
  * search per name at a time.
  */
 import { randomBytes } from "node:crypto";
+import { textOf } from "@meshwork/events/values";
 import {
   LEAF_DIAL,
   LEAF_LIMITS,
@@ -82,7 +83,12 @@ export class LeafCalls {
     signal: AbortSignal,
   ): Promise<{ readonly body: Uint8Array }> {
     if (!this.#home.has(leaf)) throw new MeshError("MESH_E_REFUSED", "the leaf has left this home");
-    return { body: await ask(this.#parts, leaf, operation, body, { signal }) };
+    try {
+      return { body: await ask(this.#parts, leaf, operation, body, { signal }) };
+    } catch (cause) {
+      // Leaves often lose their connection. Refuse the request, because any other error is logged as a failed handler.
+      throw new MeshError("MESH_E_REFUSED", textOf(cause), { cause });
+    }
   }
 
   #matching(name: string): Located[] {

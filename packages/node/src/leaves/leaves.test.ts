@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { NodeFolder } from "@meshwork/log";
-import { encodeRecord, LEAF_OPERATIONS, LEAF_VISIT, LEAF_WELCOME, MeshError } from "@meshwork/protocol";
+import { encodeRecord, LEAF_OPERATIONS, LEAF_STATUS, LEAF_VISIT, LEAF_WELCOME, MeshError } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { RulesFile } from "../admission/rules-file.js";
 import { ClosedMesh, listEachOther } from "../admission/testing/closed-mesh.js";
@@ -89,6 +89,14 @@ test("a leaf calls members, and members call it by name or id", async () => {
   await expect(truck.request(other.name, "who")).rejects.toThrow("no other leaves");
   await expect(truck.request({ type: "truck", includeSelf: true, pick: "others" }, "who")).rejects.toThrow("no other");
   await expect(desk.request("m.truck.000000", "who")).rejects.toMatchObject({ code: "MESH_E_UNKNOWN_NAME" });
+});
+
+test("a home refuses a question that its leaf cannot answer, instead of failing itself", async () => {
+  const depot = await member("depot", { keep: ["readings"] });
+  const question = LEAF_STATUS.encode({ id: (await truckAt(depot)).id, nonce: Buffer.alloc(16), body: Buffer.of(255) });
+  await expect(issuer.request(depot.id, LEAF_OPERATIONS.status, question, PATIENT)).rejects.toMatchObject({
+    code: "MESH_E_REFUSED",
+  });
 });
 
 test("a leaf prefers its tags, moves when its home stops, and remembers the keepers without its seed", async () => {
