@@ -3,8 +3,8 @@
  * a member's identity. Each node runs on loopback, or on its own host in the test network (the lab). The child
  * processes die when this process dies.
  *
- * This object belongs to a `Cluster`, or to any code that needs an extra node. It remembers each node until its owner
- * removes that node. `end` kills the processes, but leaves their hosts for `Lab.down` to remove.
+ * This object belongs to a `Cluster`, or to any code that needs an extra node. That owner must remove the nodes that it
+ * no longer needs. `end` kills the processes, but leaves their hosts for `Lab.down` to remove.
  */
 import { cpSync, lstatSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -164,8 +164,8 @@ export class Catalog {
     const { objects, nowMs } = await bucket.list(key, from === 0 ? "" : numberText(from), signal);
     this.#clockOffsetMs = nowMs - host.clock.nowMs();
     chain.update(objects, from);
-    // This listing began at object number `from`. If that object has changed since the previous listing, earlier
-    // objects may have changed too, so list the whole bucket.
+    // This listing began at object number `from`. If that object has been deleted or replaced since the previous
+    // listing, the same may have happened to earlier objects, so list the whole bucket.
     this.#listsAll = from > 0 && (this.#listsAll || nameAtStart() !== known);
     if (this.#listsAll) await this.#list(0);
   }

@@ -34,7 +34,7 @@ export const DEFAULT_GOSSIP_CONFIG = {
   neighborRequestTimeoutMs: 500,
 
   /**
-   * In Plumtree, the broadcast protocol, some neighbours send a message itself, and others only announce its id. If an
+   * In Plumtree, the broadcast protocol, some neighbours send the full message, and others only announce its id. If an
    * announced message has not arrived after `graftFirstTimeoutMs`, the node requests (grafts) it from a neighbour that
    * announced it. After at least `graftNextTimeoutMs` without an answer, it asks the next such neighbour.
    */
