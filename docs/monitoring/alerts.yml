@@ -91,7 +91,7 @@ groups:
     rules:
       - alert: MeshworkAlert
         # The alerts of the console's page that have no rule of their own in this file: the same conditions and limits.
-        expr: meshwork_console_alerts{code=~"M005|M006|M008|M009|M01[3-9]|M02[0-9]"} > 0
+        expr: meshwork_console_alerts{code=~"M005|M006|M008|M009|M01[3-9]|M0[2-9][0-9]"} > 0
         labels:
           severity: '{{ if eq $labels.severity "error" }}critical{{ else }}warning{{ end }}'
         annotations:

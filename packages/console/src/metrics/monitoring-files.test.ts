@@ -3,6 +3,7 @@
  * the console serves. `promtool` validates the rules, the configuration, the output of `/metrics` and the dashboard's
  * queries. It also runs the unit tests of the alert rules.
  */
+
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,6 +13,7 @@ import { afterAll, beforeAll, expect, type TestContext, test } from "vitest";
 import { type ParsedFamily, parseExposition } from "../../test/exposition.js";
 import { fillMesh } from "../../test/full-mesh.js";
 import { startHarness } from "../../test/harness.js";
+import { ALERT_CODES } from "../alerts/catalogue.js";
 
 const DIRECTORY = join(import.meta.dirname, "..", "..", "..", "..", "docs", "monitoring");
 const read = (name: string) => readFileSync(join(DIRECTORY, name), "utf8");
@@ -188,4 +190,9 @@ test("promtool parses every query of the dashboard", (context) => {
   writeFileSync(join(workspace, "dashboard.yml"), JSON.stringify({ groups: [{ name: "dashboard", rules }] }));
   const run = promtool(context, ["check", "rules", "dashboard.yml"]);
   expect([run.code, run.output]).toEqual([0, expect.stringContaining(`${rules.length} rules found`)]);
+});
+
+test("each alert of the console from M013 on reaches Prometheus, because none has a rule of its own", () => {
+  const [, pattern] = /meshwork_console_alerts\{code=~"(.*?)"/.exec(read("alerts.yml"))!;
+  expect(ALERT_CODES.filter((code) => code >= "M013" && !new RegExp(`^(${pattern})$`).test(code))).toEqual([]);
 });
