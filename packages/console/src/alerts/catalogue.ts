@@ -364,7 +364,8 @@ export const ALERT_RULES = {
     severity: "warn",
     meaning:
       "The disk of a leaf has less than 2 GiB free. For a small disk, the limit is a fifth of its size. When the disk is full, the leaf's programs cannot append events.",
-    advice: "Free some space on the leaves that `mesh sites` marks. `mesh status` on a leaf shows its free space.",
+    advice:
+      "Free some space on the leaves that the page Sites marks. The alert ends when each has a quarter more free space than the limit.",
     unit: "sites",
     raiseAfterMs: 0,
     clearAfterMs: 0,

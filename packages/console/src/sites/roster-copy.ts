@@ -110,7 +110,13 @@ export class RosterCopy {
   }
 
   #store({ list, atMs }: RosterAnswer): void {
-    const sites = list.sites.map((site) => this.#changed.get(site.id) ?? site);
+    // The roster reports a leaf's disk only while the leaf is connected. Keep the last report while the leaf is away, or
+    // each lost connection would end the alert and raise it anew.
+    const lowDisks = new Set(this.sites.filter(({ isDiskLow }) => isDiskLow).map(({ id }) => id));
+    const staysLow = ({ id, state }: Site): boolean => lowDisks.has(id) && state !== "present" && state !== "retired";
+    const sites = list.sites
+      .map((site) => this.#changed.get(site.id) ?? site)
+      .map((site) => (staysLow(site) ? { ...site, isDiskLow: true } : site));
     this.answer = { list: { ...list, sites }, atMs };
     this.#deadlineMs = Number.POSITIVE_INFINITY;
     for (const { state, isOverdue, expectMs, lastContactMs } of sites)

@@ -177,13 +177,16 @@ test("a present leaf is healthy, although it is in no directory", async () => {
   expect(await shop.get("/api/sites/labels")).toMatchObject({ leaves: [truck.name] });
 });
 
-test("leaves with nearly full disks share one alert, which ends when they have room", async () => {
+test("leaves with nearly full disks share one alert, which lasts while a leaf is away", async () => {
   const low = { isLeaf: true, isDiskLow: true };
   const shop = await start([siteOf(1, { ...low, label: "Van" }), siteOf(2, { ...low, label: "Truck" }), siteOf(3)]);
   await expect.poll(shop.health, POLL).toMatchObject({ state: "warn", text: "Disk of a leaf nearly full" });
   expect(await shop.alerts()).toMatchObject([
     { code: "M033", value: 2, cause: "the disk is nearly full on Van, Truck" },
   ]);
+  shop.answer({ sites: [siteOf(1, { state: "away" }), siteOf(2, { state: "retired" }), siteOf(3)] });
+  await expect.poll(shop.alerts, POLL).toMatchObject([{ code: "M033", state: "open", value: 1 }]);
+  expect((await shop.list()).sites.filter(({ isDiskLow }) => isDiskLow)).toMatchObject([{ state: "away" }]);
   shop.answer({ sites: [siteOf(1), siteOf(2), siteOf(3)] });
   await expect.poll(shop.health, POLL).toMatchObject({ state: "good" });
 });
