@@ -172,7 +172,7 @@ test("`check` tells wrong signatures, expired objects, an unknown topic and an u
 test("the console shows a damaged archive, and a keeper without it", async () => {
   damage(pathOfObject(1));
   const office = await startKeeper();
-  // Read the topic, because a keeper notices a damaged archive object only when somebody reads its events.
+  // Read the topic, because by itself a keeper verifies only the newest archive object.
   await office.read("sales", { live: false, timeoutMs }).next();
   const other = await start({ seeds: [office.seed], keep: ["sales"] });
   await other.append("sales", "milk");

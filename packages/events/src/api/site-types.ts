@@ -47,7 +47,8 @@ export interface Site {
   readonly isOverdue: boolean;
   /**
    * True if the site has been out of contact for longer than `expectMs`. Unlike `isOverdue`, it stays false for 15
-   * minutes after the roster's keeper has started, so that the site has time to reconnect.
+   * minutes after the roster's keeper has started, so that the site has time to reconnect. This delay ends early when
+   * the keeper sees the site.
    */
   readonly isSilent: boolean;
 }
@@ -149,8 +150,8 @@ export interface Completeness {
   readonly isComplete: boolean;
   /**
    * The number of expected writers. These are the sites that have written to the topic or are declared as its writers,
-   * except retired sites. Any other member also counts as an expected writer until it has told the keeper that it has
-   * no unsent events.
+   * except retired sites. Another running member also counts while the keeper is asking it, or if it reports unsent
+   * events.
    */
   readonly writers: number;
   /** The number of expected writers that have delivered all their events up to `untilMs`. */

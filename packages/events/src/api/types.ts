@@ -202,7 +202,7 @@ export interface TableOptions {
   readonly mesh?: string | undefined;
   /**
    * How long the node waits for a keeper when it opens the table for the first time. Default: 30,000. When the node
-   * opens the table again, it already has values on its disk, and waits for at most 3 seconds.
+   * opens the table again, it already has values on its disk, and stops waiting after 3 seconds without progress.
    */
   readonly timeoutMs?: number | undefined;
   /**

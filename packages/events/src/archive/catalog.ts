@@ -165,7 +165,7 @@ export class Catalog {
     this.#clockOffsetMs = nowMs - host.clock.nowMs();
     chain.update(objects, from);
     // This listing began at object number `from`. If that object has been deleted or replaced since the previous
-    // listing, the same may have happened to earlier objects, so list the whole bucket.
+    // listing, the same may have happened to earlier objects, so list all of the topic's objects.
     this.#listsAll = from > 0 && (this.#listsAll || nameAtStart() !== known);
     if (this.#listsAll) await this.#list(0);
   }

@@ -39,8 +39,8 @@ export interface OutgoingReply {
 /**
  * Answers requests for an operation. The handler returns the reply's body: a string, bytes or any JSON value. It may
  * also wrap the body as `{ body }`. If it returns nothing, the reply is empty. If it throws, the caller gets the error
- * MESH_E_HANDLER_FAILED with the thrown error's message. In the caller's error, the field `handlerCode` holds the
- * thrown error's `code`. To refuse a request, throw a `MeshError` with MESH_E_REFUSED or MESH_E_OVERLOADED, and the
- * caller gets that code.
+ * MESH_E_HANDLER_FAILED with the thrown error's message. A caller from a linked mesh does not get that message. In the
+ * caller's error, the field `handlerCode` holds the thrown error's `code`. To refuse a request, throw a `MeshError`
+ * with MESH_E_REFUSED or MESH_E_OVERLOADED, and the caller gets that code.
  */
 export type Handler = (request: IncomingRequest) => unknown;

@@ -64,7 +64,8 @@ export type Target =
       /**
        * How to choose among the matching nodes. `random` is the default. `least-loaded` picks a node that reports the
        * lowest load, on the scale `idle`, `normal`, `high`, `full`. `others` is like `random`, but never picks the
-       * calling node, even if `includeSelf` is set.
+       * calling node, even if `includeSelf` is set. A leaf ignores the load, and prefers a node to which it is already
+       * connected.
        */
       readonly pick?: "random" | "least-loaded" | "others";
       /** Whether the calling node may pick itself as the target. Default false. */
@@ -281,7 +282,7 @@ export interface MeshNode {
   /** The roster, which lists all sites of the mesh, including offline sites. See docs/how-to/sites.md. */
   readonly sites: Sites;
   /**
-   * Waits until the keepers have all events that the topic's writers have appended up to the time `options.until`. If a
+   * Waits until a keeper has all events that the topic's writers have appended up to the time `options.until`. If a
    * writer is offline, the call waits until the writer returns or `options.signal` aborts. See docs/how-to/sites.md.
    */
   complete(topic: string, options: CompleteOptions): Promise<Completeness>;
@@ -468,8 +469,8 @@ export interface RemoteDirectoryEntry {
   /** `alive` or `suspected` for a live member; `left`, `dead` or `expired` for a departed one. Later versions may add states. */
   readonly state: string;
   /**
-   * The time since the member entered its current `state`. It is absent if the node whose directory you asked for does
-   * not report it.
+   * The time since the member entered its current `state`. For `alive`, it counts from when the member was first seen
+   * or last restarted. It is absent if the node whose directory you asked for does not report it.
    */
   readonly stateAgeMs?: number;
   /** For a dead member, the nodes that declared it dead, beginning with the node that did so first. */
