@@ -21,7 +21,7 @@ const nodeOptions = nodeOptionsSource();
 
 const report = JSON.parse(readFileSync("docs/measurements.json", "utf8"));
 const soakOf = (name) => JSON.parse(readFileSync(`docs/evidence/${name}.json`, "utf8"));
-const soaks = { plain: soakOf("soak-60m"), withEvents: soakOf("soak-events-60m") };
+const soaks = { plain: soakOf("soak-60m"), week: soakOf("week") };
 const readme = withHeadlines(readFileSync("README.md", "utf8"), report, soaks);
 
 let stale = 0;

@@ -4,7 +4,7 @@
  * Returns the lines of the README, with the section "Measured" regenerated.
  * @param {string} readme
  * @param {any} report The report of `npm run bench`.
- * @param {{ plain: any, withEvents: any }} soaks The reports of the one-hour soak tests without and with stored events.
+ * @param {{ plain: any, week: any }} soaks The reports of one hour of `mesh soak`, and of the week on trial.
  * @returns {string[]}
  */
 export function withHeadlines(readme, report, soaks) {
@@ -44,7 +44,7 @@ function eventTable({ kafka }) {
   ];
 }
 
-function meshTable({ idle, membership, request, transport, wire }, { plain, withEvents }) {
+function meshTable({ idle, membership, request, transport, wire }, { plain, week }) {
   const { kill } = membership.figures;
   const { idleCoresMean, pssMBMean, rssMBMax, convergedMs } = idle.figures;
   const { bytesPerSecond, GBPerMonth } = wire.figures[6];
@@ -57,11 +57,18 @@ function meshTable({ idle, membership, request, transport, wire }, { plain, with
     `| bulk data on one stream | ${short(transport.figures.bulk.native)} MB/s |`,
     `| idle node | ${short(idleCoresMean)} core; in a mesh of 6, ${short(bytesPerSecond)} B/s on the wire, or ${GBPerMonth} GB a month |`,
     `| memory of a node | ${short(pssMBMean)} MB if many nodes on one machine share memory pages; plan ${Math.ceil(rssMBMax / 10) * 10} MB for a container |`,
-    `| an hour of injected faults and churn, 18 nodes | ${soakResult(plain, plain.state.messages, "verified messages")} |`,
-    `| an hour that adds stored events, splits, backups and clones | ${soakResult(withEvents, withEvents.state.events, "confirmed events")} |`,
+    `| an hour of injected faults and churn, 18 nodes | ${soakResult(plain, plain.state.messages)} |`,
+    `| an hour of faults in a production mesh with shops, leaves, a bucket and PostgreSQL | ${weekResult(week)} |`,
   ];
 }
 
-function soakResult({ counts: { passed, failed } }, { lost, verified }, what) {
-  return `${lost} of ${(lost + verified).toLocaleString("en")} ${what} lost; [${failed} of ${passed + failed} checks failed](docs/soak.md#reports)`;
+function soakResult({ counts: { passed, failed } }, { lost, verified }) {
+  return `${lost} of ${(lost + verified).toLocaleString("en")} verified messages lost; [${failed} of ${passed + failed} checks failed](docs/soak.md#reports)`;
+}
+
+/** The first two checks compare the database with the confirmed sales and readings. */
+function weekResult({ counts: { passed, failed }, checks: [sales, readings] }) {
+  const wrong = sales.problems.length + readings.problems.length;
+  const confirmed = (sales.judged + readings.judged).toLocaleString("en");
+  return `${wrong} of ${confirmed} confirmed events lost or duplicated; [${failed} of ${passed + failed} checks failed](docs/evidence/week.md)`;
 }
