@@ -75,9 +75,12 @@ test("nodes of a removed issuer; a new ticket brings them back", async () => {
   await expect.poll(() => issuer.admission.charterOf()?.issuers.length).toBe(2);
   const dataDir = join(mesh.nodes.directory, "guest");
   const guest = await mesh.join(second.admission.invite(), { dataDir });
-  await expect.poll(() => lists(issuer, guest.id)).toBe(true);
+  await expect.poll(() => lists(issuer, guest.id) && lists(member, guest.id)).toBe(true);
   await guest.close();
+  // Wait until both nodes have dropped the guest, or its old entry would look like a new admission.
+  await expect.poll(() => lists(issuer, guest.id) || lists(member, guest.id)).toBe(false);
   mesh.change(issuer, { issuers: mesh.authority.charter.issuers.filter(({ id }) => id !== second.id) });
+  await expect.poll(() => member.admission.charterOf()?.serial).toBe(mesh.authority.charter.serial);
   expect(await refused({ dataDir })).toBe("MESH_E_NOT_ADMITTED");
   const back = await mesh.join(issuer.admission.invite(), { dataDir });
   await expect.poll(() => lists(issuer, back.id)).toBe(true);
