@@ -164,7 +164,7 @@ export function slowCalls(
   const failed = found.filter(({ error }) => error !== undefined).sort((a, b) => a.ageMs - b.ageMs);
   const others = found.filter(({ error }) => error === undefined);
   others.sort((a, b) => (b.durationMs ?? 0) - (a.durationMs ?? 0));
-  // Of the `limit` calls that are returned, half are the newest failed calls and half are the slowest successful calls.
+  // The newest failed calls fill one half of the result, and the slowest successful calls fill the other half.
   // If one kind has too few, the other kind fills the rest.
   const places = Math.max(Math.ceil(limit / 2), limit - others.length);
   return [...failed.slice(0, places), ...others].slice(0, limit);

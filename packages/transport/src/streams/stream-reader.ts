@@ -228,7 +228,7 @@ export class StreamReader implements FramedReader {
     const held = this.#decoder.bufferedBytes;
     const within = this.#options.budget?.add(held - this.#bufferedBytes) ?? true;
     this.#bufferedBytes = held;
-    // Of the decoded frames, charge only the first to the peer's share. The other frames lie within this chunk, which
+    // Only the first decoded frame is charged to the peer's share. The other frames lie within this chunk, which
     // is charged itself. Only the first frame can have begun in an earlier chunk, and so be larger than this chunk.
     this.#countUnread(Math.max(this.#frames[0]?.length ?? 0, chunk.length > SMALL_READ_BYTES ? 0 : chunk.length));
     if (held === 0) this.#leaveTurn();
