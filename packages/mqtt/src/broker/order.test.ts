@@ -1,9 +1,9 @@
 /** Tests that a client receives messages in order, regardless of their QoS and of their path through the hub. */
 import { Random } from "@meshwork/protocol/testing";
 import { afterEach, expect, test } from "vitest";
-import { Hubs } from "../testing/hubs.js";
+import { eventually, VirtualHubs } from "../testing/virtual-hubs.js";
 
-const hubs = new Hubs();
+const hubs = new VirtualHubs();
 afterEach(() => hubs.close());
 
 test.each([
@@ -19,10 +19,10 @@ test.each([
   for (let n = 0; n < count; n++) writer.publish("press", `${n}`, { qos: random.pick([0, 1]), packetId: n + 1 });
   await writer.subscribe("all-are-offered");
   if (!confirms) reader.confirmAll();
-  await expect.poll(() => reader.got.length).toBeGreaterThanOrEqual(count);
+  await eventually(() => expect(reader.got.length).toBeGreaterThanOrEqual(count));
   await hub.broker.intake.flush();
   await hub.node.append("devices", `${count}`, { key: "press" });
-  await expect.poll(() => reader.got.at(-1)).toBe(`press ${count}`);
+  await eventually(() => expect(reader.got.at(-1)).toBe(`press ${count}`));
   expect(reader.got).toEqual(Array.from({ length: count + 1 }, (_, n) => `press ${n}`));
 });
 
@@ -40,7 +40,7 @@ test.each([false, true])(
     if (restarts) hub = await hubs.restart(hub);
     const back = await hub.connect({ clientId: "flows" });
     await back.subscribe("plug");
-    await expect.poll(() => back.got).toEqual(["plug offline", "plug online"]);
+    await eventually(() => expect(back.got).toEqual(["plug offline", "plug online"]));
   },
 );
 
@@ -56,7 +56,7 @@ test("a slow client loses readings with QoS 0, but learns the last state of each
   }
   await house.subscribe("all-are-offered");
   slow.confirmAll();
-  await expect.poll(() => slow.got.slice(-2)).toEqual(["lamp/0 2998", "lamp/1 2999"]);
+  await eventually(() => expect(slow.got.slice(-2)).toEqual(["lamp/0 2998", "lamp/1 2999"]));
   expect(slow.got.length).toBeLessThan(10);
 });
 
@@ -66,7 +66,7 @@ test("a retained change whose event never comes reaches connected clients", asyn
   await dashboard.subscribe("lamp");
   const headers = { mqtt: '{"s":"/switch","q":0,"r":1}' };
   await hub.add("devices.retained", { key: "lamp", body: Buffer.from("on"), headers, changedAtMs: Date.now() });
-  await expect.poll(() => dashboard.got).toEqual(["lamp on"]);
+  await eventually(() => expect(dashboard.got).toEqual(["lamp on"]));
 });
 
 test("with a full disk, QoS 0 and wills still reach connected clients, and the state is stored later", async () => {
@@ -78,12 +78,12 @@ test("with a full disk, QoS 0 and wills still reach connected clients, and the s
   const wall = await hub.connect({ clientId: "wall", will });
   wall.publish("lamp/set", "on", { qos: 0, retain: true });
   wall.break();
-  await expect.poll(() => lamp.got).toEqual(["lamp/set on", "lamp/switch gone"]);
+  await eventually(() => expect(lamp.got).toEqual(["lamp/set on", "lamp/switch gone"]));
   hub.isDiskFull = false;
   hub = await hubs.restart(hub);
   const late = await hub.connect({ clientId: "late" });
   await late.subscribe("lamp/set");
-  await expect.poll(() => late.got).toEqual(["lamp/set on"]);
+  await eventually(() => expect(late.got).toEqual(["lamp/set on"]));
 });
 
 test("the packets before the end of a stream count, also behind a SUBSCRIBE that waits for the disk", async () => {
@@ -97,7 +97,7 @@ test("the packets before the end of a stream count, also behind a SUBSCRIBE that
   sensor.publish("garden/moisture", "7", { qos: 0 });
   sensor.send({ type: "disconnect", reason: 0 });
   sensor.break();
-  await expect.poll(() => sensor.isEnded).toBe(true);
+  await eventually(() => expect(sensor.isEnded).toBe(true));
   await hub.node.append("devices", "", { key: "garden/end" });
-  await expect.poll(() => watcher.got).toEqual(["garden/status awake", "garden/moisture 7", "garden/end "]);
+  await eventually(() => expect(watcher.got).toEqual(["garden/status awake", "garden/moisture 7", "garden/end "]));
 });

@@ -1,8 +1,8 @@
 /** Tests large sessions, offline sessions, and sessions across restarts of their hub. */
 import { afterEach, expect, test, vi } from "vitest";
-import { Hubs } from "../testing/hubs.js";
+import { eventually, VirtualHubs } from "../testing/virtual-hubs.js";
 
-const hubs = new Hubs();
+const hubs = new VirtualHubs();
 afterEach(() => hubs.close());
 
 const filtersOf = (count: number) => Array.from({ length: count }, (_, n) => `zigbee/device ${n}/availability`);
@@ -22,10 +22,10 @@ test("a lasting session keeps 10,000 subscriptions across a restart, and one mor
   hub = await hubs.restart(hub);
   for (const n of [0, 5_000, 9_999]) await hub.node.append("devices", "online", { key: filters[n] });
   const back = await hub.connect({ clientId: "server" });
-  await expect.poll(() => back.got).toEqual([`${filters[0]} online`, `${filters[9_999]} online`]);
+  await eventually(() => expect(back.got).toEqual([`${filters[0]} online`, `${filters[9_999]} online`]));
   await back.disconnect(0);
   hub.broker.store.removeOrphans();
-  await expect.poll(() => hub.broker.store.partOf("/server", "page-1")).toBeUndefined();
+  await eventually(() => expect(hub.broker.store.partOf("/server", "page-1")).toBeUndefined());
 });
 
 test.each([
@@ -43,9 +43,9 @@ test.each([
   expect(dispatcher.subscriptions.size).toBe(cleanStart ? 1 : 102);
   await second.publishAndWait("door/state", "open");
   await second.publishAndWait("end", "now");
-  await expect.poll(() => second.got).toEqual(expected);
+  await eventually(() => expect(second.got).toEqual(expected));
   await second.disconnect();
-  await expect.poll(() => dispatcher.subscriptions.size).toBe(0);
+  await eventually(() => expect(dispatcher.subscriptions.size).toBe(0));
 });
 
 test.each([
@@ -68,25 +68,25 @@ test.each([
   });
   const back = await hub.connect({ clientId: "valve" });
   await hub.node.append("devices", "end", { key: "valve" });
-  await expect.poll(() => back.got.at(-1)).toBe("valve end");
+  await eventually(() => expect(back.got.at(-1)).toBe("valve end"));
   expect(mostBehind).toBe(readers);
   expect(back.got.slice(0, -1)).toEqual(texts.filter((n) => Number(n) % 2 === 0).map((n) => `valve ${n}`));
 });
 
 test("a will from before a crash does not replace what the device has said at another hub since", async () => {
   const north = await hubs.start();
-  const south = await hubs.start({ seeds: [north.node.seed] });
+  const south = await hubs.start();
   const watcher = await north.connect({ clientId: "watcher" });
   await watcher.subscribe("plug/#");
   await (await south.connect({ clientId: "plug", will: willOf("plug/state") })).publishAndWait("plug/state", "south", {
     retain: true,
   });
-  await expect.poll(() => watcher.got).toEqual(["plug/state south"]);
+  await eventually(() => expect(watcher.got).toEqual(["plug/state south"]));
   await south.broker.end();
   await (await north.connect({ clientId: "plug" })).publishAndWait("plug/state", "north", { retain: true });
   await south.startBroker();
   await (await south.connect({ clientId: "other" })).publishAndWait("plug/end", "");
-  await expect.poll(() => watcher.got).toEqual(["plug/state south", "plug/state north", "plug/end "]);
+  await eventually(() => expect(watcher.got).toEqual(["plug/state south", "plug/state north", "plug/end "]));
 });
 
 test.each([
@@ -104,7 +104,7 @@ test.each([
   await pager.subscribe("pump");
   expect(hub.broker.sizes().mqttWills).toBe(1);
   await (await hub.connect({ clientId: "pump", cleanStart })).publishAndWait("pump", "back");
-  await expect.poll(() => pager.got).toEqual([...expected, "pump back"]);
+  await eventually(() => expect(pager.got).toEqual([...expected, "pump back"]));
 });
 
 test.each([false, true])(
@@ -116,12 +116,12 @@ test.each([false, true])(
     await desk.answer(5);
     const robot = await hub.connect({ clientId: "robot", confirms: false });
     await robot.subscribe("order", { qos: 2 });
-    await expect.poll(() => robot.got).toEqual(["order drill"]);
+    await eventually(() => expect(robot.got).toEqual(["order drill"]));
     await robot.disconnect();
     if (restarts) hub = await hubs.restart(hub);
     const back = await hub.connect({ clientId: "robot", confirms: false });
     await hub.node.append("devices", "end", { key: "order" });
-    await expect.poll(() => back.got).toEqual(["order drill", "order end"]);
+    await eventually(() => expect(back.got).toEqual(["order drill", "order end"]));
     expect(back.packetIds[0]).toBe(robot.packetIds[0]);
   },
 );
@@ -130,7 +130,7 @@ test.each([false, true])(
   "a sleeper gets the change of another site that has replaced its message; restart: %s",
   async (restarts) => {
     let north = await hubs.start();
-    const south = await hubs.start({ seeds: [north.node.seed] });
+    const south = await hubs.start();
     const [sleeper, watcher] = [
       await north.connect({ clientId: "sleeper" }),
       await north.connect({ clientId: "watcher" }),
@@ -140,12 +140,12 @@ test.each([false, true])(
     await watcher.publishAndWait("lamp", "on", { retain: true });
     const wall = await south.connect({ clientId: "wall" });
     await wall.subscribe("lamp");
-    await expect.poll(() => wall.got).toEqual(["lamp on"]);
+    await eventually(() => expect(wall.got).toEqual(["lamp on"]));
     wall.publish("lamp", "off", { qos: 0, retain: true });
-    await expect.poll(() => watcher.got).toEqual(["lamp on", "lamp off"]);
-    if (restarts) north = await hubs.restart(north, { seeds: [south.node.seed] });
+    await eventually(() => expect(watcher.got).toEqual(["lamp on", "lamp off"]));
+    if (restarts) north = await hubs.restart(north);
     const back = await north.connect({ clientId: "sleeper" });
-    await expect.poll(() => back.got).toEqual(["lamp off"]);
+    await eventually(() => expect(back.got).toEqual(["lamp off"]));
   },
 );
 
@@ -162,7 +162,7 @@ test("a sleeper that subscribes again with QoS 0 still gets what has waited", as
   await back.disconnect();
   hub = await hubs.restart(hub);
   const again = await hub.connect({ clientId: "sleeper" });
-  await expect.poll(() => again.got).toEqual(["lamp on", "lamp off"]);
+  await eventually(() => expect(again.got).toEqual(["lamp on", "lamp off"]));
 });
 
 test("an unconfirmed retained message keeps its place before a later change", async () => {
@@ -172,13 +172,13 @@ test("an unconfirmed retained message keeps its place before a later change", as
   await wall.answer(5);
   const panel = await hub.connect({ clientId: "panel", confirms: false });
   await panel.subscribe("lamp", { qos: 2 });
-  await expect.poll(() => panel.got).toEqual(["lamp on"]);
+  await eventually(() => expect(panel.got).toEqual(["lamp on"]));
   await panel.disconnect();
   hub = await hubs.restart(hub);
   wall = await hub.connect({ clientId: "other" });
   await wall.publishAndWait("lamp", "off", { retain: true });
   const back = await hub.connect({ clientId: "panel" });
-  await expect.poll(() => back.got).toEqual(["lamp on", "lamp off"]);
+  await eventually(() => expect(back.got).toEqual(["lamp on", "lamp off"]));
 });
 
 test("a connection that breaks among many retained messages with QoS 2 gets each once, and in its place", async () => {
@@ -192,7 +192,7 @@ test("a connection that breaks among many retained messages with QoS 2 gets each
   await wall.publishAndWait("lamp/599", "new", { packetId: 602 });
   await panel.disconnect();
   const back = await hub.connect({ clientId: "panel", confirms: false });
-  await expect.poll(() => back.got.at(-1)).toBe("lamp/599 new");
+  await eventually(() => expect(back.got.at(-1)).toBe("lamp/599 new"));
   expect([back.got.length, new Set(back.got).size]).toEqual([601, 601]);
 });
 
@@ -202,7 +202,7 @@ test("a hub that drains waits for confirmations, and sends a lasting session not
   await robot.subscribe("order");
   const desk = await hub.connect({ clientId: "desk" });
   await desk.publishAndWait("order", "drill");
-  await expect.poll(() => robot.got).toEqual(["order drill"]);
+  await eventually(() => expect(robot.got).toEqual(["order drill"]));
   const drained = hub.broker.sessions.drain(600_000);
   await desk.publishAndWait("order", "weld");
   robot.send({ type: "puback", packetId: robot.packetIds[0], reason: 0, properties: {} });
@@ -210,5 +210,5 @@ test("a hub that drains waits for confirmations, and sends a lasting session not
   expect(robot.got).toEqual(["order drill"]);
   await robot.disconnect();
   const back = await (await hubs.restart(hub)).connect({ clientId: "robot" });
-  await expect.poll(() => back.got).toEqual(["order weld"]);
+  await eventually(() => expect(back.got).toEqual(["order weld"]));
 });

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from "vitest";
-import { Hubs } from "../testing/hubs.js";
+import { eventually, VirtualHubs } from "../testing/virtual-hubs.js";
 
-const hubs = new Hubs();
+const hubs = new VirtualHubs();
 afterEach(() => hubs.close());
 
 test("a hub tells about itself below $SYS, where only a bridge may publish its state", async () => {
@@ -15,17 +15,17 @@ test("a hub tells about itself below $SYS, where only a bridge may publish its s
 
 test("a hub says whether it reaches each other hub, also after its own restart", async () => {
   let north = await hubs.start();
-  const south = await hubs.start({ seeds: [north.node.seed] });
+  const south = await hubs.start();
   const topic = `$SYS/meshwork/hubs/${south.node.name}/state`;
   const automation = await north.connect({ clientId: "automation" });
   await automation.subscribe(topic);
-  await expect.poll(() => automation.got).toEqual([`${topic} online`]);
-  await south.node.close();
-  await expect.poll(() => automation.got).toEqual([`${topic} online`, `${topic} offline`]);
+  await eventually(() => expect(automation.got).toEqual([`${topic} online`]));
+  await hubs.stop(south);
+  await eventually(() => expect(automation.got).toEqual([`${topic} online`, `${topic} offline`]));
   north = await hubs.restart(north);
   const later = await north.connect({ clientId: "later" });
   await later.subscribe(topic);
-  await expect.poll(() => later.got).toEqual([`${topic} offline`]);
+  await eventually(() => expect(later.got).toEqual([`${topic} offline`]));
 });
 
 test("a new hub gets a retained change whose value the first hub had not written yet", async () => {
@@ -34,8 +34,8 @@ test("a new hub gets a retained change whose value the first hub had not written
   await plug.publishAndWait("plug", "offline", { retain: true });
   plug.publish("plug", "online", { qos: 0, retain: true });
   await plug.publishAndWait("other", "stored");
-  const south = await hubs.start({ seeds: [north.node.seed] });
+  const south = await hubs.start();
   const dashboard = await south.connect({ clientId: "dashboard" });
   await dashboard.subscribe("plug");
-  await expect.poll(() => dashboard.got.at(-1), { timeout: 20_000 }).toBe("plug online");
+  await eventually(() => expect(dashboard.got.at(-1)).toBe("plug online"));
 });

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { duplexPair } from "node:stream";
-import { appendTo, type Events, type Topic } from "@meshwork/events";
+import { appendTo, type Events, type KeepLimits, type Topic } from "@meshwork/events";
 import { type MeshNode, type NodeOptions, startNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
 import { addressUser, encodeEvent, type LabelledEvent } from "@meshwork/protocol";
@@ -21,12 +21,20 @@ import { type Connect, type Packet, type Publish, Reason, type Subscription } fr
 const TOPIC = "devices";
 const EVERYTHING: Access = { user: "", rights: () => EVERYTHING, mayPublish: () => true, maySubscribe: () => true };
 
-type HubOptions = Partial<Pick<BrokerOptions, "copies" | "expire" | "mayPublish">> &
-  Pick<NodeOptions, "seeds" | "dataDir" | "archive"> & { readonly limits?: Partial<HubLimits> };
+export type BrokerSettings = Partial<Pick<BrokerOptions, "copies" | "expire" | "mayPublish">> & {
+  readonly limits?: Partial<HubLimits>;
+};
+type HubOptions = BrokerSettings & Pick<NodeOptions, "seeds" | "dataDir" | "archive">;
 
-export class TestHub {
-  readonly node: MeshNode;
-  readonly dataDir: string;
+/** Returns the option `keep` of a hub. `limits` applies to the topic of the MQTT messages. */
+export const keptTopics = (limits: KeepLimits = { days: 30 }): Record<string, KeepLimits> => ({
+  [TOPIC]: limits,
+  ...Object.fromEntries(valueTopicsOf(TOPIC).map((name) => [name, { compact: true }])),
+});
+
+/** A broker on a real node (`TestHub`) or on a virtual node (`virtual-hubs.ts`). */
+export class HubOn<Node extends Pick<MeshNode, "id" | "name">> {
+  readonly node: Node;
   readonly warnings: unknown[] = [];
   /** The reasons for which the hub has refused clients or their messages. */
   readonly faults: string[] = [];
@@ -34,37 +42,20 @@ export class TestHub {
   readonly appends: Record<string, number> = {};
   broker!: Broker;
   isDiskFull = false;
+  readonly #host: Pick<BrokerOptions, "events" | "directory">;
 
-  private constructor(node: MeshNode, dataDir: string) {
+  constructor(node: Node, host: Pick<BrokerOptions, "events" | "directory">) {
     this.node = node;
-    this.dataDir = dataDir;
+    this.#host = host;
   }
 
-  /** Starts a hub in `dataDir`, or in a new temporary directory. */
-  static async start({ seeds, dataDir, archive, ...options }: HubOptions = {}): Promise<TestHub> {
-    const directory = dataDir ?? mkdtempSync(join(tmpdir(), "meshwork-mqtt-"));
-    const values = Object.fromEntries(valueTopicsOf(TOPIC).map((name) => [name, { compact: true }]));
-    const node = await startNode({
-      mesh: "home",
-      type: "hub",
-      dataDir: directory,
-      sharedProcess: true,
-      keep: { [TOPIC]: archive ? { archive: true, bytes: 8 * 2 ** 20 } : { days: 30 }, ...values },
-      ...(archive && { archive }),
-      ...(seeds && { seeds }),
-    });
-    const hub = new TestHub(node, directory);
-    await hub.startBroker(options);
-    return hub;
-  }
-
-  async startBroker({ copies = 0, expire = [], mayPublish = () => true, limits }: HubOptions = {}): Promise<void> {
+  async startBroker({ copies = 0, expire = [], mayPublish = () => true, limits }: BrokerSettings = {}): Promise<void> {
     this.broker = await Broker.start({
       events: this.#events(),
       topic: TOPIC,
       self: this.node.id,
       name: this.node.name,
-      directory: this.node.directory,
+      directory: this.#host.directory,
       limits: { ...USUAL_LIMITS, ...limits },
       copies,
       expire,
@@ -76,7 +67,7 @@ export class TestHub {
 
   /** Returns a wrapper of the node's `Events` in which every append fails while `isDiskFull` is true. */
   #events(): BrokerOptions["events"] {
-    const events = eventsOf(this.node);
+    const { events } = this.#host;
     const topic: Events["topic"] = (...names) => {
       const real = events.topic(...names);
       const append: Topic["append"] = (event, how, done) => {
@@ -106,11 +97,37 @@ export class TestHub {
    * set.
    */
   add(topic: string, event: LabelledEvent): Promise<unknown> {
-    return appendTo(eventsOf(this.node).topic(topic), encodeEvent(event));
+    return appendTo(this.#host.events.topic(topic), encodeEvent(event));
   }
 
   connect(options: ClientOptions): Promise<TestClient> {
     return TestClient.connect(this, options);
+  }
+}
+
+export class TestHub extends HubOn<MeshNode> {
+  readonly dataDir: string;
+
+  private constructor(node: MeshNode, dataDir: string) {
+    super(node, { events: eventsOf(node), directory: node.directory });
+    this.dataDir = dataDir;
+  }
+
+  /** Starts a hub in `dataDir`, or in a new temporary directory. */
+  static async start({ seeds, dataDir, archive, ...options }: HubOptions = {}): Promise<TestHub> {
+    const directory = dataDir ?? mkdtempSync(join(tmpdir(), "meshwork-mqtt-"));
+    const node = await startNode({
+      mesh: "home",
+      type: "hub",
+      dataDir: directory,
+      sharedProcess: true,
+      keep: keptTopics(archive ? { archive: true, bytes: 8 * 2 ** 20 } : undefined),
+      ...(archive && { archive }),
+      ...(seeds && { seeds }),
+    });
+    const hub = new TestHub(node, directory);
+    await hub.startBroker(options);
+    return hub;
   }
 
   /** Closes the hub and removes its files. Pass `keepsFiles` if the hub will start again. */
@@ -159,7 +176,7 @@ export class TestClient {
   }
 
   static async connect(
-    { broker, faults }: TestHub,
+    { broker, faults }: Pick<TestHub, "broker" | "faults">,
     { access, confirms = true, version = 5, ...connect }: ClientOptions,
   ): Promise<TestClient> {
     const [near, far] = duplexPair();

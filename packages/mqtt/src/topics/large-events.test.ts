@@ -4,10 +4,10 @@
  */
 import { createHash, randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
-import { Hubs } from "../testing/hubs.js";
 import type { TestClient } from "../testing/test-hub.js";
+import { eventually, VirtualHubs } from "../testing/virtual-hubs.js";
 
-const hubs = new Hubs();
+const hubs = new VirtualHubs();
 afterEach(() => hubs.close());
 
 const digestOf = (text: string) => createHash("sha256").update(text).digest("hex");
@@ -17,7 +17,7 @@ test.each([0, 1] as const)(
   "a large message with QoS %i reaches every kind of subscriber at both sites",
   async (qos) => {
     let near = await hubs.start();
-    const far = await hubs.start({ seeds: [near.node.seed] });
+    const far = await hubs.start();
     const subscriber = async (hub: typeof near, clientId: string, filter = "list") => {
       const client = await hub.connect({ clientId });
       await client.subscribe(filter);
@@ -28,11 +28,11 @@ test.each([0, 1] as const)(
     const list = randomBytes(700_000).toString("hex");
     const expected = [digestOf(`list ${list}`)];
     (await near.connect({ clientId: "gateway" })).publish("list", list, { qos, retain: true });
-    for (const client of live) await expect.poll(() => digestsOf(client)).toEqual(expected);
+    for (const client of live) await eventually(() => expect(digestsOf(client)).toEqual(expected));
     await live[0]!.disconnect();
     near = await hubs.restart(near);
     const later = [await subscriber(near, "late"), ...(qos === 1 ? [await near.connect({ clientId: "sleeper" })] : [])];
-    for (const client of later) await expect.poll(() => digestsOf(client)).toEqual(expected);
+    for (const client of later) await eventually(() => expect(digestsOf(client)).toEqual(expected));
     expect([...near.warnings, ...far.warnings]).toEqual([]);
   },
 );
