@@ -1,11 +1,15 @@
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:net";
+import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startNode } from "@meshwork/node";
-import { expect, test, vi } from "vitest";
+import { eventsOf } from "@meshwork/node/parts";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { Broker } from "./broker/broker.js";
 import { serveMqtt } from "./index.js";
+import { encodePacket } from "./packets/encode.js";
+import type { Connect } from "./packets/packet.js";
 import { tellIfSlow } from "./tell-if-slow.js";
 
 test("a broker whose port is taken ends", async () => {
@@ -46,4 +50,25 @@ test("the start of a node includes that of MQTT, and one line tells of a long on
   expect(tell).not.toHaveBeenCalled();
   await tellIfSlow(new Promise<void>((resolve) => tell.mockImplementation(resolve)), tell, 1);
   expect(tell).toHaveBeenCalledOnce();
+});
+
+test("a node hands over and closes its topics only after the hub has stored its last retained will", async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), "meshwork-mqtt-"));
+  const keep = { devices: {}, "devices.retained": { compact: true }, "devices.sessions": { compact: true } };
+  const node = await startNode({ mesh: "home", type: "hub", dataDir, keep, sharedProcess: true });
+  onTestFinished(() => node.close().then(() => rmSync(dataDir, { recursive: true })));
+  const socket = connect((await serveMqtt(node, { mqtt: "127.0.0.1:0" }))!, "127.0.0.1");
+  const will = { topic: "lamp", payload: Buffer.from("gone"), qos: 1, retain: true, properties: {} };
+  const login = { type: "connect", version: 4, clientId: "lamp", cleanStart: true, keepAliveSeconds: 0, will };
+  socket.write(encodePacket({ ...login, properties: {} } as Connect, 4));
+  await once(socket, "data");
+  const events = eventsOf(node);
+  const drain = events.drain.bind(events);
+  let stored = 0;
+  vi.spyOn(events, "drain").mockImplementation(async (...limits) => {
+    stored = (await events.topic("devices.retained").position()).count;
+    return drain(...limits);
+  });
+  await node.close();
+  expect(stored).toBe(1);
 });

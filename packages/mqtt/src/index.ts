@@ -69,10 +69,9 @@ export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<n
     drain: (drainMs) => broker.sessions.drain(drainMs),
     close: async () => {
       server.close();
-      // End the broker without waiting for the listeners to close. The broker must append its last events before the
-      // node closes its topics.
-      await Promise.all([listeners.close(), broker.end()]);
+      await listeners.close();
     },
+    flush: () => broker.end(),
   });
   addBootTime(node, performance.now() - calledAtMs);
   return listeners.port;

@@ -23,6 +23,7 @@ import { SessionStore } from "../sessions/session-store.js";
 import { Lifetimes } from "../topics/lifetimes.js";
 import { Dispatcher } from "./dispatcher.js";
 import { Intake } from "./intake.js";
+import { finishWrites } from "./last-writes.js";
 import { ReceivedMessages } from "./received-messages.js";
 import { SessionRegistry } from "./session-registry.js";
 import { groupOf, sharedFilters } from "./shared-groups.js";
@@ -240,13 +241,19 @@ export class Broker {
     publish(will.qos);
   }
 
+  /** Stores what the hub has accepted, and stops. End the connections first, and close the node's topics afterwards. */
   async end(): Promise<void> {
+    const { intake, dispatcher, store } = this;
+    const { writes } = dispatcher.retained;
+    intake.beginStop();
+    writes.beginStop();
     this.#stopWatching();
     this.sessions.stop();
     this.shared.close();
     this.unusedGroups.close();
     this.#history.close();
-    await this.intake.close();
-    await Promise.all([this.dispatcher.close(), this.system.close(), this.store.close()]);
+    await finishWrites([intake, writes, store], this.#options.tell);
+    intake.close();
+    await Promise.all([dispatcher.close(), this.system.close(), store.close()]);
   }
 }

@@ -90,6 +90,11 @@ export class Intake {
   #writes = 0;
   readonly #onWritten: (() => void)[] = [];
   #isFailing = false;
+  /**
+   * Counts the messages with QoS 0 whose write has failed since the stop began. Undefined while the hub runs. Such a
+   * message is not written again, because it would then follow later messages in the log.
+   */
+  #lost: { wills: number; others: number } | undefined;
 
   constructor(options: IntakeOptions) {
     this.#options = options;
@@ -186,16 +191,18 @@ export class Intake {
     }
   };
 
-  #passOn({ event, value, bytes }: Prepared, size: number, { onStored, onDone }: Publishing): void {
+  #passOn({ event, value, bytes }: Prepared, size: number, { heardAtMs, onStored, onDone }: Publishing): void {
     const { topic, dispatcher } = this.#options;
     const done: Appended = (error, _, n) => {
       if (error === undefined) dispatcher.leaveOut(n);
+      else if (this.#lost !== undefined) this.#lost[heardAtMs === undefined ? "others" : "wills"]++;
       this.#written(error);
       onStored?.();
       onDone(error, n);
     };
     this.#writing++;
     this.#batches.add(size, () => appendParts(topic, bytes, WITHOUT_COPIES, done));
+    if (this.#lost !== undefined) this.#batches.flush();
     if (value !== undefined) dispatcher.retained.writes.add(event.key, value, false);
     this.afterAll(() => {
       dispatcher.passOn(messageOf(event)!, value);
@@ -268,8 +275,21 @@ export class Intake {
     }
   }
 
-  async close(): Promise<void> {
-    await this.flush();
+  /** From now on, no message waits for a batch, and failed writes are counted. */
+  beginStop(): void {
+    this.#lost = { wills: 0, others: 0 };
+  }
+
+  /** A message with QoS 1 or 2 is not listed, because the hub acknowledges such a message only when it is stored. */
+  unstored() {
+    const { wills = 0, others = 0 } = this.#lost ?? {};
+    return [
+      [wills, "will", "wills"],
+      [others, "message with QoS 0", "messages with QoS 0"],
+    ] as const;
+  }
+
+  close(): void {
     this.#copies.close();
   }
 }

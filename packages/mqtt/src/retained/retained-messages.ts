@@ -264,7 +264,7 @@ export class RetainedMessages {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.writes.close(), this.#values.close()]);
+    await this.#values.close();
     this.early.close();
   }
 }

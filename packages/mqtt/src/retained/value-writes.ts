@@ -2,8 +2,8 @@
  * Writes the retained messages of this hub's clients to `<topic>.retained`, after they were appended to the main topic.
  * If the hub crashes between the two writes, it recovers the retained messages from its last events in the main topic.
  *
- * `RetainedMessages` owns this object and calls `close`. This object holds at most one unwritten change for each MQTT
- * topic.
+ * `RetainedMessages` owns this object, and `Broker` flushes it when the hub stops. This object holds at most one
+ * unwritten change for each MQTT topic.
  */
 import type { StoredValues, Value } from "../topics/stored-values.js";
 
@@ -13,16 +13,15 @@ const LAZY_MS = 30_000;
 const RETRY_MS = 3_000;
 
 export class ValueWrites {
-  readonly #values: Pick<StoredValues, "write">;
+  readonly #values: Pick<StoredValues, "write" | "written">;
   readonly #onError: (error: unknown) => void;
   #unwritten = new Map<string, Value>();
-  readonly #writing = new Set<Promise<unknown>>();
   #timer: NodeJS.Timeout | undefined;
   #isDue = false;
   #isFailing = false;
-  #isClosed = false;
+  #isStopping = false;
 
-  constructor(values: Pick<StoredValues, "write">, onError: (error: unknown) => void) {
+  constructor(values: Pick<StoredValues, "write" | "written">, onError: (error: unknown) => void) {
     this.#values = values;
     this.#onError = onError;
   }
@@ -34,7 +33,7 @@ export class ValueWrites {
   add(topic: string, value: Value, isUrgent: boolean): void {
     if ((this.#unwritten.get(topic)?.changedAtMs ?? 0) <= value.changedAtMs) this.#unwritten.set(topic, value);
     if (isUrgent) this.hurry();
-    else if (!this.#isClosed)
+    else if (!this.#isStopping)
       this.#timer ??= setTimeout(() => this.#write(), this.#isFailing ? RETRY_MS : LAZY_MS).unref();
   }
 
@@ -43,7 +42,8 @@ export class ValueWrites {
    * retry instead.
    */
   hurry(): void {
-    if (this.#isDue || this.#unwritten.size === 0 || (this.#isFailing && this.#timer !== undefined)) return;
+    const waitsForRetry = this.#isFailing && this.#timer !== undefined;
+    if (this.#isDue || this.#isStopping || this.#unwritten.size === 0 || waitsForRetry) return;
     this.#isDue = true;
     queueMicrotask(() => this.#write());
   }
@@ -59,25 +59,25 @@ export class ValueWrites {
     this.#timer = undefined;
     this.#isDue = false;
     this.#unwritten = new Map();
-    const writing = Promise.all(changes.map(([topic, value]) => this.#writeOne(topic, value)));
-    this.#writing.add(writing);
-    void writing.then(() => this.#writing.delete(writing));
-  }
-
-  #writeOne(topic: string, value: Value): Promise<void> {
-    return new Promise((resolve) => {
+    for (const [topic, value] of changes)
       this.#values.write(topic, value, (error) => {
-        if (error !== undefined && !this.#isFailing && !this.#isClosed) this.#onError(error);
+        if (error !== undefined && !this.#isFailing) this.#onError(error);
         this.#isFailing = error !== undefined;
         if (this.#isFailing) this.add(topic, value, false);
-        resolve();
       });
-    });
   }
 
-  async close(): Promise<void> {
-    this.#isClosed = true;
+  /** From now on, only `flush` starts writes. */
+  beginStop(): void {
+    this.#isStopping = true;
+  }
+
+  flush(): Promise<void> {
     this.#write();
-    await Promise.all(this.#writing);
+    return this.#values.written();
+  }
+
+  unstored() {
+    return [[this.size, "retained message", "retained messages"]] as const;
   }
 }

@@ -289,6 +289,18 @@ export class SessionStore {
     for (const [key, saving] of this.#saving) if (saving.hasFailed) this.#write(key, saving, () => {});
   }
 
+  flush(): Promise<void> {
+    this.retry();
+    return this.#values.written();
+  }
+
+  /** Counts each session once, even if several of its parts are not on the disk. */
+  unstored() {
+    const keys = [...this.#saving.keys()].filter((key) => ownerOf(key) !== undefined);
+    const sessions = new Set(keys.map((key) => key.split("/", RECORD_LEVELS).join("/")));
+    return [[sessions.size, "session", "sessions"]] as const;
+  }
+
   /**
    * Stores a checkpoint: one position for all sessions that have received all their messages. `busy` lists the sessions
    * that still have messages to receive. The checkpoint does not apply to the busy sessions, so the caller stores each

@@ -102,6 +102,7 @@ export class StoredValues {
   /** The time of this node's last change. */
   #ownMs = 0;
   #following: Promise<void> = Promise.resolve();
+  readonly #writing = new Set<Promise<void>>();
 
   constructor(options: StoredValuesOptions) {
     this.#options = options;
@@ -234,7 +235,21 @@ export class StoredValues {
   /** Appends a change to the topic, and changes nothing in memory. */
   write(key: string, { body, headers, expiresAtMs, changedAtMs }: Value, done: Appended): void {
     const events = this.#large.encode({ key, body, headers, expiresAtMs, changedAtMs });
-    appendParts(this.#options.topic, events, WITHOUT_COPIES, done);
+    let end = () => {};
+    const writing = new Promise<void>((resolve) => {
+      end = resolve;
+    });
+    this.#writing.add(writing);
+    appendParts(this.#options.topic, events, WITHOUT_COPIES, (error, incarnation, n) => {
+      this.#writing.delete(writing);
+      end();
+      done(error, incarnation, n);
+    });
+  }
+
+  /** Resolves when all writes that have begun so far have succeeded or failed. */
+  async written(): Promise<void> {
+    await Promise.all(this.#writing);
   }
 
   /**

@@ -94,6 +94,12 @@ export interface AttachedPart {
   /** Stops handing out new work, and waits up to `drainMs` for work in progress. `close` is called afterwards. */
   drain?(drainMs: number): Promise<void>;
   close(): Promise<void>;
+  /**
+   * Appends the component's last events. The node calls this right after it has called `close`, and keeps its topics
+   * open until the promise has settled. The node does not wait for `close` that early, because `close` may wait for
+   * the topics to close.
+   */
+  flush?(): Promise<void>;
   sizes?(): Readonly<Record<string, number>>;
   /** Returns, for each queue by name, how many messages were refused or dropped because the queue was full. */
   overflows?(): Readonly<Record<string, number>>;
@@ -501,8 +507,9 @@ export class NodeRuntime implements MeshNode {
         this.events.groups.close(drainMs),
         ...this.#attached.map(async (part) => part.drain?.(drainMs)),
       ]);
-    const restMs = Math.max(0, drainMs - (performance.now() - startedAtMs));
     const attachedClosed = allSettled(this.#attached.map((part) => part.close()));
+    if (this.#attached.length > 0) await allSettled(this.#attached.map(async (part) => part.flush?.()));
+    const restMs = Math.max(0, drainMs - (performance.now() - startedAtMs));
     if (spool.isUsed) await telemetry.flush(MESH_FLUSH_MS);
     await telemetry.withSpan(SPAN.nodeStopping, { attributes: { [ATTR.reason]: reason } }, async () => {
       clearInterval(this.#loadTimer);
