@@ -9,8 +9,9 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { HAS_OWN_REQUEST_NAME } from "@meshwork/events";
 import { type MeshNode, startNode } from "@meshwork/node";
+import { eventsOf as eventsOfNode } from "@meshwork/node/parts";
 import { Validator } from "@seriousme/openapi-schema-validator";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { addClient, listClients, removeClient, serveClients, serveWebSockets } from "./index.js";
 
 const ALL = { append: ["*"], read: ["*"], call: ["*"], origins: ["https://shop.example"] };
@@ -336,6 +337,15 @@ test("nothing is left when the node has closed", async () => {
   await open.text();
   expect(readdirSync(join(dataDir, "readers")).every((name) => /^[0-9a-f]{32}\.[01]$/.test(name))).toBe(true);
   await start();
+});
+
+test("a live stream ends cleanly when its node closes, even if its read still waits for the disk", async () => {
+  const stuck = { [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => {}) }) };
+  const read = vi.spyOn(eventsOfNode(node), "read").mockReturnValueOnce(stuck as never);
+  onTestFinished(start);
+  const open = await ask("GET", "/topics/orders.berlin");
+  await node.close();
+  expect([await open.text(), read.mock.calls.length]).toEqual(["", 1]);
 });
 
 test("keepers know how far a client has confirmed a topic, and what it has appended", async () => {

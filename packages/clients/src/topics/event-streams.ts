@@ -79,6 +79,7 @@ export class EventStream {
    * which resolves when the write buffer has drained.
    */
   async write(text: string): Promise<boolean> {
+    if (this.#response.writableEnded) return true;
     this.begin();
     this.#isQuiet = false;
     // Write a Buffer, because Node.js would scan a string twice: to count its bytes, and to encode it.
@@ -189,6 +190,11 @@ export class EventStreams {
 
   close(): void {
     clearInterval(this.#timer);
-    for (const stream of this.#streams) stream.end();
+    for (const stream of this.#streams) {
+      stream.end();
+      // End a live response without waiting for its read. On a slow disk, the read can outlast the time after which the
+      // server destroys all connections, and the client would see a broken stream.
+      if (stream.info.kind === "live") stream.finish();
+    }
   }
 }
