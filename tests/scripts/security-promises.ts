@@ -9,15 +9,18 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
       "packages/node/src/admission/strangers-learn-nothing.test.ts",
       "a guest without a pass for the closed mesh reads nothing about it",
     ],
-    ["packages/node/src/admission/must-be-refused.test.ts", "an invented ticket"],
+    ["packages/node/src/admission/must-be-refused.integration.test.ts", "an invented ticket"],
   ],
-  "Passes are personal.": [["packages/node/src/admission/must-be-refused.test.ts", "a node with a pass"]],
+  "Passes are personal.": [["packages/node/src/admission/must-be-refused.integration.test.ts", "a node with a pass"]],
   "Removed nodes stay out.": [
-    ["packages/node/src/admission/must-be-refused.test.ts", "a revoked node, at once and ten years later"],
+    ["packages/node/src/admission/must-be-refused.integration.test.ts", "a revoked node, at once and ten years later"],
     ["packages/node/src/network/own-relay.test.ts", "a node that the relay's mesh has removed is refused"],
   ],
   "Nobody can take over a mesh.": [
-    ["packages/node/src/admission/must-be-refused.test.ts", "a charter of an authority that the node does not follow"],
+    [
+      "packages/node/src/admission/must-be-refused.integration.test.ts",
+      "a charter of an authority that the node does not follow",
+    ],
   ],
   "Strangers do not keep members out.": [
     ["packages/transport/src/admission/pending-hellos.test.ts", "a thousand strangers keep no member out"],
