@@ -47,3 +47,18 @@ test("the files of a reader go when a rule deletes its topic", async () => {
   await onDeleted();
   expect([readers.size, readdirSync(join(dataDir, "readers")).length]).toEqual([1, 1]);
 });
+
+test("the node adds only two confirmations of a client at a time", async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), "meshwork-readers-"));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const shares = new Shares();
+  const options = { dataDir, shares, isClient: () => true, warn: expect.fail, loadRecord: async () => undefined };
+  const readers = new Readers(options);
+  const running: number[] = [];
+  const admit = (text: string) => {
+    running.push(shares.pool("httpConfirmations").taken);
+    return KEEPERS_WORD.admit(text);
+  };
+  await Promise.all([1, 2, 3, 4].map(() => readers.confirm(READER, positionFromText(""), { ...KEEPERS_WORD, admit })));
+  expect([running.length, Math.max(...running)]).toEqual([4, 2]);
+});
