@@ -34,8 +34,12 @@ test.each<[string, Partial<HubLimits>, Use]>([
 ])("a refusal by the limit %s names its option", async (flag, limits, use) => {
   const hub = await TestHub.start({ limits });
   onTestFinished(() => hub.close());
-  await use(await hub.connect({ clientId: "first" }), hub);
-  await expect.poll(() => hub.faults.join()).toContain(`--mqtt-limit ${flag}=`);
+  const client = await hub.connect({ clientId: "first" });
+  await use(client, hub);
+  // The hub answers an UNSUBSCRIBE after it has handled all earlier packets, unless it has ended the connection.
+  client.send({ type: "unsubscribe", packetId: 1, filters: ["none"], properties: {} });
+  await client.answer(11).catch(() => {});
+  expect(hub.faults.join()).toContain(`--mqtt-limit ${flag}=`);
 });
 
 test("each refusal has a line, a repeated one has none, and each limit causes one warning", () => {

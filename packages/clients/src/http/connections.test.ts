@@ -1,13 +1,15 @@
 /** Tests how the HTTP connections of clients to a real node end. */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { connect } from "node:net";
+import { connect, Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { type MeshNode, startNode } from "@meshwork/node";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { Shares } from "@meshwork/protocol";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { addClient, serveClients, serveWebSockets } from "../index.js";
+import { Connections } from "./connections.js";
 
 const dataDir = mkdtempSync(join(tmpdir(), "meshwork-clients-"));
 const token = addClient(dataDir, "test", { append: ["*"], read: ["*"], work: ["*"] });
@@ -45,6 +47,9 @@ test("a client that half-closes its connection gets the answers to all its reque
 test.for(["last=0", "group=checks"])(
   "a stream with %s ends with its client's side, although events flow",
   async (query) => {
+    // Disable the timeout of half-closed connections, which would also end a stream that falls silent.
+    const timeout = vi.spyOn(Socket.prototype, "setTimeout").mockReturnThis();
+    onTestFinished(() => timeout.mockRestore());
     const socket = open();
     socket.write(head(`GET /topics/sales?${query}`));
     await once(socket, "data");
@@ -56,4 +61,17 @@ test.for(["last=0", "group=checks"])(
 
 test("a half-closed connection does not wait long for an answer", async () => {
   expect(await text(open().end(`${head("POST /topics/late?copies=1&timeout=5m", "Content-Length: 3")}tea`))).toBe("");
+});
+
+test("beyond 2,048 connections without a token, the oldest such connection ends", () => {
+  const connections = new Connections(new Shares());
+  const add = () => {
+    const socket = new Socket();
+    connections.add(socket);
+    return socket;
+  };
+  const known = add();
+  connections.trust(connections.of(known)!, "till");
+  const strangers = Array.from({ length: 2_049 }, add);
+  expect([known, ...strangers].flatMap(({ destroyed }, at) => (destroyed ? [at] : []))).toEqual([1]);
 });

@@ -53,7 +53,8 @@ test("waiting messages count against their user after their connection has ended
   const { shares, traffic } = hub.broker;
   shares.configure("mqttCopyWaits", { perUser: 20 * 1024 });
   const { connection } = publish(hub, "plugs", 100);
-  await expect.poll(() => traffic.messagesIn).toBe(10);
+  await expect.poll(() => traffic.messagesIn).toBeGreaterThanOrEqual(10);
+  expect(traffic.messagesIn).toBe(10);
   connection.end(Reason.sessionTakenOver);
   publish(hub, "plugs", 100);
   publish(hub, "lamps", 1);

@@ -71,6 +71,7 @@ test("a client whose password cannot be checked learns that the server is busy",
   const { hub, lines, connect } = await start();
   hub.broker.shares.open(addressUser("127.0.0.1")).count("passwordChecks", 400);
   const lamp = await connect({ username: "lamp", password: Buffer.from("secret") });
-  await expect.poll(lamp.connackReason).toBe(Reason.serverBusy);
+  await expect.poll(lamp.connackReason).toBeDefined();
+  expect(lamp.connackReason()).toBe(Reason.serverBusy);
   expect(lines.join()).toContain("passwordChecks");
 });

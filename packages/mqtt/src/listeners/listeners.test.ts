@@ -11,7 +11,7 @@ import { connect as connectTls } from "node:tls";
 import { addClient, listClients, serveClients } from "@meshwork/clients";
 import { type MeshNode, startNode } from "@meshwork/node";
 import { attachTo } from "@meshwork/node/parts";
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { mqttSettings } from "../options.js";
 import type { Incoming } from "./incoming.js";
@@ -24,12 +24,15 @@ let listeners: Listeners;
 let newest: Incoming;
 let token: string;
 const errors: unknown[] = [];
+/** The reasons for which connections were closed before their login. They tell a limit from the login's timeout. */
+let refusals: unknown[];
 
 const echo = {
   onIncoming: (incoming: Incoming) => {
     newest = incoming;
     incoming.stream.on("data", (chunk) => incoming.stream.write(chunk));
   },
+  onRefused: (_: string, fault: unknown) => void refusals.push(fault),
   onError: (error: unknown) => void errors.push(error),
 };
 
@@ -41,6 +44,9 @@ beforeAll(async () => {
   httpPort = (await serveClients(node, { http: "127.0.0.1:0" }))!;
   listeners = await openListeners(node, mqttSettings({ mqtt: "0" })!, echo);
   attachTo(node, listeners);
+});
+beforeEach(() => {
+  refusals = [];
 });
 afterAll(async () => {
   await node.close();
@@ -95,8 +101,8 @@ test("a frame of text ends the connection, and its bytes are no packets", async 
   });
   socket.send("text");
   socket.send(Buffer.from("binary"));
-  await once(socket, "close");
-  expect(bytes).toBe(0);
+  await Promise.race([once(socket, "close"), once(socket, "message")]);
+  expect([bytes, refusals]).toEqual([0, []]);
 });
 
 test("a page needs a client that allows its origin", async () => {
@@ -135,18 +141,22 @@ test("a request that offers HTTP/2, as Java's do, is answered as before", async 
 });
 
 test("a stranger may send little before it has logged in", async () => {
+  // Both clients close their side after sending, so that the test does not wait for the login's timeout.
   const socket = connect(listeners.port, "127.0.0.1");
   socket.on("error", () => {});
-  socket.resume().write(Buffer.alloc(200_000));
+  socket.resume().end(Buffer.alloc(200_000));
   // Do not use `events.once` here, because it would reject if the hub resets the connection.
   await new Promise((resolve) => socket.once("close", resolve));
+  expect(refusals.splice(0)).toEqual(["it has sent too much before its login"]);
   // A client may send only a limited number of bytes before it logs in. This limit must also stop a WebSocket message
   // that never ends, although the WebSocket layer buffers such a message and never passes it to the MQTT code.
   const webPage = webSocket();
   webPage.on("error", () => {});
   await once(webPage, "open");
   webPage.send(Buffer.alloc(200_000), { fin: false });
+  webPage.close();
   await new Promise((resolve) => webPage.once("close", resolve));
+  expect(refusals).toEqual(["it has sent too much before its login"]);
 });
 
 test("a renewed certificate is used without a restart", async () => {
@@ -187,4 +197,5 @@ test("open connections end with the node", async () => {
   const ended = Promise.all([once(socket, "close"), once(page, "close")]);
   await node.close();
   await ended;
+  expect(refusals).toEqual([]);
 });

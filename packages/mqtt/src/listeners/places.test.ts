@@ -16,7 +16,8 @@ async function open(places: Places) {
     const other = connect((server.address() as AddressInfo).port, "127.0.0.1").resume();
     other.on("error", () => {});
     await expect.poll(() => accepted.length).toBe(1);
-    return { other, place: places.add(accepted.pop()!) };
+    const socket = accepted.pop()!;
+    return { other, socket, place: places.add(socket) };
   };
 }
 
@@ -27,13 +28,13 @@ test("strangers take places only from each other", async () => {
   for (const [at, { place }] of known.entries()) place?.trust(`${at}`);
   const strangers = [await add(), await add()];
   const late = await add();
-  await once(strangers[0]!.other, "close");
+  expect(strangers.map(({ socket }) => socket.destroyed)).toEqual([true, false]);
   expect(late.place).toBeDefined();
   await expect.poll(() => places.size).toBe(4);
   strangers[1]!.place?.trust("a");
   late.place?.trust("b");
   expect((await add()).place).toBeUndefined();
-  expect(known.map(({ other }) => other.destroyed)).toEqual([false, false]);
+  expect(known.map(({ socket }) => socket.destroyed)).toEqual([false, false]);
 });
 
 test("whoever does not log in in time loses its place", async () => {
