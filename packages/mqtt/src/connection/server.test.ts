@@ -20,7 +20,8 @@ async function start() {
   const hub = await TestHub.start();
   const lines: string[] = [];
   const log = (line: string) => lines.push(line);
-  const logins = new Logins({ named: () => ({ password: "scrypt:00:00" }) } as unknown as KnownClients, false);
+  const clients = { named: () => ({ password: "scrypt:00:00" }), withToken: () => undefined };
+  const logins = new Logins(clients as unknown as KnownClients, false);
   const server = new Server({ broker: hub.broker, logins, refusals: new RefusalLog(log, log) });
   const diskQueue = hub.broker.shares.open(clientUser("")).count("diskQueue", 2 ** 30);
   onTestFinished(() => {
