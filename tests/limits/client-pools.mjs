@@ -1,0 +1,56 @@
+/** The pools that limit HTTP and MQTT clients, each with a test that fails without it (see scripts/test-limits.mjs). */
+const http = (name, test) => ({ file: `packages/clients/src/${name}.test.ts`, test });
+const mqtt = (name, test) => ({ file: `packages/mqtt/src/${name}.test.ts`, test });
+const refusing = (pool) => ({ pool, ...http("limits", `its share of ${pool} is refused`) });
+const PLACES = "packages/mqtt/src/listeners/places.ts";
+
+export const CLIENT_POOLS = [
+  ...["httpConnections", "httpStreams", "keeperStreams", "httpCalls", "httpReaders", "httpGroups"].map(refusing),
+  { pool: "httpWaiting", ...http("limits", "more of its requests wait") },
+  { pool: "httpConfirmations", ...http("topics/readers", "only two confirmations") },
+  { pool: "httpPrograms", ...http("groups/client-groups", "cannot take all places in groups") },
+  { pool: "httpTables", ...http("limits", "opens more tables") },
+  { pool: "passwordChecks", ...mqtt("connection/server", "whose password cannot be checked") },
+  { pool: "mqttConnections", ...mqtt("listeners/places", "one user cannot take all places") },
+  { pool: "mqttDeliveries", ...mqtt("pools", "a message for many subscribers waits") },
+  { pool: "mqttCopyWaits", ...mqtt("connection/copy-waits", "waiting messages count against their user") },
+  { pool: "mqttSharedSubscriptions", ...mqtt("limits", "the limit shared-subscriptions") },
+  { pool: "mqttLargePackets", ...mqtt("pools", "a large packet is not read") },
+  { pool: "mqttLargeJobs", ...mqtt("pools", "a large message of a shared subscription") },
+  { pool: "mqttSessions", ...mqtt("limits", "the limit sessions") },
+  { pool: "mqttSessionBytes", part: "wills", ...mqtt("pools", "no further will") },
+  { pool: "mqttSessionBytes", part: "subscriptions", ...mqtt("pools", "no further subscription") },
+  { pool: "mqttRetained", ...mqtt("limits", "the limit retained-messages") },
+  { pool: "mqttRetainedBytes", ...mqtt("limits", "the limit retained-bytes") },
+  { pool: "mqttMailboxes", ...mqtt("pools", "did not fit into its user's cache") },
+  {
+    limit: "HTTP connections that have not shown a token",
+    ...http("http/connections", "connections without a token"),
+    remove: { in: "packages/clients/src/http/connections.ts", from: ", strangers: MAX_STRANGERS", to: "" },
+  },
+  // The table has no rows of their own for the limits of MQTT connections that have not logged in.
+  {
+    limit: "MQTT connections",
+    part: "bytes before the login",
+    ...mqtt("listeners/listeners", "a stranger may send little"),
+    remove: { in: PLACES, from: "bytes > LOGIN_BYTES", to: "false" },
+  },
+  {
+    limit: "MQTT connections",
+    part: "bytes of a WebSocket before the login",
+    ...mqtt("listeners/listeners", "a stranger may send little"),
+    remove: { in: "packages/mqtt/src/listeners/web-socket.ts", from: "place.limit(socket);", to: "" },
+  },
+  {
+    limit: "MQTT connections",
+    part: "that wait for their login",
+    ...mqtt("listeners/places", "all devices of a user can log in at once"),
+    remove: { in: PLACES, from: "total: maxConnections, strangers }", to: "total: maxConnections }" },
+  },
+  {
+    limit: "MQTT connections",
+    part: "in total",
+    ...mqtt("listeners/places", "strangers take places only from each other"),
+    remove: { in: PLACES, from: "total: maxConnections, strangers }", to: "total: Infinity }" },
+  },
+];
