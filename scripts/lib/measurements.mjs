@@ -7,6 +7,7 @@ const OTHER_FIGURES = new URL("./other-measurements.txt", import.meta.url);
 
 /** When the work on each version began, newest first. */
 const VERSIONS = [
+  ["0.6.0", "2026-12-28T07:01:51Z"],
   ["0.5.0", "2026-12-25T21:13:53Z"],
   ["0.4", "2026-12-23T15:38:08Z"],
   ["0.3", "2026-12-22T06:29:32Z"],

@@ -89,7 +89,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     meanwhile: [[/^mesh read/, until("mesh read orders | grep sequence")]],
     after: ["node bridge.mjs to-topic copy SALES", until("mesh read copy | grep tea")],
     skipped: [
-      ["needs the npm registry", "npm install ./meshwork-0.5.0.tgz @nats-io/transport-node @nats-io/jetstream"],
+      ["needs the npm registry", "npm install ./meshwork-0.6.0.tgz @nats-io/transport-node @nats-io/jetstream"],
     ],
   },
   "docs/how-to/clients.md": {
@@ -150,13 +150,13 @@ export const NOTES: Readonly<Record<string, Notes>> = {
         'kubectl create configmap mesh1 --from-literal=seeds="$id@mesh1-seed:4711"',
         "kubectl apply -f deploy/kubernetes.yaml",
         "kubectl get pods",
-        'kubectl run console --image=meshwork:0.5.0 --command -- mesh console --mesh mesh1 --seed "$id@mesh1-seed:4711" --port 7080',
+        'kubectl run console --image=meshwork:0.6.0 --command -- mesh console --mesh mesh1 --seed "$id@mesh1-seed:4711" --port 7080',
         "kubectl exec console -- cat .mesh/console.json",
         "kubectl port-forward pod/console 7080",
       ],
       [
         "needs systemd, and changes the machine",
-        "npm install --global ./meshwork-0.5.0.tgz",
+        "npm install --global ./meshwork-0.6.0.tgz",
         "cp deploy/meshwork@.service /etc/systemd/system/",
         "install -d -m 700 /etc/meshwork",
         "printf 'MESH_ID=mesh1\\nMESH_NODE_TYPE=broker\\nMESH_BIND_ADDR=192.0.2.10:4711\\n' > /etc/meshwork/broker.env",
@@ -187,7 +187,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     skipped: [
       [
         "the suite `install`",
-        "npm install ./meshwork-0.5.0.tgz",
+        "npm install ./meshwork-0.6.0.tgz",
         "npm install git+ssh://git@example.com/meshwork.git",
         "npm run pack",
       ],
@@ -251,7 +251,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
   },
   "docs/releasing.md": {
     before: CHECKOUT,
-    skipped: [["publishes a version", "git tag v0.5.0 && git push origin v0.5.0"]],
+    skipped: [["publishes a version", "git tag v0.6.0 && git push origin v0.6.0"]],
   },
   "docs/simulation.md": {
     before: CHECKOUT,

@@ -130,7 +130,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   });
   const leaveMeshIntake = node.takeTelemetry((kind, body) => intake.takeFromMesh(kind, body));
   const hub = new StreamHub({ model, maxClients: limits.maxStreamClients ?? 32, tickMs: limits.streamTickMs });
-  const version = options.version ?? "0.5.0";
+  const version = options.version ?? "0.6.0";
   const app = createApi({ model, firstLookMs: limits.firstLookMs ?? 1_000, version }, onInternal);
   const metrics = new ConsoleMetrics({
     model,
