@@ -75,3 +75,19 @@ test("beyond 2,048 connections without a token, the oldest such connection ends"
   const strangers = Array.from({ length: 2_049 }, add);
   expect([known, ...strangers].flatMap(({ destroyed }, at) => (destroyed ? [at] : []))).toEqual([1]);
 });
+
+test("connections that are reset before the node accepts them leave nothing counted", async () => {
+  const request = head("GET /topics/quiet", `Padding: ${"x".repeat(8_000)}`);
+  // The node accepts one connection in each turn of the event loop, so most of these are reset while they wait.
+  const resets = Array.from({ length: 40 }, () => {
+    const socket = open();
+    socket.write(request + request, () => socket.resetAndDestroy());
+    return once(socket, "close");
+  });
+  await Promise.all(resets);
+  // This connection is accepted after the others.
+  await text(open().end(head("GET /openapi.json")));
+  await expect
+    .poll(() => node.stats().sizes)
+    .toMatchObject({ httpConnections: 0, "pool.httpStreams": 0, "pool.memory": 0 });
+});

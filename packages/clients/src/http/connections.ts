@@ -121,6 +121,9 @@ export class Connections {
   }
 
   add(socket: Socket): void {
+    // A socket has no remote address if its client reset it before the server accepted it. Its requests can still be
+    // read, but `of` could not tell such sockets apart, and would charge a request to the wrong connection.
+    if (socket.remoteAddress === undefined) return void socket.destroy();
     const end = endOf(socket);
     // Ignore a socket that is already tracked. The server adds a socket a second time after it has declined a protocol
     // upgrade.
