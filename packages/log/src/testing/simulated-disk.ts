@@ -18,6 +18,8 @@ interface Content {
   bytes: Buffer;
   /** The file's content at its last sync. Undefined if the file was never synced; a crash may remove such a file. */
   synced: Buffer | undefined;
+  /** `bytes` and `synced` are equal before this offset, so a sync copies only the rest. */
+  changedFrom: number;
 }
 
 export class SimulatedDisk implements BufferingDisk {
@@ -40,9 +42,7 @@ export class SimulatedDisk implements BufferingDisk {
 
   constructor(random: Random, files: ReadonlyMap<string, Uint8Array> = new Map()) {
     this.#random = random;
-    this.#files = new Map(
-      [...files].map(([name, bytes]) => [name, { bytes: Buffer.from(bytes), synced: Buffer.from(bytes) }]),
-    );
+    this.#files = new Map([...files].map(([name, bytes]) => [name, syncedContent(bytes)]));
   }
 
   /** Returns a copy of the disk, including bytes that are not synced, like a backup of a disk that is in use. */
@@ -80,12 +80,14 @@ export class SimulatedDisk implements BufferingDisk {
   /** Truncates a file to the given fraction of its size. */
   cut(name: string, share: number): void {
     const content = this.#files.get(name)!;
-    content.bytes = Buffer.from(content.bytes.subarray(0, Math.floor(share * content.bytes.length)));
-    content.synced = Buffer.from(content.bytes);
+    Object.assign(content, syncedContent(content.bytes.subarray(0, Math.floor(share * content.bytes.length))));
   }
 
   bytesOf(name: string): Buffer {
-    return this.#files.get(name)!.bytes;
+    const content = this.#files.get(name)!;
+    // The caller may change these bytes.
+    content.changedFrom = 0;
+    return content.bytes;
   }
 
   async #operate(): Promise<void> {
@@ -106,7 +108,7 @@ export class SimulatedDisk implements BufferingDisk {
 
   async create(name: string, content: Uint8Array): Promise<DiskFile> {
     this.#checkRuns();
-    const created: Content = { bytes: Buffer.alloc(0), synced: undefined };
+    const created: Content = { bytes: Buffer.alloc(0), synced: undefined, changedFrom: 0 };
     this.#files.set(name, created);
     const file = this.#fileOf(created);
     await file.write(content, 0);
@@ -132,7 +134,7 @@ export class SimulatedDisk implements BufferingDisk {
         this.failsNextSync = false;
         throw failure("EIO", "the disk could not sync");
       }
-      content.synced = Buffer.from(content.bytes);
+      syncContent(content);
     };
     return { ...this.#fileOf(content, true), sync };
   }
@@ -150,11 +152,6 @@ export class SimulatedDisk implements BufferingDisk {
   }
 
   #fileOf(content: Content, isBuffered = false): DiskFile {
-    const resize = (size: number) => {
-      const bytes = Buffer.alloc(size);
-      content.bytes.copy(bytes);
-      content.bytes = bytes;
-    };
     return {
       size: async () => {
         await this.#operate();
@@ -174,7 +171,8 @@ export class SimulatedDisk implements BufferingDisk {
         const room = Math.max(0, Math.min(bytes.length, this.capacityBytes - others - at));
         // A crash or a full disk can leave a partial write.
         const written = this.crashAfter === 0 ? this.#random.int(room + 1) : room;
-        if (at + written > content.bytes.length) resize(at + written);
+        content.changedFrom = Math.min(content.changedFrom, at);
+        if (at + written > content.bytes.length) content.bytes = resized(content.bytes, at + written);
         content.bytes.set(bytes.subarray(0, written), at);
         for (let step = 0; step < WRITE_STEPS; step++) await undefined;
         await this.#operate();
@@ -186,15 +184,41 @@ export class SimulatedDisk implements BufferingDisk {
           this.failsNextWrite = false;
           throw failure("EIO", "the disk could not write everything");
         }
-        if (!isBuffered) content.synced = Buffer.from(content.bytes);
+        if (!isBuffered) syncContent(content);
       },
       truncate: async (size) => {
         await this.#operate();
-        resize(size);
+        content.changedFrom = Math.min(content.changedFrom, size);
+        content.bytes = resized(content.bytes, size);
       },
       close: async () => {},
     };
   }
+}
+
+function syncedContent(bytes: Uint8Array): Content {
+  const content: Content = { bytes: Buffer.alloc(bytes.length), synced: undefined, changedFrom: 0 };
+  content.bytes.set(bytes);
+  syncContent(content);
+  return content;
+}
+
+function syncContent(content: Content): void {
+  const { bytes, synced = Buffer.alloc(0), changedFrom } = content;
+  content.synced = resized(synced, bytes.length);
+  content.synced.set(bytes.subarray(changedFrom), changedFrom);
+  content.changedFrom = bytes.length;
+}
+
+/**
+ * Returns the bytes cut to a size, or filled up to it with zeros. A growing file reserves twice its size, so that an
+ * append seldom copies it. `bytes` must come from `Buffer.alloc` or from this function, and thus own its memory.
+ */
+function resized(bytes: Buffer, size: number): Buffer {
+  if (size >= bytes.length && size <= bytes.buffer.byteLength) return Buffer.from(bytes.buffer, 0, size);
+  const copy = Buffer.alloc(size > bytes.length && bytes.length > 0 ? 2 * size : size).subarray(0, size);
+  bytes.copy(copy);
+  return copy;
 }
 
 function failure(code: string, message: string): Error {
