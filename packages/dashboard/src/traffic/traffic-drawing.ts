@@ -150,7 +150,8 @@ function freeSpot(curve: Curve, label: Size, taken: readonly Rect[]): { spot: Po
   let best = { spot: pointOn(curve, 0.5), covered: Number.POSITIVE_INFINITY };
   for (const place of PLACES) {
     const spot = pointOn(curve, place);
-    const covered = taken.reduce((sum, other) => sum + overlap({ ...spot, ...label }, other), 0);
+    const box = { ...spot, ...label };
+    const covered = taken.reduce((sum, other) => sum + overlap(box, other), 0);
     if (covered < best.covered) best = { spot, covered };
     if (covered === 0) break;
   }
