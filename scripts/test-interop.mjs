@@ -35,8 +35,8 @@ if (cargo === undefined) {
 
 function build(command) {
   const startedAt = performance.now();
-  report.log(`building ${CRATES} (the first time takes ten minutes and more) …`);
-  const failure = buildCrate(command, CRATES);
+  report.log(`building ${CRATES} (the first time takes a few minutes) …`);
+  const failure = buildCrate(command, CRATES, "dev");
   if (failure === undefined) report.log(`built in ${Math.round((performance.now() - startedAt) / 100) / 10} s`);
   else report.fail("build", failure);
   return failure === undefined;
@@ -47,7 +47,7 @@ function writeVectors() {
     ["iroh-gossip-vectors.jsonl", []],
     ["iroh-gossip-captured.jsonl", ["capture"]],
   ]) {
-    const run = spawnSync(join(BUILT_CRATES, "vectors"), args, { encoding: "utf8", timeout: 60_000 });
+    const run = spawnSync(join(BUILT_CRATES.dev, "vectors"), args, { encoding: "utf8", timeout: 60_000 });
     if (run.status !== 0) {
       report.fail(file, run.stderr.trim() || `ended with ${run.signal ?? run.status}`);
       continue;
@@ -61,6 +61,6 @@ async function test() {
   await runVitest(report, {
     config: join("tests", "interop", "vitest.config.ts"),
     args: flags.rest,
-    env: { MESH_INTEROP_BIN: BUILT_CRATES },
+    env: { MESH_INTEROP_BIN: BUILT_CRATES.dev },
   });
 }

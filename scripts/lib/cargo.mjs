@@ -1,6 +1,5 @@
 /**
- * Builds the Rust crates of this repository. All checkouts and both crates (`interop/` and `packages/iroh-native/`) use one cache, and the same
- * profile and features, so that each dependency is compiled only once.
+ * Builds the Rust crates of this repository, `interop/` and `packages/iroh-native/`. All checkouts use one cache.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
@@ -10,7 +9,9 @@ import { CACHE_DIR } from "./cache-dir.mjs";
 import { digestOf, filesIn } from "./digest.mjs";
 
 export const CARGO_MISSING = "cargo is missing (install Rust 1.91 or newer from https://rustup.rs, or set CARGO)";
-export const BUILT_CRATES = join(CACHE_DIR, "interop-target", "release");
+const TARGET_DIR = join(CACHE_DIR, "interop-target");
+/** The folder with the results of each of cargo's profiles. */
+export const BUILT_CRATES = { release: join(TARGET_DIR, "release"), dev: join(TARGET_DIR, "debug") };
 const BUILD_LIMIT_MS = 60 * 60_000;
 
 export function findCargo() {
@@ -25,11 +26,11 @@ export function findCargo() {
  * the build takes a second. cargo shows its progress on standard error. Returns undefined on success, and otherwise the
  * reason for the failure.
  */
-export function buildCrate(cargo, directory, options = []) {
+export function buildCrate(cargo, directory, profile, options = []) {
   touchIfChanged(directory);
-  const args = ["build", "--release", "--locked", "--jobs", "2", ...options];
+  const args = ["build", "--profile", profile, "--locked", "--jobs", "2", ...options];
   // A cargo from rustup must not download another toolchain.
-  const env = { ...process.env, CARGO_TARGET_DIR: join(BUILT_CRATES, ".."), RUSTUP_AUTO_INSTALL: "0" };
+  const env = { ...process.env, CARGO_TARGET_DIR: TARGET_DIR, RUSTUP_AUTO_INSTALL: "0" };
   if (!process.stderr.isTTY) env.CARGO_TERM_COLOR = "never";
   const settings = { cwd: directory, env, stdio: ["ignore", 2, 2], timeout: BUILD_LIMIT_MS };
   const [command, ...first] = existsSync("/usr/bin/nice") ? ["/usr/bin/nice", "-n", "5", cargo] : [cargo];
@@ -45,11 +46,11 @@ export function buildCrate(cargo, directory, options = []) {
  */
 function touchIfChanged(directory) {
   const sources = relative(process.cwd(), join(directory, "src"));
-  const stamp = join(BUILT_CRATES, "..", `${basename(directory)}.sources`);
+  const stamp = join(TARGET_DIR, `${basename(directory)}.sources`);
   const digest = digestOf([sources]);
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === digest) return;
   const now = new Date();
   for (const path of filesIn([sources])) utimesSync(path, now, now);
-  mkdirSync(join(stamp, ".."), { recursive: true });
+  mkdirSync(TARGET_DIR, { recursive: true });
   writeFileSync(stamp, digest);
 }

@@ -64,9 +64,9 @@ const RARELY_RUN = [
 export function buildForThisMachine(cargo) {
   const patched = join(CACHE_DIR, "patched-crates");
   const { failure } = patchCrates(cargo, patched);
-  const error = failure ?? buildCrate(cargo, CRATE, patchOptions(patched));
+  const error = failure ?? buildCrate(cargo, CRATE, "release", patchOptions(patched));
   if (error !== undefined) return { failure: error };
-  return { library: join(BUILT_CRATES, libraryFileOf(process.platform)) };
+  return { library: join(BUILT_CRATES.release, libraryFileOf(process.platform)) };
 }
 
 /** Builds the native library for a platform. The result is byte-identical on every machine. */
