@@ -5,7 +5,7 @@ import { SlowestFirst } from "./scripts/test/slowest-first.mjs";
 import { BUILT_PACKAGES, ownBuild } from "./tests/kit/built-packages.mjs";
 
 /**
- * Runs the unit, property and in-process tests that lie next to the code. Also runs `tests/scripts` and
+ * Runs the unit and property tests that lie next to the code. Also runs `tests/scripts` and
  * `tests/simulator`. A test lies there if it needs several packages that are not allowed to import each other. Tests on
  * real processes are elsewhere in `tests/` (see scripts/test.mjs).
  *
@@ -19,14 +19,14 @@ export default defineConfig({
   plugins: [ownBuild],
   test: {
     include: places.map((place) => `${place}/*.test.ts`),
-    exclude: isFull ? [] : ["**/*.full.test.ts"],
+    exclude: ["**/*.integration.test.ts", ...(isFull ? [] : ["**/*.full.test.ts"])],
     setupFiles: ["tests/kit/file-cost.ts", "tests/kit/equal-bytes.ts", "tests/kit/property-runs.ts"],
     // Nodes use the native library where it exists. The suite `npm-package` repeats tests on iroh's npm package.
     env: { MESH_IROH_BINDING: process.env.MESH_IROH_BINDING ?? (existsSync(NATIVE_LIBRARY) ? "native" : "npm") },
-    testTimeout: isFull ? 1_200_000 : 120_000,
-    hookTimeout: 120_000,
+    testTimeout: isFull ? 1_200_000 : 60_000,
+    hookTimeout: 60_000,
     // Tests do not judge speed. A wait fails only if something hangs.
-    expect: { poll: { timeout: 110_000, interval: 10 } },
+    expect: { poll: { timeout: isFull ? 110_000 : 20_000, interval: 10 } },
     server: { deps: { external: [BUILT_PACKAGES] } },
     sequence: { sequencer: SlowestFirst },
     pool: "forks",

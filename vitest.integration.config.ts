@@ -16,7 +16,7 @@ export default defineConfig({
     setupFiles: ["tests/kit/file-cost.ts", "tests/kit/setup.ts"],
     testTimeout: isFull ? 1_200_000 : 300_000,
     hookTimeout: 300_000,
-    expect: { poll: { timeout: 110_000, interval: 50 } },
+    expect: { poll: { timeout: isFull ? 110_000 : 60_000, interval: 50 } },
     server: { deps: { external: [BUILT_PACKAGES] } },
     sequence: { sequencer: SlowestFirst },
     pool: "forks",

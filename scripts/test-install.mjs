@@ -1,7 +1,6 @@
 /**
  * `npm run test:install` installs the package into empty folders, once from its tarball and once from this repository's
- * git URL. It then tests `import`, `require`, the types, the `mesh` command and the console's web page. `--without-git`
- * tests only the tarball.
+ * git URL. It then tests `import`, `require`, the types, the `mesh` command and the console's web page.
  */
 import { execFile, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -77,7 +76,7 @@ const report = new Report("install", flags);
 const scratch = mkdtempSync(join(tmpdir(), "meshwork-install-"));
 // Start the git installation first, because npm takes long to build the package after cloning. The tarball is tested
 // meanwhile.
-const cloned = flags.rest.includes("--without-git") ? undefined : install("git", `git+${pathToFileURL(root)}`);
+const cloned = install("git", `git+${pathToFileURL(root)}`);
 try {
   const { stdout } = await run(process.execPath, ["scripts/pack.mjs"], { cwd: root });
   // Force the nodes to use the native library. Otherwise, if the installed package lacked that library, they would

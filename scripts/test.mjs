@@ -1,27 +1,34 @@
 /** `npm test`: runs unit and integration tests side by side, with one summary (docs/how-to/testing.md). */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { CACHE_DIR } from "./lib/cache-dir.mjs";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 import { runVitest } from "./lib/vitest-run.mjs";
-import { isIntegration } from "./test/affected-tests.mjs";
-import { CAPABILITIES, MESH_SIMULATIONS, SCHEDULES } from "./test/capabilities.mjs";
 import { recordCosts, slowestFiles } from "./test/costs.mjs";
+import { BEYOND_NPM_TEST, CONFIGS, configOf, excluding, QUICK_INTEGRATION } from "./test/kinds.mjs";
+import { Screen } from "./test/screen.mjs";
 
 const USAGE = `Usage: npm test -- [unit] [integration] [FILE…] [-t PATTERN] [OPTION…]
        npm test -- changed [--since COMMIT] [--all] [OPTION…]
 
-Without arguments, the unit tests and one integration file for each capability run. Simulations and long series of
-random schedules run only with unit or changed.
+Without arguments, the quick unit tests and the quick integration tests run. Simulations and long schedules run only
+with unit or changed.
 
   unit, integration  run all tests of this kind, or those whose paths contain FILE
   changed            run what the uncommitted work can affect, or else the last commit, for about a minute
   --since COMMIT     take everything that differs from this commit as the change
   --all              run all affected tests, however long they take
 
+  --verbose          print all output of the tests, instead of writing it to out/test/test.log
   --json             print JSON lines
   --strict           fail if a test is skipped
   --out FILE         write the report to this file
   --record-costs     store how long each file took in scripts/test/costs.json
 `;
-const CONFIGS = { unit: "vitest.config.ts", integration: "vitest.integration.config.ts" };
+
+// Use the promtool that `.ci/install` has unpacked. Without it, the tests look for one on the PATH.
+const PROMTOOL = join(CACHE_DIR, "promtool", "usr", "bin", "promtool");
+if (existsSync(PROMTOOL)) process.env.MESH_PROMTOOL ??= PROMTOOL;
 
 const flags = parseReportFlags(process.argv.slice(2));
 const words = flags.rest;
@@ -31,25 +38,22 @@ if (take("--help") || take("-h")) {
 }
 const report = new Report("test", flags);
 const isRecording = take("--record-costs");
+const isVerbose = take("--verbose");
 const isChange = take("changed");
 const runs = isChange ? await runsOfChange() : runsOfArguments();
 
-// Run both kinds of tests at once. Integration tests mostly wait for processes, so the unit tests can use the CPU
-// meanwhile.
+const screen = isVerbose ? undefined : new Screen(report);
+const onOutput = screen?.keep ?? report.log;
+
+// Run all kinds of tests at once. Integration tests mostly wait, so the unit tests can use the CPU meanwhile.
 const measured = await Promise.all(
-  runs.map(({ suite, args }) =>
-    runVitest(report, {
-      config: CONFIGS[suite],
-      args,
-      suite,
-      results: suite,
-      unexplained: "skipped by the test itself",
-      prefix: runs.length > 1 ? `${suite}: ` : "",
-    }),
+  runs.map(({ config, args }) =>
+    runVitest(report, { config, args, suite: config, unexplained: "skipped by the test itself", onOutput, screen }),
   ),
 );
 const costs = Object.assign({}, ...measured);
-if (Object.keys(costs).length > 1) report.log(`\n${slowestFiles(costs).join("\n")}\n`);
+if (Object.keys(costs).length > 1) for (const line of slowestFiles(costs)) onOutput(line);
+screen?.close();
 if (isRecording) recordCosts(costs);
 const exitCode = report.finish({ costs });
 // A run without tests normally fails, because a file name was probably mistyped. The argument `changed` selects only
@@ -63,22 +67,21 @@ function take(word) {
   return at >= 0;
 }
 
-/** @returns {{ suite: keyof typeof CONFIGS, args: string[] }[]} */
+/** @returns {{ config: string, args: string[] }[]} */
 function runsOfArguments() {
   if (words.length === 0) {
     return [
-      {
-        suite: "unit",
-        args: [...MESH_SIMULATIONS, ...SCHEDULES].flatMap((path) => ["--exclude", path.replace(/\/$/, "/**")]),
-      },
-      { suite: "integration", args: CAPABILITIES.map(({ file }) => file) },
+      { config: CONFIGS.unit, args: excluding(BEYOND_NPM_TEST) },
+      { config: CONFIGS.processes, args: QUICK_INTEGRATION },
     ];
   }
-  const named = Object.keys(CONFIGS).filter(take);
-  return (named.length > 0 ? named : Object.keys(CONFIGS)).map((suite) => ({ suite, args: words }));
+  const kinds = { unit: [CONFIGS.unit], integration: [CONFIGS.processes, CONFIGS.inProcess] };
+  const named = Object.keys(kinds).filter(take);
+  const configs = named.length > 0 ? named.flatMap((kind) => kinds[kind]) : Object.values(CONFIGS);
+  return configs.map((config) => ({ config, args: words }));
 }
 
-/** @returns {Promise<{ suite: keyof typeof CONFIGS, args: string[] }[]>} */
+/** @returns {Promise<{ config: string, args: string[] }[]>} */
 async function runsOfChange() {
   // Import changed.mjs only here, because it loads TypeScript's parser. The parser is needed only to select the tests
   // that a change affects.
@@ -97,8 +100,7 @@ async function runsOfChange() {
     report.log(`git cannot tell what has changed: ${error.stderr?.trim() || error.message}`);
     process.exit(2);
   }
-  return [
-    { suite: "unit", chosen: files.filter((file) => !isIntegration(file)) },
-    { suite: "integration", chosen: files.filter(isIntegration) },
-  ].flatMap(({ suite, chosen }) => (chosen.length === 0 ? [] : [{ suite, args: chosen }]));
+  return Object.values(CONFIGS)
+    .map((config) => ({ config, args: files.filter((file) => configOf(file) === config) }))
+    .filter(({ args }) => args.length > 0);
 }

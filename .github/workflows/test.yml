@@ -1,4 +1,5 @@
-# Runs all unit and integration tests on each supported version of Node. A release runs it on macOS and Windows, too.
+# Runs `.ci/run`. Also runs the unit and integration tests on each supported version of Node, for a release on macOS and
+# Windows too.
 name: Test
 on:
   push:
@@ -13,6 +14,28 @@ on:
 permissions:
   contents: read
 jobs:
+  ci:
+    name: .ci/run
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    # `.ci/install` takes its programs from Debian, and the network lab needs root with all capabilities.
+    container:
+      image: node:20-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - uses: dtolnay/rust-toolchain@stable
+      - uses: actions/cache@v5
+        with:
+          path: ~/.cache/meshwork
+          key: programs-${{ hashFiles('.ci/install', 'interop/Cargo.lock', 'scripts/lib/nats-server.mjs', 'scripts/lib/postgres-programs.mjs') }}
+          restore-keys: programs-
+      - run: git config --global --add safe.directory '*' && apt-get update && apt-get install -y python3-pip
+      - run: .ci/run
   test:
     name: Node ${{ matrix.node }} on ${{ matrix.runner }}
     runs-on: ${{ matrix.runner }}
@@ -27,4 +50,4 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: ${{ matrix.node }}
-      - run: npm test -- unit integration
+      - run: npm test -- unit integration --verbose

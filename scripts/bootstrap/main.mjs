@@ -21,6 +21,7 @@ const root = join(dirname(fileURLToPath(import.meta.url)), "..", "..");
 const JOBS = {
   start: ["packages/meshwork/bin/mesh.js", "up"],
   test: ["scripts/test.mjs"],
+  check: ["scripts/check.mjs"],
   "test:browser": ["scripts/test-browser.mjs"],
   "test:interop": ["scripts/test-interop.mjs"],
   "test:native": ["scripts/test-native.mjs"],

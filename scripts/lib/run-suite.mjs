@@ -1,7 +1,6 @@
 /** Runs one suite as a separate process, writes its output to a file, and reads its result. */
 import { spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync, readFileSync, writeSync } from "node:fs";
-import { setPriority } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { endedChildrenSeconds } from "./processor-time.mjs";
@@ -27,7 +26,7 @@ let accountedSeconds = 0;
  * @returns {Promise<{ name: string, passed: number, failed: number, skipped: number, seconds: number, processorSeconds:
  * number, log: string }>}
  */
-export async function runSuite({ name, command: [program, ...args], env = {}, niceness = 0 }, { onLine } = {}) {
+export async function runSuite({ name, command: [program, ...args], env = {} }, { onLine } = {}) {
   mkdirSync(join("out", "suites"), { recursive: true });
   const log = join("out", "suites", `${name}.log`);
   const file = openSync(log, "w");
@@ -37,7 +36,6 @@ export async function runSuite({ name, command: [program, ...args], env = {}, ni
     env: { ...process.env, ...env },
     timeout: HANG_LIMIT_MS,
   });
-  if (child.pid !== undefined && niceness !== 0) setPriority(child.pid, niceness);
   let last = "";
   const take = (line) => {
     writeSync(file, `${line}\n`);

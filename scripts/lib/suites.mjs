@@ -1,29 +1,27 @@
 /**
  * All test suites. `npm run test:full` runs all of them.
  *
- * | suite of CI | tests | processor seconds |
- * | --- | --- | --- |
- * | `test` | the unit tests, and one integration test file for each main feature | 480 |
- * | `integration` | all other tests on real nodes, clusters and commands | 340 |
- * | `browser` | the console's page in Chromium, with a real cluster | 220 |
- * | `page` | the same page with a fake console | 50 |
- * | `install` | installation from a tarball and a git URL, on four versions of Node.js | 180 |
- * | `install-tarball` | the same without the git URL, if `install` is left out | 50 |
- * | `newer-node` | HTTP, MQTT and other code that uses the built-in modules of Node.js, on the newest Node.js | 110 |
- * | `schedules` | logs, replicators, events and membership under random faults | 85 |
- * | `simulator` | membership, gossip and admission of whole meshes in the simulator | 80 |
- * | `lab` | the network lab, one fault, nodes behind NATs | 80 |
+ * | suite of CI | tests |
+ * | --- | --- |
+ * | `test` | `npm test`: the quick unit tests and the quick integration tests |
+ * | `integration` | all other tests on real processes, clusters and commands |
+ * | `in-process` | `NAME.integration.test.ts`: real nodes and servers in the test's own process |
+ * | `browser` | the console's page in Chromium, with a real cluster |
+ * | `page` | the same page with a fake console |
+ * | `install` | installation from a tarball and a git URL, on four versions of Node.js |
+ * | `newer-node` | HTTP, MQTT and other code that uses the built-in modules of Node.js, on the newest Node.js |
+ * | `schedules` | logs, replicators, events and membership under random faults, and long scenarios on virtual time |
+ * | `simulator` | membership, gossip and admission of whole meshes in the simulator |
+ * | `lab` | the network lab, one fault, nodes behind NATs |
  * | `lint`, `types`, `rules`, `knip`, `documents`, `packages` | format, types, imports, dead code, generated pages,
- * package contents | 70 |
- * | `native` | the native library itself, and meshes that mix it with the npm package of iroh | 25; 15 minutes if it
- * must be built |
- * | `npm-package` | the transport on iroh's npm package | 50 |
- * | `fuzz` | hostile requests, telemetry and frames, ten seconds each | 30 |
- * | `differential` | random MQTT scripts at a hub and at Mosquitto, and at three hubs with cut links | 25 |
- * | `postgres` | sinks at a real PostgreSQL and PgBouncer, and their page of the manual | 40 |
- * | `shares` | each stream, operation, route and packet that a node accepts has a flood test, and the checks detect
- * deliberate bugs | 35 |
- * | `interop` | live Rust peers | 15 minutes if they must be built |
+ * package contents |
+ * | `native` | the native library itself, and meshes that mix it with the npm package of iroh |
+ * | `npm-package` | the transport on iroh's npm package |
+ * | `fuzz` | hostile requests, telemetry and frames, ten seconds each |
+ * | `differential` | random MQTT scripts at a hub and at Mosquitto, and at three hubs with cut links |
+ * | `postgres` | sinks at a real PostgreSQL and PgBouncer, and their page of the manual |
+ * | `shares` | a flood of each stream, operation, route and packet that a node accepts |
+ * | `interop` | live Rust peers |
  *
  * | other suite | tests | minutes on two cores |
  * | --- | --- | --- |
@@ -50,16 +48,10 @@
  * load | |
  * | `chaos`, `chaos-blind` | all faults, and a check that these tests fail if nodes detect no fault | 5 each |
  * | `swarm` | random faults from 200 seeds in the simulator | |
- *
- * `.ci/run` runs `test`, and then the other CI_SUITES four at a time, or one at a time on a slow machine. Tests that
- * start real processes often wait, so other suites can use the processor meanwhile. On two cores, a run lasts at least
- * half as long as its total processor time. That total is the sum of the first table, plus 40 s for the build. A suite
- * that lists its input files in `inputs` is skipped if these files have not changed since the suite last passed.
- * `interop` compiles for minutes, so it runs beside the others.
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { CAPABILITIES, MESH_SIMULATIONS, SCHEDULES } from "../test/capabilities.mjs";
+import { excluding, MESH_SIMULATIONS, QUICK_INTEGRATION, SCHEDULES } from "../test/kinds.mjs";
 import { CACHE_DIR } from "./cache-dir.mjs";
 import { NATIVE_LIBRARY } from "./native-library.mjs";
 
@@ -67,7 +59,6 @@ import { NATIVE_LIBRARY } from "./native-library.mjs";
 export const NEWER_NODE = "26.15.1";
 /** The suite `install` tests the package on these Node.js versions, in addition to the version that runs the suite. */
 export const OTHER_NODES = ["22.24.0", "24.24.0", NEWER_NODE];
-const promtool = join(CACHE_DIR, "promtool", "usr", "bin", "promtool");
 /** These paths use the APIs of Node.js directly, so a newer Node.js version could break them. */
 const NODE_PLACES = [
   "packages/transport/",
@@ -84,6 +75,7 @@ const NODE_PLACES = [
 
 const node = (...args) => [process.execPath, ...args];
 const npm = (...args) => ["npm", "--silent", ...args];
+const tests = (...args) => node("scripts/test.mjs", "--verbose", ...args);
 const mesh = (...args) => node("packages/meshwork/bin/mesh.js", ...args);
 const MANUAL = "tests/integration/manual.full.test.ts";
 const FULL = { MESH_TEST_FULL: "1" };
@@ -97,57 +89,14 @@ const ON_NPM_PACKAGE = { MESH_IROH_BINDING: "npm" };
  * @property {string} name
  * @property {string[]} command
  * @property {Record<string, string>} [env]
- * @property {number} [niceness]
- * @property {boolean} [isFirst] The suite uses all cores, so it runs alone before the other suites.
- * @property {boolean} [isBeside] The suite runs in parallel, and does not count towards `SLOTS` in ci.mjs.
- * @property {readonly string[]} [inputs] The files on which its result depends, as pathspecs of git (passed-suites.mjs).
- * @property {Suite} [substitute] A shorter suite that runs instead if `inputs` are unchanged.
  */
 
-/** Lowers the priority of CPU-bound suites, so that they do not slow down the tests that run real processes. */
-const COMPUTING = { niceness: 10 };
 /**
- * Slightly lowers the priority of `integration`, which can use all cores. The browser tests run step by step, and would
- * otherwise wait for a core at each step.
+ * A suite with its duration and its processor time when it runs alone on two cores. fill-cores.mjs uses these figures.
+ * Outdated figures change only which suites run side by side.
+ * @typedef {Suite & { seconds: number, processorSeconds: number }} MeasuredSuite
  */
-const LONG = { niceness: 5 };
 
-/**
- * The files on which the result of the suite `interop` depends: the wire formats, the code that talks with other
- * implementations, and the tests themselves.
- */
-const INTEROP_INPUTS = [
-  "packages/protocol/src/wire",
-  "packages/protocol/src/gossip",
-  "packages/node/src/relay",
-  "packages/node/src/discovery",
-  "packages/transport/src/gossip",
-  "interop",
-  "tests/interop",
-];
-/**
- * The files that control how the package is built during an installation from a git URL. The source files are not
- * listed here.
- */
-const BUILD_INPUTS = [
-  "packages/*/package.json",
-  "packages/*/tsconfig.json",
-  "packages/*/vite.config.ts",
-  "packages/meshwork/bin",
-  "examples/*/package.json",
-  "scripts",
-  "package.json",
-  "package-lock.json",
-  "tsconfig*.json",
-  ".npmrc",
-  ".gitignore",
-  ".gitattributes",
-  ":!scripts/test/",
-];
-/** Everything that goes into the package, builds it, or installs it. */
-const PACKAGE_INPUTS = [...BUILD_INPUTS, "packages", "examples", ":!*.test.ts", ":!packages/simulator"];
-/** The unit tests of every package depend on these files. */
-const UNIT_INPUTS = ["packages/protocol", "package-lock.json", "vitest.config.ts", "tests/kit", "scripts/test.mjs"];
 /**
  * If the native library exists, the suite `test` already runs the transport's tests on it. The suite `native` then runs
  * only tests/native/.
@@ -155,94 +104,54 @@ const UNIT_INPUTS = ["packages/protocol", "package-lock.json", "vitest.config.ts
 const NATIVE_TESTS = existsSync(NATIVE_LIBRARY) ? ["--", "tests/native/"] : [];
 /** These tests show the page with a fake console, so they need no cluster. */
 const PAGE_TESTS = ["page", "states", "topic-events"].map((name) => `tests/browser/${name}.test.ts`);
-/**
- * The files on which the browser tests' result depends: the sources of the console's web page, and the tests
- * themselves.
- */
-const PAGE_INPUTS = [
-  "packages/dashboard",
-  "packages/console/src/client",
-  "packages/console/src/schemas",
-  "packages/node/src/profile",
-  "package-lock.json",
-  "tests/browser",
-  "tests/kit",
-  "scripts/test-browser.mjs",
-];
-const BEYOND_PAGE_TESTS = PAGE_TESTS.flatMap((file) => ["--exclude", file]);
-const BEYOND_NPM_TEST = CAPABILITIES.flatMap(({ file }) => ["--exclude", file]);
+/** A test on virtual time computes all the while, so it takes several times as long beside other suites. */
+const COMPUTING = "--testTimeout=300000";
 
-/**
- * The suites in the order in which they start. The longest come first, so that no suite runs alone at the end.
- * @type {Suite[]}
- */
+/** @type {(name: string, seconds: number, processorSeconds: number, command: string[], env?: Suite["env"]) => MeasuredSuite} */
+const suite = (name, seconds, processorSeconds, command, env) => ({ name, seconds, processorSeconds, command, env });
+
+/** The suites of `npm run check`. */
+export const CHECK_SUITES = [
+  suite("test", 180, 330, tests()),
+  suite("schedules", 110, 200, tests("unit", COMPUTING, ...SCHEDULES)),
+  suite("types", 5, 8, npm("run", "types")),
+  suite("rules", 20, 25, npm("run", "rules")),
+  suite("lint", 6, 10, npm("run", "lint")),
+];
+
+/** The suites of `.ci/run`. */
 export const CI_SUITES = [
-  { name: "interop", command: npm("run", "test:interop"), inputs: INTEROP_INPUTS, isBeside: true },
-  { name: "test", command: npm("test"), env: { MESH_PROMTOOL: promtool }, isFirst: true },
-  { name: "browser", command: npm("run", "test:browser", "--", ...BEYOND_PAGE_TESTS) },
-  { name: "integration", command: node("scripts/test.mjs", "integration", ...BEYOND_NPM_TEST), ...LONG },
-  {
-    name: "page",
-    command: node("scripts/test-browser.mjs", ...PAGE_TESTS),
-    env: { MESH_TEST_CLUSTER: "none" },
-    inputs: PAGE_INPUTS,
-  },
-  { name: "lab", command: npm("run", "test:lab") },
-  {
-    name: "install",
-    command: npm("run", "test:install"),
-    inputs: BUILD_INPUTS,
-    substitute: {
-      name: "install-tarball",
-      command: npm("run", "test:install", "--", "--without-git"),
-      inputs: PACKAGE_INPUTS,
-      ...COMPUTING,
-    },
-    ...COMPUTING,
-  },
-  { name: "newer-node", command: ["node", "scripts/test.mjs", ...NODE_PLACES], env: NEWER, ...COMPUTING },
-  {
-    name: "schedules",
-    command: node("scripts/test.mjs", "unit", ...SCHEDULES),
-    inputs: [...UNIT_INPUTS, ...["log", "replicator", "events", "simulator"].map((name) => `packages/${name}`)],
-    ...COMPUTING,
-  },
-  {
-    name: "simulator",
-    command: node("scripts/test.mjs", "unit", ...MESH_SIMULATIONS),
-    inputs: [...UNIT_INPUTS, "packages/simulator", "tests/simulator"],
-    ...COMPUTING,
-  },
-  { name: "fuzz", command: npm("run", "fuzz", "--", "all", "--seconds", "10") },
-  { name: "differential", command: node("scripts/test-differential.mjs") },
-  { name: "postgres", command: node("scripts/test-postgres.mjs") },
-  { name: "shares", command: node("scripts/test-shares.mjs") },
-  { name: "native", command: npm("run", "test:native", ...NATIVE_TESTS), ...COMPUTING },
-  {
-    name: "npm-package",
-    command: node("scripts/test.mjs", "unit", "packages/transport/"),
-    env: ON_NPM_PACKAGE,
-    inputs: [...UNIT_INPUTS, "packages/transport"],
-    ...COMPUTING,
-  },
-  { name: "types", command: npm("run", "types"), ...COMPUTING },
-  { name: "rules", command: npm("run", "rules"), ...COMPUTING },
-  { name: "knip", command: npm("run", "knip"), ...COMPUTING },
-  { name: "packages", command: npm("run", "packages"), ...COMPUTING },
-  { name: "lint", command: npm("run", "lint"), ...COMPUTING },
-  { name: "documents", command: node("scripts/generate-docs.mjs", "--check"), ...COMPUTING },
+  ...CHECK_SUITES,
+  suite("integration", 600, 450, tests("integration", "tests/integration/", ...excluding(QUICK_INTEGRATION))),
+  suite("in-process", 250, 150, tests("integration", ".integration.test.ts")),
+  suite("browser", 400, 250, npm("run", "test:browser", "--", ...excluding(PAGE_TESTS))),
+  suite("page", 80, 50, node("scripts/test-browser.mjs", ...PAGE_TESTS), { MESH_TEST_CLUSTER: "none" }),
+  suite("lab", 250, 80, npm("run", "test:lab")),
+  suite("install", 130, 180, npm("run", "test:install")),
+  suite("newer-node", 100, 150, ["node", "scripts/test.mjs", "--verbose", ...NODE_PLACES], NEWER),
+  suite("simulator", 50, 90, tests("unit", COMPUTING, ...MESH_SIMULATIONS)),
+  suite("fuzz", 70, 30, npm("run", "fuzz", "--", "all", "--seconds", "10")),
+  suite("differential", 80, 25, node("scripts/test-differential.mjs")),
+  suite("postgres", 100, 40, node("scripts/test-postgres.mjs")),
+  suite("shares", 90, 70, node("scripts/test-shares.mjs")),
+  suite("native", 40, 25, npm("run", "test:native", ...NATIVE_TESTS)),
+  suite("npm-package", 50, 50, tests("packages/transport/"), ON_NPM_PACKAGE),
+  suite("interop", 100, 30, npm("run", "test:interop")),
+  suite("knip", 15, 20, npm("run", "knip")),
+  suite("packages", 10, 12, npm("run", "packages")),
+  suite("documents", 10, 12, node("scripts/generate-docs.mjs", "--check")),
 ];
 
 /** @type {Suite[]} */
 export const FULL_SUITES = [
-  { name: "unit-full", command: node("scripts/test.mjs", "unit"), env: FULL },
-  { name: "integration-full", command: node("scripts/test.mjs", "integration", "--exclude", MANUAL), env: FULL },
-  { name: "manual", command: node("scripts/test.mjs", "integration", MANUAL), env: FULL },
+  { name: "unit-full", command: tests("unit"), env: FULL },
+  { name: "integration-full", command: tests("integration", "--exclude", MANUAL), env: FULL },
+  { name: "manual", command: tests("integration", MANUAL), env: FULL },
   { name: "browser-full", command: node("scripts/test-browser.mjs"), env: FULL },
   { name: "lab-full", command: node("scripts/test-lab.mjs", "--exclude", "tests/lab/{networks,week}.*"), env: FULL },
   { name: "networks", command: node("scripts/test-lab.mjs", "tests/lab/networks"), env: FULL },
-  { name: "newer-node-full", command: ["node", "scripts/test.mjs", "unit", "integration"], env: NEWER },
-  { name: "npm-package-full", command: node("scripts/test.mjs", "unit"), env: ON_NPM_PACKAGE },
+  { name: "newer-node-full", command: ["node", "scripts/test.mjs", "--verbose", "unit", "integration"], env: NEWER },
+  { name: "npm-package-full", command: tests("--exclude", "tests/integration/**"), env: ON_NPM_PACKAGE },
   { name: "native-check", command: node("scripts/test-crates.mjs", "--check") },
   { name: "fuzz-full", command: npm("run", "fuzz", "--", "all", "--seconds", "600") },
   { name: "differential-full", command: node("scripts/test-differential.mjs"), env: FULL },

@@ -1,32 +1,40 @@
 /**
- * A vitest reporter that writes all results to one JSON file. The environment variable MESH_VITEST_RESULTS contains the
- * file's path.
+ * A vitest reporter that passes the results to vitest-run.mjs while the tests run. It writes one line of JSON to file
+ * descriptor 3 at the start, one after each test file, and one at the end.
  */
-import { writeFileSync } from "node:fs";
+import { appendFileSync } from "node:fs";
 import { relative, sep } from "node:path";
 
+const send = (message) => appendFileSync(3, `${JSON.stringify(message)}\n`);
+
+/** Describes an error by its message, its difference from the expected value, and the line that has thrown it. */
+function failureOf({ message = "failed", diff, stacks = [] } = {}) {
+  const place = stacks.find(({ file }) => !file.includes("node_modules"));
+  const detail = [...message.split("\n").slice(1), ...(diff?.split("\n") ?? [])].filter((line) => line.trim() !== "");
+  if (place !== undefined) detail.unshift(`at ${relative(".", place.file)}:${place.line}`);
+  return { state: "failed", message: message.split("\n")[0], detail };
+}
+
 export default class ResultsReporter {
-  onTestRunEnd(modules, unhandledErrors, reason) {
-    const results = [];
-    /** The duration and CPU time of each test file, as measured by tests/kit/file-cost.ts. */
-    const costs = {};
-    for (const module of modules) {
-      const file = relative(process.cwd(), module.moduleId).replaceAll(sep, "/");
-      costs[file] = module.meta().cost;
-      for (const error of module.errors()) results.push({ id: file, state: "failed", message: error.message });
-      for (const test of module.children.allTests()) {
-        const result = test.result();
-        results.push({
-          id: `${file} > ${test.fullName}`,
-          state: result.state,
-          message: result.errors?.[0]?.message,
-          note: result.note,
-          durationMs: test.diagnostic()?.duration,
-        });
-      }
+  onTestRunStart(files) {
+    send({ files: files.length });
+  }
+
+  onTestModuleEnd(module) {
+    const file = relative(".", module.moduleId).replaceAll(sep, "/");
+    const results = [module, ...module.children.allSuites()].flatMap((suite) =>
+      suite.errors().map((error) => ({ id: file, ...failureOf(error) })),
+    );
+    for (const test of module.children.allTests()) {
+      const { state, errors, note } = test.result();
+      const outcome = state === "failed" ? failureOf(errors[0]) : { state, note };
+      results.push({ id: `${file} > ${test.fullName}`, ...outcome, durationMs: test.diagnostic()?.duration });
     }
-    for (const error of unhandledErrors)
-      results.push({ id: "unhandled error", state: "failed", message: error.message });
-    writeFileSync(process.env.MESH_VITEST_RESULTS, JSON.stringify({ reason, results, costs }));
+    // tests/kit/file-cost.ts measures the cost.
+    send({ file, cost: module.meta().cost, results });
+  }
+
+  onTestRunEnd(_, unhandledErrors) {
+    send({ isEnd: true, results: unhandledErrors.map((error) => ({ id: "unhandled error", ...failureOf(error) })) });
   }
 }

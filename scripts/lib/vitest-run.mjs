@@ -1,16 +1,20 @@
 /** Runs vitest and adds the result of each test to a report. */
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 
 /**
  * Runs vitest. Resolves with the time that each test file took, if the vitest configuration measures it (see
  * tests/kit/file-cost.ts).
- * - `suite` is the name under which a failure of the whole run is reported.
- * - `results` is the name of the file for vitest's results.
- * - `unexplained` is the reason to report for a skipped test that gives none.
- * - `prefix` is printed before each line, to tell concurrent suites apart.
+ * @param {import("./report.mjs").Report} report
+ * @param {object} options
+ * @param {string} options.config
+ * @param {string[]} options.args
+ * @param {Record<string, string>} [options.env]
+ * @param {string} [options.suite] The name under which a failure of the whole run is reported.
+ * @param {string} [options.unexplained] The reason to report for a skipped test that gives none.
+ * @param {(line: string) => void} [options.onOutput] Gets each line that vitest or a test prints.
+ * @param {import("../test/screen.mjs").Screen} [options.screen] Shows the progress and the details of failures.
  */
 export async function runVitest(
   report,
@@ -19,45 +23,44 @@ export async function runVitest(
     args,
     env = {},
     suite = `test:${report.command}`,
-    results: resultsName = "results",
     unexplained = "excluded by the given pattern",
-    prefix = "",
+    onOutput = report.log,
+    screen,
   },
 ) {
-  // The file name contains the pid, because CI runs several suites of one command at the same time.
-  const resultsFile = resolve("out", report.command, `${resultsName}-${process.pid}.json`);
-  mkdirSync(dirname(resultsFile), { recursive: true });
   const reporters = ["--reporter=default", "--reporter=./scripts/lib/vitest-reporter.mjs"];
-  const command = [
-    join("node_modules", "vitest", "vitest.mjs"),
-    "run",
-    "--passWithNoTests",
-    "--config",
-    config,
-    ...reporters,
-    ...args,
-  ];
-  // Vitest's output goes to standard error, because standard output is reserved for the summary of the test results.
-  const child = spawn(process.execPath, command, {
-    stdio: ["ignore", "pipe", "pipe"],
-    env: { ...environmentOfTests(), ...env, MESH_VITEST_RESULTS: resultsFile, NO_COLOR: process.env.NO_COLOR ?? "1" },
+  const vitest = join("node_modules", "vitest", "vitest.mjs");
+  const child = spawn(
+    process.execPath,
+    [vitest, "run", "--passWithNoTests", "--config", config, ...reporters, ...args],
+    {
+      stdio: ["ignore", "pipe", "pipe", "pipe"],
+      env: { ...environmentOfTests(), ...env, NO_COLOR: process.env.NO_COLOR ?? "1" },
+    },
+  );
+  for (const input of [child.stdout, child.stderr]) createInterface({ input }).on("line", onOutput);
+
+  const costs = {};
+  let hasFailed = false;
+  let hasEnded = false;
+  createInterface({ input: child.stdio[3] }).on("line", (line) => {
+    const { files, file, cost, results = [], isEnd = false } = JSON.parse(line);
+    for (const { id, state, message, detail, note, durationMs } of results) {
+      if (state === "passed") report.pass(id, { durationMs });
+      else if (state === "failed") {
+        hasFailed = true;
+        report.fail(id, message);
+        screen?.explainFailure(detail);
+      } else report.skip(id, note ?? unexplained);
+    }
+    if (files !== undefined) screen?.expectFiles(files);
+    if (file !== undefined) screen?.countFile();
+    if (cost !== undefined) costs[file] = cost;
+    hasEnded ||= isEnd;
   });
-  for (const stream of [child.stdout, child.stderr])
-    createInterface({ input: stream }).on("line", (line) => process.stderr.write(`${prefix}${line}\n`));
-  const ended = await new Promise((done) => child.once("close", (status, signal) => done({ status, signal })));
-  if (!existsSync(resultsFile)) {
-    report.fail(suite, `the test runner ended with ${ended.signal ?? ended.status} before any result`);
-    return {};
-  }
-  const { results, costs } = JSON.parse(readFileSync(resultsFile, "utf8"));
-  rmSync(resultsFile);
-  for (const { id, state, message, note, durationMs } of results) {
-    if (state === "passed") report.pass(id, { durationMs });
-    else if (state === "failed") report.fail(id, (message ?? "failed").split("\n")[0]);
-    else report.skip(id, note ?? unexplained);
-  }
-  if (ended.status !== 0 && !results.some((result) => result.state === "failed"))
-    report.fail(suite, `the test runner ended with ${ended.signal ?? ended.status}`);
+  const ending = await new Promise((done) => child.once("close", (status, signal) => done(signal ?? status)));
+  if (!hasEnded) report.fail(suite, `the test runner ended with ${ending} before its last result`);
+  else if (ending !== 0 && !hasFailed) report.fail(suite, `the test runner ended with ${ending}`);
   return costs;
 }
 

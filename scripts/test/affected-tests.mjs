@@ -111,8 +111,8 @@ function distancesFrom(changed, users) {
 }
 
 /** @param {string} file */
-export const isIntegration = (file) => file.startsWith("tests/integration/");
+const isIntegration = (file) => file.startsWith("tests/integration/");
 /** @param {string} file */
 const packageOf = (file) => file.split("/", 2).join("/");
 /** A file and the test beside it have the same stem. @param {string} file */
-const stemOf = (file) => file.replace(/(\.test)?\.\w+$/, "");
+const stemOf = (file) => file.replace(/((\.integration)?\.test)?\.\w+$/, "");

@@ -1,6 +1,6 @@
 /**
- * `npm test` runs one integration file for each capability. The other files of `tests/integration` run in the suite
- * `integration` of CI. After a change in one of the folders in `sources`, `npm test -- changed` gives `file` priority.
+ * The main integration file of each capability. After a change in one of the folders in `sources`,
+ * `npm test -- changed` gives `file` priority.
  *
  * @type {readonly { capability: string, file: string, sources: readonly string[] }[]}
  */
@@ -41,18 +41,3 @@ export const CAPABILITIES = [
   file: `tests/integration/${name}.test.ts`,
   sources: sources.map((source) => `packages/${source}`),
 }));
-
-/** These folders simulate whole meshes, which takes a minute of processor time. CI runs them as the suite `simulator`. */
-export const MESH_SIMULATIONS = ["packages/simulator/src/scenarios/", "tests/simulator/"];
-
-/**
- * These tests run many random schedules of faults, which takes a minute and a half of processor time. CI runs them as
- * the suite `schedules`.
- */
-export const SCHEDULES = [
-  "packages/simulator/src/archive/",
-  "packages/simulator/src/events/",
-  "packages/simulator/src/topics/",
-  "packages/log/src/compactions.test.ts",
-  "packages/protocol/src/membership/membership-bounds.test.ts",
-];

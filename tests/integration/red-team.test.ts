@@ -1,7 +1,7 @@
 /**
  * Tries to break a running cluster from outside: parallel spawn requests, path traversal in names, injected environment
  * variables, slow clients, nodes that have already died, and keys left on disk. lifecycle.test.ts has more tests of
- * orphaned processes. packages/console/src/stream.test.ts tests the console's live stream with many clients and with
+ * orphaned processes. packages/console/src/stream.integration.test.ts tests the console's live stream with many clients and with
  * stalled clients.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";

@@ -46,7 +46,10 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
   ],
   "Guests hear only the code of an error": [
     ["packages/node/src/admission/guests.test.ts", "a guest hears only the code of an error"],
-    ["packages/node/src/events/tenants.test.ts", "a linked mesh does not learn the paths of a keeper whose disk fails"],
+    [
+      "packages/node/src/events/tenants.integration.test.ts",
+      "a linked mesh does not learn the paths of a keeper whose disk fails",
+    ],
   ],
   "Links open one direction.": [
     ["packages/node/src/admission/linked-meshes.test.ts", "a node that was called may only answer"],
@@ -61,12 +64,18 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
     ["packages/node/src/targets/remote-meshes.test.ts", "without a contact, the last 16 callers are asked"],
   ],
   "A backbone vouches for meshes.": [
-    ["packages/node/src/backbone/backbone.test.ts", "a false speaker leads nobody to a false mesh"],
-    ["packages/node/src/backbone/backbone.test.ts", "a mesh without a pass of the backbone for its key is refused"],
-    ["packages/node/src/backbone/backbone.test.ts", "a speaker may call nobody as a node of the backbone"],
+    ["packages/node/src/backbone/backbone.integration.test.ts", "a false speaker leads nobody to a false mesh"],
+    [
+      "packages/node/src/backbone/backbone.integration.test.ts",
+      "a mesh without a pass of the backbone for its key is refused",
+    ],
+    ["packages/node/src/backbone/backbone.integration.test.ts", "a speaker may call nobody as a node of the backbone"],
   ],
   "Speakers report removals": [
-    ["packages/node/src/backbone/backbone.test.ts", "a node that its mesh removes loses its way into the others"],
+    [
+      "packages/node/src/backbone/backbone.integration.test.ts",
+      "a node that its mesh removes loses its way into the others",
+    ],
   ],
   "Up to 1,000 charters are kept.": [
     ["packages/protocol/src/admission/vouched-meshes.test.ts", "it keeps the charters that changed last"],
@@ -77,7 +86,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
       "a node that starts admits no guest before it has what another member knows",
     ],
     [
-      "packages/node/src/backbone/backbone.test.ts",
+      "packages/node/src/backbone/backbone.integration.test.ts",
       "a node that starts later knows whom the other meshes have removed",
     ],
   ],
@@ -95,15 +104,18 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
     ],
   ],
   "Rules hold at every node.": [
-    ["packages/node/src/events/topic-rules.test.ts", "a writer refuses a forbidden append without any keeper"],
     [
-      "packages/node/src/events/topic-rules.test.ts",
+      "packages/node/src/events/topic-rules.integration.test.ts",
+      "a writer refuses a forbidden append without any keeper",
+    ],
+    [
+      "packages/node/src/events/topic-rules.integration.test.ts",
       "no node gives its events to a keeper that the rule does not name",
     ],
   ],
   "The mesh's own records": [
     [
-      "packages/node/src/events/topic-rules.test.ts",
+      "packages/node/src/events/topic-rules.integration.test.ts",
       "without a rule, what a program appends to a companion is stored, but is not a record",
     ],
   ],
@@ -118,17 +130,20 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
     ],
   ],
   "A greedy writer or reader": [
-    ["packages/node/src/events/channels.test.ts", "a peer has 48 MiB for unfinished events"],
+    ["packages/node/src/events/channels.integration.test.ts", "a peer has 48 MiB for unfinished events"],
     [
-      "packages/node/src/events/channels.test.ts",
+      "packages/node/src/events/channels.integration.test.ts",
       "a reader that takes nothing holds no more than the limit for one peer",
     ],
   ],
   "A guest": [
-    ["packages/node/src/events/tenants.test.ts", "a linked mesh can neither read, write nor guess topics of others"],
-    ["packages/node/src/events/tenants.test.ts", "only the linked mesh itself writes to its topics"],
     [
-      "packages/node/src/events/tenants.test.ts",
+      "packages/node/src/events/tenants.integration.test.ts",
+      "a linked mesh can neither read, write nor guess topics of others",
+    ],
+    ["packages/node/src/events/tenants.integration.test.ts", "only the linked mesh itself writes to its topics"],
+    [
+      "packages/node/src/events/tenants.integration.test.ts",
       "topics that a linked mesh only queries leave no trace at its keepers",
     ],
     [
@@ -184,7 +199,10 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
   ],
   "commands in names": [
     ["tests/integration/red-team.test.ts", "path traversal in names reaches no file"],
-    ["packages/supervisor/src/supervisor.test.ts", "a node's environment contains only the allowed variables"],
+    [
+      "packages/supervisor/src/supervisor.integration.test.ts",
+      "a node's environment contains only the allowed variables",
+    ],
   ],
   "Tokens for one purpose": [
     ["packages/console/src/security.test.ts", "a token for telemetry sends telemetry, one for reading reads"],
@@ -213,7 +231,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
   ],
   Faults: [
     ["packages/chaos/src/cluster/node-agent.test.ts", "over the mesh, a node answers three harmless operations"],
-    ["packages/supervisor/src/supervisor.test.ts", "the supervisor validates each request itself"],
+    ["packages/supervisor/src/supervisor.integration.test.ts", "the supervisor validates each request itself"],
   ],
   Telemetry: [
     ["packages/node/src/telemetry/no-bodies.test.ts", "telemetry names operations and nodes, but contains no bodies"],

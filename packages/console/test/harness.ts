@@ -10,7 +10,7 @@ import { FakeSupervisor } from "./fake-supervisor.js";
 export const TOKEN = "t".repeat(32);
 
 /** The value for timeouts that a test does not check. Even a slow or busy machine never reaches it. */
-export const HANG_LIMIT_MS = 110_000;
+export const HANG_LIMIT_MS = 20_000;
 const PATIENCE = { headerTimeoutMs: HANG_LIMIT_MS, bodyTimeoutMs: HANG_LIMIT_MS, sendTimeoutMs: HANG_LIMIT_MS };
 
 /**

@@ -13,7 +13,7 @@ import type { SupervisorEvent, SupervisorOptions } from "../src/types.js";
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 /** The timeout for waits in tests. Even on a slow or busy machine, only an operation that hangs takes this long. */
-export const HANG_LIMIT_MS = 110_000;
+export const HANG_LIMIT_MS = 20_000;
 
 export interface Workbench {
   readonly dir: string;

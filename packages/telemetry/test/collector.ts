@@ -18,7 +18,7 @@ import type { AddressInfo } from "node:net";
 import { decodeMetricsRequest, decodeTraceRequest, type IntakePoint, type IntakeSpan } from "../src/intake/index.js";
 
 /** A value for timeouts that must not fire in a test, even on a slow or busy machine. */
-export const HANG_LIMIT_MS = 110_000;
+export const HANG_LIMIT_MS = 20_000;
 /** This timeout is longer than any test may take, so a test that waits for it fails. */
 export const NEVER_MS = 600_000;
 

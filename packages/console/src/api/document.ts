@@ -5,7 +5,7 @@
  *
  * To add an endpoint, define it in `endpoints/`, or beside its schemas in `../schemas/`. The document and the client's
  * types are derived from that definition. Then add a handler to a file `*-routes.ts`. Finally, call the endpoint in
- * `document.test.ts`, which fails until you do.
+ * `document.integration.test.ts`, which fails until you do.
  */
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import { ANY_CONFLICT, ERROR_CODES, fails } from "../schemas/endpoint-parts.js";

@@ -10,7 +10,7 @@ import type { Transport } from "../transport.js";
 import { ALPN_MESHWORK, type TransportEvent } from "../types.js";
 
 /** Limit for every wait on the system clock. Even a slow, busy machine stays below it, so only a hang exceeds it. */
-export const HANG_LIMIT_MS = 110_000;
+export const HANG_LIMIT_MS = 20_000;
 
 export function helloOf(bootNonce: number, more: Partial<Hello> = {}): Hello {
   return {
