@@ -20,7 +20,7 @@ jobs:
     timeout-minutes: 40
     # `.ci/install` takes its programs from Debian, and the network lab needs root with all capabilities.
     container:
-      image: node:20-bookworm
+      image: rust:1.95-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v7
@@ -28,7 +28,9 @@ jobs:
         with:
           go-version: stable
           cache: false
-      - uses: dtolnay/rust-toolchain@stable
+      - uses: actions/setup-node@v7
+        with:
+          node-version: "20"
       - uses: actions/cache@v5
         with:
           path: ~/.cache/meshwork
