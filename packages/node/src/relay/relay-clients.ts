@@ -86,9 +86,13 @@ export class RelayClients {
     if (!this.#byId.has(id)) return;
     const own = [...this.#all].filter((client) => client.id === id).sort((a, b) => a.heardAtMs - b.heardAtMs);
     const [quietest] = own;
-    if (quietest === undefined || own.length < this.#limits.maxPerId) return;
-    this.remove(quietest);
-    quietest.socket.terminate();
+    if (quietest !== undefined && own.length >= this.#limits.maxPerId) this.#evict(quietest);
+  }
+
+  /** Frees the client's slot at once, because further clients can arrive before its socket has closed. */
+  #evict(client: RelayClient): void {
+    this.remove(client);
+    client.socket.terminate();
   }
 
   #hasRoom(standing: RelayStanding): boolean {
@@ -97,7 +101,7 @@ export class RelayClients {
     if (strangers.length < this.#limits.maxStrangers) return true;
     // Make room by evicting the oldest client that is not a member. Such clients connect only to redeem a ticket, and
     // the oldest has had the most time to do so.
-    strangers[0]?.socket.terminate();
+    if (strangers[0] !== undefined) this.#evict(strangers[0]);
     return true;
   }
 
