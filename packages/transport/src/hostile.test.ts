@@ -323,6 +323,23 @@ test("peers that use up the buffers for all take nothing from the others", async
   await victim.close();
 });
 
+test("peers that come one after another buffer at most twice the common budget, and the largest ones give way", async () => {
+  const network = new MemoryNetwork({ clock: new ManualClock() });
+  const victim = victimOn(network, { totalBufferBytes: 12_000 });
+  const seen = collectingHandlers(victim);
+  const ids = Array.from({ length: 8 }, (_, at) => idOf(60 + at));
+  for (const [at, id] of ids.entries()) {
+    const link = await settled(dialRaw(network.bind({ id, alpns: [ALPN_MESHWORK] }), victim, helloOf(60 + at)));
+    // The decoder allocates twice the bytes that have arrived, so each peer takes just less than its present fair part.
+    const part = new Uint8Array(Math.floor(6_000 / (at + 1)) - 10);
+    part.set([StreamTag.sync, 0, 0, 0x40, 0]);
+    await (await link.openBi()).send.write(part);
+    await settle();
+    expect(victim.sizes().bufferedBytes).toBeLessThanOrEqual(24_000);
+  }
+  expect([ids.filter((id) => victim.peer(id) === undefined), seen.failures]).toEqual([[ids[0]], 1]);
+});
+
 test("requests that never end wait for each other, and notice the end of their connection", async () => {
   const network = new MemoryNetwork({ clock: new SteadyClock(), windowBytes: 1 << 20 });
   const victim = victimOn(network, { peerBufferBytes: 8 << 20 });

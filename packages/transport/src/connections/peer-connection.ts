@@ -78,7 +78,8 @@ export class PeerConnection {
     this.lastUsedMs = this.setUpAtMs;
     this.#signs = new LifeSigns(this.setUpAtMs);
     const linkedMesh = judgement.linked?.mesh;
-    this.budget = new BufferBudget(limits.peerBufferBytes, linkedMesh === undefined ? buffers : buffers.ofGuests);
+    const shared = linkedMesh === undefined ? buffers : buffers.ofGuests;
+    this.budget = new BufferBudget(limits.peerBufferBytes, shared, () => this.close(CloseCode.overCapacity));
     const longFrames = Math.max(1, Math.floor(limits.peerBufferBytes / limits.maxFrameBytes));
     this.turns = new Turns(longFrames, { shared: buffers.room, linkedMesh });
   }

@@ -138,6 +138,16 @@ test("many nodes of linked meshes count as one peer, and leave a member its part
   expect(buffers.usedBytes).toBe(50);
 });
 
+test("above twice the common budget, the peer that holds the most is evicted, also if it is of a linked mesh", () => {
+  const buffers = new SharedBuffers(120, new FrameRoom(new ManualClock(), 120, 1_000));
+  const evicted = [];
+  const guest = new BufferBudget(120, buffers.ofGuests, () => evicted.push("guest"));
+  expect(guest.add(60)).toBe(true);
+  for (const bytes of [59, 40, 30, 24, 20, 17])
+    expect(new BufferBudget(120, buffers, () => evicted.push(bytes)).add(bytes)).toBe(true);
+  expect([evicted, buffers.usedBytes, buffers.ofGuests.usedBytes]).toEqual([["guest"], 190, 0]);
+});
+
 test("stop resolves a pending next with null and stops the stream", async () => {
   const stream = new Chunks([], "hang");
   let ends = 0;

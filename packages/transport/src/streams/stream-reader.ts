@@ -266,8 +266,10 @@ export class StreamReader implements FramedReader {
  * could announce many large frames and never complete them.
  *
  * `shared` is the common budget of all peers. When it is used up, a peer may still buffer its fair part: the common
- * budget divided by the number of peers that have bytes buffered. A few peers therefore cannot starve the rest. All
- * peers together hold at most twice the common budget.
+ * budget divided by the number of peers that have bytes buffered. A few peers therefore cannot starve the rest.
+ *
+ * A peer that came early may hold more than its present fair part. If all peers together hold more than twice the common
+ * budget, the peer that holds the most is therefore evicted.
  *
  * All nodes of linked meshes use one sub-budget, which counts as a single peer in the common budget. Otherwise a linked
  * mesh with many nodes would get many fair parts.
@@ -279,14 +281,15 @@ export class BufferBudget {
   readonly limitBytes: number;
   #shared: BufferBudget | undefined;
   #usedBytes = 0;
-  /**
-   * The number of peers that currently have bytes buffered. It is counted only in a budget that several peers share.
-   */
-  #users = 0;
+  /** The budgets of the peers that currently have bytes buffered. The set is empty unless peers share this budget. */
+  readonly #users = new Set<BufferBudget>();
+  readonly #onEvicted: (() => void) | undefined;
 
-  constructor(limitBytes: number, shared?: BufferBudget) {
+  /** `onEvicted` must end the peer's streams. */
+  constructor(limitBytes: number, shared?: BufferBudget, onEvicted?: () => void) {
     this.limitBytes = limitBytes;
     this.#shared = shared;
+    this.#onEvicted = onEvicted;
   }
 
   get usedBytes(): number {
@@ -295,19 +298,43 @@ export class BufferBudget {
 
   /** Adds `deltaBytes`, which may be negative. Returns false if a limit is exceeded; the bytes are counted anyway. */
   add(deltaBytes: number): boolean {
+    const isGranted = this.#count(deltaBytes);
+    if (isGranted && deltaBytes > 0 && this.#shared !== undefined) this.#shared.#trim();
+    return isGranted;
+  }
+
+  #count(deltaBytes: number): boolean {
     const wasUser = this.#usedBytes > 0;
     this.#usedBytes += deltaBytes;
     const isUser = this.#usedBytes > 0;
     const shared = this.#shared;
-    if (shared !== undefined && isUser !== wasUser) shared.#users += isUser ? 1 : -1;
+    if (shared !== undefined && isUser !== wasUser) {
+      if (isUser) shared.#users.add(this);
+      else shared.#users.delete(this);
+    }
     const isWithin = this.#usedBytes <= this.limitBytes;
-    if (shared === undefined || shared.add(deltaBytes)) return isWithin;
-    return isWithin && this.#usedBytes * shared.#users <= shared.limitBytes;
+    if (shared === undefined || shared.#count(deltaBytes)) return isWithin;
+    return isWithin && this.#usedBytes * shared.#users.size <= shared.limitBytes;
+  }
+
+  /** Evicts the peers that hold the most, until this budget and the budget above it hold at most twice their limits. */
+  #trim(): void {
+    while (this.#usedBytes > 2 * this.limitBytes && this.#users.size > 0) this.#evictLargest();
+    if (this.#shared !== undefined) this.#shared.#trim();
+  }
+
+  #evictLargest(): void {
+    if (this.#users.size > 0) {
+      [...this.#users].reduce((one, other) => (other.#usedBytes > one.#usedBytes ? other : one)).#evictLargest();
+      return;
+    }
+    this.close();
+    this.#onEvicted?.();
   }
 
   /** Returns the peer's bytes to the shared budget. Call this when the peer's connection has ended. */
   close(): void {
-    if (this.#shared !== undefined && this.#usedBytes > 0) this.#shared.#users -= 1;
+    if (this.#shared !== undefined) this.#shared.#users.delete(this);
     this.#shared?.add(-this.#usedBytes);
     this.#shared = undefined;
   }
