@@ -75,7 +75,7 @@ const OTHERS: readonly Row[] = [
     "",
   ],
   ["branches in one position", `${number(POSITION_LIMITS.branches)} of one writer`, POSITION_LIMITS.ends],
-  ["incarnations in one position", "", POSITION_LIMITS.incarnations],
+  ["incarnations in one position", `${number(POSITION_LIMITS.incarnations)} of one writer`, ""],
   [
     `jobs that are ready for one group (${size(GROUP_BYTES.least)} if its user is short of \`groupJobs\`)`,
     "",
