@@ -243,7 +243,8 @@ test("unknown endpoints and methods are coded errors", async () => {
 });
 
 test("clients without a token do not keep out one that has it", async () => {
-  const small = await startHarness({ limits: { maxConnections: 8 } });
+  // The long timeouts ensure that only the limit closes the idle connections.
+  const small = await startHarness({ limits: { maxConnections: 8, headerTimeoutMs: 600_000, sendTimeoutMs: 600_000 } });
   const { port } = small.console;
   const stream = await openStream(small);
   const idle: Socket[] = [];

@@ -5,16 +5,22 @@ import { openLog, SimulatedDisk } from "@meshwork/log/testing";
 import { encodeEvent, encodeTopicRead, MeshError } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { type Channel, readAnswer } from "./channel.js";
+import { GrowthBudget } from "./growth-budget.js";
 import type { Replicator } from "./replicator.js";
 import { TopicServer } from "./topic-server.js";
 
 const KEYS = 1_000;
+const hex = (n, digits) => n.toString(16).padStart(digits, "0");
 
-/** Pushes one event of each of these writers to a keeper, each event in a separate chunk. */
-async function given(ids: readonly string[], store: Replicator["store"]) {
+/**
+ * Pushes one event of each of these writers to a keeper, each event in a separate chunk. The keeper's log already has
+ * events of `otherWriters` writers.
+ */
+async function given(ids: readonly string[], store: Replicator["store"], otherWriters = 0) {
   const log = await openLog(new SimulatedDisk());
+  for (let n = 0; n < otherWriters; n++) log.seen.add(hex(n, 16), hex(1, 12), 1);
   const server = new TopicServer({
-    options: { log },
+    options: { log, clock: { nowMs: () => 0 } },
     store,
     catchUp: { isComplete: true, wantedOf: (batches: unknown) => batches },
   } as unknown as Replicator);
@@ -51,6 +57,55 @@ test("a writer that exceeds a limit does not keep out what follows on the same s
   });
   await expect(giving).rejects.toThrow("too many branches");
   expect(stored).toEqual([other]);
+});
+
+test.each([
+  [8_999, ["aa", "cc"]],
+  [9_000, ["cc"]],
+])("in a topic with %i writers, the pushing node cc adds the writers %j", async (writers, expected) => {
+  const stored = [];
+  const store = async (batches) => void stored.push(...batches.map(({ id }) => id.slice(0, 2)));
+  await given(["aa".repeat(32), "cc".repeat(32)], store, writers);
+  expect(stored).toEqual(expected);
+});
+
+test.each([
+  ["branch", 100, 60],
+  ["incarnation", 20_000, 3_600],
+])("a peer may add a new %s %i times at once, and %i times an hour", async (by, atOnce, perHour) => {
+  let nowMs = 0;
+  const budget = new GrowthBudget({ nowMs: () => nowMs });
+  const granted = (peer) => Array.from({ length: atOnce + 1 }, () => budget.forStream(peer)(by)).filter(Boolean).length;
+  expect([granted("greedy"), granted("other")]).toEqual([atOnce, atOnce]);
+  nowMs += 3_600_000;
+  expect(granted("greedy")).toBe(perHour);
+});
+
+test.each([
+  ["branch", 4, "too many branches", { from: 1, previous: undefined }],
+  ["incarnation", 20_000, "too many restarts", { from: 2, previous: hex(1, 12) }],
+])("a keeper refuses a new %s from a push that has added %i", async (by, count, why, origin) => {
+  const log = await openLog(new SimulatedDisk(), { verify: () => true });
+  const batchOf = (n, origin) =>
+    encodeBatch(
+      "sales",
+      {
+        id: "aa".repeat(32),
+        incarnation: hex(n, 12),
+        origin,
+        first: origin.from,
+        timeMs: 0,
+        before: NO_HASH,
+        events: [Buffer.from("tea")],
+      },
+      () => new Uint8Array(64),
+    );
+  await log.take([batchOf(1, { from: 1, previous: undefined })]);
+  const pushing = given(["aa".repeat(32)], (_, isUrgent, mayGrow) => {
+    for (let added = 0; added < count; added++) mayGrow(by);
+    return log.take([batchOf(2, origin)], isUrgent, mayGrow);
+  });
+  await expect(pushing).rejects.toThrow(why);
 });
 
 test("only questions wake a keeper, until somebody reads live", async () => {

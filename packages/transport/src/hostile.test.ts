@@ -293,7 +293,7 @@ test("unfinished frames are buffered only up to the peer's limit", async () => {
     const stream = await link.openBi();
     stream.send.write(part).catch(() => {});
   }
-  await eventually(() => seen.failures >= 90);
+  await eventually(() => seen.failures >= 90 || victim.sizes().bufferedBytes > limits.peerBufferBytes);
   expect(seen.frames).toBe(0);
   expect(victim.sizes().bufferedBytes).toBeLessThanOrEqual(limits.peerBufferBytes);
   link.close(0, "");

@@ -27,3 +27,13 @@ test("a late restart is refused if it would join many branches to a lineage that
   expect(new Intake(() => seen).refusalOf(link)?.message).toContain("too many restarts");
   expect(seen.incarnations.originOf(writer, link.incarnation)).toBeUndefined();
 });
+
+test("a topic takes the events of 10,000 writers", () => {
+  const seen = new Position();
+  const first = batchOf(nameOf(1), { from: 1, previous: undefined });
+  for (let n = 1; n < 10_000; n++) seen.add(nameOf(n), nameOf(1), 1);
+  const intake = new Intake(() => seen);
+  expect(intake.refusalOf(first)).toBeUndefined();
+  expect(intake.refusalOf({ ...first, writer: "bb".repeat(8) })?.message).toContain("the events of 10000 nodes");
+  expect(intake.refusalOf({ ...first, first: 2, last: 2 })).toBeUndefined();
+});

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Gaps } from "./gaps.js";
 import { Position } from "./position.js";
-import { encodePosition } from "./position-text.js";
+import { decodePosition, encodePosition } from "./position-text.js";
 import { gateOf } from "./position-weight.js";
 
 const hex = (n: number, digits: number) => n.toString(16).padStart(digits, "0");
@@ -45,4 +45,22 @@ test.each([
     expect.objectContaining({ code: "MESH_E_OVERLOADED" }),
   );
   expect(gateWith(position).admit(encodePosition(position)).count).toBe(position.count);
+});
+
+test.each([
+  ["10,001 branches of one writer", 1, 10_001, "too many branches"],
+  ["40,001 branches of all writers", 13, 3_077, "too many writers"],
+])("a position with %s is not decoded", (_, writers, branches, why) => {
+  const bytes = encodePosition(positionOf(writers, branches, 0));
+  expect(() => decodePosition(bytes)).toThrow(why);
+});
+
+test("a position with 100,001 incarnations of one writer is not decoded", () => {
+  const [writer, count] = [hex(1, 16), 100_001];
+  const position = new Position();
+  const names = Array.from({ length: count }, (_, at) => count - at);
+  position.incarnations.learnLineage(writer, { names, froms: names });
+  position.add(writer, hex(count, 12), 1, count);
+  const bytes = encodePosition(position, Number.POSITIVE_INFINITY);
+  expect(() => decodePosition(bytes)).toThrow("too many branches");
 });

@@ -59,11 +59,14 @@ test("bytes that are no request get an error and a closed connection", async () 
   expect((await ask("/livez"))[0]).toBe(200);
 });
 
-test("silent connections keep no probe out", async () => {
+test("silent connections keep no probe out, because only the newest 16 stay open", async () => {
   const { server, ask } = await serve(() => undefined);
   const silent = Array.from({ length: 20 }, () => connect(server.port, "127.0.0.1").on("error", () => {}));
   await Promise.all(silent.map((socket) => once(socket, "connect")));
   expect(await ask("/livez")).toEqual([200, "ok\n"]);
+  // A connection that is still open would answer, so the server's timeout cannot make this test pass.
+  const answerOn = (socket) => text(socket.end("GET /livez HTTP/1.0\r\n\r\n")).catch(() => "");
+  expect(await Promise.all(silent.slice(0, 5).map(answerOn))).toEqual(Array(5).fill(""));
   for (const socket of silent) socket.destroy();
 });
 

@@ -76,9 +76,9 @@ test.each([
     const { clock, issuer, guest } = issuerWith();
     const links = [await come(guest(2), issuer), await come(guest(3), issuer)];
     expect(await ask(guest(4), issuer, clock)).toEqual(Uint8Array.of(7));
-    expect((await links[0]!.closed).reason).toBe("overCapacity");
     await settle();
     expect(issuer.sizes().guests).toBe(1);
+    expect((await links[0]!.closed).reason).toBe("overCapacity");
   },
 );
 

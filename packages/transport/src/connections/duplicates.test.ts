@@ -11,7 +11,15 @@ import { MemoryNetwork } from "../memory/network.js";
 import { dialRaw, eventually, HANG_LIMIT_MS, helloOf, record } from "../testing/kit.js";
 import { ManualClock, settle, settled } from "../testing/manual-clock.js";
 import { SteadyClock } from "../testing/steady-clock.js";
-import { ALPN_GOSSIP, ALPN_MESHWORK, type BiChannel, CloseCode, StreamTag, type Transport } from "../types.js";
+import {
+  ALPN_GOSSIP,
+  ALPN_LEAF,
+  ALPN_MESHWORK,
+  type BiChannel,
+  CloseCode,
+  StreamTag,
+  type Transport,
+} from "../types.js";
 
 const SMALL = idOf(0xa);
 const LARGE = idOf(0xb);
@@ -311,8 +319,8 @@ test("the number of connections per peer is limited", async () => {
   for (let i = 0; i < 10; i++) {
     await foreign.connect(a.id, a.boundAddresses(), ALPN_GOSSIP, { timeoutMs: HANG_LIMIT_MS });
   }
-  await eventually(() => a.counters.connectionsClosed.overCapacity === 6);
-  expect(a.peer(LARGE)?.connections).toBe(4);
+  await settle();
+  expect([a.counters.connectionsClosed.overCapacity, a.peer(LARGE)?.connections]).toEqual([6, 4]);
   await a.close();
 });
 
@@ -327,8 +335,9 @@ test("the total number of connections is limited: an idle one is closed for a ne
   };
   for (let n = 0; n < 8; n++) await dial(n);
   const refused = await dial(8);
-  expect((await refused.closed).reason).toBe("overCapacity");
+  await settle();
   expect(a.sizes().connections).toBe(8);
+  expect((await refused.closed).reason).toBe("overCapacity");
   const held = idOf(1_000);
   a.hold(held, "test");
   await clock.advance(6_000);
@@ -338,6 +347,22 @@ test("the total number of connections is limited: an idle one is closed for a ne
   expect(a.peer(held)).toBeDefined();
   expect(a.peer(idOf(1_009))).toBeDefined();
   expect(events.of("peer-lost").map((event) => event.peerId)).toEqual([idOf(1_001)]);
+});
+
+test("leaves have their own limit of connections, and one leaf gets four of them", async () => {
+  const network = new MemoryNetwork({ clock: new ManualClock() });
+  const limits = { maxConnections: 1, maxLeafConnections: 6 };
+  const a = createMemoryTransport(network, { id: SMALL, hello: helloOf(1), alpns: [ALPN_MESHWORK, ALPN_LEAF], limits });
+  const [greedy, ...others] = [1, 2, 3, 4].map((n) => network.bind({ id: idOf(1_000 + n), alpns: [] }));
+  const dial = async (endpoint, alpn = ALPN_LEAF) => {
+    await settled(dialRaw(endpoint, a, helloOf(2), alpn));
+    await settle();
+    return a.sizes().connections;
+  };
+  const counts = [];
+  for (const leaf of [...Array(5).fill(greedy), ...others]) counts.push(await dial(leaf));
+  expect(counts).toEqual([1, 2, 3, 4, 4, 5, 6, 6]);
+  expect(await dial(network.bind({ id: LARGE, alpns: [] }), ALPN_MESHWORK)).toBe(7);
 });
 
 test("nodes of a linked mesh take a quarter of the connections, so members find room", async () => {

@@ -253,6 +253,20 @@ test("a stream is released when it ends", async () => {
   expect(retainedSizes().streams).toBe(before);
 });
 
+test.each(["openUni", "openBi"])("a peer may have 1,024 streams from %s, and a further one waits", async (open) => {
+  const { out, in: inbound } = await connected();
+  await Promise.all(Array.from({ length: 1_024 }, () => out[open]()));
+  const further = out[open]().then(
+    () => "opened",
+    () => "ended",
+  );
+  // A stream in the other direction gives the peer's QUIC the time to allow more streams.
+  await (await inbound.openUni()).write(Uint8Array.of(1));
+  await (await out.acceptUni()).read(1);
+  out.close(0, "");
+  expect(await further).toBe("ended");
+});
+
 test("every accepted datagram of a burst is sent", async () => {
   const { out } = await connected();
   let taken = 0;

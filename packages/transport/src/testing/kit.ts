@@ -60,8 +60,13 @@ export function helloExchange(link: LinkConnection, hello: Hello, clock: Clock):
  * Opens a connection to `target` and exchanges hellos. The dialling side has no `Transport`, so a test can use the raw
  * connection to act as a misbehaving peer.
  */
-export async function dialRaw(endpoint: LinkEndpoint, target: Transport, hello: Hello): Promise<LinkConnection> {
-  const link = await endpoint.connect(target.id, target.boundAddresses(), ALPN_MESHWORK, { timeoutMs: HANG_LIMIT_MS });
+export async function dialRaw(
+  endpoint: LinkEndpoint,
+  target: Transport,
+  hello: Hello,
+  alpn = ALPN_MESHWORK,
+): Promise<LinkConnection> {
+  const link = await endpoint.connect(target.id, target.boundAddresses(), alpn, { timeoutMs: HANG_LIMIT_MS });
   await exchangeHello(helloExchange(link, hello, systemClock));
   return link;
 }
