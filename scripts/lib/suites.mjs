@@ -44,6 +44,7 @@
  * | `http-clients` | Python, Go, Java and Chromium at a node that restarts, also behind nginx; Schemathesis against
  * `/openapi.json` | 3; 1 more to install |
  * | `shares-full` | all flood tests, and 20 greedy users at a node with 512 MB | 20 |
+ * | `limits` | that a test fails for each limit in docs/security.md that is removed | 6 |
  * | `platforms` | two nodes with musl, on arm64 under qemu, and with glibc 2.28; the libraries for armv7 and Windows
  * load | |
  * | `chaos`, `chaos-blind` | all faults, and a check that these tests fail if nodes detect no fault | 5 each |
@@ -161,6 +162,7 @@ export const FULL_SUITES = [
   { name: "homes", command: node("scripts/test-homes.mjs") },
   { name: "http-clients", command: node("scripts/test-http-clients.mjs") },
   { name: "shares-full", command: node("scripts/test-shares.mjs"), env: FULL },
+  { name: "limits", command: node("scripts/test-limits.mjs") },
   { name: "platforms", command: node("scripts/test-platforms.mjs") },
   { name: "chaos", command: mesh("chaos", "run", "--all") },
   { name: "chaos-blind", command: node("scripts/test-chaos-blind.mjs") },

@@ -13,7 +13,8 @@ export default defineConfig({
     setupFiles: ["tests/kit/setup.ts"],
     server: { deps: { external: [BUILT_PACKAGES] } },
     testTimeout: 600_000,
-    hookTimeout: 120_000,
+    // A hook plays the scripts at three hubs, and the tests then judge the results.
+    hookTimeout: 600_000,
     pool: "forks",
     maxWorkers: 2,
     // Many MQTT test scripts run at once, because they spend most of their time waiting for the hub's disk or for

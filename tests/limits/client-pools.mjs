@@ -8,7 +8,7 @@ export const CLIENT_POOLS = [
   ...["httpConnections", "httpStreams", "keeperStreams", "httpCalls", "httpReaders", "httpGroups"].map(refusing),
   { pool: "httpWaiting", ...http("limits", "more of its requests wait") },
   { pool: "httpConfirmations", ...http("topics/readers", "only two confirmations") },
-  { pool: "httpPrograms", ...http("groups/client-groups", "cannot take all places in groups") },
+  { pool: "httpPrograms", ...http("groups/client-groups.integration", "cannot take all places in groups") },
   { pool: "httpTables", ...http("limits", "opens more tables") },
   { pool: "passwordChecks", ...mqtt("connection/server", "whose password cannot be checked") },
   { pool: "mqttConnections", ...mqtt("listeners/places", "one user cannot take all places") },

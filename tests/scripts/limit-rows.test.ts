@@ -17,7 +17,7 @@ test("each limit in docs/security.md has a row, and each row has a limit", () =>
   expect(lines.filter((line) => !covered.includes(line))).toEqual([]);
 });
 
-test("each row names a unit test that exists", () => {
+test("each row names a test that exists", () => {
   const exists = ({ file, test }) => {
     const source = readFileSync(new URL(`../../${file}`, import.meta.url), "utf8");
     const strings = [...source.matchAll(/"([^"\n]*)"/g)].map(([, string]) => string);
@@ -27,7 +27,7 @@ test("each row names a unit test that exists", () => {
       PLACEHOLDER.test(name) ? values.flatMap((value) => namesOf(name.replace(PLACEHOLDER, value))) : [name];
     return source.includes(test) || strings.flatMap(namesOf).some((name) => name.includes(test));
   };
-  expect(ROWS.filter((row) => /\.(integration|full)\.test/.test(row.file) || !exists(row)).map(nameOf)).toEqual([]);
+  expect(ROWS.filter((row) => !exists(row)).map(nameOf)).toEqual([]);
 });
 
 test("the string that an edit replaces occurs once in its file", () => {
