@@ -204,6 +204,7 @@ class Search {
 function untilAborted(pace: ReadPace, signal: AbortSignal | undefined): ChunkPace {
   return {
     beforeChunk: (bytes) => pace.beforeChunk(bytes).then(() => signal?.throwIfAborted()),
+    beforeLargeBatch: (bytes) => pace.beforeLargeBatch(bytes),
     get chunkBytes() {
       return pace.chunkBytes;
     },

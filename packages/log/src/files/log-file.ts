@@ -70,6 +70,8 @@ export interface ChunkPace {
   /** The maximum size of the next chunk. A chunk always holds at least one batch, even if that batch is larger. */
   readonly chunkBytes: number;
   beforeChunk(bytes: number): Promise<void>;
+  /** Called before the read loads a batch that did not fit into the chunk. `bytes` is the size of that batch. */
+  beforeLargeBatch(bytes: number): Promise<void>;
   /** Called before a chunk is decoded. If the read has to wait for CPU time, this method returns a promise. */
   turn(): Promise<void> | undefined;
   afterChunk(batches: readonly Batch[]): Promise<void> | undefined;
@@ -323,7 +325,7 @@ async function readBatches(
   pace?: ChunkPace,
   decode = decodeBatch,
 ): Promise<ReadBatches> {
-  const chunk = await file.read(at, Math.min(pace?.chunkBytes ?? CHUNK_BYTES, end - at));
+  let chunk: Buffer | undefined = await file.read(at, Math.min(pace?.chunkBytes ?? CHUNK_BYTES, end - at));
   await pace?.turn();
   const batches: Batch[] = [];
   let used = 0;
@@ -335,7 +337,11 @@ async function readBatches(
     used += batch.bytes.length;
   }
   if (used > 0) return { batches, next: at + used, damagedBytes: 0 };
-  const large = await batchAt(file, at, Math.min(end, at + lengthOf(chunk)), pace);
+  const length = Math.min(lengthOf(chunk), MAX_BATCH_BYTES, end - at);
+  // Free the chunk, because the wait for memory can be long.
+  chunk = undefined;
+  await pace?.beforeLargeBatch(length);
+  const large = await batchAt(file, at, at + length, pace);
   if (large !== undefined) {
     const next = at + large.bytes.length;
     const batch = validate(at, large);

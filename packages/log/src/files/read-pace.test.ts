@@ -1,4 +1,4 @@
-import { peerUser, Shares, SMALL_MACHINE_BYTES } from "@meshwork/protocol";
+import { peerUser, type Share, Shares, SMALL_MACHINE_BYTES } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { Position } from "../positions/position.js";
@@ -25,6 +25,28 @@ test.each([
     expect(position.count).toBe(40);
   },
 );
+
+test.each([
+  ["first", []],
+  ["second", [100_000]],
+])("readers wait for room if their %s event is larger than their reservation", async (_, earlier) => {
+  const log = await openLog(new SimulatedDisk(new Random(1)));
+  for (const bytes of [...earlier, 400_000, 1]) await log.append(Buffer.alloc(bytes));
+  const shares = new Shares();
+  shares.configure("readAhead", { perUser: 1_000_000 });
+  const loaded: Share[] = [];
+  const readers = Array.from({ length: 6 }, () => shares.open(peerUser("a")));
+  const reads = readers.map((share) => log.read(new Position(), { share }));
+  for (const _ of earlier) await Promise.all(reads.map((read) => read.next()));
+  const outcomes = Promise.allSettled(reads.map((read, at) => read.next().then(() => loaded.push(readers[at]!))));
+  await expect.poll(() => loaded.length).toBe(2);
+  expect(shares.pool("readAhead").taken).toBeLessThan(1_000_000);
+  loaded[0]!.close();
+  await expect.poll(() => loaded.length).toBe(3);
+  for (const share of readers) share.close();
+  await outcomes;
+  expect(shares.pool("memory").taken).toBe(0);
+});
 
 test("a read ends with its share, also if it has no signal", async () => {
   const { log, shares, open } = await longLog();

@@ -6,7 +6,7 @@
  * a time. A batch takes little memory, so even hundreds of slow readers do not use up the share.
  */
 import type { Hold, Share } from "@meshwork/protocol";
-import { BATCH_BYTES, type Batch } from "../batches/batch.js";
+import { BATCH_BYTES, type Batch, HEAD_BYTES } from "../batches/batch.js";
 import { CHUNK_BYTES, type ChunkPace } from "./log-file.js";
 
 export interface Pacing {
@@ -39,6 +39,8 @@ export class ReadPace implements ChunkPace {
   readonly #pacing: Pacing;
   #hold: Hold | undefined;
   #hasRoom = false;
+  /** The memory of the chunk that the read has loaded last with its current reservation. */
+  #loadedBytes = 0;
 
   constructor(pacing: Pacing) {
     this.#pacing = pacing;
@@ -76,6 +78,26 @@ export class ReadPace implements ChunkPace {
     if (!signal?.aborted) share.checkOpen();
   }
 
+  /**
+   * Resolves when the read may load a batch of `bytes`. One large event can make a batch eight times as large as
+   * the reservation of `beforeChunk`. Throws if the read has ended during the wait.
+   */
+  async beforeLargeBatch(bytes: number): Promise<void> {
+    const { share, pool = "readAhead", signal } = this.#pacing;
+    const hold = this.#hold;
+    // A batch of ordinary size never waits here, so that slow readers do not stop a read that has begun.
+    if (share === undefined || hold === undefined || bytes <= Math.max(hold.amount, BATCH_BYTES + HEAD_BYTES)) return;
+    if (pool !== "readAhead" || share.hasRoom(pool, bytes - hold.amount)) return hold.set(bytes);
+    // Release the reservation first. Otherwise reads that have filled the share together would wait for each other
+    // forever. The previous chunk stays in memory during the wait, so it is charged to the pool `memory` instead.
+    const previous = share.count("memory", this.#loadedBytes);
+    hold.release();
+    this.#hold = await share.queue(pool, bytes, signal);
+    previous.release();
+    signal?.throwIfAborted();
+    share.checkOpen();
+  }
+
   turn(): Promise<void> | undefined {
     return this.#pacing.share?.turn();
   }
@@ -86,7 +108,10 @@ export class ReadPace implements ChunkPace {
    */
   afterChunk(batches: readonly Batch[]): Promise<void> | undefined {
     const bytes = this.#hold && batches[0]?.bytes.buffer.byteLength;
-    if (bytes !== undefined) this.#hold!.set(bytes + BATCH_OBJECT_BYTES * batches.length);
+    if (bytes !== undefined) {
+      this.#loadedBytes = bytes + BATCH_OBJECT_BYTES * batches.length;
+      this.#hold!.set(this.#loadedBytes);
+    }
     return this.turn();
   }
 
@@ -94,5 +119,6 @@ export class ReadPace implements ChunkPace {
     this.#hold?.release();
     this.#hold = undefined;
     this.#hasRoom = false;
+    this.#loadedBytes = 0;
   }
 }
