@@ -1,12 +1,14 @@
 /** The pools that limit other nodes, each with a test that fails without it (see scripts/test-limits.mjs). */
 const testIn = (pkg) => (name, test) => ({ file: `packages/${pkg}/src/${name}.test.ts`, test });
-const [events, node, transport] = ["events", "node", "transport"].map(testIn);
+const [events, log, node, transport] = ["events", "log", "node", "transport"].map(testIn);
 const waiting = (pool) => ({ pool, ...events("peer-limits", `without room in ${pool},`) });
 const refusing = (pool) => ({ pool, ...events("peer-limits", `share of ${pool}`) });
 
 export const NODE_POOLS = [
   { pool: "memory", ...node("messages/running-handlers", "a peer has 64 MiB for long bodies") },
   ...["readAhead", "archiveObjects"].map(waiting),
+  { pool: "readAhead", part: "large events", ...log("files/read-pace", "if their first event is larger") },
+  { pool: "readAhead", part: "slow readers", ...node("events/channels", "a reader that takes nothing") },
   { pool: "readEvents", ...events("peer-limits", "a client's read waits to decode events") },
   { pool: "pushedBatches", ...node("events/channels", "a peer has 48 MiB for unfinished events") },
   { pool: "diskQueue", part: "pushes", ...events("peer-limits", "diskQueue, a peer's push waits") },

@@ -126,6 +126,8 @@ test("a reader that takes nothing holds no more than the limit for one peer", as
     Array.from({ length: 100 }, () => greedy.openStream(keeper.id, TOPIC_OPERATIONS.read, { body, ...PATIENT })),
   );
   for (const stream of streams) stream.on("error", () => {});
+  // The readers take turns, so all of them have asked for memory by the time that one has received an event.
+  await expect.poll(() => streams.some((stream) => stream.readableLength > 10_000)).toBe(true);
   await expect.poll(heldBytes).toBeGreaterThan(10 * MIB);
   expect(heldBytes()).toBeLessThanOrEqual(BYTES_PER_PEER);
   for (const stream of streams) stream.destroy();
