@@ -296,6 +296,11 @@ export class Replicator {
     return this.#core.states;
   }
 
+  /** The number of the query, push or pull that has started last. */
+  get lanesOpened(): number {
+    return this.#core.lanesOpened;
+  }
+
   /**
    * Returns the position that the keeper last reported. It lists all events that the keeper has seen, including events
    * that it has since deleted.
@@ -699,6 +704,7 @@ export class Replicator {
       });
       this.handle({ kind: "wait", wait });
       if (this.leafKeepers !== undefined) this.#hurryLeaf(this.leafKeepers, wait);
+      else if (wait.kind === "keeper" && this.#waits.has(wait)) this.#flush();
     });
   }
 
@@ -712,8 +718,11 @@ export class Replicator {
     // is an append that waits for copies. The append's event is about to be written and sent, and the buffered events
     // are sent along with it.
     if (wait.kind === "copies") keepers.wantCopies(wait.count);
-    else if (wait.kind === "handed-over" || this.#waits.has(wait))
-      for (const { outbox } of this.#lanes.values()) void outbox?.flush()?.catch(() => {});
+    else if (wait.kind === "handed-over" || this.#waits.has(wait)) this.#flush();
+  }
+
+  #flush(): void {
+    for (const { outbox } of this.#lanes.values()) void outbox?.flush()?.catch(() => {});
   }
 
   /** Resolves when the event is on the local disk and `copies` keepers have confirmed it. */

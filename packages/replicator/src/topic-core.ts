@@ -95,8 +95,11 @@ export type Wait = { readonly untilMs: number } & (
    * excluded, because they have already been tried.
    */
   | { readonly kind: "keeper"; readonly having: Position; readonly not: ReadonlySet<string> }
-  /** Waits until this node has pulled everything that the keepers had when the wait began. */
-  | { readonly kind: "everything" }
+  /**
+   * Waits until this node has pulled everything that the keepers had when the wait began. To continue an earlier wait,
+   * set `above` to the value that `lanesOpened` had when the earlier wait began.
+   */
+  | { readonly kind: "everything"; readonly above?: number }
   /** Waits for space in the log. */
   | { readonly kind: "space" }
 );
@@ -222,6 +225,8 @@ interface View {
    * True if this node has begun a pull from the keeper, and nothing has happened since then that requires another pull.
    */
   isInSync: boolean;
+  /** The sequence number of the last successful pull from the keeper, or 0 if no pull has succeeded. */
+  lastPulled: number;
   /**
    * True if the keeper has sent a digest of its log that differs from the digest of this node's log. A pull normally
    * sends this node's digest, and the keeper pulls in return if the digests differ. If this flag is set, the next pull
@@ -337,6 +342,11 @@ export class TopicCore {
     const decisions = this.#decisions;
     this.#decisions = [];
     return { decisions, nextAtMs: this.#nextAtMs };
+  }
+
+  /** The number of the query, push or pull that has started last. */
+  get lanesOpened(): number {
+    return this.#lanesOpened;
   }
 
   /** Whether a program waits for a keeper. If so, events are sent without delay. */
@@ -457,10 +467,14 @@ export class TopicCore {
       for (const { lanes, askedAtMs } of this.#views.values())
         lanes.push.notBeforeMs = Math.min(lanes.push.notBeforeMs, askedAtMs + AWAITED_PAUSE_MS);
     if (wait.kind !== "everything") return;
-    this.#pendingPulls.set(wait, { above: this.#lanesOpened, keepers: new Set(this.#views.keys()) });
-    for (const view of this.#views.values()) {
+    const { above = this.#lanesOpened } = wait;
+    const pending = [...this.#views.values()].filter(({ lastPulled }) => lastPulled <= above);
+    this.#pendingPulls.set(wait, { above, keepers: new Set(pending.map(({ keeper }) => keeper.id)) });
+    for (const view of pending) {
+      const { pull } = view.lanes;
+      if (pull.isOpen && pull.number > above) continue;
       view.isInSync = false;
-      view.lanes.pull.notBeforeMs = nowMs;
+      pull.notBeforeMs = nowMs;
     }
   }
 
@@ -526,6 +540,7 @@ export class TopicCore {
       lane.failures = 0;
       lane.lastError = undefined;
       if (kind !== "pull") return;
+      view.lastPulled = lane.number;
       if (this.#omits("rest-without-change")) compareAt(view, nowMs + SEARCH_MS);
       for (const { above, keepers } of this.#pendingPulls.values())
         if (lane.number > above) keepers.delete(view.keeper.id);
@@ -742,6 +757,7 @@ function newView(keeper: Keeper, nowMs: number): View {
     knowsAll: false,
     pushesAll: false,
     isInSync: false,
+    lastPulled: 0,
     isMismatchKnown: false,
     isAsked: true,
     askedAtMs: nowMs,

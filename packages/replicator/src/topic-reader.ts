@@ -5,12 +5,12 @@
  * A read always includes the events that this node appended before the call. A program can therefore read the topic to
  * find out what it last appended.
  *
- * A read that is not live returns all events that the mesh had at the time of the call. If that is impossible, the read
- * fails with an error that says which keeper did not answer. Any single keeper may lack some events, so every keeper is
- * asked. A node that keeps the topic first pulls the events that it lacks. Any other node reads from the keepers one
- * after another, and requests only the events that it has not received yet. A leaf asks one keeper, which pulls from
- * the other keepers before it answers. If a keeper cannot prove that some events are authentic, the read returns all
- * other events and then fails (`unproven.ts`).
+ * A read that is not live also returns all events that the running keepers had stored at the time of the call. If that
+ * is impossible, the read fails with an error that says which keeper did not answer. Any single keeper may lack some
+ * events, so every keeper is asked. A node that keeps the topic first pulls the events that it lacks. Any other node
+ * first hands its own events over. It then reads from the keepers one after another, and requests only the events that
+ * it has not received yet. A leaf asks one keeper, which pulls from the other keepers before it answers. If a keeper
+ * cannot prove that some events are authentic, the read returns all other events and then fails (`unproven.ts`).
  */
 
 import {
@@ -47,6 +47,11 @@ const MAX_LEAF_PAUSE_MS = 300_000;
  * A reader waits this long before it assumes that there is no keeper. A new node learns all members within this time.
  */
 const NO_KEEPER_MS = 5_000;
+/**
+ * A read that is not live waits at most this long for a keeper to confirm this node's own events. The limit lets a node
+ * read while it uploads a long backlog. It is below the 3 s for which opening a table waits for progress.
+ */
+const HAND_OVER_MS = 2_000;
 /**
  * The assumed travel time of a read request to the keeper.
  *
@@ -248,9 +253,11 @@ export class TopicReader<T> {
   async #pullAll({ timeoutMs, signal }: Reading): Promise<void> {
     const { clock } = this.#replicator.options;
     const idleTimeout = new IdleTimeout(this.#replicator, timeoutMs, signal);
+    // A pull can take longer than one wait, so each wait accepts all pulls that have started since this point.
+    const above = this.#replicator.lanesOpened;
     for (;;) {
       const untilMs = clock.nowMs() + PAUSE_MS;
-      const { isMet } = await this.#replicator.wait({ kind: "everything", untilMs }, signal);
+      const { isMet } = await this.#replicator.wait({ kind: "everything", above, untilMs }, signal);
       if (isMet && this.#options.mesh().isKnown) return;
       signal.throwIfAborted();
       const refusal = this.#replicator.refusals.ofAny("pull", this.#replicator.keepers);
@@ -434,7 +441,29 @@ export class TopicReader<T> {
     yield { keeper, seen };
   }
 
-  /** Calls `ask` for each keeper until that keeper has answered or is gone. Yields whatever `ask` yields. */
+  /**
+   * Sends this node's buffered events, and waits until a keeper has confirmed them. Once a program has read its own
+   * events back, a read on any other node therefore finds them too. The wait ends early if sending has failed at every
+   * keeper, because a node must still be able to read while the keepers refuse its events.
+   */
+  async #handOver(withinMs: number, signal: AbortSignal): Promise<void> {
+    const { clock, keeps } = this.#replicator.options;
+    const having = this.#own;
+    if (keeps || having.writerCount === 0) return;
+    const endMs = clock.nowMs() + withinMs;
+    while (clock.nowMs() < endMs && this.#replicator.states.some(({ error }) => error === undefined)) {
+      const untilMs = Math.min(endMs, clock.nowMs() + PAUSE_MS);
+      const { isMet } = await this.#replicator.wait({ kind: "keeper", having, not: new Set(), untilMs }, signal);
+      signal.throwIfAborted();
+      // A wait that fails before its deadline means that the replicator has stopped.
+      if (isMet || clock.nowMs() < untilMs) return;
+    }
+  }
+
+  /**
+   * Hands this node's own events over, and then calls `ask` for each keeper until that keeper has answered or is gone.
+   * Yields whatever `ask` yields.
+   */
   async *#askEach<Found>(
     { timeoutMs, signal }: Reading,
     ask: (keeper: string, signal: AbortSignal) => AsyncGenerator<Found>,
@@ -443,6 +472,7 @@ export class TopicReader<T> {
     const asked = new Set<string>();
     const failed = new Map<string, unknown>();
     let leafPauses = 0;
+    let mustHandOver = true;
     // Remember the errors that keepers report about their archive. The read's last attempt usually just times out, and
     // reporting that timeout would hide the real cause.
     const archiveErrors = new Map<string | undefined, MeshError>();
@@ -466,6 +496,12 @@ export class TopicReader<T> {
         signal.throwIfAborted();
         if (backsOff && idleTimeout.isOver(progress)) throw unanswered();
         failed.clear();
+        continue;
+      }
+      if (mustHandOver) {
+        mustHandOver = false;
+        // Leave half of the remaining time for the keeper's answer.
+        await this.#handOver(Math.min(HAND_OVER_MS, (timeoutMs - idleTimeout.silentMs) / 2), signal);
         continue;
       }
       const limit = idleTimeout.limit();

@@ -24,6 +24,10 @@ import { sendEvents } from "./send-events.js";
 const READER = /^[a-z0-9][a-z0-9._-]{0,62}$/i;
 
 const MESH: Parameter = { about: "The mesh of the topic. Default: the node's own one." };
+const LIVE: Parameter = {
+  about: "With 0, the answer ends after the events that the running keepers have stored or this node has appended.",
+  type: "boolean",
+};
 const EVENT = {
   title: "Event",
   type: "object",
@@ -196,7 +200,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
           about:
             "Only events with these keys, such as berlin/#: + stands for one level, # at the end for all that follow.",
         },
-        live: { about: "With 0, the answer ends with the newest event.", type: "boolean" },
+        live: LIVE,
         ...groups.query,
         timeout: { about: "With live=0: how long to wait for a keeper that may have more, such as 30s." },
         mesh: MESH,
@@ -223,7 +227,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       about:
         "The same, with the position in the body, because a position that covers many writers is too long for a URL.",
       query: {
-        live: { about: "With 0, the answer ends with the newest event.", type: "boolean" },
+        live: LIVE,
         key: { about: "Only events with these keys." },
         mesh: MESH,
       },

@@ -109,8 +109,9 @@ export interface ReadTopicOptions {
   readonly since?: Date | number | undefined;
   /**
    * With true, the read returns the stored events and then waits for new events, even while no keeper runs. With false,
-   * it returns the events that the mesh had at the time of the call, and ends. Such a read throws if it cannot be sure
-   * that it got all of these events. Default: true.
+   * it returns the events that the running keepers had stored at the time of the call, and those that this node had
+   * appended. It then ends, or throws if it cannot be sure that it got all of these events. An event that another node
+   * has just appended without `copies` may not have reached a keeper yet. Default: true.
    */
   readonly live?: boolean | undefined;
   /**

@@ -276,6 +276,11 @@ export class VirtualMesh {
     one.network.peerLost(other.id);
   }
 
+  /** Sets the one-way latency between two nodes. */
+  setLatency(one: VirtualNode, other: VirtualNode, latencyMs: number): void {
+    Object.assign(this.#linkBetween(this.machine(one.name), this.machine(other.name)), { latencyMs });
+  }
+
   #linkBetween(one: VirtualMachine, other: VirtualMachine): Link {
     const name = [one.id, other.id].sort().join();
     const link = this.#links.get(name) ?? this.#newLink([one, other].some(({ options }) => options.leaf?.hasBadUplink));

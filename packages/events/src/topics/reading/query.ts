@@ -1,6 +1,6 @@
 import type { Pacing, Position, ReadOffset } from "@meshwork/log";
 
-/** Says which events of a topic to read. An empty query reads all events that the mesh has now, and ends. */
+/** Says which events of a topic to read. An empty query reads what the keepers and this node have now, and ends. */
 export interface ReadQuery extends Pacing {
   /** The read skips the events that this position covers. The read does not modify the position object. */
   readonly after?: Position | undefined;

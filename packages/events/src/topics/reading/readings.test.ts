@@ -1,6 +1,6 @@
 /**
- * Tests that a read with `live: false` returns, exactly once, each event that existed at the time of the call. If that
- * is impossible, the read must fail with an error that explains why.
+ * Tests that a read with `live: false` returns, exactly once, each event that a keeper or the reading node had at the
+ * time of the call. If that is impossible, the read must fail with an error that explains why.
  */
 import { BatchSplitter, encodePosition, Log, Position } from "@meshwork/log";
 import { testSign, testVerify } from "@meshwork/log/testing";
