@@ -21,6 +21,7 @@ const LONG = [
   "groups",
   "closing",
   "console",
+  "entrances",
   "kafka",
   "keeper",
   "leaves",

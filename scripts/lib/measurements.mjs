@@ -49,7 +49,7 @@ export function measurementsPage({ node, machine, measured }, networks) {
     ...missedLines(measured),
     "",
     "## Repeat",
-    "`npm run bench -- all --out docs/measurements.json` repeats all benchmarks in about half an hour. To repeat one benchmark, give its name instead of `all`. Run nothing else on the machine meanwhile. Afterwards, `node scripts/generate-docs.mjs` writes this page.",
+    "`npm run bench -- all --out docs/measurements.json` repeats all benchmarks. They take about half an hour, not counting `entrances`. To repeat one benchmark, give its name instead of `all`. Run nothing else on the machine meanwhile. Afterwards, `node scripts/generate-docs.mjs` writes this page.",
     "",
     ...sourceLines(measured, machine.cpu),
     "",

@@ -1,48 +1,23 @@
 /**
- * Floods a node with the inputs of one test case (`Row`), in each of the ways of sending that `FLOODS` lists. The
- * sender is one peer or client that ignores the node's limits. The result lists which of these four failures occurred:
+ * Floods a node with the inputs of one test case (`Row`), in the ways of sending that `FLOODS` defines. The sender is
+ * one peer or client that ignores the node's limits. This module makes two checks, and neither check depends on the
+ * machine's speed:
  *
- * 1. `time`: one turn of the event loop takes over 50 ms of processor time.
- * 2. `memory`: heap and buffers grow by more than the sender's share plus 10 %.
- * 3. `others`: an ordinary request of another peer or client is refused, or not answered.
- * 4. `leftovers`: after the sender has disconnected, the node's in-memory collections or its memory use do not return
- * to their initial size.
+ * 1. `others`: an ordinary request of another peer or client is refused, or not answered.
+ * 2. `leftovers`: after the sender has disconnected, a pool or an in-memory collection does not return to its size.
+ *
+ * `bench/entrances.mjs` adds its measurements of time and memory through a `Meter`.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { limitsFor, POOLS, type PoolName, SMALL_MACHINE_BYTES, shareOf } from "@meshwork/protocol";
 import { type Effort, FLOODS, type Input } from "./floods.js";
-import type { GreedyClient, GreedyPeer, Measurement, Stand } from "./stand.js";
-import type { Wire } from "./wires.js";
+import type { GreedyClient, GreedyPeer, Sizes, Stand } from "./stand.js";
 
-const MIB = 2 ** 20;
-const MAX_TURN_MS = 50;
 const ONLY = new RegExp(process.env.SHARES_ONLY ?? "");
-const EFFORT: Effort = { ms: 350, bytes: 128 * MIB, connections: 600 };
-/** How long to wait after sending the last byte of a flood, so that the node can finish processing the input. */
-const WORK_MS = 60;
-const FLOOD_ATTEMPTS = 5;
-const RETURN_MS = 10_000;
-/**
- * The pools that hold queued input, which the node keeps processing after the sender has disconnected. The check for
- * leaked resources (`leftovers`) waits until these pools are empty, and then gives the node `RETURN_MS` to clean up.
- */
+const MAX_POLL_MS = 200;
+/** A node whose backlog has not changed for this long counts as hanging, and will not release anything more. */
+const HANG_MS = 45_000;
+/** The pools that hold queued input, which the node keeps processing after the sender has disconnected. */
 const BACKLOGS = ["pool.time", "pool.diskQueue", "pool.mqttDeliveries", "pool.passwordChecks"];
-/** The allowed memory growth for the caches of Node.js and of meshwork. */
-const CACHES_BYTES = 10 * MIB;
-
-/**
- * The pools, besides `memory`, that are measured in bytes. Bytes that the node has charged to these pools are added to
- * the permitted memory growth.
- */
-const OTHER_BYTES: readonly PoolName[] = [
-  "overhead",
-  "stored",
-  "readBuffers",
-  "unread",
-  "groupJobs",
-  "streamBuffers",
-  "mqttMailboxes",
-];
 /**
  * After a flood, each of the node's in-memory collections may keep this many entries about departed peers and clients.
  * This tolerance does not apply to pools, which must return exactly to their initial size.
@@ -94,131 +69,88 @@ export interface Failure {
   readonly what: string;
 }
 
-const mib = (bytes: number) => `${(bytes / MIB).toFixed(1)} MiB`;
-const smallShareOf = (pool: PoolName) => shareOf(limitsFor(POOLS[pool], SMALL_MACHINE_BYTES));
+/** Makes further checks while a test case runs. */
+interface Meter {
+  /** Called before the sender connects. */
+  start(): Promise<void>;
+  /** Called after each flood, while the flood's connections are still open. */
+  flooded(name: string): Promise<Failure[]>;
+  /** Called after the sender has disconnected and the node has cleaned up. */
+  left(): Promise<Failure[]>;
+}
 
-/**
- * Returns the growth since `start` of all pools that are measured in bytes, except the pool `memory`. Each pool's
- * growth counts only up to the amount that a single peer or client may use.
- */
-function otherBytes({ sizes }: Measurement, start: Measurement): number {
-  const grown = (pool: PoolName) => Math.max(0, sizes[`pool.${pool}`]! - start.sizes[`pool.${pool}`]!);
-  return OTHER_BYTES.reduce((sum, pool) => sum + Math.min(grown(pool), smallShareOf(pool)), 0);
+export interface Trial {
+  /**
+   * The ways in which each input is sent, by their names in `FLOODS`. `requests` selects the ordinary requests that
+   * follow the flood. By default, one request of each kind follows.
+   */
+  readonly ways: Readonly<Record<string, { readonly effort: Effort; readonly requests?: readonly string[] }>>;
+  /** The amount of the pool `memory` that one peer or client may use. */
+  readonly shareBytes: number;
+  /** Names further entries of `stats().sizes` that need not return to their initial value. */
+  readonly ignored?: readonly string[];
+  readonly meter?: Meter;
+  /** Replaces `HANG_MS`. */
+  readonly hangMs?: number;
 }
 
 async function greedyFor(row: Row, stand: Stand) {
-  for (const data of row.needs ?? []) await stand.prepare(data);
   if (row.right !== "member" && row.right !== "guest")
-    return { inputs: row.inputs(stand.client() as never, stand), leave: async () => {}, reconnect: async () => {} };
+    return { inputs: row.inputs(stand.client() as never, stand), leave: async () => {} };
   const peer = await stand.peer(row.right === "guest");
   await row.prepare?.(peer, stand);
-  return { inputs: row.inputs(peer, stand), leave: peer.close, reconnect: peer.reconnect };
+  return { inputs: row.inputs(peer, stand), leave: peer.close };
 }
 
-export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
-  for (const data of row.needs ?? []) await stand.prepare(data);
-  await stand.ordinary.refusals();
-  const start = await stand.measure();
-  const { inputs, leave, reconnect } = await greedyFor(row, stand);
+/** Runs a test case. The stand must have the data that the row needs, and must be warmed up. */
+export async function failuresOf(row: Row, stand: Stand, trial: Trial): Promise<Failure[]> {
+  const { ways, shareBytes, ignored, meter, hangMs = HANG_MS } = trial;
   const failures: Failure[] = [];
+  const refused = (when: string, refusals: readonly string[] = []) =>
+    failures.push(...refusals.map((what) => ({ check: "others" as const, what: `${when}: ${what}` })));
+
+  const start = await stand.sizes();
+  await meter?.start();
+  const { inputs, leave } = await greedyFor(row, stand);
   for (const input of inputs) {
-    await workedOff(stand);
-    for (const way of Object.keys(FLOODS)) {
-      if (!ONLY.test(`${input.name}, ${way}`)) continue;
-      const flood = () => failuresOfFlood(stand, start, `${input.name}, ${way}`, () => wiresOf(input, way, reconnect));
-      let found = await flood();
-      // Repeat the flood if its only failure is a slow turn of the event loop. A first run can be slow for harmless
-      // reasons: the code is not compiled yet, or the system has to allocate new memory.
-      if (found.length > 0 && found.every(({ check }) => check === "time")) found = await flood();
-      failures.push(...found);
+    // Wait until the node has processed most of the previous input. Until then, the backlog fills the sender's share of
+    // memory. The node would refuse the next input outright, and that input would test nothing.
+    await settled(stand, hangMs, (sizes) => sizes["pool.memory"]! < shareBytes / 4);
+    for (const [way, { effort, requests }] of Object.entries(ways)) {
+      const name = `${input.name}, ${way}`;
+      if (!ONLY.test(name)) continue;
+      const wires = await FLOODS[way]!(input, effort);
+      if (wires.length === 0) throw new Error(`${name}: the flood has sent nothing`);
+      refused(name, await stand.ordinary.refusals(requests));
+      failures.push(...((await meter?.flooded(name)) ?? []));
+      for (const wire of wires) wire.close();
     }
-    for (const what of (await row.refusals?.(stand)) ?? [])
-      failures.push({ check: "others", what: `${input.name}: ${what}` });
+    refused(input.name, await row.refusals?.(stand));
   }
   await leave();
-  return [...failures, ...(await leftovers(stand, start, row.lasts))];
-}
 
-/**
- * Waits until the node has processed most of the previous flood. Until then, the backlog fills the sender's memory
- * share. The node would refuse the next flood outright, and that flood would test nothing.
- */
-async function workedOff(stand: Stand): Promise<void> {
-  for (const endMs = performance.now() + RETURN_MS; performance.now() < endMs; await sleep(50))
-    if ((await stand.call<Measurement["sizes"]>("sizes"))["pool.memory"]! < smallShareOf("memory") / 4) return;
-}
-
-/**
- * Floods the node with `input`, and returns the connections that the flood opened. If it could open none, the sender
- * reconnects and tries again, because a flood that sends nothing would pass every check.
- */
-async function wiresOf(input: Input, way: string, reconnect: () => Promise<unknown>): Promise<Wire[]> {
-  for (let attempt = 0; attempt < FLOOD_ATTEMPTS; attempt++) {
-    const wires = await FLOODS[way]!(input, EFFORT);
-    if (wires.length > 0) return wires;
-    await reconnect();
-  }
-  throw new Error(`${input.name}, ${way}: the flood has sent nothing`);
-}
-
-async function failuresOfFlood(
-  stand: Stand,
-  start: Measurement,
-  name: string,
-  flood: () => Promise<Wire[]>,
-): Promise<Failure[]> {
-  const failures: Failure[] = [];
-  const fail = (check: Failure["check"], what: string) => failures.push({ check, what: `${name}: ${what}` });
-  const wires = await flood();
-  await sleep(WORK_MS);
-  const askedAtMs = performance.now();
-  for (const refusal of await stand.ordinary.refusals()) fail("others", refusal);
-  const servedMs = Math.round(performance.now() - askedAtMs);
-  const held = await stand.measure();
-  for (const wire of wires) wire.close();
-  const { longestTurnMs } = held;
-  const allowed = 1.1 * (smallShareOf("memory") + otherBytes(held, start));
-  if (process.env.SHARES_TRACE)
-    console.log(
-      `${name}: ${wires.length} wires, ${Math.round(longestTurnMs)} ms, ${mib(held.bytes - start.bytes)}, counted ${mib(held.sizes["pool.memory"]!)} + ${mib(otherBytes(held, start))}, others served in ${servedMs}`,
-    );
-  if (longestTurnMs > MAX_TURN_MS * stand.node.slowness) fail("time", `a turn takes ${Math.round(longestTurnMs)} ms`);
-  if (held.bytes - start.bytes > allowed) fail("memory", `${mib(held.bytes - start.bytes)} instead of ${mib(allowed)}`);
-  return failures;
-}
-
-async function leftovers(stand: Stand, start: Measurement, lasts: RegExp | undefined): Promise<Failure[]> {
-  const grownIn = (sizes: Measurement["sizes"]) =>
+  const grownIn = (sizes: Sizes) =>
     Object.entries(sizes).filter(
       ([name, size]) =>
-        size > (start.sizes[name] ?? 0) + (name.startsWith("pool.") ? 0 : REMEMBERED) &&
+        size > (start[name] ?? 0) + (name.startsWith("pool.") ? 0 : REMEMBERED) &&
         !COUNTS.test(name) &&
-        !lasts?.test(name),
+        !ignored?.includes(name) &&
+        !row.lasts?.test(name),
     );
-  for (let endMs = performance.now() + RETURN_MS; performance.now() < endMs; await sleep(50)) {
-    const sizes = await stand.call<Measurement["sizes"]>("sizes");
-    if (grownIn(sizes).length === 0) break;
-    if (BACKLOGS.some((name) => sizes[name]! > 0)) endMs = performance.now() + RETURN_MS;
+  for (const [name, size] of grownIn(await settled(stand, hangMs, (sizes) => grownIn(sizes).length === 0)))
+    failures.push({ check: "leftovers", what: `${name} is ${size} instead of ${start[name]}` });
+  refused("after the sender has gone", await stand.ordinary.refusals());
+  return [...failures, ...((await meter?.left()) ?? [])];
+}
+
+/** Resolves with the node's sizes as soon as they satisfy `isDone`, or when the node hangs. */
+async function settled(stand: Stand, hangMs: number, isDone: (sizes: Sizes) => boolean): Promise<Sizes> {
+  let [lastBacklog, progressAtMs] = [-1, 0];
+  for (let pollMs = 5; ; pollMs = Math.min(MAX_POLL_MS, 2 * pollMs)) {
+    const sizes = await stand.sizes();
+    const backlog = BACKLOGS.reduce((sum, name) => sum + sizes[name]!, 0);
+    if (backlog !== lastBacklog) [lastBacklog, progressAtMs] = [backlog, performance.now()];
+    if (isDone(sizes) || performance.now() - progressAtMs >= hangMs) return sizes;
+    await sleep(pollMs);
   }
-  // The node's readers keep their most recent events in memory, and these may be large events from the flood. Make
-  // ordinary requests before measuring the node's memory, so that the small events of these requests replace the large
-  // ones.
-  const refusals = await stand.ordinary.refusals();
-  for (let left = 20; left > 0 && grownIn(await stand.call("sizes")).length > 0; left--) await sleep(50);
-  const end = await stand.measure();
-  // If one of the node's in-memory collections is still too large, keep measuring for a while. The node's own periodic
-  // work, such as a query of the roster, may have filled the collection temporarily.
-  let grown = grownIn(end.sizes);
-  for (const endMs = performance.now() + RETURN_MS; grown.length > 0 && performance.now() < endMs; ) {
-    await sleep(50);
-    grown = grownIn(await stand.call("sizes"));
-  }
-  const found: string[] = grown.map(([name, size]) => `${name} is ${size} instead of ${start.sizes[name]}`);
-  const allowed = CACHES_BYTES + 1.1 * otherBytes(end, start);
-  if (end.bytes - start.bytes > allowed) found.push(`${mib(end.bytes - start.bytes)} stay instead of ${mib(allowed)}`);
-  const failures: Failure[] = found.map((what) => ({ check: "leftovers", what }));
-  failures.push(...refusals.map((what) => ({ check: "others" as const, what: `after the user has gone, ${what}` })));
-  if (end.longestTurnMs > MAX_TURN_MS * stand.node.slowness)
-    failures.push({ check: "time", what: `after the user has gone, a turn takes ${Math.round(end.longestTurnMs)} ms` });
-  return failures;
 }

@@ -4,45 +4,83 @@
  * read from the running code, so a new one fails this test until it has a test case (`Row`). `checks.ts` describes what
  * is checked for each flood.
  *
- * `SHARES_TRACE=1` prints the figures of each flood. If `SHARES_ONLY` is set to a pattern, only the matching floods
- * run.
+ * The pools, the stored data and the floods are small here. `bench/entrances.mjs` runs the same rows at full size.
+ *
+ * If `SHARES_ONLY` is set to a pattern, only the matching floods run.
  */
-import { existsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import * as protocol from "@meshwork/protocol";
 import { StreamTag } from "@meshwork/transport";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { PacketType } from "../../packages/mqtt/src/packets/packet-types.js";
-import { failuresOf, type Row } from "./checks.js";
-import { FRAME_ROWS } from "./frame-rows.js";
-import { HTTP_ROWS } from "./http-rows.js";
-import { LEAF_ROWS } from "./leaf-rows.js";
-import { MQTT_ROWS } from "./mqtt-rows.js";
-import { PEER_ROWS, request, stream } from "./peer-rows.js";
-import { RECORD_ROWS } from "./record-rows.js";
+import { failuresOf, type Row, type Trial } from "./checks.js";
+import type { Progress } from "./floods.js";
+import { plantedRow, ROWS, titleOf } from "./rows.js";
 import { Stand } from "./stand.js";
 
-const ROWS = [...PEER_ROWS, ...LEAF_ROWS, ...FRAME_ROWS, ...RECORD_ROWS, ...HTTP_ROWS, ...MQTT_ROWS];
+const MIB = 2 ** 20;
+/** A user's share of memory has room for the largest input, which has 8 MiB. */
+const SHARE_BYTES = 10 * MIB;
+/** A user's share of each pool that counts items, such as connections, streams or topics. */
+const SHARE_ITEMS = 12;
+/**
+ * These pools keep their limits. The stored data (`DATA`) fills the first pool, the second pool counts a large message
+ * many times, and the third pool is charged to the node itself.
+ */
+const UNCHANGED = ["mqttRetained", "mqttDeliveries", "memberships"];
 
-let current: Stand | undefined;
-afterAll(() => current?.stop());
+/** The node's pools are lowered to these limits, so that a short flood exceeds the sender's share. */
+const LIMITS = {
+  memory: { perUser: SHARE_BYTES },
+  ...Object.fromEntries(
+    Object.entries(protocol.POOLS)
+      .filter(([name, pool]) => !pool.isBytes && protocol.shareOf(pool) > SHARE_ITEMS && !UNCHANGED.includes(name))
+      .map(([name]) => [name, { perUser: SHARE_ITEMS }]),
+  ),
+  // The node sends the calls of all HTTP clients as its own requests. As with the real limits, one client's calls must
+  // therefore be fewer than one node's requests. The margin is for the cancelled calls of the previous flood.
+  httpCalls: { perUser: SHARE_ITEMS / 3 },
+};
 
-/** Runs `use` on a node that the test cases share. If a case leaves state behind, the next case gets a new node. */
-async function onStand<T>(use: (stand: Stand) => Promise<T>, isClean: (result: T) => boolean): Promise<T> {
-  const stand = current ?? (await Stand.start());
-  current = undefined;
-  const result = await use(stand).catch((error) => stand.stop().then(() => Promise.reject(error)));
-  if (isClean(result)) current = stand;
-  else await stand.stop();
-  return result;
+let stand: Stand;
+
+/**
+ * Resolves when the node has stopped reading a flood: it has no queued work, and yet the flood makes no progress. A
+ * wrong guess only shortens the flood, and cannot fail a check.
+ */
+async function stalled(flood: Progress): Promise<void> {
+  for (let [steps, idle] = [0, 0]; idle < 5; steps = flood.steps) {
+    await sleep(10);
+    if (flood.isOver) return;
+    const isIdle = steps > 0 && flood.steps === steps && (await stand.sizes())["pool.time"] === 0;
+    idle = isIdle ? idle + 1 : 0;
+  }
 }
 
-const check = (row: Row) =>
-  onStand(
-    (stand) => failuresOf(row, stand),
-    (failures) => failures.length === 0 && row.lasts === undefined,
-  );
+/** This effort exceeds the sender's share of items and of memory. */
+const BEYOND_SHARE = { bytes: 1.2 * SHARE_BYTES, connections: SHARE_ITEMS + 2, units: SHARE_ITEMS + 4, until: stalled };
+/** Large inputs take long to process. This effort sends a large input once, and a small input many times. */
+const FEW_BYTES = { ...BEYOND_SHARE, bytes: 128 * 1024 };
 
-async function entrancesOf(stand: Stand): Promise<string[]> {
+const TRIAL: Trial = {
+  // The ordinary requests cost more than most floods. They are therefore divided among the three floods of each input.
+  ways: {
+    repeatedly: { effort: FEW_BYTES, requests: ["a repeated append over HTTP", "an append and a job of a node"] },
+    unfinished: {
+      effort: BEYOND_SHARE,
+      requests: ["an append over HTTP", "a retained message over MQTT", "a call of a node"],
+    },
+    "without reading": {
+      effort: FEW_BYTES,
+      requests: ["a read over HTTP", "a named reader over HTTP", "a table over HTTP", "a call over HTTP"],
+    },
+  },
+  shareBytes: SHARE_BYTES,
+  // The rows share a node, and that node keeps dialling the departed peers of earlier rows.
+  ignored: ["dials"],
+};
+
+async function entrancesOf(): Promise<string[]> {
   const headers = { authorization: `Bearer ${stand.client().token}` };
   const { paths } = await (await fetch(`http://127.0.0.1:${stand.ports.http}/openapi.json`, { headers })).json();
   const routes = Object.entries<object>(paths).flatMap(([path, methods]) =>
@@ -63,36 +101,52 @@ async function entrancesOf(stand: Stand): Promise<string[]> {
 
 const sorted = (names: readonly string[]) => [...new Set(names)].sort();
 
-// These tests measure the CPU time of a single thread, which only Linux reports.
-describe.runIf(existsSync("/proc/self/schedstat"))("every entrance", () => {
-  test("has a row, and every row has an entrance", async () => {
-    expect(sorted(ROWS.map(({ entrance }) => entrance))).toEqual(sorted(await onStand(entrancesOf, () => true)));
+/** Starts a node for the enclosing `describe`, and adds a test for each row. */
+function testOnOneNode(rows: readonly Row[]): void {
+  beforeAll(async () => {
+    stand = await Stand.start({ clients: 40, dataScale: 1 / 20 });
+    for (const data of rows.flatMap(({ needs = [] }) => needs)) await stand.prepare(data);
+    await stand.call("limit", { limits: LIMITS });
+    await stand.warmUp();
+  });
+  afterAll(() => stand?.stop());
+
+  test.each(rows.map((row) => [titleOf(row), row] as const))("%s", async (_, row) => {
+    expect(await failuresOf(row, stand, TRIAL)).toEqual([]);
+  });
+}
+
+async function failuresOfPlanted(row: Row, more: Partial<Trial> = {}) {
+  await stand.call("expectFault");
+  return failuresOf(row, stand, { ...TRIAL, ways: { once: { effort: FEW_BYTES } }, ...more });
+}
+
+const leavesData = ({ lasts }: Row) => lasts !== undefined;
+const leavesGroups = ({ lasts }: Row) => lasts?.test("pool.groupJobs") === true;
+
+// Each client connects from its own loopback address, and only Linux has more than one by default.
+describe.runIf(process.platform === "linux")("every entrance", () => {
+  describe("without lasting groups", () => {
+    test("has a row, and every row has an entrance", async () => {
+      expect(sorted(ROWS.map(({ entrance }) => entrance))).toEqual(sorted(await entrancesOf()));
+    });
+
+    test("the check of others finds its planted fault", async () => {
+      const failures = await failuresOfPlanted(plantedRow("planted.jam", "stream"));
+      expect(failures).not.toEqual([]);
+      expect(failures.filter(({ check }) => check !== "others")).toEqual([]);
+    });
+
+    test("the check of leftovers finds its planted fault", async () => {
+      const failures = await failuresOfPlanted(plantedRow("planted.leak", "request"), { hangMs: 500 });
+      expect(failures).toContainEqual({ check: "leftovers", what: expect.stringMatching(/^pool.memory is/) });
+    });
+
+    // The rows that leave data behind run last, because some of that data expires, which could hide a leak.
+    const rows = ROWS.filter((row) => !leavesGroups(row));
+    testOnOneNode([...rows.filter((row) => !leavesData(row)), ...rows.filter(leavesData)]);
   });
 
-  test.each((process.env.MESH_TEST_FULL === "1" ? ROWS : []).map((row) => [row.entrance, row.right, row] as const))(
-    "%s, as %s",
-    async (_, __, row) => {
-      let failures = await check(row);
-      // Retry the test case once if its only failure was a slow turn of the node's event loop after the test's peer or
-      // client had disconnected.
-      if (failures.length > 0 && failures.every(({ what }) => what.startsWith("after the user has gone, a turn")))
-        failures = await check(row);
-      if (process.env.SHARES_TRACE) for (const { check, what } of failures) console.log(`FAILS ${check}: ${what}`);
-      expect(failures).toEqual([]);
-    },
-  );
-
-  test.each([
-    ["time", "planted.freeze"],
-    ["memory", "planted.hoard"],
-    ["others", "planted.jam"],
-    ["leftovers", "planted.leak"],
-  ])("the check of %s finds its planted fault", async (expected, operation) => {
-    const isStream = operation === "planted.hoard" || operation === "planted.jam";
-    const inputs: Row["inputs"] = (peer: never) => [
-      isStream ? stream(peer, "planted", operation, "") : request(peer, "planted", operation, ""),
-    ];
-    const failures = await check({ entrance: operation, right: "member", inputs } as Row);
-    expect(sorted(failures.map(({ check }) => check))).toEqual([expected]);
-  });
+  // These rows get a new node, because each of their groups would read the data that the other rows leave behind.
+  describe("with lasting groups", () => testOnOneNode(ROWS.filter(leavesGroups)));
 });

@@ -27,20 +27,20 @@ const visitOf = (peer: GreedyPeer, { node }: Stand, n: number) =>
  * Builds a test case for requests that a home forwards to a leaf. The test's flooding peer first registers as a leaf of
  * the tested node. It then sends requests that the node must forward back to the peer, and never answers them.
  */
-const forwarded = (entrance: string, bodyOf: (id: string) => Uint8Array): Row => ({
+const forwarded = (entrance: string, bodyOf: (peer: GreedyPeer) => Uint8Array): Row => ({
   entrance,
   right: "member",
   inputs: (peer, stand) => [
     request(peer, "a visit", LEAF_OPERATIONS.visit, visitOf(peer, stand, 0)),
-    request(peer, "a silent leaf", entrance, bodyOf(peer.id)),
+    request(peer, "a silent leaf", entrance, bodyOf(peer)),
   ],
 });
 
 export const LEAF_ROWS: readonly Row[] = [
   operation(LEAF_OPERATIONS.visit, "member", (peer, stand) => ({ "new visits": (n) => visitOf(peer, stand, n) })),
   operation(LEAF_OPERATIONS.find, "member", () => ({ "the longest name": "a".repeat(2 ** 20) })),
-  forwarded(LEAF_OPERATIONS.dial, (id) => wire.LEAF_DIAL.encode({ id, addresses: ["127.0.0.1:9"] })),
-  forwarded(LEAF_OPERATIONS.status, (id) =>
+  forwarded(LEAF_OPERATIONS.dial, ({ id, silentAddress }) => wire.LEAF_DIAL.encode({ id, addresses: [silentAddress] })),
+  forwarded(LEAF_OPERATIONS.status, ({ id }) =>
     wire.LEAF_STATUS.encode({ id, nonce: randomBytes(16), body: Buffer.alloc(16_000) }),
   ),
   {

@@ -3,8 +3,10 @@
  * test must serve these requests even while another user floods it.
  */
 import { once } from "node:events";
+import { type IncomingMessage, request } from "node:http";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type MeshNode, startNode } from "meshwork";
 import { generate, type Packet, parser } from "mqtt-packet";
@@ -122,8 +124,8 @@ export class OrdinaryUser {
     );
   }
 
-  /** Makes one request of each kind. Resolves with those that were refused, or not answered. */
-  async refusals(): Promise<string[]> {
+  /** Makes one request of each kind, or of the given kinds. Resolves with the requests that were not served. */
+  async refusals(kinds?: readonly string[]): Promise<string[]> {
     const { id } = this.doors;
     const node = this.#node;
     const requests: Record<string, () => Promise<unknown>> = {
@@ -138,12 +140,12 @@ export class OrdinaryUser {
       "a call of a node": () => node.request(id, "ordinary", "", { timeoutMs: UNANSWERED_MS }),
       "an append and a job of a node": () => this.#work(`job/${++this.#round}`),
     };
-    const outcomes = Object.entries(requests).map(async ([what, request]) => {
+    const outcomes = (kinds ?? Object.keys(requests)).map(async (what) => {
       let timer: NodeJS.Timeout | undefined;
       const late = new Promise((_, reject) => {
         timer = setTimeout(() => reject(new Error("no answer")), UNANSWERED_MS);
       });
-      const failure = await Promise.race([request(), late]).then(
+      const failure = await Promise.race([requests[what]!(), late]).then(
         () => undefined,
         (error) => `${what}: ${error.message}`,
       );
@@ -155,10 +157,11 @@ export class OrdinaryUser {
 
   async #fetch(method: string, path: string, body?: string, more = {}): Promise<void> {
     const { http, token } = this.doors;
-    const headers = { authorization: `Bearer ${token}`, connection: "close", ...more };
-    const answer = await fetch(`http://127.0.0.1:${http}${path}`, { method, headers, body });
-    const text = await answer.text();
-    if (!answer.ok) throw new Error(`${answer.status} ${text}`);
+    const headers = { authorization: `Bearer ${token}`, ...more };
+    const sent = request({ host: "127.0.0.1", port: http, method, path, headers, agent: false }).end(body);
+    const [answer] = (await once(sent, "response")) as [IncomingMessage];
+    const content = await text(answer);
+    if (answer.statusCode! >= 300) throw new Error(`${answer.statusCode} ${content}`);
   }
 
   async #exchangeMessage(): Promise<void> {
@@ -204,8 +207,8 @@ export class OrdinaryUser {
   }
 
   /** Fills the topic `elsewhere`, which only the well-behaved user's node keeps. */
-  async fillElsewhere(): Promise<void> {
-    await this.#node.appendAll("elsewhere", Array(20_000).fill("x".repeat(400)));
+  async fillElsewhere(count: number): Promise<void> {
+    await this.#node.appendAll("elsewhere", Array(count).fill("x".repeat(400)));
   }
 
   close(): Promise<void> {

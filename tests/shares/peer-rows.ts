@@ -141,9 +141,9 @@ function documentsOf(authority: Stand["authority"]) {
   return documents;
 }
 
-const recordOf = ({ id, pass, sign }: GreedyPeer, n: number, keeps: string[] = []) =>
+const recordOf = ({ id, pass, sign, silentAddress }: GreedyPeer, n: number, keeps: string[] = []) =>
   wire.signRecord(
-    testRecord({ id, mesh: "m", type: "greedy", sequence: n + 1, keeps, credential: pass, addresses: ["127.0.0.1:9"] }),
+    testRecord({ id, mesh: "m", type: "greedy", sequence: n + 1, keeps, credential: pass, addresses: [silentAddress] }),
     sign,
   ).bytes;
 const accusationOf = (n: number) => ({ mesh: "m", accused: hexOf(32), generation: 1, sequence: n + 1 });
@@ -349,8 +349,8 @@ export const PEER_ROWS: readonly Row[] = [
   broadcast("links", (_, { links }, n) => forged(links, n)),
   broadcast("rules", (_, { authority }, n) => forged(documentsOf(authority)[n % 2]!, n)),
   broadcast("voucher", ({ pass }) => wire.encodeVoucher({ root: hexOf(32), pass })),
-  broadcast("caller", (_, __, nonce) =>
-    wire.encodeCaller({ mesh: "lima", seed: { id: hexOf(32), address: "127.0.0.1:9" }, nonce }),
+  broadcast("caller", ({ silentAddress }, _, nonce) =>
+    wire.encodeCaller({ mesh: "lima", seed: { id: hexOf(32), address: silentAddress }, nonce }),
   ),
 
   operation("mesh.ping", "member", () => ({ "an empty body": "" })),

@@ -15,12 +15,12 @@ import { MQTT_ROWS } from "./mqtt-rows.js";
 import { startOrdinaryProcess } from "./ordinary-process.js";
 import { PEER_ROWS } from "./peer-rows.js";
 import { RECORD_ROWS } from "./record-rows.js";
-import { Stand } from "./stand.js";
+import { DATA, Stand } from "./stand.js";
 
 const CAP_BYTES = Number(process.env.SHARES_CAP_MB ?? 512) * 1e6;
 const USERS_OF_A_KIND = 5;
 const RUN_MS = Number(process.env.SHARES_SECONDS ?? 300) * 1_000;
-const EFFORT = { ms: 3_000, bytes: 64 * 2 ** 20, connections: 600 };
+const EFFORT = { bytes: 64 * 2 ** 20, connections: 600, units: Number.POSITIVE_INFINITY, until: () => sleep(3_000) };
 
 const KINDS: Readonly<Record<string, readonly Row[]>> = {
   peer: [...PEER_ROWS, ...RECORD_ROWS],
@@ -57,14 +57,14 @@ afterAll(() => group && rmdirSync(group));
 
 test("a node with 512 MB serves an ordinary user while greedy users of all kinds do their worst", async ({ skip }) => {
   if (group === undefined) return skip("a control group with a memory cap needs root");
-  const stand = await Stand.start(["sh", "-c", `echo $$ > ${group}/cgroup.procs && exec "$@"`, "sh"]);
+  const stand = await Stand.start({ wrapper: ["sh", "-c", `echo $$ > ${group}/cgroup.procs && exec "$@"`, "sh"] });
   let isOver = false;
   const tracing = setInterval(
     () => process.env.SHARES_TRACE && stand.call("memory").then(console.log, () => {}),
     2_000,
   );
   try {
-    for (const data of ["history", "prices", "retained", "elsewhere"] as const) await stand.prepare(data);
+    for (const data of DATA) await stand.prepare(data);
     const ordinary = await startOrdinaryProcess(stand.ordinary.doors);
     const users = Object.entries(KINDS).flatMap(([kind, rows]) =>
       Array.from({ length: USERS_OF_A_KIND }, async (_, n) => {

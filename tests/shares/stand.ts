@@ -5,20 +5,14 @@
 
 import { type ChildProcess, fork } from "node:child_process";
 import { randomBytes, sign } from "node:crypto";
+import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { addClient } from "@meshwork/clients";
 import { createHash, swarmsOfMeshes } from "@meshwork/node/parts";
 import { decodeCharter, SMALL_MACHINE_BYTES } from "@meshwork/protocol";
-import {
-  ALPN_MESHWORK,
-  bindIrohEndpoint,
-  CloseCode,
-  type LinkConnection,
-  OPEN_GATE,
-  Transport,
-} from "@meshwork/transport";
+import { ALPN_MESHWORK, bindIrohEndpoint, type LinkConnection, OPEN_GATE, Transport } from "@meshwork/transport";
 import { Authority } from "../../packages/node/src/admission/authority.js";
 import { LinksFile } from "../../packages/node/src/admission/links-file.js";
 import { privateKeyOf } from "../../packages/node/src/identity/secret-key.js";
@@ -29,13 +23,20 @@ import { OrdinaryUser } from "./ordinary-user.js";
 
 export const hash = await createHash();
 export const SWARM = swarmsOfMeshes("m", [], hash)[0]!.topic;
-const CLIENTS = 20;
 const KEPT = { bytes: 64 * 2 ** 20 };
 
-export interface Measurement {
-  readonly longestTurnMs: number;
-  readonly bytes: number;
-  readonly sizes: Readonly<Record<string, number>>;
+/** The kinds of stored data that a test case can ask for. */
+export const DATA = ["history", "prices", "retained", "elsewhere"] as const;
+
+export type Sizes = Readonly<Record<string, number>>;
+
+export interface StandOptions {
+  /** A command that runs the node's process, for example in a control group. */
+  readonly wrapper?: readonly string[];
+  /** The number of greedy clients that the node knows. Default: 20. */
+  readonly clients?: number;
+  /** Scales the number of events and messages in the stored data (`DATA`). Default: 1. */
+  readonly dataScale?: number;
 }
 
 /**
@@ -53,13 +54,10 @@ export interface GreedyPeer {
   readonly id: string;
   readonly isGuest: boolean;
   readonly pass: Uint8Array;
+  /** An address at which nothing answers. The peer names it wherever the node would dial an address. */
+  readonly silentAddress: string;
   readonly sign: (message: Uint8Array) => Uint8Array;
   readonly link: () => Promise<LinkConnection>;
-  /**
-   * Closes the connection to the node under test and opens a new one. The node may have stopped reading from the old
-   * connection.
-   */
-  readonly reconnect: () => Promise<unknown>;
   readonly close: () => Promise<void>;
 }
 
@@ -70,17 +68,19 @@ export class Stand {
   readonly child: ChildProcess;
   /** What the node has written to its standard error. */
   errors = "";
-  node!: { id: string; addresses: string[]; operations: string[]; slowness: number; ticket: string };
+  node!: { id: string; addresses: string[]; operations: string[]; ticket: string };
   ports!: { http: number; mqtt: number };
   links!: Uint8Array;
   ordinary!: OrdinaryUser;
   readonly #clients: GreedyClient[] = [];
   readonly #prepared = new Set<string>();
   readonly #answers = new Map<number, (answer: { value?: unknown; error?: string }) => void>();
+  readonly #silent = createSocket("udp4").bind(0, "127.0.0.1").unref();
+  readonly #dataScale: number;
   #calls = 0;
 
-  /** `wrapper` is a command that runs the node's process, for example in a control group. */
-  private constructor(wrapper: readonly string[]) {
+  private constructor({ wrapper = [], dataScale = 1 }: StandOptions) {
+    this.#dataScale = dataScale;
     const [execPath, ...execArgv] = [
       ...wrapper,
       process.execPath,
@@ -103,17 +103,17 @@ export class Stand {
     });
   }
 
-  static async start(wrapper: readonly string[] = []): Promise<Stand> {
-    const stand = new Stand(wrapper);
-    await stand.#start();
+  static async start(options: StandOptions = {}): Promise<Stand> {
+    const stand = new Stand(options);
+    await stand.#start(options);
     return stand;
   }
 
-  async #start(): Promise<void> {
+  async #start({ clients = 20 }: StandOptions): Promise<void> {
     const dataDir = join(this.directory, "node");
     mkdirSync(dataDir, { mode: 0o700 });
     const own = ["greedy.*"];
-    for (let n = 0; n < CLIENTS; n++) {
+    for (let n = 0; n < clients; n++) {
       const rights = {
         append: own,
         read: [...own, "history", "prices", "elsewhere"],
@@ -164,6 +164,17 @@ export class Stand {
     this.ordinary = await OrdinaryUser.start({ ...this.node, ...this.ports, token, directory: this.directory });
   }
 
+  /**
+   * Makes ordinary requests until the node leads the ordinary user's group. From then on, further ordinary requests do
+   * not enlarge the node's pools. Call this after `prepare`, because the node stops leading a group that stays idle.
+   */
+  async warmUp(): Promise<void> {
+    await eventually("the node leads the ordinary user's group", async () => {
+      await this.ordinary.refusals();
+      return (await this.sizes()).groupsLed! > 0;
+    });
+  }
+
   call<T>(kind: string, input: object = {}): Promise<T> {
     const call = ++this.#calls;
     return new Promise((resolve, reject) => {
@@ -179,17 +190,18 @@ export class Stand {
     });
   }
 
-  measure(): Promise<Measurement> {
-    return this.call("measure");
+  sizes(): Promise<Sizes> {
+    return this.call("sizes");
   }
 
   /** Stores data that a test case needs on the node, unless it is already there. */
-  async prepare(data: "history" | "prices" | "retained" | "elsewhere"): Promise<void> {
+  async prepare(data: (typeof DATA)[number]): Promise<void> {
     if (this.#prepared.has(data)) return;
     this.#prepared.add(data);
-    if (data === "retained") await this.ordinary.retain(this.client(), 10_000);
-    else if (data === "elsewhere") await this.ordinary.fillElsewhere();
-    else await this.call(data);
+    const scale = this.#dataScale;
+    if (data === "retained") await this.ordinary.retain(this.client(), 10_000 * scale);
+    else if (data === "elsewhere") await this.ordinary.fillElsewhere(20_000 * scale);
+    else await this.call(data, { scale });
   }
 
   /** Returns a client that has not been used yet. */
@@ -221,11 +233,8 @@ export class Stand {
     const key = privateKeyOf(secretKey);
     return {
       ...{ id, isGuest, pass, sign: (message) => sign(null, message, key) },
+      silentAddress: `127.0.0.1:${this.#silent.address().port}`,
       link: () => transport.connect(this.node.id).then(() => link),
-      reconnect: () => {
-        transport.disconnect(this.node.id, CloseCode.superseded);
-        return transport.connect(this.node.id);
-      },
       close: () => transport.close(),
     };
   }
@@ -237,6 +246,7 @@ export class Stand {
       this.child.disconnect();
       await once(this.child, "exit");
     }
+    this.#silent.close();
     await this.ordinary.close();
   }
 }

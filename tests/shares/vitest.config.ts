@@ -3,8 +3,8 @@ import { defineConfig } from "vitest/config";
 import { BUILT_PACKAGES, ownBuild } from "../kit/built-packages.mjs";
 
 /**
- * Configures the flood tests. With `MESH_TEST_FULL=1`, all test cases run. These include a test in which peers and
- * clients of all kinds flood a node that has little memory.
+ * Configures the flood tests. `MESH_TEST_FULL=1` adds a test in which peers and clients of all kinds flood a node that
+ * has little memory.
  */
 export default defineConfig({
   root: join(import.meta.dirname, "..", ".."),
