@@ -91,7 +91,8 @@ test.for(COMMITS_WITH_TOPICS)(
       .poll(() => office.call("completeness", { topic, until }))
       .toMatchObject({ isComplete: true, writers: 1 });
     await till.close();
-    const missing = [{ id: till.id, reason: "silent" }];
+    // Since version 0.5.0, a writer reports at shutdown that it has delivered everything.
+    const missing = [{ id: till.id, reason: ["957e41d9", "45e3e005"].includes(commit) ? "silent" : "stopped" }];
     await expect.poll(() => office.call("completeness", { topic, until: Date.now() })).toMatchObject({ missing });
     expect(await office.call("listSites")).toContainEqual(expect.objectContaining({ id: till.id, state: "stopped" }));
   },

@@ -9,11 +9,12 @@ export const MESH_BIN = join(import.meta.dirname, "..", "..", "packages", "meshw
  * @param {readonly string[]} args
  * @param {Record<string, string>} [env]
  * @param {string} [cwd]
+ * @param {string} [bin] The `mesh` program, which can be that of a released version.
  * @returns {Promise<{ code: number | null, stdout: string, stderr: string }>}
  */
-export function mesh(args, env = {}, cwd = process.cwd()) {
+export function mesh(args, env = {}, cwd = process.cwd(), bin = MESH_BIN) {
   return new Promise((resolve) => {
-    const child = spawn(process.execPath, [MESH_BIN, ...args], {
+    const child = spawn(process.execPath, [bin, ...args], {
       stdio: ["ignore", "pipe", "pipe"],
       env: { ...process.env, NO_COLOR: "1", ...env },
       cwd,

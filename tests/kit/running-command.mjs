@@ -7,11 +7,11 @@ import { MESH_BIN } from "./mesh-command.mjs";
 /**
  * Starts the command, and resolves when it is ready. A command shows that by printing how to stop it.
  * @param {readonly string[]} args
- * @param {{ cwd: string, env?: Record<string, string>, prefix?: readonly string[] }} options `prefix` is a command that
- *   runs it, such as `ip netns exec NAME`.
+ * @param {{ cwd: string, env?: Record<string, string>, prefix?: readonly string[], bin?: string }} options `prefix` is a
+ *   command that runs it, such as `ip netns exec NAME`. `bin` is the `mesh` program.
  */
-export async function runningCommand(args, { cwd, env = {}, prefix = [] }) {
-  const [program = "", ...rest] = [...prefix, process.execPath, MESH_BIN, ...args];
+export async function runningCommand(args, { cwd, env = {}, prefix = [], bin = MESH_BIN }) {
+  const [program = "", ...rest] = [...prefix, process.execPath, bin, ...args];
   const child = spawn(program, rest, {
     stdio: ["ignore", "pipe", "pipe"],
     env: { ...process.env, NO_COLOR: "1", ...env },

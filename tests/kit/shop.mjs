@@ -26,11 +26,17 @@ export async function freeUdpAddress() {
  * Simulates a machine with an empty working directory. `HOME` points to the same directory, so that the machine's
  * commands find no node of another simulated machine.
  */
-export function emptyMachine() {
-  const cwd = temporaryDirectory();
+export const emptyMachine = () => machineIn(temporaryDirectory());
+
+/**
+ * Like `emptyMachine`, but with an existing directory.
+ * @param {string} cwd
+ * @param {string} [bin] The `mesh` program, which can be that of a released version.
+ */
+export function machineIn(cwd, bin) {
   const env = { HOME: cwd, XDG_CACHE_HOME: join(cwd, ".cache") };
   /** @param {...string} args */
-  const attempt = (...args) => mesh(args, env, cwd);
+  const attempt = (...args) => mesh(args, env, cwd, bin);
   return {
     cwd,
     env,
@@ -42,7 +48,7 @@ export function emptyMachine() {
       return stdout;
     },
     /** @param {...string} args */
-    start: (...args) => runningCommand(args, { cwd, env }),
+    start: (...args) => runningCommand(args, { cwd, env, bin }),
   };
 }
 
