@@ -66,7 +66,7 @@ test("a half-closed connection does not wait long for an answer", async () => {
 test("beyond 2,048 connections without a token, the oldest such connection ends", () => {
   const connections = new Connections(new Shares());
   const add = () => {
-    const socket = new Socket();
+    const socket = Object.defineProperty(new Socket(), "remoteAddress", { value: "127.0.0.1" });
     connections.add(socket);
     return socket;
   };
@@ -77,6 +77,8 @@ test("beyond 2,048 connections without a token, the oldest such connection ends"
 });
 
 test("connections that are reset before the node accepts them leave nothing counted", async () => {
+  // An append of an earlier test may still wait for its copy.
+  const memory = node.stats().sizes["pool.memory"];
   const request = head("GET /topics/quiet", `Padding: ${"x".repeat(8_000)}`);
   // The node accepts one connection in each turn of the event loop, so most of these are reset while they wait.
   const resets = Array.from({ length: 40 }, () => {
@@ -89,5 +91,5 @@ test("connections that are reset before the node accepts them leave nothing coun
   await text(open().end(head("GET /openapi.json")));
   await expect
     .poll(() => node.stats().sizes)
-    .toMatchObject({ httpConnections: 0, "pool.httpStreams": 0, "pool.memory": 0 });
+    .toMatchObject({ httpConnections: 0, "pool.httpStreams": 0, "pool.memory": memory });
 });

@@ -2,12 +2,16 @@
 import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { addressUser } from "@meshwork/protocol";
-import { expect, onTestFinished, test } from "vitest";
+import { afterEach, expect, onTestFinished, test } from "vitest";
 import { encodePacket } from "../packets/encode.js";
 import { type Packet, Reason } from "../packets/packet.js";
 import { TestHub } from "../testing/test-hub.js";
+import { eventually, VirtualHubs } from "../testing/virtual-hubs.js";
 import type { Access } from "./access.js";
 import { Connection } from "./connection.js";
+
+const hubs = new VirtualHubs();
+afterEach(() => hubs.close());
 
 async function start(dataDir?: string): Promise<TestHub> {
   const hub = await TestHub.start({ dataDir });
@@ -16,13 +20,13 @@ async function start(dataDir?: string): Promise<TestHub> {
 }
 
 test("messages with QoS 2 that a full disk has refused are stored when the client sends them again", async () => {
-  const hub = await start();
+  const hub = await hubs.start();
   const options = { clientId: "sensor", version: 4 } as const;
   const sensor = await hub.connect(options);
   hub.isDiskFull = true;
   const packetIds = [1, 2, 3];
   for (const packetId of packetIds) sensor.publish("t", `${packetId}`, { qos: 2, packetId });
-  await expect.poll(() => sensor.isEnded).toBe(true);
+  await eventually(() => expect(sensor.isEnded).toBe(true));
   hub.isDiskFull = false;
   const back = await hub.connect(options);
   for (const packetId of packetIds) back.publish("t", `${packetId}`, { qos: 2, packetId, dup: true });
@@ -30,7 +34,7 @@ test("messages with QoS 2 that a full disk has refused are stored when the clien
 });
 
 test("a message that is still on its way to a disk that refuses it is answered on the next connection", async () => {
-  const hub = await start();
+  const hub = await hubs.start();
   const sensor = await hub.connect({ clientId: "sensor" });
   hub.isDiskFull = true;
   sensor.publish("t", "1", { qos: 2, packetId: 1 });
