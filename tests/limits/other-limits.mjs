@@ -104,7 +104,7 @@ export const OTHER_LIMITS = [
   ),
   row(
     "streams of one connection",
-    test("transport/iroh/iroh-endpoint", "a peer may have 1,024 streams"),
+    test("transport/iroh/iroh-endpoint.integration", "a peer may have 1,024 streams"),
     edit("transport/link/link-rules")("STREAMS = 1024", "STREAMS = 10_000"),
   ),
   ...rows(
