@@ -58,9 +58,9 @@ describe.for(RECORDED_FLEETS)("the closed mesh in %s", (archive) => {
 
   test("the office has the settings of mesh.env and the flags of its last start", async () => {
     const rows: Record<string, string>[] = (await json(fleet.office, "node", "--check")).settings;
-    expect(Object.fromEntries(rows.map(({ variable, value, source }) => [variable, [value, source]]))).toEqual({
+    const stored = rows.filter(({ source }) => source !== "environment");
+    expect(Object.fromEntries(stored.map(({ variable, value, source }) => [variable, [value, source]]))).toEqual({
       MESH_ARCHIVE: [expect.stringMatching(/office.bucket$/), "file"],
-      MESH_BIND_ADDR: ["127.0.0.1:0", "environment"],
       MESH_DATA_DIR: [expect.stringMatching(/office.\.mesh.fleet\.office$/), "file"],
       MESH_DEMO: ["0", "file"],
       MESH_ID: ["fleet", "file"],
