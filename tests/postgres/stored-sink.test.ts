@@ -21,7 +21,7 @@ test.for(RECORDED_FLEETS)("the sink in %s keeps its rows, and resumes at its pos
   const node = await office.start("node");
   onTestFinished(() => node.stop());
   const sink = startMesh(["sink", "sales", db.url, "--password-file", db.passwordFile], office.cwd, office.env);
-  await sink.says("caught up with 5 events");
+  await sink.says("resuming after 4 events");
   await office.run("append", "sales", "--data", '{"item":"milk"}');
   await expect
     .poll(() => db.sql("SELECT topic, events FROM mesh_sinks"))
