@@ -4,11 +4,11 @@
  * The suites may together ask for this many times the cores that exist. A suite's load is a mean, so with a factor of 1
  * a core would be idle whenever a suite waits.
  */
-const OVERBOOKING = 1.5;
+const OVERBOOKING = 1.3;
 
 /**
- * Runs all suites, and resolves with their results. A suite's load is the number of cores that it keeps busy when it
- * runs alone. Whenever a suite ends, each waiting suite whose load fits starts, the longest first.
+ * Runs all suites, and resolves with their results. A suite's load is the number of cores that it keeps busy on
+ * average. Whenever a suite ends, each waiting suite whose load fits starts, the longest first.
  * @template {{ seconds: number, processorSeconds: number }} Suite
  * @template Result
  * @param {readonly Suite[]} suites

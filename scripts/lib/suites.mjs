@@ -93,8 +93,9 @@ const ON_NPM_PACKAGE = { MESH_IROH_BINDING: "npm" };
  */
 
 /**
- * A suite with its duration and its processor time when it runs alone on two cores. fill-cores.mjs uses these figures.
- * Outdated figures change only which suites run side by side.
+ * A suite with its duration and its processor time on two cores, beside one or two other suites. fill-cores.mjs uses
+ * these figures, and outdated figures change only which suites run side by side. The table at the end of `.ci/run` shows
+ * both, but its processor times leave out Chromium.
  * @typedef {Suite & { seconds: number, processorSeconds: number }} MeasuredSuite
  */
 
@@ -105,7 +106,7 @@ const ON_NPM_PACKAGE = { MESH_IROH_BINDING: "npm" };
 const NATIVE_TESTS = existsSync(NATIVE_LIBRARY) ? ["--", "tests/native/"] : [];
 /** These tests show the page with a fake console, so they need no cluster. */
 const PAGE_TESTS = ["page", "states", "topic-events"].map((name) => `tests/browser/${name}.test.ts`);
-/** A test on virtual time computes all the while, so it takes several times as long beside other suites. */
+/** A test that computes all the while takes several times as long beside other suites. */
 const COMPUTING = "--testTimeout=300000";
 
 /** @type {(name: string, seconds: number, processorSeconds: number, command: string[], env?: Suite["env"]) => MeasuredSuite} */
@@ -113,8 +114,8 @@ const suite = (name, seconds, processorSeconds, command, env) => ({ name, second
 
 /** The suites of `npm run check`. */
 export const CHECK_SUITES = [
-  suite("test", 180, 330, tests()),
-  suite("schedules", 110, 200, tests("unit", COMPUTING, ...SCHEDULES)),
+  suite("test", 160, 300, tests()),
+  suite("schedules", 125, 150, tests("unit", COMPUTING, ...SCHEDULES)),
   suite("types", 5, 8, npm("run", "types")),
   suite("rules", 20, 25, npm("run", "rules")),
   suite("lint", 6, 10, npm("run", "lint")),
@@ -123,21 +124,21 @@ export const CHECK_SUITES = [
 /** The suites of `.ci/run`. */
 export const CI_SUITES = [
   ...CHECK_SUITES,
-  suite("integration", 600, 450, tests("integration", "tests/integration/", ...excluding(QUICK_INTEGRATION))),
-  suite("in-process", 250, 150, tests("integration", ".integration.test.ts")),
-  suite("browser", 400, 250, npm("run", "test:browser", "--", ...excluding(PAGE_TESTS))),
-  suite("page", 80, 50, node("scripts/test-browser.mjs", ...PAGE_TESTS), { MESH_TEST_CLUSTER: "none" }),
-  suite("lab", 250, 80, npm("run", "test:lab")),
-  suite("install", 130, 180, npm("run", "test:install")),
-  suite("newer-node", 100, 150, ["node", "scripts/test.mjs", "--verbose", ...NODE_PLACES], NEWER),
-  suite("simulator", 50, 90, tests("unit", COMPUTING, ...MESH_SIMULATIONS)),
-  suite("fuzz", 70, 30, npm("run", "fuzz", "--", "all", "--seconds", "10")),
-  suite("differential", 80, 25, node("scripts/test-differential.mjs")),
-  suite("postgres", 100, 40, node("scripts/test-postgres.mjs")),
-  suite("shares", 90, 70, node("scripts/test-shares.mjs")),
-  suite("native", 40, 25, npm("run", "test:native", ...NATIVE_TESTS)),
-  suite("npm-package", 50, 50, tests("packages/transport/"), ON_NPM_PACKAGE),
-  suite("interop", 100, 30, npm("run", "test:interop")),
+  suite("integration", 590, 535, tests("integration", "tests/integration/", ...excluding(QUICK_INTEGRATION))),
+  suite("in-process", 290, 95, tests("integration", ".integration.test.ts")),
+  suite("browser", 660, 400, npm("run", "test:browser", "--", ...excluding(PAGE_TESTS))),
+  suite("page", 125, 85, node("scripts/test-browser.mjs", ...PAGE_TESTS), { MESH_TEST_CLUSTER: "none" }),
+  suite("lab", 195, 55, npm("run", "test:lab")),
+  suite("install", 145, 125, npm("run", "test:install")),
+  suite("newer-node", 70, 115, ["node", "scripts/test.mjs", "--verbose", COMPUTING, ...NODE_PLACES], NEWER),
+  suite("simulator", 35, 50, tests("unit", COMPUTING, ...MESH_SIMULATIONS)),
+  suite("fuzz", 45, 30, npm("run", "fuzz", "--", "all", "--seconds", "10")),
+  suite("differential", 17, 20, node("scripts/test-differential.mjs")),
+  suite("postgres", 50, 20, node("scripts/test-postgres.mjs")),
+  suite("shares", 120, 55, node("scripts/test-shares.mjs")),
+  suite("native", 22, 18, npm("run", "test:native", ...NATIVE_TESTS)),
+  suite("npm-package", 47, 37, tests(COMPUTING, "packages/transport/"), ON_NPM_PACKAGE),
+  suite("interop", 170, 35, npm("run", "test:interop")),
   suite("knip", 15, 20, npm("run", "knip")),
   suite("packages", 10, 12, npm("run", "packages")),
   suite("documents", 10, 12, node("scripts/generate-docs.mjs", "--check")),
