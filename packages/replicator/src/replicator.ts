@@ -637,7 +637,9 @@ export class Replicator {
           if (archive !== undefined) await archive.beforeStore(admitted, "pulled");
           const why = await this.store(await this.catchUp.wantedOf(admitted, "pulled"));
           refusal ??= why;
-          if (why === undefined) steps.onStored(admitted);
+          if (why !== undefined) return;
+          steps.onStored(admitted);
+          this.handle({ kind: "pulled", keeper });
         }),
     });
     // If the log has refused a batch, throw that error now. Throwing it earlier would have kept the pull's later
@@ -651,11 +653,17 @@ export class Replicator {
   }
 
   /**
-   * Whether this keeper lacks events that exist only in another keeper's archive. That keeper serves archived events to
-   * readers, but does not send them in a pull.
+   * Whether a read with these options may need events that exist only in another keeper's archive. That keeper serves
+   * archived events to readers, but does not send them in a pull.
    */
-  get lacksArchived(): boolean {
-    return this.#withholding.size > 0;
+  lacksArchivedFor(last: number | undefined, key: string | undefined): boolean {
+    if (this.#withholding.size === 0 || last === 0) return false;
+    return last === undefined || key !== undefined || this.options.log.held.count < last;
+  }
+
+  /** Returns a number that changes whenever a pull advances for which a wait with this `above` still waits. */
+  progressOfPulls(above: number): number {
+    return this.#core.progressOfPulls(above);
   }
 
   /**

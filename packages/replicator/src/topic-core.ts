@@ -116,6 +116,8 @@ export type CoreEvent =
   /** A keeper has reported which events it has. */
   | { readonly kind: "reported"; readonly keeper: string; readonly lane: LaneKind; readonly has: KeeperHas }
   | { readonly kind: "sent"; readonly keeper: string; readonly endsBacklog?: boolean }
+  /** A pull has stored events. */
+  | { readonly kind: "pulled"; readonly keeper: string }
   | { readonly kind: "ended"; readonly keeper: string; readonly lane: LaneKind; readonly error?: string | undefined }
   | { readonly kind: "wait"; readonly wait: Wait }
   /**
@@ -227,6 +229,8 @@ interface View {
   isInSync: boolean;
   /** The sequence number of the last successful pull from the keeper, or 0 if no pull has succeeded. */
   lastPulled: number;
+  /** How often pulls from the keeper have stored events. */
+  pulledChunks: number;
   /**
    * True if the keeper has sent a digest of its log that differs from the digest of this node's log. A pull normally
    * sends this node's digest, and the keeper pulls in return if the digests differ. If this flag is set, the next pull
@@ -349,6 +353,11 @@ export class TopicCore {
     return this.#lanesOpened;
   }
 
+  /** Counts how often events have come from the keepers that have finished no pull with a number above `above`. */
+  progressOfPulls(above: number): number {
+    return [...this.#views.values()].reduce((sum, view) => sum + (view.lastPulled > above ? 0 : view.pulledChunks), 0);
+  }
+
   /** Whether a program waits for a keeper. If so, events are sent without delay. */
   get isAwaited(): boolean {
     return this.#waits.size > 0;
@@ -409,6 +418,7 @@ export class TopicCore {
     if (event.kind === "digest-mismatch") this.#digestMismatch(view, nowMs);
     else if (event.kind === "reported") this.#reported(view, event.lane, event.has, nowMs);
     else if (event.kind === "sent") this.#sent(view, event.endsBacklog === true, nowMs);
+    else if (event.kind === "pulled") view.pulledChunks++;
     else this.#ended(view, event.lane, event.error, nowMs);
   }
 
@@ -745,7 +755,7 @@ function withWriterReplaced(known: KeeperHas, writer: string, has: KeeperHas): K
  */
 function mayEnd(event: CoreEvent, wait: Wait): boolean {
   if (event.kind === "wait" || event.kind === "named") return event.wait === wait;
-  return event.kind !== "sent" && event.kind !== "changed";
+  return event.kind !== "sent" && event.kind !== "pulled" && event.kind !== "changed";
 }
 
 function newView(keeper: Keeper, nowMs: number): View {
@@ -758,6 +768,7 @@ function newView(keeper: Keeper, nowMs: number): View {
     pushesAll: false,
     isInSync: false,
     lastPulled: 0,
+    pulledChunks: 0,
     isMismatchKnown: false,
     isAsked: true,
     askedAtMs: nowMs,

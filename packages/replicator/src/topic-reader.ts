@@ -37,6 +37,7 @@ import { openedUnlessAborted } from "./opening.js";
 import { countEvents, FEW_EVENTS, inPortions, portionsOf } from "./portions.js";
 import { readerRefusalIn } from "./refusals.js";
 import type { Replicator } from "./replicator.js";
+import type { KeeperState } from "./topic-core.js";
 import type { TopicServer } from "./topic-server.js";
 import { Unproven, unprovenIn } from "./unproven.js";
 
@@ -233,8 +234,7 @@ export class TopicReader<T> {
       await this.#pullAll(reading);
       const wanted = log.held.copy();
       const { last } = reading.beginning ?? {};
-      const mayNeedMore = last === undefined || reading.key !== undefined || wanted.count < last;
-      if (mayNeedMore && this.#replicator.lacksArchived) return yield* this.#readFromKeepers(reading);
+      if (this.#replicator.lacksArchivedFor(last, reading.key)) return yield* this.#readFromKeepers(reading);
       if (last !== undefined && reading.key !== undefined)
         return yield* this.#readLastOfKey(reading, last, (each) => this.readDisk(each));
       yield* atMost(reading, this.readDisk(reading));
@@ -257,12 +257,14 @@ export class TopicReader<T> {
     const above = this.#replicator.lanesOpened;
     for (;;) {
       const untilMs = clock.nowMs() + PAUSE_MS;
+      // A wait covers only the keepers that are known when it begins.
+      const { isKnown } = this.#options.mesh();
       const { isMet } = await this.#replicator.wait({ kind: "everything", above, untilMs }, signal);
-      if (isMet && this.#options.mesh().isKnown) return;
+      if (isMet && isKnown) return;
       signal.throwIfAborted();
       const refusal = this.#replicator.refusals.ofAny("pull", this.#replicator.keepers);
       if (refusal !== undefined) throw refusal;
-      if (idleTimeout.isOver(this.#log.bytes)) throw this.#unanswered(timeoutMs);
+      if (idleTimeout.isOver(this.#replicator.progressOfPulls(above))) throw this.#unanswered(timeoutMs);
       if (isMet) await this.#pause(signal);
     }
   }
@@ -380,7 +382,7 @@ export class TopicReader<T> {
 
   /**
    * Reads the last events from the keeper that has seen the most events. Events of this node that the keeper still
-   * lacks come from the local disk.
+   * lacks come from the local disk. If these are too few, the rest comes from the keepers that have other events.
    */
   async *#readLast(reading: Reading, last: number): AsyncGenerator<readonly T[]> {
     const own = this.#own;
@@ -392,9 +394,18 @@ export class TopicReader<T> {
     const { keeper, seen } = others.reduce((best, each) => (each.seen.count > best.seen.count ? each : best), first);
     const waiting = Math.min(last, seen.countLacking(own));
     const begin = (count: number): Reading => ({ ...reading, beginning: { ...reading.beginning, last: count } });
+    let left = last;
+    async function* take(count: number, chunks: AsyncGenerator<readonly T[]>) {
+      for await (const events of atMost(begin(count), chunks)) {
+        left -= events.length;
+        yield events;
+      }
+    }
     if (last === waiting) reading.position.merge(seen);
-    else yield* atMost(begin(last - waiting), this.#readFrom(keeper, begin(last - waiting)));
-    if (waiting > 0) yield* atMost(begin(waiting), this.readDisk(begin(waiting)));
+    else yield* take(last - waiting, this.#readFrom(keeper, begin(last - waiting)));
+    yield* take(waiting, this.readDisk(begin(waiting)));
+    for (const other of answers)
+      if (seen.countLacking(other.seen) > 0) yield* take(left, this.#readFrom(other.keeper, begin(last)));
   }
 
   /**
@@ -450,8 +461,11 @@ export class TopicReader<T> {
     const { clock, keeps } = this.#replicator.options;
     const having = this.#own;
     if (keeps || having.writerCount === 0) return;
-    const endMs = clock.nowMs() + withinMs;
-    while (clock.nowMs() < endMs && this.#replicator.states.some(({ error }) => error === undefined)) {
+    const startedAtMs = clock.nowMs();
+    const endMs = startedAtMs + withinMs;
+    // A keeper's state keeps its error during the next attempt. That attempt counts until it has failed too.
+    const isTried = ({ error, nextAtMs = 0 }: KeeperState) => error === undefined || nextAtMs <= startedAtMs;
+    while (clock.nowMs() < endMs && this.#replicator.states.some(isTried)) {
       const untilMs = Math.min(endMs, clock.nowMs() + PAUSE_MS);
       const { isMet } = await this.#replicator.wait({ kind: "keeper", having, not: new Set(), untilMs }, signal);
       signal.throwIfAborted();

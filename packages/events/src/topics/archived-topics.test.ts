@@ -223,6 +223,13 @@ scenario("a read that ends is complete at a keeper without the archive", async (
   expect(await read(plain, { key: "k2", last: 1 })).toEqual(["29"]);
 });
 
+scenario("a leaf's read that ends is complete, whichever keeper the leaf uses first", async (mesh) => {
+  await shop(mesh);
+  mesh.start("plain", { keep: ["sales"] });
+  await mesh.sleep(3_000);
+  for (const name of ["phone", "truck", "van", "bike"]) expect(await read(mesh.start(name, { leaf: {} }))).toEqual(ALL);
+});
+
 scenario("without its bucket, a keeper takes events, deletes none, and fails reads of old ones", async (mesh) => {
   const { office } = await shop(mesh);
   mesh.bucket.outage = "refuses";

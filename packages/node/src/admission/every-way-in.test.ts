@@ -145,7 +145,7 @@ test("a node of a linked mesh may call what is offered, and ask for members and 
   await connect(guest, node);
   await sendSilently(guest, node);
   // The guest's request to read a topic is admitted, because a guest may read the topics that its own mesh stores at
-  // this node. events/tenants.test.ts tests such reads.
+  // this node. events/tenants.integration.test.ts tests such reads.
   expect(await openTo(guest, node)).toEqual(["request", "topic", "directory"]);
   await expect.poll(() => messages).toEqual([guest.id]);
   expect(node.neighbors()).not.toContain(guest.id);

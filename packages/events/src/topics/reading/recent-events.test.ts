@@ -105,3 +105,77 @@ test("a keeper's read ends although each pull from a distant keeper takes more t
     await distant.append("sales", "tea");
     expect(await textsOf(office, "sales")).toEqual(["tea"]);
   }));
+
+/** Makes every stream of this operation fail at the node. Returns a function that ends the fault. */
+function refuse(node: VirtualNode, operation: string): () => void {
+  const { streams } = node.events.peerHandlers;
+  const working = { ...streams };
+  Object.assign(streams, { [operation]: () => Promise.reject(new Error("the stream fails")) });
+  return () => void Object.assign(streams, working);
+}
+
+/** Appends a sale every 100 ms until the work has ended. */
+async function sellDuring<Result>(mesh: VirtualMesh, till: VirtualNode, work: Promise<Result>): Promise<Result> {
+  let hasEnded = false;
+  const ended = work.finally(() => (hasEnded = true));
+  ended.catch(() => {});
+  for (let sales = 0; !hasEnded; await mesh.sleep(100)) {
+    if (++sales > 600) throw new Error("the work has not ended within a minute");
+    await till.append("sales", "more");
+  }
+  return ended;
+}
+
+test("a read of the last events takes them from several keepers if no keeper has enough", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, depot, desk } = await shop(mesh, { depot: KEEPER, desk: {} });
+    for (const keeper of [office, depot]) {
+      refuse(keeper, TOPIC_OPERATIONS.give);
+      Object.assign(keeper.events.peerHandlers.requests, { [TOPIC_OPERATIONS.compare]: () => new Promise(() => {}) });
+    }
+    for (const item of ["a", "b", "c"]) await office.append("sales", item);
+    for (const item of ["x", "y"]) await depot.append("sales", item);
+    expect(await textsOf(desk, "sales", { last: 100 })).toEqual(["a", "b", "c", "x", "y"]);
+    expect(await textsOf(desk, "sales", { last: 4 })).toHaveLength(4);
+  }));
+
+test("a keeper's read fails if another keeper sends nothing, although a till keeps appending", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, depot, till } = await shop(mesh, { depot: KEEPER, till: {} });
+    Object.assign(depot.events.peerHandlers.requests, { [TOPIC_OPERATIONS.compare]: () => new Promise(() => {}) });
+    refuse(depot, TOPIC_OPERATIONS.read);
+    const reading = sellDuring(mesh, till, textsOf(office, "sales", { timeoutMs: 5_000 }));
+    await expect(reading).rejects.toMatchObject({ code: expect.stringMatching(/^MESH_E_/) });
+  }));
+
+test("a keeper that has just started also reads from a keeper that it learns of during the read", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, depot, annex } = await shop(mesh, { depot: KEEPER, annex: KEEPER });
+    for (const keeper of [office, depot]) refuse(keeper, TOPIC_OPERATIONS.give);
+    mesh.setLatency(office, depot, 100);
+    office.members.remove(annex.id, "left", mesh.clock.nowMs());
+    office.members.isKnown = false;
+    await annex.append("sales", "tea");
+    const reading = textsOf(office, "sales");
+    await mesh.sleep(150);
+    mesh.setLatency(office, annex, 200);
+    office.members.learn(annex.entry, mesh.clock.nowMs());
+    office.members.isKnown = true;
+    expect(await reading).toEqual(["tea"]);
+  }));
+
+test("a busy till hands its events over although an earlier attempt has failed", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, till } = await shop(mesh, { till: {} });
+    mesh.setLatency(office, till, 60);
+    const repair = refuse(office, TOPIC_OPERATIONS.give);
+    await sellDuring(mesh, till, mesh.sleep(1_000));
+    repair();
+    const readBack = async () => {
+      await mesh.sleep(5_050);
+      await till.append("sales", "tea");
+      await textsOf(till, "sales", { last: 1 });
+      return textsOf(office, "sales", { from: "disk" });
+    };
+    expect(await sellDuring(mesh, till, readBack())).toContain("tea");
+  }));
