@@ -118,7 +118,7 @@ export async function failuresOf(row: Row, stand: Stand, trial: Trial): Promise<
     await settled(stand, hangMs, (sizes) => sizes["pool.memory"]! < shareBytes / 4);
     for (const [way, { effort, requests }] of Object.entries(ways)) {
       const name = `${input.name}, ${way}`;
-      if (!ONLY.test(name)) continue;
+      if (!ONLY.test(name) && !row.entrance.startsWith("planted.")) continue;
       const wires = await FLOODS[way]!(input, effort);
       if (wires.length === 0) throw new Error(`${name}: the flood has sent nothing`);
       refused(name, await stand.ordinary.refusals(requests));

@@ -140,6 +140,7 @@ describe.runIf(process.platform === "linux")("every entrance", () => {
     test("the check of leftovers finds its planted fault", async () => {
       const failures = await failuresOfPlanted(plantedRow("planted.leak", "request"), { hangMs: 500 });
       expect(failures).toContainEqual({ check: "leftovers", what: expect.stringMatching(/^pool.memory is/) });
+      expect(failures.filter(({ check }) => check !== "leftovers")).toEqual([]);
     });
 
     // The rows that leave data behind run last, because some of that data expires, which could hide a leak.
