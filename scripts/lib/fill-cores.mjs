@@ -4,7 +4,7 @@
  * The suites may together ask for this many times the cores that exist. A suite's load is a mean, so with a factor of 1
  * a core would be idle whenever a suite waits.
  */
-const OVERBOOKING = 1.3;
+const OVERBOOKING = 1.15;
 
 /**
  * Runs all suites, and resolves with their results. A suite's load is the number of cores that it keeps busy on

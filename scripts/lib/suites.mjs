@@ -4,10 +4,11 @@
  * | suite of CI | tests |
  * | --- | --- |
  * | `test` | `npm test`: the quick unit tests and the quick integration tests |
- * | `integration` | all other tests on real processes, clusters and commands |
+ * | `integration` | the other tests on real processes, clusters and commands |
+ * | `cluster` | the integration tests that share one cluster |
  * | `in-process` | `NAME.integration.test.ts`: real nodes and servers in the test's own process |
- * | `browser` | the console's page in Chromium, with a real cluster |
- * | `page` | the same page with a fake console |
+ * | `browser` | the console's page in Chromium, with one shared cluster |
+ * | `page` | the same page with a fake console, or with a mesh that the test starts |
  * | `install` | installation from a tarball and a git URL, on four versions of Node.js |
  * | `newer-node` | HTTP, MQTT and other code that uses the built-in modules of Node.js, on the newest Node.js |
  * | `schedules` | logs, replicators, events and membership under random faults, and long scenarios on virtual time |
@@ -44,17 +45,17 @@
  * | `http-clients` | Python, Go, Java and Chromium at a node that restarts, also behind nginx; Schemathesis against
  * `/openapi.json` | 3; 1 more to install |
  * | `shares-full` | all flood tests, and 20 greedy users at a node with 512 MB | 20 |
+ * | `entrances` | the benchmark of all entrances, which judges the turns of the event loop and the heap | |
  * | `limits` | that a test fails for each limit in docs/security.md that is removed | 6 |
  * | `platforms` | two nodes with musl, on arm64 under qemu, and with glibc 2.28; the libraries for armv7 and Windows
  * load | |
  * | `chaos`, `chaos-blind` | all faults, and a check that these tests fail if nodes detect no fault | 5 each |
  * | `swarm` | random faults from 200 seeds in the simulator | |
  */
-import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { excluding, MESH_SIMULATIONS, QUICK_INTEGRATION, SCHEDULES } from "../test/kinds.mjs";
 import { CACHE_DIR } from "./cache-dir.mjs";
-import { NATIVE_LIBRARY } from "./native-library.mjs";
+import { PLATFORM, prebuiltLibraries } from "./native-library.mjs";
 
 /** The newest release of Node.js. */
 export const NEWER_NODE = "26.15.1";
@@ -100,22 +101,29 @@ const ON_NPM_PACKAGE = { MESH_IROH_BINDING: "npm" };
  */
 
 /**
- * If the native library exists, the suite `test` already runs the transport's tests on it. The suite `native` then runs
- * only tests/native/.
+ * If this platform has a prebuilt native library, the suites `test` and `in-process` already run the transport's tests
+ * on it. The suite `native` then runs only tests/native/.
  */
-const NATIVE_TESTS = existsSync(NATIVE_LIBRARY) ? ["--", "tests/native/"] : [];
-/** These tests show the page with a fake console, so they need no cluster. */
-const PAGE_TESTS = ["page", "states", "topic-events"].map((name) => `tests/browser/${name}.test.ts`);
+const NATIVE_TESTS = prebuiltLibraries().some(({ platform }) => platform === PLATFORM) ? ["--", "tests/native/"] : [];
+const filesIn = (folder, names) => names.split(" ").map((name) => `tests/${folder}/${name}.test.ts`);
+/**
+ * A shared cluster takes processor time for as long as its suite runs. The tests that use such a cluster therefore run
+ * apart from those that do not.
+ */
+const PAGE_TESTS = filesIn("browser", "page states topic-events actions clients health many-sites repairs trust");
+const CLUSTER_TESTS = filesIn("integration", "boot-stall chaos join profile telemetry-mesh");
 /** A test that computes all the while takes several times as long beside other suites. */
 const COMPUTING = "--testTimeout=300000";
+/** Tests on virtual time never wait, so further workers would only load and compile the same code again. */
+const TWO_WORKERS = "--maxWorkers=2";
 
 /** @type {(name: string, seconds: number, processorSeconds: number, command: string[], env?: Suite["env"]) => MeasuredSuite} */
 const suite = (name, seconds, processorSeconds, command, env) => ({ name, seconds, processorSeconds, command, env });
 
 /** The suites of `npm run check`. */
 export const CHECK_SUITES = [
-  suite("test", 160, 300, tests()),
-  suite("schedules", 125, 150, tests("unit", COMPUTING, ...SCHEDULES)),
+  suite("test", 135, 260, tests()),
+  suite("schedules", 125, 150, tests("unit", COMPUTING, TWO_WORKERS, ...SCHEDULES)),
   suite("types", 5, 8, npm("run", "types")),
   suite("rules", 20, 25, npm("run", "rules")),
   suite("lint", 6, 10, npm("run", "lint")),
@@ -124,14 +132,20 @@ export const CHECK_SUITES = [
 /** The suites of `.ci/run`. */
 export const CI_SUITES = [
   ...CHECK_SUITES,
-  suite("integration", 590, 535, tests("integration", "tests/integration/", ...excluding(QUICK_INTEGRATION))),
+  suite(
+    "integration",
+    540,
+    480,
+    tests("integration", "tests/integration/", ...excluding([...QUICK_INTEGRATION, ...CLUSTER_TESTS])),
+  ),
+  suite("cluster", 40, 35, tests("integration", ...CLUSTER_TESTS)),
   suite("in-process", 290, 95, tests("integration", ".integration.test.ts")),
-  suite("browser", 660, 400, npm("run", "test:browser", "--", ...excluding(PAGE_TESTS))),
-  suite("page", 125, 85, node("scripts/test-browser.mjs", ...PAGE_TESTS), { MESH_TEST_CLUSTER: "none" }),
+  suite("browser", 280, 260, npm("run", "test:browser", "--", ...excluding(PAGE_TESTS))),
+  suite("page", 500, 300, node("scripts/test-browser.mjs", ...PAGE_TESTS), { MESH_TEST_CLUSTER: "none" }),
   suite("lab", 195, 55, npm("run", "test:lab")),
   suite("install", 145, 125, npm("run", "test:install")),
   suite("newer-node", 70, 115, ["node", "scripts/test.mjs", "--verbose", COMPUTING, ...NODE_PLACES], NEWER),
-  suite("simulator", 35, 50, tests("unit", COMPUTING, ...MESH_SIMULATIONS)),
+  suite("simulator", 35, 50, tests("unit", COMPUTING, TWO_WORKERS, ...MESH_SIMULATIONS)),
   suite("fuzz", 45, 30, npm("run", "fuzz", "--", "all", "--seconds", "10")),
   suite("differential", 17, 20, node("scripts/test-differential.mjs")),
   suite("postgres", 50, 20, node("scripts/test-postgres.mjs")),
@@ -163,6 +177,7 @@ export const FULL_SUITES = [
   { name: "homes", command: node("scripts/test-homes.mjs") },
   { name: "http-clients", command: node("scripts/test-http-clients.mjs") },
   { name: "shares-full", command: node("scripts/test-shares.mjs"), env: FULL },
+  { name: "entrances", command: npm("run", "bench", "--", "entrances", "--check") },
   { name: "limits", command: node("scripts/test-limits.mjs") },
   { name: "platforms", command: node("scripts/test-platforms.mjs") },
   { name: "chaos", command: mesh("chaos", "run", "--all") },

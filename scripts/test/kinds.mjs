@@ -12,7 +12,7 @@ export function configOf(file) {
   return file.endsWith(".integration.test.ts") ? CONFIGS.inProcess : CONFIGS.unit;
 }
 
-/** `npm test` runs these tests on real processes. The suite `integration` runs all others. */
+/** `npm test` runs these tests on real processes. The suites `integration` and `cluster` run the others. */
 export const QUICK_INTEGRATION = [
   "inline",
   "library",

@@ -1,6 +1,6 @@
 /**
  * Starts Chromium and one cluster for all test files. A test that kills or stops nodes must start its own cluster.
- * With `MESH_TEST_CLUSTER=none`, only Chromium starts. That is enough for the files that use the fake console.
+ * With `MESH_TEST_CLUSTER=none`, only Chromium starts. That is enough for the files that do not use `shared`.
  */
 import { chromium } from "playwright-core";
 import type { TestProject } from "vitest/node";

@@ -22,7 +22,7 @@ async function startsOf(cores, costs) {
 }
 
 test("suites that mostly wait run beside each other and beside a suite that computes", async () => {
-  const starts = await startsOf(2, { lab: [300, 60], postgres: [100, 20], browser: [200, 60], unit: [50, 90] });
+  const starts = await startsOf(2, { lab: [300, 60], postgres: [100, 20], browser: [200, 60], unit: [50, 75] });
   expect(starts).toEqual({ lab: 0, postgres: 0, browser: 0, unit: 0 });
 });
 
