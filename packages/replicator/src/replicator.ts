@@ -14,6 +14,7 @@ import { createHash } from "node:crypto";
 import {
   type Appended,
   type Batch,
+  type Beginning,
   type Clock,
   countIn,
   type EventName,
@@ -209,9 +210,9 @@ export class Replicator {
   archive: KeeperArchive | undefined;
   /**
    * The keepers that reported events in the last pull but did not send them, because the events are only in their
-   * archives.
+   * archives. Each keeper is stored with these events.
    */
-  readonly #withholding = new Set<string>();
+  readonly #withholding = new Map<string, Position>();
   /** Called when a leaf has chosen its keepers anew. */
   onChosen = () => {};
   #keepers: readonly Keeper[] = [];
@@ -328,7 +329,7 @@ export class Replicator {
     this.#keepers = keepers;
     for (const keeper of this.#unproven.keys())
       if (!keepers.some(({ id }) => id === keeper)) this.#unproven.delete(keeper);
-    for (const keeper of this.#withholding)
+    for (const keeper of this.#withholding.keys())
       if (!keepers.some(({ id }) => id === keeper)) this.#withholding.delete(keeper);
     this.catchUp.keepersAre(keepers);
     this.handle({ kind: "keepers", keepers });
@@ -639,7 +640,7 @@ export class Replicator {
           refusal ??= why;
           if (why !== undefined) return;
           steps.onStored(admitted);
-          this.handle({ kind: "pulled", keeper });
+          if (admitted.length > 0) this.handle({ kind: "pulled", keeper });
         }),
     });
     // If the log has refused a batch, throw that error now. Throwing it earlier would have kept the pull's later
@@ -647,7 +648,7 @@ export class Replicator {
     if (refusal !== undefined) throw refusal;
     if (archive !== undefined && !log.seen.contains(offered)) await archive.catchUp();
     if (hasRefused || log.seen.contains(offered)) this.#withholding.delete(keeper);
-    else this.#withholding.add(keeper);
+    else this.#withholding.set(keeper, offered.without(log.seen));
     if (this.#keepers.some(({ id }) => id === keeper)) this.#unproven.set(keeper, unproven);
     steps.onEnd();
   }
@@ -656,8 +657,8 @@ export class Replicator {
    * Whether a read with these options may need events that exist only in another keeper's archive. That keeper serves
    * archived events to readers, but does not send them in a pull.
    */
-  lacksArchivedFor(last: number | undefined, key: string | undefined): boolean {
-    if (this.#withholding.size === 0 || last === 0) return false;
+  lacksArchivedFor({ last, key }: Pick<Beginning, "last" | "key">, after = new Position()): boolean {
+    if (last === 0 || [...this.#withholding.values()].every((events) => after.contains(events))) return false;
     return last === undefined || key !== undefined || this.options.log.held.count < last;
   }
 

@@ -234,7 +234,7 @@ export class TopicReader<T> {
       await this.#pullAll(reading);
       const wanted = log.held.copy();
       const { last } = reading.beginning ?? {};
-      if (this.#replicator.lacksArchivedFor(last, reading.key)) return yield* this.#readFromKeepers(reading);
+      if (this.#replicator.lacksArchivedFor({ last, key: reading.key })) return yield* this.#readFromKeepers(reading);
       if (last !== undefined && reading.key !== undefined)
         return yield* this.#readLastOfKey(reading, last, (each) => this.readDisk(each));
       yield* atMost(reading, this.readDisk(reading));
@@ -382,7 +382,7 @@ export class TopicReader<T> {
 
   /**
    * Reads the last events from the keeper that has seen the most events. Events of this node that the keeper still
-   * lacks come from the local disk. If these are too few, the rest comes from the keepers that have other events.
+   * lacks come from the local disk. If the topic has no more events than `last`, all keepers are read.
    */
   async *#readLast(reading: Reading, last: number): AsyncGenerator<readonly T[]> {
     const own = this.#own;
@@ -392,20 +392,33 @@ export class TopicReader<T> {
     const [first, ...others] = answers;
     if (first === undefined) return yield* this.readDisk(reading);
     const { keeper, seen } = others.reduce((best, each) => (each.seen.count > best.seen.count ? each : best), first);
+    const all = new Position();
+    for (const answer of answers) all.merge(answer.seen);
+    if (all.count > seen.count && all.count + all.countLacking(own) <= last)
+      return yield* atMost(reading, this.#readAll(afterAnswer(reading)));
     const waiting = Math.min(last, seen.countLacking(own));
     const begin = (count: number): Reading => ({ ...reading, beginning: { ...reading.beginning, last: count } });
-    let left = last;
-    async function* take(count: number, chunks: AsyncGenerator<readonly T[]>) {
-      for await (const events of atMost(begin(count), chunks)) {
-        left -= events.length;
-        yield events;
-      }
-    }
     if (last === waiting) reading.position.merge(seen);
-    else yield* take(last - waiting, this.#readFrom(keeper, begin(last - waiting)));
-    yield* take(waiting, this.readDisk(begin(waiting)));
-    for (const other of answers)
-      if (seen.countLacking(other.seen) > 0) yield* take(left, this.#readFrom(other.keeper, begin(last)));
+    else yield* atMost(begin(last - waiting), this.#readWithinTimeout(keeper, begin(last - waiting)));
+    if (waiting > 0) yield* atMost(begin(waiting), this.readDisk(begin(waiting)));
+  }
+
+  /** Reads from this keeper alone, and fails if it sends nothing for `timeoutMs`. */
+  async *#readWithinTimeout(keeper: string, reading: Reading): AsyncGenerator<readonly T[]> {
+    const { timeoutMs, signal } = reading;
+    const limit = new IdleTimeout(this.#replicator, timeoutMs, signal).limit();
+    try {
+      for await (const events of this.#readFrom(keeper, { ...reading, signal: limit.signal })) {
+        limit.stop();
+        yield events;
+        limit.renew();
+      }
+      limit.signal.throwIfAborted();
+    } catch (error) {
+      throw limit.signal.aborted && !signal.aborted ? this.#unanswered(timeoutMs, new Map([[keeper, error]])) : error;
+    } finally {
+      limit.stop();
+    }
   }
 
   /**

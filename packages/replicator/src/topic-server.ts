@@ -366,9 +366,6 @@ export class TopicServer {
     try {
       const pulling = request.isLeaf && !request.live ? this.#leafPulls.pull() : undefined;
       if (pulling !== undefined) await (share?.unlessClosed(pulling).then(() => share.turn()) ?? pulling);
-      // A leaf asks only one keeper. This error makes it ask the next keeper, which may have the archive.
-      if (pulling !== undefined && this.#replicator.lacksArchivedFor(request.last, request.key))
-        throw new MeshError("MESH_E_ARCHIVE", "older events are only in the archive of another keeper");
       await this.#read(channel, request, end.signal, hooks, share, isFramed);
       // An aborted read must fail, so that the reader does not mistake it for the end of the topic.
       signal.throwIfAborted();
@@ -395,6 +392,9 @@ export class TopicServer {
     share?.checkOpen();
     if (log.archive !== undefined && !isKeeper) await log.archive.ready({ signal });
     const position = log.admit(after, log.seen.incarnations);
+    // A leaf asks only one keeper. This error makes it ask the next keeper, which may have the archive.
+    if (request.isLeaf && !live && this.#replicator.lacksArchivedFor(beginning, position))
+      throw new MeshError("MESH_E_ARCHIVE", "older events are only in the archive of another keeper");
     share?.hold("overhead", memoryOf(position) + (isFramed ? DICTIONARY_BYTES : 0));
     const dropped = beginning.last === 0 && !live ? this.countDropped(position) : undefined;
     const isPartial = beginning.last !== undefined || beginning.sinceMs !== undefined;

@@ -1,5 +1,6 @@
 /** Tests archived topics through the API for programs and operators. Random faults are covered by the simulator. */
-import { expect, test } from "vitest";
+import { TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { expect, test, vi } from "vitest";
 import type { KeepLimits, ReadTopicOptions } from "../api/types.js";
 import { eventually, folderOfTopic, listEachOther, textsOf } from "../testing/topic-helpers.js";
 import { type MachineOptions, VirtualMesh } from "../testing/virtual-mesh.js";
@@ -228,6 +229,18 @@ scenario("a leaf's read that ends is complete, whichever keeper the leaf uses fi
   mesh.start("plain", { keep: ["sales"] });
   await mesh.sleep(3_000);
   for (const name of ["phone", "truck", "van", "bike"]) expect(await read(mesh.start(name, { leaf: {} }))).toEqual(ALL);
+});
+
+scenario("a leaf that has the archived events reads on at a keeper without the archive", async (mesh) => {
+  const { office } = await shop(mesh);
+  const plain = mesh.start("plain", { keep: ["sales"] });
+  let after = "";
+  for await (const { position } of office.read("sales", { live: false })) after = position;
+  await plain.append("sales", "tea", { copies: 1 });
+  const served = vi.spyOn(plain.events.peerHandlers.streams, TOPIC_OPERATIONS.read);
+  for (const name of ["phone", "truck", "van", "bike"])
+    expect(await read(mesh.start(name, { leaf: {} }), { after })).toEqual(["tea"]);
+  expect(new Set(served.mock.settledResults.map(({ type }) => type))).toEqual(new Set(["fulfilled"]));
 });
 
 scenario("without its bucket, a keeper takes events, deletes none, and fails reads of old ones", async (mesh) => {

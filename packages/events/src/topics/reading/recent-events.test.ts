@@ -126,7 +126,7 @@ async function sellDuring<Result>(mesh: VirtualMesh, till: VirtualNode, work: Pr
   return ended;
 }
 
-test("a read of the last events takes them from several keepers if no keeper has enough", () =>
+test("a read of the last events takes them from all keepers if the topic has no more", () =>
   VirtualMesh.test(async (mesh) => {
     const { office, depot, desk } = await shop(mesh, { depot: KEEPER, desk: {} });
     for (const keeper of [office, depot]) {
@@ -136,7 +136,20 @@ test("a read of the last events takes them from several keepers if no keeper has
     for (const item of ["a", "b", "c"]) await office.append("sales", item);
     for (const item of ["x", "y"]) await depot.append("sales", item);
     expect(await textsOf(desk, "sales", { last: 100 })).toEqual(["a", "b", "c", "x", "y"]);
-    expect(await textsOf(desk, "sales", { last: 4 })).toHaveLength(4);
+    expect(await textsOf(desk, "sales", { last: 2 })).toEqual(["b", "c"]);
+  }));
+
+test("a read of the last events fails if its keeper falls silent after its first answer", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, desk } = await shop(mesh, { desk: {} });
+    await office.append("sales", "tea");
+    const { streams } = office.events.peerHandlers;
+    const serve = streams[TOPIC_OPERATIONS.read]!;
+    let reads = 0;
+    const serveOnce: typeof serve = (...request) => (reads++ === 0 ? serve(...request) : new Promise(() => {}));
+    Object.assign(streams, { [TOPIC_OPERATIONS.read]: serveOnce });
+    const reading = textsOf(desk, "sales", { last: 1, timeoutMs: 5_000 });
+    await expect(reading).rejects.toMatchObject({ code: "MESH_E_TIMEOUT" });
   }));
 
 test("a keeper's read fails if another keeper sends nothing, although a till keeps appending", () =>
