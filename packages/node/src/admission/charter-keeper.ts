@@ -43,6 +43,7 @@ export class CharterKeeper {
   readonly #repeats = new Map<string, CharterRepeats>();
   readonly #documents: DocumentExchange;
   #saveTimer: NodeJS.Timeout | undefined;
+  #stopWatching = () => {};
 
   /** `onCharter` is called when a new charter of a mesh takes effect. */
   constructor(parts: AdmissionParts, onCharter: (mesh: Swarm) => void) {
@@ -81,7 +82,24 @@ export class CharterKeeper {
     this.rules.start();
     // Every minute, save members from the directory as seeds for this node's next start. A leaf skips this, because it
     // has no list of members. It would only rewrite the same file, which wears out an SD card.
-    if (!this.#parts.options.isLeaf) this.#saveTimer = setInterval(() => this.#save.run(), SAVE_SEEDS_MS).unref();
+    if (this.#parts.options.isLeaf) return;
+    this.#saveTimer = setInterval(() => this.#save.run(), SAVE_SEEDS_MS).unref();
+    this.#saveFirstMember();
+  }
+
+  /**
+   * A node that starts without seeds assumes that it is alone, and answers reads from its own disk. So it saves the
+   * first member at once, in case it is killed before the next regular save.
+   */
+  #saveFirstMember(): void {
+    const { topics, followed, directories } = this.#parts;
+    const { mesh } = topics[0]!;
+    if (followed.get(mesh)?.seeds.length !== 0) return;
+    this.#stopWatching = directories.onChange(() => {
+      if (this.seedsOf(mesh).length === 0) return;
+      this.#stopWatching();
+      this.#save.run();
+    });
   }
 
   /**
@@ -93,6 +111,7 @@ export class CharterKeeper {
 
   stop(): void {
     clearInterval(this.#saveTimer);
+    this.#stopWatching();
     if (this.#saveTimer !== undefined) this.#save.run();
     this.#save.end();
     this.rules.stop();

@@ -28,6 +28,14 @@ test("all addresses of the members", async () => {
   expect(new Set(addresses)).toEqual(new Set(["192.0.2.1:4711", bound, ...issuer.addresses]));
 });
 
+test("the founder's first member, even if the founder is killed at once", async () => {
+  const dataDir = join(mesh.nodes.directory, "founder");
+  const founder = await mesh.issuer({ dataDir });
+  const member = await mesh.join(founder.admission.invite());
+  await listEachOther([founder, member]);
+  await expect.poll(() => readMembership(dataDir)?.meshes.get("m")?.seeds.join()).toContain(member.id);
+});
+
 test("the meshes that it observes", async () => {
   const path = join(mesh.nodes.directory, "n.authority");
   Authority.create(path, "n", "closed");
