@@ -428,10 +428,12 @@ export class TopicReader<T> {
    * than the oldest event of that first read, so the second read begins at that event's timestamp.
    */
   async *#readLastOfKey(
-    reading: Reading,
+    given: Reading,
     last: number,
     read: (reading: Reading) => AsyncGenerator<readonly T[]>,
   ): AsyncGenerator<readonly T[]> {
+    // With an offset, the second read would resume where the first has ended.
+    const reading = { ...given, offset: undefined };
     const arrivedLast = await this.#newestOf(read({ ...reading, position: reading.position.copy() }), last);
     if (last === 0) return;
     const sinceMs = arrivedLast.length < last ? reading.beginning?.sinceMs : this.#options.timeOf(arrivedLast[0]!);

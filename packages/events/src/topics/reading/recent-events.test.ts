@@ -192,3 +192,14 @@ test("a busy till hands its events over although an earlier attempt has failed",
     };
     expect(await sellDuring(mesh, till, readBack())).toContain("tea");
   }));
+
+test("a client's read of the last events of a key finds them in a long log", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office } = await shop(mesh, {});
+    const sales = Array.from({ length: 30 }, (_, n) => `${n}`.padEnd(40_000));
+    for (const key of ["berlin", "paris"]) for (const sale of sales) await office.append("sales", sale, { key });
+    const found: string[] = [];
+    for await (const events of office.events.topic("sales").read({ key: "berlin", last: 20, offset: {} }))
+      found.push(...events.map(({ body }) => Buffer.from(body).toString().trim()));
+    expect(found).toEqual(sales.slice(-20).map((sale) => sale.trim()));
+  }));
