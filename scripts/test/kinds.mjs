@@ -16,12 +16,9 @@ export function configOf(file) {
 export const QUICK_INTEGRATION = [
   "inline",
   "library",
-  "membership",
   "stored-data",
   "tables",
   "client-groups",
-  "mqtt",
-  "closed-mesh",
   "console",
   "metrics",
   "temporary-cluster",
@@ -41,9 +38,11 @@ export const SCHEDULES = [
   "packages/events/src/archive/costs.test.ts",
   "packages/events/src/derived/result-writer.test.ts",
   "packages/events/src/groups/backlog.test.ts",
+  "packages/events/src/groups/groups.test.ts",
   "packages/events/src/sites/completeness.test.ts",
   "packages/events/src/sites/roster.test.ts",
   "packages/events/src/topics/archived-topics.test.ts",
+  "packages/events/src/topics/leaves.test.ts",
   "packages/events/src/topics/storage/when-full.test.ts",
 ];
 
