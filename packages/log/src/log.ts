@@ -295,6 +295,11 @@ export class Log implements PositionGate {
     return this.#files.lost;
   }
 
+  /** The events that this log has lost, and has not received again. */
+  get missing(): Position {
+    return this.lost.without(this.seen);
+  }
+
   /** Resolves with the time of the newest event in the file that `trim` deletes next, or with 0 if that is unknown. */
   async nextTrimmedMs(): Promise<number> {
     const [file] = this.#files.all;
