@@ -642,7 +642,7 @@ export class Log implements PositionGate {
     let { left, wanted } = await this.#leftOut(beginning, this.seen.copy());
     if (lost.count > 0) left.merge(lost);
     if (archive !== undefined && wanted > 0) {
-      await this.#files.removed;
+      await this.#files.deletions.removed;
       const deleted = left.sharedWith(this.deleted).rebasedOn(new Incarnations(this.seen.incarnations));
       deleted.merge(lost);
       if (deleted.count > 0)
@@ -695,7 +695,7 @@ export class Log implements PositionGate {
    * local files.
    */
   interruptReads(): void {
-    this.#files.interruptions++;
+    this.#files.deletions.interruptions++;
     this.#notify();
   }
 
@@ -743,7 +743,7 @@ export class Log implements PositionGate {
    * The deleted events stay in `seen`, so the node does not pull them again. Resolves with the number of deleted files.
    */
   trim(maxBytes: number, keptElsewhere?: Position): Promise<number> {
-    return withSpareRoom(this.#options.disk, () => this.#files.trim(maxBytes, keptElsewhere));
+    return withSpareRoom(this.#options.disk, () => this.#files.deletions.trim(maxBytes, keptElsewhere));
   }
 
   /**
@@ -751,7 +751,7 @@ export class Log implements PositionGate {
    * stored permanently.
    */
   trimArchived(maxBytes: number, settled: Position): Promise<number> {
-    return withSpareRoom(this.#options.disk, () => this.#files.trimArchived(maxBytes, settled));
+    return withSpareRoom(this.#options.disk, () => this.#files.deletions.trimArchived(maxBytes, settled));
   }
 
   /**
@@ -771,7 +771,7 @@ export class Log implements PositionGate {
    * `settled` contains all of the file's events.
    */
   expire(maxAgeMs: number, settled?: Position): Promise<void> {
-    return this.#files.expire(maxAgeMs, settled);
+    return this.#files.deletions.expire(maxAgeMs, settled);
   }
 
   /**
@@ -779,7 +779,7 @@ export class Log implements PositionGate {
    * has confirmed all of the file's events.
    */
   expireConfirmed(maxAgeMs: number, confirmed: Confirmed): Promise<void> {
-    return this.#files.expireConfirmed(maxAgeMs, confirmed);
+    return this.#files.deletions.expireConfirmed(maxAgeMs, confirmed);
   }
 
   /**
@@ -787,7 +787,7 @@ export class Log implements PositionGate {
    * nodes.
    */
   forgo(events: Position): Promise<void> {
-    const forgoing = this.#files.forgo(events);
+    const forgoing = this.#files.deletions.forgo(events);
     return this.archive === undefined
       ? forgoing
       : forgoing.then(
@@ -805,12 +805,12 @@ export class Log implements PositionGate {
    * files. The promise then resolves with the total size of the files that compactions have written (`compactedBytes`).
    */
   compact(minAgeMs = 0, roomBytes = Number.POSITIVE_INFINITY): Promise<number> {
-    return withSpareRoom(this.#options.disk, () => this.#files.compact(minAgeMs, roomBytes));
+    return withSpareRoom(this.#options.disk, () => this.#files.deletions.compact(minAgeMs, roomBytes));
   }
 
   /** The total size of the files that compactions have written. */
   get compactedBytes(): number {
-    return this.#files.compactedBytes;
+    return this.#files.deletions.compactedBytes;
   }
 
   #checkOpen(): void {

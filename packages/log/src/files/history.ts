@@ -64,9 +64,9 @@ export async function* readHistory(
   const archived = archive.read(position, options);
   const isOver = () => source.isClosed() || options.signal?.aborted === true;
   while (!isOver()) {
-    const { interruptions } = files;
-    const isInterrupted = () => files.interruptions !== interruptions || isOver();
-    await files.removed;
+    const { interruptions } = files.deletions;
+    const isInterrupted = () => files.deletions.interruptions !== interruptions || isOver();
+    await files.deletions.removed;
     yield* archived.owed();
     if (!isInterrupted()) yield* readLog({ ...source, isClosed: isInterrupted }, position, options);
     if (!isInterrupted()) return archived.checkEnd();

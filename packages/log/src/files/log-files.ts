@@ -1,6 +1,6 @@
 /**
  * Manages the files of a log, from the oldest file to the file that is being written. It detects lost and damaged
- * files, even while the log is open, and deletes old files.
+ * files, even while the log is open. `Deletions` deletes old files.
  *
  * Each `Log` owns one instance.
  */
@@ -9,17 +9,15 @@ import { invariant } from "@meshwork/protocol";
 import { type Batch, joined } from "../batches/batch.js";
 import type { Disk, DiskFile } from "../disk/disk.js";
 import type { IndexCache } from "../indexes/index-cache.js";
-import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
 import type { Clock } from "../time/clock.js";
 import { Absences } from "./absences.js";
-import { type Compaction, planCompaction, writeCompaction } from "./compaction.js";
-import { type Confirmed, countExpired } from "./confirmed-expiry.js";
-import { isCompacted, logNames, nextName, removeLogFile } from "./file-names.js";
+import { Deletions, sizeOf } from "./deletions.js";
+import { logNames, nextName } from "./file-names.js";
 import { Indexes, indexHeadOf } from "./indexes.js";
-import { completeSums, type Damage, encodeFileHead, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
+import { completeSums, type Damage, encodeFileHead, type LogDisk, type LogFile } from "./log-file.js";
 import { filesWith, lostEvents, snapshotOf } from "./losses.js";
-import { checkFile, isKept, recordBatch, recover, timesOf } from "./recovery.js";
+import { checkFile, recordBatch, recover, timesOf } from "./recovery.js";
 import { SumsWriter, sumsOf } from "./signature-sums.js";
 
 /** The last write stays in memory if it is at most this large, so that waiting readers need not read the disk. */
@@ -72,13 +70,7 @@ export class LogFiles {
   #checkedAtMs: number;
   /** The size of all batches that this process has written. */
   writtenBytes = 0;
-  /**
-   * This counter tells running reads to check the archive again. It is incremented whenever they may need archived
-   * events, for example after a file was deleted.
-   */
-  interruptions = 0;
-  /** Resolves when the events of the most recently removed file have been recorded as deleted. */
-  removed: Promise<void> = Promise.resolve();
+  readonly deletions: Deletions;
 
   private constructor(options: LogFilesOptions) {
     const { disk, indexBlockBytes: blockBytes, indexCache: cache } = options;
@@ -86,15 +78,36 @@ export class LogFiles {
     this.seen = new Position(disk.known);
     this.indexes = new Indexes({ disk, blockBytes, cache, onDamage: (damage) => this.report(damage) });
     this.#checkedAtMs = options.clock.nowMs();
+    this.deletions = new Deletions(options, {
+      seen: this.seen,
+      indexes: this.indexes,
+      files: () => this.#files,
+      setFiles: (files) => (this.#files = files),
+      absences: () => this.#absences,
+      newestMs: () => this.#newestMs,
+      isClosed: () => this.#isClosed,
+      hasUnrecordedLoss: () => this.#hasUnrecordedLoss,
+      report: (damage) => this.report(damage),
+      exclusively: (work) => this.#exclusively(work),
+      betweenScans: (work) => {
+        const done = this.#repair.then(work);
+        this.#repair = done.then(
+          () => {},
+          () => {},
+        );
+        return done;
+      },
+      endFileAtNextWrite: () => (this.#beginsFile = true),
+      beginFileAfter: (file) => this.#exclusively(() => this.#beginFileAfter(file)),
+    });
   }
 
   static async open(options: LogFilesOptions): Promise<LogFiles> {
     const { disk, keeps } = options;
     const log = new LogFiles(options);
     const { current, stale } = await logNames(disk);
-    log.#replaced.push(...stale);
     // A failure to remove stale files must not keep the log from opening. The next compaction tries again.
-    await log.#removeReplaced().catch(() => {});
+    await log.deletions.removeStale(stale).catch(() => {});
     const last = current.at(-1);
     if (last !== undefined) await completeSums(disk, last);
     const { files, canContinue, damage, incomplete, newestMs } = await recover(
@@ -130,16 +143,6 @@ export class LogFiles {
     return log;
   }
 
-  /**
-   * This promise chain serializes the operations that delete files: deletion by size, deletion by age, and compaction.
-   */
-  #deleting: Promise<unknown> = Promise.resolve();
-  /**
-   * The files that still have to be removed. These are old files that a compaction has replaced, listed from newest to
-   * oldest, and new files that a failed compaction has left behind. The next compaction begins only when all these
-   * files are gone.
-   */
-  #replaced: string[] = [];
   /** True if events were lost and the log failed to record the loss on disk. */
   #hasUnrecordedLoss = false;
   #isClosed = false;
@@ -381,127 +384,6 @@ export class LogFiles {
     return damage;
   }
 
-  /**
-   * Deletes the oldest files while the log is larger than `maxBytes`. If `keptElsewhere` is set, a file is deleted only
-   * if that position contains all of the file's events. Resolves with the number of deleted files.
-   */
-  trim(maxBytes: number, keptElsewhere?: Position): Promise<number> {
-    return this.#delete(() => this.#trim(maxBytes, keptElsewhere));
-  }
-
-  /**
-   * Deletes the oldest files while the log is larger than `maxBytes`. A file is deleted only if all its events are in
-   * `settled`, the safely archived events. The log never pulls the deleted events again, because its archive has them.
-   */
-  trimArchived(maxBytes: number, settled: Position): Promise<number> {
-    return this.#delete(async () => {
-      let deleted = 0;
-      for (; this.bytes > maxBytes && (await this.#isOldestIn(settled)); deleted++) await this.#removeOldest();
-      return deleted;
-    });
-  }
-
-  /**
-   * Whether `events` contains every event that would count as deleted once the oldest file is removed. Returns false if
-   * the log has only one file.
-   */
-  async #isOldestIn(events: Position): Promise<boolean> {
-    const { disk } = this.#options;
-    await this.#repair;
-    const [oldest, next] = this.#files;
-    if (this.#isClosed || oldest === undefined || next === undefined) return false;
-    const known = events.rebasedOn(new Incarnations(this.seen.incarnations));
-    const before = await withLogFile(disk, next.name, async ({ head }) => head?.before);
-    const isIn = before
-      ? known.contains(before.sharedWith(this.seen).without(this.deleted))
-      : await isKept(disk, oldest, known);
-    return isIn && this.#files[0] === oldest;
-  }
-
-  /**
-   * Queues work that deletes files. `close` waits for this work, because another process may open the log as soon as it
-   * is closed.
-   */
-  #delete<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#deleting.then(work);
-    this.#deleting = done.catch(() => {});
-    return done;
-  }
-
-  async #trim(maxBytes: number, keptElsewhere: Position | undefined): Promise<number> {
-    let deleted = 0;
-    const known = keptElsewhere?.rebasedOn(new Incarnations(this.seen.incarnations));
-    while (!this.#isClosed && this.bytes > maxBytes && this.#files.length > 1) {
-      if (known !== undefined) {
-        if (!(await isKept(this.#options.disk, this.#files[0]!, known))) break;
-        await this.#absences.rememberElsewhere();
-      }
-      await this.#removeOldest();
-      deleted++;
-    }
-    return deleted;
-  }
-
-  /**
-   * Deletes the oldest files whose events are all older than `maxAgeMs`.
-   *
-   * An event's age is measured against the current time or the timestamp of the log's newest event, whichever is
-   * earlier. If this node's clock or a writer's clock jumps forward, only one of these two times jumps, so the jump
-   * cannot make all events expire. Timestamps in the future are ignored when ages are computed. A file that has only
-   * such timestamps is deleted when a later file expires.
-   */
-  expire(maxAgeMs: number, settled?: Position): Promise<void> {
-    return this.#delete(() => this.#expire(maxAgeMs, settled));
-  }
-
-  async #expire(maxAgeMs: number, settled: Position | undefined): Promise<void> {
-    const nowMs = this.#options.now();
-    const ageOf = (timeMs: number) => Math.min(nowMs, this.#newestMs) - timeMs;
-    let expired = 0;
-    let hasYoungFile = false;
-    for (const [index, file] of this.#files.slice(0, -1).entries()) {
-      const times = await timesOf(this, file, nowMs);
-      if (times === undefined) continue;
-      hasYoungFile = ageOf(times.newestMs) <= maxAgeMs;
-      if (hasYoungFile) break;
-      expired = index + 1;
-    }
-    for (; expired > 0 && !this.#isClosed; expired--) {
-      if (settled !== undefined && !(await this.#isOldestIn(settled))) break;
-      await this.#removeOldest();
-    }
-    // Only whole files can be deleted, and never the file that is being written. In a topic with few events, that file
-    // would never fill up, so its events would never be deleted. Therefore begin a new file when the oldest event of
-    // the last file has reached half the maximum age. This step is skipped if an earlier file has events that are too
-    // young to expire (`hasYoungFile`). An empty file, which a full disk can leave behind, does not set that flag.
-    const last = this.#files.at(-1);
-    if (last === undefined || hasYoungFile) return;
-    const times = await timesOf(this, last, nowMs);
-    if (times !== undefined && ageOf(times.oldestMs) > maxAgeMs / 2) this.#beginsFile = true;
-  }
-
-  /**
-   * Deletes the oldest files whose events are older than `maxAgeMs`, on a node that writes the topic but does not keep
-   * it. A file stays until a keeper has confirmed all of the file's events.
-   */
-  expireConfirmed(maxAgeMs: number, confirmed: Confirmed): Promise<void> {
-    return this.#delete(async () => {
-      const { disk, now } = this.#options;
-      const log = snapshotOf(disk, this.#files, this.seen);
-      const ages = { maxAgeMs, nowMs: now(), newestMs: this.#newestMs };
-      const { count, endsLastFile } = await countExpired(log, this.indexes, ages, confirmed);
-      if (endsLastFile) await this.#exclusively(() => this.#beginFileAfter(log.files.at(-1)!));
-      for (const { name, size } of log.files.slice(0, count)) {
-        const [oldest, next] = this.#files;
-        // Stop if the file has grown since the expired files were counted above, because no keeper has confirmed the
-        // added events.
-        if (this.#isClosed || next === undefined || oldest?.name !== name || oldest.size !== size) return;
-        await this.#absences.rememberElsewhere();
-        await this.#removeOldest();
-      }
-    });
-  }
-
   /** Begins a new file, so that the file before it can be deleted or compacted. */
   beginFile(): Promise<void> {
     return this.#exclusively(async () => this.#files.at(-1) && this.#beginFileAfter(this.#files.at(-1)!));
@@ -513,109 +395,9 @@ export class LogFiles {
     await this.#writable();
   }
 
-  /**
-   * Treats these events as if the log had stored and then deleted them, so that the node does not pull them. Events
-   * that the log has already seen are not affected.
-   */
-  forgo(events: Position): Promise<void> {
-    return this.#delete(() =>
-      this.#exclusively(async () => {
-        const unseen = events.rebasedOn(this.seen.incarnations).without(this.seen);
-        if (this.#isClosed || unseen.count === 0) return;
-        await this.#absences.forgo(unseen);
-        this.seen.merge(unseen);
-        this.interruptions++;
-      }),
-    );
-  }
-
-  /** The total size of the files that compactions have written. */
-  get compactedBytes(): number {
-    return sizeOf(this.#files.filter(({ name }) => isCompacted(name)));
-  }
-
-  /**
-   * Deletes the batches that contain only obsolete events. An event is obsolete if it is older than `minAgeMs` and a
-   * newer event has the same key. The newest file is never changed.
-   */
-  compact(minAgeMs: number, roomBytes: number): Promise<number> {
-    return this.#delete(() => this.#compact(minAgeMs, roomBytes));
-  }
-
-  async #compact(minAgeMs: number, roomBytes: number): Promise<number> {
-    await this.#removeReplaced();
-    const { bytes } = this;
-    const { disk, now } = this.#options;
-    const nowMs = Math.min(now(), this.#newestMs);
-    const isYoung = ({ timeMs }: Batch) => {
-      if (this.#isClosed) throw new Error("the log has closed");
-      return minAgeMs > 0 && nowMs - timeMs <= minAgeMs;
-    };
-    const compaction = await planCompaction(
-      disk,
-      [...this.#files],
-      isYoung,
-      (damage) => this.report(damage),
-      roomBytes,
-    );
-    if (compaction === undefined) return bytes;
-    // Before the files are replaced, wait until all damaged events are recorded as lost. Otherwise the log would
-    // mistake them for events that the compaction has deleted.
-    const done = this.#repair.then(() => this.#replace(compaction));
-    this.#repair = done.then(
-      () => {},
-      () => {},
-    );
-    const freed = await done.finally(() => this.#removeReplaced());
-    // Normally, return the remaining size of the log. If the compaction covered only some of the files, return only the
-    // size of the compacted files. The next compaction continues with the other files.
-    return compaction.isPart ? this.compactedBytes : bytes - freed;
-  }
-
-  /** Replaces the old files with compacted files. Resolves with the number of bytes that this frees. */
-  async #replace(compaction: Compaction): Promise<number> {
-    const { disk, maxFileBytes } = this.#options;
-    const { before, files, found, staying } = compaction;
-    const isCurrent = () =>
-      !this.#isClosed && !this.#hasUnrecordedLoss && files.every((file, index) => this.#files[index] === file);
-    if (!isCurrent()) return 0;
-    const lost = this.#absences.lostWithout(found.position(before.incarnations));
-    const deleted = before.without(staying.position(before.incarnations)).without(lost);
-    const made = await writeCompaction(disk, compaction, deleted, maxFileBytes, (name) => this.#replaced.push(name));
-    // Swap the files under the write lock, so that a check for missing files does not see a mix of old and new names.
-    return this.#exclusively(async () => {
-      if (!isCurrent()) return 0;
-      await this.#absences.compacted(deleted, lost);
-      this.#files = [...made, ...this.#files.slice(files.length)];
-      this.#replaced = files.map(({ name }) => name).reverse();
-      return sizeOf(files) - sizeOf(made);
-    });
-  }
-
-  async #removeReplaced(): Promise<void> {
-    for (let name = this.#replaced[0]; name !== undefined; name = this.#replaced[0]) {
-      await removeLogFile(this.#options.disk, name).catch((error) => {
-        if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-      });
-      void this.indexes.remove(name);
-      this.#replaced.shift();
-    }
-  }
-
-  async #removeOldest(): Promise<void> {
-    // Remove the file from the list first, so that readers no longer try to open it.
-    const [file, ...left] = this.#files;
-    this.#files = left;
-    void this.indexes.remove(file!.name);
-    const removing = this.#absences.deleteOldest(file!, left);
-    this.interruptions++;
-    this.removed = removing.catch(() => {});
-    await removing;
-  }
-
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.#deleting;
+    await this.deletions.idle();
     await this.#repair;
     await this.#exclusively(() => this.#finish());
     await this.indexes.close();
@@ -624,5 +406,3 @@ export class LogFiles {
     await this.#repair;
   }
 }
-
-const sizeOf = (files: readonly LogFile[]): number => files.reduce((sum, { size }) => sum + size, 0);
