@@ -22,4 +22,5 @@ export * from "./positions/position-text.js";
 export * from "./positions/position-weight.js";
 export * from "./positions/range-set.js";
 export * from "./positions/ranges.js";
+export * from "./stored/kinds.js";
 export * from "./time/clock.js";

@@ -1,0 +1,138 @@
+/**
+ * Lists every kind of file and object that meshwork stores. Backups and checks decide by this table what to do with a
+ * path, and the writer of small files accepts only a kind from this table. A new file therefore needs a row here.
+ */
+
+/**
+ * Where a kind is stored. A row's `path` is relative to this place.
+ *
+ * - `data`: the data directory of a node or console.
+ * - `operator`: a directory of the operator's choice, which may also be a data directory.
+ * - `bucket`: the root of an archive.
+ */
+export type StoredPlace = "data" | "operator" | "bucket";
+
+/**
+ * What happens if a file or object is lost.
+ *
+ * - `only-here`: nobody else may have the content, so a backup must include it.
+ * - `from-mesh`: other nodes can supply the content, as long as one of them runs and has it.
+ * - `cache`: the node builds the content again, or works without it.
+ * - `runtime`: the content belongs to one running process or one unfinished write, so a backup must leave it out.
+ */
+export type Recovery = "only-here" | "from-mesh" | "cache" | "runtime";
+
+export interface StoredKindRow {
+  readonly place: StoredPlace;
+  /** A pattern, in which `*` matches within one name, `**` also matches slashes, and `{a,b}` matches `a` or `b`. */
+  readonly path: string;
+  readonly recovery: Recovery;
+  /** Whether the writer keeps a second copy beside the file, under the file's name with `.copy` appended. */
+  readonly hasCopy?: true;
+}
+
+/** If several rows match a path, the first row counts. */
+const ROWS = {
+  "inbox-part": { place: "data", path: "inbox/**.part", recovery: "runtime" },
+  "inbox-file": { place: "data", path: "inbox/**", recovery: "only-here" },
+  "unfinished-restore": { place: "data", path: "topics/**/.restoring/*", recovery: "runtime" },
+  "unfinished-write": { place: "data", path: "**.{new,tmp}", recovery: "runtime" },
+  "damaged-file": { place: "data", path: "**.damaged", recovery: "cache" },
+
+  // The folder of a topic's log.
+  log: { place: "data", path: "topics/**/*.log", recovery: "only-here" },
+  "log-sums": { place: "data", path: "topics/**/*.sums", recovery: "cache" },
+  "log-index": { place: "data", path: "topics/**/*.index", recovery: "cache" },
+  "log-lost": { place: "data", path: "topics/**/lost", recovery: "only-here" },
+  "log-deleted": { place: "data", path: "topics/**/deleted", recovery: "only-here" },
+  "log-forgone": { place: "data", path: "topics/**/forgone", recovery: "only-here" },
+  "log-elsewhere": { place: "data", path: "topics/**/elsewhere", recovery: "only-here" },
+  "archive-state": { place: "data", path: "topics/**/archive", recovery: "only-here" },
+  confirmations: { place: "data", path: "topics/**/confirmed", recovery: "cache" },
+  activity: { place: "data", path: "topics/**/activity", recovery: "cache" },
+
+  // Other files about topics.
+  "writer-passes": { place: "data", path: "topics/**/.passes", recovery: "only-here" },
+  "realm-owner": { place: "data", path: "topics/**/.owner", recovery: "only-here", hasCopy: true },
+  table: { place: "data", path: "tables/**/*.table", recovery: "cache" },
+  cursor: { place: "data", path: "readers/*.{0,1}", recovery: "from-mesh" },
+  removals: { place: "data", path: "removals", recovery: "cache" },
+  "archive-directory": { place: "data", path: "archive-directory", recovery: "only-here" },
+
+  // The node itself.
+  identity: { place: "data", path: "identity.json", recovery: "only-here", hasCopy: true },
+  generation: { place: "data", path: "generation.json", recovery: "cache" },
+  membership: { place: "data", path: "membership.json", recovery: "only-here", hasCopy: true },
+  rules: { place: "data", path: "rules.json", recovery: "from-mesh", hasCopy: true },
+  homes: { place: "data", path: "homes.json", recovery: "from-mesh" },
+  clients: { place: "data", path: "clients.json", recovery: "only-here", hasCopy: true },
+  invitation: { place: "data", path: "invitations/*.json", recovery: "only-here", hasCopy: true },
+  "used-ticket": { place: "data", path: "ticket", recovery: "cache" },
+  "last-start": { place: "data", path: "last-start.json", recovery: "only-here", hasCopy: true },
+  sockets: { place: "data", path: "sockets.json", recovery: "cache" },
+  "inbox-list": { place: "data", path: "inbox-files", recovery: "cache" },
+  lock: { place: "data", path: "lock{,.*}", recovery: "runtime" },
+  "control-socket": { place: "data", path: "control.sock", recovery: "runtime" },
+  "disk-trial": { place: "data", path: "trial-*", recovery: "runtime" },
+  "launcher-mark": { place: "data", path: ".meshwork-node.json", recovery: "runtime" },
+
+  // The console.
+  "console-address": { place: "data", path: "console.json", recovery: "runtime" },
+  "console-access": { place: "data", path: "access.json", recovery: "only-here", hasCopy: true },
+  "console-journal": { place: "data", path: "journal/**.jsonl", recovery: "only-here" },
+
+  // The operator's files.
+  authority: { place: "operator", path: "*.authority", recovery: "only-here", hasCopy: true },
+  "authority-rules": { place: "operator", path: "*.rules", recovery: "from-mesh", hasCopy: true },
+  "authority-links": { place: "operator", path: "*.links", recovery: "from-mesh", hasCopy: true },
+  "authority-revocations": { place: "operator", path: "*.revoked", recovery: "from-mesh", hasCopy: true },
+  "secret-key": { place: "operator", path: "*.key", recovery: "only-here" },
+  settings: { place: "operator", path: "*.env", recovery: "only-here" },
+  "service-unit": { place: "operator", path: "*.{service,conf}", recovery: "cache" },
+
+  // An archive.
+  "bucket-upload": { place: "bucket", path: ".upload-*", recovery: "runtime" },
+  "bucket-mark": { place: "bucket", path: ".meshwork-archive", recovery: "cache" },
+  "bucket-expired": { place: "bucket", path: "**/expired-*", recovery: "only-here" },
+  "bucket-lost": { place: "bucket", path: "**/lost-*", recovery: "only-here" },
+  "bucket-rules": { place: "bucket", path: "**/rules-*", recovery: "from-mesh" },
+  "bucket-cursors": { place: "bucket", path: "**/mesh.groups.*/*", recovery: "from-mesh" },
+  "bucket-object": { place: "bucket", path: "**/*-*-*-*-*-*", recovery: "only-here" },
+} as const satisfies Record<string, StoredKindRow>;
+
+export type StoredKind = keyof typeof ROWS;
+
+export const STORED_KINDS: Readonly<Record<StoredKind, StoredKindRow>> = ROWS;
+
+export const COPY_SUFFIX = ".copy";
+
+const WILDCARDS: Readonly<Record<string, string>> = {
+  "**": ".*",
+  "*": "[^/]*",
+  "{": "(?:",
+  ",": "|",
+  "}": ")",
+  ".": "\\.",
+};
+
+let patterns: readonly (readonly [StoredKind, RegExp])[] | undefined;
+
+/** The folders of a data directory that never contain another node's data directory. */
+const OWN_FOLDERS = /^(topics|tables|readers|invitations|journal|inbox)\//;
+
+/**
+ * Returns the kind of a file or object, or undefined if meshwork does not know the path. The path has forward slashes,
+ * and is relative to a data directory or to the root of an archive. A second copy has the kind of its original.
+ *
+ * A data directory may contain the operator's files, and the data directories of other nodes, such as `backbone/`.
+ */
+export function kindOfPath(path: string, root: "data" | "bucket" = "data"): StoredKind | undefined {
+  patterns ??= Object.entries(STORED_KINDS).map(([kind, row]) => {
+    const source = row.path.replace(/\*\*|[*{,}.]/g, (wildcard) => WILDCARDS[wildcard]!);
+    return [kind as StoredKind, new RegExp(`^${source}${row.hasCopy ? `(?:\\${COPY_SUFFIX})?` : ""}$`)];
+  });
+  const isInPlace = (kind: StoredKind) => (STORED_KINDS[kind].place === "bucket") === (root === "bucket");
+  const found = patterns.find(([kind, pattern]) => isInPlace(kind) && pattern.test(path))?.[0];
+  if (found !== undefined || root === "bucket" || OWN_FOLDERS.test(path) || !path.includes("/")) return found;
+  return kindOfPath(path.slice(path.indexOf("/") + 1));
+}
