@@ -37,6 +37,11 @@ export class TinyDisk {
     for (let n = 0; statfsSync(this.path).ffree > 0; n++) appendFileSync(join(this.path, `other-${n}`), "");
   }
 
+  /** Makes the disk read-only, or writable again. No process may have one of its files open for writing. */
+  remount(mode: "ro" | "rw"): void {
+    execFileSync("mount", ["-o", `remount,${mode}`, this.path]);
+  }
+
   /** Frees the disk again, by removing the files with which the test has filled it. */
   giveBack(): void {
     for (const name of readdirSync(this.path)) if (name.startsWith("other")) rmSync(join(this.path, name));

@@ -4,7 +4,7 @@ export { DeferredSyncs, syncLog } from "./disk/deferred-syncs.js";
 export * from "./disk/disk.js";
 export * from "./disk/folder.js";
 export { makeDirectory } from "./disk/make-directory.js";
-export { isNoSpace } from "./disk/no-space.js";
+export { isNoSpace, isReadOnly, isUnwritable } from "./disk/no-space.js";
 export type { HistoryOptions, LogArchive, OwedEvents } from "./files/history.js";
 export { inspectLog, type LogSummary } from "./files/inspect.js";
 export { MAX_WRITERS, type MayGrow } from "./files/intake.js";

@@ -195,8 +195,9 @@ export const ALERT_RULES = {
     title: "Disk nearly full",
     severity: "warn",
     meaning:
-      "The disk of the node's data directory has less than 2 GiB free. For a small disk, the limit is a fifth of its size. When the free space falls to half of that limit, the node stops accepting new events.",
-    advice: "Free some space on the disk, or move the data directory to a larger one.",
+      "The disk of the node's data directory has less than 2 GiB free. For a small disk, the limit is a fifth of its size. When the free space falls to half of that limit, the node stops accepting new events. A read-only disk counts as full.",
+    advice:
+      "Free some space on the disk, or move the data directory to a larger one. Replace a disk that has turned read-only.",
     unit: "bytes",
     raiseAfterMs: 0,
     clearAfterMs: 5_000,
@@ -363,9 +364,9 @@ export const ALERT_RULES = {
     title: "Disk of a leaf nearly full",
     severity: "warn",
     meaning:
-      "The disk of a leaf has less than 2 GiB free. For a small disk, the limit is a fifth of its size. When the disk is full, the leaf's programs cannot append events.",
+      "The disk of a leaf has less than 2 GiB free. For a small disk, the limit is a fifth of its size. The alert also reports a read-only disk. When the disk is full or read-only, the leaf's programs cannot append events.",
     advice:
-      "Free some space on the leaves that the page Sites marks. The alert ends when each has a quarter more free space than the limit.",
+      "Free some space on the leaves that the page Sites marks, or replace their read-only cards. The alert ends when each has a quarter more free space than the limit.",
     unit: "sites",
     raiseAfterMs: 0,
     clearAfterMs: 0,

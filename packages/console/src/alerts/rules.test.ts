@@ -159,7 +159,7 @@ test("M017 names only the node whose disk refuses everything", () => {
     judgement: "bad",
     node: "m.t.b2",
     headline: "A disk takes no more data",
-    cause: "the disk of m.t.b2 takes nothing more: it is full, has a quota, or is broken",
+    cause: "the disk of m.t.b2 takes nothing more: it is full, read-only or broken, or has a quota",
   });
 });
 

@@ -187,7 +187,7 @@ function judgeDisk({ host, names, free, sizeBytes }: Disk): Verdict {
   const cause = `${gib(freeBytes)} of ${gib(sizeBytes)} are free on the disk of ${listOf(names)}`;
   const judged = verdict("M017", host, { name: names[0]!, mesh: null }, free, limit, judgement, cause);
   if (free?.value !== 0) return judged;
-  const refused = `the disk of ${listOf(names)} takes nothing more: it is full, has a quota, or is broken`;
+  const refused = `the disk of ${listOf(names)} takes nothing more: it is full, read-only or broken, or has a quota`;
   return { ...judged, cause: refused, headline: "A disk takes no more data" };
 }
 

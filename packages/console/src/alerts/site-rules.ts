@@ -45,10 +45,14 @@ export function judgeRoster(roster: RosterFacts, alerted: ReadonlySet<string>): 
   ];
 }
 
-function judgeLeafDisks({ mesh, ageMs, lowDisks, unknownForMs }: RosterFacts): Verdict {
+function judgeLeafDisks({ mesh, ageMs, lowDisks, readOnlyDisks, unknownForMs }: RosterFacts): Verdict {
   const figure = unknownForMs === undefined ? { value: lowDisks.length, ageMs } : undefined;
-  const cause = `the disk is nearly full on ${listOf(lowDisks)}`;
-  return verdict("M033", mesh, { name: null, mesh }, figure, 0, above(figure, 0, 0), cause);
+  const full = lowDisks.filter((name) => !readOnlyDisks.includes(name));
+  const cause = Object.entries({ "read-only": readOnlyDisks, "nearly full": full })
+    .flatMap(([state, names]) => (names.length > 0 ? `the disk is ${state} on ${listOf(names)}` : []))
+    .join(", and ");
+  const judged = verdict("M033", mesh, { name: null, mesh }, figure, 0, above(figure, 0, 0), cause);
+  return readOnlyDisks.length > 0 ? { ...judged, headline: "Disk of a leaf is read-only" } : judged;
 }
 
 /** Describes the silent sites. Times are in UTC, because the text also goes to chats and logs in any time zone. */

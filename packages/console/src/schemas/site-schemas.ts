@@ -39,8 +39,9 @@ export const SiteView = z
     isLeaf: z.boolean().optional(),
     /** The name of a leaf's home. Absent unless the leaf is present. */
     home: z.string().optional(),
-    /** True for a leaf whose disk was nearly full at its last contact. */
+    /** True for a leaf whose disk was nearly full or read-only at its last contact. */
     isDiskLow: z.boolean().optional(),
+    isDiskReadOnly: z.boolean().optional(),
   })
   .openapi("Site");
 

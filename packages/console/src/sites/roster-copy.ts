@@ -112,11 +112,12 @@ export class RosterCopy {
   #store({ list, atMs }: RosterAnswer): void {
     // The roster reports a leaf's disk only while the leaf is connected. Keep the last report while the leaf is away, or
     // each lost connection would end the alert and raise it anew.
-    const lowDisks = new Set(this.sites.filter(({ isDiskLow }) => isDiskLow).map(({ id }) => id));
-    const staysLow = ({ id, state }: Site): boolean => lowDisks.has(id) && state !== "present" && state !== "retired";
-    const sites = list.sites
-      .map((site) => this.#changed.get(site.id) ?? site)
-      .map((site) => (staysLow(site) ? { ...site, isDiskLow: true } : site));
+    const lowDisks = new Map(this.sites.filter(({ isDiskLow }) => isDiskLow).map((site) => [site.id, site]));
+    const withLastDisk = (site: Site): Site => {
+      const last = site.state === "present" || site.state === "retired" ? undefined : lowDisks.get(site.id);
+      return last ? { ...site, isDiskLow: true, ...(last.isDiskReadOnly && { isDiskReadOnly: true }) } : site;
+    };
+    const sites = list.sites.map((site) => withLastDisk(this.#changed.get(site.id) ?? site));
     this.answer = { list: { ...list, sites }, atMs };
     this.#deadlineMs = Number.POSITIVE_INFINITY;
     for (const { state, isOverdue, expectMs, lastContactMs } of sites)

@@ -31,6 +31,8 @@ export interface RosterFacts {
   readonly unchecked: readonly OverdueSite[];
   /** The labels or names of the leaves whose disks are nearly full. */
   readonly lowDisks: readonly string[];
+  /** The leaves among `lowDisks` whose disks are read-only. */
+  readonly readOnlyDisks: readonly string[];
 }
 
 /** Returns a summary of each mesh's roster. Meshes without a roster are left out. */
@@ -57,5 +59,6 @@ function factsOf(copy: RosterCopy, nowMs: number): RosterFacts {
     silent: those(true),
     unchecked: those(false),
     lowDisks: sites.filter(({ isDiskLow }) => isDiskLow).map(({ label, name }) => label ?? name),
+    readOnlyDisks: sites.filter(({ isDiskReadOnly }) => isDiskReadOnly).map(({ label, name }) => label ?? name),
   };
 }

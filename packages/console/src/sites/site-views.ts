@@ -34,6 +34,7 @@ export function siteViewOf(
     ...{ expectMs, writes: [...site.writes], waiting },
     ...(site.isLeaf && { isLeaf: true }),
     ...(site.isDiskLow && { isDiskLow: true }),
+    ...(site.isDiskReadOnly && { isDiskReadOnly: true }),
     ...(site.home !== undefined && stateOf(site, copy) === "present" && { home: site.home }),
   };
 }

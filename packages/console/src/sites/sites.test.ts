@@ -190,3 +190,18 @@ test("leaves with nearly full disks share one alert, which lasts while a leaf is
   shop.answer({ sites: [siteOf(1), siteOf(2), siteOf(3)] });
   await expect.poll(shop.health, POLL).toMatchObject({ state: "good" });
 });
+
+test("the alert names a leaf whose disk is read-only, also while the leaf is away", async () => {
+  const low = { isLeaf: true, isDiskLow: true };
+  const shop = await start([
+    siteOf(1, { ...low, label: "Van" }),
+    siteOf(2, { ...low, label: "Truck", isDiskReadOnly: true }),
+  ]);
+  await expect.poll(shop.health, POLL).toMatchObject({ state: "warn", text: "Disk of a leaf is read-only" });
+  expect(await shop.alerts()).toMatchObject([
+    { code: "M033", value: 2, cause: "the disk is read-only on Truck, and the disk is nearly full on Van" },
+  ]);
+  shop.answer({ sites: [siteOf(1), siteOf(2, { state: "away" })] });
+  await expect.poll(shop.alerts, POLL).toMatchObject([{ code: "M033", state: "open", value: 1 }]);
+  expect((await shop.list()).sites.filter(({ isDiskReadOnly }) => isDiskReadOnly)).toMatchObject([{ state: "away" }]);
+});

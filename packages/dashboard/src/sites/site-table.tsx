@@ -101,7 +101,7 @@ function SiteRow({ site, receivedAtMs, isOnMap, onEdit }: SiteRowProps) {
           <span className="muted small" data-testid="site-leaf">
             {site.home === undefined ? " leaf" : " leaf at "}
             {site.home !== undefined && <NodeName name={site.home} brief />}
-            {site.isDiskLow && ", disk nearly full"}
+            {site.isDiskLow && (site.isDiskReadOnly ? ", disk read-only" : ", disk nearly full")}
           </span>
         )}
       </td>

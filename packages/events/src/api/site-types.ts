@@ -33,8 +33,10 @@ export interface Site {
    * `present`.
    */
   readonly home?: string;
-  /** True if the site is a present leaf whose disk is nearly full. Absent otherwise. */
+  /** True if the site is a present leaf whose disk is nearly full or read-only. Absent otherwise. */
   readonly isDiskLow?: boolean;
+  /** True if the site is a present leaf whose disk is read-only. Absent otherwise. */
+  readonly isDiskReadOnly?: boolean;
   /** The Unix time at which a keeper of the roster first saw or admitted the site. */
   readonly firstContactMs: number;
   /** The Unix time at which a keeper of the roster last saw the site. */

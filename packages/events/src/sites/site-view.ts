@@ -28,7 +28,7 @@ export interface Viewpoint {
   isMember(id: string): boolean;
   /** If the node is a leaf that is currently present, returns the name of its home. */
   homeOf(id: string): string | undefined;
-  isDiskLow(id: string): boolean;
+  diskOf(id: string): Pick<Site, "isDiskLow" | "isDiskReadOnly">;
   isRevoked(id: string): boolean;
   /** Whether the keeper has just started, and has not seen the site since. */
   mayBeReconnecting(id: string): boolean;
@@ -78,7 +78,7 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
     ...(version !== undefined && { version }),
     ...(isLeaf && { isLeaf }),
     ...(home !== undefined && { home }),
-    ...(viewpoint.isDiskLow(id) && { isDiskLow: true }),
+    ...viewpoint.diskOf(id),
     ...{ state, firstContactMs: Math.min(...contacts.map(({ firstMs }) => firstMs)), lastContactMs },
     ...(withinMs !== "never" && { expectMs: withinMs }),
     writes: [...new Set([...(own?.writes ?? []), ...(ofType?.writes ?? [])])],

@@ -146,7 +146,10 @@ export class Witness {
         const home = members.homeOf?.(id);
         return home && (members.byId(home)?.name ?? home);
       },
-      isDiskLow: (id) => members.byId(id)?.record.isDiskLow === true,
+      diskOf: (id) => {
+        const { isDiskLow, isDiskReadOnly } = members.byId(id)?.record ?? {};
+        return { ...(isDiskLow && { isDiskLow }), ...(isDiskReadOnly && { isDiskReadOnly }) };
+      },
       isRevoked: (id) => access.admissionOf(self.mesh)?.isRevoked(id) === true,
       mayBeReconnecting: (id) => !this.#seen.has(writerOf(id)) && clock.nowMs() - this.#startedAtMs < RECONNECT_MS,
       hasHadTime: (site) => this.#seen.has(site) || clock.nowMs() - this.#startedAtMs >= FIND_AGAIN_MS,

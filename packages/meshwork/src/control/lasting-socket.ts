@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { chmodSync, existsSync, symlinkSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
-import { isNoSpace } from "@meshwork/log";
+import { isUnwritable } from "@meshwork/log";
 import { listNode, unlistNode } from "./running-list.js";
 import { isTooLong, removeSocket, shortPathFor, socketOf } from "./socket.js";
 
@@ -14,7 +14,7 @@ const CHECK_MS = 5_000;
 
 /**
  * Opens the socket through which `mesh` commands reach the node. Throws if the socket cannot be created in `dataDir`. A
- * full disk is not an error: the socket is then created once there is space.
+ * full or read-only disk is not an error: the socket is then created once the disk allows it.
  */
 export async function listenForCommands(
   dataDir: string,
@@ -24,7 +24,7 @@ export async function listenForCommands(
   const path = socketOf(dataDir);
   const isFile = process.platform !== "win32";
   let server = await listen(path, onConnection).catch((error) => {
-    if (!isNoSpace(error)) throw error;
+    if (!isUnwritable(error)) throw error;
     return undefined;
   });
   listNode(dataDir, process.env);
@@ -32,12 +32,13 @@ export async function listenForCommands(
   let isBusy = false;
   const check = async () => {
     listNode(dataDir, process.env);
-    if (isBusy || existsSync(path)) return;
+    if (isBusy || (server !== undefined && existsSync(path))) return;
     isBusy = true;
     try {
       // Close the old server first, because closing removes the socket file at its path. Its open connections are not
       // affected.
       server?.close();
+      server = undefined;
       server = await listen(path, onConnection);
       if (isClosed) close();
     } catch {

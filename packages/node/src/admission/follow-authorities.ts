@@ -7,7 +7,7 @@
  * 2. If the node has a ticket that it has not used yet, it exchanges the ticket for a pass.
  * 3. Otherwise the node uses the pass in its data directory, provided that this pass is from the same authority.
  */
-import { isNoSpace } from "@meshwork/log";
+import { isUnwritable } from "@meshwork/log";
 import { isNodeId, MAX_ISSUERS, MeshError, type Ticket } from "@meshwork/protocol";
 import type { Swarm } from "../config/meshes.js";
 import type { ResolvedOptions } from "../config/options.js";
@@ -62,11 +62,11 @@ export async function followAuthorities(
   try {
     if (followed.size > 0) writeMembership(dataDir, { mesh: ownMesh, type, addresses: [], meshes: followed });
   } catch (error) {
-    // A full disk is normally tolerated, because the running node retries writing `membership.json`. However, startup
-    // fails if that file does not yet name the authority of one of the node's meshes. After a restart, the node might
-    // otherwise not know that the mesh has this authority.
+    // A full or read-only disk is normally tolerated, because the running node retries writing `membership.json`.
+    // However, startup fails if that file does not yet name the authority of one of the node's meshes. After a restart,
+    // the node might otherwise not know that the mesh has this authority.
     const isKnown = [...followed].every(([mesh, { root }]) => stored.get(mesh)?.root === root);
-    if (!isKnown || !isNoSpace(error)) throw error;
+    if (!isKnown || !isUnwritable(error)) throw error;
   }
   return followed;
 }
@@ -105,7 +105,7 @@ function evenIfFull(adopt: () => void): void {
   try {
     adopt();
   } catch (error) {
-    if (!isNoSpace(error)) throw error;
+    if (!isUnwritable(error)) throw error;
   }
 }
 

@@ -128,6 +128,8 @@ export interface DiskFigures {
    */
   readonly freeBytes: number;
   readonly sizeBytes: number;
+  /** True if the disk is read-only. `freeBytes` is then 0. */
+  readonly isReadOnly?: true;
 }
 
 /**

@@ -6,13 +6,15 @@
  * Taking the lock also works on a full disk. A released or stale lock file is kept as `lock.spare`. If the next process
  * cannot create a file, it reuses `lock.spare` as its lock.
  *
+ * On a read-only disk, a process respects an existing lock, but runs without one of its own. `isHeld` is then false.
+ *
  * The lock does not work across containers, because they cannot see each other's processes. If two containers share a
  * directory, the mesh notices the duplicate identity, and the node that started later stops.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { isNoSpace } from "@meshwork/log";
+import { isNoSpace, isReadOnly } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
 import { isRunning, ownMark, type ProcessMark, parseMark } from "@meshwork/telemetry/process";
 import { SOCKETS_FILE } from "./last-sockets.js";
@@ -31,18 +33,35 @@ export function takeLock(dataDir: string) {
   const isHeld = () => readIfThere(path) === text;
   /** Releases the lock, unless another lock has replaced it. */
   const release = () => (isHeld() ? retire(dataDir) : undefined);
-  for (let attempt = 0; ; attempt++) {
+  try {
+    acquire(dataDir, text);
+  } catch (error) {
+    if (!isReadOnly(error)) throw error;
+    checkFree(dataDir);
+  }
+  return { path, isHeld, release };
+}
+
+function acquire(dataDir: string, text: string): void {
+  try {
+    create(dataDir, text);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+    checkFree(dataDir);
+    retire(dataDir);
     try {
       create(dataDir, text);
-      return { path, isHeld, release };
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
-      const owner = ownerIn(readIfThere(path) ?? "");
-      if (owner !== undefined) throw inUse(dataDir, owner);
-      if (attempt > 0) throw error;
-      retire(dataDir);
+    } catch (failure) {
+      checkFree(dataDir);
+      throw failure;
     }
   }
+}
+
+/** Throws MESH_E_DUPLICATE_IDENTITY if the lock file names a running process. */
+function checkFree(dataDir: string): void {
+  const owner = ownerIn(readIfThere(pathOf(dataDir)) ?? "");
+  if (owner !== undefined) throw inUse(dataDir, owner);
 }
 
 /** Throws EEXIST if there is a lock. */
@@ -66,8 +85,7 @@ function create(dataDir: string, text: string): void {
       overwrite(own, Buffer.from(text));
       // Check whether the lock file names a running process. That the file exists proves nothing, because the failed
       // write above may have left an empty lock file.
-      const owner = ownerIn(readIfThere(path) ?? "");
-      if (owner !== undefined) throw inUse(dataDir, owner);
+      checkFree(dataDir);
       renameSync(own, path);
     } catch (failure) {
       tryRename(own, join(dataDir, SPARE_FILE));

@@ -5,9 +5,9 @@
  * - The key and the generation are stored in `identity.json` (mode 0600, in a directory with 0700). The key can also
  *   come from a separate file (stored-identity.ts). `identity.json` is written under a temporary name, synced and
  *   renamed, so that a crash leaves either the old file or the new one.
- * - A node does not start if the file cannot be written, unless the cause is a full disk and the file already holds the
- *   key. The node then overwrites the generation in place, which needs no free space. If even that fails, the node
- *   starts anyway and retries the write.
+ * - A node does not start if the file cannot be written, unless the disk is full or read-only and the file already
+ *   holds the key. The node then overwrites the generation in place, which needs no free space. If even that fails, the
+ *   node starts anyway and retries the write.
  * - A running node that needs a new generation keeps it in memory and retries the write.
  * - If that write never succeeds, the next start uses a generation that the mesh considers old. The mesh then tells the
  *   node its latest known generation, and the node switches to a higher one (own-record.ts in `protocol`).
@@ -19,7 +19,7 @@
  *   which of the two processes it reaches.
  */
 import { access } from "node:fs/promises";
-import { isNoSpace, makeDirectory } from "@meshwork/log";
+import { isUnwritable, makeDirectory } from "@meshwork/log";
 import { allSettled, MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import { takeLock } from "./directory-lock.js";
@@ -55,7 +55,7 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
     try {
       write();
     } catch (error) {
-      if (minted || !isNoSpace(error)) throw error;
+      if (minted || !isUnwritable(error)) throw error;
       try {
         // The disk is too full for a new file, so overwrite the identity's file in place. A crash cannot damage the
         // secret key, because the file is smaller than a disk sector and the key's bytes do not change.

@@ -6,7 +6,9 @@ test("a disk that hovers around the limit is reported once, and again when it ha
   onTestFinished(() => void vi.useRealTimers());
   const space = { sizeBytes: 1_000, freeBytes: 500 };
   const reports: [number, boolean][] = [];
-  const disk: LeafDisk = new LeafDisk({ space: async () => space }, () => reports.push([space.freeBytes, disk.isLow]));
+  const disk: LeafDisk = new LeafDisk({ space: async () => space, isReadOnly: async () => false }, () =>
+    reports.push([space.freeBytes, disk.isLow]),
+  );
   await disk.watch();
   for (space.freeBytes of [201, 199, 201, 0, 201, 500]) await vi.advanceTimersToNextTimerAsync();
   expect(reports).toEqual([

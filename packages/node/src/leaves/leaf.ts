@@ -24,6 +24,7 @@ import type { NodeAdmission } from "../admission/node-admission.js";
 import type { LeafStats } from "../api/stats-types.js";
 import { log } from "../logging/log.js";
 import { warnOnce } from "../logging/warn.js";
+import { hasReadOnlyDisk } from "../stats/read-only-disk.js";
 import { sample } from "../values/sample.js";
 import { CROSS_CHECK_MS, CROSS_CHECK_RETRY_MS, crossCheckDelayMs } from "./cross-check.js";
 import { welcomeOfEarlier } from "./earlier-home.js";
@@ -67,7 +68,9 @@ export class Leaf {
     this.#choice = new HomeChoice({ homeTags: Object.entries(parts.options.homeTags), random: Math.random });
     this.#file = new HomesFile(parts.options.dataDir);
     this.#uplink = new Uplink(parts, (id, verdict) => this.#onVerdict(id, verdict));
-    this.#disk = new LeafDisk(new NodeFolder(parts.options.dataDir), () => this.visitAgain());
+    const { dataDir } = parts.options;
+    const disk = { space: () => new NodeFolder(dataDir).space(), isReadOnly: () => hasReadOnlyDisk(dataDir) };
+    this.#disk = new LeafDisk(disk, () => this.visitAgain());
     this.members = new LeafMembers(parts);
     this.dialer = new LeafDialer(parts, (id, leastPauseMs) => {
       this.#choice.failed(id, performance.now(), leastPauseMs);
@@ -174,7 +177,7 @@ export class Leaf {
     }
     const visit = LEAF_VISIT.encode({
       ...choice.wishes,
-      presence: wantsHome ? presenceAt(parts, id, this.#disk.isLow) : undefined,
+      presence: wantsHome ? presenceAt(parts, id, this.#disk.flags) : undefined,
       keepersDigest: this.#list.digest,
       charterSerial: admissions.of(options.mesh)?.serial,
     });

@@ -13,6 +13,7 @@ import {
   nodeName,
   stableRecord,
 } from "@meshwork/protocol";
+import type { DiskFlags } from "./leaf-disk.js";
 import type { LeafParts } from "./leaf-parts.js";
 
 const presenceMessage = (home: string, record: Uint8Array): Buffer =>
@@ -25,16 +26,12 @@ const presenceMessage = (home: string, record: Uint8Array): Buffer =>
 export const statusMessage = (question: Uint8Array, answer: Uint8Array): Buffer =>
   Buffer.concat([Buffer.from(`meshwork leaf status ${question.length}\0`), question, answer]);
 
-export function presenceAt(
-  { identity, directories, labels }: LeafParts,
-  home: string,
-  isDiskLow: boolean,
-): LeafPresence {
+export function presenceAt({ identity, directories, labels }: LeafParts, home: string, disk: DiskFlags): LeafPresence {
   const record = encodeRecord(
     stableRecord({
       ...directories.resolve(identity.id).record,
       ...labels.current,
-      ...(isDiskLow && { isDiskLow }),
+      ...disk,
       addresses: [],
     }),
   );

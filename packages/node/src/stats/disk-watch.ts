@@ -9,6 +9,7 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { NodeFolder } from "@meshwork/log";
 import type { DiskFigures } from "../api/types.js";
+import { hasReadOnlyDisk } from "./read-only-disk.js";
 
 const LOOK_MS = 30_000;
 const TRIAL_MS = 2_000;
@@ -47,7 +48,9 @@ export class DiskWatch {
 
   async #look(): Promise<void> {
     const space = await new NodeFolder(this.#directory).space();
-    this.#figures = space && { freeBytes: space.freeBytes, sizeBytes: space.sizeBytes };
+    const isReadOnly = await hasReadOnlyDisk(this.#directory);
+    const figures = space && { freeBytes: space.freeBytes, sizeBytes: space.sizeBytes };
+    this.#figures = figures && isReadOnly ? { ...figures, freeBytes: 0, isReadOnly } : figures;
   }
 
   async #try(): Promise<void> {

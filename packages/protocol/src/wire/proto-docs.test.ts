@@ -55,6 +55,7 @@ test("records and envelopes", () => {
     readsIncrements: true,
     takesLeaves: true,
     isDiskLow: true,
+    isDiskReadOnly: true,
     admitsGuests: true,
     servesRelay: true,
   });

@@ -83,6 +83,8 @@ export interface NodeRecord {
   readonly takesLeaves?: true;
   /** True if the node is a leaf whose disk is nearly full. */
   readonly isDiskLow?: true;
+  /** True if the node is a leaf whose disk is read-only. `isDiskLow` is then true too. */
+  readonly isDiskReadOnly?: true;
   /** True if the node admits guests from linked meshes. In a closed mesh, earlier versions admit no guests. */
   readonly admitsGuests?: true;
   /** True if the node itself runs the relay in `relayUrl`. */
@@ -167,6 +169,7 @@ const RECORD = new Message({
   readsIncrements: optional(flag(29)),
   takesLeaves: optional(flag(30)),
   isDiskLow: optional(flag(31)),
+  isDiskReadOnly: optional(flag(32)),
 });
 
 /**
@@ -228,6 +231,7 @@ function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
     ...(fields.readsIncrements ? { readsIncrements: true } : {}),
     ...(fields.takesLeaves ? { takesLeaves: true } : {}),
     ...(fields.isDiskLow ? { isDiskLow: true } : {}),
+    ...(fields.isDiskReadOnly ? { isDiskReadOnly: true } : {}),
     ...(admitsGuests ? { admitsGuests } : {}),
     ...(servesRelay ? { servesRelay } : {}),
   };

@@ -28,7 +28,14 @@ export async function showLeaf(
       ["leaf", `${name} (pid ${process.pid}, up ${duration(uptimeMs)})`],
       ["home", home === undefined ? `none: ${trouble}` : `${home} (${path})`],
       ["waiting", `${waiting} unconfirmed ${waiting === 1 ? "event" : "events"}`],
-      ["disk", isDiskFull ? "full, so appends fail" : disk ? `${metered(disk.freeBytes)} free` : "unknown"],
+      [
+        "disk",
+        isDiskFull
+          ? `${disk.isReadOnly ? "read-only" : "full"}, so appends fail`
+          : disk
+            ? `${metered(disk.freeBytes)} free`
+            : "unknown",
+      ],
       ["sent", metered(sentBytes)],
       ["received", metered(receivedBytes)],
       ["a month", month],

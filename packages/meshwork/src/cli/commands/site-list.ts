@@ -26,7 +26,10 @@ const HOME: Column<Site> = {
 const rankOf = ({ isOverdue, state }: Site): number =>
   isOverdue ? 0 : state === "retired" ? 3 : state === "present" ? 2 : 1;
 
-const DISK: Column<Site> = { title: "disk", cell: ({ isDiskLow }) => text(isDiskLow ? "nearly full" : undefined) };
+const DISK: Column<Site> = {
+  title: "disk",
+  cell: ({ isDiskLow, isDiskReadOnly }) => text(isDiskReadOnly ? "read-only" : isDiskLow ? "nearly full" : undefined),
+};
 
 export function showSites(context: CommandContext, list: SiteList, flags: ListFlags): void {
   const { io, colours } = context;
