@@ -16,6 +16,8 @@ export type Notice =
   /** This node cannot keep a topic as configured, for example because its disk or its bucket has failed. */
   | { kind: "cannot-keep"; error: MeshError }
   | { kind: "damaged-file"; topic: string; file: string }
+  /** This node has replaced a damaged or missing object or file, which `what` names. Nothing was lost. */
+  | { kind: "repaired"; topic: string; what: string }
   /** A keeper closes with events that its archive may lack. */
   | { kind: "unarchived-events"; error: MeshError }
   /** Objects of a topic are damaged or missing in its bucket. */

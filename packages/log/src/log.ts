@@ -715,6 +715,11 @@ export class Log implements PositionGate {
     this.#listeners.clear();
   }
 
+  /** Wants these events back from other nodes, although the log has deleted them on purpose. They count as lost. */
+  reclaim(events: Position): Promise<void> {
+    return this.#files.reclaim(events);
+  }
+
   /** Reads all files, marks destroyed events as missing, and resolves with the damage found. */
   check(): Promise<Damage[]> {
     return this.#files.check();

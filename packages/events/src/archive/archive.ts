@@ -31,6 +31,8 @@ import { Expiry } from "./expiry.js";
 import { Fetcher } from "./fetcher.js";
 import { FreshRun } from "./fresh-run.js";
 import { ObjectStream } from "./object-stream.js";
+import { ReadBack } from "./read-back.js";
+import { Repair } from "./repair.js";
 import { Rescue } from "./rescue.js";
 import { StateFile } from "./state-file.js";
 import { Uploader } from "./uploader.js";
@@ -55,6 +57,8 @@ const MAX_TIMER_MS = 86_400_000;
 export class Archive implements LogArchive, KeeperArchive, ReadSource {
   readonly context: ArchiveContext;
   readonly catalog: Catalog;
+  readonly repair: Repair;
+  readonly readBack: ReadBack;
   readonly #stop = new AbortController();
   readonly #file: StateFile;
   readonly #fetcher: Fetcher;
@@ -94,6 +98,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.#fetcher = new Fetcher(this.context, this.catalog);
     this.#uploader = new Uploader(this.context, this.catalog);
     this.#rescue = new Rescue(this.context, this.catalog, this.#uploader);
+    this.repair = new Repair(this.context, this.catalog);
+    this.readBack = new ReadBack(this.catalog, this.repair);
     this.#expiry = new Expiry(this.context, this.catalog);
     this.refresh();
   }
@@ -135,6 +141,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   onStored(): void {
     if (this.#doubts > 0) this.#storeState();
     this.#uploader.onStored();
+    this.#wantsRound ||= this.repair.isDue();
     this.schedule();
   }
 
@@ -204,7 +211,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       // uploads them again, and no loss is reported.
       const { next, unknown } = view!.losses[0]!;
       const willHeal = next === undefined && unknown === undefined && !view!.uploaded.contains(log.held);
-      if (!willHeal) {
+      if (!willHeal && !view!.losses.every((loss) => this.repair.canReplace(loss))) {
         this.#reviewAtMs = host.clock.nowMs() + Math.min(REVIEW_MS, everyMs);
         host.report({ kind: "damaged-archive", topic: key, error });
       }
@@ -215,7 +222,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.#storeState();
     // Check for events to upload after each listing of the bucket. If another keeper's object with the same number has
     // replaced this keeper's last upload, this keeper may have to upload those events again.
-    this.#wantsRound ||= !view!.uploaded.contains(log.held) || this.#rescue.isDue();
+    this.#wantsRound ||= !view!.uploaded.contains(log.held) || this.#rescue.isDue() || this.repair.isDue();
     if (!this.#isClosing) onSettled();
     this.schedule();
   }
@@ -274,6 +281,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         if (this.#failure === failure) this.#failure = undefined;
       }
       await catchingUp;
+      if (!this.#isClosing && this.repair.isDue()) await this.repair.run();
       if (this.#failure === failure) this.#failure = undefined;
     } catch (error) {
       this.#fail(error);
@@ -363,7 +371,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       host.report({ kind: "unarchived-events", error: new MeshError("MESH_E_ARCHIVE", why, { hint }) });
     }
     this.#stop.abort(new MeshError("MESH_E_CLOSED", `the topic ${key}`));
-    await Promise.all([uploading, this.#round, this.#catchUps.idle(), this.catalog.idle()]);
+    await Promise.all([uploading, this.#round, this.#catchUps.idle(), this.repair.idle(), this.catalog.idle()]);
   }
 
   async #uploadRest(): Promise<void> {

@@ -8,6 +8,7 @@
  */
 import type { ListedObject } from "./bucket.js";
 import { type ArchiveObject, chainOf, chooseTwin, losersOf, markedUpTo, NO_PARENT, objectsIn } from "./names.js";
+import { withReplacements } from "./replacements.js";
 
 /**
  * A range of archive objects that are damaged or missing. `previous` and `next` are the intact objects before and after
@@ -29,6 +30,8 @@ export class Chain {
    * same number, the archive uses only one of them, and the other is listed here. The oldest object comes first.
    */
   strays: readonly ArchiveObject[] = [];
+  /** Like `objects`, but with the originals of the objects that have been replaced. */
+  #linked: readonly ArchiveObject[] = [];
   #losers: readonly ArchiveObject[] = [];
   /** The highest object number that this keeper has ever seen. */
   highest: number;
@@ -54,7 +57,8 @@ export class Chain {
     this.#accepted = new Set(listed.map((each) => markedUpTo("lost", [each])));
     const isEarlier = ({ number }: ArchiveObject) => number > this.expired && number < from;
     const chain = chainOf(listed, (twins, next) => this.choose(twins, next));
-    this.objects = this.objects.filter(isEarlier).concat(chain);
+    this.#linked = this.#linked.filter(isEarlier).concat(chain);
+    this.objects = withReplacements(this.#linked, listed);
     this.#losers = this.#losers.filter(isEarlier).concat(losersOf(listed, chain));
     // Find the objects that may have been unreadable when the next object was uploaded. Each object names the previous
     // object as its parent, or has `NO_PARENT` if the previous object was unreadable.

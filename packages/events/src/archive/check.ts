@@ -12,6 +12,7 @@ import type { Bucket } from "./bucket.js";
 import { type ArchiveObject, chainOf, losersOf, markedUpTo, markerName } from "./names.js";
 import { batchesIn, type ObjectHead, openObject } from "./object-format.js";
 import { Repetition } from "./repetition.js";
+import { withReplacements } from "./replacements.js";
 
 interface ArchivePlace {
   readonly bucket: Bucket;
@@ -73,7 +74,7 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
   const { bucket, key, signal, signedName, verify, onProgress, onObject } = options;
   const { objects: listed } = await bucket.list(key, "", signal);
   const names = new Set(listed.map(({ name }) => name));
-  const chain = chainOf(listed);
+  const chain = withReplacements(chainOf(listed), listed);
   const totals = { objects: chain.length, bytes: 0, logBytes: 0, events: 0, writers: 0 };
   const faults: Fault[] = [];
   const report = (kind: Fault["kind"], number: number, what: string, lastNumber: number = number): void => {
@@ -141,7 +142,7 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
   // If several uploaded objects have the same number, the archive uses only one of them. Keepers upload the events of
   // the unused objects again in later objects. Check that this has happened. Skip unused objects with the archive's
   // highest number, because keepers may not have had time for that upload yet.
-  const losers = losersOf(listed, chain).filter(({ number }) => number < opened.number);
+  const losers = losersOf(listed, chainOf(listed)).filter(({ number }) => number < opened.number);
   for await (const [{ number }, content] of contentsOf(options, losers)) {
     if (content === undefined || content instanceof DecodeError) continue;
     if (!opened.after.contains(content.after.without(content.before)))

@@ -12,6 +12,7 @@ import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { markedUpTo, markerName, objectsIn } from "./names.js";
 import { isCopyName } from "./records-copy.js";
+import { replacementsIn } from "./replacements.js";
 import { isOutdated, isRulesMarker, rulesMarkerOf } from "./rules-marker.js";
 
 const FIRST_RETRY_MS = 1_000;
@@ -65,7 +66,10 @@ export class Expiry {
     await this.#catalog.look();
     const markers = listed.filter((each) => (markedUpTo("expired", [each]) || last) < last);
     try {
-      for (const { name } of [...objectsIn(listed).filter(({ number }) => number <= last), ...markers])
+      for (const { name } of [
+        ...[...objectsIn(listed), ...replacementsIn(listed)].filter(({ number }) => number <= last),
+        ...markers,
+      ])
         await bucket.delete(key, name, signal);
       this.#swept = last;
       this.failure = undefined;
@@ -106,6 +110,7 @@ export async function erase(bucket: Bucket, key: string, marker: string, signal:
   const markers = listed.filter(
     (each) => isRulesMarker(each.name) || markedUpTo("expired", [each]) + markedUpTo("lost", [each]) > 0,
   );
-  for (const { name } of [...objectsIn(listed), ...markers]) await bucket.delete(key, name, signal);
+  for (const { name } of [...objectsIn(listed), ...replacementsIn(listed), ...markers])
+    await bucket.delete(key, name, signal);
   for (const { name } of copies) if (isCopyName(name)) await bucket.delete(groups, name, signal);
 }

@@ -329,6 +329,14 @@ export class LogFiles {
     await this.indexes.remove(name);
   }
 
+  /** Marks those of the events as lost that the log has deleted on purpose, so that the node pulls them again. */
+  reclaim(events: Position): Promise<void> {
+    return this.#exclusively(async () => {
+      const deleted = this.deleted.sharedWith(events);
+      if (!this.#isClosed && deleted.count > 0) await this.#lose(deleted);
+    });
+  }
+
   async #lose(events: Position): Promise<void> {
     this.seen.removeAll(events);
     this.#losses++;
