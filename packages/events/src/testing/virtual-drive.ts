@@ -27,6 +27,8 @@ export class VirtualDrive {
   readonly #random: Random;
   readonly #directories = new Map<string, Directory>();
   #isFull = false;
+  #isReadOnly = false;
+  #failsReads: ((path: string) => boolean) | undefined;
 
   constructor(clock: VirtualClock, random: Random) {
     this.#clock = clock;
@@ -37,6 +39,29 @@ export class VirtualDrive {
   setFull(isFull: boolean): void {
     this.#isFull = isFull;
     for (const { disk } of this.#directories.values()) this.#limit(disk);
+  }
+
+  /** Every change of a read-only drive fails with EROFS. */
+  setReadOnly(isReadOnly: boolean): void {
+    this.#isReadOnly = isReadOnly;
+    for (const { disk } of this.#directories.values()) disk.isReadOnly = isReadOnly;
+  }
+
+  /**
+   * Makes reads and listings fail with EIO: all of them, or those for whose path the function returns true. The path of
+   * a listing ends with a slash. For a bad sector, use `breakSector` of the disk that `diskAt` returns.
+   */
+  setFailingReads(fails: boolean | ((path: string) => boolean)): void {
+    this.#failsReads = typeof fails === "function" ? fails : () => fails;
+    for (const [path, { disk }] of this.#directories) disk.failsReads = this.#failsReadsAt(path);
+  }
+
+  #failsReadsAt(path: string): (name: string) => boolean {
+    return (name) => this.#failsReads?.(path === "" ? name || "/" : `${path}/${name}`) === true;
+  }
+
+  #checkWritable(): void {
+    if (this.#isReadOnly) fail("EROFS");
   }
 
   #limit(disk: SimulatedDisk): SimulatedDisk {
@@ -63,7 +88,7 @@ export class VirtualDrive {
   processEnded(hasLostPower: boolean): void {
     for (const directory of this.#directories.values()) {
       const { disk, texts, flushed } = directory;
-      directory.disk = this.#limit(hasLostPower ? disk.crash() : disk.copy());
+      directory.disk = this.#limit(hasLostPower ? disk.crash() : disk.afterExit());
       for (const [name, text] of hasLostPower ? texts : [])
         if (this.#random.chance(0.3))
           texts.set(name, text.slice(0, Math.max(flushed.get(name) ?? 0, this.#random.int(text.length + 1))));
@@ -74,6 +99,8 @@ export class VirtualDrive {
     const known = this.#directories.get(path);
     if (known !== undefined) return known;
     const disk = this.#limit(new SimulatedDisk(this.#random.fork()));
+    disk.isReadOnly = this.#isReadOnly;
+    disk.failsReads = this.#failsReadsAt(path);
     const directory: Directory = { disk, texts: new Map(), flushed: new Map(), children: new Set() };
     this.#directories.set(path, directory);
     const slash = path.lastIndexOf("/");
@@ -96,8 +123,13 @@ export class VirtualDrive {
       return diskOf(deferred ?? simulated, life, this.#clock);
     };
     const space = () => (this.#isFull ? { ...this.space, freeBytes: 0 } : this.space);
-    const readText = (name: string) => found()?.texts.get(name) ?? fail("ENOENT");
+    const readText = (name: string) => {
+      const text = found()?.texts.get(name) ?? fail("ENOENT");
+      found()!.disk.checkReadable(name);
+      return text;
+    };
     const replaceText = (name: string, text: string, flushedLength = 0) => {
+      this.#checkWritable();
       if (this.#isFull) fail("ENOSPC");
       if (!life.isAlive) return;
       this.#make(path).texts.set(name, text);
@@ -113,8 +145,12 @@ export class VirtualDrive {
     return {
       path,
       syncDeferred: syncs.everyMs > 0 ? () => later(() => deferred?.syncAll()).then(() => {}) : undefined,
-      make: () => void this.#make(path),
+      make: () => {
+        if (found() === undefined) this.#checkWritable();
+        this.#make(path);
+      },
       unmake: async () => {
+        this.#checkWritable();
         const slash = path.lastIndexOf("/");
         if ((await disk().list()).length + found()!.texts.size > 0) fail("ENOTEMPTY");
         this.#directories.delete(path);
@@ -128,9 +164,17 @@ export class VirtualDrive {
       create: async (name, content) => counted(await disk().create(name, content), life),
       open: async (name) => {
         const text = found()?.texts.get(name);
-        return counted(await (text === undefined ? disk().open(name) : later(() => textFileOf(text))), life);
+        return counted(
+          await (text === undefined
+            ? disk().open(name)
+            : later(() => textFileOf(text, () => found()?.disk.checkReadable(name)))),
+          life,
+        );
       },
-      remove: async (name) => (life.isAlive && found()?.texts.delete(name) ? undefined : disk().remove(name)),
+      remove: async (name) => {
+        if (found()?.texts.has(name)) this.#checkWritable();
+        if (!(life.isAlive && found()?.texts.delete(name))) await disk().remove(name);
+      },
       space: async () => space(),
       readText: (name) => later(() => readText(name)),
       readTextSync: readText,
@@ -147,12 +191,15 @@ export class VirtualDrive {
 }
 
 /** A text file can be opened only for reading. */
-function textFileOf(text: string): DiskFile {
+function textFileOf(text: string, checkReadable: () => void): DiskFile {
   const bytes = Buffer.from(text);
   return {
     size: async () => bytes.length,
     modifiedMs: async () => 0,
-    read: async (from, length) => bytes.subarray(from, from + length),
+    read: async (from, length) => {
+      checkReadable();
+      return bytes.subarray(from, from + length);
+    },
     write: async () => fail("EBADF"),
     truncate: async () => fail("EBADF"),
     close: async () => {},

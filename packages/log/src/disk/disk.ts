@@ -12,6 +12,7 @@ export interface Disk {
   list(): Promise<readonly string[]>;
   /** Creates a file, or replaces it. Resolves when the file and its content would survive a power failure. */
   create(name: string, content: Uint8Array): Promise<DiskFile>;
+  /** Opens a file for reading. Only the first change of the file needs a writable disk. */
   open(name: string): Promise<DiskFile>;
   /** Resolves when a power failure cannot bring the file back. */
   remove(name: string): Promise<void>;
@@ -90,7 +91,7 @@ export class NodeDisk implements BufferingDisk {
 
   async create(name: string, content: Uint8Array): Promise<DiskFile> {
     const path = join(this.#directory, name);
-    const openNew = async () => new NodeFile(await open(path, CREATED | SYNCED, 0o600));
+    const openNew = async () => new NodeFile(await open(path, CREATED | SYNCED, 0o600), undefined);
     const file = await openNew().catch(async (error) => {
       if (!isMissing(error)) throw error;
       // Somebody has deleted the directory. Create it again, and retry.
@@ -109,11 +110,13 @@ export class NodeDisk implements BufferingDisk {
   }
 
   async open(name: string): Promise<DiskFile> {
-    return new NodeFile(await open(join(this.#directory, name), constants.O_RDWR | SYNCED));
+    const path = join(this.#directory, name);
+    return new NodeFile(await open(path, "r"), () => open(path, constants.O_RDWR | SYNCED));
   }
 
   async openBuffered(name: string): Promise<BufferedFile> {
-    return new NodeFile(await open(join(this.#directory, name), constants.O_RDWR), false);
+    const path = join(this.#directory, name);
+    return new NodeFile(await open(path, "r"), () => open(path, constants.O_RDWR), false);
   }
 
   async remove(name: string): Promise<void> {
@@ -173,13 +176,34 @@ const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).
 const abandonedFiles = new FinalizationRegistry<FileHandle>((handle) => void handle.close().catch(() => {}));
 
 class NodeFile implements BufferedFile {
-  readonly #handle: FileHandle;
+  #handle: FileHandle;
+  /** Opens the file for writing. Undefined once `#handle` is writable. */
+  #reopen: (() => Promise<FileHandle>) | undefined;
+  #reopening: Promise<void> | undefined;
   readonly #syncsAfterWrite: boolean;
 
-  constructor(handle: FileHandle, syncsAfterWrite = SYNCED === 0) {
+  constructor(handle: FileHandle, reopen: (() => Promise<FileHandle>) | undefined, syncsAfterWrite = SYNCED === 0) {
+    this.#reopen = reopen;
     this.#syncsAfterWrite = syncsAfterWrite;
     this.#handle = handle;
     abandonedFiles.register(this, handle, this);
+  }
+
+  /** Replaces the read-only handle with a writable one. After a failure, the next call tries again. */
+  #makeWritable(): Promise<void> | undefined {
+    this.#reopening ??= this.#reopen?.()
+      .then((writable) => {
+        const readable = this.#handle;
+        this.#handle = writable;
+        this.#reopen = undefined;
+        abandonedFiles.unregister(this);
+        abandonedFiles.register(this, writable, this);
+        return readable.close();
+      })
+      .finally(() => {
+        this.#reopening = undefined;
+      });
+    return this.#reopening;
   }
 
   async size(): Promise<number> {
@@ -215,12 +239,15 @@ class NodeFile implements BufferedFile {
 
   /** Writes in a loop, because a nearly full disk accepts a part of the bytes and fails only on the next call. */
   async write(bytes: Uint8Array, at: number): Promise<void> {
+    if (this.#reopen !== undefined) await this.#makeWritable();
     for (let written = 0; written < bytes.length; ) written += await this.#writePart(bytes, written, at + written);
     if (this.#syncsAfterWrite) await this.sync();
   }
 
-  sync(): Promise<void> {
-    return ifPossible(NO_SYNC, () => this.#handle.datasync());
+  async sync(): Promise<void> {
+    // Windows syncs only through a writable handle.
+    if (process.platform === "win32") await this.#makeWritable();
+    await ifPossible(NO_SYNC, () => this.#handle.datasync());
   }
 
   /**
@@ -241,12 +268,15 @@ class NodeFile implements BufferedFile {
     });
   }
 
-  truncate(size: number): Promise<void> {
-    return this.#handle.truncate(size);
+  async truncate(size: number): Promise<void> {
+    await this.#makeWritable();
+    await this.#handle.truncate(size);
   }
 
-  close(): Promise<void> {
+  async close(): Promise<void> {
+    this.#reopen = undefined;
+    await this.#reopening?.catch(() => {});
     abandonedFiles.unregister(this);
-    return this.#handle.close();
+    await this.#handle.close();
   }
 }

@@ -208,7 +208,7 @@ async function dropForeignSums(disk: Disk, name: string): Promise<SignatureSums 
   } catch {
     // The checksum file could not be rewritten, for example because the disk is full. The log must open anyway, so
     // remove that file. The log then computes the checksums again.
-    await disk.remove(sumsOf(name));
+    await disk.remove(sumsOf(name)).catch(() => {});
     return undefined;
   }
 }

@@ -133,7 +133,7 @@ export class LogFiles {
     if (keeps !== undefined) {
       const wanted = log.#absences.wantedBy(keeps);
       if (wanted.count > 0) await log.#lose(wanted);
-      await log.#absences.forgetElsewhere();
+      await log.#absences.forgetElsewhere().catch(() => {});
     }
     for (const each of damage) log.report(each);
     for (const file of incomplete) log.report({ file, at: 0, bytes: 0 }, true);

@@ -58,7 +58,7 @@ export async function recover(
   const files: LogFile[] = [];
   const damage: Damage[] = [];
   const incomplete: string[] = [];
-  const canContinue = newest.head !== undefined && newest.index === names.length - 1;
+  let canContinue = newest.head !== undefined && newest.index === names.length - 1;
   let newestMs = 0;
   const noteTime = (timeMs: number) => {
     if (timeMs <= nowMs) newestMs = Math.max(newestMs, timeMs);
@@ -103,13 +103,13 @@ export async function recover(
       files.push({ name, size });
       if (index < names.length - 1) continue;
       files[index] = { name, size: found.end };
-      if (found.end < size) await file.truncate(found.end);
+      if (found.end < size) await file.truncate(found.end).catch(() => (canContinue = false));
     } finally {
       await file.close();
     }
   }
   // Remove an empty last file. It results from a crash during the file's creation, and holds no events.
-  if (files.at(-1)?.size === 0) await disk.remove(files.pop()!.name);
+  if (files.at(-1)?.size === 0) await disk.remove(files.pop()!.name).catch(() => {});
   return { files, canContinue, damage, incomplete, newestMs };
 }
 

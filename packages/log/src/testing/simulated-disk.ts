@@ -5,6 +5,7 @@
  * created may be missing, and a file that was being removed may return.
  */
 import type { Random } from "@meshwork/protocol/testing";
+import { BATCH_MARKER } from "../batches/batch.js";
 import type { BufferedFile, BufferingDisk, DiskFile } from "../disk/disk.js";
 
 const SECTOR_BYTES = 512;
@@ -20,7 +21,13 @@ interface Content {
   synced: Buffer | undefined;
   /** `bytes` and `synced` are equal before this offset, so a sync copies only the rest. */
   changedFrom: number;
+  /** Every read that touches one of these offsets fails with EIO. */
+  badOffsets?: number[];
 }
+
+/** The ways in which `damageEnd` can damage the newest file of a log. */
+export const END_DAMAGES = ["flipped bit", "zeroed block", "cut", "older version", "missing"] as const;
+export type EndDamage = (typeof END_DAMAGES)[number];
 
 export class SimulatedDisk implements BufferingDisk {
   readonly #random: Random;
@@ -34,6 +41,13 @@ export class SimulatedDisk implements BufferingDisk {
   /** If true, the next write stores its bytes but fails before the sync, so a crash can lose them. */
   failsNextWrite = false;
   failsNextSync = false;
+  /**
+   * Reads fail with EIO if this is true, or if the function returns true for the file's name. The bytes stay intact. A
+   * listing counts as a read of the name "".
+   */
+  failsReads: boolean | ((name: string) => boolean) = false;
+  /** If true, every change fails with EROFS, also through files that are already open. */
+  isReadOnly = false;
   /** Counts the syncs of buffered files. */
   syncs = 0;
   writes = 0;
@@ -57,7 +71,46 @@ export class SimulatedDisk implements BufferingDisk {
     for (const [name, content] of this.#files) {
       if (content.synced !== undefined || this.#random.chance(0.5)) files.set(name, this.#survivorOf(content));
     }
-    return new SimulatedDisk(this.#random.fork(), files);
+    return this.#passFaultsTo(new SimulatedDisk(this.#random.fork(), files));
+  }
+
+  /** Returns the disk as the next process finds it if the machine keeps running. Unlike a copy, it keeps its faults. */
+  afterExit(): SimulatedDisk {
+    return this.#passFaultsTo(this.copy());
+  }
+
+  #passFaultsTo(next: SimulatedDisk): SimulatedDisk {
+    next.failsReads = this.failsReads;
+    next.isReadOnly = this.isReadOnly;
+    for (const [name, content] of next.#files) content.badOffsets = [...(this.#files.get(name)?.badOffsets ?? [])];
+    return next;
+  }
+
+  /** Makes each read of this byte fail with EIO, until the file is replaced or `healSectors` is called. */
+  breakSector(name: string, at: number): void {
+    const content = this.#files.get(name)!;
+    content.badOffsets = [...(content.badOffsets ?? []), at];
+  }
+
+  healSectors(): void {
+    for (const content of this.#files.values()) content.badOffsets = [];
+  }
+
+  /** Damages the newest file of the log on this disk. Returns the file's name, or undefined if there is no file. */
+  damageEnd(how: EndDamage): string | undefined {
+    const name = [...this.#files.keys()]
+      .filter((each) => each.endsWith(".log"))
+      .sort()
+      .at(-1);
+    if (name === undefined) return undefined;
+    let bytes = Buffer.from(this.#files.get(name)!.bytes);
+    if (how === "flipped bit" && bytes.length > 0) bytes[bytes.length - 1]! ^= 1;
+    if (how === "zeroed block") bytes.fill(0, Math.max(0, bytes.length - 1) & -SECTOR_BYTES);
+    if (how === "cut") bytes = bytes.subarray(0, bytes.length >> 1);
+    if (how === "older version") bytes = bytes.subarray(0, Math.max(0, bytes.lastIndexOf(BATCH_MARKER)));
+    if (how === "missing") this.#files.delete(name);
+    else Object.assign(this.#files.get(name)!, syncedContent(bytes));
+    return name;
   }
 
   #survivorOf({ bytes, synced = Buffer.alloc(0) }: Content): Buffer {
@@ -101,16 +154,28 @@ export class SimulatedDisk implements BufferingDisk {
     if (this.#isCrashed) throw failure("EIO", "the machine has crashed");
   }
 
+  #checkWritable(): void {
+    this.#checkRuns();
+    if (this.isReadOnly) throw failure("EROFS", "read-only file system");
+  }
+
+  /** Throws if reads of this file fail at the moment. */
+  checkReadable(name: string): void {
+    if (typeof this.failsReads === "function" ? this.failsReads(name) : this.failsReads)
+      throw failure("EIO", "i/o error, read");
+  }
+
   async list(): Promise<string[]> {
     await this.#operate();
+    this.checkReadable("");
     return [...this.#files.keys()];
   }
 
   async create(name: string, content: Uint8Array): Promise<DiskFile> {
-    this.#checkRuns();
+    this.#checkWritable();
     const created: Content = { bytes: Buffer.alloc(0), synced: undefined, changedFrom: 0 };
     this.#files.set(name, created);
-    const file = this.#fileOf(created);
+    const file = this.#fileOf(name, created);
     await file.write(content, 0);
     return file;
   }
@@ -119,7 +184,7 @@ export class SimulatedDisk implements BufferingDisk {
     await this.#operate();
     const content = this.#files.get(name);
     if (content === undefined) throw failure("ENOENT", name);
-    return this.#fileOf(content);
+    return this.#fileOf(name, content);
   }
 
   async openBuffered(name: string): Promise<BufferedFile> {
@@ -136,13 +201,13 @@ export class SimulatedDisk implements BufferingDisk {
       }
       syncContent(content);
     };
-    return { ...this.#fileOf(content, true), sync };
+    return { ...this.#fileOf(name, content, true), sync };
   }
 
   async remove(name: string): Promise<void> {
     const content = this.#files.get(name);
     if (content === undefined) throw failure("ENOENT", name);
-    this.#checkRuns();
+    this.#checkWritable();
     this.#removed.set(name, content);
     this.#files.delete(name);
     await this.#operate();
@@ -151,7 +216,7 @@ export class SimulatedDisk implements BufferingDisk {
     this.#removed.delete(name);
   }
 
-  #fileOf(content: Content, isBuffered = false): DiskFile {
+  #fileOf(name: string, content: Content, isBuffered = false): DiskFile {
     return {
       size: async () => {
         await this.#operate();
@@ -160,12 +225,15 @@ export class SimulatedDisk implements BufferingDisk {
       modifiedMs: async () => Date.now(),
       read: async (from, length) => {
         await this.#operate();
+        this.checkReadable(name);
+        if (content.badOffsets?.some((at) => at >= from && at < Math.min(from + length, content.bytes.length)))
+          throw failure("EIO", "i/o error, read");
         this.reads++;
         this.readBytes += Math.min(length, Math.max(0, content.bytes.length - from));
         return Buffer.from(content.bytes.subarray(from, from + length));
       },
       write: async (bytes, at) => {
-        this.#checkRuns();
+        this.#checkWritable();
         const others =
           [...this.#files.values()].reduce((sum, each) => sum + each.bytes.length, 0) - content.bytes.length;
         const room = Math.max(0, Math.min(bytes.length, this.capacityBytes - others - at));
@@ -188,6 +256,7 @@ export class SimulatedDisk implements BufferingDisk {
       },
       truncate: async (size) => {
         await this.#operate();
+        this.#checkWritable();
         content.changedFrom = Math.min(content.changedFrom, size);
         content.bytes = resized(content.bytes, size);
       },
