@@ -180,6 +180,13 @@ export class VirtualDrive {
       readTextSync: readText,
       replaceText: (name, text) => whole(text).then((all) => later(() => replaceText(name, all))),
       replaceTextSync: (name, text, options) => writeText(name, text, options?.isDurable ? text.length : 0),
+      renameTextSync: (name, newName) => {
+        const text = readText(name);
+        if (!life.isAlive) return;
+        found()!.texts.set(newName, text).delete(name);
+        found()!.flushed.set(newName, text.length);
+      },
+      removeTextSync: (name) => void (life.isAlive && found()?.texts.delete(name)),
       appendText: (name, text) => whole(text).then((all) => later(() => appendText(name, all))),
       appendTextSync: appendText,
       flushText: async (name) => {

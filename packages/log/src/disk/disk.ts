@@ -66,7 +66,7 @@ export const PRIVATE_FOLDER = 0o700;
  * A sync fails with these codes if the file system does not support syncing, or if the permission model of Node.js
  * forbids it. Windows uses EISDIR for an unsupported call. After any other error, the data may not be on the disk.
  */
-const NO_SYNC = new Set(["EINVAL", "ENOSYS", "ENOTSUP", "EOPNOTSUPP", "EISDIR", "ERR_ACCESS_DENIED"]);
+export const NO_SYNC: ReadonlySet<string> = new Set(["EINVAL", "ENOSYS", "ENOTSUP", "EOPNOTSUPP", "EISDIR", "ERR_ACCESS_DENIED"]);
 /**
  * These error codes are ignored when a directory is synced. Windows and some network shares refuse to sync a directory,
  * and a process may lack the permission to open a parent directory.

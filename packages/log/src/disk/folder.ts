@@ -1,10 +1,11 @@
 /** A directory of a node's data. It holds the files of a log and small text files, and reports its disk's space. */
-import { appendFileSync, readFileSync, renameSync, rmSync, type StatsFs, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, renameSync, type StatsFs } from "node:fs";
 import { readFile, rename, rm, rmdir, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type DeferredSyncOptions, DeferredSyncs } from "./deferred-syncs.js";
 import { type Disk, type DiskFile, NodeDisk, PRIVATE_FOLDER, syncBlocking, syncDirectory } from "./disk.js";
 import { makeDirectory } from "./make-directory.js";
+import { type ReplaceOptions, removeFile, replaceFile } from "./whole-files.js";
 
 export interface DiskSpace {
   readonly freeBytes: number;
@@ -39,9 +40,13 @@ export interface Folder extends Disk {
   replaceText(name: string, text: Text): Promise<void>;
   /**
    * Replaces the content of a text file synchronously. With `isDurable`, the process blocks until the text would
-   * survive a power failure. Use `isDurable` only for files that rarely change.
+   * survive a power failure. Use `isDurable` only for files that rarely change. `SmallFile` adds a checksum.
    */
-  replaceTextSync(name: string, text: string, options?: { readonly isDurable: boolean }): void;
+  replaceTextSync(name: string, text: string, options?: ReplaceOptions): void;
+  /** Renames a text file, and blocks until the new name would survive a power failure. */
+  renameTextSync(name: string, newName: string): void;
+  /** Removes a text file if it exists, and blocks until the removal would survive a power failure. */
+  removeTextSync(name: string): void;
   appendText(name: string, text: Text): Promise<void>;
   appendTextSync(name: string, text: string): void;
   /** Resolves when the file's present text would survive a power failure. */
@@ -91,17 +96,17 @@ export class NodeFolder extends NodeDisk implements Folder {
     }
   }
 
-  replaceTextSync(name: string, text: string, { isDurable = false } = {}): void {
-    const file = join(this.path, name);
-    try {
-      writeFileSync(`${file}.new`, text, PRIVATE_FILE);
-      if (isDurable) syncBlocking(`${file}.new`, "file");
-      renameSync(`${file}.new`, file);
-      if (isDurable) syncBlocking(this.path, "directory");
-    } catch (error) {
-      rmSync(`${file}.new`, { force: true });
-      throw error;
-    }
+  replaceTextSync(name: string, text: string, { isDurable = false, ownedLike = name }: ReplaceOptions = {}): void {
+    replaceFile(join(this.path, name), text, { isDurable, ownedLike: join(this.path, ownedLike) });
+  }
+
+  renameTextSync(name: string, newName: string): void {
+    renameSync(join(this.path, name), join(this.path, newName));
+    syncBlocking(this.path, "directory");
+  }
+
+  removeTextSync(name: string): void {
+    removeFile(join(this.path, name));
   }
 
   appendText(name: string, text: Text): Promise<void> {

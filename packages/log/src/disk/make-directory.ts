@@ -32,9 +32,14 @@ export function makeDirectory(path: string, mode: number): void {
  * this function calls `sync` once for the parent of each such directory.
  */
 export async function syncNewParents(directory: string, sync: (parent: string) => Promise<void>): Promise<void> {
+  for (const parent of newParentsOf(directory)) await sync(parent);
+}
+
+/** Yields the directories that `syncNewParents` syncs. The caller must sync each one before it asks for the next. */
+export function* newParentsOf(directory: string): Generator<string> {
   for (let path = resolve(directory); path !== dirname(path); path = dirname(path)) {
     if (!unsynced.has(path)) continue;
-    await sync(dirname(path));
+    yield dirname(path);
     unsynced.delete(path);
   }
 }

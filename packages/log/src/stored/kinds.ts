@@ -29,6 +29,16 @@ export interface StoredKindRow {
   readonly recovery: Recovery;
   /** Whether the writer keeps a second copy beside the file, under the file's name with `.copy` appended. */
   readonly hasCopy?: true;
+  /** Whether each write is numbered, so that the second copy exposes an old version of the file. */
+  readonly isNumbered?: true;
+  /** Whether the manual tells people to delete the file. The second copy then does not bring a missing file back. */
+  readonly mayBeDeleted?: true;
+  /** Whether the file holds a bare string, which earlier versions compare verbatim. Only its copy has a checksum. */
+  readonly isBare?: true;
+  /** Whether the file is written so often that it is not synced. A power failure may undo or tear such a write. */
+  readonly skipsSync?: true;
+  /** What the operator can do if the file is damaged, and there is neither a second copy nor a backup. */
+  readonly remedy?: string;
 }
 
 /** If several rows match a path, the first row counts. */
@@ -48,27 +58,65 @@ const ROWS = {
   "log-forgone": { place: "data", path: "topics/**/forgone", recovery: "only-here" },
   "log-elsewhere": { place: "data", path: "topics/**/elsewhere", recovery: "only-here" },
   "archive-state": { place: "data", path: "topics/**/archive", recovery: "only-here" },
-  confirmations: { place: "data", path: "topics/**/confirmed", recovery: "cache" },
-  activity: { place: "data", path: "topics/**/activity", recovery: "cache" },
+  confirmations: { place: "data", path: "topics/**/confirmed", recovery: "cache", skipsSync: true },
+  activity: { place: "data", path: "topics/**/activity", recovery: "cache", skipsSync: true },
 
   // Other files about topics.
   "writer-passes": { place: "data", path: "topics/**/.passes", recovery: "only-here" },
-  "realm-owner": { place: "data", path: "topics/**/.owner", recovery: "only-here", hasCopy: true },
+  "realm-owner": {
+    place: "data",
+    path: "topics/**/.owner",
+    recovery: "only-here",
+    hasCopy: true,
+    isBare: true,
+    remedy: "delete it and its copy, if the link still leads to the same mesh",
+  },
   table: { place: "data", path: "tables/**/*.table", recovery: "cache" },
   cursor: { place: "data", path: "readers/*.{0,1}", recovery: "from-mesh" },
   removals: { place: "data", path: "removals", recovery: "cache" },
-  "archive-directory": { place: "data", path: "archive-directory", recovery: "only-here" },
+  "archive-directory": { place: "data", path: "archive-directory", recovery: "cache", hasCopy: true, isBare: true },
 
   // The node itself.
-  identity: { place: "data", path: "identity.json", recovery: "only-here", hasCopy: true },
+  identity: {
+    place: "data",
+    path: "identity.json",
+    recovery: "only-here",
+    hasCopy: true,
+    remedy: "move it and its copy away, which gives the node a new name",
+  },
   generation: { place: "data", path: "generation.json", recovery: "cache" },
-  membership: { place: "data", path: "membership.json", recovery: "only-here", hasCopy: true },
-  rules: { place: "data", path: "rules.json", recovery: "from-mesh", hasCopy: true },
+  membership: {
+    place: "data",
+    path: "membership.json",
+    recovery: "only-here",
+    hasCopy: true,
+    remedy: "move it and its copy away, and start the node with a new ticket or with the authority's file",
+  },
+  rules: { place: "data", path: "rules.json", recovery: "from-mesh", hasCopy: true, isNumbered: true },
   homes: { place: "data", path: "homes.json", recovery: "from-mesh" },
-  clients: { place: "data", path: "clients.json", recovery: "only-here", hasCopy: true },
-  invitation: { place: "data", path: "invitations/*.json", recovery: "only-here", hasCopy: true },
-  "used-ticket": { place: "data", path: "ticket", recovery: "cache" },
-  "last-start": { place: "data", path: "last-start.json", recovery: "only-here", hasCopy: true },
+  clients: {
+    place: "data",
+    path: "clients.json",
+    recovery: "only-here",
+    hasCopy: true,
+    isNumbered: true,
+    remedy: "move it and its copy away, and add the clients again",
+  },
+  invitation: {
+    place: "data",
+    path: "invitations/*.json",
+    recovery: "only-here",
+    remedy: "delete it, and create a new ticket",
+  },
+  "used-ticket": { place: "data", path: "ticket", recovery: "cache", hasCopy: true, isBare: true },
+  "last-start": {
+    place: "data",
+    path: "last-start.json",
+    recovery: "only-here",
+    hasCopy: true,
+    mayBeDeleted: true,
+    remedy: "delete it, and start the node with all its flags",
+  },
   sockets: { place: "data", path: "sockets.json", recovery: "cache" },
   "inbox-list": { place: "data", path: "inbox-files", recovery: "cache" },
   lock: { place: "data", path: "lock{,.*}", recovery: "runtime" },
@@ -78,14 +126,26 @@ const ROWS = {
 
   // The console.
   "console-address": { place: "data", path: "console.json", recovery: "runtime" },
-  "console-access": { place: "data", path: "access.json", recovery: "only-here", hasCopy: true },
+  "console-access": {
+    place: "data",
+    path: "access.json",
+    recovery: "only-here",
+    hasCopy: true,
+    mayBeDeleted: true,
+    remedy: "delete it, which gives the console new tokens",
+  },
   "console-journal": { place: "data", path: "journal/**.jsonl", recovery: "only-here" },
 
-  // The operator's files.
-  authority: { place: "operator", path: "*.authority", recovery: "only-here", hasCopy: true },
-  "authority-rules": { place: "operator", path: "*.rules", recovery: "from-mesh", hasCopy: true },
-  "authority-links": { place: "operator", path: "*.links", recovery: "from-mesh", hasCopy: true },
-  "authority-revocations": { place: "operator", path: "*.revoked", recovery: "from-mesh", hasCopy: true },
+  // The operator's files. They have no second copy, which would stay behind when the operator moves a key away.
+  authority: {
+    place: "operator",
+    path: "*.authority",
+    recovery: "only-here",
+    remedy: "create a new authority, and give every node a new ticket",
+  },
+  "authority-rules": { place: "operator", path: "*.rules", recovery: "from-mesh" },
+  "authority-links": { place: "operator", path: "*.links", recovery: "from-mesh" },
+  "authority-revocations": { place: "operator", path: "*.revoked", recovery: "from-mesh" },
   "secret-key": { place: "operator", path: "*.key", recovery: "only-here" },
   settings: { place: "operator", path: "*.env", recovery: "only-here" },
   "service-unit": { place: "operator", path: "*.{service,conf}", recovery: "cache" },
