@@ -11,6 +11,15 @@ export { inspectLog, type LogSummary } from "./files/inspect.js";
 export { MAX_WRITERS, type MayGrow } from "./files/intake.js";
 export type { Beginning } from "./files/left-out.js";
 export { type Damage, encodeFileHead } from "./files/log-file.js";
+export {
+  decodeLosses,
+  encodeLosses,
+  joinLosses,
+  type Loss,
+  lossesWithout,
+  mayConcern,
+  type Period,
+} from "./files/loss-format.js";
 export type { ReadOffset, ReadOptions } from "./files/read-log.js";
 export { type Pacing, ReadPace } from "./files/read-pace.js";
 export { IndexCache } from "./indexes/index-cache.js";

@@ -38,6 +38,7 @@ import { Intake, type MayGrow } from "./files/intake.js";
 import { type Beginning, type LeftOut, leftOut } from "./files/left-out.js";
 import type { Damage, LogDisk } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
+import { hasEvents, joinLosses, type Loss } from "./files/loss-format.js";
 import { ReadHandles } from "./files/read-handles.js";
 import { type LogSource, type ReadOptions, readLog } from "./files/read-log.js";
 import { timesOf } from "./files/recovery.js";
@@ -297,7 +298,38 @@ export class Log implements PositionGate {
 
   /** The events that this log has lost, and has not received again. */
   get missing(): Position {
-    return this.lost.without(this.seen);
+    return joinLosses(this.losses).events;
+  }
+
+  /** The same events as `missing`, with their periods. Each loss normally holds the events of one writer. */
+  get losses(): readonly Loss[] {
+    return this.#files.records.missing;
+  }
+
+  /** The losses that the operator has accepted. Their events count as deleted. */
+  get acceptedLosses(): readonly Loss[] {
+    return this.#files.records.accepted;
+  }
+
+  /**
+   * Stores as missing events that are known to exist, although this log has never had them. Events that the log has
+   * seen are ignored. `known` is what the caller knows about their period and keys, and the neighbouring events supply
+   * the rest. Resolves with true if `missing` has grown.
+   */
+  recordLoss(events: Position, known: Partial<Omit<Loss, "events">> = {}): Promise<boolean> {
+    return this.#files.recordLoss(events, known);
+  }
+
+  /**
+   * Gives up the missing events, or only those of them that are in `events`. They then count as deleted, and the log
+   * never asks for them again. Resolves with the losses that this call has accepted.
+   */
+  async acceptLoss(events: Position = this.missing): Promise<readonly Loss[]> {
+    const losses = this.losses.map((loss) => ({ ...loss, events: loss.events.sharedWith(events) })).filter(hasEvents);
+    if (losses.length === 0) return losses;
+    await this.forgo(joinLosses(losses).events);
+    await this.#files.recordAccepted(losses);
+    return losses;
   }
 
   /** Resolves with the time of the newest event in the file that `trim` deletes next, or with 0 if that is unknown. */

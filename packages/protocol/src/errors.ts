@@ -137,6 +137,10 @@ export const MESH_ERRORS = {
     what: "events have expired before the read reached them",
     hint: "read again to get the events that are left. To avoid this, read faster or keep the topic for more days",
   },
+  MESH_E_EVENTS_LOST: {
+    what: "events are lost",
+    hint: "start their writer or a keeper that has them, or restore a backup. To go on without the events, run `mesh topics NAME --accept-loss`",
+  },
   MESH_E_UNPROVEN_EVENTS: {
     what: "the read had to leave events out",
     hint: "if the writer's pass is missing, restore the keeper's file topics/MESH/.passes. To go on without the events, revoke their writer or replace that keeper",
@@ -277,6 +281,15 @@ export interface MeshErrorOptions {
   readonly mayHaveRun?: boolean | undefined;
   readonly handlerCode?: string | undefined;
   readonly stored?: number | undefined;
+  readonly lost?: LostEvents | undefined;
+}
+
+/** Says how many events are lost, and between which two Unix times their writers have appended them. */
+export interface LostEvents {
+  readonly count: number;
+  /** The time is 0 if nothing says how old the events may be. */
+  readonly fromMs: number;
+  readonly toMs: number;
 }
 
 /** An error with a code from `MESH_ERRORS`. `detail` says what exactly was wrong, and where. */
@@ -293,6 +306,8 @@ export class MeshError extends Error {
    * ones in the list.
    */
   declare readonly stored?: number;
+  /** With the code MESH_E_EVENTS_LOST, this field gives the number and the period of the lost events. */
+  declare readonly lost?: LostEvents;
   constructor(code: MeshErrorCode, detail: string, options: MeshErrorOptions = {}) {
     const { what: general, hint } = MESH_ERRORS[code];
     const what = options.summary ?? general;
@@ -300,6 +315,7 @@ export class MeshError extends Error {
     if (options.mayHaveRun === true) this.mayHaveRun = true;
     if (options.handlerCode !== undefined) this.handlerCode = options.handlerCode;
     if (options.stored !== undefined) this.stored = options.stored;
+    if (options.lost !== undefined) this.lost = options.lost;
     this.name = "MeshError";
     this.code = code;
     this.hint = options.hint ?? hint;

@@ -14,11 +14,15 @@
  * A new keeper can treat events as deleted although it never stored them, for example if the other keepers have already
  * deleted them. The file `forgone` lists these events. Older versions of meshwork ignore that file, and treat these
  * events as lost when a read does not find them on disk.
+ *
+ * The file `missing` says which of the wanted events readers must be told about (`loss-records.ts`).
  */
 import type { Disk } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import { removeLogFile } from "./file-names.js";
 import { encodeFileHead, type LogDisk, type LogFile, readFileHead } from "./log-file.js";
+import { joinLosses, type Loss } from "./loss-format.js";
+import { LossRecords } from "./loss-records.js";
 import { inAllHeads } from "./losses.js";
 import { beforeOldest, checkFile } from "./recovery.js";
 
@@ -39,12 +43,16 @@ export class Absences {
   /** The events that the log has deleted on purpose. */
   deleted = new Position();
 
-  private constructor(disk: Disk & LogDisk) {
+  readonly records: LossRecords;
+
+  private constructor(disk: Disk & LogDisk, seen: Position) {
     this.#disk = disk;
+    this.records = new LossRecords(disk, seen);
   }
 
-  static async read(disk: Disk & LogDisk, files: readonly LogFile[]): Promise<Absences> {
-    const absences = new Absences(disk);
+  /** `seen` is the log's own position. This method adds the forgone events to it. */
+  static async read(disk: Disk & LogDisk, files: readonly LogFile[], seen: Position, nowMs: number): Promise<Absences> {
+    const absences = new Absences(disk, seen);
     const names = await disk.list();
     absences.#isElsewhere = names.includes(ELSEWHERE);
     const read = async (name: string) => {
@@ -58,12 +66,38 @@ export class Absences {
     };
     absences.#lost = (await read(LOST)) ?? absences.#lost;
     absences.#forgone = (await read(FORGONE)) ?? absences.#forgone;
+    const deleted = await read(DELETED);
+    await absences.#loadRecords(names, seen, deleted, nowMs);
     await absences.#update(files);
-    absences.#unexplained = absences.deleted.without((await read(DELETED)) ?? absences.deleted);
+    absences.#unexplained = absences.deleted.without(deleted ?? absences.deleted);
     absences.#unexplained.removeAll(absences.#forgone);
     if (absences.#lost.count > 0)
       absences.#lostAgain = await inAllHeads(disk, files, absences.#lost.sharedWith(await beforeOldest(disk, files)));
     return absences;
+  }
+
+  /** Loads the file `missing`. That file and the file `lost` each restore what the other file lacks. */
+  async #loadRecords(names: readonly string[], seen: Position, deleted: Position | undefined, nowMs: number) {
+    const { records } = this;
+    const isLoaded = await records.load(names);
+    const accepted = joinLosses(records.accepted).events;
+    this.#forgone.merge(accepted);
+    this.#lost.removeAll(accepted);
+    seen.merge(this.forgone);
+    const wanted = this.#lost.without(seen);
+    const period = { fromMs: 0, toMs: nowMs };
+    if (!isLoaded) {
+      const onPurpose = this.#forgone.copy();
+      if (deleted !== undefined) onPurpose.merge(deleted);
+      records.add("reclaimed", [{ ...period, events: wanted.sharedWith(onPurpose) }]);
+    }
+    records.add("missing", [{ ...period, events: wanted }]);
+    const missing = joinLosses(records.missing).events;
+    const isLostStored = this.#lost.contains(missing);
+    this.#lost.merge(missing);
+    // The log must open on a full or read-only disk too. Its next start then restores the files again.
+    await records.store().catch(() => {});
+    if (!isLostStored) await this.#store(LOST, this.#lost).catch(() => {});
   }
 
   async #update(files: readonly LogFile[]): Promise<void> {
@@ -106,7 +140,17 @@ export class Absences {
   wantedBy(keeps: "everything" | "within limits"): Position {
     const wanted = this.#lostAgain.copy();
     wanted.merge(keeps === "everything" || this.#isElsewhere ? this.deleted : this.#unexplained);
-    return wanted;
+    return wanted.without(joinLosses(this.records.accepted).events);
+  }
+
+  /**
+   * Returns those of the wanted events that have vanished. The log has deleted the other wanted events on purpose, or
+   * has recorded their loss earlier.
+   */
+  vanishedOf(wanted: Position): Position {
+    const vanished = this.#lostAgain.copy();
+    vanished.merge(this.#unexplained);
+    return wanted.sharedWith(vanished);
   }
 
   /** The events that the log has lost at some time and has not deleted since. Some may have been pulled again. */
@@ -114,10 +158,16 @@ export class Absences {
     return this.#lost;
   }
 
-  /** Records that these events are no longer on the disk, and that the node wants them back. */
-  async lose(events: Position): Promise<void> {
+  /**
+   * Records that these events are not on the disk, and that the node wants them back. `losses` describes the events
+   * that readers must be told about. The log has deleted the remaining events on purpose.
+   */
+  async lose(events: Position, losses: readonly Loss[]): Promise<void> {
+    this.records.add("missing", losses);
+    this.records.add("reclaimed", [{ events, fromMs: 0, toMs: 0 }]);
     this.#lost.merge(events);
     this.deleted = this.deleted.without(events);
+    await this.records.store();
     await this.#store(LOST, this.#lost);
   }
 

@@ -16,6 +16,9 @@ import { Deletions, sizeOf } from "./deletions.js";
 import { logNames, nextName } from "./file-names.js";
 import { Indexes, indexHeadOf } from "./indexes.js";
 import { completeSums, type Damage, encodeFileHead, type LogDisk, type LogFile } from "./log-file.js";
+import type { Loss } from "./loss-format.js";
+import { describeLosses } from "./loss-periods.js";
+import type { LossRecords } from "./loss-records.js";
 import { filesWith, lostEvents, snapshotOf } from "./losses.js";
 import { checkFile, recordBatch, recover, timesOf } from "./recovery.js";
 import { SumsWriter, sumsOf } from "./signature-sums.js";
@@ -123,8 +126,7 @@ export class LogFiles {
     // file.
     if (newestMs === 0 && files.length > 1)
       log.#newestMs = (await timesOf(log, files.at(-2)!, options.now()))?.newestMs ?? 0;
-    log.#absences = await Absences.read(disk, files);
-    log.seen.merge(log.#absences.forgone);
+    log.#absences = await Absences.read(disk, files, log.seen, options.now());
     if (canContinue) {
       const { name } = files.at(-1)!;
       log.#current = await disk.open(name);
@@ -132,7 +134,7 @@ export class LogFiles {
     }
     if (keeps !== undefined) {
       const wanted = log.#absences.wantedBy(keeps);
-      if (wanted.count > 0) await log.#lose(wanted);
+      if (wanted.count > 0) await log.#lose(wanted, await log.#describe(log.#absences.vanishedOf(wanted)));
       await log.#absences.forgetElsewhere().catch(() => {});
     }
     for (const each of damage) log.report(each);
@@ -309,9 +311,10 @@ export class LogFiles {
       // it found from `seen`, so a lost event that is still in `snapshot.seen` is a new loss.
       const lost = isKnown ? all.sharedWith(snapshot.seen) : all;
       this.#scanned.add(file);
+      const losses = await this.#describe(lost, file);
       await this.#exclusively(async () => {
         await this.#dropIndex(file);
-        if (lost.count > 0) await this.#lose(lost);
+        if (lost.count > 0) await this.#lose(lost, losses);
       });
       return lost;
     };
@@ -333,15 +336,53 @@ export class LogFiles {
   reclaim(events: Position): Promise<void> {
     return this.#exclusively(async () => {
       const deleted = this.deleted.sharedWith(events);
-      if (!this.#isClosed && deleted.count > 0) await this.#lose(deleted);
+      if (!this.#isClosed && deleted.count > 0) await this.#lose(deleted, []);
     });
   }
 
-  async #lose(events: Position): Promise<void> {
+  /** Finds the period and the keys of lost events. Call this while the damaged file still has its index. */
+  #describe(events: Position, file?: string): Promise<Loss[]> {
+    const { disk, now } = this.#options;
+    const held = this.seen.without(this.deleted);
+    return describeLosses({ disk, files: [...this.#files], indexes: this.indexes, held, nowMs: now() }, events, file);
+  }
+
+  get records(): LossRecords {
+    return this.#absences.records;
+  }
+
+  /** Like `Log.recordLoss`. */
+  async recordLoss(given: Position, known: Partial<Omit<Loss, "events">>): Promise<boolean> {
+    const events = this.records.unlisted(given.rebasedOn(this.seen.incarnations).without(this.seen));
+    if (events.count === 0 && this.records.isStored) return false;
+    const described = await this.#describe(events);
+    const losses = described.map((loss) => {
+      const [fromMs, toMs] = [Math.max(loss.fromMs, known.fromMs ?? 0), known.toMs ?? loss.toMs];
+      return { ...loss, keys: known.keys, fromMs: Math.min(fromMs, toMs), toMs };
+    });
+    await this.#exclusively(async () => {
+      if (this.#isClosed) return;
+      this.#losses++;
+      // If the disk is full, readers are told about the loss all the same, and the next call stores it.
+      await this.#absences.lose(events.without(this.seen), losses).catch(() => {});
+    });
+    return events.count > 0;
+  }
+
+  /** Stores that the operator has accepted these losses. Call this when their events count as deleted. */
+  recordAccepted(losses: readonly Loss[]): Promise<void> {
+    return this.#exclusively(async () => {
+      this.records.accept(losses.map((loss) => ({ ...loss, events: loss.events.sharedWith(this.deleted) })));
+      if (!this.#isClosed) await this.records.store();
+    });
+  }
+
+  async #lose(events: Position, losses: readonly Loss[]): Promise<void> {
+    this.records.forgetReturned();
     this.seen.removeAll(events);
     this.#losses++;
     try {
-      await this.#absences.lose(events);
+      await this.#absences.lose(events, losses);
       // Begin a new file, whose header no longer lists the lost events. After a restart, the log learns from the newest
       // file's header which events it has.
       this.#beginsFile = true;

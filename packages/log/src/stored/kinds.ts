@@ -54,6 +54,7 @@ const ROWS = {
   "log-sums": { place: "data", path: "topics/**/*.sums", recovery: "cache" },
   "log-index": { place: "data", path: "topics/**/*.index", recovery: "cache" },
   "log-lost": { place: "data", path: "topics/**/lost", recovery: "only-here" },
+  "log-missing": { place: "data", path: "topics/**/missing", recovery: "only-here" },
   "log-deleted": { place: "data", path: "topics/**/deleted", recovery: "only-here" },
   "log-forgone": { place: "data", path: "topics/**/forgone", recovery: "only-here" },
   "log-elsewhere": { place: "data", path: "topics/**/elsewhere", recovery: "only-here" },

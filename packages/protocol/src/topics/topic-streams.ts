@@ -429,6 +429,11 @@ export interface TopicSeen {
   readonly maxAgeMs?: number;
   readonly maxBytes?: number;
   readonly compacts?: boolean;
+  /**
+   * The events that the keeper has lost and that the reader lacks, with their periods. The field `position` does not
+   * include these events. Earlier versions omit `losses`, and ignore it.
+   */
+  readonly losses?: Uint8Array;
 }
 
 const isKeptName = (topic: string) => parseKeptName(topic) !== undefined;
@@ -464,6 +469,7 @@ const SEEN = new Message({
   maxBytes: optional(uint(9)),
   compacts: optional(flag(10)),
   isFramed: optional(flag(11)),
+  losses: optional(bytes(12)),
 });
 
 export function encodeTopicGive({ topic, starts, source, frames, isLeaf }: TopicGive): Uint8Array {
