@@ -22,6 +22,8 @@ export type Notice =
   | { kind: "unarchived-events"; error: MeshError }
   /** Objects of a topic are damaged or missing in its bucket. */
   | { kind: "damaged-archive"; topic: string; error: MeshError }
+  /** A topic's archive belongs to another mesh of the same name. */
+  | { kind: "foreign-archive"; error: MeshError }
   /** A reader waits, and no node keeps its topic. */
   | { kind: "no-keeper"; topic: string; isRemote: boolean; isLeaf?: boolean }
   /** A program is waiting for a topic to be complete, but no keeper of the roster can answer the query. */

@@ -31,6 +31,7 @@ import { Expiry } from "./expiry.js";
 import { Fetcher } from "./fetcher.js";
 import { FreshRun } from "./fresh-run.js";
 import { ObjectStream } from "./object-stream.js";
+import { ForeignArchive } from "./ownership.js";
 import { ReadBack } from "./read-back.js";
 import { Repair } from "./repair.js";
 import { Rescue } from "./rescue.js";
@@ -79,6 +80,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   #round: Promise<void> | undefined;
   #wantsRound = false;
   #failure: { readonly error: string; readonly sinceMs: number } | undefined;
+  /** Whether the last failure was that the archive has another owner. */
+  #wasForeign = false;
   #retryAtMs = 0;
   #reviewAtMs = NEVER;
   #timer = { atMs: NEVER, cancel: () => {} };
@@ -116,11 +119,11 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
 
   /**
    * The events that are safely archived, so that the keeper may delete them locally (rule 5 of docs/archive-format.md).
-   * Undefined before the bucket has answered, and while objects are lost.
+   * Undefined before the bucket has answered, while objects are lost, and while the archive has another owner.
    */
   get settled(): Position | undefined {
-    const { view } = this.catalog;
-    return view?.losses.length === 0 ? view.settled : undefined;
+    const { view, ownership } = this.catalog;
+    return view?.losses.length === 0 && ownership.refusal === undefined ? view.settled : undefined;
   }
 
   get figures(): ArchiveFigures {
@@ -133,6 +136,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       bytes: objects.reduce((sum, { bytes }) => sum + bytes, 0),
       waiting: uploaded.countDistinctLacking(log.held),
       damagedObjects: losses.reduce((sum, { first, last }) => sum + last - first + 1, 0),
+      ...(this.catalog.ownership.refusal && { hasOtherOwner: true }),
       ...(failure && { error: failure.error, failingMs: Math.round(host.clock.nowMs() - failure.sinceMs) }),
     };
   }
@@ -295,10 +299,11 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     const { host, key, signal } = this.context;
     if (signal.aborted || (cause as MeshError).code === "MESH_E_CLOSED") return;
     const error = cause instanceof MeshError ? cause : new MeshError("MESH_E_ARCHIVE", `${key}: ${cause}`, { cause });
-    if (this.#failure === undefined) {
-      this.#retryAtMs = host.clock.nowMs() + FIRST_RETRY_MS;
-      host.report({ kind: "cannot-keep", error });
-    }
+    const isForeign = error instanceof ForeignArchive;
+    if (this.#failure === undefined) this.#retryAtMs = host.clock.nowMs() + FIRST_RETRY_MS;
+    if (this.#failure === undefined || (isForeign && !this.#wasForeign))
+      host.report({ kind: isForeign ? "foreign-archive" : "cannot-keep", error });
+    this.#wasForeign = isForeign;
     this.#failure = { error: error.detail ?? error.message, sinceMs: this.#failure?.sinceMs ?? host.clock.nowMs() };
     this.schedule();
   }
@@ -340,7 +345,10 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     if (this.#catchingUp !== undefined) await unlessAborted(this.#catchingUp, signal);
     const hasFullView = this.catalog.view !== undefined && !this.#rescue.isDue();
     if (this.#doubts === 0 && !this.#fetcher.hasNewPass && (!needsView || hasFullView)) return;
-    await unlessAborted(this.catchUp(), signal);
+    // An archive that has always had another owner holds none of this mesh's events, so readers need only the disk.
+    const isIrrelevant = () => !needsView && this.catalog.ownership.refusal && this.catalog.chain.highest === 0;
+    if (isIrrelevant()) return;
+    await unlessAborted(this.catchUp(), signal).catch((error) => (isIrrelevant() ? undefined : Promise.reject(error)));
     if (this.#isClosing) throw new MeshError("MESH_E_CLOSED", `the topic ${this.context.key}`);
   }
 

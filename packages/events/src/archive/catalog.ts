@@ -16,6 +16,7 @@ import { Downloads, type Requester, roomFor } from "./downloads.js";
 import { FreshRun } from "./fresh-run.js";
 import { type ArchiveObject, NO_PARENT, numberText } from "./names.js";
 import { batchesIn } from "./object-format.js";
+import { Ownership } from "./ownership.js";
 import { Repetition } from "./repetition.js";
 
 /**
@@ -72,6 +73,7 @@ export interface View {
 export class Catalog {
   readonly chain: Chain;
   readonly downloads: Downloads;
+  readonly ownership: Ownership;
   /**
    * Identifies the keeper itself, rather than a reader, as the requester of a download from the bucket. Such downloads
    * are charged to the node's own share.
@@ -101,6 +103,7 @@ export class Catalog {
     this.#onLooked = onLooked;
     this.chain = new Chain(highest);
     this.downloads = new Downloads(context);
+    this.ownership = new Ownership({ ...context, hasUsed: highest > 0 });
     this.own = { share: context.host.shares.own, signal: context.signal };
   }
 
@@ -134,6 +137,8 @@ export class Catalog {
   async #look(): Promise<void> {
     const { chain } = this;
     const { damaged } = this.downloads;
+    // While the archive has another owner, list only its markers, because a full listing can take many requests.
+    if (this.ownership.refusal !== undefined) await this.ownership.check();
     for (let view: View | undefined; view === undefined; this.view = view ?? this.view) {
       const { highest } = chain;
       await this.#list(this.#listsAll ? 0 : chain.settled);
@@ -149,6 +154,9 @@ export class Catalog {
       view = await this.#survey();
     }
     const { objects } = this.view!;
+    // Record the owner of an archive that has no marker. Reads must also work with a key that may not upload, so a
+    // failure is ignored here. The next upload repeats the request.
+    if (objects.length > 0) await this.ownership.claim().catch(() => {});
     const isRepaired = this.#open.some((hole) => objects.some((object) => isIn(hole, object)));
     this.#open = chain.holesBetween(objects);
     if (isRepaired) this.repairs++;
@@ -163,6 +171,8 @@ export class Catalog {
     signal.throwIfAborted();
     const { objects, nowMs } = await bucket.list(key, from === 0 ? "" : numberText(from), signal);
     this.#clockOffsetMs = nowMs - host.clock.nowMs();
+    // The objects of another owner never enter the chain, so that this keeper neither reads nor deletes them.
+    await this.ownership.check({ objects, nowMs }, from === 0);
     chain.update(objects, from);
     // This listing began at object number `from`. If that object has been deleted or replaced since the previous
     // listing, the same may have happened to earlier objects, so list all of the topic's objects.

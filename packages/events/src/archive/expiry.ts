@@ -7,10 +7,11 @@
  * Each `Archive` owns one `Expiry`.
  */
 import { groupsTopicOf, MeshError } from "@meshwork/protocol";
-import type { Bucket } from "./bucket.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { markedUpTo, markerName, objectsIn } from "./names.js";
+import { isOwnerMarker } from "./owner-marker.js";
+import { ForeignArchive, Ownership, type OwnershipOptions } from "./ownership.js";
 import { isCopyName } from "./records-copy.js";
 import { replacementsIn } from "./replacements.js";
 import { isOutdated, isRulesMarker, rulesMarkerOf } from "./rules-marker.js";
@@ -59,6 +60,7 @@ export class Expiry {
     const { bucket, key, signal, host, maxAgeMs } = this.#context;
     this.#ranAtMs = host.clock.nowMs();
     const { objects: listed, nowMs } = await bucket.list(key, "", signal);
+    await this.#catalog.ownership.check({ objects: listed, nowMs }, true);
     const marked = markedUpTo("expired", listed);
     const ageMs = isOutdated(rulesMarkerOf(host, key), listed) ? undefined : maxAgeMs();
     const last = Math.max(marked, await this.#lastStoredBy(nowMs - (ageMs ?? Number.POSITIVE_INFINITY)));
@@ -100,17 +102,29 @@ export class Expiry {
 
 /**
  * Deletes the archive of a topic that a rule has deleted. `marker` identifies the version of this keeper's rules.
- * Nothing is deleted if the bucket shows that the topic is in use again under newer rules.
+ * Nothing is deleted if the bucket shows that the topic is in use again under newer rules, or has another owner.
  */
-export async function erase(bucket: Bucket, key: string, marker: string, signal: AbortSignal): Promise<void> {
+export async function erase(options: OwnershipOptions, marker: string): Promise<void> {
+  const { host, bucket, key, signal } = options;
   const groups = groupsTopicOf(key);
   const { objects: copies } = await bucket.list(groups, "", signal);
-  const { objects: listed } = await bucket.list(key, "", signal);
+  const listing = await bucket.list(key, "", signal);
+  const { objects: listed } = listing;
   if (isOutdated(marker, listed)) return;
+  try {
+    await new Ownership(options).check(listing, true);
+  } catch (error) {
+    if (!(error instanceof ForeignArchive)) throw error;
+    return host.report({ kind: "foreign-archive", error });
+  }
   const markers = listed.filter(
-    (each) => isRulesMarker(each.name) || markedUpTo("expired", [each]) + markedUpTo("lost", [each]) > 0,
+    (each) =>
+      isRulesMarker(each.name) ||
+      markedUpTo("expired", [each]) + markedUpTo("lost", [each]) + markedUpTo("accepted", [each]) > 0,
   );
   for (const { name } of [...objectsIn(listed), ...replacementsIn(listed), ...markers])
     await bucket.delete(key, name, signal);
   for (const { name } of copies) if (isCopyName(name)) await bucket.delete(groups, name, signal);
+  // The owner's markers go last, oldest first, so that an interrupted erasure leaves the rest with its owner.
+  for (const { name } of listed) if (isOwnerMarker(name)) await bucket.delete(key, name, signal);
 }

@@ -8,7 +8,7 @@ import type { ListedObject } from "./bucket.js";
 export const HASH_CHARS = 16;
 export const NO_PARENT: string = "0".repeat(HASH_CHARS);
 const OBJECT = /^(\d{10})-([0-9a-f]{16})-([0-9a-f]{16})-(\d{1,9})-(\d{1,15})-(\d{1,15})$/;
-const MARKER = /^(expired|lost)-(\d{10})$/;
+const MARKER = /^(expired|lost|accepted)-(\d{10})$/;
 
 export interface ObjectName {
   readonly number: number;
@@ -27,9 +27,10 @@ export type ArchiveObject = ObjectName & ListedObject;
 /**
  * A marker is an empty object whose name ends in a number. An `expired` marker says that all objects up to that number
  * have expired. When the operator gives up a range of damaged or missing objects, the first and the last number of the
- * range each get a `lost` marker.
+ * range each get a `lost` marker. An `accepted` marker says that the operator knows of the holes and the refused events
+ * that `mesh archive check` finds in an intact object. Keepers ignore that marker.
  */
-type MarkerKind = "expired" | "lost";
+type MarkerKind = "expired" | "lost" | "accepted";
 
 export const numberText = (number: number): string => String(number).padStart(10, "0");
 

@@ -14,6 +14,10 @@ const MARKER = /^rules-([0-9a-f]{16})-\d{10}$/;
 
 export const isRulesMarker = (name: string): boolean => MARKER.test(name);
 
+/** Returns the first digits of each authority under whose rules a keeper has uploaded. */
+export const authoritiesOfRules = (listed: readonly ListedObject[]): string[] =>
+  listed.flatMap(({ name }) => MARKER.exec(name)?.[1] ?? []);
+
 /**
  * Returns the name of the empty bucket object (the "marker") that identifies the version of this node's rules. Returns
  * undefined if the topic's mesh has no rules.

@@ -134,6 +134,7 @@ export class Uploader {
    */
   async upload(view: View, stray?: ArchiveObject, hasSearched = false): Promise<boolean> {
     const { bucket, key, host, objectBytes, signal } = this.#context;
+    await this.#catalog.ownership.claim();
     const hold = await roomFor(this.#catalog.own, 2 * (stray?.size ?? objectBytes));
     try {
       const startedAtMs = host.clock.nowMs();

@@ -1,5 +1,5 @@
 /**
- * Deliberate bugs that break rules 3 to 7 of the archive (docs/archive-format.md). The simulator injects them to prove
+ * Deliberate bugs that break rules 3 to 7 and 11 of the archive (docs/archive-format.md). The simulator injects them to prove
  * that its checks detect them.
  */
 import { Log } from "@meshwork/log";
@@ -7,6 +7,7 @@ import { ArchiveRead } from "../archive/archive-read.js";
 import { Chain } from "../archive/chain.js";
 import { Fetcher } from "../archive/fetcher.js";
 import { objectsIn } from "../archive/names.js";
+import { Ownership } from "../archive/ownership.js";
 import { Rescue } from "../archive/rescue.js";
 import { type Restore, replace } from "./planted-faults.js";
 
@@ -30,6 +31,7 @@ export const ARCHIVE_FAULTS = {
     withoutRescue(replace(Chain, "settledIn", () => (listed) => objectsIn(listed).at(-1)?.number ?? 0)),
   "delete-only-archived": () => replace(Log, "trimArchived", (_, log) => (bytes) => log.trim(bytes)),
   "fetch-from-bucket": () => replace(Fetcher, "fetch", () => async () => {}),
+  "check-owner": () => replace(Ownership, "check", () => async () => {}),
   "read-deleted": () => replace(ArchiveRead, "owed", () => nothing),
   "read-overtaken": () => {
     const begun = new WeakSet<ArchiveRead>();

@@ -35,7 +35,7 @@ export interface UploadFault {
 
 export class VirtualBucket {
   /** Holds the objects by their paths, such as `shop/sales/NAME`. A test may change the map. */
-  readonly objects = new Map<string, StoredObject>();
+  readonly objects: Map<string, StoredObject>;
   /** These counts include the requests that have failed. */
   readonly requests: Record<Method, number> = { put: 0, get: 0, list: 0, delete: 0 };
   uploadedBytes = 0;
@@ -54,7 +54,8 @@ export class VirtualBucket {
   readonly #random: Random;
   readonly #wallMs: () => number;
 
-  constructor(clock: VirtualClock, random: Random, wallMs: () => number) {
+  constructor(clock: VirtualClock, random: Random, wallMs: () => number, objects = new Map<string, StoredObject>()) {
+    this.objects = objects;
     this.#clock = clock;
     this.#random = random;
     this.#wallMs = wallMs;

@@ -24,6 +24,8 @@ const DEATH_MS = [1_000, 5_000] as const;
 const FROZEN_MS = 8_000;
 /** A bad uplink has a round trip of 600 ms, and loses 2 % of its packets. */
 const BAD_UPLINK = { latencyMs: 300, loss: 0.02, packetBytes: 1_200 };
+/** The ids of a second mesh begin this far after the ids of its neighbour. */
+const NEIGHBOUR_IDS = 100;
 const MAX_TEST_MS = 30 * 86_400_000;
 
 export interface MachineOptions {
@@ -57,15 +59,16 @@ export class VirtualMachine {
    * Holds the newest charter that has reached the machine. The simulation uses that charter only to decide which
    * connections the machine accepts.
    */
-  readonly admission = new Admission({ mesh: "shop", root: testId(0), verify: testVerify });
+  readonly admission: Admission;
 
-  constructor(id: string, name: string, drive: VirtualDrive, options: MachineOptions) {
+  constructor(id: string, name: string, drive: VirtualDrive, options: MachineOptions, authority: string) {
     this.id = id;
     this.name = name;
     this.drive = drive;
-    const root = testId(0).slice(0, 16);
+    this.admission = new Admission({ mesh: "shop", root: authority, verify: testVerify });
+    const root = authority.slice(0, 16);
     const pass = { role: "member", types: [], season: 0, issuer: root, root, issuedAtS: 0 } as const;
-    this.pass = signPass(pass, { mesh: "shop", id }, testSign(testId(0))).bytes;
+    this.pass = signPass(pass, { mesh: "shop", id }, testSign(authority)).bytes;
     this.options = options;
   }
 
@@ -75,7 +78,9 @@ export class VirtualMachine {
 }
 
 export class VirtualMesh {
-  readonly clock = new VirtualClock();
+  readonly clock: VirtualClock;
+  /** The public key of the mesh's authority. The nodes trust it only if `isClosed` is set. */
+  readonly root: string;
   readonly random: Random;
   /** All nodes share this bucket. Keepers archive a topic in it if the topic has the option `archive`. */
   readonly bucket: VirtualBucket;
@@ -91,6 +96,7 @@ export class VirtualMesh {
    * node starts.
    */
   isClosed = false;
+  readonly #firstId: number;
   #serial = 0;
   readonly #revoked: string[] = [];
   #splitOff: readonly string[] = [];
@@ -103,11 +109,17 @@ export class VirtualMesh {
    */
   readonly #silentSinceMs = new Map<string, number>();
 
-  constructor(seed = 1) {
+  /**
+   * With `neighbour`, this mesh is a second mesh named `shop`. It has its own authority and machines, and shares only
+   * the neighbour's clock and the objects in its bucket.
+   */
+  constructor(seed = 1, neighbour?: VirtualMesh) {
+    this.clock = neighbour?.clock ?? new VirtualClock();
+    this.#firstId = neighbour === undefined ? 0 : neighbour.#firstId + NEIGHBOUR_IDS;
+    this.root = testId(this.#firstId);
     this.random = new Random(seed, "mesh");
-    this.bucket = new VirtualBucket(this.clock, new Random(seed, "bucket"), () =>
-      Math.floor(EPOCH_MS + this.clock.nowMs()),
-    );
+    const wallMs = () => Math.floor(EPOCH_MS + this.clock.nowMs());
+    this.bucket = new VirtualBucket(this.clock, new Random(seed, "bucket"), wallMs, neighbour?.bucket.objects);
   }
 
   /** Runs a test, and lets virtual time pass for as long as the test waits. Rejects if a process has thrown. */
@@ -122,7 +134,13 @@ export class VirtualMesh {
     const known = this.machines.find((machine) => machine.name === name);
     if (known !== undefined) return Object.assign(known, { options: options ?? known.options });
     const drive = new VirtualDrive(this.clock, this.random.fork());
-    const machine = new VirtualMachine(testId(this.machines.length + 1), name, drive, options ?? {});
+    const machine = new VirtualMachine(
+      testId(this.#firstId + this.machines.length + 1),
+      name,
+      drive,
+      options ?? {},
+      this.root,
+    );
     this.machines.push(machine);
     return machine;
   }
@@ -203,8 +221,8 @@ export class VirtualMesh {
    */
   revoke(leaf: string, at: string): void {
     const serial = this.#revoked.push(this.machine(leaf).id.slice(0, REVOKED_DIGITS));
-    const charter = { mesh: "shop", root: testId(0), serial, issuers: [], revoked: this.#revoked.toSorted() };
-    this.#storeCharter(this.machine(at), signCharter({ ...charter, admission: "closed" }, testSign(testId(0))).bytes);
+    const charter = { mesh: "shop", root: this.root, serial, issuers: [], revoked: this.#revoked.toSorted() };
+    this.#storeCharter(this.machine(at), signCharter({ ...charter, admission: "closed" }, testSign(this.root)).bytes);
   }
 
   #storeCharter(machine: VirtualMachine, charter: Uint8Array | undefined): void {
@@ -218,7 +236,7 @@ export class VirtualMesh {
    * the nodes that it can reach, including nodes that start or reconnect later.
    */
   signRules(rules: readonly Rule[], at: string): void {
-    this.#storeRules(this.machine(at), { mesh: "shop", serial: ++this.#serial, rules, root: testId(0) });
+    this.#storeRules(this.machine(at), { mesh: "shop", serial: ++this.#serial, rules, root: this.root });
   }
 
   #storeRules(machine: VirtualMachine, rules: Rules | undefined): void {

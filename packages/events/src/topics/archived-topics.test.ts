@@ -19,7 +19,8 @@ const read = (node: VirtualNode, options?: ReadTopicOptions) => textsOf(node, "s
 const byWriter = (one: string, other: string) => Number(Number(one) >= 100) - Number(Number(other) >= 100);
 const bytesAt = async (node: VirtualNode) =>
   (await node.events.figures()).find(({ topic }) => topic === "sales")!.bytes;
-const pathOf = (mesh: VirtualMesh, index: number) => `${FOLDER}/${mesh.bucket.namesIn(FOLDER).at(index)}`;
+const namesIn = ({ bucket }: VirtualMesh) => bucket.namesIn(FOLDER).filter((name) => !name.startsWith("owner-"));
+const pathOf = (mesh: VirtualMesh, index: number) => `${FOLDER}/${namesIn(mesh).at(index)}`;
 const complaintsOf = ({ notices }: VirtualNode) =>
   notices.flatMap((each) =>
     each.kind === "cannot-keep" || each.kind === "unarchived-events" || each.kind === "damaged-archive"
@@ -180,7 +181,7 @@ scenario("three keepers upload each event once, and then send no request", async
   await keepers[0]!.work("sales", { group: "checks" }, () => {});
   await sell(mesh, mesh.start("till"), ALL);
   await mesh.sleep(5 * MINUTE_MS);
-  expect(mesh.bucket.namesIn(FOLDER)).toHaveLength(17);
+  expect(namesIn(mesh)).toHaveLength(17);
   const { requestCount } = mesh.bucket;
   await mesh.sleep(20 * MINUTE_MS);
   for (const keeper of keepers) {
@@ -314,7 +315,7 @@ scenario("a keeper that closes uploads its events although an earlier upload han
   const office = mesh.start("office", keeping());
   await sell(mesh, mesh.start("till"), numbers(0, 10));
   expect(await office.close()).toEqual({ timers: 0, files: 0, streams: 0 });
-  expect(mesh.bucket.namesIn(FOLDER)).toHaveLength(2);
+  expect(namesIn(mesh)).toHaveLength(2);
 });
 
 scenario("a keeper that has lost a pass gets it from another keeper before it uploads", async (mesh) => {
@@ -329,7 +330,7 @@ scenario("a keeper that has lost a pass gets it from another keeper before it up
   office.crash();
   expect(mesh.machine("office").drive.textsAt("topics/shop").delete(".passes")).toBe(true);
   const again = mesh.start("office");
-  await mesh.until(() => mesh.bucket.objects.size > 0, 3 * MINUTE_MS);
+  await mesh.until(() => namesIn(mesh).length > 0, 3 * MINUTE_MS);
   await Promise.all([again.close(), plain.close()]);
   expect(await read(mesh.start("successor", keeping()))).toEqual(["0"]);
 });
@@ -338,7 +339,7 @@ scenario("a keeper that has lost a pass gets it from an earlier object before it
   (await shop(mesh)).office.crash();
   mesh.machine("office").drive.textsAt("topics/shop").delete(".passes");
   const again = mesh.start("office");
-  await mesh.until(() => mesh.bucket.namesIn(FOLDER).length === 17, 3 * MINUTE_MS);
+  await mesh.until(() => namesIn(mesh).length === 17, 3 * MINUTE_MS);
   await again.close();
   expect(await read(mesh.start("successor", keeping()), { last: 2 })).toEqual(["98", "99"]);
 });
@@ -351,7 +352,7 @@ scenario("a keeper takes the events of an object without passes once it has lear
   office.crash();
   mesh.machine("office").drive.textsAt("topics/shop").delete(".passes");
   const again = mesh.start("office");
-  await mesh.until(() => mesh.bucket.objects.size > 0, 3 * MINUTE_MS);
+  await mesh.until(() => namesIn(mesh).length > 0, 3 * MINUTE_MS);
   await again.close();
   const successor = mesh.start("successor", keeping());
   await expect(read(successor)).rejects.toMatchObject({ code: "MESH_E_UNPROVEN_EVENTS" });
@@ -624,7 +625,7 @@ scenario("days delete objects by the bucket's clock, but never the last settled 
   await mesh.sleep(8 * MINUTE_MS);
   expect(mesh.bucket.requests.delete).toBe(0);
   await mesh.sleep(8 * MINUTE_MS);
-  expect(mesh.bucket.namesIn(FOLDER).slice(2)).toEqual(["expired-0000000015"]);
+  expect(namesIn(mesh).slice(2)).toEqual(["expired-0000000015"]);
   await office.close();
   mesh.bucket.objects.set(...first);
   const successor = mesh.start("successor", options);
@@ -675,10 +676,10 @@ scenario("a rule that deletes the topic deletes its archive", async (mesh) => {
 
 scenario("an upload that lands after the deletion of its topic is deleted too", async (mesh) => {
   mesh.start("office", keeping());
-  mesh.bucket.faultOfUpload = () => ({ landsAfterMs: 20_000 });
+  mesh.bucket.faultOfUpload = (path) => (path.includes("/owner-") ? undefined : { landsAfterMs: 20_000 });
   await sell(mesh, mesh.start("till"), numbers(0, 10));
   mesh.signRules([{ topic: "sales", isDeleted: true }], "office");
-  await mesh.until(() => mesh.bucket.objects.size > 0);
+  await mesh.until(() => namesIn(mesh).length > 0);
   await mesh.sleep(3 * MINUTE_MS);
   expect(mesh.bucket.namesIn(FOLDER)).toEqual([]);
   const { requestCount } = mesh.bucket;

@@ -156,6 +156,8 @@ const ROWS = {
   "bucket-mark": { place: "bucket", path: ".meshwork-archive", recovery: "cache" },
   "bucket-expired": { place: "bucket", path: "**/expired-*", recovery: "only-here" },
   "bucket-lost": { place: "bucket", path: "**/lost-*", recovery: "only-here" },
+  "bucket-accepted": { place: "bucket", path: "**/accepted-*", recovery: "only-here" },
+  "bucket-owner": { place: "bucket", path: "**/owner-*", recovery: "from-mesh" },
   "bucket-rules": { place: "bucket", path: "**/rules-*", recovery: "from-mesh" },
   "bucket-cursors": { place: "bucket", path: "**/mesh.groups.*/*", recovery: "from-mesh" },
   "bucket-object": { place: "bucket", path: "**/*-*-*-*-*-*", recovery: "only-here" },

@@ -36,6 +36,8 @@ export function showNotice(node: Reporter, notice: Notice): void {
     }
     case "cannot-keep":
       return void warnOnce(`topics ${name} ${notice.error.code}`, notice.error);
+    case "foreign-archive":
+      return void warnOnce(`${name} ${notice.error.message}`, notice.error);
     case "unarchived-events":
     case "damaged-archive":
       return void warn(notice.error);

@@ -21,6 +21,7 @@ const FIRST_SEEDS: Record<ArchiveFault, number> = {
   "wait-until-settled": 88,
   "delete-only-archived": 4,
   "fetch-from-bucket": 3,
+  "check-owner": 1,
   "read-deleted": 6,
   "read-overtaken": 26,
 };
@@ -44,7 +45,8 @@ test.each(Object.keys(ARCHIVE_FAULTS) as ArchiveFault[])(
   async (omit) => {
     for (let seed = FIRST_SEEDS[omit]; seed < FIRST_SEEDS[omit] + SEARCHED; seed++) {
       const { failure = "" } = await runArchive({ seed, omit });
-      if (/^(lost|skipped|stuck):/.test(failure)) return expect((await runArchive({ seed })).failure).toBeUndefined();
+      if (/^(lost|skipped|stuck|foreign):/.test(failure))
+        return expect((await runArchive({ seed })).failure).toBeUndefined();
     }
     expect.fail("no schedule has failed");
   },

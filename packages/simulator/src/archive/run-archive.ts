@@ -12,12 +12,14 @@
  * | `unreadable` | An undamaged bucket can be read. |
  * | `disk` | While the bucket works, the `bytes` setting limits a keeper's disk usage. |
  * | `deleted-early`, `not-expired` | Objects are deleted when they exceed the retention (`days`), and only then. |
+ * | `foreign` | A second mesh of the same name changes nothing in the bucket, warns, and reads exactly its own events. |
  * | `leftovers`, `uncaught`, `unsettled` | No resource outlives `close`, no error is uncaught, and no call hangs. |
  */
 import { ARCHIVE_FAULTS, type ArchiveFault, backUp } from "@meshwork/events/testing";
 import { catchingRejections } from "../events/run-events.js";
 import { Faults } from "./faults.js";
 import { Reader } from "./reader.js";
+import { SecondMesh } from "./second-mesh.js";
 import { BUCKET_FOLDER, MAX_AGE_MS, TOPIC, World } from "./world.js";
 
 const STEPS = 10;
@@ -67,15 +69,16 @@ export async function runArchive({ seed, omit, traced }: ArchiveOptions): Promis
   if (traced === undefined) Error.stackTraceLimit = 0;
   const world = new World(seed, traced !== undefined);
   const faults = new Faults(world);
+  const second = new SecondMesh(world, seed);
   const storedAtMs = watchBucket(world);
   const { clock, uncaught } = world.mesh;
   const find = (verdict: string) => (error: unknown) => world.find(verdict, (error as Error)?.stack ?? String(error));
   await catchingRejections(find("uncaught"), () =>
-    clock.runUntil(play(world, faults), MAX_RUN_MS).catch(find("unsettled")),
+    clock.runUntil(play(world, faults, second), MAX_RUN_MS).catch(find("unsettled")),
   );
   restore?.();
   Error.stackTraceLimit = stackTraceLimit;
-  for (const { error } of uncaught) find("uncaught")(error);
+  for (const { error } of [...uncaught, ...second.mesh.uncaught]) find("uncaught")(error);
   const objects = storedAtMs.size;
   const twins = objects - new Set([...storedAtMs.keys()].map(numberOf)).size;
   const { findings, confirmed, trace } = world;
@@ -93,6 +96,7 @@ function watchBucket(world: World): ReadonlyMap<string, number> {
   world.mesh.bucket.onChange = (change, path) => {
     world.log(`the bucket has ${change} ${path}`);
     if (path.startsWith(`${BUCKET_FOLDER}/expired-`)) return;
+    if (change === "stored" && path.startsWith(`${BUCKET_FOLDER}/owner-`)) return;
     if (!storedAtMs.has(path)) storedAtMs.set(path, world.nowMs);
     if (change === "stored") return;
     // Two keepers can upload archive objects with the same number. Such objects expire together, so their age counts
@@ -104,7 +108,7 @@ function watchBucket(world: World): ReadonlyMap<string, number> {
   return storedAtMs;
 }
 
-async function play(world: World, faults: Faults): Promise<void> {
+async function play(world: World, faults: Faults, second: SecondMesh): Promise<void> {
   const { mesh, keepers, writers, plan } = world;
   const { random } = mesh;
   const live = new Reader(world, "the live reader", random.chance(0.5));
@@ -128,6 +132,7 @@ async function play(world: World, faults: Faults): Promise<void> {
     if (step === liveFrom) void follow();
     if (step === slowFrom) slowRead = slow.readAllOf(random.pick(keepers).node!);
     await faults.next();
+    second.startIfDue(faults.counts);
   }
   live.isSlow = slow.isSlow = false;
   // Crash the writers. Otherwise they would resend events that the keepers have deleted too early, and so hide that
@@ -135,7 +140,7 @@ async function play(world: World, faults: Faults): Promise<void> {
   for (const writer of writers) writer.node!.crash();
   if (liveHosts === writers) writers.splice(0, writers.length, world.add("page"));
   await faults.end();
-  await slowRead;
+  await Promise.all([slowRead, second.done]);
   if (!world.hasDamage) await judgeRecovery(world, live);
   isFollowing = false;
   for (const machine of mesh.machines) if (machine.isRunning) await world.stop(machine);

@@ -10,10 +10,10 @@ export const BUCKET_FOLDER = `shop/${TOPIC}`;
  * With these sizes, a log file or an archive object holds about two events, and a keeper's disk holds one or two log
  * files.
  */
-const EVENT_BYTES = 400;
-const FILE_BYTES = 1_024;
+export const EVENT_BYTES = 400;
+export const FILE_BYTES = 1_024;
 /** The interval between a keeper's uploads. A real keeper uses one hour. */
-const ARCHIVE_EVERY_MS = 5_000;
+export const ARCHIVE_EVERY_MS = 5_000;
 /** The topic's retention time in those simulation runs in which events expire. It corresponds to the option `days`. */
 export const MAX_AGE_MS = 60_000;
 

@@ -12,6 +12,7 @@
  *    therefore lose nothing.
  * 5. Reads of the records wait for the first round. If that round fails and the keeper has no records at all, the reads
  *    fail too, because each group would otherwise begin anew.
+ * 6. A keeper neither reads nor changes the backups of an archive that has another owner.
  *
  * `Topics` owns this class and ends it with `close`. It tracks at most `MAX_TOPICS` topics, and runs one round at a
  * time for each topic.
@@ -20,6 +21,7 @@ import { setMaxListeners } from "node:events";
 import { groupsTopicOf, isGroupsTopic, MeshError, ownerOfTopic, type Share, setNewest } from "@meshwork/protocol";
 import { adoptIncarnationsOf, digestOf } from "@meshwork/replicator";
 import type { Bucket } from "../../archive/bucket.js";
+import { ForeignArchive, Ownership } from "../../archive/ownership.js";
 import {
   copyNameAfter,
   decodeCopy,
@@ -66,6 +68,7 @@ interface State {
   isRestored: boolean;
   /** Whether a read has already waited for the backup in the bucket without receiving it. */
   hasWaited: boolean;
+  readonly ownership: Ownership;
   fetching?: Promise<Found> | undefined;
   round?: Promise<void> | undefined;
   /**
@@ -112,7 +115,12 @@ export class GroupCopies {
   }
 
   #stateOf(key: string): State {
-    const state = this.#states.get(key) ?? { isRestored: false, hasWaited: false };
+    const { host } = this.#options;
+    const state = this.#states.get(key) ?? {
+      isRestored: false,
+      hasWaited: false,
+      ownership: new Ownership({ host, bucket: this.#bucket, key: ownerOfTopic(key)!, signal: this.#end.signal }),
+    };
     setNewest(this.#states, key, state, MAX_TOPICS);
     return state;
   }
@@ -166,7 +174,11 @@ export class GroupCopies {
   async #fetch(key: string, state: State): Promise<Found> {
     const { signal } = this.#end;
     const found = new Map<string, "stored" | "refused" | "unreadable">();
-    for (let hasVanished = true; hasVanished; ) {
+    // The topic's `Archive` warns of another owner.
+    await state.ownership
+      .check()
+      .catch((error) => (error instanceof ForeignArchive ? undefined : Promise.reject(error)));
+    for (let hasVanished = state.ownership.refusal === undefined; hasVanished; ) {
       hasVanished = false;
       for (const { name } of (await this.#bucket.list(key, "", signal)).objects) {
         if (name === state.last?.name) found.set(name, "stored");
@@ -212,6 +224,7 @@ export class GroupCopies {
     const digest = digestOf(log.seen);
     const batches = await newestBatches(log, signal);
     if (batches.length === 0) return;
+    await state.ownership.claim();
     const hash = hashOfBatches(batches);
     let name = [...found.keys()].at(-1) ?? "0";
     if (!name.endsWith(hash) || found.get(name) !== "stored") {
@@ -230,7 +243,7 @@ export class GroupCopies {
   }
 
   #report(key: string, cause: Error): void {
-    if (this.#end.signal.aborted || cause instanceof TopicDeleted) return;
+    if (this.#end.signal.aborted || cause instanceof TopicDeleted || cause instanceof ForeignArchive) return;
     const why = `the copy of ${key} in ${this.#bucket.url}: ${cause instanceof MeshError ? cause.detail : cause.message}`;
     this.#options.host.report({ kind: "cannot-keep", error: new MeshError("MESH_E_ARCHIVE", why, { cause }) });
   }

@@ -229,7 +229,7 @@ export class Removals {
     const { bucket, clock } = this.#options.host;
     const marker = this.#markers.get(this.#deletedWith(key) ?? key);
     if (bucket !== undefined && marker !== undefined && this.#isReady(key))
-      await erase(bucket, key, marker, this.#stop.signal);
+      await erase({ host: this.#options.host, bucket, key, signal: this.#stop.signal }, marker);
     if (this.#deleted.has(key) && !this.#eraseAgainAtMs.has(key))
       this.#eraseAgainAtMs.set(key, clock.nowMs() + LATE_UPLOAD_MS);
   }
