@@ -52,6 +52,6 @@ export { textsOf } from "./tables/table-handle.js";
 export { askForStatus } from "./topics/figures/ask-for-status.js";
 export type { ReadQuery } from "./topics/reading/query.js";
 export { isExpired, type ReadEvent } from "./topics/reading/read-event.js";
-export { checkReserve } from "./topics/storage/disk-space.js";
+export { checkReserve, reserveOf } from "./topics/storage/disk-space.js";
 export { appendTo, checkWritable, type OwnEvent, type Topic, WITHOUT_COPIES } from "./topics/topic.js";
 export { HAS_OWN_REQUEST_NAME } from "./values/arguments.js";

@@ -1,9 +1,12 @@
+export type { FileCopy, OnUnreadable } from "./backup/file-copy.js";
+export { LogChecks, type LogsReport } from "./backup/log-checks.js";
+export { isLeftOut, Snapshot, type Tree } from "./backup/snapshot.js";
 export * from "./batches/batch.js";
 export * from "./batches/event-packer.js";
 export { DeferredSyncs, syncLog } from "./disk/deferred-syncs.js";
 export * from "./disk/disk.js";
 export * from "./disk/folder.js";
-export { makeDirectory } from "./disk/make-directory.js";
+export { makeDirectory, syncNewParents } from "./disk/make-directory.js";
 export { isNoSpace, isReadOnly, isUnwritable } from "./disk/no-space.js";
 export { createFile, giveTo, overwriteFile, syncName } from "./disk/whole-files.js";
 export type { HistoryOptions, LogArchive, OwedEvents } from "./files/history.js";

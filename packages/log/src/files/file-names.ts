@@ -24,6 +24,8 @@ export const sequenceOf = (name: string): string => name.slice(0, 10);
 
 const generationOf = (name: string): number => Number(NAME.exec(name)?.[2] ?? 0);
 
+export const isLogName = (name: string): boolean => NAME.test(name);
+
 export const isCompacted = (name: string): boolean => generationOf(name) > 0;
 
 export function nextName(name: string | undefined): string {

@@ -138,7 +138,7 @@ const TAIL_BYTES = [4 * 1024, BATCH_BYTES + HEAD_BYTES, MAX_BATCH_BYTES];
  * Whether a log file ends with a whole batch or holds only its header. A file can end in the middle of a batch if
  * somebody copied it and the copying was interrupted.
  */
-async function endsWhole(file: DiskFile, size: number): Promise<boolean> {
+export async function endsWhole(file: DiskFile, size: number): Promise<boolean> {
   for (const length of TAIL_BYTES) {
     const tail = await file.read(Math.max(0, size - length), length);
     for (let at = tail.lastIndexOf(BATCH_MARKER); at >= 0; at = at > 0 ? tail.lastIndexOf(BATCH_MARKER, at - 1) : -1) {

@@ -45,7 +45,7 @@ export interface StoredKindRow {
 const ROWS = {
   "inbox-part": { place: "data", path: "inbox/**.part", recovery: "runtime" },
   "inbox-file": { place: "data", path: "inbox/**", recovery: "only-here" },
-  "unfinished-restore": { place: "data", path: "topics/**/.restoring/*", recovery: "runtime" },
+  "unfinished-restore": { place: "data", path: "{,topics/**/}.restoring/**", recovery: "runtime" },
   "unfinished-write": { place: "data", path: "**.{new,tmp}", recovery: "runtime" },
   "damaged-file": { place: "data", path: "**.damaged", recovery: "cache" },
 
@@ -166,6 +166,9 @@ const ROWS = {
 export type StoredKind = keyof typeof ROWS;
 
 export const STORED_KINDS: Readonly<Record<StoredKind, StoredKindRow>> = ROWS;
+
+/** `mesh restore` builds the files of an existing data directory in this folder. */
+export const RESTORING = ".restoring";
 
 export const COPY_SUFFIX = ".copy";
 

@@ -1,0 +1,17 @@
+import { expect, onTestFinished, test } from "vitest";
+import { BACKUP_FAULTS, runBackup } from "../testing/backups.js";
+
+const SEEDS = 4;
+
+test("a backup of a keeper that appends, compacts and deletes has what was stored before it began", async () => {
+  for (let seed = 1; seed <= SEEDS; seed++) expect(await runBackup(seed), `seed ${seed}`).toEqual([]);
+});
+
+test.for([
+  ["hold-files-open", 1, /sales from before the backup are missing/],
+  ["withdraw-replaced-files", 3, /is missing/],
+  ["describe-before-copying", 1, /the table has/],
+] as const)("a snapshot without the rule %s fails with seed %i", async ([rule, seed, fault]) => {
+  onTestFinished(BACKUP_FAULTS[rule]());
+  expect((await runBackup(seed)).join("\n")).toMatch(fault);
+});
