@@ -46,6 +46,10 @@ export const MESH_ERRORS = {
     what: "not all output could be written",
     hint: "free some disk space",
   },
+  MESH_E_BACKUP: {
+    what: "the backup cannot be used",
+    hint: "copy the file again, or use another backup",
+  },
   MESH_E_IDENTITY_CORRUPT: {
     what: "the identity file is damaged",
     hint: "restore the file from a backup, or move it away to give the node a new identity",

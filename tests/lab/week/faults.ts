@@ -2,9 +2,7 @@
  * The faults of the soak test in this directory. Each fault is injected, lasts for a while, and is then repaired as the
  * manual says.
  */
-import { execFileSync, spawnSync } from "node:child_process";
 import { renameSync } from "node:fs";
-import { join } from "node:path";
 import { sleep } from "../../kit/wait.mjs";
 import type { Chain } from "./chain.js";
 import { atLeastOnce } from "./judges.js";
@@ -109,18 +107,9 @@ export class Faults {
     };
   }
 
-  /** Copies the data directory of a running node, for `restore`. */
-  backUp({ home, dataDir }: Site): void {
-    const { status, stderr } = spawnSync("tar", [
-      "-cf",
-      join(home, "backup.tar"),
-      "--exclude=control.sock",
-      "-C",
-      join(dataDir, ".."),
-      "shop",
-    ]);
-    // tar exits with 1 if a file has changed meanwhile.
-    if (status !== 0 && status !== 1) throw new Error(`tar: ${stderr}`);
+  /** Makes the backup of a running node that `restore` uses. */
+  async backUp(site: Site): Promise<void> {
+    await site.mesh("backup", "backup.tar", "--node", site.dataDir);
   }
 
   restore(site: Site): Fault {
@@ -132,7 +121,7 @@ export class Faults {
       strike: async () => {
         await (isTill ? this.#closeTill(site) : site.node.stop());
         renameSync(site.dataDir, `${site.dataDir}.before-restore`);
-        execFileSync("tar", ["-xf", join(site.home, "backup.tar"), "-C", join(site.dataDir, "..")]);
+        await site.mesh("restore", "backup.tar", site.dataDir);
       },
       repair: async () => {
         if (isTill) this.#traffic.resume(site, "sales");

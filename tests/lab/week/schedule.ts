@@ -75,7 +75,7 @@ export class Schedule {
       await journal.step(this.#count("upgrade", site.name), () => chain.upgrade(site));
       await sleep(PAUSE_MS * this.#scale);
     }
-    for (const site of [office, restored!]) await journal.step(`backup: ${site.name}`, async () => faults.backUp(site));
+    for (const site of [office, restored!]) await journal.step(`backup: ${site.name}`, () => faults.backUp(site));
     // Even a short run keeps this fault at its full length, so that every run checks whether the console notices a
     // fault.
     await this.#inflict(faults.cut(random.pick(hubs)), FAULT_MS);

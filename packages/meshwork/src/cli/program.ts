@@ -18,6 +18,7 @@ import { addAdmit } from "./commands/admit.js";
 import { addAppend } from "./commands/append.js";
 import { addArchive } from "./commands/archive.js";
 import { addAuthority } from "./commands/authority.js";
+import { addBackup } from "./commands/backup.js";
 import { addChaos } from "./commands/chaos.js";
 import { addClient } from "./commands/client.js";
 import { addCompletion } from "./commands/completion.js";
@@ -56,7 +57,7 @@ import { addUp } from "./commands/up.js";
 import { type CommandReference, referenceOf } from "./reference.js";
 
 /** These commands choose the data directories of their nodes by themselves. */
-const CHOOSES_NODES = ["init", "node", "archive", "up", "lab", "chaos", "soak", "test"];
+const CHOOSES_NODES = ["init", "node", "archive", "backup", "up", "lab", "chaos", "soak", "test"];
 
 function createProgram(context: CommandContext): Command {
   const program = new Command("mesh");
@@ -113,6 +114,7 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
     addTable,
     addTopics,
     addArchive,
+    addBackup,
     addClient,
     addCp,
     addPing,

@@ -90,6 +90,14 @@ function withAbsolutePaths(variable: string, value: string, base: string): strin
   return paths.map((path) => (NO_PATH.test(path) ? path : resolve(base, path))).join(",");
 }
 
+/** Returns the absolute paths that a variable names. Relative paths are resolved against `base`. */
+export function pathsIn(variable: string, text: string, base: string): string[] {
+  const [value, unit] = [text.trim(), unitOf(variable, text)];
+  if (value === "" || !unit.startsWith("path")) return [];
+  const paths = unit.includes(",…") ? pathList(value, base) : [userPath(value)];
+  return paths.filter((path) => unit === "path" || !NO_PATH.test(path)).map((path) => resolve(base, path));
+}
+
 /**
  * Returns whether the value contains a relative path. A path that begins with `~` counts as relative, because its
  * meaning depends on the user.

@@ -2,7 +2,7 @@
  * `Io` gives a command its input, output and environment variables. Tests pass their own `Io`, which lets them run
  * commands without spawning a process.
  */
-import { fchmodSync, fstatSync, readFileSync, writeFileSync } from "node:fs";
+import { fchmodSync, fstatSync, fsyncSync, readFileSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
 import { isatty } from "node:tty";
@@ -37,6 +37,13 @@ export interface Io extends Place {
    * missing if the command runs inside a node, which relays the output to another process.
    */
   keepPrivate?(): void;
+  /**
+   * Writes binary data to standard output at the reader's pace, and syncs it if the output is a file. Rejects if the
+   * reader has gone. This method is missing if the command runs inside a node.
+   */
+  writeBytes?(chunks: AsyncIterable<Uint8Array>): Promise<void>;
+  /** True if standard input is a terminal. */
+  readonly readsTerminal?: boolean;
   /** Reads standard input to its end. */
   readInput(): Promise<Uint8Array>;
   /**
@@ -104,6 +111,8 @@ export function processIo(args: readonly string[] = []): Io {
         // or if standard output is closed.
       }
     },
+    writeBytes,
+    readsTerminal: isatty(0),
     readInput: async () => readFileSync(0),
     readInputParts: (stop) => partsOf(process.stdin, stop),
     pid: process.pid,
@@ -123,6 +132,17 @@ export function processIo(args: readonly string[] = []): Io {
     },
   };
   return io;
+}
+
+async function writeBytes(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  // The stream of Node.js would ignore a partial write to a file, as `writerOf` explains.
+  const toFile = isFile(1);
+  for await (const chunk of chunks) {
+    if (toFile) writeFileSync(1, chunk);
+    else
+      await new Promise<void>((done, fail) => process.stdout.write(chunk, (error) => (error ? fail(error) : done())));
+  }
+  if (fstatSync(1).isFile()) fsyncSync(1);
 }
 
 /**

@@ -18,8 +18,10 @@
  * - The file `lock` keeps a second process from using the identity (directory-lock.ts). Otherwise a peer could not know
  *   which of the two processes it reaches.
  */
+import { existsSync } from "node:fs";
 import { access } from "node:fs/promises";
-import { isUnwritable, makeDirectory } from "@meshwork/log";
+import { join } from "node:path";
+import { isUnwritable, makeDirectory, RESTORING } from "@meshwork/log";
 import { allSettled, MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import { takeLock } from "./directory-lock.js";
@@ -37,6 +39,11 @@ const LOOK_MS = 30_000;
 /** `keyFile` names a file with the secret key, which is used instead of the key in the data directory. */
 export function loadIdentity(dataDir: string, keyFile?: string) {
   withDataDir(dataDir, () => makeDirectory(dataDir, 0o700));
+  if (existsSync(join(dataDir, RESTORING)))
+    throw new MeshError(
+      "MESH_E_DATA_DIR",
+      `\`mesh restore\` has not finished in ${dataDir}; wait for it, or run it again`,
+    );
   let lock = withDataDir(dataDir, () => takeLock(dataDir));
   try {
     const stored = storedIdentity(dataDir, keyFile);
