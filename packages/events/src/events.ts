@@ -32,6 +32,7 @@ import { serveChange } from "./programs/change-request.js";
 import { readNamed } from "./programs/named-reader.js";
 import { type ReadClient, readTopic } from "./programs/read.js";
 import { work } from "./programs/work.js";
+import type { Finding, Remains } from "./scrub/findings.js";
 import { RosterClient } from "./sites/roster-client.js";
 import { SiteService } from "./sites/site-service.js";
 import type { Admitted } from "./sites/witness.js";
@@ -180,6 +181,11 @@ export class Events {
 
   linkedMeshReached(mesh: string): void {
     this.#topics.linkedMeshReached(mesh);
+  }
+
+  /** Checks what a check command has found, repairs it, and resolves with what is still missing. */
+  repair(findings: readonly Finding[]): Promise<Remains[]> {
+    return this.#topics.scrub.repair(findings);
   }
 
   figures(): Promise<readonly TopicFigures[]> {

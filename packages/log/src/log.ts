@@ -42,6 +42,7 @@ import { hasEvents, joinLosses, type Loss } from "./files/loss-format.js";
 import { ReadHandles } from "./files/read-handles.js";
 import { type LogSource, type ReadOptions, readLog } from "./files/read-log.js";
 import { timesOf } from "./files/recovery.js";
+import { scrubFile } from "./files/scrub-file.js";
 import { isNoInode, withSpareRoom } from "./files/spare-room.js";
 import { Turns } from "./files/turns.js";
 import { IndexCache } from "./indexes/index-cache.js";
@@ -750,6 +751,16 @@ export class Log implements PositionGate {
   /** Wants these events back from other nodes, although the log has deleted them on purpose. They count as lost. */
   reclaim(events: Position): Promise<void> {
     return this.#files.reclaim(events);
+  }
+
+  /** The names of the log's files, oldest first. */
+  get fileNames(): string[] {
+    return this.#files.all.map(({ name }) => name);
+  }
+
+  /** Like `check`, but for one file. It awaits `pause` with the size of each chunk before it reads that chunk. */
+  scrubFile(name: string, pause: (bytes: number) => Promise<void>): Promise<void> {
+    return scrubFile(this.#files, name, (bytes) => pause(bytes).then(() => this.#checkOpen()));
   }
 
   /** Reads all files, marks destroyed events as missing, and resolves with the damage found. */

@@ -199,6 +199,21 @@ export const METRIC = {
     "Damaged files whose events no other node has given again",
     [ATTR.topic],
   ),
+  scrubAge: gauge("mesh.topic.scrub.age", "s", "Time since the scrub's last finished round of the logs began", [
+    ATTR.topic,
+  ]),
+  scrubFindings: gauge(
+    "mesh.topic.scrub.findings",
+    "{finding}",
+    "Damaged files and objects that the scrub has found since the start",
+    [ATTR.topic],
+  ),
+  archiveScrubAge: gauge(
+    "mesh.topic.archive.scrub_age",
+    "s",
+    "Time since the scrub's last finished round of the archive began",
+    [ATTR.topic],
+  ),
   archiveObjects: gauge(
     "mesh.topic.archive.objects",
     "{object}",

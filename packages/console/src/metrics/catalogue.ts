@@ -198,6 +198,21 @@ const NODE_FAMILIES = {
     ...NODE,
     "topic",
   ),
+  meshwork_topic_scrub_age_seconds: gauge(
+    "Time since the scrub's last finished round of the logs began",
+    ...NODE,
+    "topic",
+  ),
+  meshwork_topic_scrub_findings: gauge(
+    "Damaged files and objects that the scrub has found since the node started",
+    ...NODE,
+    "topic",
+  ),
+  meshwork_topic_archive_scrub_age_seconds: gauge(
+    "Time since the scrub's last finished round of the archive began",
+    ...NODE,
+    "topic",
+  ),
   meshwork_topic_archive_objects: gauge(
     "Objects in the topic's archive, as the keeper last listed them",
     ...NODE,

@@ -36,6 +36,8 @@ export interface MachineOptions {
    */
   readonly fileBytes?: number;
   readonly archiveEveryMs?: number;
+  /** The length of a round of the scrub. Unlike a real node, a virtual node runs no rounds by default. */
+  readonly scrubEveryMs?: number;
   readonly leaf?: { readonly sendEveryMs?: number; readonly hasBadUplink?: boolean };
   /** By default, a full member uses the mesh's compression setting, and a leaf uses "on". */
   readonly compression?: Network["compression"];
@@ -155,6 +157,7 @@ export class VirtualMesh {
       ...{ id: machine.id, name, drive: machine.drive, clock: this.clock, fileBytes, keeperTypes: [] },
       bucket: this.bucket,
       archiveEveryMs: machine.options.archiveEveryMs,
+      scrubEveryMs: machine.options.scrubEveryMs,
       generation: (machine.node?.entry.record.generation ?? 0) + 1,
       random: this.random.fork(),
       keep: new Map(Array.isArray(keep) ? keep.map((topic) => [topic, {}]) : Object.entries(keep)),

@@ -206,6 +206,7 @@ export class TopicPeerHandlers {
     const isOffered = from.guest !== undefined && tenantOf(key) === undefined;
     if (isOffered && !(await this.#serve(key, share, (replica) => replica.hasEventsOf(writer))))
       throw new TopicRefusal(`the node has not written to ${name}`);
+    if (passes.lacks(key, writer)) await passes.onLacking(key);
     return passes.encodedPassOf(key, writer);
   }
 

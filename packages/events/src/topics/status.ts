@@ -68,6 +68,7 @@ export class Status {
       groups,
       ...framed,
       ...archiveFiguresOf(replica.archive),
+      scrub: this.#topics.scrub.figuresOf(replica),
     };
   }
 
@@ -116,7 +117,8 @@ export class Status {
     if (host.leaf === undefined) await Promise.all(opened.map((replica) => replica.awaitConfirmation()));
     for (const replica of opened) {
       const isRoster = isSitesTopic(replica.key);
-      const figures = await figuresOf(replica, isRoster ? {} : await this.#usersOf(replica.key), host.clock);
+      const users = isRoster ? {} : await this.#usersOf(replica.key);
+      const figures = await figuresOf(replica, { ...users, scrub: this.#topics.scrub.figuresOf(replica) }, host.clock);
       if (!isRoster || figures.isTroubled) all.push(figures);
     }
     return mostImportant(all);

@@ -11,6 +11,7 @@ import { IndexCache } from "@meshwork/log";
 import { type MeshError, type Share, setNewest } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/types.js";
 import type { EventsHost } from "../host.js";
+import { Scrub } from "../scrub/scrub.js";
 import { every } from "../timers.js";
 import { LinkedTopics } from "./access/linked-topics.js";
 import { TopicRealms } from "./access/realms.js";
@@ -56,6 +57,8 @@ export interface TopicsOptions {
    * Default: an hour.
    */
   readonly archiveEveryMs?: number | undefined;
+  /** The length of a round of the scrub. Default: 0, which turns the rounds off. */
+  readonly scrubEveryMs?: number | undefined;
 }
 
 const MAX_CACHED_HANDLES = 100;
@@ -83,6 +86,7 @@ export class Topics {
   readonly replicas: Replicas;
   readonly removals: Removals;
   readonly readings: Readings;
+  readonly scrub: Scrub;
   readonly claims = new Claims();
   readonly family: FamilyBytes;
   readonly programs: ProgramEvents;
@@ -111,7 +115,10 @@ export class Topics {
    * Creates the components of `Topics` in dependency order. If a component needs one that is created later, it reaches
    * that component through a callback.
    */
-  constructor(host: EventsHost, { keep, keeperTypes, mqttTopic, fileBytes, archiveEveryMs }: TopicsOptions) {
+  constructor(
+    host: EventsHost,
+    { keep, keeperTypes, mqttTopic, fileBytes, archiveEveryMs, scrubEveryMs = 0 }: TopicsOptions,
+  ) {
     const rules = new TopicRules(host, mqttTopic);
     const kept = new KeptSet(host.self.mesh, keep, (key) => rules.ownerOf(key));
     const family = new FamilyBytes(kept, rules);
@@ -185,6 +192,7 @@ export class Topics {
       family,
       programs: this.programs,
     });
+    this.scrub = new Scrub(this, scrubEveryMs);
     this.#linked = linked;
     this.#searches = searches;
     this.removals.addUser(() => readings.endDeleted((key) => this.removals.refusalOf(key)));
@@ -223,6 +231,7 @@ export class Topics {
     const keys = await this.folders.keys();
     this.replicas.inherit(keys);
     this.groupCopies?.start();
+    this.scrub.start();
     // If the option `keep` covers a topic only through a wildcard, the topic is normally opened on first use. Open it
     // now if it has an archive, because it may have events to upload or to expire.
     for (const key of keys) if (this.kept.limitsOf(key)?.archive) this.#openToPush(key);
@@ -315,6 +324,7 @@ export class Topics {
     if (this.kept.names.length > 0) void this.reserve.watch();
     const checksFiles = ++this.#ticks % CHECK_FILES_EVERY === 0;
     void this.removals.tick();
+    this.scrub.tick();
     for (const { activity, archive, log, ruleDays, unconfirmed } of this.replicas.opened) {
       ruleDays.check();
       archive?.schedule();
@@ -369,6 +379,6 @@ export class Topics {
     this.rules.stop();
     this.keepers.stop();
     if (this.groupCopies !== undefined) await this.groupCopies.close();
-    await Promise.all([this.removals.close(), this.replicas.close()]);
+    await Promise.all([this.scrub.close(), this.removals.close(), this.replicas.close()]);
   }
 }

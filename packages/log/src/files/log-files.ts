@@ -290,6 +290,11 @@ export class LogFiles {
     await this.#repair;
   }
 
+  /** Scans a file that may have lost events. The damage is reported only if it has. */
+  rescan(name: string): void {
+    if (!this.#isClosed) this.#scan({ file: name, at: 0, bytes: 0 }, true);
+  }
+
   /** Waits until all reported damage has been scanned. Resolves with a number that grows with each loss of events. */
   async countLosses(): Promise<number> {
     await this.#repair;

@@ -75,6 +75,8 @@ const ROWS = {
   table: { place: "data", path: "tables/**/*.table", recovery: "cache" },
   cursor: { place: "data", path: "readers/*.{0,1}", recovery: "from-mesh" },
   removals: { place: "data", path: "removals", recovery: "cache" },
+  scrub: { place: "data", path: "scrub", recovery: "cache", skipsSync: true },
+  findings: { place: "data", path: "findings", recovery: "cache" },
   "archive-directory": { place: "data", path: "archive-directory", recovery: "cache", hasCopy: true, isBare: true },
 
   // The node itself.

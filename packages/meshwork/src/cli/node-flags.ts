@@ -192,5 +192,11 @@ export function withSettingFlags(command: Command, cwd: string): Command {
       "URL of the console that receives the node's telemetry (default: MESH_CONSOLE_URL, then ./.mesh/console.json)",
     )
     .option("--token <token>", "token of the console in --url");
-  return withUplinkFlags(withArchiveFlags(command)).option("--no-leaf", "turn a leaf into a full member");
+  return withUplinkFlags(withArchiveFlags(command))
+    .option("--no-leaf", "turn a leaf into a full member")
+    .option(
+      "--scrub-every <time>",
+      "check all stored events for damage this often; 0s turns that off (default: 7d)",
+      time,
+    );
 }

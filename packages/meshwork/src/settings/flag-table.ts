@@ -25,6 +25,7 @@ export const VARIABLE_OF_FLAG = {
   "--keep": "MESH_KEEP",
   "--archive": "MESH_ARCHIVE",
   "--archive-key-file": "MESH_ARCHIVE_KEY_FILE",
+  "--scrub-every": "MESH_SCRUB_EVERY_MS",
   "--leaf": "MESH_LEAF",
   "--no-leaf": "MESH_LEAF",
   "--send-every": "MESH_SEND_EVERY_MS",

@@ -164,6 +164,8 @@ export interface NodeOptions {
    * is 0 to 3,600,000. Default: MESH_SYNC_EVERY_MS if that variable is set, and otherwise 0.
    */
   readonly syncEveryMs?: number;
+  /** x */
+  readonly scrubEveryMs?: number;
   /**
    * Whether the node compresses events on the network. With `auto`, it does so for leaves, through relays, and when a round trip takes over 5 ms.
    * Default: MESH_COMPRESS if that variable is set, and otherwise auto.

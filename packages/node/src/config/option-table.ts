@@ -294,6 +294,15 @@ export const OPTIONS = {
     default: 0,
     text: "A leaf syncs its events to the disk at this interval instead of at each append. A power cut can then lose the events of that interval.",
   },
+  scrubEveryMs: {
+    kind: "number",
+    variable: "MESH_SCRUB_EVERY_MS",
+    unit: "ms",
+    min: 0,
+    max: 31_536_000_000,
+    default: 604_800_000,
+    text: "The node reads its stored events once in this time, to find and repair damage. Its archive takes 13 times as long. 0 turns the scrub off. See docs/how-to/scrub.md.",
+  },
   compress: {
     kind: "text",
     type: '"auto" | "on" | "off"',

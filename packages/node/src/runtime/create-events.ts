@@ -47,10 +47,10 @@ export interface EventsLinks {
 }
 
 export function createEvents(parts: NodeParts, links: EventsLinks): Events {
-  const { keeperTypes, mqttTopic } = parts.options;
+  const { keeperTypes, mqttTopic, scrubEveryMs } = parts.options;
   const keep = withRoster(parts, links.labels);
   watchHttpRequests();
-  const events = new Events(hostOf(parts, links), { keep, keeperTypes, mqttTopic });
+  const events = new Events(hostOf(parts, links), { keep, keeperTypes, mqttTopic, scrubEveryMs });
   const { requests, streams } = events.peerHandlers;
   for (const [operation, answer] of Object.entries(requests)) links.handlers.register(operation, answer);
   for (const [operation, serve] of Object.entries(streams))

@@ -25,6 +25,9 @@ export function observeTopics({ meter }: Telemetry, read: () => Promise<readonly
     readerBehind: gauge(METRIC.topicReaderBehind),
     readerDelay: gauge(METRIC.topicReaderDelay),
     damagedFiles: gauge(METRIC.topicDamagedFiles),
+    scrubAge: gauge(METRIC.scrubAge),
+    scrubFindings: gauge(METRIC.scrubFindings),
+    archiveScrubAge: gauge(METRIC.archiveScrubAge),
     archiveObjects: gauge(METRIC.archiveObjects),
     archiveBytes: gauge(METRIC.archiveBytes),
     archiveWaiting: gauge(METRIC.archiveWaiting),
@@ -52,6 +55,9 @@ export function observeTopics({ meter }: Telemetry, read: () => Promise<readonly
       ofTopic("waiting", report.waiting);
       ofTopic("waitingAge", report.waitingSeconds);
       ofTopic("ownShare", report.ownShare);
+      ofTopic("scrubAge", report.scrubAgeSeconds);
+      ofTopic("scrubFindings", report.scrubFindings);
+      ofTopic("archiveScrubAge", report.archiveScrubAgeSeconds);
       ofTopic("archiveObjects", report.archiveObjects);
       ofTopic("archiveBytes", report.archiveBytes);
       ofTopic("archiveWaiting", report.archiveWaiting);

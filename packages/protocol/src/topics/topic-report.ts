@@ -16,6 +16,10 @@ export interface TopicReport {
   ownShare?: number;
   lateReaders?: number;
   damagedFiles?: number;
+  /** Undefined if the scrub is off. */
+  scrubAgeSeconds?: number;
+  archiveScrubAgeSeconds?: number;
+  scrubFindings?: number;
   /** The `archive…` fields are undefined if the node does not archive the topic. */
   archiveObjects?: number;
   archiveBytes?: number;
@@ -46,11 +50,17 @@ export interface GroupReport {
 
 export function reportOfFigures(figures: TopicFigures): TopicReport {
   const { keeps, events, bytes, maxBytes = bytes, waiting, waitingMs = 0, damagedFiles } = figures;
+  const { found, logs, objects } = figures.scrub ?? {};
+  const ofScrub = {
+    ...(found !== undefined && { scrubFindings: found }),
+    ...(logs && { scrubAgeSeconds: logs.ageMs / 1_000 }),
+    ...(objects && { archiveScrubAgeSeconds: objects.ageMs / 1_000 }),
+  };
   if (!keeps) {
     // `ownShare` shows how close the writer is to refusing appends for lack of space. It is 0 if keepers have confirmed
     // all events, because the writer can then delete its own copies whenever it needs space.
     const ownShare = waiting === 0 || maxBytes === 0 ? 0 : bytes / maxBytes;
-    return { bytes, damagedFiles, waiting, waitingSeconds: waitingMs / 1_000, ownShare };
+    return { ...ofScrub, bytes, damagedFiles, waiting, waitingSeconds: waitingMs / 1_000, ownShare };
   }
   const { readers, groups = [], archive } = figures;
   const ofReaders = readers
@@ -78,6 +88,7 @@ export function reportOfFigures(figures: TopicFigures): TopicReport {
   };
   return {
     ...ofArchive,
+    ...ofScrub,
     bytes,
     damagedFiles,
     events,

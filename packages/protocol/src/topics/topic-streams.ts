@@ -74,6 +74,8 @@ export interface TopicStatus {
   readonly waiting: number;
   /** The position of all events that the node has, encoded as a string. */
   readonly position: string;
+  /** Earlier versions omit this field. */
+  readonly scrub?: ScrubFigures;
   /** The keepers with which this node's last exchange of events failed. Earlier versions omit this field. */
   readonly troubles?: readonly KeeperTrouble[];
   /**
@@ -110,6 +112,25 @@ export interface ArchiveFigures {
   readonly error?: string;
   /** How long the keeper's requests to the archive have been failing. */
   readonly failingMs?: number;
+}
+
+/** What a node's scrub has done for one topic. */
+export interface ScrubFigures {
+  /** How many damaged or unreadable files and objects the scrub has found since the node started. */
+  readonly found: number;
+  /** The number of writers whose events the keeper stores, and whose passes nobody could supply. */
+  readonly missingPasses: number;
+  /** Undefined if the scrub is off. */
+  readonly logs?: ScrubProgress;
+  /** Undefined if the scrub is off, or the topic has no archive. */
+  readonly objects?: ScrubProgress;
+}
+
+export interface ScrubProgress {
+  /** The time since the last finished round began. Until a round has finished, the time since the first start. */
+  readonly ageMs: number;
+  /** The fraction of the topic that the current round has read. Undefined between two rounds. */
+  readonly share?: number;
 }
 
 /** The progress of a group or a named reader of a topic. */
@@ -157,7 +178,7 @@ export interface KeeperTrouble {
 export const MAX_FIGURES = { topics: 200, groups: 50 } as const;
 
 /** The figures of one topic at one node, as the console shows them. */
-export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "waiting" | "archive"> {
+export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "waiting" | "archive" | "scrub"> {
   readonly topic: string;
   /**
    * The topic's size limit at this node, or undefined if there is none. At the limit, the node deletes old events. If a

@@ -11,6 +11,7 @@
  * `Topics` owns this class, which holds the passes of at most 32,768 writers for each realm.
  */
 
+import { join } from "node:path";
 import { areSigned, type Batch, eventsOf, type Folder, isSigned, writerOf } from "@meshwork/log";
 import {
   decodeEvent,
@@ -22,6 +23,7 @@ import {
   FAILED_HEADER,
   groupOfFailed,
   hasForeignHeaders,
+  isNodeId,
   type LabelledEvent,
   MeshError,
   nodeIdToBytes,
@@ -39,6 +41,8 @@ import type { EventUse, TopicRights } from "./rights.js";
 import { WITHOUT_TYPE } from "./rule-rights.js";
 
 const FILE = ".passes";
+/** A file of passes that cannot be read gets this name. */
+const UNREADABLE_FILE = `${FILE}.damaged`;
 const MAX_WRITERS = 32_768;
 const MAX_EARLIER_PASSES = 7;
 
@@ -65,6 +69,9 @@ export class WriterPasses {
   /** Maps a writer's newest pass to its earlier passes. */
   readonly #earlier = new WeakMap<WriterPass, readonly WriterPass[]>();
   readonly #types = new WeakMap<WriterPass, readonly string[]>();
+
+  /** Called when a reader needs a pass that this node lacks. Resolves when the search for the pass has ended. */
+  onLacking: (key: string) => Promise<void> = async () => {};
 
   constructor(options: WriterPassesOptions) {
     this.#options = options;
@@ -104,9 +111,13 @@ export class WriterPasses {
     batches: readonly Batch[],
     use: EventUse = "store",
   ): Promise<readonly Batch[]> {
-    const permitted = await this.#withRight(key, keeper, await this.#admitted(key, keeper, batches), use);
+    const permitted = await this.#withRight(key, keeper, await this.#admitted(key, keeper, batches, use), use);
     const realm = realmOf(key);
-    if (use !== "read" && permitted.length > 0 && this.#passes.has(realm)) await this.#persist(realm, permitted);
+    if (use !== "read" && permitted.length > 0 && this.#passes.has(realm))
+      await this.#persist(
+        realm,
+        permitted.map(({ id }) => id),
+      );
     return permitted;
   }
 
@@ -227,12 +238,14 @@ export class WriterPasses {
   }
 
   /** Returns the batches whose writers have a pass. */
-  async #admitted(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
+  async #admitted(key: string, keeper: KeeperRef, batches: readonly Batch[], use: EventUse): Promise<readonly Batch[]> {
     const realm = realmOf(key);
     if (!this.#options.realms.isClosed(realm)) return batches;
     const unproven = new Set<string>();
     for (const id of new Set(batches.map((batch) => batch.id))) {
       if (this.#passOf(realm, id) !== undefined || (await this.#ask(key, keeper, id))) continue;
+      if (use === "read" && keeper.id === this.#options.host.self.id) await this.onLacking(key);
+      if (!this.lacks(key, id)) continue;
       unproven.add(id);
       this.#report(key, keeper, id, "pass");
     }
@@ -262,6 +275,68 @@ export class WriterPasses {
    */
   async askForMissing(key: string, keeper: KeeperRef, ids: Iterable<string>): Promise<void> {
     for (const id of ids) if (this.lacks(key, id)) await this.#ask(key, keeper, id);
+  }
+
+  /** Whether this node has a pass with which readers accept the writer's events. */
+  provesRight(key: string, id: string): boolean {
+    const lists = this.#options.rights.writerLists(key, "read");
+    return !this.lacks(key, id) && lists.every((types) => this.isAmong(key, id, types));
+  }
+
+  /** Like `askForMissing`, but also asks for writers whose known passes name no type that may write to the topic. */
+  async askForRights(key: string, keeper: KeeperRef, ids: Iterable<string>): Promise<void> {
+    for (const id of ids) if (!this.provesRight(key, id)) await this.#ask(key, keeper, id);
+  }
+
+  /** Returns the ids of the writers of the topic's realm that may have a pass here. The passes are not verified. */
+  idsOf(key: string): string[] {
+    return [...this.#passesOf(realmOf(key)).keys()];
+  }
+
+  pathOf(key: string): string {
+    return join(folderOf(this.#options.host, realmOf(key)).path, FILE);
+  }
+
+  /**
+   * Searches the disk again for the passes of these writers. The file may have been unreadable when it was loaded, or
+   * may have been restored since, or a damaged line may have hidden an intact one.
+   */
+  async reload(key: string, ids: readonly string[]): Promise<void> {
+    const [folder, wanted] = [folderOf(this.#options.host, realmOf(key)), new Set(ids)];
+    for (const name of [FILE, UNREADABLE_FILE])
+      for (const line of (await folder.readText(name).catch(() => "")).split("\n"))
+        if (wanted.has(line.split(" ", 1)[0]!)) this.learnLine(key, line);
+  }
+
+  /** Stores the passes again that the file has lost since it was loaded. Resolves with the number of their writers. */
+  async restoreFile(key: string): Promise<number> {
+    const realm = realmOf(key);
+    const folder = folderOf(this.#options.host, realm);
+    const isStored = (proof: WriterPass) => !this.#unwritten.has(proof);
+    const before = [...(this.#passes.get(realm) ?? [])].filter(([, proof]) => isStored(proof));
+    if (before.length === 0) return 0;
+    const text = await folder.readText(FILE).catch(async (error: NodeJS.ErrnoException) => {
+      if (error.code === "ENOENT") return "";
+      if (error.code !== "EIO" || (await folder.list()).includes(UNREADABLE_FILE)) throw error;
+      folder.renameTextSync(FILE, UNREADABLE_FILE);
+      return "";
+    });
+    const lines = new Set(text.split(/(?<=\n)/));
+    const isLost = (id: string, proofs: readonly WriterPass[]) =>
+      proofs.some((proof) => isStored(proof) && !lines.has(lineOf(id, proof)));
+    const lost = before.flatMap(([id, newest]) =>
+      isLost(id, this.#withEarlier(newest)) && isLost(id, this.#allPassesOf(realm, id)) ? id : [],
+    );
+    // The file may now end in the middle of a line.
+    if (!text.endsWith("\n")) this.#appendedTo.delete(realm);
+    for (const id of lost) for (const proof of this.#allPassesOf(realm, id)) this.#unwritten.add(proof);
+    if (lost.length > 0) await this.sync(key, lost);
+    return lost.length;
+  }
+
+  /** Resolves when the known passes of these writers would survive a power failure. */
+  sync(key: string, ids: readonly string[]): Promise<void> {
+    return this.#persist(realmOf(key), ids);
   }
 
   /** Returns the passes of these writers as lines of the file `.passes`. Each writer's newest pass comes last. */
@@ -311,7 +386,8 @@ export class WriterPasses {
   }
 
   #proves(realm: string, id: string, { pass, charter }: WriterPass): boolean {
-    return this.#options.realms.admissionOf(realm)?.hasAdmitted(id, pass, charter) === true;
+    // An id from a damaged file may be no id at all.
+    return isNodeId(id) && this.#options.realms.admissionOf(realm)?.hasAdmitted(id, pass, charter) === true;
   }
 
   /**
@@ -349,9 +425,9 @@ export class WriterPasses {
    * Syncs the passes of the batches' writers to disk. Call this before storing the batches. Otherwise a power failure
    * could lose a pass but keep the writer's batches, which readers could then not verify.
    */
-  async #persist(realm: string, batches: readonly Batch[]): Promise<void> {
+  async #persist(realm: string, ids: readonly string[]): Promise<void> {
     try {
-      for (const id of new Set(batches.map((batch) => batch.id))) this.#writeMissing(realm, id);
+      for (const id of new Set(ids)) this.#writeMissing(realm, id);
       if (!this.#flushes.has(realm))
         this.#flushes.set(realm, new PassesFlush(folderOf(this.#options.host, realm), FILE));
       await this.#flushes.get(realm)!.run();
@@ -421,7 +497,7 @@ function shorten(folder: Folder, lines: readonly string[]): void {
 
 const lineOf = (id: string, { pass, charter }: WriterPass): string => `${id} ${base64(pass)} ${base64(charter)}\n`;
 
-function parseLine(line: string): [id: string, proof: WriterPass] {
+export function parseLine(line: string): [id: string, proof: WriterPass] {
   const [id = "", pass = "", charter = ""] = line.split(" ", 3);
   // Copy the id, because a slice of a string keeps the whole string in memory.
   return [

@@ -7,6 +7,7 @@ import {
   forEachLimited,
   type GroupFigures,
   type KeeperTrouble,
+  type ScrubFigures,
   TOPIC_OPERATIONS,
   type TopicStatus,
 } from "@meshwork/protocol";
@@ -31,11 +32,19 @@ function isArchive(archive: Partial<ArchiveFigures> | null): boolean {
   );
 }
 
+function isScrub(scrub: Partial<ScrubFigures> | null): boolean {
+  const { found, missingPasses, logs, objects } = scrub ?? {};
+  const isProgress = (each: ScrubFigures["logs"]) =>
+    each === undefined || [each?.ageMs, each?.share ?? 0].every(isSize);
+  return isSize(found) && isSize(missingPasses) && isProgress(logs) && isProgress(objects);
+}
+
 /** Validates each field of a status reply, because a member can send arbitrary data. */
 function isStatus(status: Partial<TopicStatus> | null): boolean {
   const { bytes, waiting, position, troubles = [], groups = [], compression, archive } = status ?? {};
   return (
     isSize(bytes) &&
+    (status?.scrub === undefined || isScrub(status.scrub)) &&
     isSize(waiting) &&
     (archive === undefined || isArchive(archive)) &&
     (compression === undefined || (isSize(compression?.plainBytes) && isSize(compression.framedBytes))) &&

@@ -29,7 +29,7 @@ export type TopicUsers = {
 
 export async function figuresOf(
   { key, log, limits, unconfirmed, activity, replicator, damagedFiles, archive }: Replica,
-  { clients = [], groups = [], mqtt }: TopicUsers,
+  { clients = [], groups = [], mqtt, scrub }: TopicUsers & Pick<TopicFigures, "scrub">,
   clock: HostClock,
 ): Promise<TopicFigures> {
   const keeps = limits !== undefined;
@@ -48,7 +48,8 @@ export async function figuresOf(
     bytes: log.bytes,
     events: log.seen.distinctCount,
     writers: log.seen.writerCount,
-    damagedFiles,
+    // The file of passes counts as damaged while it lacks a pass.
+    damagedFiles: damagedFiles + Math.sign(scrub?.missingPasses ?? 0),
     waiting,
     ...(maxBytes !== undefined && { maxBytes }),
     ...(limits?.compact && { compacts: true }),
@@ -60,6 +61,7 @@ export async function figuresOf(
     ...(groups.length > 0 && { groups: mostImportantGroups(groups) }),
     ...(mqtt !== undefined && { mqtt }),
     ...archiveFiguresOf(archive),
+    ...(scrub && { scrub }),
   };
   return { ...figures, isTroubled: isTopicTroubled(figures) };
 }

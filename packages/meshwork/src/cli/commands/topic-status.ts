@@ -13,6 +13,7 @@ import { untilHome } from "../known-members.js";
 import { keeperAppears, membersToAsk, notKept } from "../topic-keepers.js";
 import { showArchives } from "./topic-archives.js";
 import { newestOf, showGroups, withFilters } from "./topic-groups.js";
+import { showScrubs } from "./topic-scrubs.js";
 
 const MAX_TROUBLES = 10;
 
@@ -43,6 +44,7 @@ export async function showTopic(
     // The number of events that another keeper has and this keeper lacks.
     lacks: position.countLacking(all),
     archive: status.archive,
+    scrub: status.scrub,
   }));
   const waiting = answers.flatMap(({ name, status }) => (status.waiting > 0 ? [{ name, events: status.waiting }] : []));
   const nameOf = new Map(members.map(({ id, name }) => [writerOf(id), name]));
@@ -71,6 +73,7 @@ export async function showTopic(
   if (compressionFactor !== undefined)
     io.out(`events that travel compressed shrink by a factor of ${compressionFactor.toFixed(1)}\n`);
   showArchives(io, topic, keepers);
+  showScrubs(io, answers);
   showGroups(context, groups);
   for (const { name, events } of waiting) io.out(`events of ${name} that no keeper has: ${number(events)}\n`);
   for (const trouble of troubles.slice(0, MAX_TROUBLES)) io.out(`${inWords(trouble)}\n`);

@@ -1,0 +1,314 @@
+/**
+ * Reads all stored events slowly in the background, so that damage is found while another copy exists
+ * (docs/how-to/scrub.md). The scrub only finds damage. The log, the `PassCheck` and the archive's `Repair` then get the
+ * data back, and report what nobody has. The scrub sends nothing to other nodes unless it finds damage.
+ *
+ * `Topics` owns this class and ends it with `close`. It reads one log file and one object at a time, besides the
+ * findings of the check commands. It holds one counter for each topic in which it has found damage.
+ */
+import { SmallFile } from "@meshwork/log";
+import { MeshError, type ScrubFigures } from "@meshwork/protocol";
+import { FreshRun } from "../archive/fresh-run.js";
+import { sleep, unlessAborted } from "../timers.js";
+import type { Replica } from "../topics/storage/replica.js";
+import type { Topics } from "../topics/topics.js";
+import { textOf } from "../values/user-values.js";
+import { checkedFindings, type Finding, FindingsFile, joinFindings, type Remains } from "./findings.js";
+import { PassCheck } from "./pass-check.js";
+import { checkedRounds, type Items, Rounds, type SavedRounds } from "./rounds.js";
+
+const DAY_MS = 86_400_000;
+const LEAST_ROUND_MS = 1_000;
+const WEEK_S = 7 * 86_400;
+/** A round reads this much of the logs in its length. With rounds of a week, that is 1 MiB a second. */
+const LOG_BYTES = WEEK_S * 2 ** 20;
+/** Downloads cost money, so a round of the archive is this many times as long as a round of the logs. */
+const ARCHIVE_FACTOR = 13;
+/** With rounds of a week, the scrub downloads 32 KiB a second, which is 1 TB a year. */
+const ARCHIVE_BYTES = ARCHIVE_FACTOR * WEEK_S * 32 * 2 ** 10;
+/** A smaller file or object counts as this large, which limits the number of requests. */
+const LEAST_BYTES = 256 * 2 ** 10;
+/** With rounds of a week, the scrub begins five minutes after the start, and retries a failed read after 20 minutes. */
+const DELAY_SHARE = 1 / 2016;
+const RETRY_SHARE = 4 * DELAY_SHARE;
+/** How long a check command waits for other nodes to send the lost events. */
+const REPAIR_MS = 10_000;
+const POLL_MS = 100;
+
+interface Saved {
+  readonly wallMs: number;
+  readonly logs: SavedRounds;
+  readonly objects: SavedRounds;
+  /** The objects that the keeper knew to be damaged. */
+  readonly findings: readonly Finding[];
+}
+
+export class Scrub {
+  readonly #topics: Topics;
+  readonly #everyMs: number;
+  readonly #stop = new AbortController();
+  readonly #passes: PassCheck;
+  readonly #file: SmallFile;
+  readonly #findings: FindingsFile;
+  readonly #found = new Map<string, number>();
+  readonly #chores = new FreshRun(() => this.#doChores());
+  /** The rounds and the repairs that are running. */
+  readonly #running = new Set<Promise<unknown>>();
+  /** Undefined until the start, and if the scrub is off. */
+  #rounds: { readonly logs: Rounds; readonly objects: Rounds } | undefined;
+  /** The damaged objects from the stored state. The keeper has forgotten them until the scrub has read them again. */
+  #inherited: readonly Finding[] = [];
+  #savedFindings = "[]";
+  /** The content of the file `findings`, if this process has worked through it and has not removed it. */
+  #handled = "";
+  #startedAtMs = 0;
+  #saveAtMs = Number.POSITIVE_INFINITY;
+
+  /** `everyMs` is the length of a round of the logs. With 0, no rounds run, but findings are still repaired. */
+  constructor(topics: Topics, everyMs: number) {
+    const dataDir = topics.host.diskAt("");
+    this.#topics = topics;
+    this.#everyMs = everyMs && Math.max(everyMs, LEAST_ROUND_MS);
+    this.#passes = new PassCheck(topics, this.#stop.signal, (key) => this.#count(key));
+    topics.passes.onLacking = () => this.#passes.runDue();
+    this.#file = new SmallFile(dataDir, "scrub", "scrub");
+    this.#findings = new FindingsFile(dataDir);
+  }
+
+  start(): void {
+    const { clock } = this.#topics.host;
+    const [everyMs, { signal }] = [this.#everyMs, this.#stop];
+    if (signal.aborted) return;
+    const saved = this.#load();
+    this.#inherited = saved.findings;
+    this.#savedFindings = JSON.stringify(saved.findings);
+    if (this.#inherited.length > 0 || this.#findings.read().length > 0) this.tick();
+    if (everyMs === 0) return;
+    const offMs = Math.max(0, clock.wallMs() - saved.wallMs);
+    const roundsOf = (items: Items, lengthMs: number, bytes: number, state: SavedRounds): Rounds => {
+      const pace = { lengthMs, bytesPerMs: bytes / lengthMs, retryMs: RETRY_SHARE * everyMs };
+      const rounds = new Rounds({ ...pace, clock, signal, items, onFinished: () => this.#save() }, state, offMs);
+      void this.#track(rounds.run(DELAY_SHARE * everyMs));
+      return rounds;
+    };
+    this.#rounds = {
+      logs: roundsOf(this.#logFiles, everyMs, LOG_BYTES, saved.logs),
+      objects: roundsOf(this.#objects, ARCHIVE_FACTOR * everyMs, ARCHIVE_BYTES, saved.objects),
+    };
+    this.#startedAtMs = clock.nowMs();
+    this.#saveAtMs = this.#startedAtMs + 2 * DELAY_SHARE * everyMs;
+  }
+
+  /** Without a stored state, the first round of the logs begins at once, and that of the archive one round later. */
+  #load(): Saved {
+    const parse = ({ wallMs, logs, objects, findings }: Record<string, unknown>): Saved => ({
+      wallMs: Number(wallMs) || 0,
+      logs: checkedRounds(logs),
+      objects: checkedRounds(objects),
+      findings: checkedFindings(findings),
+    });
+    const wallMs = this.#topics.host.clock.wallMs();
+    const dueAfter = (ageMs: number): SavedRounds => ({ ageMs, finishedMs: 0 });
+    const [logs, objects] = [dueAfter(this.#everyMs), dueAfter((ARCHIVE_FACTOR - 1) * this.#everyMs)];
+    return this.#file.peek(parse) ?? { wallMs, logs, objects, findings: [] };
+  }
+
+  #save(): void {
+    const { host, replicas } = this.#topics;
+    if (replicas.opened.length === 0) return;
+    const { logs, objects } = this.#rounds ?? {};
+    const rounds = logs && objects ? { logs: logs.state, objects: objects.state } : this.#load();
+    const findings = this.#damagedObjects;
+    try {
+      this.#file.write({ ...rounds, wallMs: Math.floor(host.clock.wallMs()), findings });
+      this.#savedFindings = JSON.stringify(findings);
+    } catch {
+      // The scrub goes on if the disk is full or read-only. After a restart, it repeats a part of its round.
+    }
+  }
+
+  get #damagedObjects(): Finding[] {
+    const found = this.#topics.replicas.opened.flatMap(({ key, archive }) => {
+      const { chain, downloads } = archive?.catalog ?? {};
+      if (!downloads?.damaged.size) return [];
+      const objects = chain!.objects.filter(({ name }) => downloads.damaged.has(name)).map(({ number }) => number);
+      return { topic: key, files: [], objects };
+    });
+    return joinFindings([...this.#inherited, ...found]);
+  }
+
+  /** Call this every few seconds. */
+  tick(): void {
+    const nowMs = this.#topics.host.clock.nowMs();
+    // Save at doubling intervals, and at last once a day. A node that is switched off without warning then loses at
+    // most half of its run, and a node that keeps running hardly writes.
+    const isDue = nowMs >= this.#saveAtMs;
+    if (isDue) this.#saveAtMs = nowMs + Math.min(DAY_MS, nowMs - this.#startedAtMs);
+    if (isDue || JSON.stringify(this.#damagedObjects) !== this.#savedFindings) this.#save();
+    this.#chores.run().catch(() => {});
+    void this.#passes.runDue();
+  }
+
+  /** Works through the stored findings. */
+  async #doChores(): Promise<void> {
+    const stored = this.#findings.read();
+    if (this.#stop.signal.aborted) return;
+    if (this.#inherited.length > 0 || (stored.length > 0 && JSON.stringify(stored) !== this.#handled)) {
+      const remains = await this.#handle(joinFindings([...this.#inherited, ...stored]));
+      // If a log or an archive could not be read, keep the findings for the next start.
+      this.#handled = JSON.stringify(stored);
+      this.#inherited = [];
+      const isDone = remains.every(({ error }) => error === undefined);
+      if (stored.length > 0 && isDone && JSON.stringify(this.#findings.read()) === this.#handled) {
+        this.#findings.remove();
+        this.#handled = "";
+      }
+    }
+  }
+
+  readonly #logFiles: Items = {
+    topics: () => this.#storedTopics(),
+    numbersOf: async (key) => {
+      const replica = await this.#topics.replicas.open(key);
+      await this.#checkPasses(replica, this.#everyMs / 2);
+      return replica.log.fileNames.map((name) => Number.parseInt(name, 10));
+    },
+    check: async (key, number, pause) => {
+      const replica = await this.#topics.replicas.open(key);
+      const name = replica.log.fileNames.find((each) => Number.parseInt(each, 10) === number);
+      await pause(LEAST_BYTES);
+      if (name !== undefined) await this.checkFile(replica, name, pause);
+    },
+    onUnreadable: (key, error) => this.#reportUnreadable(key, error),
+  };
+
+  readonly #objects: Items = {
+    topics: async () => (await this.#storedTopics()).filter((key) => this.#topics.kept.limitsOf(key)?.archive),
+    numbersOf: async (key) => {
+      const { archive } = await this.#topics.replicas.open(key);
+      return (await archive?.catalog.look())?.objects.map(({ number }) => number) ?? [];
+    },
+    check: async (key, number, pause) => {
+      const replica = await this.#topics.replicas.open(key);
+      await pause(Math.max(LEAST_BYTES, objectOf(replica, number)?.bytes ?? 0));
+      await this.checkObject(replica, number);
+    },
+    onUnreadable: (key, error) => this.#reportUnreadable(key, error),
+  };
+
+  async #storedTopics(): Promise<string[]> {
+    const { folders, removals } = this.#topics;
+    return (await folders.keys()).filter((key) => removals.refusalOf(key) === undefined);
+  }
+
+  async #checkPasses(replica: Replica, freshMs: number): Promise<void> {
+    // A disk that refuses the passes must not keep the scrub from reading the log.
+    const report = (error: unknown): void => this.#reportUnreadable(replica.key, error);
+    await this.#passes.restoreFile(replica.key, freshMs).catch(report);
+    await this.#passes.run(replica).catch(report);
+  }
+
+  async checkFile({ key, log }: Replica, name: string, pause: (bytes: number) => Promise<void>): Promise<void> {
+    const losses = await log.countLosses();
+    await log.scrubFile(name, pause);
+    if ((await log.countLosses()) > losses) this.#count(key);
+  }
+
+  async checkObject(replica: Replica, number: number): Promise<void> {
+    const object = objectOf(replica, number);
+    if (object === undefined) return;
+    const head = await unlessAborted(replica.archive!.readBack.object(object), this.#stop.signal);
+    if (head === undefined && number > replica.archive!.catalog.chain.expired) this.#count(replica.key);
+  }
+
+  #count(key: string): void {
+    this.#found.set(key, (this.#found.get(key) ?? 0) + 1);
+  }
+
+  #reportUnreadable(key: string, cause: unknown): void {
+    const { host, removals } = this.#topics;
+    if (this.#stop.signal.aborted || removals.refusalOf(key) !== undefined) return;
+    const code = cause instanceof MeshError ? cause.code : "MESH_E_DATA_DIR";
+    const why = `the scrub cannot check ${key}: ${(cause as MeshError).detail ?? textOf(cause)}`;
+    host.report({ kind: "cannot-keep", error: new MeshError(code, why, { cause }) });
+    this.#count(key);
+  }
+
+  /** Checks the findings of a check command at full speed, and waits briefly for the repair. */
+  repair(findings: readonly Finding[]): Promise<Remains[]> {
+    const { clock } = this.#topics.host;
+    const work = async (): Promise<Remains[]> => {
+      const first = await this.#handle(findings);
+      for (const untilMs = clock.nowMs() + REPAIR_MS; ; await sleep(clock, POLL_MS, this.#stop.signal)) {
+        this.#stop.signal.throwIfAborted();
+        const remains = first.map((each) => ({ ...each, ...this.#remainsOf(each.topic) }));
+        if (clock.nowMs() >= untilMs || remains.every(({ events, objects }) => events + objects === 0)) return remains;
+      }
+    };
+    return this.#track(work());
+  }
+
+  /** Skips the findings about topics or archives that this node does not have. */
+  async #handle(findings: readonly Finding[]): Promise<Remains[]> {
+    const { signal } = this.#stop;
+    const remains: Remains[] = [];
+    const stored = await this.#storedTopics();
+    for (const { topic, files, objects } of findings.filter(({ topic }) => stored.includes(topic))) {
+      try {
+        const replica = await this.#topics.replicas.open(topic);
+        const { log, archive } = replica;
+        if (objects.length > 0 && files.length === 0 && archive === undefined) continue;
+        await log.checkMissing();
+        for (const name of files) await this.checkFile(replica, name, async () => signal.throwIfAborted());
+        await this.#checkPasses(replica, 0);
+        if (objects.length > 0 && archive !== undefined) await unlessAborted(archive.catalog.review(), signal);
+        for (const number of objects) await this.checkObject(replica, number);
+        remains.push(this.#remainsOf(topic));
+      } catch (error) {
+        signal.throwIfAborted();
+        this.#reportUnreadable(topic, error);
+        remains.push({ ...this.#remainsOf(topic), error: textOf(error) });
+      }
+    }
+    return remains;
+  }
+
+  #remainsOf(topic: string): Remains {
+    const replica = this.#topics.replicas.opened.find(({ key }) => key === topic);
+    const [events, objects] = [replica?.log.missing.distinctCount ?? 0, replica?.archive?.figures.damagedObjects ?? 0];
+    return { topic, events, objects, passes: replica === undefined ? 0 : this.#passes.countLacking(replica) };
+  }
+
+  figuresOf(replica: Replica): ScrubFigures {
+    const { key, log, archive } = replica;
+    const findings = { found: this.#found.get(key) ?? 0, missingPasses: this.#passes.countLacking(replica) };
+    if (this.#rounds === undefined) return findings;
+    const progressOf = (rounds: Rounds, first: number) => {
+      const share = rounds.shareOf(key, first);
+      return { ageMs: rounds.state.finishedMs, ...(share !== undefined && { share }) };
+    };
+    return {
+      ...findings,
+      logs: progressOf(this.#rounds.logs, Number.parseInt(log.fileNames[0] ?? "1", 10)),
+      ...(archive && { objects: progressOf(this.#rounds.objects, archive.catalog.chain.expired + 1) }),
+    };
+  }
+
+  #track<T>(work: Promise<T>): Promise<T> {
+    const forget = (): void => void this.#running.delete(work);
+    this.#running.add(work);
+    work.then(forget, forget);
+    return work;
+  }
+
+  /** Saves the place, and starts no further reads. Resolves when the running reads have ended. */
+  async close(): Promise<void> {
+    const hasRun = this.#topics.host.clock.nowMs() - this.#startedAtMs > DELAY_SHARE * this.#everyMs;
+    if ((this.#rounds && hasRun) || JSON.stringify(this.#damagedObjects) !== this.#savedFindings) this.#save();
+    this.#stop.abort(new MeshError("MESH_E_CLOSED", "the scrub"));
+    await Promise.all([...this.#running, this.#chores.idle(), this.#passes.idle()].map((work) => work.catch(() => {})));
+  }
+}
+
+const objectOf = ({ archive }: Replica, number: number) =>
+  archive?.catalog.view?.objects.find((object) => object.number === number);
