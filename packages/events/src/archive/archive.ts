@@ -1,6 +1,6 @@
 /**
  * Manages the archive of one topic at one keeper. The archive's bucket acts as one more copy of the topic, to which
- * every keeper may append. docs/archive-format.md lists the ten rules that keepers follow. This class schedules
+ * every keeper may append. docs/archive-format.md lists the rules that keepers follow. This class schedules
  * uploads, downloads and expiry, and decides which operations have to wait for them.
  *
  * A keeper is "behind" while the bucket may hold old events that the keeper's log has not seen. A keeper falls behind
