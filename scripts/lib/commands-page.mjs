@@ -2,7 +2,7 @@
 import { code, prose, required, sentence, table, underHeadings } from "./markdown.mjs";
 
 const HEADINGS = {
-  "Run nodes": /^mesh (init|node|console|up|key|seed)\b/,
+  "Run nodes": /^mesh (init|node|console|up|key|seed|backup|restore)\b/,
   "Events and tables": /^mesh (append|read|table|topics|sink|archive)\b/,
   "Requests and live messages": /^mesh (send|publish|subscribe|cp)\b/,
   "Access control": /^mesh (authority|invite|admit|revoke|rules|link|unlink|client)\b/,
