@@ -7,7 +7,7 @@ import { code, prose, required, table, underHeadings } from "./markdown.mjs";
 const NODE_HEADINGS = {
   "Identity and data directory": /^MESH_(ID|NODE_TYPE|DATA_DIR|SECRET_KEY_FILE|LABEL|TAGS)$/,
   "Joining a mesh": /^MESH_(SEED_NODES|TICKET|AUTHORITY|DISCOVERY|MDNS_ENABLE|ALLOW_OPEN)$/,
-  "Stored events": /^MESH_(KEEP$|KEEPER_|ARCHIVE)/,
+  "Stored events": /^MESH_(KEEP$|KEEPER_|ARCHIVE|SCRUB_)/,
   "Network and relays": /^MESH_(BIND_ADDR|ADVERTISE|RELAY_|COMPRESS)/,
   Leaves: /^MESH_(LEAF|HOME_TAGS|SEND_EVERY_MS|SYNC_EVERY_MS|KEEP_ALIVE_MS)$/,
   "HTTP clients": /^MESH_(HTTP|SERVE)/,

@@ -164,7 +164,10 @@ export interface NodeOptions {
    * is 0 to 3,600,000. Default: MESH_SYNC_EVERY_MS if that variable is set, and otherwise 0.
    */
   readonly syncEveryMs?: number;
-  /** x */
+  /**
+   * The node reads its stored events once in this time, to find and repair damage. Its archive takes 13 times as long. 0 turns the scrub off. See
+   * docs/how-to/scrub.md. The range is 0 to 31,536,000,000. Default: MESH_SCRUB_EVERY_MS if that variable is set, and otherwise 604,800,000.
+   */
   readonly scrubEveryMs?: number;
   /**
    * Whether the node compresses events on the network. With `auto`, it does so for leaves, through relays, and when a round trip takes over 5 ms.
