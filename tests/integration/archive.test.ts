@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { startConsole } from "@meshwork/console";
+import { Authority } from "@meshwork/node";
 import { type ArchiveFigures, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import type { MeshNode, NodeOptions } from "meshwork";
 import { beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
@@ -190,4 +191,19 @@ test("the console shows a damaged archive, and a keeper without it", async () =>
     .toEqual(expect.arrayContaining([`M031 ${office.name}`, `M032 ${other.name}`]));
   const keepers: { archive?: ArchiveFigures }[] = (await get("/api/topics")).topics[0].keepers;
   expect(keepers.flatMap((keeper) => keeper.archive ?? [])).toMatchObject([{ objects: 2, damagedObjects: 1 }]);
+});
+
+test("another authority's archive is neither restored nor marked, until `adopt` changes its owner", async () => {
+  Authority.create(join(cwd, "shop.authority"), "shop", "closed");
+  const names = () => readdirSync(join(cwd, "bucket/shop/sales"));
+  const before = names();
+  const refused = { exitCode: 1, err: expect.stringContaining("mesh archive adopt") };
+  expect(await archive("restore", "sales", "data")).toMatchObject(refused);
+  expect(await archive("check", "sales", "--accept-loss")).toMatchObject(refused);
+  expect(await archive("adopt", "sales")).toMatchObject({ exitCode: 2, err: expect.stringContaining("--yes") });
+  expect([existsSync(join(cwd, "data")), names()]).toEqual([false, before]);
+  expect((await archive("adopt", "sales", "--yes")).exitCode).toBe(0);
+  expect((await archive("check", "sales")).out).toContain("without a pass of this mesh");
+  expect((await archive("adopt", "sales", "--yes", "--authority", shop.authority)).exitCode).toBe(0);
+  expect((await archive("check", "sales", "--authority", shop.authority)).exitCode).toBe(0);
 });

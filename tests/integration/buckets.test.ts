@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { openBucket } from "@meshwork/node/parts";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
+import { agentFor } from "../../packages/node/dist/archive/http-exchange.js";
 import { parseS3Address } from "../../packages/node/dist/archive/s3-address.js";
 import { S3Bucket } from "../../packages/node/dist/archive/s3-bucket.js";
 import { acceptBucket } from "../kit/bucket-acceptance.js";
@@ -196,4 +197,22 @@ test("the client learns a new key although a broken connection hides the refusal
 test("https to a port without TLS names the cause", async () => {
   const bucket = openBucket({ url: `${server.origin.replace("http", "https")}/events`, keyFile });
   await expect(bucket.get("f", "a", signal)).rejects.toThrow("TLS handshake");
+});
+
+test("a bucket with versions is reported once for uploads and once for deletions", async () => {
+  const warnings: string[] = [];
+  const bucket = s3({ onVersions: ({ detail }: { detail: string }) => warnings.push(detail) });
+  const stored = (version: string) => answer(200, "", { etag: '"1"', "x-amz-version-id": version });
+  const hidden = answer(204, "", { "x-amz-delete-marker": "true" });
+  server.script = [stored("null"), answer(204, ""), stored("v1"), hidden, stored("v2"), hidden];
+  for (const expected of [0, 2, 2]) {
+    await bucket.put("f", "a", BODY, signal);
+    await bucket.delete("f", "a", signal);
+    expect(warnings).toEqual(Array(expected).fill(expect.stringContaining("noncurrent versions")));
+  }
+});
+
+test("connections to a store get time for a slow handshake", () => {
+  const { options } = agentFor("https://s3.example.org") as unknown as { options: Record<string, number> };
+  expect(options.autoSelectFamilyAttemptTimeout).toBeGreaterThan(3_000);
 });

@@ -115,6 +115,7 @@ export function startReporter(
     [METRIC.archiveWaiting, archived],
     [METRIC.archiveDamagedObjects, archived],
     [METRIC.archiveFailingSeconds, archived],
+    [METRIC.archiveOtherOwner, archived],
   ] as const;
   for (const [metric, read] of of) observe(metric, topics(read));
   const ofReader = () =>

@@ -30,7 +30,9 @@
  */
 export type * from "./api/types.js";
 export type { Bucket, ListedObject, Listing } from "./archive/bucket.js";
-export { type ArchiveReport, acceptLoss, checkArchive, type RestoredObject } from "./archive/check.js";
+export { type ArchiveReport, acceptLoss, checkArchive, type KnownMesh, type RestoredObject } from "./archive/check.js";
+export { adoptArchive } from "./archive/offline-owner.js";
+export { describeOwner, OPEN, type Owner } from "./archive/owner-marker.js";
 export { DELETION } from "./derived/deletion.js";
 export { Events, type EventsOptions } from "./events.js";
 export type { Groups, Joining, Membership } from "./groups/groups.js";

@@ -22,6 +22,7 @@ export { writePrivateFile } from "./identity/write-private-file.js";
 export { hostsOf, isLoopbackHost } from "./limits/http-hosts.js";
 export { clientOfAddress, OpenConnections } from "./limits/open-connections.js";
 export { log } from "./logging/log.js";
+export { allowSlowHandshakes } from "./network/slow-handshakes.js";
 export type { AttachedPart } from "./runtime/node-runtime.js";
 export { addBootTime, attachTo, eventsOf } from "./runtime/of-node.js";
 export { StatsServer } from "./stats/stats-server.js";

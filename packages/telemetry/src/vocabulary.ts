@@ -230,6 +230,12 @@ export const METRIC = {
     "Objects that the keeper has found damaged or missing",
     [ATTR.topic],
   ),
+  archiveOtherOwner: gauge(
+    "mesh.topic.archive.other_owner",
+    "{archive}",
+    "1 if the archive belongs to another mesh of the same name",
+    [ATTR.topic],
+  ),
   archiveFailingSeconds: gauge(
     "mesh.topic.archive.failing",
     "s",

@@ -90,6 +90,7 @@ test.each<[string, ArchiveFigures | undefined, string[]]>([
   ["the same archive", ARCHIVE, []],
   ["a short failure", { ...ARCHIVE, error: "@everyone", failingMs: 5_000 }, []],
   ["a lasting failure", { ...ARCHIVE, error: "@everyone", failingMs: 61_000 }, ["M030 m.t.b"]],
+  ["another owner", { ...ARCHIVE, error: "@everyone", failingMs: 0, hasOtherOwner: true }, ["M030 m.t.b"]],
   ["a damaged object", { ...ARCHIVE, damagedObjects: 1 }, ["M031 m.t.b"]],
   ["no archive", undefined, ["M032 m.t.b"]],
   ["another archive", { ...ARCHIVE, url: "/@everyone" }, ["M032 m.t.a", "M032 m.t.b"]],

@@ -146,6 +146,7 @@ function archiveOf({ said, archiveUrl }: Entry, keepers: readonly Entry[]): Arch
   return {
     hasArchive,
     failingMs: 1_000 * (said.archiveFailingSeconds ?? 0),
+    hasOtherOwner: said.archiveOtherOwner === 1,
     damagedObjects: said.archiveDamagedObjects ?? 0,
     differsFrom: archiving.filter(differs).map(({ row }) => row.name ?? row.key),
   };

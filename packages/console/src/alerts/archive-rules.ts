@@ -14,19 +14,23 @@ const FAILING_MS = 60_000;
 
 export function judgeArchive({ node: name, mesh, topic, ageMs, archive }: TopicFacts): Verdict[] {
   if (archive === undefined) return [];
-  const { hasArchive, failingMs, damagedObjects, differsFrom } = archive;
+  const { hasArchive, hasOtherOwner, failingMs, damagedObjects, differsFrom } = archive;
   const of = (code: AlertCode, value: number, limit: number, headline: string, cause: string): Verdict => {
     const figure = { value, ageMs };
     const judged = verdict(code, `${name} ${topic}`, { name, mesh }, figure, limit, above(figure, limit, 0), cause);
     return { ...judged, headline, about: { mesh, topic } };
   };
   const failing = `the node's requests to the archive of ${topic} have failed for ${Math.round(failingMs / 60_000)} min`;
+  const foreign = `the archive of ${topic} belongs to another mesh of the same name; give this mesh its own --archive, or run mesh archive adopt ${topic}`;
   const damaged = `the archive of ${topic} has ${damagedObjects} damaged or missing ${damagedObjects === 1 ? "object" : "objects"}`;
   const differs = hasArchive
     ? `the node archives ${topic} at a different address than ${listOf(differsFrom)}`
     : `the node keeps ${topic} without the archive of ${listOf(differsFrom)}`;
   return [
-    of("M030", failingMs, FAILING_MS, `A keeper cannot use the archive of ${topic}`, failing),
+    // Waiting does not change an archive's owner, so that alert is raised at once.
+    hasOtherOwner
+      ? of("M030", Math.max(1, failingMs), 0, `The archive of ${topic} has another owner`, foreign)
+      : of("M030", failingMs, FAILING_MS, `A keeper cannot use the archive of ${topic}`, failing),
     of("M031", damagedObjects, 0, `The archive of ${topic} is damaged`, damaged),
     of("M032", differsFrom.length, 0, `The keepers of ${topic} do not share one archive`, differs),
   ];

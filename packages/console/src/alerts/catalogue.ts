@@ -332,9 +332,9 @@ export const ALERT_RULES = {
     title: "Archive fails",
     severity: "error",
     meaning:
-      "For over a minute, the topic's bucket has been unreachable or has refused the keeper. The keeper's disk grows beyond its limit, and reads of old events can fail.",
+      "For over a minute, the topic's bucket has been unreachable or has refused the keeper, or the archive belongs to another mesh of the same name. The keeper's disk grows beyond its limit, and reads of old events can fail.",
     advice:
-      "Read the error in the Topics tab or with `mesh topics TOPIC`, and check the network, and the bucket's address and access key. The keeper retries by itself.",
+      "Read the error in the Topics tab or with `mesh topics TOPIC`, and check the network, and the bucket's address and access key. If the archive has another owner, give this mesh its own `--archive`, or run `mesh archive adopt TOPIC` if the archive is this mesh's history. The keeper retries by itself.",
     unit: "ms",
     raiseAfterMs: 0,
     clearAfterMs: 0,

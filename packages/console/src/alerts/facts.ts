@@ -97,6 +97,7 @@ export interface TopicFacts {
 export interface ArchiveFacts {
   readonly hasArchive: boolean;
   readonly failingMs: number;
+  readonly hasOtherOwner: boolean;
   readonly damagedObjects: number;
   /**
    * The names of the other keepers that use a different archive than this keeper. If this keeper has no archive, these

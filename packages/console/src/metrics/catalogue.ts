@@ -225,6 +225,11 @@ const NODE_FAMILIES = {
     ...NODE,
     "topic",
   ),
+  meshwork_topic_archive_other_owner: gauge(
+    "1 if the archive belongs to another mesh of the same name",
+    ...NODE,
+    "topic",
+  ),
   meshwork_topic_archive_failing_seconds: gauge(
     "How long the keeper's requests to the archive have been failing",
     ...NODE,

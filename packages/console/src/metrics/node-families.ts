@@ -116,6 +116,7 @@ function writeTopics(out: Exposition, labels: Labels, topics: NodeReport["topics
     out.add("meshwork_topic_archive_waiting_events", own, figures.archiveWaiting);
     out.add("meshwork_topic_archive_damaged_objects", own, figures.archiveDamagedObjects);
     out.add("meshwork_topic_archive_failing_seconds", own, figures.archiveFailingSeconds);
+    out.add("meshwork_topic_archive_other_owner", own, figures.archiveOtherOwner);
     for (const [reader, { behind, delaySeconds }] of figures.readers ?? []) {
       out.add("meshwork_topic_reader_behind_events", { ...own, reader }, behind);
       out.add("meshwork_topic_reader_delay_seconds", { ...own, reader }, delaySeconds);

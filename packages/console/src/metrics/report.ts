@@ -196,6 +196,7 @@ const TAKERS: ReadonlyMap<string, Taker> = new Map<string, Taker>(
     [METRIC.archiveWaiting.name]: topic("archiveWaiting"),
     [METRIC.archiveDamagedObjects.name]: topic("archiveDamagedObjects"),
     [METRIC.archiveFailingSeconds.name]: topic("archiveFailingSeconds"),
+    [METRIC.archiveOtherOwner.name]: topic("archiveOtherOwner"),
     [METRIC.topicReaderBehind.name]: reader("behind"),
     [METRIC.topicReaderDelay.name]: reader("delaySeconds"),
     [METRIC.groupDone.name]: group("done"),

@@ -38,6 +38,7 @@ const Topic = z.object({
       damagedObjects: size,
       error: z.string().max(MAX_ARCHIVE_TEXT).optional(),
       failingMs: size.optional(),
+      hasOtherOwner: z.boolean().optional(),
     })
     .optional(),
   isTroubled: z.boolean().optional(),

@@ -6,6 +6,7 @@
  * refuses a message, the message is dropped at once.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { allowSlowHandshakes } from "@meshwork/node/parts";
 import type { AlertView } from "../schemas/api-types.js";
 import { ConsoleError } from "../schemas/errors.js";
 import { ChatLimit, chatMessage, isChat } from "./chat-messages.js";
@@ -99,6 +100,7 @@ export class AlertWebhook {
 
   /** Posts one message. In the result, `isFinal` means that the server would also refuse a retry. */
   async #post(body: string): Promise<{ readonly failure?: string; readonly isFinal?: boolean }> {
+    allowSlowHandshakes();
     try {
       const response = await fetch(this.#url, {
         method: "POST",

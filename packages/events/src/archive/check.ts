@@ -1,27 +1,35 @@
 /**
- * Reads a whole archive for the command `mesh archive`, without a running node. It checks hashes, signatures, and that
- * no object or event is missing. It cannot verify the writers' passes, because it does not know the mesh's authority.
+ * Reads a whole archive for the command `mesh archive`, without a running node. It checks the owner, hashes, signatures,
+ * the writers' passes and rights, and that no object or event is missing.
  *
- * The check's memory is bounded. It holds the list of the bucket's objects, at most two faults for each object, and the
- * content of at most two objects.
+ * The check's memory is bounded. It holds the list of the bucket's objects, a few faults for each object, the
+ * writers' passes, and the content of at most four objects.
  */
 import { addSpan, type Batch, encodeFileHead, isSigned, Position } from "@meshwork/log";
-import { DecodeError } from "@meshwork/protocol";
+import { Admission, DecodeError, isNodeId } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
-import type { Bucket } from "./bucket.js";
-import { type ArchiveObject, chainOf, losersOf, markedUpTo, markerName } from "./names.js";
-import { batchesIn, type ObjectHead, openObject } from "./object-format.js";
+import { meshOf, tenantOf } from "../topics/keys.js";
+import { type ArchivePlace, contentsOf } from "./archive-objects.js";
+import { ArchivedWriters } from "./archived-writers.js";
+import { Holes } from "./holes.js";
+import { chainOf, losersOf, markedUpTo, markerName } from "./names.js";
+import { shownOwner } from "./offline-owner.js";
+import { describeOwner, isSameOwner, OPEN, type Owner } from "./owner-marker.js";
 import { Repetition } from "./repetition.js";
 import { withReplacements } from "./replacements.js";
 
-interface ArchivePlace {
-  readonly bucket: Bucket;
-  /** The topic, as `<mesh>/<topic>`. This is also the name of the topic's folder in the bucket. */
-  readonly key: string;
-  readonly signal: AbortSignal;
+/** What the files on this machine say about the mesh whose archive is expected. */
+export interface KnownMesh {
+  readonly owner: Owner;
+  /** The authority, charter and rules of the topic's writers. Undefined if they have no authority, or it is unknown. */
+  readonly writers: Admission | undefined;
+  /** Passes from the local disk, as lines of the file `.passes`. */
+  readonly passes: readonly string[];
 }
 
 interface CheckOptions extends ArchivePlace {
+  /** Without this option, the check trusts the authority that the archive names, and knows no rules. */
+  readonly known?: KnownMesh | undefined;
   /** The topic's name in the form that writers use when they sign their batches. */
   readonly signedName: string;
   readonly verify: EventsHost["self"]["verify"];
@@ -32,14 +40,14 @@ interface CheckOptions extends ArchivePlace {
 export interface RestoredObject {
   /** Whether events are missing between the previous object and this object. */
   readonly followsGap: boolean;
-  /** A log file with those batches of the object whose signatures are right. */
+  /** A log file with those batches of the object whose signatures, passes and rights are valid. */
   readonly file: Uint8Array;
   /** The writers' passes, as lines for the file `.passes` that a keeper stores beside its logs. */
   readonly passes: readonly string[];
 }
 
 interface Fault {
-  readonly kind: "missing" | "damaged" | "signature" | "gap" | "twin";
+  readonly kind: "missing" | "damaged" | "signature" | "gap" | "twin" | "hole" | "pass" | "right" | "owner";
   /** The fault concerns the objects from `number` to `lastNumber`. */
   readonly number: number;
   readonly lastNumber: number;
@@ -58,12 +66,11 @@ export interface ArchiveReport {
   readonly events: number;
   readonly writers: number;
   readonly expiredObjects: number;
+  /** The owner that the archive shows. Undefined if it shows none. */
+  readonly owner: Owner | undefined;
+  /** What the check has verified of the writers, besides their signatures. */
+  readonly verified: "nothing" | "passes" | "passes and rules";
   readonly faults: readonly Fault[];
-}
-
-interface Content extends ObjectHead {
-  readonly batches: readonly Batch[];
-  readonly passes: readonly string[];
 }
 
 /**
@@ -71,7 +78,7 @@ interface Content extends ObjectHead {
  * request to the bucket fails.
  */
 export async function checkArchive(options: CheckOptions): Promise<ArchiveReport> {
-  const { bucket, key, signal, signedName, verify, onProgress, onObject } = options;
+  const { bucket, key, signal, signedName, verify, known, onProgress, onObject } = options;
   const { objects: listed } = await bucket.list(key, "", signal);
   const names = new Set(listed.map(({ name }) => name));
   const chain = withReplacements(chainOf(listed), listed);
@@ -79,10 +86,28 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
   const faults: Fault[] = [];
   const report = (kind: Fault["kind"], number: number, what: string, lastNumber: number = number): void => {
     const subject = lastNumber > number ? `each object from ${number} to ${lastNumber}` : `object ${number}`;
-    const isAccepted = markersOf({ number, lastNumber }).every((name) => names.has(name));
+    const isAccepted = markersOf({ kind, number, lastNumber }).every((name) => names.has(name));
     faults.push({ kind, number, lastNumber, message: `${subject} ${what}`, isAccepted });
   };
   let expiredObjects = markedUpTo("expired", listed);
+  const owner = await shownOwner(options, listed, known?.owner);
+  // An archive without an authority may be this mesh's, from the time before the mesh was closed.
+  if (known !== undefined && owner !== undefined && owner.root !== OPEN && !isSameOwner(owner, known.owner)) {
+    const message = `the archive belongs to ${describeOwner(owner)}, and not to ${describeOwner(known.owner)}`;
+    const fault = { kind: "owner", number: 0, lastNumber: 0, message, isAccepted: false } as const;
+    return { ...totals, expiredObjects, owner, verified: "nothing", faults: [fault] };
+  }
+  const admission = known?.writers ?? admissionOf(options, owner);
+  // A linked mesh's writers always need a pass. Other writers need none until their mesh is closed.
+  const needsPasses = admission !== undefined && (admission.mode === "closed" || tenantOf(key) !== undefined);
+  const writers = needsPasses ? new ArchivedWriters(key, admission) : undefined;
+  writers?.learn(known?.passes ?? []);
+  /** Without a charter, only passes show that the mesh is closed. Keepers of a mesh that is not closed archive none. */
+  const isClosed = () => writers !== undefined && (known?.writers !== undefined || writers.hasPasses);
+  let hasSearchedPasses = false;
+  /** The events of writers without a pass or right. A restored log must not wait for them. */
+  const refused = new Position();
+  const holes = new Holes();
   let previous = expiredObjects;
   /** The last object that could be opened, and the number of faults that had been found by then. */
   let opened = { number: 0, after: new Position(), faults: 0 };
@@ -125,17 +150,33 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
       if (signed.length < batches.length) report("signature", number, "has events with a wrong signature");
       else if (!found.contains(after) || (followsGap && number === opened.number + 1))
         report("gap", number, "names events that neither it nor the previous object has");
-      const earlier = before.copy();
+      holes.add(object, content, batches);
+      writers?.learn(passes);
+      if (!hasSearchedPasses && signed.some((batch) => writers?.lackOf(batch))) {
+        // A later object may have the pass, for example if the mesh was closed after this upload.
+        hasSearchedPasses = true;
+        for await (const [, later] of contentsOf(options, chain.slice(done + 1)))
+          if (later !== undefined && !(later instanceof DecodeError)) writers?.learn(later.passes);
+      }
+      const lacks = signed.map((batch) => (isClosed() ? writers?.lackOf(batch) : undefined));
+      const proven = signed.filter((_, at) => lacks[at] === undefined);
+      for (const kind of ["pass", "right"] as const) {
+        const lacking = signed.filter((_, at) => lacks[at] === kind);
+        for (const batch of lacking) addSpan(refused, batch);
+        if (lacking.length > 0) report(kind, number, describeRefused(kind, lacking));
+      }
+      const earlier = withoutRefused(before, refused);
       earlier.merge(restored);
       // Skip duplicates, because later objects can repeat the batches of an object that was temporarily lost.
-      const fresh = signed.filter((batch) => addIfNew(restored, batch));
+      const fresh = proven.filter((batch) => addIfNew(restored, batch));
       const isRepeat = fresh.length === 0 && signed.length > 0 && !followsGap;
       const parts = isRepeat ? [] : [encodeFileHead(earlier), ...fresh.map(({ bytes }) => bytes)];
       totals.logBytes += parts.reduce((sum, { length }) => sum + length, 0);
       totals.events = restored.distinctCount;
-      totals.writers = found.writerCount;
+      totals.writers = withoutRefused(found, refused).writerCount;
       opened = { number, after, faults: faults.length };
-      if (totals.events > 0 && !isRepeat) await onObject?.({ followsGap, file: Buffer.concat(parts), passes });
+      if (totals.events > 0 && !isRepeat)
+        await onObject?.({ followsGap, file: Buffer.concat(parts), passes: writers?.linesOf(fresh) ?? passes });
     }
     onProgress(++done, chain.length);
   }
@@ -152,17 +193,46 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
         "has a twin with events that the archive lacks; restart a keeper, which uploads them again",
       );
   }
+  for (const { number, events, writers } of holes.open)
+    report(
+      "hole",
+      number,
+      `follows a hole: ${plural(events, "event")} of ${plural(writers, "writer")} never reached the archive`,
+    );
   const healed = new Set(
     bypassed.flatMap((hole) => (hole.repetitions.every(({ isWhole }) => isWhole) ? hole.faults : [])),
   );
-  return { ...totals, expiredObjects, faults: faults.filter((fault) => !healed.has(fault)) };
+  const verified = !isClosed() ? "nothing" : admission?.rules === undefined ? "passes" : "passes and rules";
+  return { ...totals, expiredObjects, owner, verified, faults: faults.filter((fault) => !healed.has(fault)) };
+}
+
+/** Returns an `Admission` for the authority that the archive names for its writers, if it names the whole key. */
+function admissionOf({ key, verify }: CheckOptions, owner: Owner | undefined): Admission | undefined {
+  // Without the link, the name under which a linked mesh signs its passes is unknown.
+  if (owner === undefined || !isNodeId(owner.root) || tenantOf(key) !== undefined) return undefined;
+  return new Admission({ mesh: meshOf(key), root: owner.root, verify });
+}
+
+const plural = (count: number, noun: string): string =>
+  `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
+
+function describeRefused(lack: "pass" | "right", batches: readonly Batch[]): string {
+  const events = plural(withBatches(new Position(), batches).count, "event");
+  const who = lack === "pass" ? "without a pass of this mesh" : "that the topic's rule does not allow";
+  return `has ${events} of a writer ${who}, such as ${batches[0]!.id}`;
+}
+
+/** Also removes the writers of which no event is left, so that a restored log shows no trace of a stranger. */
+function withoutRefused(position: Position, refused: Position): Position {
+  return refused.count === 0 ? position.copy() : position.without(refused).trimmed();
 }
 
 /**
  * Writes markers to the bucket, which tell keepers and later checks that the faulty objects are lost for good. Resolves
- * with the faults, marked as accepted.
+ * with the faults, marked as accepted. The archive of another owner is left as it is.
  */
 export async function acceptLoss({ bucket, key, signal }: ArchivePlace, faults: readonly Fault[]): Promise<Fault[]> {
+  if (faults.some(({ kind }) => kind === "owner")) return [...faults];
   for (const name of new Set(faults.filter(({ isAccepted }) => !isAccepted).flatMap(markersOf)))
     await bucket.put(key, name, new Uint8Array(0), signal);
   return faults.map((fault) => ({ ...fault, isAccepted: true }));
@@ -170,49 +240,14 @@ export async function acceptLoss({ bucket, key, signal }: ArchivePlace, faults: 
 
 /**
  * Returns the names of the marker objects which record that the operator has accepted this fault as a permanent loss.
- * Each fault has its own markers, so that accepting one fault does not hide new damage in earlier objects.
+ * Each fault has its own markers, so that accepting one fault does not hide new damage in earlier objects. A fault
+ * of an intact object gets no marker `lost`, which would hide later damage of that object.
  */
-const markersOf = ({ number, lastNumber }: Pick<Fault, "number" | "lastNumber">): string[] =>
-  [number, lastNumber].map((end) => markerName("lost", end));
+const markersOf = ({ kind, number, lastNumber }: Pick<Fault, "kind" | "number" | "lastNumber">): string[] =>
+  [number, lastNumber].map((end) => markerName(["hole", "pass", "right"].includes(kind) ? "accepted" : "lost", end));
 
 async function expiredNow({ bucket, key, signal }: ArchivePlace): Promise<number> {
   return markedUpTo("expired", (await bucket.list(key, markerName("expired", 0), signal)).objects);
-}
-
-/**
- * Yields each object with its content. While the caller processes one object, the next object is already being loaded.
- */
-async function* contentsOf(
-  place: ArchivePlace,
-  chain: readonly ArchiveObject[],
-): AsyncGenerator<[ArchiveObject, Content | DecodeError | undefined]> {
-  let ahead: ReturnType<typeof load> | undefined;
-  for (const [index, object] of chain.entries()) {
-    const content = await (ahead ?? load(place, object));
-    place.signal.throwIfAborted();
-    const next = chain[index + 1];
-    ahead = next && load(place, next);
-    // Avoid an unhandled rejection. The next iteration awaits this promise, and throws its error.
-    ahead?.catch(() => {});
-    yield [object, content];
-  }
-}
-
-/** Resolves with undefined if the object is gone. */
-async function load(
-  { bucket, key, signal }: ArchivePlace,
-  object: ArchiveObject,
-): Promise<Content | DecodeError | undefined> {
-  const bytes = await bucket.get(key, object.name, signal);
-  if (bytes === undefined) return undefined;
-  try {
-    const opened = await openObject(object, bytes);
-    const { batches, passes } = await opened.body();
-    return { ...(await opened.head()), batches: [...batchesIn(batches)], passes: passes.split("\n").filter(Boolean) };
-  } catch (error) {
-    if (error instanceof DecodeError) return error;
-    throw error;
-  }
 }
 
 function addIfNew(position: Position, batch: Batch): boolean {

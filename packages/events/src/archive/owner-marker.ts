@@ -20,6 +20,8 @@ export interface Owner {
 export const OPEN = "open";
 /** Stands for an authority that the objects do not name. It matches no keeper's authority. */
 export const UNKNOWN = "unknown";
+/** To find the owner without a marker, this many objects are tried at each end of the archive until one is intact. */
+export const MAX_TRIED = 4;
 export const OWNER_PREFIX = "owner-";
 const MARKER = /^owner-(\d{10})-(open|[0-9a-f]{64})(?:-([0-9a-f]{64}))?$/;
 

@@ -24,16 +24,16 @@ import {
   claimsIn,
   describeOwner,
   isSameOwner,
+  MAX_TRIED,
   markerAfter,
   OPEN,
   OWNER_PREFIX,
   type Owner,
   UNKNOWN,
 } from "./owner-marker.js";
+import { withReplacements } from "./replacements.js";
 import { authoritiesOfRules } from "./rules-marker.js";
 
-/** At each end of the archive, this many objects are tried until one is intact. */
-const MAX_TRIED = 4;
 const MAX_SAMPLES = 2 * MAX_TRIED;
 /** A keeper uploads right after its claim. If no object has arrived after this time, the claim has not succeeded. */
 const CLAIM_MS = 120_000;
@@ -101,7 +101,7 @@ export class Ownership {
     const marked = claims.owners.length === 1 ? claims.owners[0] : undefined;
     if (marked !== undefined && (marked.root !== OPEN || own.root === OPEN)) return this.#decide([marked], undefined);
     if (!isWhole) return this.check(await bucket.list(key, "", signal), true);
-    const objects = chainOf(listed);
+    const objects = withReplacements(chainOf(listed), listed);
     if (objects.length === 0) return this.#decide(this.#ownersOfEmpty(claims, nowMs), claims);
     this.#decide([await this.#ownerOf(objects, listed, marked)], claims);
   }

@@ -3,6 +3,7 @@
  * variables, `mesh.env`, and the settings that the node saved at its last start.
  */
 import { resolve } from "node:path";
+import { type KnownMesh, OPEN } from "@meshwork/events";
 import { readMembership } from "@meshwork/node";
 import { parseKeptName } from "@meshwork/protocol";
 import { checkedMesh } from "../authority/find-authority.js";
@@ -17,6 +18,7 @@ import { undecided, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { attempt } from "../terminal/optional.js";
 import { readCommandVariable } from "../terminal/variables.js";
+import { knownMesh } from "./known-mesh.js";
 
 export interface FoundArchive {
   readonly url: string;
@@ -25,10 +27,14 @@ export interface FoundArchive {
   readonly key: string;
   /** The form of the topic's name that writers include in their signatures. */
   readonly signedName: string;
+  readonly known: KnownMesh | undefined;
 }
 
-/** Finds the topic's archive. Throws MESH_E_USAGE unless the settings specify exactly one archive. */
-export function findArchive(io: Io, topic: string, flags: Values): FoundArchive {
+/**
+ * Finds the topic's archive. `target` is the data directory of a restore. Throws MESH_E_USAGE unless the settings
+ * specify exactly one archive.
+ */
+export function findArchive(io: Io, topic: string, flags: Values, target?: string): FoundArchive {
   const name = parseKeptName(topic);
   if (name === undefined) throw usage(`${JSON.stringify(topic)} is not the name of a topic`);
   const warn = (text: string): void => io.err(`warning: ${text}\n`);
@@ -39,10 +45,12 @@ export function findArchive(io: Io, topic: string, flags: Values): FoundArchive 
   if (id === undefined) throw undecided(`no setting names the mesh of ${topic}`, "add --mesh");
   const mesh = checkedMesh(id);
   const key = `${mesh}/${topic}`;
-  const signedName = name.tenant === undefined ? key : `@${authorityOf(mesh, dataDir)}/${name.topic}`;
+  const authority = { flag: flags.MESH_AUTHORITY, variable: values.MESH_AUTHORITY };
+  const known = knownMesh({ cwd: io.cwd, key, target, dataDir, ...authority });
+  const signedName = name.tenant === undefined ? key : `@${authorityOf(mesh, known)}/${name.topic}`;
   // The key file holds the credentials for a bucket, so ignore it if the archive is a directory. The user may check a
   // local copy of the archive while the node's settings still name a key file.
-  return { url, key, signedName, ...(keyFile !== undefined && isUrl(url) && { keyFile }) };
+  return { url, key, signedName, known, ...(keyFile !== undefined && isUrl(url) && { keyFile }) };
 }
 
 function settingsOfKeeper(sources: Sources): Values {
@@ -72,9 +80,8 @@ function rememberedIn(dataDir: string): Values {
 }
 
 /** Returns the public key of the mesh's authority. Writers of a linked mesh include this key in their signatures. */
-function authorityOf(mesh: string, dataDir: string | undefined): string {
-  const root = dataDir === undefined ? undefined : readMembership(dataDir)?.meshes.get(mesh)?.root;
-  if (root !== undefined) return root;
+function authorityOf(mesh: string, known: KnownMesh | undefined): string {
+  if (known !== undefined && known.owner.root !== OPEN) return known.owner.root;
   throw undecided(
     `the signatures of a linked mesh name the authority of ${mesh}`,
     `add --data-dir with the directory of a node of ${mesh}`,

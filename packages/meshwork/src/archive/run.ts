@@ -1,6 +1,6 @@
 /** Runs `mesh archive check` and `mesh archive restore`, and prints their progress and their result. */
 import { resolve } from "node:path";
-import { type ArchiveReport, acceptLoss, checkArchive } from "@meshwork/events";
+import { type ArchiveReport, acceptLoss, checkArchive, describeOwner } from "@meshwork/events";
 import { Verifier } from "@meshwork/node";
 import { openBucket } from "@meshwork/node/parts";
 import type { Values } from "../settings/flag-table.js";
@@ -37,6 +37,18 @@ interface Result extends ArchiveReport {
   readonly restoredTo: string | undefined;
 }
 
+const VERIFIED: Record<ArchiveReport["verified"], string> = {
+  nothing: "hashes and signatures",
+  passes: "hashes, signatures and passes",
+  "passes and rules": "hashes, signatures, passes and rules",
+};
+/** For the faults of intact objects, a copy of the bucket does not help. */
+const ADVICE: Partial<Record<ArchiveReport["faults"][number]["kind"], string>> = {
+  hole: "lacks events; start the keepers and writers that may still have them",
+  pass: "has events that this mesh does not accept; find out who else writes to the bucket",
+  right: "has events that this mesh does not accept; find out who else writes to the bucket",
+};
+
 const count = (value: number): string => value.toLocaleString("en");
 
 export async function runArchive(context: CommandContext, order: ArchiveOrder): Promise<void> {
@@ -64,8 +76,9 @@ async function readArchive(
   { topic, directory, flags, isJson, acceptsLoss }: ArchiveOrder,
   signal: AbortSignal,
 ): Promise<Result> {
-  const { key, signedName, ...address } = findArchive(io, topic, flags);
-  const target = directory === undefined ? undefined : new RestoredTopic(resolve(io.cwd, directory), key);
+  const targetDir = directory === undefined ? undefined : resolve(io.cwd, directory);
+  const { key, signedName, known, ...address } = findArchive(io, topic, flags, targetDir);
+  const target = targetDir === undefined ? undefined : new RestoredTopic(targetDir, key);
   const bucket = openBucket(address);
   const progress = new Progress(io);
   let lastLineMs = performance.now();
@@ -82,6 +95,7 @@ async function readArchive(
       bucket,
       key,
       signedName,
+      known,
       verify,
       signal,
       onProgress,
@@ -107,6 +121,12 @@ async function readArchive(
 
 function printResult(io: Io, result: Result): void {
   const { topic, url, objects, faults, isIntact, restoredTo } = result;
+  if (faults[0]?.kind === "owner") {
+    io.err(
+      `${faults[0].message}; check --archive and --authority, or run mesh archive adopt if this mesh has changed its authority\n`,
+    );
+    return;
+  }
   if (objects === 0) {
     io.err(
       `${url} has no objects of ${topic}; check the names and that a directory is mounted, or wait for a keeper's first upload, which can take two hours\n`,
@@ -116,6 +136,8 @@ function printResult(io: Io, result: Result): void {
   io.out(
     pairs([
       ["archive", url],
+      ["owner", result.owner === undefined ? "not recorded" : describeOwner(result.owner)],
+      ["verified", VERIFIED[result.verified]],
       ["objects", count(objects)],
       ["size", `${bytes(result.bytes)} in the archive, ${bytes(result.logBytes)} as log files`],
       ["events", count(result.events)],
@@ -128,10 +150,9 @@ function printResult(io: Io, result: Result): void {
     io.out(`${isAccepted ? "accepted loss: " : ""}${message}\n`);
   if (faults.length > MAX_PRINTED_FAULTS) io.out(`--json lists all ${count(faults.length)} faults\n`);
   if (isIntact) io.out(`the archive of ${topic} is ${faults.length > 0 ? "otherwise " : ""}intact\n`);
-  else
-    io.out(
-      `the archive of ${topic} is damaged; put the objects back from a copy, or run the check with --accept-loss\n`,
-    );
+  const open = faults.filter(({ isAccepted }) => !isAccepted);
+  for (const advice of new Set(open.map(({ kind }) => ADVICE[kind] ?? "is damaged; put the objects back from a copy")))
+    io.out(`the archive of ${topic} ${advice}, or run the check with --accept-loss\n`);
   if (restoredTo !== undefined)
     io.out(`restored ${faults.length > 0 ? "the intact" : "all"} events to ${restoredTo}\n`);
 }

@@ -6,6 +6,7 @@
  */
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { allowSlowHandshakes } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import pg from "pg";
 import { badSetting, type Database } from "./database.js";
@@ -68,6 +69,7 @@ async function connect(database: Database, hasTls: boolean, signal: AbortSignal)
   signal.throwIfAborted();
   const { host, port, user, name } = database;
   const { password, tls } = database.secrets();
+  allowSlowHandshakes();
   const socket = new Socket();
   const client = new pg.Client({
     ...{ host, port, user, database: name, application_name: "mesh sink", ssl: hasTls && tls },

@@ -4,6 +4,7 @@
  */
 import { type ClientRequest, Agent as HttpAgent, type IncomingHttpHeaders, request } from "node:http";
 import { Agent as HttpsAgent } from "node:https";
+import { slowHandshakes } from "../network/slow-handshakes.js";
 
 export interface Exchange {
   readonly agent: HttpAgent;
@@ -44,7 +45,7 @@ const BYTES_PER_STALL = 256 << 10;
 
 export function agentFor(origin: string): HttpAgent {
   const Agent = origin.startsWith("https:") ? HttpsAgent : HttpAgent;
-  return new Agent({ keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS });
+  return new Agent({ keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS, ...slowHandshakes() });
 }
 
 export async function exchange(origin: string, { body, maxBytes, stallMs, ...options }: Exchange): Promise<Answer> {

@@ -2,6 +2,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { MeshError } from "@meshwork/protocol";
+import { warn } from "../logging/warn.js";
 import { userPath } from "../values/user-paths.js";
 import { DirectoryBucket } from "./directory-bucket.js";
 import type { OpenedBucket } from "./opened-bucket.js";
@@ -29,7 +30,7 @@ export function openBucket({ url, keyFile }: BucketOptions, dataDir?: string): O
       throw bad(
         `the archive ${address.url} needs a key file; name it in archive.keyFile, --archive-key-file or MESH_ARCHIVE_KEY_FILE`,
       );
-    return new S3Bucket({ address, keyFile: resolve(userPath(keyFile)) });
+    return new S3Bucket({ address, keyFile: resolve(userPath(keyFile)), onVersions });
   }
   if (keyFile !== undefined)
     throw bad("the archive's address is a directory, which needs no key file; a bucket's address begins with https://");
@@ -49,5 +50,8 @@ function directoryOf(url: string): string | undefined {
     throw bad("the archive's address is not a valid file URL; write file:///mnt/archive, or only the path");
   }
 }
+
+/** The archive still works, so the warning omits the words of its error code. */
+const onVersions = (warning: MeshError): void => warn(warning, undefined, warning.detail);
 
 const bad = (why: string): MeshError => new MeshError("MESH_E_BAD_OPTION", why);

@@ -30,6 +30,7 @@ export class S3Bucket implements OpenedBucket {
   readonly #firstKey: AccessKey;
   /** For each running S3 request, this set holds the function that aborts the request. */
   readonly #running = new Set<() => void>();
+  readonly #warned = new Set<"PUT" | "DELETE">();
   #client: S3Client | undefined;
   #isClosed = false;
 
@@ -40,7 +41,8 @@ export class S3Bucket implements OpenedBucket {
   }
 
   async put(folder: string, name: string, body: Uint8Array, signal: AbortSignal): Promise<void> {
-    return this.#send({ ...this.#object("writing", folder, name), method: "PUT", body, read: checkStored }, signal);
+    const read = (answer: Answer) => this.#checkVersions("PUT", checkStored(answer));
+    return this.#send({ ...this.#object("writing", folder, name), method: "PUT", body, read }, signal);
   }
 
   async get(folder: string, name: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
@@ -50,7 +52,24 @@ export class S3Bucket implements OpenedBucket {
 
   async delete(folder: string, name: string, signal: AbortSignal): Promise<void> {
     const object = this.#object("deleting", folder, name);
-    return this.#send({ ...object, method: "DELETE", read: checkDeleted, ifMissing: () => undefined }, signal);
+    const read = (answer: Answer) => this.#checkVersions("DELETE", checkDeleted(answer));
+    return this.#send({ ...object, method: "DELETE", read, ifMissing: () => undefined }, signal);
+  }
+
+  /** In a bucket with versions, a deletion only hides an object. The bucket keeps its bytes, and bills them. */
+  #checkVersions(method: "PUT" | "DELETE", { headers }: Answer): void {
+    const hasVersion = (headers["x-amz-version-id"] ?? "null") !== "null";
+    const isShown = method === "PUT" ? hasVersion : headers["x-amz-delete-marker"] === "true";
+    if (!isShown || this.#warned.has(method)) return;
+    this.#warned.add(method);
+    const seen =
+      method === "PUT"
+        ? "gives each upload a version id. If versioning is on, the bucket keeps deleted objects as old versions"
+        : "has answered a deletion with a delete marker. The bucket keeps deleted objects as old versions";
+    const remedy = "unless a lifecycle rule expires noncurrent versions; see `mesh manual buckets`";
+    this.#settings.onVersions?.(
+      archiveError(`${this.url} ${seen}, and neither erases their events nor frees their space ${remedy}`),
+    );
   }
 
   async list(folder: string, after: string, signal: AbortSignal): Promise<Listing> {
@@ -135,12 +154,15 @@ export class S3Bucket implements OpenedBucket {
  * Checks that a response really confirms an upload. Status 200 is not enough, because a proxy can answer with a login
  * page that has the same status.
  */
-function checkStored({ headers, body }: Answer): void {
+function checkStored(answer: Answer): Answer {
+  const { headers, body } = answer;
   if (headers.etag === undefined || body.length > 0) throw new DecodeError("it does not confirm the upload");
+  return answer;
 }
 
-function checkDeleted({ body }: Answer): void {
-  if (body.length > 0) throw new DecodeError("it does not confirm the deletion");
+function checkDeleted(answer: Answer): Answer {
+  if (answer.body.length > 0) throw new DecodeError("it does not confirm the deletion");
+  return answer;
 }
 
 function objectIn({ headers, body }: Answer): Uint8Array | undefined {

@@ -5,6 +5,7 @@
 import { createHash } from "node:crypto";
 import type { Agent } from "node:http";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+import type { MeshError } from "@meshwork/protocol";
 import aws4 from "aws4";
 import { type Answer, agentFor, exchange, SLICE_BYTES } from "./http-exchange.js";
 import { type AccessKey, readKeyFile } from "./key-file.js";
@@ -16,6 +17,8 @@ import { parseError } from "./s3-xml.js";
 export interface S3Settings {
   readonly address: S3Address;
   readonly keyFile: string;
+  /** Called when an answer shows that the bucket keeps versions, at most once for uploads and once for deletions. */
+  readonly onVersions?: ((warning: MeshError) => void) | undefined;
   /** A request fails if no byte moves for this long. */
   readonly stallMs?: number;
   /**
@@ -49,7 +52,7 @@ const MAX_SKEW_MS = 60_000;
 const NO_BODY = new Uint8Array();
 
 export class S3Client {
-  readonly #settings: Required<S3Settings>;
+  readonly #settings: S3Settings & { readonly stallMs: number; readonly backOffMs: number };
   readonly #agent: Agent;
   #address: S3Address;
   #key: AccessKey;

@@ -6,6 +6,7 @@
  * Each request opens and closes its own connection.
  */
 import type { IncomingMessage } from "node:http";
+import { slowHandshakes } from "./slow-handshakes.js";
 
 export interface WebRequest {
   readonly signal: AbortSignal;
@@ -49,6 +50,7 @@ async function exchange(url: string, options: WebRequest, authorities?: readonly
   const http = url.startsWith("https:") ? await import("node:https") : await import("node:http");
   return new Promise<WebAnswer>((resolve, reject) => {
     const request = http.request(url, {
+      ...slowHandshakes(),
       signal,
       method: body === undefined ? "GET" : "PUT",
       headers: { connection: "close", ...(body === undefined ? {} : { "content-length": body.length }) },

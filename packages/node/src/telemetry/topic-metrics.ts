@@ -33,6 +33,7 @@ export function observeTopics({ meter }: Telemetry, read: () => Promise<readonly
     archiveWaiting: gauge(METRIC.archiveWaiting),
     archiveDamagedObjects: gauge(METRIC.archiveDamagedObjects),
     archiveFailingSeconds: gauge(METRIC.archiveFailingSeconds),
+    archiveOtherOwner: gauge(METRIC.archiveOtherOwner),
     groupDone: gauge(METRIC.groupDone),
     groupRunning: gauge(METRIC.groupRunning),
     groupWaiting: gauge(METRIC.groupWaiting),
@@ -63,6 +64,7 @@ export function observeTopics({ meter }: Telemetry, read: () => Promise<readonly
       ofTopic("archiveWaiting", report.archiveWaiting);
       ofTopic("archiveDamagedObjects", report.archiveDamagedObjects);
       ofTopic("archiveFailingSeconds", report.archiveFailingSeconds);
+      ofTopic("archiveOtherOwner", report.archiveOtherOwner);
       for (const [name, reader] of report.readers ?? []) {
         const ofReader = observerOf({ ...attributes, [ATTR.reader]: name });
         ofReader("readerBehind", reader.behind);

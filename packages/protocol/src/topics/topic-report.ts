@@ -26,6 +26,8 @@ export interface TopicReport {
   archiveWaiting?: number;
   archiveDamagedObjects?: number;
   archiveFailingSeconds?: number;
+  /** 1 if the archive belongs to another mesh of the same name, and otherwise 0. */
+  archiveOtherOwner?: number;
   /**
    * The readers that are expected to keep up with new events, by name. These readers have a live read open, or once had
    * one for at least a minute.
@@ -85,6 +87,7 @@ export function reportOfFigures(figures: TopicFigures): TopicReport {
     archiveWaiting: archive.waiting,
     archiveDamagedObjects: archive.damagedObjects,
     archiveFailingSeconds: (archive.failingMs ?? 0) / 1_000,
+    archiveOtherOwner: Number(archive.hasOtherOwner === true),
   };
   return {
     ...ofArchive,

@@ -107,7 +107,7 @@ export interface ArchiveFigures {
   /** The number of objects that the keeper has found damaged or missing. */
   readonly damagedObjects: number;
   /** True if the archive belongs to another mesh of the same name, so that the keeper does not use it. */
-  readonly hasOtherOwner?: boolean;
+  readonly hasOtherOwner?: boolean | undefined;
   /** Why the keeper's last request to the archive failed. Undefined if it succeeded. */
   readonly error?: string;
   /** How long the keeper's requests to the archive have been failing. */

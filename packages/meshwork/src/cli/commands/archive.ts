@@ -1,5 +1,5 @@
 /**
- * Defines `mesh archive check` and `mesh archive restore`, which need no running node. They are implemented in
+ * Defines `mesh archive check`, `restore` and `adopt`, which need no running node. They are implemented in
  * ../../archive.
  */
 import type { Command } from "commander";
@@ -11,20 +11,30 @@ Settings without a flag come from the variables, from mesh.env, or from the last
 Exit codes: 0 intact, 1 faults or no objects, 2 wrong usage, 3 the archive is unreachable or refuses
 `;
 
+const ADOPT_NOTES = `
+Use this command after a mesh has changed its authority. The keepers of the former owner stop using the archive.
+Exit codes: 0 adopted, 1 declined or no archive, 2 wrong usage, 3 the archive is unreachable or refuses
+`;
+
 export function addArchive(program: Command, context: CommandContext): void {
   const [check, restore] = ["mesh archive check sales", "mesh archive restore sales restored"];
   const archive = program
     .command("archive")
-    .description("check the history of a topic in its bucket, or restore it to a disk")
+    .description("check the history of a topic in its bucket, restore it to a disk, or change its owner")
     .addHelpText("after", examples([check, restore]));
-  const add = (name: string, example: string): Command =>
+  const add = (name: string, example: string, notes = NOTES): Command =>
     withArchiveFlags(archive.command(name))
       .argument("<topic>", "name of the topic")
       .option("--mesh <mesh>", "mesh of the topic (default: MESH_ID)")
       .option("--config <file>", "file with a keeper's settings, or off (default: MESH_CONFIG, then ./mesh.env)")
       .option("--data-dir <path>", "data directory of a keeper; use the archive with which that keeper last started")
+      .option(
+        "--authority <file>",
+        "the mesh's authority, as its public key or its file (default: from the data directory, then MESH_AUTHORITY, then ./<mesh>.authority)",
+      )
+      .option("--no-authority", "the mesh is open, and has no authority")
       .addOption(jsonOption())
-      .addHelpText("after", NOTES + examples([example, `${example} --mesh shop --archive /mnt/history`]));
+      .addHelpText("after", notes + examples([example, `${example} --mesh shop --archive /mnt/history`]));
   const run = async (command: Command, topic: string, directory?: string): Promise<void> => {
     // Import this module on demand, because no other command needs it.
     const { runArchive } = await import("../../archive/run.js");
@@ -32,11 +42,18 @@ export function addArchive(program: Command, context: CommandContext): void {
     await runArchive(context, { topic, directory, flags: givenFlags(command), isJson: json, acceptsLoss: acceptLoss });
   };
   add("check", check)
-    .description("read all archived events of a topic, and check hashes, signatures and gaps")
-    .option("--accept-loss", "record that the damaged and missing objects will not return, so that keepers go on")
+    .description("read all archived events of a topic, and check hashes, signatures, passes, rules and holes")
+    .option("--accept-loss", "record that the lost objects and events will not return, so that keepers go on")
     .action((topic: string, _: unknown, command: Command) => run(command, topic));
   add("restore", restore)
     .description("write all archived events of a topic as ordinary log files, with the passes of their writers")
     .argument("<dir>", "data directory, either new or of a stopped node without this topic")
     .action((topic: string, directory: string, _: unknown, command: Command) => run(command, topic, directory));
+  add("adopt", "mesh archive adopt sales", ADOPT_NOTES)
+    .description("make this mesh the owner of a topic's archive that belongs to another mesh of the same name")
+    .option("--yes", "change the owner without asking")
+    .action(async (topic: string, { json = false, yes = false }, command: Command) => {
+      const { runAdopt } = await import("../../archive/adopt.js");
+      await runAdopt(context, { topic, flags: givenFlags(command), isJson: json, isAgreed: yes });
+    });
 }
