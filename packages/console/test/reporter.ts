@@ -107,6 +107,7 @@ export function startReporter(
     [METRIC.topicWaitingAge, () => ofAll(figures.written, ({ waitingSeconds }) => waitingSeconds)],
     [METRIC.topicBytes, stored],
     [METRIC.topicDamagedFiles, stored],
+    [METRIC.topicMissing, stored],
     [METRIC.scrubAge, stored],
     [METRIC.scrubFindings, stored],
     [METRIC.archiveScrubAge, archived],

@@ -199,6 +199,9 @@ export const METRIC = {
     "Damaged files whose events no other node has given again",
     [ATTR.topic],
   ),
+  topicMissing: gauge("mesh.topic.missing", "{event}", "Events that the node has lost and not received again", [
+    ATTR.topic,
+  ]),
   scrubAge: gauge("mesh.topic.scrub.age", "s", "Time since the scrub's last finished round of the logs began", [
     ATTR.topic,
   ]),

@@ -120,6 +120,7 @@ export class TopicReports {
       lacks: said.events === undefined ? 0 : Math.max(0, this.#eventsBefore(keepers, atMs - SETTLED_MS) - said.events),
       lateReaders: said.lateReaders ?? 0,
       damagedFiles: said.damagedFiles ?? 0,
+      missing: said.missing,
       archive: archiveOf(entry, keepers),
       readers: readersOf(entry, keepers),
       groups: groupsOf(entry, keepers),

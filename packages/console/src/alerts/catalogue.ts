@@ -245,9 +245,9 @@ export const ALERT_RULES = {
     title: "Stored events are damaged",
     severity: "warn",
     meaning:
-      "Files of the topic are damaged on this node's disk, and the node has not yet got their events back from another node. A log that the node cannot open counts as one damaged file.",
+      "Events of the topic are missing on this node, and no other node has sent them again. Either the node's files are damaged, or the events' writer no longer has them. A log that the node cannot open counts as one damaged file.",
     advice:
-      "Check the disk, and start the other keepers and writers of the topic. The alert ends when the events are back, or the node starts again.",
+      "Check the disk, and start the other keepers and writers of the topic. `mesh topics TOPIC --until now` says who may still have the events. The alert survives a restart. It ends when the events are back, or after `mesh topics TOPIC --accept-loss`.",
     unit: "files",
     raiseAfterMs: 0,
     clearAfterMs: 0,

@@ -76,6 +76,8 @@ export interface TopicFacts {
   readonly lacks: number;
   readonly lateReaders: number;
   readonly damagedFiles: number;
+  /** How many events the node has lost and not received again. */
+  readonly missing?: number | undefined;
   /**
    * The state of the topic's archive, as this node reports it. Undefined if no keeper archives the topic, or if this
    * node is not a keeper.

@@ -98,7 +98,9 @@ function judgeTopic(facts: TopicFacts): Verdict[] {
       damagedFiles,
       damagedFiles > 0,
       `Stored events of ${topic} are damaged`,
-      `${damagedFiles} file(s) of ${topic} are damaged`,
+      facts.missing
+        ? `${facts.missing} event(s) of ${topic} are missing on this node`
+        : `${damagedFiles} file(s) of ${topic} are damaged`,
     ),
     ...judgeArchive(facts),
     ...facts.readers.map((reader) => judgeReader(facts, reader)),

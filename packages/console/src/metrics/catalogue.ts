@@ -198,6 +198,11 @@ const NODE_FAMILIES = {
     ...NODE,
     "topic",
   ),
+  meshwork_topic_missing_events: gauge(
+    "Events that the node has lost and not received again, until an operator accepts the loss",
+    ...NODE,
+    "topic",
+  ),
   meshwork_topic_scrub_age_seconds: gauge(
     "Time since the scrub's last finished round of the logs began",
     ...NODE,

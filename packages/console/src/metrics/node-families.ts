@@ -108,6 +108,7 @@ function writeTopics(out: Exposition, labels: Labels, topics: NodeReport["topics
     out.add("meshwork_topic_waiting_age_seconds", own, figures.waitingSeconds);
     out.add("meshwork_topic_late_readers", own, figures.lateReaders);
     out.add("meshwork_topic_damaged_files", own, figures.damagedFiles);
+    out.add("meshwork_topic_missing_events", own, figures.missing);
     out.add("meshwork_topic_scrub_age_seconds", own, figures.scrubAgeSeconds);
     out.add("meshwork_topic_scrub_findings", own, figures.scrubFindings);
     out.add("meshwork_topic_archive_scrub_age_seconds", own, figures.archiveScrubAgeSeconds);

@@ -188,6 +188,7 @@ const TAKERS: ReadonlyMap<string, Taker> = new Map<string, Taker>(
     [METRIC.topicOwnShare.name]: topic("ownShare"),
     [METRIC.topicLateReaders.name]: topic("lateReaders"),
     [METRIC.topicDamagedFiles.name]: topic("damagedFiles"),
+    [METRIC.topicMissing.name]: topic("missing"),
     [METRIC.scrubAge.name]: topic("scrubAgeSeconds"),
     [METRIC.scrubFindings.name]: topic("scrubFindings"),
     [METRIC.archiveScrubAge.name]: topic("archiveScrubAgeSeconds"),

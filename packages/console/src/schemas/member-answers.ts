@@ -29,6 +29,7 @@ const Topic = z.object({
   events: size,
   writers: size,
   damagedFiles: size,
+  missing: size.optional(),
   archive: z
     .object({
       url: z.string().max(MAX_ARCHIVE_TEXT),

@@ -23,8 +23,10 @@ const TopicKeeper = z
     bytes: count,
     /** The size above which the keeper deletes the oldest events. Null if there is no limit. */
     maxBytes: unknownOr(count),
-    /** The number of events that this keeper lacks and another keeper has. */
+    /** The number of events that this keeper lacks: events that another keeper has, and `missing` events. */
     lacks: count,
+    /** The number of events that this keeper has lost and not received again. Absent if there are none. */
+    missing: count.optional(),
     damagedFiles: count,
     /** Absent if the keeper does not archive the topic. */
     archive: TopicArchive.optional(),

@@ -60,7 +60,8 @@ export function topicViews(
         bytes: said.bytes,
         maxBytes: said.maxBytes ?? null,
         damagedFiles: said.damagedFiles,
-        lacks: events - said.events,
+        lacks: Math.max(events - said.events, said.missing ?? 0),
+        ...(said.missing && { missing: said.missing }),
         ...(said.archive && { archive: archiveOf(said.archive) }),
       })),
       waiting: writers.map(({ node: { name }, said: { waiting, waitingMs = 0 } }) => {

@@ -12,7 +12,7 @@ const KEEPERS = [
   "Keeper",
   num("Stored"),
   num("Limit"),
-  num("To fetch", "Events that another keeper has"),
+  num("To fetch", "Events that another keeper has, or that this keeper has lost"),
   num("Damaged files"),
 ];
 const WAITING = ["Writer", num("Events that no keeper has"), num("For")];
@@ -216,12 +216,14 @@ export function troublesOf({ keepers, waiting, readers, groups, forks }: TopicVi
   const slow = readers.filter((reader) => !reader.isLate && isBehind(reader)).length;
   const failed = groups.reduce((sum, group) => sum + group.failed, 0);
   const damaged = keepers.filter(({ damagedFiles }) => damagedFiles > 0).length;
+  const fetching = keepers.filter(({ lacks, missing = 0 }) => lacks > missing).length;
   const told = (count: number, one: string, several: string) =>
     count === 0 ? "" : `${countText(count)} ${count === 1 ? one : several}`;
   return [
     keepers.length === 0 ? "no keeper" : "",
     told(waitingEvents, "event waits for a keeper", "events wait for a keeper"),
-    told(keepers.filter(({ lacks }) => lacks > 0).length, "keeper fetches events", "keepers fetch events"),
+    told(fetching, "keeper fetches events", "keepers fetch events"),
+    told(Math.max(0, ...keepers.map(({ missing = 0 }) => missing)), "event is missing", "events are missing"),
     told(slow, "reader is behind", "readers are behind"),
     told(readers.filter(({ isLate }) => isLate).length, "reader will lose events", "readers will lose events"),
     told(groups.filter(standsStill).length, "group stands still", "groups stand still"),

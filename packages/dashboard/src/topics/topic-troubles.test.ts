@@ -44,6 +44,7 @@ test.each<[string, Partial<TopicView>]>([
   ["1 reader will lose events", { readers: [{ ...reader, isLate: true }] }],
   ["1 group stands still", { groups: [fraud] }],
   ["7 events have failed", { groups: [{ ...fraud, standstillMs: 0, failed: 7 }] }],
+  ["3 events are missing", { keepers: [{ ...keeper, lacks: 3, missing: 3 }] }],
   ["damaged files at 1 keeper", { keepers: [{ ...keeper, damagedFiles: 1 }] }],
   ["branches of 1", { forks: ["m.till.c3"] }],
 ])("%s", (words, changes) => {

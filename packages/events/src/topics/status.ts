@@ -55,6 +55,7 @@ export class Status {
     if (replica === undefined) return { keeps, bytes: 0, waiting: 0, position: "" };
     const { log, unconfirmed, troubles } = replica;
     await replica.awaitConfirmation();
+    const { missingEvents: missing } = replica;
     const position = positionToText(log.seen);
     const { groups = [] } = keeps ? await this.#usersOf(key) : {};
     const { frameCounts } = replica.replicator;
@@ -64,6 +65,7 @@ export class Status {
       bytes: log.bytes,
       waiting: keeps ? 0 : unconfirmed.count,
       position,
+      ...(missing > 0 && { missing }),
       troubles,
       groups,
       ...framed,

@@ -25,6 +25,7 @@ export function observeTopics({ meter }: Telemetry, read: () => Promise<readonly
     readerBehind: gauge(METRIC.topicReaderBehind),
     readerDelay: gauge(METRIC.topicReaderDelay),
     damagedFiles: gauge(METRIC.topicDamagedFiles),
+    missing: gauge(METRIC.topicMissing),
     scrubAge: gauge(METRIC.scrubAge),
     scrubFindings: gauge(METRIC.scrubFindings),
     archiveScrubAge: gauge(METRIC.archiveScrubAge),
@@ -51,6 +52,7 @@ export function observeTopics({ meter }: Telemetry, read: () => Promise<readonly
       const ofTopic = observerOf(attributes);
       ofTopic("bytes", report.bytes);
       ofTopic("damagedFiles", report.damagedFiles);
+      ofTopic("missing", report.missing);
       ofTopic("events", report.events);
       ofTopic("lateReaders", report.lateReaders);
       ofTopic("waiting", report.waiting);

@@ -16,6 +16,7 @@ export interface TopicReport {
   ownShare?: number;
   lateReaders?: number;
   damagedFiles?: number;
+  missing?: number;
   /** Undefined if the scrub is off. */
   scrubAgeSeconds?: number;
   archiveScrubAgeSeconds?: number;
@@ -51,7 +52,7 @@ export interface GroupReport {
 }
 
 export function reportOfFigures(figures: TopicFigures): TopicReport {
-  const { keeps, events, bytes, maxBytes = bytes, waiting, waitingMs = 0, damagedFiles } = figures;
+  const { keeps, events, bytes, maxBytes = bytes, waiting, waitingMs = 0, damagedFiles, missing = 0 } = figures;
   const { found, logs, objects } = figures.scrub ?? {};
   const ofScrub = {
     ...(found !== undefined && { scrubFindings: found }),
@@ -62,7 +63,7 @@ export function reportOfFigures(figures: TopicFigures): TopicReport {
     // `ownShare` shows how close the writer is to refusing appends for lack of space. It is 0 if keepers have confirmed
     // all events, because the writer can then delete its own copies whenever it needs space.
     const ownShare = waiting === 0 || maxBytes === 0 ? 0 : bytes / maxBytes;
-    return { ...ofScrub, bytes, damagedFiles, waiting, waitingSeconds: waitingMs / 1_000, ownShare };
+    return { ...ofScrub, bytes, damagedFiles, missing, waiting, waitingSeconds: waitingMs / 1_000, ownShare };
   }
   const { readers, groups = [], archive } = figures;
   const ofReaders = readers
@@ -94,6 +95,7 @@ export function reportOfFigures(figures: TopicFigures): TopicReport {
     ...ofScrub,
     bytes,
     damagedFiles,
+    missing,
     events,
     lateReaders,
     readers: new Map(ofReaders),

@@ -74,6 +74,8 @@ export interface TopicStatus {
   readonly waiting: number;
   /** The position of all events that the node has, encoded as a string. */
   readonly position: string;
+  /** The number of events that the node has lost and not received again. Absent if there are none. */
+  readonly missing?: number;
   /** Earlier versions omit this field. */
   readonly scrub?: ScrubFigures;
   /** The keepers with which this node's last exchange of events failed. Earlier versions omit this field. */
@@ -178,7 +180,7 @@ export interface KeeperTrouble {
 export const MAX_FIGURES = { topics: 200, groups: 50 } as const;
 
 /** The figures of one topic at one node, as the console shows them. */
-export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "waiting" | "archive" | "scrub"> {
+export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "waiting" | "missing" | "archive" | "scrub"> {
   readonly topic: string;
   /**
    * The topic's size limit at this node, or undefined if there is none. At the limit, the node deletes old events. If a
@@ -197,8 +199,8 @@ export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "wai
   /** Ids of writers whose events have branches, because an old backup was restored or a disk was copied. */
   readonly forks: readonly string[];
   /**
-   * The number of files that were found damaged since the node started, and whose lost events have not been recovered
-   * from other nodes.
+   * The number of damaged files whose events have not been recovered from other nodes. It is at least 1 while events
+   * are `missing`, although a restarted node no longer knows their files.
    */
   readonly damagedFiles: number;
   /**

@@ -41,11 +41,12 @@ function isScrub(scrub: Partial<ScrubFigures> | null): boolean {
 
 /** Validates each field of a status reply, because a member can send arbitrary data. */
 function isStatus(status: Partial<TopicStatus> | null): boolean {
-  const { bytes, waiting, position, troubles = [], groups = [], compression, archive } = status ?? {};
+  const { bytes, waiting, position, missing = 0, troubles = [], groups = [], compression, archive } = status ?? {};
   return (
     isSize(bytes) &&
     (status?.scrub === undefined || isScrub(status.scrub)) &&
     isSize(waiting) &&
+    isSize(missing) &&
     (archive === undefined || isArchive(archive)) &&
     (compression === undefined || (isSize(compression?.plainBytes) && isSize(compression.framedBytes))) &&
     typeof position === "string" &&

@@ -28,7 +28,7 @@ export type TopicUsers = {
 };
 
 export async function figuresOf(
-  { key, log, limits, unconfirmed, activity, replicator, damagedFiles, archive }: Replica,
+  { key, log, limits, unconfirmed, activity, replicator, damagedFiles, missingEvents, archive }: Replica,
   { clients = [], groups = [], mqtt, scrub }: TopicUsers & Pick<TopicFigures, "scrub">,
   clock: HostClock,
 ): Promise<TopicFigures> {
@@ -51,6 +51,7 @@ export async function figuresOf(
     // The file of passes counts as damaged while it lacks a pass.
     damagedFiles: damagedFiles + Math.sign(scrub?.missingPasses ?? 0),
     waiting,
+    ...(missingEvents > 0 && { missing: missingEvents }),
     ...(maxBytes !== undefined && { maxBytes }),
     ...(limits?.compact && { compacts: true }),
     ...(eventsPerMinute !== undefined && { eventsPerMinute }),

@@ -310,9 +310,18 @@ export class Replica {
     return [...this.log.held.writers].some((writer) => writer !== own);
   }
 
-  /** Counts the damaged log files whose lost events have not all been recovered from other nodes. */
+  /** The number of events that the log has lost and not received again. */
+  get missingEvents(): number {
+    return this.log.missing.distinctCount;
+  }
+
+  /**
+   * Counts the damaged log files whose lost events have not all been recovered from other nodes. Missing events whose
+   * file is unknown, as after a restart, count as one file.
+   */
   get damagedFiles(): number {
-    return [...this.#damaged.values()].filter((lost) => !this.log.seen.contains(lost)).length;
+    const files = [...this.#damaged.values()].filter((lost) => !this.log.seen.contains(lost));
+    return Math.max(files.length, Math.sign(this.missingEvents));
   }
 
   /** Whether the topic's keepers are in a linked mesh, and this node has not found any of them. */

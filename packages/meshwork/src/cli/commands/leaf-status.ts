@@ -16,10 +16,11 @@ export async function showLeaf(
   const { name, uptimeMs, disk } = node.stats();
   const topics = (await node.request(node.id, TOPIC_OPERATIONS.figures)).json() as TopicFigures[];
   const waiting = topics.reduce((sum, topic) => sum + topic.waiting, 0);
+  const missing = topics.reduce((sum, topic) => sum + (topic.missing ?? 0), 0);
   const isDiskFull = disk?.freeBytes === 0;
   const { home, trouble, isRelayed, sentBytes, receivedBytes, bytesPerMonth } = leaf;
   if (home === undefined || isDiskFull) context.setExitCode(1);
-  if (isJson) return void printJson(context, { name, uptimeMs, leaf, waiting, disk });
+  if (isJson) return void printJson(context, { name, uptimeMs, leaf, waiting, disk, ...(missing > 0 && { missing }) });
   const path = isRelayed ? "through a relay, whose own bytes are not counted" : "direct";
   const month =
     bytesPerMonth === undefined ? "known two minutes after the start" : `${metered(bytesPerMonth)} at the rate so far`;
@@ -28,6 +29,7 @@ export async function showLeaf(
       ["leaf", `${name} (pid ${process.pid}, up ${duration(uptimeMs)})`],
       ["home", home === undefined ? `none: ${trouble}` : `${home} (${path})`],
       ["waiting", `${waiting} unconfirmed ${waiting === 1 ? "event" : "events"}`],
+      ...(missing > 0 ? [["missing", `${missing} damaged ${missing === 1 ? "event" : "events"}`] as const] : []),
       [
         "disk",
         isDiskFull

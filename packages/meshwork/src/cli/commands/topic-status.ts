@@ -41,12 +41,13 @@ export async function showTopic(
   const keepers = kept.map(({ name, status, position }) => ({
     name,
     bytes: status.bytes,
-    // The number of events that another keeper has and this keeper lacks.
-    lacks: position.countLacking(all),
+    // The number of events that this keeper lacks. Another keeper has them, or this keeper knows that they are missing.
+    lacks: Math.max(position.countLacking(all), status.missing ?? 0),
     archive: status.archive,
     scrub: status.scrub,
   }));
   const waiting = answers.flatMap(({ name, status }) => (status.waiting > 0 ? [{ name, events: status.waiting }] : []));
+  const missing = answers.flatMap(({ name, status }) => (status.missing ? [{ name, events: status.missing }] : []));
   const nameOf = new Map(members.map(({ id, name }) => [writerOf(id), name]));
   const troubles = answers.flatMap(({ name, status }) =>
     (status.troubles ?? []).map((each) => ({ node: name, ...each })),
@@ -57,8 +58,8 @@ export async function showTopic(
   const writers = all.writerCount;
   const groups = await withFilters(node, mesh, topic, newestOf(answers.map(({ status }) => status.groups ?? [])));
   const compressionFactor = factorOf(kept.map(({ status }) => status));
-  if (json)
-    return printJson(context, { topic, writers, keepers, waiting, troubles, forks, silent, groups, compressionFactor });
+  const result = { topic, writers, keepers, waiting, troubles, forks, silent, groups, compressionFactor };
+  if (json) return printJson(context, { ...result, ...(missing.length > 0 && { missing }) });
   const { io } = context;
   const number = (value: number) => value.toLocaleString("en");
   const columns: Column<(typeof keepers)[number]>[] = [
@@ -76,12 +77,14 @@ export async function showTopic(
   showScrubs(io, answers);
   showGroups(context, groups);
   for (const { name, events } of waiting) io.out(`events of ${name} that no keeper has: ${number(events)}\n`);
+  for (const { name, events } of missing) io.out(`events that are missing at ${name}: ${number(events)}\n`);
+  if (missing.length > 0) io.err(`mesh topics ${topic} --until now says whether the missing events are lost\n`);
   for (const trouble of troubles.slice(0, MAX_TROUBLES)) io.out(`${inWords(trouble)}\n`);
   if (troubles.length > MAX_TROUBLES)
     io.out(`and ${number(troubles.length - MAX_TROUBLES)} more failures like these\n`);
   for (const { writer, branches } of forks)
     io.out(
-      `${writer} has ${branches} branches: an old backup was restored, its disk was copied, or a write failed. No event is lost\n`,
+      `${writer} has ${branches} branches: an old backup was restored, its disk was copied, or a write failed${missing.length > 0 ? "" : ". No event is lost"}\n`,
     );
   if (silent.length > 0) io.err(`no answer from ${silent.join(", ")}\n`);
 }
