@@ -38,7 +38,7 @@ const SECTIONS = {
   "Byte streams": ["OpenStreamOptions", "StreamHandler", "IncomingStream"],
   "The roster": ["Sites", "SitesOptions", "SiteList", "Site", "SiteState", "Expectation", "ExpectationChange"],
   "Options of `complete`": ["CompletenessOptions", "CompleteOptions"],
-  "What `complete` returns": ["Completeness", "MissingWriter", "MissingReason", "MissingKeeper"],
+  "What `complete` returns": ["Completeness", "MissingWriter", "MissingReason", "MissingKeeper", "EventLoss"],
   "The directory": ["NodeDirectory", "DirectoryFilter", "RemoteDirectoryEntry", "RemoteAccuser", "CallableMesh"],
   "Options of `joined` and `close`": ["JoinedOptions", "CloseOptions"],
   "Closed meshes": ["AdmissionControl", "InviteOptions", "PassInfo"],

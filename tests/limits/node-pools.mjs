@@ -16,7 +16,7 @@ export const NODE_POOLS = [
   { pool: "overhead", ...transport("streams/stream-pools", "no room for the stream's overhead") },
   { pool: "stored", ...events("groups/record-cache", "the records of one writer take half of its share") },
   ...["topics", "companionTopics"].map(refusing),
-  ...["topicFigures", "rosterRequests", "completenessRequests"].map(waiting),
+  ...["topicFigures", "lossRequests", "rosterRequests", "completenessRequests"].map(waiting),
   { pool: "rosterRecords", ...events("sites/roster", "a change costs its user what it adds") },
   { pool: "topicOpenings", part: "reads", ...events("peer-limits", "topicOpenings, a peer's read waits") },
   { pool: "topicOpenings", part: "appends", ...events("peer-limits", "topicOpenings, a peer's append waits") },

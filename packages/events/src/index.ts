@@ -54,6 +54,7 @@ export { withoutSpaces } from "./tables/json-text.js";
 export { textsOf } from "./tables/table-handle.js";
 export { parseLine as parsePassLine } from "./topics/access/writer-passes.js";
 export { askForStatus } from "./topics/figures/ask-for-status.js";
+export { acceptTopicLoss } from "./topics/losses/accept.js";
 export type { ReadQuery } from "./topics/reading/query.js";
 export { isExpired, type ReadEvent } from "./topics/reading/read-event.js";
 export { checkReserve, reserveOf } from "./topics/storage/disk-space.js";

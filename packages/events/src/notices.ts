@@ -18,6 +18,8 @@ export type Notice =
   | { kind: "damaged-file"; topic: string; file: string }
   /** This node has replaced a damaged or missing object or file, which `what` names. Nothing was lost. */
   | { kind: "repaired"; topic: string; what: string }
+  /** A topic has missing events when its log opens, or a keeper has heard of further missing events. */
+  | { kind: "missing-events"; topic: string; count: number }
   /** A keeper closes with events that its archive may lack. */
   | { kind: "unarchived-events"; error: MeshError }
   /** Objects of a topic are damaged or missing in its bucket. */

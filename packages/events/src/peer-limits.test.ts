@@ -12,6 +12,7 @@ import { expect, test, vi } from "vitest";
 import { listEachOther, textsOf } from "./testing/topic-helpers.js";
 import { type MachineOptions, VirtualMesh } from "./testing/virtual-mesh.js";
 import type { VirtualNode } from "./testing/virtual-node.js";
+import { encodeLossRequest } from "./topics/losses/messages.js";
 
 async function started(mesh: VirtualMesh, keeping: MachineOptions = { keep: ["*"] }) {
   const [office, till, van] = [mesh.start("office", keeping), mesh.start("till"), mesh.start("van")];
@@ -48,6 +49,11 @@ test.for<[PoolName, string, Call]>([
   ["topicOpenings", "read", (peer) => textsOf(peer, `sales-of-${peer.name}`)],
   ["topicOpenings", "append", (peer, keeper) => appendAt(keeper, peer, `sales-of-${peer.name}`)],
   ["topicFigures", "query", (peer, keeper) => peer.request(keeper.id, TOPIC_OPERATIONS.figures, new Uint8Array())],
+  [
+    "lossRequests",
+    "query",
+    (peer, keeper) => peer.request(keeper.id, TOPIC_OPERATIONS.losses, encodeLossRequest("sales", { ask: "accept" })),
+  ],
   ["rosterRequests", "query", (peer) => peer.events.sites.list()],
   ["completenessRequests", "query", (peer) => peer.events.sites.completeness("sales", { until: 1 })],
 ])("without room in %s, a peer's %s waits", ([pool, , call]) =>

@@ -103,7 +103,8 @@ export interface CompletenessOptions extends SitesOptions {
 
 export interface CompleteOptions extends CompletenessOptions {
   /**
-   * While the call waits, this function gets each intermediate answer, which names the missing writers. Default: none.
+   * While the call waits, this function gets each intermediate answer, which names the missing writers. It also
+   * gets the answer with `isLost` that ends the wait. Default: none.
    */
   readonly onProgress?: ((completeness: Completeness) => void) | undefined;
 }
@@ -116,8 +117,19 @@ export interface CompleteOptions extends CompletenessOptions {
  * - `asking`: the writer is a member, but has not yet told the keeper which events it has appended up to `until`.
  * - `unknown`: the writer runs an old version, which cannot report how many events it has appended.
  * - `unlisted`: the writer has appended events, but no keeper of the roster has ever seen it.
+ * - `awaiting-copy`: a keeper misses events of the writer, and only a node that is switched off may have them.
+ * - `lost`: nobody has some of the writer's events any more.
  */
-export type MissingReason = "silent" | "stopped" | "sending" | "clock-behind" | "asking" | "unknown" | "unlisted";
+export type MissingReason =
+  | "silent"
+  | "stopped"
+  | "sending"
+  | "clock-behind"
+  | "asking"
+  | "unknown"
+  | "unlisted"
+  | "awaiting-copy"
+  | "lost";
 
 export interface MissingWriter {
   /** The id of the writer's node. For a writer that is not in the roster, only the first 16 digits are known. */
@@ -132,13 +144,32 @@ export interface MissingWriter {
   readonly lastContactMs?: number;
   /** The keeper has all events that the writer has appended before this time. */
   readonly deliveredUntilMs?: number;
-  /** If `reason` is `sending`, this is the number of events that the keeper lacks. */
+  /** The number of events that the keeper lacks, if the keeper knows it. */
   readonly events?: number;
   /** If `reason` is `clock-behind`, this is how far the writer's clock is behind that of the keeper. */
   readonly behindMs?: number;
 }
 
 export type MissingKeeper = Pick<Site, "id" | "name" | "label" | "lastContactMs">;
+
+/** Events of one writer that a keeper knows to be missing. */
+export interface EventLoss {
+  /**
+   * With `repairing`, a running node may still have the events. With `waiting`, only the nodes in `mayHave` may have
+   * them. With `lost`, nobody has them. With `accepted`, an operator has given them up.
+   */
+  readonly state: "repairing" | "waiting" | "lost" | "accepted";
+  /** The number of events. It is 0 for a damaged archive object whose events nobody can count. */
+  readonly events: number;
+  /** The events were not appended before this Unix time. It is 0 if nothing says how old they may be. */
+  readonly fromMs: number;
+  /** The events were not appended after this Unix time. */
+  readonly toMs: number;
+  /** The writer of the events. It is absent for the events of damaged archive objects. */
+  readonly writer?: Pick<Site, "id" | "name" | "label">;
+  /** The nodes that are switched off and may have the events. */
+  readonly mayHave: readonly Pick<Site, "id" | "name" | "label">[];
+}
 
 export interface Completeness {
   /** The topic that was checked. */
@@ -150,6 +181,13 @@ export interface Completeness {
    * neither events nor a declared writer is never complete.
    */
   readonly isComplete: boolean;
+  /**
+   * True if nobody has some events up to `untilMs` any more. The topic then does not become complete by waiting, but
+   * only if an operator restores a backup or accepts the loss.
+   */
+  readonly isLost: boolean;
+  /** Lists up to 1,000 losses whose period begins no later than `untilMs`, including accepted losses. */
+  readonly losses: readonly EventLoss[];
   /**
    * The number of expected writers. These are the sites that have written to the topic or are declared as its writers,
    * except retired sites. Another running member also counts while the keeper is asking it, or if it reports unsent

@@ -2,7 +2,7 @@
  * Validates the replies of the roster's keepers. In an open mesh, any member can claim to keep the roster, and send
  * arbitrary data.
  */
-import type { Completeness, Expectation, MissingKeeper, MissingWriter, Site } from "../api/site-types.js";
+import type { Completeness, EventLoss, Expectation, MissingKeeper, MissingWriter, Site } from "../api/site-types.js";
 import { expectationIn, isTime } from "./records.js";
 import type { SitesPage } from "./roster-keeper.js";
 
@@ -53,7 +53,16 @@ const isMissingKeeper = shaped<MissingKeeper>({
   lastContactMs: isTime,
 });
 
+const isNamed = shaped<EventLoss["mayHave"][number]>({ id: isText, name: isText, label: optional(isText) });
+
+const isLoss = shaped<EventLoss>({
+  ...{ state: isText, events: Number.isFinite, fromMs: isTime, toMs: isTime },
+  ...{ writer: optional(isNamed), mayHave: listOf(isNamed) },
+});
+
+/** Keepers of earlier versions omit `isLost` and `losses`. */
 export const isCompleteness = shaped<Completeness>({
+  ...{ isLost: optional(isFlag), losses: optional(listOf(isLoss)) },
   missingKeepers: listOf(isMissingKeeper),
   absentKeepers: listOf(isMissingKeeper),
   ...{ topic: isText, untilMs: isTime, isComplete: isFlag, writers: isTime, complete: isTime },

@@ -1,13 +1,14 @@
 /** Answers whether all writers of a topic have delivered their events up to a time. */
 import { type Position, positionToText, writerOf } from "@meshwork/log";
 import { MeshError, type Share, SITES_TOPIC } from "@meshwork/protocol";
-import type { Completeness, MissingKeeper, MissingWriter } from "../api/site-types.js";
+import type { Completeness, EventLoss, MissingKeeper, MissingWriter } from "../api/site-types.js";
 import { sleep } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
 import type { CaughtUp } from "./caught-up.js";
-import { positionsOfOthers, storedEventsOf } from "./holdings.js";
+import { hasOwnLosses, positionsOfOthers, storedEventsOf } from "./holdings.js";
+import { askForLosses, type KnownLosses, lossesOf } from "./lost-events.js";
 import type { RosterStore } from "./roster-store.js";
-import { type Asked, standingOf, type WriterFacts, whyMissing } from "./verdict.js";
+import { type Asked, standingOf, type WriterFacts, whyLost, whyMissing } from "./verdict.js";
 import type { Watermarks } from "./watermarks.js";
 import { isTemporary, type Witness } from "./witness.js";
 
@@ -45,6 +46,10 @@ interface Survey {
    */
   readonly silentKeepers: ReadonlySet<string>;
   readonly isAsked: boolean;
+  /** The events of each other running keeper. */
+  readonly ofOthers: readonly Position[];
+  /** The losses that the keepers know of. Undefined if no keeper has a loss and all reported events have arrived. */
+  readonly known?: KnownLosses;
 }
 
 export async function completenessOf(parts: RosterParts, asked: Asked, share: Share): Promise<Completeness> {
@@ -59,18 +64,27 @@ export async function completenessOf(parts: RosterParts, asked: Asked, share: Sh
   // Ask the members for watermarks only if the topic has events, or the roster declares a writer for it. Otherwise each
   // mistyped topic name would cause a request to every member.
   const isAsked = (withEvents.size > 0 || store.roster.isDeclared(topic)) && untilMs < clock.wallMs();
-  const survey = { withEvents, silentKeepers: new Set([...others.silent, ...silentRosters].map(writerOf)), isAsked };
+  const silentKeepers = new Set([...others.silent, ...silentRosters].map(writerOf));
+  const survey: Survey = { withEvents, silentKeepers, isAsked, ofOthers: others.positions };
   await share.turn();
   share.checkOpen();
   if (isAsked) await watermarks.askAll(openQuestions(parts, asked, withEvents), untilMs, WRITERS_MS, share);
-  for (let isLast = false; ; isLast = true) {
-    const position = await stored(topics, topic);
-    await watermarks.settle(topic, position);
-    for (const writer of position.writers) withEvents.add(writer);
-    const answer = await judge(parts, asked, survey, position, share);
-    if (isLast || !answer.missing.some(({ reason }) => reason === "sending")) return answer;
+  const isSending = ({ reason }: MissingWriter) => reason === "sending";
+  let answer = await judge(parts, asked, survey, share);
+  if (answer.missing.some(isSending)) {
     await sleep(clock, ON_THE_WAY_MS, signal);
+    answer = await judge(parts, asked, survey, share);
   }
+  // Events that have not arrived may be lost, so the keepers ask their writers.
+  const writers = answer.missing.filter(isSending).map(({ id }) => id);
+  const key = topics.realms.keyOf(topic);
+  const all = [...(topics.rights.isKeeper(key) ? [self] : []), ...topics.keepers.of(key)].map(({ id }) => id);
+  const withLosses = [...others.withLosses, ...((await hasOwnLosses(topics, topic)) ? [self.id] : [])];
+  const keepers = all.filter((id) => withLosses.includes(id) || (writers.length > 0 && !others.silent.includes(id)));
+  if (keepers.length === 0) return answer;
+  const known = await askForLosses(topics, topic, { keepers, writers }, positions[0]!, share);
+  for (const id of known.silent) silentKeepers.add(writerOf(id));
+  return judge(parts, asked, { ...survey, known }, share);
 }
 
 /** Reads the roster from the other nodes that keep it, and returns the ids of those that have not answered. */
@@ -107,12 +121,21 @@ function openQuestions({ topics, witness, watermarks }: RosterParts, asked: Aske
 async function judge(
   { topics, store, witness, caughtUp, watermarks }: RosterParts,
   asked: Asked,
-  { withEvents, silentKeepers, isAsked }: Survey,
-  position: Position,
+  { withEvents, silentKeepers, isAsked, ofOthers, known }: Survey,
   share: Share,
 ): Promise<Completeness> {
   const { topic, untilMs } = asked;
   const { clock, members, self } = topics.host;
+  const position = await stored(topics, topic);
+  // A missing event is judged by its loss, so the watermarks do not wait for it as well.
+  const accounted = known === undefined ? position : known.events.copy();
+  if (known !== undefined) accounted.merge(position);
+  await watermarks.settle(topic, accounted);
+  for (const writer of accounted.writers) withEvents.add(writer);
+  const offKeepers = known === undefined ? [] : keepersThatAreOff(witness, topic);
+  const losses: EventLoss[] = (known?.inArchive ?? [])
+    .filter(({ fromMs }) => fromMs <= untilMs)
+    .map((loss) => ({ ...loss, state: "lost", mayHave: [] }));
   const missing: MissingWriter[] = [];
   const [keepers, absentKeepers]: [MissingKeeper[], MissingKeeper[]] = [[], []];
   const possibleKeepers = witness.possibleKeepers(topic);
@@ -135,7 +158,10 @@ async function judge(
       if (list.length < MAX_MISSING) list.push({ id, name, ...(label !== undefined && { label }), lastContactMs });
     }
     const standing = standingOf(facts, asked);
-    const why = standing === "ignored" ? undefined : whyMissing(facts, asked, position);
+    const own = known === undefined ? [] : lossesOf(known, facts, untilMs, offKeepers);
+    losses.push(...own);
+    const why =
+      whyLost(facts, own) ?? (standing === "ignored" ? undefined : whyMissing(facts, asked, accounted, ofOthers));
     if (why === undefined && standing !== "expected") continue;
     writers++;
     if (why === undefined) complete++;
@@ -144,11 +170,23 @@ async function judge(
   // If a topic has events but all its writers are retired, there is no writer to wait for. Such a topic can still be
   // complete.
   const isAnswerable = isAsked && (writers > 0 || withEvents.size > 0);
+  const isLost = losses.some(({ state }) => state === "lost");
+  const rank = ({ state }: EventLoss) => ["lost", "waiting", "repairing", "accepted"].indexOf(state);
   return {
+    ...{ isLost, losses: losses.sort((one, other) => rank(one) - rank(other)).slice(0, MAX_MISSING) },
     ...{ topic, untilMs, writers, complete, missing, missingKeepers: keepers, absentKeepers },
-    isComplete: isAnswerable && complete === writers && keepers.length === 0 && silentKeepers.size === 0,
+    isComplete: isAnswerable && !isLost && complete === writers && keepers.length === 0 && silentKeepers.size === 0,
     position: positionToText(position),
     keeper: members.byId(self.id)?.name ?? self.id,
     atMs: Math.floor(clock.wallMs()),
   };
+}
+
+function keepersThatAreOff(witness: Witness, topic: string): MissingKeeper[] {
+  return witness.keys().flatMap((site) => {
+    const view = witness.hasKept(site, topic) ? witness.viewOf(site) : undefined;
+    if (view === undefined || view.site.state === "present" || view.site.state === "retired") return [];
+    const { id, name, label, lastContactMs } = view.site;
+    return { id, name, ...(label !== undefined && { label }), lastContactMs };
+  });
 }

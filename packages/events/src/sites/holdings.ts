@@ -3,7 +3,14 @@
  * does not keep the topic itself, it asks the topic's keepers.
  */
 import { type Position, positionFromText } from "@meshwork/log";
-import { allSettled, encodeTopicGive, isGroupsTopic, isSitesTopic, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import {
+  allSettled,
+  encodeTopicGive,
+  isGroupsTopic,
+  isSitesTopic,
+  TOPIC_OPERATIONS,
+  type TopicStatus,
+} from "@meshwork/protocol";
 import { within } from "../timers.js";
 import { meshOf, tenantOf } from "../topics/keys.js";
 import type { Topics } from "../topics/topics.js";
@@ -23,29 +30,50 @@ export async function storedEventsOf(topics: Topics, topic: string): Promise<Pos
 
 /**
  * Asks each of the other running keepers for a position that lists the events it has. The returned positions are sorted
- * by their number of events, highest first. `silent` lists the keepers that have not reported a position.
+ * by their number of events, highest first. `silent` lists the keepers that have not reported a position, and
+ * `withLosses` lists those that have reported a loss.
  */
 export async function positionsOfOthers(topics: Topics, topic: string) {
   const { host, keepers, realms } = topics;
   const ids = keepers.of(realms.keyOf(topic)).map(({ id }) => id);
   const answers = new Map<string, Position>();
+  const withLosses: string[] = [];
   const asking = ids.map(async (id) => {
-    const position = await positionAt(topics, id, topic);
+    const { position, hasLosses } = await statusAt(topics, id, topic);
     if (position !== undefined) answers.set(id, position);
+    if (hasLosses) withLosses.push(id);
   });
   await within(host.clock, ANSWER_MS, allSettled(asking.map((answer) => answer.catch(() => {}))));
   const positions = [...answers.values()].sort((one, other) => other.count - one.count);
-  return { positions, silent: ids.filter((id) => !answers.has(id)) };
+  return { positions, withLosses: [...withLosses], silent: ids.filter((id) => !answers.has(id)) };
 }
 
 /**
  * Asks another node for a position that lists which of the topic's events it has. Returns undefined if that node does
  * not keep the topic.
  */
-export async function positionAt({ host }: Topics, id: string, topic: string): Promise<Position | undefined> {
+export async function positionAt(topics: Topics, id: string, topic: string): Promise<Position | undefined> {
+  return (await statusAt(topics, id, topic)).position;
+}
+
+async function statusAt({ host }: Topics, id: string, topic: string) {
   const body = encodeTopicGive({ topic, starts: new Uint8Array(0) });
-  const { keeps, position } = fieldsIn(await host.network.request(id, TOPIC_OPERATIONS.status, body)) ?? {};
-  return keeps === true && typeof position === "string" ? positionFromText(position) : undefined;
+  const status: Partial<TopicStatus> = fieldsIn(await host.network.request(id, TOPIC_OPERATIONS.status, body)) ?? {};
+  const { keeps, position, missing, acceptedLost, archive } = status;
+  return {
+    position: keeps === true && typeof position === "string" ? positionFromText(position) : undefined,
+    hasLosses: Boolean(missing || acceptedLost || archive?.damagedObjects),
+  };
+}
+
+/** Whether this node keeps the topic and knows of a loss. Waits for scans of damage that a read has just found. */
+export async function hasOwnLosses({ realms, rights, replicas }: Topics, topic: string): Promise<boolean> {
+  const key = realms.keyOf(topic);
+  const replica = rights.isKeeper(key) ? await replicas.existing(key) : undefined;
+  if (replica === undefined) return false;
+  const { log, archive } = replica;
+  await log.countLosses();
+  return log.losses.length + log.acceptedLosses.length + (archive?.catalog.view?.losses.length ?? 0) > 0;
 }
 
 /**

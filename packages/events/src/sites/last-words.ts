@@ -1,6 +1,7 @@
 /** Builds the message in which a stopping node tells a keeper of the roster where its logs end. */
-import { positionToText, writerOf } from "@meshwork/log";
+import { positionToText } from "@meshwork/log";
 import { nameOf } from "../topics/keys.js";
+import { writtenBy } from "../topics/status.js";
 import type { Replica } from "../topics/storage/replica.js";
 import type { Topics } from "../topics/topics.js";
 import { isOfPrograms } from "./holdings.js";
@@ -13,9 +14,11 @@ import { type LastWords, MAX_LAST_END_CHARS, MAX_TOPICS } from "./rounds.js";
 export async function lastWordsOf(topics: Topics, mesh: string, replicas: readonly Replica[]): Promise<LastWords> {
   const { host, folders } = topics;
   const nowMs = Math.floor(host.clock.wallMs());
-  const written = replicas.filter((replica) => isOfPrograms(mesh, replica.key) && replica.hasEventsOf(host.self.id));
+  const written = replicas.filter(
+    (replica) => isOfPrograms(mesh, replica.key) && writtenBy(replica.log, host.self.id).writerCount > 0,
+  );
   const ends = written
-    .map(({ key, log }) => [nameOf(key), positionToText(log.seen.onlyWriter(writerOf(host.self.id)))] as const)
+    .map(({ key, log }) => [nameOf(key), positionToText(writtenBy(log, host.self.id))] as const)
     .filter(([, end]) => end.length <= MAX_LAST_END_CHARS)
     .slice(0, MAX_TOPICS);
   const opened = new Set(replicas.map(({ key }) => key));

@@ -32,6 +32,20 @@ const FINAL_CODES = ["MESH_E_UNKNOWN_SITE", "MESH_E_NOT_ADMITTED", "MESH_E_BAD_A
 const DISK_HINT = "check the free space and the permissions of that keeper's data directory, and try again";
 const COMPLETE_OPTIONS = ["until", "acceptStopped", "mesh", "signal", "onProgress"];
 
+function lostError({ topic, losses }: Completeness): MeshError {
+  const all = losses.filter(({ state }) => state === "lost");
+  const count = all.reduce((sum, { events }) => sum + events, 0);
+  const [fromMs, toMs] = [Math.min(...all.map((loss) => loss.fromMs)), Math.max(0, ...all.map((loss) => loss.toMs))];
+  // biome-ignore lint/style/noRestrictedGlobals: formatting a time reads no clock
+  const [from, to] = [fromMs, toMs].map((ms) => new Date(ms).toJSON());
+  const [{ writer } = {}] = all;
+  const by = writer === undefined ? "in its archive" : `by ${writer.label ?? writer.name}`;
+  const what = `${count || "some"} of the events of ${topic} ${by}${all.length > 1 ? " and others" : ""}`;
+  const why = `no node has ${what}, appended ${fromMs > 0 ? `between ${from} and` : "before"} ${to}`;
+  const hint = `restore a backup that has the events, or go on without them: \`mesh ${writer ? "topics" : "archive check"} ${topic} --accept-loss\``;
+  return new MeshError("MESH_E_EVENTS_LOST", why, { hint, lost: { count, fromMs, toMs } });
+}
+
 export class RosterClient {
   readonly #topics: Topics;
   readonly #serveHere: (call: PeerCall) => Promise<Uint8Array>;
@@ -70,12 +84,13 @@ export class RosterClient {
     const { until, acceptStopped = false } = options ?? {};
     reportUnknown(this.#topics.host, "complete", options ?? {}, COMPLETE_OPTIONS);
     const untilMs = typeof until === "number" ? Math.floor(until) : (until?.getTime?.() ?? Number.NaN);
-    return this.#ask({ ask: "complete", topic, untilMs, acceptStopped }, isCompleteness, options);
+    const answer = await this.#ask({ ask: "complete", topic, untilMs, acceptStopped }, isCompleteness, options);
+    return { ...answer, isLost: answer.isLost ?? false, losses: answer.losses ?? [] };
   }
 
   /**
-   * Polls a keeper of the roster until the topic is complete. If no such keeper is running, the method keeps waiting
-   * instead of failing.
+   * Polls a keeper of the roster until the topic is complete or events are lost. If no such keeper is running, the
+   * method keeps waiting instead of failing.
    */
   async complete(topic: string, options: CompleteOptions): Promise<Completeness> {
     const { host, realms } = this.#topics;
@@ -87,6 +102,7 @@ export class RosterClient {
         });
         if (answer?.isComplete) return answer;
         if (answer !== undefined) options.onProgress?.(answer);
+        if (answer?.isLost) throw lostError(answer);
         await sleep(host.clock, ASK_AGAIN_MS, signal);
         signal.throwIfAborted();
       }

@@ -4,7 +4,7 @@
  */
 
 import type { Position } from "@meshwork/log";
-import type { MissingWriter } from "../api/site-types.js";
+import type { EventLoss, MissingWriter } from "../api/site-types.js";
 import { endIn } from "./log-end.js";
 import type { Watermark } from "./records.js";
 import type { SiteView } from "./site-view.js";
@@ -66,11 +66,24 @@ export function standingOf(facts: WriterFacts, { topic, untilMs }: Asked): Stand
   return facts.isAsked && mayRun && !hasAnswered && !cannotAnswer ? "checked" : "ignored";
 }
 
+/** Returns the reason why one of the writer's losses keeps the topic from being complete, if a loss does. */
+export function whyLost({ view }: WriterFacts, losses: readonly EventLoss[]): MissingWriter | undefined {
+  const { state = "accepted", events, writer } = losses[0] ?? {};
+  if (state === "accepted") return undefined;
+  const reason = state === "lost" ? "lost" : state === "waiting" ? "awaiting-copy" : "sending";
+  return { ...writer!, ...(view && { lastContactMs: view.site.lastContactMs }), reason, events: events! };
+}
+
 /**
  * Returns the reason why this writer keeps the topic from being complete. Returns undefined if `stored` includes all
- * events that the writer appended up to `asked.untilMs`.
+ * events that the writer appended up to `asked.untilMs`. `ofOthers` lists the events of each other running keeper.
  */
-export function whyMissing(facts: WriterFacts, asked: Asked, stored: Position): MissingWriter | undefined {
+export function whyMissing(
+  facts: WriterFacts,
+  asked: Asked,
+  stored: Position,
+  ofOthers: readonly Position[],
+): MissingWriter | undefined {
   const { site: key, view, mark, heard } = facts;
   const lacking = mark && lackingOf(stored, mark);
   const deliveredUntilMs = lacking === 0 && mark!.untilMs > 0 ? mark!.untilMs : undefined;
@@ -85,8 +98,12 @@ export function whyMissing(facts: WriterFacts, asked: Asked, stored: Position): 
   };
   if (state === "stopped" && lacking === 0 && (mark!.stoppedMs ?? -1) >= view.cameMs)
     return asked.acceptStopped ? undefined : { ...writer, reason: "stopped" };
-  // Another keeper has stored the watermark, but this keeper has not yet copied all events that the watermark covers.
-  if (lacking !== undefined && mark!.untilMs > asked.untilMs) return { ...writer, reason: "sending", events: lacking };
+  // The watermark's events were delivered, but this keeper lacks some. Either it has not yet copied them from another
+  // keeper, or it was restored from a backup and needs the writer.
+  if (lacking !== undefined && mark!.untilMs > asked.untilMs) {
+    const isComing = state === "present" || ofOthers.some((other) => lackingOf(other, mark!) === 0);
+    return { ...writer, reason: isComing ? "sending" : "silent", events: lacking };
+  }
   if (state !== "present") return { ...writer, reason: state === "unknown" ? "asking" : "silent" };
   if (heard?.failure?.code === "MESH_E_NO_SUCH_OPERATION") return { ...writer, reason: "unknown" };
   const covering = heard?.waiting.find(({ untilMs }) => untilMs > asked.untilMs);

@@ -281,6 +281,11 @@ export class Witness {
     return new Set(contacts.filter(mayKeep).map(({ id }) => writerOf(id)));
   }
 
+  /** Whether the site kept the topic at its last contact. */
+  hasKept(site: string, topic: string): boolean {
+    return keepsTopic(this.#bestContactOf(site)?.keeps, topic);
+  }
+
   /**
    * Returns the newest entry that any witness has recorded about the site. An entry with the state `invited` is
    * returned only if no witness has seen the site.

@@ -69,7 +69,8 @@ export class TopicPeerHandlers {
 
   #statusOrEnd(body: Uint8Array): Promise<unknown> {
     const key = this.#keyIn(body);
-    return decodeTopicGive(body).starts.length > 0 ? ownLogEnd(this.#topics, key) : this.#status.of(key);
+    const [asked] = decodeTopicGive(body).starts;
+    return asked === undefined ? this.#status.of(key) : ownLogEnd(this.#topics, key, asked);
   }
 
   /**

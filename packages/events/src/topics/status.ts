@@ -3,7 +3,7 @@
  *
  * `Events` owns this class. It has at most three `StatusSource`s: one each for groups, HTTP and MQTT.
  */
-import { positionToText, writerOf } from "@meshwork/log";
+import { joinLosses, type Log, type Position, positionToText, writerOf } from "@meshwork/log";
 import {
   isGroupsTopic,
   isRulePattern,
@@ -23,6 +23,7 @@ import {
   unreadableFigures,
 } from "./figures/topic-figures.js";
 import { meshOf, nameOf } from "./keys.js";
+import { LOG_END, reportOf } from "./losses/messages.js";
 import type { Topics } from "./topics.js";
 
 /** Returns the groups, HTTP clients or MQTT clients that use a topic. */
@@ -55,7 +56,9 @@ export class Status {
     if (replica === undefined) return { keeps, bytes: 0, waiting: 0, position: "" };
     const { log, unconfirmed, troubles } = replica;
     await replica.awaitConfirmation();
+    await log.countLosses();
     const { missingEvents: missing } = replica;
+    const acceptedLost = joinLosses(log.acceptedLosses).events.distinctCount;
     const position = positionToText(log.seen);
     const { groups = [] } = keeps ? await this.#usersOf(key) : {};
     const { frameCounts } = replica.replicator;
@@ -66,6 +69,7 @@ export class Status {
       waiting: keeps ? 0 : unconfirmed.count,
       position,
       ...(missing > 0 && { missing }),
+      ...(acceptedLost > 0 && { acceptedLost }),
       troubles,
       groups,
       ...framed,
@@ -129,22 +133,36 @@ export class Status {
 
 /**
  * Returns this node's watermark for a topic: the current time, and a position that covers every event that this node
- * appended before then.
+ * appended before then. `asked` is one of the values of `LOG_END`.
  */
-export async function ownLogEnd({ host, replicas }: Topics, key: string): Promise<{ nowMs: number; position: string }> {
+export async function ownLogEnd(
+  { host, replicas, losses }: Topics,
+  key: string,
+  asked: number = LOG_END.plain,
+): Promise<{ nowMs: number; position: string }> {
   const nowMs = Math.floor(host.clock.wallMs());
   const replica = await replicas.existing(key);
-  if (replica === undefined) return { nowMs, position: "" };
+  const reportFor = (log?: Log) => asked === LOG_END.withReport && reportOf(log, writerOf(host.self.id));
+  if (replica === undefined) return { nowMs, position: "", ...reportFor() };
   const { log, replicator } = replica;
   // Flush first, so that the position includes all events from before `nowMs`. An event gets its timestamp when its
   // write begins, but enters the position only when the write has ended.
   await log.flush();
-  const position = positionToText(log.seen.onlyWriter(writerOf(host.self.id)));
+  await log.countLosses();
+  const position = positionToText(writtenBy(log, host.self.id));
+  if (asked === LOG_END.afterAcceptance) losses.check(replica, true);
   if (host.leaf !== undefined) {
     // Sync the log to disk before reporting the position. The keeper will wait for each event in that position, so a
     // power cut must not lose any of them.
     await log.sync();
     replicator.sendNow();
   }
-  return { nowMs, position };
+  return { nowMs, position, ...reportFor(log) };
+}
+
+/** Returns the events that a node has appended to its log, including those that it has deleted or lost since. */
+export function writtenBy(log: Log, id: string): Position {
+  const written = log.seen.onlyWriter(writerOf(id));
+  written.merge(log.missing.onlyWriter(writerOf(id)).trimmed());
+  return written;
 }

@@ -27,6 +27,7 @@ import { ProgramEvents } from "./companions/program-events.js";
 import { Keepers } from "./keepers.js";
 import { covers, KeptSet } from "./kept-set.js";
 import { meshOf, nameOf, realmOf } from "./keys.js";
+import { Losses } from "./losses/losses.js";
 import { Readings } from "./reading/readings.js";
 import { Appends } from "./storage/appends.js";
 import { ArchiveSearches } from "./storage/archive-searches.js";
@@ -86,6 +87,7 @@ export class Topics {
   readonly replicas: Replicas;
   readonly removals: Removals;
   readonly readings: Readings;
+  readonly losses: Losses;
   readonly scrub: Scrub;
   readonly claims = new Claims();
   readonly family: FamilyBytes;
@@ -180,6 +182,7 @@ export class Topics {
     this.folders = folders;
     this.replicas = replicas;
     this.readings = readings;
+    this.losses = new Losses({ host, realms, rights, keepers, folders, replicas });
     this.family = family;
     this.programs = new ProgramEvents({ kept, rules, rights, readings });
     this.intake = new CompanionIntake({
@@ -242,6 +245,7 @@ export class Topics {
     for (const key of keys) if (this.family.sharedOwnerOf(key) !== undefined) this.#openToPush(key);
     for (const key of keys) if (this.realms.isRemote(key) || this.keepers.of(key).length > 0) this.#openToPush(key);
     void this.#openOnShortDisks(keys);
+    void this.#openWithLosses(keys);
     if (this.removals.isBusy || this.host.access.meshes.some((mesh) => this.host.access.rulesOf(mesh)))
       this.#applyRules();
   }
@@ -256,6 +260,14 @@ export class Topics {
       if (this.kept.wantedOf(key) !== "within limits" || this.replicas.ready(key) !== undefined) continue;
       const space = await diskOf(this.host, key).space();
       if (space !== undefined && (space.freeBytes < reserveOf(space) || lacksInodes(space))) this.#openToPush(key);
+    }
+  }
+
+  /** Opens the topics that may have missing events, so that the node warns of them even if no program uses them. */
+  async #openWithLosses(keys: readonly string[]): Promise<void> {
+    for (const key of keys) {
+      const names = await this.folders.namesIn(key);
+      if (names.includes("missing") || names.includes("lost")) this.#openToPush(key);
     }
   }
 
@@ -288,6 +300,7 @@ export class Topics {
   #openToPush(key: string): void {
     const opening: Promise<unknown> = this.replicas
       .open(key)
+      .then((replica) => this.losses.check(replica))
       .catch((error: MeshError) => error.code === "MESH_E_CLOSED" || this.#cannotKeep(error))
       .finally(() => this.#openingToPush.delete(opening));
     this.#openingToPush.add(opening);
@@ -295,8 +308,11 @@ export class Topics {
 
   /** `name` is a topic's internal key (`<mesh>/<topic>`), or a pattern that matches several such keys. */
   async #keepersChanged(name: string): Promise<void> {
-    for (const replica of this.replicas.opened)
-      if (covers(name, replica.key) && !replica.isRemote) replica.setKeepers(this.keepers.of(replica.key));
+    for (const replica of this.replicas.opened) {
+      if (!covers(name, replica.key) || replica.isRemote) continue;
+      replica.setKeepers(this.keepers.of(replica.key));
+      this.losses.check(replica);
+    }
     for (const key of await this.folders.keysIn(realmOf(name)))
       if (covers(name, key) && this.keepers.of(key).length > 0 && (await this.folders.has(key))) this.#openToPush(key);
   }
@@ -324,6 +340,7 @@ export class Topics {
     if (this.kept.names.length > 0) void this.reserve.watch();
     const checksFiles = ++this.#ticks % CHECK_FILES_EVERY === 0;
     void this.removals.tick();
+    for (const replica of this.replicas.opened) this.losses.check(replica);
     this.scrub.tick();
     for (const { activity, archive, log, ruleDays, unconfirmed } of this.replicas.opened) {
       ruleDays.check();

@@ -59,6 +59,7 @@ const ROWS = {
   "log-forgone": { place: "data", path: "topics/**/forgone", recovery: "only-here" },
   "log-elsewhere": { place: "data", path: "topics/**/elsewhere", recovery: "only-here" },
   "archive-state": { place: "data", path: "topics/**/archive", recovery: "only-here" },
+  "gone-events": { place: "data", path: "topics/**/gone", recovery: "cache" },
   confirmations: { place: "data", path: "topics/**/confirmed", recovery: "cache", skipsSync: true },
   activity: { place: "data", path: "topics/**/activity", recovery: "cache", skipsSync: true },
 

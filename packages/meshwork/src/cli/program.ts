@@ -79,7 +79,7 @@ function createProgram(context: CommandContext): Command {
     .addHelpText(
       "after",
       `${examples(["mesh up", "mesh members", "mesh send mesh2.broker produce --data hello", "mesh help send", "mesh manual"])}
-Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeout
+Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeout, 5 events lost
 `,
     );
   for (const add of [

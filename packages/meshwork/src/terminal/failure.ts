@@ -5,7 +5,7 @@ import { MeshError } from "@meshwork/protocol";
 import { ownLines, plainStack, plainText, unmarked } from "./plain-text.js";
 
 /** The exit codes of all commands. `mesh --help` lists them, so scripts may rely on them. */
-export const EXIT = { ok: 0, failed: 1, usage: 2, unreachable: 3, timeout: 4 } as const;
+export const EXIT = { ok: 0, failed: 1, usage: 2, unreachable: 3, timeout: 4, lost: 5 } as const;
 
 /** An error that the console's API or another process reported, with its original code and hint. */
 export class ReportedError extends Error {
@@ -25,6 +25,7 @@ const EXIT_BY_CODE: Readonly<Record<string, number>> = {
   MESH_E_UNREACHABLE: EXIT.unreachable,
   MESH_E_TIMEOUT: EXIT.timeout,
   MESH_E_NOT_CONVERGED: EXIT.timeout,
+  MESH_E_EVENTS_LOST: EXIT.lost,
 };
 
 /**

@@ -283,7 +283,8 @@ export interface MeshNode {
   readonly sites: Sites;
   /**
    * Waits until a keeper has all events that the topic's writers have appended up to the time `options.until`. If a
-   * writer is offline, the call waits until the writer returns or `options.signal` aborts. See docs/how-to/sites.md.
+   * writer is offline, the call waits until the writer returns or `options.signal` aborts. Rejects with
+   * MESH_E_EVENTS_LOST if nobody has some of the events any more. See docs/how-to/sites.md.
    */
   complete(topic: string, options: CompleteOptions): Promise<Completeness>;
   /**

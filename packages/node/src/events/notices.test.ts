@@ -14,6 +14,7 @@ test.each<[Notice, string]>([
   [{ kind: "cannot-keep", error }, "40 MiB are free in /data"],
   [{ kind: "tenant-full", realm: "shop/@acme", error }, "40 MiB are free in /data"],
   [{ kind: "damaged-file", topic, file: "/data/1.log" }, "/data/1.log is damaged"],
+  [{ kind: "missing-events", topic, count: 3 }, "misses 3 events of shop/sales"],
   [{ kind: "short-history", topic, mainWriter: "till" }, "push out all earlier ones; most are by till"],
   [{ kind: "table-missed-events", topic, keeper: "office" }, "keep the topic with { compact: true }"],
   [{ kind: "copies-not-passed-on", topic, keeper: "branch", reason: "full" }, "branch may lack events of shop/sales"],

@@ -49,6 +49,16 @@ export function showNotice(node: Reporter, notice: Notice): void {
       const why = `${notice.file} is damaged; the node gets lost events of ${notice.topic} from others if they have them`;
       return void warn(new MeshError("MESH_E_DATA_DIR", why));
     }
+    case "missing-events": {
+      const { topic, count } = notice;
+      const why = `${name} misses ${count === 1 ? "1 event" : `${count} events`} of ${topic}, and no other node has sent them`;
+      const command = `mesh topics ${parseTopicKey(topic).name}`;
+      const hint = `\`${command} --until now\` says who may still have them, and \`${command} --accept-loss\` gives them up`;
+      return void warnOnce(
+        `missing ${name} ${topic} ${count}`,
+        new MeshError("MESH_E_EVENTS_LOST", why, { hint, summary: "events are missing" }),
+      );
+    }
     case "no-keeper": {
       const error = new MeshError(
         "MESH_E_NO_CANDIDATE",

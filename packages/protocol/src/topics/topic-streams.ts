@@ -51,6 +51,8 @@ export const TOPIC_OPERATIONS = {
   writers: "mesh.topic.writers",
   /** Asks a keeper of the roster to list its sites, to change the roster, or to say whether a topic is complete. */
   sites: "mesh.topic.sites",
+  /** Tells a keeper of lost events, asks it who may still have them, or accepts their loss. */
+  losses: "mesh.topic.losses",
 } as const;
 
 /**
@@ -76,6 +78,8 @@ export interface TopicStatus {
   readonly position: string;
   /** The number of events that the node has lost and not received again. Absent if there are none. */
   readonly missing?: number;
+  /** The number of lost events that the operator has given up. Absent if there are none. */
+  readonly acceptedLost?: number;
   /** Earlier versions omit this field. */
   readonly scrub?: ScrubFigures;
   /** The keepers with which this node's last exchange of events failed. Earlier versions omit this field. */

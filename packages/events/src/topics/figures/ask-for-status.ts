@@ -17,7 +17,7 @@ const ANSWER_MS = 5_000;
 /** This many members are asked at the same time. */
 const PARALLEL = 16;
 
-interface Requester {
+export interface Requester {
   request(id: string, operation: string, body: Uint8Array, options: { readonly timeoutMs: number }): Promise<Content>;
 }
 

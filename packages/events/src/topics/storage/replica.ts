@@ -182,6 +182,7 @@ export class Replica {
     log.onOwnEventsRestored = () => context.onOwnEventsRestored(key);
     if (!this.isRemote) this.setKeepers(keepers.of(key));
     this.ruleDays.check();
+    this.reportMissing();
     // Apply retention now. The operator may have lowered a limit, and on a full disk no new event would arrive to
     // trigger retention.
     if (space.isShort || this.#retention?.isOverLimit) this.#retention?.apply();
@@ -308,6 +309,12 @@ export class Replica {
   get hasCopies(): boolean {
     const own = writerOf(this.#context.host.self.id);
     return [...this.log.held.writers].some((writer) => writer !== own);
+  }
+
+  /** Warns the operator if events are missing. */
+  reportMissing(): void {
+    const count = this.missingEvents;
+    if (count > 0) this.#context.host.report({ kind: "missing-events", topic: this.key, count });
   }
 
   /** The number of events that the log has lost and not received again. */

@@ -84,18 +84,18 @@ export class TopicFolders {
 
   /** Whether the topic's folder has any file. */
   async has(key: string): Promise<boolean> {
-    return (await this.#namesIn(key)).length > 0;
+    return (await this.namesIn(key)).length > 0;
   }
 
   /** Returns all topics that have a folder, each as `<realm>/<topic>`. */
   async keys(): Promise<string[]> {
-    const meshes = await this.#namesIn("");
+    const meshes = await this.namesIn("");
     return (await Promise.all(meshes.map((mesh) => this.keysIn(mesh)))).flat();
   }
 
   /** Returns the topics of a realm and of its tenants, each as `<realm>/<topic>`. */
   async keysIn(realm: string): Promise<string[]> {
-    const names = await this.#namesIn(realm);
+    const names = await this.namesIn(realm);
     const tenants = names.filter((name) => name.startsWith("@")).map((name) => this.keysIn(`${realm}/${name}`));
     const topics = names.filter(isTopicName).map((topic) => `${realm}/${topic}`);
     if (tenantOf(realm) === undefined) return [...topics, ...(await Promise.all(tenants)).flat()];
@@ -104,7 +104,7 @@ export class TopicFolders {
     return topics.filter((_, at) => hasEvents[at]);
   }
 
-  #namesIn(key: string): Promise<readonly string[]> {
+  namesIn(key: string): Promise<readonly string[]> {
     return this.of(key)
       .list()
       .catch(() => []);

@@ -5,6 +5,7 @@ import { EXIT, usage } from "../../terminal/failure.js";
 import type { Io } from "../../terminal/io.js";
 import { Moments, roughly } from "../../terminal/moments.js";
 import { untilKept } from "../topic-keepers.js";
+import { eventsText, lossInWords } from "./topic-losses.js";
 
 /**
  * The command's summary line names up to this many writers whose events are missing. If there are more, each writer
@@ -51,7 +52,12 @@ export async function showComplete(context: CommandContext, node: MeshNode, mesh
   const options = { mesh, until: untilMs, acceptStopped, signal: io.untilInterrupted() };
   if (!json) io.err(`${wait ? "waiting for " : ""}${topic} until ${new Moments(io.env, Date.now()).exact(untilMs)}\n`);
   let shown = "";
+  let lost: Completeness | undefined;
   const onProgress = (progress: Completeness) => {
+    if (progress.isLost) {
+      lost = progress;
+      return;
+    }
     const [line = ""] = inWords(progress, new Moments(io.env, progress.atMs));
     // Print a progress line only when `gist` changes. The full line includes counts of events and seconds, so printing
     // each change of that line would flood the terminal.
@@ -61,9 +67,9 @@ export async function showComplete(context: CommandContext, node: MeshNode, mesh
   };
   if (!wait) await untilKept(node, mesh, topic);
   const answer = await (wait
-    ? node.complete(topic, { ...options, onProgress })
+    ? node.complete(topic, { ...options, onProgress }).catch((error: unknown) => lost ?? Promise.reject(error))
     : node.sites.completeness(topic, options));
-  if (!answer.isComplete) context.setExitCode(EXIT.failed);
+  if (!answer.isComplete) context.setExitCode(answer.isLost ? EXIT.lost : EXIT.failed);
   if (json) return printJson(context, answer);
   for (const line of inWords(answer, new Moments(io.env, answer.atMs))) io.out(`${line}\n`);
   for (const hint of hintsFor(answer)) io.err(`${hint}\n`);
@@ -71,12 +77,18 @@ export async function showComplete(context: CommandContext, node: MeshNode, mesh
 
 function inWords(answer: Completeness, moments: Moments): string[] {
   const { topic, writers, complete, missing, missingKeepers, untilMs, atMs } = answer;
+  // The command can run inside a node of an earlier version, whose answers have no losses.
+  const { losses = [] } = answer;
   if (isUnused(answer)) return [`no site has written to ${topic}, and none is expected to`];
   const count = `${complete} of ${writers} ${writers === 1 ? "writer" : "writers"} complete`;
-  if (untilMs >= atMs && !answer.isComplete) return [`${count}; ${moments.short(untilMs)} has not come yet`];
-  const lines = [...missing]
+  if (untilMs >= atMs && !answer.isComplete && !answer.isLost)
+    return [`${count}; ${moments.short(untilMs)} has not come yet`];
+  const withLoss = new Set(losses.filter(({ state }) => state !== "accepted").map(({ writer }) => writer?.id));
+  const lines = missing
+    .filter(({ id }) => !withLoss.has(id))
     .sort((one, other) => (one.lastContactMs ?? 0) - (other.lastContactMs ?? 0))
     .map((writer) => `${writer.label ?? writer.name} ${reasonOf(writer, moments)}`);
+  lines.unshift(...losses.map((loss) => lossInWords(loss, moments)));
   lines.push(...missingKeepers.map(({ label, name }) => `the keeper ${label ?? name} has not answered`));
   if (lines.length <= IN_ONE_LINE) return [[count, ...lines].join("; ")];
   const unnamed = writers - complete - missing.length;
@@ -87,11 +99,11 @@ function reasonOf(writer: MissingWriter, moments: Moments): string {
   const { reason, lastContactMs = 0, deliveredUntilMs = 0, events = 0, behindMs = 0 } = writer;
   switch (reason) {
     case "silent":
-      return `silent since ${moments.short(lastContactMs)}`;
+      return `silent since ${moments.short(lastContactMs)}${events > 0 ? `, and may have ${eventsText(events)} that the keeper lacks` : ""}`;
     case "stopped":
       return `stopped, delivered until ${moments.short(deliveredUntilMs)}`;
     case "sending":
-      return `still has ${events.toLocaleString("en")} ${events === 1 ? "event" : "events"} to deliver`;
+      return `still has ${eventsText(events)} to deliver`;
     case "clock-behind":
       return `has a clock that is ${roughly(behindMs)} behind`;
     case "unknown":
@@ -106,11 +118,19 @@ function reasonOf(writer: MissingWriter, moments: Moments): string {
 const isUnused = ({ writers, position }: Completeness): boolean => writers === 0 && position === "";
 
 function hintsFor(answer: Completeness): string[] {
-  const { topic, missing, missingKeepers, absentKeepers, untilMs, atMs } = answer;
+  const { topic, missing, missingKeepers, absentKeepers, untilMs, atMs, losses = [] } = answer;
   if (isUnused(answer)) return [`declare its writers with: mesh sites expect --type TYPE --writes ${topic}`];
-  if (untilMs >= atMs) return ['--wait waits for it; for the day before, write --until "yesterday 18:00"'];
+  if (untilMs >= atMs && !answer.isLost)
+    return ['--wait waits for it; for the day before, write --until "yesterday 18:00"'];
   const has = (reason: MissingWriter["reason"]) => missing.some((writer) => writer.reason === reason);
   return [
+    ...(has("lost") ? [`restore a backup, or go on without the lost events: mesh topics ${topic} --accept-loss`] : []),
+    ...(losses.some(({ writer }) => writer === undefined)
+      ? [`mesh archive check ${topic} finds the damaged objects`]
+      : []),
+    ...(has("awaiting-copy")
+      ? [`start the node that may have the events. If it is gone for good: mesh topics ${topic} --accept-loss`]
+      : []),
     ...(has("stopped")
       ? ["a stopped site may have started again offline; --accept-stopped counts it as complete"]
       : []),

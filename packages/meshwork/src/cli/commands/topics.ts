@@ -12,6 +12,7 @@ import { knownMembers, untilHome } from "../known-members.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 import { type CompleteFlags, completeCommandIn, showComplete } from "./topic-complete.js";
 import { type GroupFlags, groupCommandIn, runGroupCommand } from "./topic-group-changes.js";
+import { acceptLoss } from "./topic-losses.js";
 import { showTopic } from "./topic-status.js";
 import { addTopicsCheck } from "./topics-check.js";
 
@@ -42,10 +43,14 @@ export function addTopics(program: Command, context: CommandContext): void {
       "--until <time>",
       "tell whether all writers have delivered their events up to this time, such as 18:00, yesterday or a date",
     )
-    .option("--wait", "with --until: wait until all writers have delivered")
+    .option("--wait", "with --until: wait until all writers have delivered, or events turn out to be lost")
     .option(
       "--accept-stopped",
       "with --until: count a writer as complete if it has delivered everything and stopped cleanly",
+    )
+    .option(
+      "--accept-loss",
+      "give up this topic's events that no running node has, so that checks and reads succeed again",
     )
     .addHelpText(
       "after",
@@ -58,33 +63,43 @@ export function addTopics(program: Command, context: CommandContext): void {
         "mesh topics --mesh shop --json",
       ]),
     )
-    .action(async (topic: string | undefined, flags: NodeFlags & GroupFlags & CompleteFlags) => {
-      const [command, complete] = [groupCommandIn(topic, flags), completeCommandIn(context.io, topic, flags)];
-      if (command !== undefined && complete !== undefined)
-        throw usage(`--until asks about the writers of a topic, and does not go with --${command.action}`);
-      if (complete !== undefined)
-        return useNode(context, flags, (node, mesh) => showComplete(context, node, mesh, complete));
-      if (command !== undefined)
-        return useNode(context, flags, (node, mesh) => runGroupCommand(context, node, mesh, command));
-      if (topic !== undefined)
-        return useNode(context, flags, (node, mesh) => showTopic(context, node, mesh, topic, flags));
-      const rows = await useNode(context, flags, async (node, mesh) => {
-        await untilHome(node);
-        return rowsOf(node, mesh);
-      });
-      if (flags.json) printJson(context, rows);
-      else if (rows.length === 0) context.io.err("no node keeps a topic or subscribes to one\n");
-      else {
-        const columns: Column<TopicRow>[] = [
-          { title: "topic", cell: ({ topic }) => topic },
-          { title: "kept by", cell: ({ keepers }) => keepers.join(", ") || "nobody" },
-          { title: "subscribers", cell: ({ subscribers }) => `${subscribers.length}`, align: "right" },
-        ];
-        // On a leaf, omit the column of subscribers. Subscriptions are announced by gossip, and a leaf does not gossip.
-        if (context.node !== undefined && isLeaf(context.node)) columns.pop();
-        context.io.out(table(columns, rows, context.io.columns));
-      }
-    });
+    .action(
+      async (
+        topic: string | undefined,
+        flags: NodeFlags & GroupFlags & CompleteFlags & { readonly acceptLoss?: boolean },
+      ) => {
+        const [command, complete] = [groupCommandIn(topic, flags), completeCommandIn(context.io, topic, flags)];
+        if (command !== undefined && complete !== undefined)
+          throw usage(`--until asks about the writers of a topic, and does not go with --${command.action}`);
+        if (flags.acceptLoss) {
+          if (topic === undefined || command !== undefined || complete !== undefined)
+            throw usage("--accept-loss takes a topic and no other action: mesh topics sales --accept-loss");
+          return useNode(context, flags, (node, mesh) => acceptLoss(context, node, mesh, topic, flags));
+        }
+        if (complete !== undefined)
+          return useNode(context, flags, (node, mesh) => showComplete(context, node, mesh, complete));
+        if (command !== undefined)
+          return useNode(context, flags, (node, mesh) => runGroupCommand(context, node, mesh, command));
+        if (topic !== undefined)
+          return useNode(context, flags, (node, mesh) => showTopic(context, node, mesh, topic, flags));
+        const rows = await useNode(context, flags, async (node, mesh) => {
+          await untilHome(node);
+          return rowsOf(node, mesh);
+        });
+        if (flags.json) printJson(context, rows);
+        else if (rows.length === 0) context.io.err("no node keeps a topic or subscribes to one\n");
+        else {
+          const columns: Column<TopicRow>[] = [
+            { title: "topic", cell: ({ topic }) => topic },
+            { title: "kept by", cell: ({ keepers }) => keepers.join(", ") || "nobody" },
+            { title: "subscribers", cell: ({ subscribers }) => `${subscribers.length}`, align: "right" },
+          ];
+          // On a leaf, omit the column of subscribers. Subscriptions are announced by gossip, and a leaf does not gossip.
+          if (context.node !== undefined && isLeaf(context.node)) columns.pop();
+          context.io.out(table(columns, rows, context.io.columns));
+        }
+      },
+    );
 }
 
 async function rowsOf(node: MeshNode, mesh: string): Promise<TopicRow[]> {

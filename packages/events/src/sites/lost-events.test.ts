@@ -1,0 +1,197 @@
+import { DecodeError, decodeTopicGive, encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { expect, test } from "vitest";
+import { backUp, eventually, folderOfTopic, listEachOther, restore, textsOf } from "../testing/topic-helpers.js";
+import { type MachineOptions, VirtualMesh } from "../testing/virtual-mesh.js";
+import type { VirtualNode } from "../testing/virtual-node.js";
+import { acceptTopicLoss } from "../topics/losses/accept.js";
+
+const KEEPER = { keep: ["*"] };
+const scenario = (name: string, body: (mesh: VirtualMesh) => Promise<void>) => test(name, () => VirtualMesh.test(body));
+const nowOf = (node: VirtualNode) => node.host.clock.wallMs();
+const check = (node: VirtualNode, until = nowOf(node) - 1) =>
+  node.events.sites.completeness("sales", { until, acceptStopped: true });
+const figuresOf = async (node: VirtualNode) => (await node.events.figures()).find(({ topic }) => topic === "sales");
+const warningsOf = ({ notices }: VirtualNode) => notices.filter(({ kind }) => kind === "missing-events");
+const accept = (node: VirtualNode, at = node) => acceptTopicLoss(node, [at], "sales");
+
+async function sell(mesh: VirtualMesh, till: VirtualNode, texts: readonly string[], copies = 1) {
+  for (const text of texts) {
+    await till.append("sales", text, { copies });
+    await mesh.sleep(10_000);
+  }
+}
+
+/** Flips a bit of the event with this text, and lets the node find the damage. */
+async function damage(mesh: VirtualMesh, node: VirtualNode, text: string) {
+  const disk = mesh.machine(node.name).drive.diskAt(folderOfTopic("sales"));
+  const file = (await disk.list()).find((name) => name.endsWith(".log") && disk.bytesOf(name).includes(text))!;
+  disk.damage(file, disk.bytesOf(file).indexOf(text));
+  await textsOf(node, "sales", { from: "disk" }).catch(() => {});
+}
+
+async function restart(mesh: VirtualMesh, node: VirtualNode) {
+  await node.close();
+  const again = mesh.start(node.name);
+  await mesh.sleep(40_000);
+  return again;
+}
+
+/** The till delivers three sales and is switched off. Then the only keeper loses the second sale. */
+async function damagedShop(mesh: VirtualMesh) {
+  const [office, till] = [mesh.start("office", KEEPER), mesh.start("till")];
+  const before = nowOf(office) - 1;
+  await sell(mesh, till, ["monday", "tuesday", "wednesday"]);
+  await till.close();
+  await mesh.sleep(5_000);
+  await damage(mesh, office, "tuesday");
+  return { office, till, before };
+}
+
+scenario("the check names the writer that is off and may have the events, and waits for the repair", async (mesh) => {
+  const { office, till, before } = await damagedShop(mesh);
+  expect(await check(office)).toMatchObject({
+    ...{ isComplete: false, isLost: false, missing: [{ reason: "awaiting-copy", events: 1 }] },
+    losses: [{ state: "waiting", events: 1, writer: { id: till.id }, mayHave: [{ id: till.id }] }],
+  });
+  expect(await check(office, before)).toMatchObject({ isComplete: true, losses: [] });
+  mesh.clock.after(60_000, () => mesh.start("till"));
+  expect(await office.complete("sales", { until: nowOf(office) - 1 })).toMatchObject({ losses: [] });
+  expect(await figuresOf(office)).toMatchObject({ damagedFiles: 0, events: 3 });
+});
+
+scenario("a loss stays certain and alerts after restarts, until it is accepted for later keepers too", async (mesh) => {
+  let { office } = await damagedShop(mesh);
+  await restore(mesh, "till", "sales", new Map());
+  const till = mesh.start("till");
+  const until = nowOf(office) - 1;
+  await expect(office.complete("sales", { until })).rejects.toMatchObject({
+    code: "MESH_E_EVENTS_LOST",
+    lost: { count: 1 },
+  });
+  await till.close();
+  office = await restart(mesh, office);
+  expect(warningsOf(office)).toMatchObject([{ count: 1 }]);
+  expect(await figuresOf(office)).toMatchObject({ damagedFiles: 1, missing: 1, isTroubled: true });
+  expect(await check(office)).toMatchObject({ isComplete: false, isLost: true, missing: [{ reason: "lost" }] });
+
+  expect(await accept(office)).toMatchObject({ accepted: [{ events: 1, mayBeAtWriter: false }], repairing: 0 });
+  office = await restart(mesh, office);
+  expect([warningsOf(office), (await figuresOf(office))?.damagedFiles]).toEqual([[], 0]);
+  const successor = mesh.start("successor", KEEPER);
+  await mesh.sleep(40_000);
+  await office.close();
+  await mesh.sleep(5_000);
+  expect(await check(successor, until)).toMatchObject({ isComplete: true, losses: [{ state: "accepted", events: 1 }] });
+  expect(await textsOf(successor, "sales")).toEqual(["monday", "wednesday"]);
+});
+
+scenario("events are lost when their writer is retired, unless a keeper that is off may have them", async (mesh) => {
+  const spare = mesh.start("spare", KEEPER);
+  const [office, till] = [mesh.start("office", KEEPER), mesh.start("till")];
+  await sell(mesh, till, ["monday", "tuesday", "wednesday"]);
+  await Promise.all([till.close(), spare.close()]);
+  await mesh.sleep(5_000);
+  await damage(mesh, office, "tuesday");
+  await office.events.sites.retire(till.id);
+  expect(await check(office)).toMatchObject({ isComplete: false, losses: [{ mayHave: [{ id: spare.id }] }] });
+  await office.events.sites.retire(spare.id);
+  expect(await check(office)).toMatchObject({ isLost: true });
+});
+
+test.each<[string, MachineOptions]>([
+  ["member", {}],
+  ["leaf", { leaf: {} }],
+])("a %s reports what it has lost before delivery, also to a roster that is kept apart", (_, options) =>
+  VirtualMesh.test(async (mesh) => {
+    let till = mesh.start("till", options);
+    await sell(mesh, till, ["monday", "tuesday", "wednesday"], 0);
+    await damage(mesh, till, "tuesday");
+    till = await restart(mesh, till);
+    expect([warningsOf(till).length, (await figuresOf(till))?.missing]).toEqual([1, 1]);
+    const [office, desk] = [mesh.start("office", { keep: ["sales"] }), mesh.start("desk", { keep: ["mesh.sites"] })];
+    await eventually(mesh, async () => expect((await figuresOf(office))?.missing).toBe(1));
+    await mesh.sleep(20_000);
+    await till.close();
+    await mesh.sleep(5_000);
+    expect(await check(desk)).toMatchObject({ isLost: true, losses: [{ events: 1, writer: { id: till.id } }] });
+    await accept(desk, office);
+    expect((await check(desk)).isComplete).toBe(true);
+    till = mesh.start("till");
+    await eventually(mesh, async () => expect((await figuresOf(till))?.damagedFiles).toBe(0));
+  }),
+);
+
+scenario("a writer does not miss the lost events that a keeper has", async (mesh) => {
+  const [office, till] = [mesh.start("office", KEEPER), mesh.start("till")];
+  await sell(mesh, till, ["monday", "tuesday", "wednesday"]);
+  await damage(mesh, till, "tuesday");
+  expect(await check(office)).toMatchObject({ isComplete: true, losses: [] });
+  await eventually(mesh, async () => expect((await figuresOf(till))?.damagedFiles).toBe(0));
+});
+
+test.each(["this version", "an earlier version"])(
+  "events are lost if a writer of %s has deleted them, and their keeper is restored from a backup",
+  (version) =>
+    VirtualMesh.test(async (mesh) => {
+      mesh.isClosed = true;
+      let office = mesh.start("office", KEEPER);
+      const till = mesh.start("till", { fileBytes: 1 });
+      await sell(mesh, till, ["monday"]);
+      const backup = await backUp(mesh, "office", "sales");
+      await sell(mesh, till, ["tuesday"]);
+      mesh.signRules([{ topic: "sales", days: 0.0001 }], "office");
+      while ((await textsOf(till, "sales", { from: "disk" })).includes("tuesday")) await sell(mesh, till, ["later"]);
+      mesh.signRules([], "office");
+      await office.close();
+      await restore(mesh, "office", "sales", backup);
+      if (version === "an earlier version") withoutReports(till);
+      office = mesh.start("office");
+      await sell(mesh, till, ["wednesday"]);
+      const waiting = office.complete("sales", { until: nowOf(office) - 1 });
+      await expect(waiting).rejects.toMatchObject({ code: "MESH_E_EVENTS_LOST" });
+      await accept(office);
+      expect(await office.complete("sales", { until: nowOf(office) - 1 })).toMatchObject({ isLost: false });
+    }),
+);
+
+/** Makes a writer behave like a version that says nothing about its lost or deleted events. */
+function withoutReports({ events, network }: VirtualNode) {
+  const requests = events.peerHandlers.requests as Record<string, (typeof events.peerHandlers.requests)[string]>;
+  const status = requests[TOPIC_OPERATIONS.status]!;
+  requests[TOPIC_OPERATIONS.status] = (call) => {
+    const { topic, starts } = decodeTopicGive(call.body);
+    return status({ ...call, body: encodeTopicGive({ topic, starts: starts.map(() => 1) }) });
+  };
+  const request = network.request.bind(network);
+  network.request = async (id, operation, ...rest) =>
+    operation === TOPIC_OPERATIONS.losses ? Buffer.from("{}") : request(id, operation, ...rest);
+}
+
+scenario("under a rule only a keeper accepts a loss, and never one that a running node can repair", async (mesh) => {
+  mesh.isClosed = true;
+  const { office } = await damagedShop(mesh);
+  mesh.signRules([{ topic: "sales", days: 365 }], "office");
+  const till = mesh.start("till");
+  till.network.open = () => Promise.reject(new MeshError("MESH_E_UNREACHABLE", "no streams"));
+  await listEachOther(mesh, office, till);
+  expect(await accept(till, office)).toMatchObject({ accepted: [], failures: [{ name: "office" }] });
+  expect(await accept(office)).toMatchObject({ accepted: [], repairing: 1, failures: [] });
+  expect((await check(office)).losses).toMatchObject([{ state: "repairing" }]);
+});
+
+test("damaged messages about losses are refused with an error", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office } = await damagedShop(mesh);
+    const answer = office.events.peerHandlers.requests[TOPIC_OPERATIONS.losses]!;
+    const call = (starts: Uint8Array) =>
+      answer({ from: office, body: encodeTopicGive({ topic: "sales", starts }), signal: new AbortController().signal });
+    const { atWriter } = JSON.parse(Buffer.from(await call(Buffer.from('{"ask":"inquire","writers":[]}'))).toString());
+    const { position } = await check(office);
+    const valid = JSON.stringify({ ask: "report", report: { held: position, deleted: position, losses: atWriter } });
+    for (let round = 0; round < 300; round++) {
+      const bytes = Buffer.from(valid);
+      bytes[mesh.random.int(bytes.length)] = 48 + mesh.random.int(75);
+      await call(bytes).catch((error) => expect(error instanceof MeshError || error instanceof DecodeError).toBe(true));
+    }
+    expect((await figuresOf(office))?.missing).toBe(1);
+  }));

@@ -1,0 +1,189 @@
+/**
+ * Finds out, at a keeper, whether anybody still has the events that the keeper lacks.
+ *
+ * 1. If a writer has lost or deleted events that no running keeper has seen, the keeper records them as missing.
+ * 2. The keeper stores in the file `gone` which missing events their writer no longer has. A loss therefore stays
+ *    certain after the writer is switched off. Without the file, the keeper has to ask the writer again.
+ * 3. A loss is not accepted while a running node may have its events.
+ *
+ * `Losses` owns one instance for each open topic that has needed an inquiry.
+ */
+import {
+  type Folder,
+  joinLosses,
+  type Loss,
+  lossesWithout,
+  Position,
+  positionToText,
+  SmallFile,
+  writerOf,
+} from "@meshwork/log";
+import { askKeeper } from "@meshwork/replicator";
+import type { EventsHost } from "../../host.js";
+import { meshOf, nameOf } from "../keys.js";
+import type { Replica } from "../storage/replica.js";
+import { gapsOf, WriterQueries } from "./ask-writers.js";
+import { type KeeperLosses, MAX_ASKED_WRITERS, type WriterReport } from "./messages.js";
+
+/** What the other running keepers and the archive have. */
+interface Elsewhere {
+  readonly seen: Position;
+  readonly held: Position;
+  /** False if one of them has not answered, or if this node does not know all keepers yet. */
+  readonly isCertain: boolean;
+}
+
+const within = (losses: readonly Loss[], events: Position): Loss[] =>
+  losses.map((loss) => ({ ...loss, events: loss.events.sharedWith(events) })).filter((loss) => loss.events.count > 0);
+
+export class Inquiry {
+  readonly #host: EventsHost;
+  readonly #replica: Replica;
+  readonly #queries: WriterQueries;
+  readonly #file: SmallFile;
+  /** The missing events that their writers no longer have. */
+  #gone: Position;
+
+  constructor(host: EventsHost, replica: Replica, folder: Folder) {
+    this.#host = host;
+    this.#replica = replica;
+    this.#queries = new WriterQueries(host, nameOf(replica.key), replica.log);
+    this.#file = new SmallFile(folder, "gone-events", "gone");
+    try {
+      this.#gone = this.#file.read(({ events }) => replica.log.admit(events as string)) ?? new Position();
+    } catch {
+      this.#gone = new Position();
+    }
+  }
+
+  /**
+   * Asks the other keepers, the writers of the missing events and the members in `ids`, and sorts the losses by their
+   * answers. A writer that was asked a moment ago is asked again only if `isFinal`.
+   */
+  async inquire(ids: readonly string[], isFinal = false): Promise<KeeperLosses> {
+    const { log, archive } = this.#replica;
+    await log.countLosses();
+    const unclear = new Set([...log.missing.without(this.#gone).trimmed().writers, ...ids.map(writerOf)]);
+    const asked = this.#members(unclear)
+      .filter((id) => isFinal || this.#queries.isDue(id))
+      .slice(0, MAX_ASKED_WRITERS);
+    const isNeeded = asked.length > 0 || log.losses.length > 0;
+    const [elsewhere, reports] = await Promise.all([
+      isNeeded ? this.#askKeepers() : { seen: new Position(), held: new Position(), isCertain: true },
+      Promise.all(asked.map((id) => this.#queries.ask(id))),
+    ]);
+    for (const [at, report] of reports.entries()) {
+      if (report === undefined) continue;
+      await this.#take(writerOf(asked[at]!), report, elsewhere);
+      // This keeper can never get events that the writer and the other keepers have all deleted on purpose.
+      const expired = report.deleted.sharedWith(elsewhere.seen).without(elsewhere.held).without(log.missing);
+      if (elsewhere.isCertain && !log.seen.contains(expired)) await log.forgo(expired).catch(() => {});
+    }
+    const coming = elsewhere.isCertain ? elsewhere.held : log.missing;
+    const rest = lossesWithout(log.losses, coming);
+    const gone = this.#gone.withWriter(writerOf(this.#host.self.id), log.missing);
+    return {
+      ...{ coming: within(log.losses, coming), gone: within(rest, gone), atWriter: lossesWithout(rest, gone) },
+      accepted: log.acceptedLosses,
+      inArchive: archive === undefined ? [] : lossesInArchive(this.#replica, this.#host.clock.wallMs()),
+    };
+  }
+
+  /** Takes a report that a writer has sent unasked. Resolves with false if the writer should send it again later. */
+  async takeReport(writer: string, report: WriterReport): Promise<boolean> {
+    const { log } = this.#replica;
+    await log.countLosses();
+    // A new keeper normally lacks a writer's oldest events, because an earlier keeper has deleted them on purpose. Such
+    // events count as lost only if a completeness check needs them.
+    const isNew = (writer: string) => log.seen.endsOf(writer).every(({ gaps }) => gaps.around(1) !== undefined);
+    const elsewhere = await this.#askKeepers();
+    await this.#take(writer, isNew(writer) ? { ...report, deleted: new Position() } : report, elsewhere);
+    return elsewhere.isCertain;
+  }
+
+  async #take(writer: string, { held, deleted, losses }: WriterReport, elsewhere: Elsewhere): Promise<void> {
+    const { log } = this.#replica;
+    let hasGrown = false;
+    for (const { events, ...period } of elsewhere.isCertain ? [...losses, { events: deleted }] : [])
+      hasGrown = (await log.recordLoss(events.without(elsewhere.seen), period)) || hasGrown;
+    if (hasGrown) this.#replica.reportMissing();
+    const { missing } = log;
+    const gone = missing.onlyWriter(writer).without(held);
+    if (this.#gone.contains(gone)) return;
+    gone.merge(this.#gone.sharedWith(missing));
+    this.#gone = gone.trimmed();
+    try {
+      this.#file.write({ events: positionToText(this.#gone) });
+    } catch {
+      // The disk may be full. After a restart, this keeper then asks the writer again.
+    }
+  }
+
+  /** Accepts the losses whose events no running node may have. Resolves with these losses, and with those that stay. */
+  async accept(): Promise<KeeperLosses> {
+    const { log } = this.#replica;
+    const withGaps = [...log.seen.writers].filter((writer) => gapsOf(log.seen, writer).count > 0);
+    const { coming, gone, atWriter, inArchive } = await this.inquire(this.#members(new Set(withGaps)), true);
+    const unreachable = joinLosses(atWriter).events;
+    const repairable = new Position();
+    for (const id of this.#members(new Set(unreachable.writers)))
+      repairable.merge(unreachable.onlyWriter(writerOf(id)));
+    const given = { gone, atWriter: lossesWithout(atWriter, repairable) };
+    await this.#accept(joinLosses([...given.gone, ...given.atWriter]).events);
+    return { ...given, coming: [...coming, ...within(atWriter, repairable)], accepted: [], inArchive };
+  }
+
+  /** Accepts the losses that the operator has accepted at another keeper, except for events that a keeper has. */
+  async adopt(accepted: readonly Loss[]): Promise<void> {
+    const { log } = this.#replica;
+    if (lossesWithout(accepted, log.seen).length === 0) return;
+    const losses = lossesWithout(accepted, (await this.#askKeepers()).held);
+    for (const { events, ...period } of losses) await log.recordLoss(events, period);
+    await this.#accept(joinLosses(losses).events);
+  }
+
+  async #accept(events: Position): Promise<void> {
+    const accepted = await this.#replica.log.acceptLoss(events);
+    if (accepted.length === 0) return;
+    this.#replica.replicator.handle({ kind: "changed" });
+    const writers = new Set(joinLosses(accepted).events.trimmed().writers);
+    for (const id of this.#members(writers)) this.#queries.tellOfAcceptance(id);
+  }
+
+  /** Returns the ids of those writers that are members now, without this node. */
+  #members(writers: ReadonlySet<string>): string[] {
+    const { members, self } = this.#host;
+    const entries = writers.size === 0 ? [] : members.entries(meshOf(this.#replica.key));
+    return entries.map(({ id }) => id).filter((id) => id !== self.id && writers.has(writerOf(id)));
+  }
+
+  async #askKeepers(): Promise<Elsewhere> {
+    const { key, replicator, archive } = this.#replica;
+    const answers = await Promise.all(replicator.keepers.map(({ id }) => askKeeper(replicator, id, "all events")));
+    const [seen, held] = [new Position(), new Position()];
+    for (const answer of answers) {
+      if (typeof answer !== "object") continue;
+      seen.merge(answer.seen);
+      held.merge(answer.held);
+    }
+    const view = archive?.catalog.view;
+    if (view !== undefined) seen.merge(view.uploaded);
+    if (view !== undefined) held.merge(view.readable);
+    const hasAll = !answers.includes(undefined) && (archive === undefined || view !== undefined);
+    return { seen, held, isCertain: hasAll && this.#host.members.knows(meshOf(key)) };
+  }
+}
+
+function lossesInArchive({ archive, log }: Replica, nowMs: number): KeeperLosses["inArchive"] {
+  const { view, chain } = archive!.catalog;
+  return (view?.losses ?? []).flatMap(({ first, last, events, unknown }) => {
+    const count = events.sharedWith(log.deleted).distinctCount;
+    if (count === 0 && unknown === undefined) return [];
+    // The name of a damaged object still has the times of its events. A missing object has left no name.
+    const damaged = chain.objects.filter(({ number }) => number >= first && number <= last);
+    const isNamed = damaged.length === last - first + 1;
+    const fromMs = isNamed ? Math.min(...damaged.map(({ oldestMs }) => oldestMs)) : 0;
+    const toMs = isNamed ? Math.max(...damaged.map(({ newestMs }) => newestMs)) : Math.floor(nowMs);
+    return { events: count, fromMs, toMs };
+  });
+}

@@ -1,0 +1,216 @@
+/**
+ * Spreads the facts about lost events between the nodes of a topic, and answers `mesh.topic.losses`. A node without a
+ * loss sends nothing.
+ *
+ * - A writer tells its keepers if they lack events that it has lost or deleted. It stops missing its lost events once a
+ *   keeper has them, or has accepted their loss.
+ * - A keeper with missing events asks who still has them (`Inquiry`).
+ * - A keeper passes its accepted losses on to each other keeper, once for each start of either keeper.
+ *
+ * `Topics` owns this class. Its state for a topic ends with that topic's replica.
+ */
+import { type Loss, Position, writerOf } from "@meshwork/log";
+import { decodeTopicGive, MeshError, NotOffered, type Share, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { askKeeper } from "@meshwork/replicator";
+import type { EventsHost, Peer } from "../../host.js";
+import type { TopicRealms } from "../access/realms.js";
+import type { TopicRights } from "../access/rights.js";
+import type { Keepers } from "../keepers.js";
+import { meshOf, nameOf } from "../keys.js";
+import { inSlot, type SharedCall } from "../peer-share.js";
+import type { Replica } from "../storage/replica.js";
+import type { Replicas } from "../storage/replicas.js";
+import type { TopicFolders } from "../storage/topic-folders.js";
+import { Inquiry } from "./inquiry.js";
+import {
+  encodeLossRequest,
+  jsonIn,
+  type KeeperLosses,
+  keeperLossesText,
+  type LossRequest,
+  lossesIn,
+  lossesText,
+  lossRequestIn,
+  reportIn,
+  reportOf,
+} from "./messages.js";
+
+/** A keeper may need 5 s for the answers of the other keepers, before it answers itself. */
+const ANSWER_MS = 8_000;
+/** While a loss stands, the pause between two rounds doubles up to this length. A leaf's uplink may be metered. */
+const FIRST_PAUSE_MS = 5_000;
+const MAX_PAUSE_MS = { member: 5 * 60_000, leaf: 3_600_000 };
+const NO_LOSSES: KeeperLosses = { coming: [], gone: [], atWriter: [], accepted: [], inArchive: [] };
+
+interface LossesParts {
+  readonly host: EventsHost;
+  readonly realms: TopicRealms;
+  readonly rights: TopicRights;
+  readonly keepers: Keepers;
+  readonly folders: TopicFolders;
+  readonly replicas: Replicas;
+}
+
+interface Rounds {
+  /** Describes the keepers and the losses at the last round. Any change makes the next round due at once. */
+  situation: string;
+  dueMs: number;
+  pauseMs: number;
+  isRunning: boolean;
+  inquiry?: Inquiry;
+}
+
+const countOf = (losses: readonly Loss[]): number => losses.reduce((sum, { events }) => sum + events.count, 0);
+
+export class Losses {
+  readonly #parts: LossesParts;
+  readonly #rounds = new WeakMap<Replica, Rounds>();
+
+  constructor(parts: LossesParts) {
+    this.#parts = parts;
+  }
+
+  /** Starts a round of messages if one is due. Call this every few seconds, and when the topic's keepers change. */
+  check(replica: Replica, isUrgent = false): void {
+    const { host } = this.#parts;
+    const { log, limits, replicator } = replica;
+    const counts = [countOf(log.losses), limits ? countOf(log.acceptedLosses) : this.#unaware(replica).length];
+    if (counts.every((count) => count === 0)) return;
+    const rounds = this.#roundsOf(replica);
+    const situation = `${counts} ${replicator.keepers.map(({ id, boot }) => id + boot)}`;
+    if (isUrgent || situation !== rounds.situation) Object.assign(rounds, { situation, dueMs: 0, pauseMs: 0 });
+    if (rounds.isRunning || host.clock.nowMs() < rounds.dueMs) return;
+    Object.assign(rounds, { isRunning: true, dueMs: Number.POSITIVE_INFINITY });
+    const ended = (isSettled: boolean) => {
+      rounds.isRunning = false;
+      if (rounds.dueMs === 0) return this.check(replica);
+      rounds.pauseMs = Math.min(2 * rounds.pauseMs || FIRST_PAUSE_MS, MAX_PAUSE_MS[host.leaf ? "leaf" : "member"]);
+      if (!isSettled) rounds.dueMs = host.clock.nowMs() + rounds.pauseMs;
+    };
+    void (limits ? this.#keeperRound(replica) : this.#writerRound(replica)).then(ended, () => ended(false));
+  }
+
+  #roundsOf(replica: Replica): Rounds {
+    const rounds = this.#rounds.get(replica) ?? { situation: "", dueMs: 0, pauseMs: 0, isRunning: false };
+    this.#rounds.set(replica, rounds);
+    return rounds;
+  }
+
+  #inquiryOf(replica: Replica): Inquiry {
+    const rounds = this.#roundsOf(replica);
+    rounds.inquiry ??= new Inquiry(this.#parts.host, replica, this.#parts.folders.of(replica.key));
+    return rounds.inquiry;
+  }
+
+  /** Returns the keepers that may lack events which this writer has deleted. */
+  #unaware({ log, replicator, isRemote }: Replica): string[] {
+    if (log.deleted.writerCount === 0 || isRemote) return [];
+    const own = writerOf(this.#parts.host.self.id);
+    const deleted = log.deleted.onlyWriter(own);
+    // A writer without events on its disk has nothing to push, so it does not hear what its keepers have.
+    const isUnaware = (id: string) => !(replicator.toldBy(id)?.contains(deleted) ?? log.heldOf(own).count > 0);
+    return replicator.keepers.map(({ id }) => id).filter(isUnaware);
+  }
+
+  /** Resolves with true if no further round is needed. */
+  async #writerRound(replica: Replica): Promise<boolean> {
+    const { log, replicator, isRemote } = replica;
+    const own = writerOf(this.#parts.host.self.id);
+    // A former keeper may also miss the events of other writers.
+    const about = log.missing.onlyWriter(own).count === log.missing.count ? "own events" : "all events";
+    for (const { id } of replicator.keepers) {
+      const has = log.losses.length > 0 ? await askKeeper(replicator, id, about) : undefined;
+      const kept = typeof has === "object" ? log.missing.sharedWith(has.seen) : new Position();
+      if (kept.count > 0) await log.forgo(kept);
+    }
+    const isMissing = log.losses.length > 0;
+    const ids = isMissing && !isRemote ? replicator.keepers.map(({ id }) => id) : this.#unaware(replica);
+    return (await this.#tell(replica, ids, { ask: "report", report: reportOf(log, own) })) && !isMissing;
+  }
+
+  async #keeperRound(replica: Replica): Promise<boolean> {
+    const isPassedOn = await this.#passOn(replica);
+    const { coming, atWriter } = await this.#inquiryOf(replica).inquire([]);
+    return isPassedOn && coming.length + atWriter.length === 0;
+  }
+
+  #passOn(replica: Replica): Promise<boolean> {
+    const { acceptedLosses } = replica.log;
+    const ids = acceptedLosses.length === 0 ? [] : replica.replicator.keepers.map(({ id }) => id);
+    return this.#tell(replica, ids, { ask: "adopt", accepted: lossesText(acceptedLosses) });
+  }
+
+  /** Resolves with true if each keeper has dealt with the request, or runs a version that never will. */
+  async #tell({ key }: Replica, ids: readonly string[], request: LossRequest): Promise<boolean> {
+    const body = encodeLossRequest(nameOf(key), request);
+    const telling = ids.map((id) =>
+      this.#parts.host.network
+        .request(id, TOPIC_OPERATIONS.losses, body, ANSWER_MS)
+        .then((answer) => jsonIn(answer).isDone === true)
+        .catch((error: MeshError) => error.code === "MESH_E_NO_SUCH_OPERATION"),
+    );
+    return (await Promise.all(telling)).every(Boolean);
+  }
+
+  /** Resolves with this keeper's losses, after it has asked the members in `ids` what they still have. */
+  async inquire(key: string, ids: readonly string[], share: Share): Promise<KeeperLosses> {
+    const { replicas } = this.#parts;
+    // A keeper that has lost its disk has no folder of the topic, and needs one to record what it misses.
+    const replica = await (ids.length > 0 ? replicas.open(key, share) : replicas.existing(key));
+    return replica === undefined ? NO_LOSSES : this.#inquiryOf(replica).inquire(ids);
+  }
+
+  /** Handles `mesh.topic.losses`. */
+  async serve(call: SharedCall): Promise<Uint8Array> {
+    const { topic, starts } = decodeTopicGive(call.body);
+    const [key, request] = [this.#parts.realms.keyOf(topic), lossRequestIn(starts)];
+    this.#checkRight(key, call.from, request);
+    const answer = await inSlot(call, "lossRequests", () => this.#answer(key, request, call));
+    return Buffer.from(JSON.stringify(answer));
+  }
+
+  async #answer(key: string, request: LossRequest, { from, share }: SharedCall): Promise<object> {
+    const { replicas } = this.#parts;
+    if (request.ask === "inquire") return keeperLossesText(await this.inquire(key, request.writers, share));
+    if (request.ask === "accept") return keeperLossesText(await this.#accept(await replicas.existing(key)));
+    const replica = await replicas.open(key, share);
+    const [inquiry, writer] = [this.#inquiryOf(replica), writerOf(from.id)];
+    if (request.ask === "report")
+      return { isDone: await inquiry.takeReport(writer, reportIn(request.report, writer, replica.log)) };
+    await inquiry.adopt(lossesIn(request.accepted, replica.log));
+    return { isDone: true };
+  }
+
+  async #accept(replica: Replica | undefined): Promise<KeeperLosses> {
+    if (replica === undefined) return NO_LOSSES;
+    if (replica.limits === undefined) {
+      await this.#writerRound(replica);
+      return { ...NO_LOSSES, gone: await replica.log.acceptLoss() };
+    }
+    const losses = await this.#inquiryOf(replica).accept();
+    await this.#passOn(replica);
+    return losses;
+  }
+
+  /**
+   * Throws unless the peer may make this request. Any member may inquire, as it may ask for a topic's status. A loss is
+   * accepted by those who may change the topic's groups.
+   */
+  #checkRight(key: string, from: Peer, { ask }: LossRequest): void {
+    const { host, rights, keepers } = this.#parts;
+    if (from.guest !== undefined || (ask !== "accept" && !rights.isKeeper(key)))
+      throw new MeshError("MESH_E_REFUSED", `this node does not keep ${key} for you`);
+    if (ask === "inquire") return;
+    if (ask === "report") return void rights.check(key, from, "writers");
+    if (ask === "adopt" && !keepers.of(key).some(({ id }) => id === from.id))
+      throw new NotOffered(`only the keepers of ${key} pass on its accepted losses`);
+    if (ask === "adopt" || host.access.isFromAuthority(meshOf(key), from.id)) return;
+    const rule = rights.ruleOf(key);
+    const types = rule?.keepers ?? (rights.isKeeper(key) ? [host.self.type] : []);
+    if (rule === undefined) rights.check(key, from, "writers");
+    else if (!types.includes(from.id === host.self.id ? host.self.type : (from.type ?? "")))
+      throw new NotOffered(
+        `${key} has a rule, so only its keepers and the authority accept a loss; run the command with the --data-dir of a keeper, or with --mesh, --authority and --seed`,
+      );
+  }
+}

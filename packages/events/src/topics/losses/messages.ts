@@ -1,0 +1,144 @@
+/**
+ * The JSON in which nodes tell each other about lost events (`mesh.topic.losses` in docs/protocol/topics.proto).
+ * Positions and lists of losses travel as base64url. The decoders throw if a field is not valid.
+ */
+import {
+  decodeLosses,
+  encodeLosses,
+  encodePosition,
+  gateOf,
+  Incarnations,
+  type Log,
+  type Loss,
+  type Period,
+  Position,
+} from "@meshwork/log";
+import { encodeTopicGive, isNodeId, MeshError } from "@meshwork/protocol";
+
+/** The values of the byte with which `mesh.topic.status` asks a writer where its log ends. */
+export const LOG_END = {
+  plain: 1,
+  /** The answer includes the writer's `WriterReport`. */
+  withReport: 2,
+  /** A keeper has accepted a loss, so the writer should ask the keepers about its missing events again. */
+  afterAcceptance: 3,
+} as const;
+
+/** One inquiry asks at most this many writers. */
+export const MAX_ASKED_WRITERS = 200;
+/** A writer's report may take this many characters in each field, which limits what it can make a keeper store. */
+const MAX_REPORT_CHARS = 16_384;
+const NAMED_INCARNATIONS = 100;
+
+/** What a writer says about its own events. */
+export interface WriterReport {
+  readonly held: Position;
+  readonly deleted: Position;
+  readonly losses: readonly Loss[];
+}
+
+/**
+ * A keeper sorts its losses by who may still have the events:
+ *
+ * - `coming`: another running keeper or the archive has the events, or has not said yet that it lacks them.
+ * - `atWriter`: the events' writer may have them, and no running keeper has them.
+ * - `gone`: neither the writer nor a running keeper has the events.
+ * - `accepted`: the operator has given the events up.
+ */
+export const LOSS_STATES = ["coming", "gone", "atWriter", "accepted"] as const;
+export type KeeperLosses = Readonly<Record<(typeof LOSS_STATES)[number], readonly Loss[]>> & {
+  /** The events of damaged archive objects that the keeper's disk no longer has. 0 means an unknown number. */
+  readonly inArchive: readonly (Period & { readonly events: number })[];
+};
+
+export type LossRequest =
+  /** Asks a keeper for its losses. It first asks the nodes in `writers` what they still have. */
+  | { readonly ask: "inquire"; readonly writers: readonly string[] }
+  /** A writer sends its `WriterReport`, because the keeper lacks events that the writer no longer has. */
+  | { readonly ask: "report"; readonly report: Fields }
+  /** A keeper passes its accepted losses on to another keeper. */
+  | { readonly ask: "adopt"; readonly accepted: string }
+  /** The operator accepts the losses. */
+  | { readonly ask: "accept" };
+
+type Fields = Readonly<Record<string, unknown>>;
+/** The positions against which received positions are weighed, and whose incarnations they can use. */
+export type Known = Pick<Log, "seen" | "deleted">;
+
+const invalid = () => new MeshError("MESH_E_PROTOCOL", "not a message about lost events");
+
+export function jsonIn(bytes: Uint8Array): Fields {
+  try {
+    return JSON.parse(Buffer.from(bytes).toString()) ?? {};
+  } catch {
+    throw invalid();
+  }
+}
+
+export const encodeLossRequest = (topic: string, request: LossRequest): Uint8Array =>
+  encodeTopicGive({ topic, starts: Buffer.from(JSON.stringify(request)) });
+
+export function lossRequestIn(bytes: Uint8Array): LossRequest {
+  const { ask, writers, report, accepted } = jsonIn(bytes);
+  const isId = (id: unknown) => typeof id === "string" && isNodeId(id);
+  if (ask === "accept") return { ask };
+  if (ask === "adopt" && typeof accepted === "string") return { ask, accepted };
+  if (ask === "report" && typeof report === "object" && report !== null) return { ask, report: report as Fields };
+  if (ask === "inquire" && Array.isArray(writers) && writers.length <= MAX_ASKED_WRITERS && writers.every(isId))
+    return { ask, writers };
+  throw invalid();
+}
+
+const positionText = (position: Position): string =>
+  Buffer.from(encodePosition(position.trimmed(), NAMED_INCARNATIONS)).toString("base64url");
+
+export const lossesText = (losses: readonly Loss[]): string => encodeLosses({ missing: losses }).toString("base64url");
+
+function bytesIn(text: unknown, maxChars: number): Buffer {
+  if (typeof text !== "string" || text.length > maxChars) throw invalid();
+  return Buffer.from(text, "base64url");
+}
+
+const positionIn = (bytes: Uint8Array, known: Known): Position =>
+  gateOf(known).admit(bytes, new Incarnations(known.seen.incarnations));
+
+export const lossesIn = (text: unknown, known: Known, maxChars = Number.POSITIVE_INFINITY): readonly Loss[] =>
+  decodeLosses(bytesIn(text, maxChars), (bytes) => positionIn(bytes, known)).missing;
+
+const ofWriter = (losses: readonly Loss[], writer: string): Loss[] =>
+  losses.map((loss) => ({ ...loss, events: loss.events.onlyWriter(writer) })).filter(({ events }) => events.count > 0);
+
+/** `log` is undefined if the writer has no log of the topic. */
+export function reportOf(log: Log | undefined, writer: string): Fields {
+  return {
+    held: positionText(log?.heldOf(writer) ?? new Position()),
+    deleted: positionText(log?.deleted.onlyWriter(writer) ?? new Position()),
+    losses: lossesText(ofWriter(log?.losses ?? [], writer).map(({ keys: _, ...loss }) => loss)),
+  };
+}
+
+/** Ignores what the report says about the events of other writers. */
+export function reportIn({ held, deleted, losses }: Fields, writer: string, known: Known): WriterReport {
+  const own = (text: unknown) => positionIn(bytesIn(text, MAX_REPORT_CHARS), known).onlyWriter(writer);
+  return {
+    held: own(held),
+    deleted: own(deleted),
+    losses: ofWriter(lossesIn(losses, known, MAX_REPORT_CHARS), writer),
+  };
+}
+
+export const keeperLossesText = (losses: KeeperLosses): Fields => ({
+  ...Object.fromEntries(LOSS_STATES.map((state) => [state, lossesText(losses[state])])),
+  inArchive: losses.inArchive,
+});
+
+export function keeperLossesIn({ coming, gone, atWriter, accepted, inArchive }: Fields, known: Known): KeeperLosses {
+  const isCount = (value: unknown) => Number.isSafeInteger(value) && (value as number) >= 0;
+  if (!Array.isArray(inArchive) || !inArchive.every((loss) => [loss?.events, loss?.fromMs, loss?.toMs].every(isCount)))
+    throw invalid();
+  return {
+    ...{ coming: lossesIn(coming, known), gone: lossesIn(gone, known) },
+    ...{ atWriter: lossesIn(atWriter, known), accepted: lossesIn(accepted, known) },
+    inArchive: inArchive.map(({ events, fromMs, toMs }) => ({ events, fromMs, toMs })),
+  };
+}
