@@ -184,7 +184,8 @@ export interface KeeperTrouble {
 export const MAX_FIGURES = { topics: 200, groups: 50 } as const;
 
 /** The figures of one topic at one node, as the console shows them. */
-export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "waiting" | "missing" | "archive" | "scrub"> {
+export interface TopicFigures
+  extends Pick<TopicStatus, "keeps" | "bytes" | "waiting" | "missing" | "archive" | "scrub"> {
   readonly topic: string;
   /**
    * The topic's size limit at this node, or undefined if there is none. At the limit, the node deletes old events. If a
