@@ -3,7 +3,7 @@
  * `MeshError` from the node keeps its own code, which `STATUS_OF_NODE_CODE` maps to a status. docs/errors.md lists all
  * errors.
  */
-import { MeshError } from "@meshwork/protocol";
+import { type LostEvents, MeshError } from "@meshwork/protocol";
 
 export const CLIENT_ERRORS = {
   MESH_E_UNAUTHORIZED: {
@@ -136,7 +136,13 @@ const RETRY_AFTER = { "retry-after": "1" } as const;
 export interface ErrorAnswer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: { readonly code: string; readonly message: string; readonly hint: string; readonly stored?: number };
+  readonly body: {
+    readonly code: string;
+    readonly message: string;
+    readonly hint: string;
+    readonly stored?: number;
+    readonly lost?: LostEvents;
+  };
 }
 
 /** Whether the error is unexpected, which means that it is neither a `ClientError` nor a `MeshError`. */
@@ -150,11 +156,17 @@ export function answerOf(error: unknown): ErrorAnswer {
   const status = own?.status ?? STATUS_OF_NODE_CODE[code] ?? 409;
   const isTemporary = status === 503 || status === 429;
   const headers = { ...(isTemporary && RETRY_AFTER), ...(known instanceof ClientError && known.headers) };
-  const stored = known instanceof MeshError ? known.stored : undefined;
+  const { stored, lost } = known instanceof MeshError ? known : {};
   return {
     status,
     headers,
-    body: { code, message: message.slice(0, 2_000), hint, ...(stored !== undefined && { stored }) },
+    body: {
+      code,
+      message: message.slice(0, 2_000),
+      hint,
+      ...(stored !== undefined && { stored }),
+      ...(lost && { lost }),
+    },
   };
 }
 

@@ -13,6 +13,8 @@ export type Notice =
   | { kind: "listener-threw"; error: unknown }
   /** A table lacks events, because the keeper's retention limit deleted them before the table read them. */
   | { kind: "table-missed-events"; topic: string; keeper: string }
+  /** A reader goes on without events that are lost. `reader` describes it, and `error` describes the events. */
+  | { kind: "events-lost"; topic: string; reader: string; error: MeshError }
   /** This node cannot keep a topic as configured, for example because its disk or its bucket has failed. */
   | { kind: "cannot-keep"; error: MeshError }
   | { kind: "damaged-file"; topic: string; file: string }

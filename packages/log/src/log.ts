@@ -307,6 +307,18 @@ export class Log implements PositionGate {
     return this.#files.records.missing;
   }
 
+  /** Like `countLosses`, but it does not wait for the scans of damaged files. */
+  get lossCount(): number {
+    return this.#files.lossCount;
+  }
+
+  /** Calls the listener when events are lost or a loss is accepted. Returns a function that stops the calls. */
+  onLosses(listener: () => void): () => void {
+    const { listeners } = this.#files.records;
+    listeners.add(listener);
+    return () => listeners.delete(listener);
+  }
+
   /** The losses that the operator has accepted. Their events count as deleted. */
   get acceptedLosses(): readonly Loss[] {
     return this.#files.records.accepted;
@@ -693,7 +705,7 @@ export class Log implements PositionGate {
     for (let seen = asked, failures = 0; ; seen = this.seen.copy()) {
       const { all, disk, indexes } = this.#files;
       try {
-        const found = await leftOut({ disk, files: [...all], indexes }, beginning, seen);
+        const found = await leftOut({ disk, files: [...all], indexes, report: this.#source.report }, beginning, seen);
         if (seen !== asked) found.left.removeAll(seen.without(asked));
         return found;
       } catch (error) {

@@ -5,6 +5,8 @@ export { agreesToFrames, expandedPush } from "./compression.js";
 export * from "./invariants.js";
 export type { KeeperArchive } from "./keeper-archive.js";
 export { askForLosses, type KeeperLoss } from "./losses.js";
+export { OwnLosses } from "./own-losses.js";
+export { eventsLost, type LostRange, ReadLosses } from "./read-losses.js";
 export { refusalIn } from "./refusals.js";
 export * from "./replicator.js";
 export * from "./topic-core.js";

@@ -58,6 +58,7 @@ import type { KeeperArchive } from "./keeper-archive.js";
 import { LeafKeepers } from "./leaf-keepers.js";
 import { decodeLimits } from "./limits.js";
 import { withChannel } from "./opening.js";
+import { OwnLosses } from "./own-losses.js";
 import { UNCONFIRMED_MS, whenIdle, whenUnconfirmed } from "./push-watch.js";
 import { Refusals, refusalIn } from "./refusals.js";
 import { SyncedWrites } from "./synced-writes.js";
@@ -204,6 +205,7 @@ export class Replicator {
   readonly frameCounts: FrameCounts = { plainBytes: 0, framedBytes: 0 };
   readonly deadlines: Deadlines;
   readonly catchUp: CatchUp;
+  readonly losses: OwnLosses;
   /** Chooses the keepers that a leaf uses. Undefined unless this node is a leaf. */
   readonly leafKeepers: LeafKeepers | undefined;
   /** Set if this keeper archives the topic. */
@@ -239,6 +241,7 @@ export class Replicator {
   constructor(options: ReplicatorOptions) {
     this.options = options;
     this.deadlines = new Deadlines(options.clock);
+    this.losses = new OwnLosses(options, this.deadlines);
     options.log.onTake = () => this.#copies.seal();
     options.log.onAppended = () => this.#changed();
     this.#writer = writerOf(options.id);
@@ -599,7 +602,7 @@ export class Replicator {
     if (archive !== undefined) await archive.whileBehind();
     if (!isMismatchKnown) {
       const seen = log.seen.copy();
-      const digest = digestOf(seen);
+      const digest = digestOfLog(log);
       const theirs = await network.request(keeper, TOPIC_OPERATIONS.compare, encodeTopicCompare({ topic, digest }));
       // Equal digests mean that both keepers have seen the same events. But the other keeper may have deleted some of
       // them since. `held` lists the events that it is known to still store, so report an empty `held`.
@@ -618,6 +621,7 @@ export class Replicator {
     let theirs = new Position();
     let offered = theirs;
     let hasRefused = false;
+    let losses: Uint8Array | undefined;
     let refusal: MeshError | undefined;
     await readAnswer(channel, {
       frames: { counts: this.frameCounts, clock },
@@ -625,6 +629,7 @@ export class Replicator {
         const has = decodeHas(seen, log.seen.incarnations);
         theirs = has.seen;
         offered = has.held;
+        losses = seen.losses;
         adoptIncarnations(log, theirs);
         onReport(has);
         steps.onAnswer({ ...has, limits: decodeLimits(seen) });
@@ -647,6 +652,7 @@ export class Replicator {
     // batches from being stored.
     if (refusal !== undefined) throw refusal;
     if (archive !== undefined && !log.seen.contains(offered)) await archive.catchUp();
+    if (losses !== undefined) await this.losses.adopt(losses);
     if (hasRefused || log.seen.contains(offered)) this.#withholding.delete(keeper);
     else this.#withholding.set(keeper, offered.without(log.seen));
     if (this.#keepers.some(({ id }) => id === keeper)) this.#unproven.set(keeper, unproven);
@@ -1059,6 +1065,15 @@ type Open = (operation: string, body: Uint8Array) => Promise<Channel>;
 export function encodeForRequest(position: Position, keeperHas?: Position, named = NAMED_INCARNATIONS): Uint8Array {
   const bytes = encodePosition(position, named, keeperHas);
   return bytes.length <= MAX_REQUEST_BYTES ? bytes : encodePosition(position);
+}
+
+/**
+ * Like `digestOf` for the events that the log has seen, but the hash also covers the log's missing events. Two keepers
+ * that have the same events therefore still pull from each other if only one of them knows of a loss.
+ */
+export function digestOfLog({ seen, missing }: Log): Buffer {
+  const digest = digestOf(seen);
+  return missing.count === 0 ? digest : Buffer.from(digestOf(missing.trimmed()).map((byte, at) => byte ^ digest[at]!));
 }
 
 /** Returns a short hash of a position. Two logs have the same digest if they have seen the same events. */

@@ -11,12 +11,16 @@
  * first hands its own events over. It then reads from the keepers one after another, and requests only the events that
  * it has not received yet. A leaf asks one keeper, which pulls from the other keepers before it answers. If a keeper
  * cannot prove that some events are authentic, the read returns all other events and then fails (`unproven.ts`).
+ *
+ * If a keeper has lost events, the read waits for their repair (`own-losses.ts`). It then reports the events that it
+ * still lacks (`read-losses.ts`).
  */
 
 import {
   addSpan,
   type Batch,
   type Beginning,
+  decodeLosses,
   decodePosition,
   encodePosition,
   Incarnations,
@@ -35,6 +39,7 @@ import { archiveErrorIn } from "./keeper-archive.js";
 import { isLostConnection } from "./leaf-keepers.js";
 import { openedUnlessAborted } from "./opening.js";
 import { countEvents, FEW_EVENTS, inPortions, portionsOf } from "./portions.js";
+import type { LossAnswer, ReadLosses } from "./read-losses.js";
 import { readerRefusalIn } from "./refusals.js";
 import type { Replicator } from "./replicator.js";
 import type { KeeperState } from "./topic-core.js";
@@ -64,6 +69,12 @@ const HAND_OVER_MS = 2_000;
  */
 const TRAVEL_MS = 10;
 const MAX_TRAVEL_MS = 5_000;
+
+/**
+ * These names stand for this node's own log among the keepers that report losses. The log counts twice, because events
+ * can come back after the read has passed the end of the log, and can be lost during the read.
+ */
+const [OWN_LOG, OWN_LOG_AT_END] = ["own log", "own log at the end"];
 
 export interface Reading extends Pacing {
   /** The events that the program already has. The position grows with each event that is read. */
@@ -102,6 +113,10 @@ export interface Reading extends Pacing {
   readonly includeExpired?: boolean | undefined;
   /** Collects the events that keepers could not prove authentic. `read` sets this field if the read is not live. */
   readonly unproven?: Unproven;
+  /** Is told about the lost events that the read lacks. */
+  readonly losses?: ReadLosses | undefined;
+  /** If true, a read of only the local disk waits for the repair of lost events, as every other read does. */
+  readonly awaitsRepair?: boolean | undefined;
 }
 
 export interface TopicReaderOptions<T> {
@@ -175,14 +190,55 @@ export class TopicReader<T> {
     return reading.live ? this.#read(reading) : this.#readToEnd(reading);
   }
 
+  /** Reads only this node's own log. */
+  async *readDisk(reading: Reading): AsyncGenerator<readonly T[]> {
+    if (reading.live) return yield* this.#followDisk(reading);
+    const { keeps } = this.#replicator.options;
+    const { awaitsRepair, signal } = reading;
+    yield* this.#counted(reading, awaitsRepair ? this.#readRepaired(reading) : this.#readDisk(reading));
+    if (!signal.aborted && (awaitsRepair || (keeps && !this.#replicator.losses.isRepairing))) this.#tellLosses(reading);
+  }
+
+  /** Tells `reading.losses` about the events of a read with the option `last`. */
+  #counted({ beginning, losses }: Reading, chunks: AsyncGenerator<readonly T[]>): AsyncGenerator<readonly T[]> {
+    const { timeOf } = this.#options;
+    async function* counted() {
+      for await (const events of chunks) {
+        losses?.delivered(events, timeOf);
+        yield events;
+      }
+    }
+    return beginning?.last === undefined ? chunks : counted();
+  }
+
+  /** Reports the lost events that a read which is not live still lacks at its end. */
+  #tellLosses({ losses, beginning }: Reading): void {
+    if (beginning?.last === 0) return;
+    losses?.heard(OWN_LOG_AT_END, this.#ownLosses);
+    losses?.tell();
+  }
+
+  get #ownLosses(): LossAnswer {
+    const { losses: missing, acceptedLosses: accepted, seen } = this.#log;
+    return { missing, accepted, seen };
+  }
+
+  #eventsOf(batches: readonly Batch[], reading: Reading): readonly T[] {
+    const events = this.#options.eventsOf(batches, reading);
+    if (reading.live) reading.losses?.delivered(events, this.#options.timeOf);
+    return events;
+  }
+
   async *#readToEnd(reading: Reading): AsyncGenerator<readonly T[]> {
     const unproven = new Unproven(this.#replicator.options);
     try {
-      yield* this.#read({ ...reading, unproven });
+      yield* this.#counted(reading, this.#read({ ...reading, unproven }));
     } catch (error) {
       throw unprovenIn(error) ?? archiveErrorIn(error) ?? error;
     }
-    if (!reading.signal.aborted) unproven.check(reading.position);
+    if (reading.signal.aborted) return;
+    unproven.check(reading.position);
+    this.#tellLosses(reading);
   }
 
   #read(reading: Reading): AsyncGenerator<readonly T[]> {
@@ -215,37 +271,59 @@ export class TopicReader<T> {
     }
     const stop = this.#options.server.readLive();
     try {
-      yield* this.readDisk(reading);
+      yield* this.#followDisk(reading);
     } finally {
       stop();
     }
   }
 
-  /**
-   * Pulls from the other keepers, then reads the local disk. A part of the disk can turn out to be damaged during the
-   * read. Then the method pulls again, because other keepers may still have the lost events.
-   */
+  /** Reads this node's own log live, and reports each change of its losses. */
+  async *#followDisk(reading: Reading): AsyncGenerator<readonly T[]> {
+    const { losses } = this.#replicator;
+    const repair = reading.beginning?.last === 0 ? undefined : this.#whileRepaired(reading);
+    if (repair !== undefined) await repair;
+    const hear = () => reading.losses?.heard(OWN_LOG, this.#ownLosses);
+    const stop = losses.watch(hear);
+    try {
+      if (!losses.isRepairing) hear();
+      yield* this.#readDisk(reading);
+    } finally {
+      stop();
+    }
+  }
+
+  #whileRepaired({ position, beginning, key, signal }: Reading): Promise<void> | undefined {
+    return this.#replicator.losses.whileRepaired(position, { ...beginning, key, signal });
+  }
+
+  /** Pulls from the other keepers, then reads the local disk. */
   async *#readComplete(reading: Reading): AsyncGenerator<readonly T[]> {
+    // Wait until the log has scanned its damaged files. Until then, the log still counts the destroyed events as
+    // received, so a pull would not request them.
+    await this.#log.countLosses();
+    await this.#pullAll(reading);
+    const { last } = reading.beginning ?? {};
+    if (this.#replicator.lacksArchivedFor({ last, key: reading.key })) return yield* this.#readFromKeepers(reading);
+    const read = (each: Reading) => this.#readRepaired(each, () => this.#pullAll(reading));
+    if (last !== undefined && reading.key !== undefined) yield* this.#readLastOfKey(reading, last, read);
+    else yield* atMost(reading, read(reading));
+  }
+
+  /**
+   * Reads the local disk to its end. A part of the disk can turn out to be damaged during the read. Then the method
+   * calls `pull`, waits for the repair, and reads the events that have come back.
+   */
+  async *#readRepaired(reading: Reading, pull?: () => Promise<void>): AsyncGenerator<readonly T[]> {
     const log = this.#log;
-    for (;;) {
-      // Wait until the log has scanned its damaged files. Until then, the log still counts the destroyed events as
-      // received, so a pull would not request them.
-      const losses = await log.countLosses();
-      await this.#pullAll(reading);
-      const wanted = log.held.copy();
-      const { last } = reading.beginning ?? {};
-      if (this.#replicator.lacksArchivedFor({ last, key: reading.key })) return yield* this.#readFromKeepers(reading);
-      if (last !== undefined && reading.key !== undefined)
-        return yield* this.#readLastOfKey(reading, last, (each) => this.readDisk(each));
-      yield* atMost(reading, this.readDisk(reading));
-      // The loop normally reads again if the disk turned out to be damaged. A read with `last` is not repeated, because
-      // a second pass could return more events than the program asked for.
-      if (last !== undefined) return;
+    for (let rest = reading; ; rest = { ...afterAnswer(reading), offset: undefined }) {
+      await this.#whileRepaired(rest);
+      const [wanted, lossCount] = [log.held.copy(), log.lossCount];
+      reading.losses?.heard(OWN_LOG, this.#ownLosses);
+      yield* this.#readDisk(rest);
+      if (reading.signal.aborted) return;
       const read = reading.position.rebasedOn(new Incarnations(log.seen.incarnations));
-      const hasAll = read.contains(wanted);
-      if (hasAll && (await log.countLosses()) === losses) return;
-      reading.signal.throwIfAborted();
-      if (!hasAll) await log.reportUnread(wanted.without(read));
+      if (!(await this.#replicator.losses.haveStruck(read, wanted, lossCount))) return;
+      await pull?.();
     }
   }
 
@@ -269,14 +347,13 @@ export class TopicReader<T> {
     }
   }
 
-  /** Reads this node's own log. */
-  async *readDisk(reading: Reading): AsyncGenerator<readonly T[]> {
+  async *#readDisk(reading: Reading): AsyncGenerator<readonly T[]> {
     const log = this.#log;
     const { position, live, signal, seenBefore, offset, share, pool, key } = reading;
     position.incarnations.relyOn(log.seen.incarnations);
     const beginning = this.#beginningNow(reading);
     if (beginning !== undefined) {
-      const left = await log.leftOut({ ...beginning, share, signal, isPatient: live });
+      const left = await this.#replicator.losses.leftOut(position, { ...beginning, share, signal, isPatient: live });
       if (seenBefore !== undefined) left.removeAll(log.seen.without(seenBefore));
       position.merge(left);
     }
@@ -289,8 +366,8 @@ export class TopicReader<T> {
     const options = { live, signal, clarify, offset, share, pool, key, onSkipped, beginning, isPatient: live };
     for await (const batches of log.readHistory(session, options)) {
       learnIncarnations(position, log.seen, batches);
-      if (share === undefined || countEvents(batches) <= FEW_EVENTS) yield this.#options.eventsOf(batches, reading);
-      else yield* inPortions(batches, reading, (portion) => this.#options.eventsOf(portion, reading));
+      if (share === undefined || countEvents(batches) <= FEW_EVENTS) yield this.#eventsOf(batches, reading);
+      else yield* inPortions(batches, reading, (portion) => this.#eventsOf(portion, reading));
     }
   }
 
@@ -324,7 +401,7 @@ export class TopicReader<T> {
         // example. Then read the events of other nodes from any keeper.
         if (!reading.beginning?.last && clock.nowMs() - startedAtMs > NO_KEEPER_MS && having.writerCount > 0) {
           having = new Position();
-          yield* this.readDisk({ ...rest, live: false });
+          yield* this.#readDisk({ ...rest, live: false });
         }
         const isLate = clock.nowMs() - startedAtMs > NO_KEEPER_MS;
         if (isLate && this.#replicator.keepers.length === 0) this.#options.onNoKeeper();
@@ -377,7 +454,7 @@ export class TopicReader<T> {
     const hasAll = reading.position.rebasedOn(new Incarnations(seen.incarnations)).contains(readable);
     // Read the local log if it has events that the reader still lacks. If this node's log has an archive, read the log
     // in any case. The archive may have lost events, and only a local read tells the reader about that loss.
-    if (!hasAll || archive !== undefined) yield* this.readDisk(reading);
+    if (!hasAll || archive !== undefined || this.#replicator.losses.isRepairing) yield* this.#readRepaired(reading);
   }
 
   /**
@@ -390,7 +467,7 @@ export class TopicReader<T> {
     for await (const answer of this.#askEach(reading, (keeper, signal) => this.#query(keeper, signal)))
       answers.push(answer);
     const [first, ...others] = answers;
-    if (first === undefined) return yield* this.readDisk(reading);
+    if (first === undefined) return yield* this.#readRepaired(reading);
     const { keeper, seen } = others.reduce((best, each) => (each.seen.count > best.seen.count ? each : best), first);
     const all = new Position();
     for (const answer of answers) all.merge(answer.seen);
@@ -400,7 +477,7 @@ export class TopicReader<T> {
     const begin = (count: number): Reading => ({ ...reading, beginning: { ...reading.beginning, last: count } });
     if (last === waiting) reading.position.merge(seen);
     else yield* atMost(begin(last - waiting), this.#readWithinTimeout(keeper, begin(last - waiting)));
-    if (waiting > 0) yield* atMost(begin(waiting), this.readDisk(begin(waiting)));
+    if (waiting > 0) yield* atMost(begin(waiting), this.#readDisk(begin(waiting)));
   }
 
   /** Reads from this keeper alone, and fails if it sends nothing for `timeoutMs`. */
@@ -614,13 +691,14 @@ export class TopicReader<T> {
     signal.addEventListener("abort", onAbort);
     if (signal.aborted) stop();
     if (live) this.#streams.set(channel, keeper);
+    let rest = reading;
     try {
       // Stop reading from this peer if it is no longer a keeper. While the stream was opening, a new rule may have
       // forbidden the peer to keep the topic.
       if (live && !this.#replicator.keepers.some(({ id }) => id === keeper)) return;
       if (!live) channel.end();
       const { last } = reading.beginning ?? {};
-      const { seen, skipped, takenEveryMs, chunks } = await answerOf(channel, reading, this.#replicator);
+      const { seen, skipped, takenEveryMs, losses, chunks } = await answerOf(channel, reading, this.#replicator);
       const tookMs = clock.nowMs() - openedAtMs;
       if (last !== undefined && live && tookMs > travelMs && travelMs < MAX_TRAVEL_MS) {
         channel.destroy();
@@ -633,10 +711,12 @@ export class TopicReader<T> {
       // The keeper lists in `skipped` the events before the read's starting point. Count them as read only if the
       // reader asked for a starting point. Otherwise a malicious keeper could use this list to hide all events.
       if (skipped !== undefined && reading.beginning !== undefined) position.merge(skipped);
+      rest = afterAnswer(reading);
       onAnswer(seen);
+      reading.losses?.heard(keeper, { ...losses, seen });
       let delivered = 0;
       const eventsOf = (batches: readonly Batch[]) => {
-        const events = this.#options.eventsOf(batches, reading);
+        const events = this.#eventsOf(batches, reading);
         // Count all events of the batches, even those that the key filter drops. This number is reported to the keeper,
         // which compares it with the number of events that it has sent.
         delivered += key === undefined ? events.length : countEvents(batches);
@@ -658,10 +738,13 @@ export class TopicReader<T> {
         }
       }
     } catch (error) {
-      if (!unchecked || !(error instanceof DecodeError)) throw error;
-      this.#hasSeenDamage = true;
+      // A keeper ends the stream with this code if its losses have changed. Its next answer describes them.
+      const hasNewLosses = (error as MeshError | undefined)?.handlerCode === "MESH_E_EVENTS_LOST";
+      if (!hasNewLosses && !(unchecked && error instanceof DecodeError)) throw error;
+      this.#hasSeenDamage ||= !hasNewLosses;
+      stop();
       channel.destroy();
-      yield* this.#readFrom(keeper, reading, onAnswer, travelMs);
+      yield* this.#readFrom(keeper, hasNewLosses ? rest : reading, onAnswer, travelMs);
     } finally {
       this.#streams.delete(channel);
       signal.removeEventListener("abort", onAbort);
@@ -708,7 +791,7 @@ export class TopicReader<T> {
     const since = this.#log.held.without(reading.seenBefore ?? new Position());
     if (since.count === 0) return;
     reading.position.removeAll(since);
-    yield* this.readDisk({ ...reading, live: false, beginning: undefined });
+    yield* this.#readDisk({ ...reading, live: false, beginning: undefined });
   }
 
   /**
@@ -808,6 +891,7 @@ interface KeeperAnswer {
   readonly seen: Position;
   readonly skipped: Position | undefined;
   readonly takenEveryMs: number | undefined;
+  readonly losses: Omit<LossAnswer, "seen">;
 }
 
 /**
@@ -824,8 +908,9 @@ async function answerOf(channel: Channel, { position, key, share }: Reading, { o
     onSeen = resolve;
   });
   const ended = readAnswer(channel, {
-    seen: ({ position, skipped, takenEveryMs }) => {
-      onSeen({ seen: decodePosition(position), skipped: skipped && decodePosition(skipped), takenEveryMs });
+    seen: ({ position, skipped, takenEveryMs, losses: encoded = new Uint8Array(0) }) => {
+      const losses = decodeLosses(encoded);
+      onSeen({ seen: decodePosition(position), skipped: skipped && decodePosition(skipped), takenEveryMs, losses });
       return undefined;
     },
     take: (batches) => chunks.put(batches),

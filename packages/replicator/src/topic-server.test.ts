@@ -1,11 +1,13 @@
 /** Tests what a keeper accepts from a node that pushes events, and what it sends to a reader with a key filter. */
 
-import { encodeBatch, NO_HASH, Position, QUESTION } from "@meshwork/log";
+import { encodeBatch, NO_HASH, Position, QUESTION, REAL_CLOCK } from "@meshwork/log";
 import { openLog, SimulatedDisk } from "@meshwork/log/testing";
 import { encodeEvent, encodeTopicRead, MeshError } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { type Channel, readAnswer } from "./channel.js";
+import { Deadlines } from "./deadlines.js";
 import { GrowthBudget } from "./growth-budget.js";
+import { OwnLosses } from "./own-losses.js";
 import type { Replicator } from "./replicator.js";
 import { TopicServer } from "./topic-server.js";
 
@@ -117,7 +119,8 @@ test("a reader that wants one of a thousand keys gets at most 2 % of the bytes, 
   const value = Buffer.alloc(200, "x");
   const event = (n: number) => encodeEvent({ body: value, key: `berlin/${n % KEYS}` });
   await Promise.all(Array.from({ length: 20 * KEYS }, (_, n) => log.append(event(n))));
-  const server = new TopicServer({ options: { log }, clarify: async () => {} } as unknown as Replicator);
+  const losses = new OwnLosses({ log, keeps: true }, new Deadlines(REAL_CLOCK));
+  const server = new TopicServer({ options: { log }, losses, clarify: async () => {} } as unknown as Replicator);
   const sent: Uint8Array[] = [];
   const channel: Channel = {
     write: (bytes) => void sent.push(bytes),

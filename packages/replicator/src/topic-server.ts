@@ -10,9 +10,11 @@ import {
   addSpan,
   type Batch,
   BatchSplitter,
+  type Beginning,
   encodeLeftOut,
   encodePosition,
   joined,
+  joinLosses,
   labelledEventsOf,
   MAX_WRITERS,
   memoryOf,
@@ -47,7 +49,7 @@ import { DICTIONARY_BYTES, FrameEncoder } from "./frames.js";
 import { GrowthBudget } from "./growth-budget.js";
 import { LeafPulls } from "./leaf-pulls.js";
 import { encodeLimits } from "./limits.js";
-import { digestOf, type Receiver, type Replicator } from "./replicator.js";
+import { digestOfLog, type Receiver, type Replicator } from "./replicator.js";
 
 /** While this keeper has no live reader, it allows writers to buffer their events for this long. */
 const MAY_WAIT_MS = 250;
@@ -86,6 +88,12 @@ export const OWN_PLACES = 1_000;
  * once.
  */
 const READER_LEFT = new MeshError("MESH_E_CANCELLED", "the reader has left");
+
+/**
+ * A keeper reports its losses in its first answer. If they change later, it ends the stream with this error, and the
+ * reader asks again. Readers and keepers of earlier versions do the same after any error.
+ */
+const ASK_AGAIN = new MeshError("MESH_E_EVENTS_LOST", "the keeper's losses have changed during the read");
 
 /** These hooks report what a reader is sent, so that its progress can be shown. */
 export interface ReaderHooks {
@@ -372,6 +380,7 @@ export class TopicServer {
       channel.end();
     } finally {
       signal.removeEventListener("abort", stop);
+      if (request.live) stop();
       this.#channels.delete(channel);
       stopReading();
     }
@@ -398,12 +407,20 @@ export class TopicServer {
     share?.hold("overhead", memoryOf(position) + (isFramed ? DICTIONARY_BYTES : 0));
     const dropped = beginning.last === 0 && !live ? this.countDropped(position) : undefined;
     const isPartial = beginning.last !== undefined || beginning.sinceMs !== undefined;
-    const skipped = isPartial ? await log.leftOut(beginning) : undefined;
+    const { losses } = this.#replicator;
+    // A read of no events only asks what this keeper has.
+    const isQuery = last === 0 && !live;
+    const repair = isKeeper || last === 0 ? undefined : losses.whileRepaired(position, beginning);
+    if (repair !== undefined) await repair;
+    const skipped = isPartial ? await losses.leftOut(position, beginning) : undefined;
     if (skipped !== undefined) position.merge(skipped);
     await share?.turn();
     const has = isKeeper ? encodeHas(log, undefined, position) : { position: encodePosition(log.seen) };
+    const [wanted, lossCount] = [live || isQuery ? undefined : log.held.copy(), log.lossCount];
+    if (live && !isKeeper) this.#watchLosses(channel, position, beginning);
     await sendSeen(channel, {
       ...has,
+      ...(!isQuery && losses.answerFor(position, beginning, isKeeper)),
       ...(isFramed && { isFramed }),
       ...(isKeeper && encodeLimits(this.#replicator.options.limits?.())),
       ...(dropped !== undefined && { dropped }),
@@ -445,9 +462,25 @@ export class TopicServer {
       }
     }
     if (leftOut.bytes > 0) await send([leftOut.take()]);
+    if (wanted !== undefined && !signal.aborted && (await losses.haveStruck(position, wanted, lossCount)))
+      throw ASK_AGAIN;
     // Fail a leaf's read if this keeper, while pulling, has skipped events that could not be proven authentic. The leaf
     // asks no other keeper, so it would not notice that events are missing.
     if (request.isLeaf && !live && last !== 0) this.#replicator.checkPulls(position);
+  }
+
+  /** Makes a live reader ask again when the losses that concern it differ from those in this keeper's first answer. */
+  #watchLosses(channel: Channel, position: Position, wanted: Beginning & { readonly signal: AbortSignal }): void {
+    const { losses, options } = this.#replicator;
+    const lacking = () => joinLosses(losses.concerning(position, wanted)).events;
+    const told = lacking();
+    const stop = losses.watch(() => {
+      // The reader itself notices the events that have come back.
+      const [before, now] = [told.without(options.log.held), lacking()];
+      if (!(before.contains(now) && now.contains(before))) channel.reset(ASK_AGAIN);
+    });
+    if (wanted.signal.aborted) stop();
+    else wanted.signal.addEventListener("abort", stop);
   }
 
   /**
@@ -455,7 +488,7 @@ export class TopicServer {
    * positions. Returns this keeper's digest.
    */
   compare(body: Uint8Array, from: string): Uint8Array {
-    const own = digestOf(this.#replicator.options.log.seen);
+    const own = digestOfLog(this.#replicator.options.log);
     if (!own.equals(decodeTopicCompare(body).digest))
       this.#replicator.handle({ kind: "digest-mismatch", keeper: from });
     return own;

@@ -70,7 +70,9 @@ export function unreadOf(response: ServerResponse, share: Share): () => void {
  */
 export function answerError(response: ServerResponse, error: unknown, onUpload: () => void): void {
   if (response.headersSent || response.destroyed || response.req.socket.destroyed) {
-    response.destroy();
+    // An export must deliver all events that exist before it fails because of the lost ones.
+    if (answerOf(error).body.lost !== undefined && response.socket?.writable) response.socket.destroySoon();
+    else response.destroy();
     return;
   }
   const { status, headers, body } = answerOf(error);

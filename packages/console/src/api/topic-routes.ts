@@ -4,7 +4,7 @@
  */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
-import { FAILED_HEADER, MAX_FIGURES, MeshError } from "@meshwork/protocol";
+import { DESPITE_LOSS, FAILED_HEADER, MAX_FIGURES, MeshError } from "@meshwork/protocol";
 import type { Table, TableTexts } from "../ports/repairs.js";
 import type * as api from "../schemas/api-types.js";
 import { ConsoleError } from "../schemas/errors.js";
@@ -125,7 +125,9 @@ function roundedTextsOf(table: Table): Pick<TableTexts, "get" | "entries"> {
 async function* read(node: MeshNode, mesh: string, topic: string, options: ReadTopicOptions) {
   keepersOf(node, mesh, topic);
   try {
-    yield* node.read(topic, { mesh, live: false, looks: true, ...options });
+    // Show the events that are left. The topic's alert tells the operator about the lost events.
+    const all = { mesh, live: false, looks: true, ...options, [DESPITE_LOSS]: true };
+    yield* node.read(topic, all);
   } catch (error) {
     if ((error as Error).name !== "TimeoutError") throw error;
     throw new MeshError(

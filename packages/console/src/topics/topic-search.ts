@@ -9,7 +9,7 @@
  */
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
 import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
+import { DESPITE_LOSS, MeshError } from "@meshwork/protocol";
 
 export const MAX_EVENTS = 100;
 /**
@@ -123,10 +123,9 @@ export class TopicSearches {
   }
 
   async #run({ mesh, topic, contains, since }: TopicQuestion, search: Search): Promise<void> {
+    const options = { mesh, live: false, looks: true, [DESPITE_LOSS]: true };
     const look = (found: FoundEvents, beginning: ReadTopicOptions) =>
-      found.collect(this.#node.read(topic, { mesh, live: false, looks: true, ...beginning }), contains, () =>
-        this.#isForgotten(search),
-      );
+      found.collect(this.#node.read(topic, { ...options, ...beginning }), contains, () => this.#isForgotten(search));
     if (since !== undefined) return look(search.others, { since });
     await look(search.newest, { last: NEWEST });
     if (search.newest.looked === NEWEST && search.newest.events.length < MAX_EVENTS) await look(search.others, {});

@@ -195,7 +195,7 @@ export class Derivation {
       unsettled.clear(event.length);
     };
     const makeAll = async () => {
-      const query = { after: progress.settled, live: true, tracking: {}, signal };
+      const query = { after: progress.settled, live: true, tracking: {}, signal, what: "derive" };
       for await (const event of topics.readings.events(from.key, query)) {
         const result = await this.#resultOf(event, progress, signal);
         if (lease.aborted) return;

@@ -214,8 +214,8 @@ export class TopicSource implements GroupSource {
   }
 
   #events(key: string, query: ReadQuery): AsyncIterable<ReadEvent> {
-    const { topics, share } = this.#options;
-    return topics.readings.events(key, { ...query, share, pool: "groupJobs" });
+    const { topics, share, group } = this.#options;
+    return topics.readings.events(key, { ...query, share, pool: "groupJobs", what: `the group ${group}` });
   }
 
   async deadLetter(job: LeaderJob, error: string, attempts: number): Promise<void> {

@@ -100,7 +100,8 @@ async function* batchesOf(
     // Keepers track a reader's lag in order to notice when it hangs. Only live readers are tracked, because other
     // readers, such as a nightly script, are expected to fall behind.
     const tracking = query.live && !options.looks ? { untaken } : undefined;
-    const rest = { ...query, last: undefined, after: cursor.position, signal: end.signal, tracking };
+    const what = `the reader ${read.reader}`;
+    const rest = { ...query, last: undefined, after: cursor.position, signal: end.signal, tracking, what };
     for await (const batch of topics.readings.batches(topic.key, rest)) {
       for (const event of batch) event.done = () => cursor.confirm(event.reached);
       yield batch;

@@ -4,7 +4,7 @@
  */
 
 import { Position, positionToText, writerOf } from "@meshwork/log";
-import { FAILED_HEADER, failedTopicOf, groupsTopicOf, isEventId, MeshError } from "@meshwork/protocol";
+import { DESPITE_LOSS, FAILED_HEADER, failedTopicOf, groupsTopicOf, isEventId, MeshError } from "@meshwork/protocol";
 import type { ReadTopicOptions, TableOptions, TopicEvent, TopicEvents, TopicTable } from "../api/types.js";
 import { isFailedEvent } from "../groups/jobs.js";
 import { GroupPosition } from "../state/group-position.js";
@@ -115,7 +115,8 @@ function lacks(position: Position, id = ""): boolean {
 }
 
 function read(node: Program, topic: string, { mesh }: GroupChange, options: ReadTopicOptions) {
-  return node.read(topic, { ...options, mesh, live: false, looks: true }) as AsyncIterable<ReadEvent>;
+  const all = { ...options, mesh, live: false, looks: true, [DESPITE_LOSS]: true };
+  return node.read(topic, all) as AsyncIterable<ReadEvent>;
 }
 
 async function withRecords<T>(node: Program, change: GroupChange, use: (records: Records) => Promise<T>): Promise<T> {

@@ -1,7 +1,7 @@
 /** Implements `node.read`, by turning the caller's options into a query on the topic. */
 
 import type { Position, ReadOffset } from "@meshwork/log";
-import type { Share } from "@meshwork/protocol";
+import { DESPITE_LOSS, type Share } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
 import { BatchIterator } from "../topics/reading/batch-iterator.js";
@@ -77,5 +77,6 @@ export function checkedQuery(host: EventsHost, options: ReadTopicOptions): ReadQ
   const signal = checkedSignal(options.signal);
   const timeoutMs = checkedTimeout(options.timeoutMs);
   const includeExpired = INCLUDE_EXPIRED in options;
-  return { after, last, sinceMs, from, live, signal, timeoutMs, includeExpired, key: checkedFilter(options.key) };
+  const [key, failsOnLoss] = [checkedFilter(options.key), !(DESPITE_LOSS in options)];
+  return { after, last, sinceMs, from, live, signal, timeoutMs, includeExpired, key, failsOnLoss };
 }

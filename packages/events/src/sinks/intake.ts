@@ -8,6 +8,7 @@
  */
 import type { Clock, Position } from "@meshwork/log";
 import { sleep } from "../timers.js";
+import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
 import { positionAfter } from "../values/arguments.js";
@@ -19,6 +20,9 @@ import { positionAfter } from "../values/arguments.js";
 export const BATCH_EVENTS = 20_000;
 /** Events are added to a transaction until it reaches this size. */
 export const BATCH_BYTES = 4 * 1024 * 1024;
+
+/** Names the sink in the warning about lost events. */
+const WHAT = "the sink";
 
 export class Intake {
   /** How the read has ended, or undefined while it runs. There is no `error` if the node has closed. */
@@ -37,12 +41,15 @@ export class Intake {
   #onRoom = (): void => {};
   #onChange = (): void => {};
 
-  /** `name` is the name under which keepers list the sink among the topic's readers. */
-  constructor(topic: Topic, clock: Clock, name: string, after: string) {
+  /**
+   * `name` is the name under which keepers list the sink among the topic's readers. `onLoss` is told which lost events
+   * the sink lacks.
+   */
+  constructor(topic: Topic, clock: Clock, name: string, after: string, onLoss: ReadQuery["onLoss"]) {
     this.#topic = topic;
     this.#clock = clock;
     this.#stored = positionAfter(after);
-    void this.#read(name);
+    void this.#read(name, onLoss);
   }
 
   get size(): number {
@@ -68,7 +75,7 @@ export class Intake {
     if (this.#end !== undefined) return;
     this.#end = "asking";
     try {
-      const query = { after: this.#stored, last: 1, includeExpired: true, signal: this.#closed.signal };
+      const query = { after: this.#stored, last: 1, includeExpired: true, signal: this.#closed.signal, what: WHAT };
       let event: ReadEvent | undefined;
       for await (const events of this.#topic.read(query)) event = events.at(-1);
       this.#end = { event };
@@ -87,7 +94,12 @@ export class Intake {
   async findObstacle(): Promise<unknown> {
     const after = this.#stored;
     try {
-      for await (const events of this.#topic.read({ after, includeExpired: true, signal: this.#closed.signal }))
+      for await (const events of this.#topic.read({
+        after,
+        includeExpired: true,
+        signal: this.#closed.signal,
+        what: WHAT,
+      }))
         if (events.length > 0) break;
     } catch (error) {
       if (this.ended === undefined && this.size === 0 && this.#stored === after) return error;
@@ -126,11 +138,11 @@ export class Intake {
     this.#onChange();
   }
 
-  async #read(client: string): Promise<void> {
+  async #read(client: string, onLoss: ReadQuery["onLoss"]): Promise<void> {
     const { signal } = this.#closed;
     const tracking = { client, untaken: () => this.size };
     // Include expired events, so that the content of the sink's database does not depend on when the sink ran.
-    const query = { after: this.#stored, live: true, includeExpired: true, tracking, signal };
+    const query = { after: this.#stored, live: true, includeExpired: true, tracking, signal, onLoss, what: WHAT };
     try {
       for await (const events of this.#topic.read(query)) {
         while (!signal.aborted && (this.size >= 2 * BATCH_EVENTS || this.#bytes >= 2 * BATCH_BYTES))

@@ -14,6 +14,7 @@
  * @module @meshwork/events/sink
  */
 import type { Clock } from "@meshwork/log";
+import type { MeshError } from "@meshwork/protocol";
 import { sleep } from "../timers.js";
 import type { Topic } from "../topics/topic.js";
 import { Intake } from "./intake.js";
@@ -48,6 +49,8 @@ export type SinkReport =
     }
   | { readonly kind: "progress"; readonly events: number; readonly left: number | undefined }
   | { readonly kind: "missed"; readonly missed: number }
+  /** The sink lacks the lost events that `error` describes. Without `error`, they are back or have been given up. */
+  | { readonly kind: "lost"; readonly error: MeshError | undefined }
   | { readonly kind: "failed" | "stalled"; readonly error: unknown };
 
 export interface SinkOptions {
@@ -78,6 +81,8 @@ export class Sink {
   #isSpare = false;
   #hasCaughtUp = false;
   #failures = 0;
+  /** The number of lost events that the sink has last reported. */
+  #lost = 0;
   #explainAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: SinkOptions) {
@@ -156,9 +161,13 @@ export class Sink {
   }
 
   #readAfter(position: string): Intake {
-    const { topic, clock, name } = this.#options;
+    const { topic, clock, name, report } = this.#options;
     this.#intake?.close();
-    this.#intake = new Intake(topic, clock, name, position);
+    this.#intake = new Intake(topic, clock, name, position, (error) => {
+      const count = error?.lost?.count ?? 0;
+      if (count !== this.#lost) report({ kind: "lost", error });
+      this.#lost = count;
+    });
     return this.#intake;
   }
 
@@ -231,7 +240,7 @@ export class Sink {
     this.#failures = 0;
   }
 
-  #tell(kind: Exclude<SinkReport["kind"], "progress" | "missed" | "failed" | "stalled">): void {
+  #tell(kind: Exclude<SinkReport["kind"], "progress" | "missed" | "lost" | "failed" | "stalled">): void {
     this.#options.report({ kind, events: this.#expected!.events });
   }
 }

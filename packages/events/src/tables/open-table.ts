@@ -37,6 +37,8 @@ export class OpenTable {
   #position = new Position();
   /** Whether the table has ever caught up with the keepers. */
   #isComplete = false;
+  /** Whether the table lacks events that its keepers have lost. */
+  #hasLoss = false;
 
   /** The table does not read its cache file until `fileIsFree` has resolved. */
   constructor(topics: Topics, topic: Topic, limits: TableLimits, opening: Opening, fileIsFree?: Promise<void>) {
@@ -48,7 +50,7 @@ export class OpenTable {
     this.#catchUp = new CatchUp({
       ...{ topics, topic: topic.key, signal: this.#stop.signal },
       read: async (timeoutMs, onProgress) => {
-        await this.#read({ timeoutMs }, onProgress);
+        await this.#read({ timeoutMs, ...this.#watchingLoss }, onProgress);
         this.#stop.signal.throwIfAborted();
         this.#isComplete = true;
         this.#recordProgress();
@@ -67,7 +69,7 @@ export class OpenTable {
   }
 
   get hasMissedEvents(): boolean {
-    return this.#catchUp.missedAt !== undefined;
+    return this.#catchUp.missedAt !== undefined || this.#hasLoss;
   }
 
   async #open(opening: Opening, fileIsFree: Promise<void> | undefined): Promise<void> {
@@ -87,16 +89,22 @@ export class OpenTable {
    */
   async #fill({ from, timeoutMs }: Opening): Promise<void> {
     let hasChanges = false;
-    const { position, wasComplete, missedAt } = await this.view.file.read((change) => {
+    const {
+      position,
+      wasComplete,
+      missedAt,
+      hasLoss = false,
+    } = await this.view.file.read((change) => {
       hasChanges = true;
       this.view.restore(change, change.text?.length ?? 0);
     });
     this.#position = positionFromText(position ?? "");
     this.#isComplete = wasComplete && position !== undefined;
     this.#catchUp.missedAt = missedAt;
+    this.#hasLoss = hasLoss;
     // After the table's cache file, read the local log. The log may have changes that did not reach the cache file
     // before a crash.
-    await this.#read({ from: "disk" });
+    await this.#read({ from: "disk", ...(this.#topic.isKept && this.#watchingLoss) });
     if (this.#isComplete || from === "disk") return;
     try {
       await this.#catchUp.read(checkedTimeout(timeoutMs));
@@ -121,10 +129,20 @@ export class OpenTable {
   }
 
   get #query() {
-    return { after: this.#position, includeExpired: true, signal: this.#stop.signal, share: this.#share };
+    const { signal } = this.#stop;
+    return { after: this.#position, includeExpired: true, signal, share: this.#share, what: "the table" };
   }
 
-  async #read(query: Pick<ReadQuery, "from" | "timeoutMs">, onProgress?: () => void): Promise<void> {
+  get #watchingLoss(): Pick<ReadQuery, "onLoss"> {
+    const onLoss = (error: MeshError | undefined) => {
+      if (this.#hasLoss === (error !== undefined) || this.#stop.signal.aborted) return;
+      this.#hasLoss = error !== undefined;
+      this.#recordProgress();
+    };
+    return { onLoss };
+  }
+
+  async #read(query: Pick<ReadQuery, "from" | "timeoutMs" | "onLoss">, onProgress?: () => void): Promise<void> {
     for await (const [last] of this.#topic.read({ ...this.#query, ...query, isLazy: true })) {
       this.#take(last!.withEarlier(), last!, true);
       onProgress?.();
@@ -138,7 +156,8 @@ export class OpenTable {
       this.#take(events, events.at(-1)!);
       this.#catchUp.onEvents();
     };
-    await follow(this.#topic, this.#query, take, { clock: this.#host.clock }).catch((refusal) => this.fail(refusal));
+    const query = { ...this.#query, ...this.#watchingLoss };
+    await follow(this.#topic, query, take, { clock: this.#host.clock }).catch((refusal) => this.fail(refusal));
   }
 
   /** The table forgets its values, and every use of it throws this error from now on. */
@@ -167,7 +186,8 @@ export class OpenTable {
 
   #recordProgress(): void {
     const position = positionToText(this.#position);
-    this.view.file.setProgress({ position, isComplete: this.#isComplete, missedAt: this.#catchUp.missedAt });
+    const missed = { missedAt: this.#catchUp.missedAt, hasLoss: this.#hasLoss || undefined };
+    this.view.file.setProgress({ position, isComplete: this.#isComplete, ...missed });
   }
 
   /**

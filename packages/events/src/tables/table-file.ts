@@ -42,6 +42,8 @@ interface Progress {
   readonly isComplete: boolean;
   /** The id of a keeper whose retention limit has deleted events that the table lacks. */
   readonly missedAt?: string | undefined;
+  /** True if the table lacks events that its keepers have lost. */
+  readonly hasLoss?: boolean | undefined;
 }
 
 export interface StoredTable {
@@ -56,6 +58,7 @@ export interface StoredTable {
    */
   readonly wasComplete: boolean;
   readonly missedAt: string | undefined;
+  readonly hasLoss: boolean | undefined;
 }
 
 export interface TableFileOptions {
@@ -112,7 +115,8 @@ export class TableFile {
       isDamaged = true;
     }
     this.#isStale = isDamaged || this.#bytes === 0;
-    return { position: isDamaged ? undefined : progress?.position, wasComplete, missedAt: progress?.missedAt };
+    const { position, missedAt, hasLoss } = progress ?? {};
+    return { position: isDamaged ? undefined : position, wasComplete, missedAt, hasLoss };
   }
 
   addChange(change: Change): void {

@@ -5,7 +5,7 @@
 
 import { intersect, Log, Position } from "@meshwork/log";
 import { Admission, HomeChoice } from "@meshwork/protocol";
-import { Replicator, TopicCore } from "@meshwork/replicator";
+import { OwnLosses, Replicator, TopicCore } from "@meshwork/replicator";
 import { Progress } from "../derived/progress.js";
 import { type CoreJob, GroupCore } from "../groups/group-core.js";
 import { GroupLeader } from "../groups/group-leader.js";
@@ -122,6 +122,7 @@ export const PLANTED_FAULTS = {
     };
   },
   "hold-back-confirmed": () => replace(TopicCore, "holdsBack", () => () => false),
+  "answer-with-losses": () => replace(OwnLosses, "answerFor", () => () => ({})),
   "move-home": () => replace(HomeChoice, "lostHome", () => () => {}),
   "refuse-revoked": () => replace(Admission, "isRevoked", () => () => false),
   "push-again-after-move": () => {

@@ -30,6 +30,15 @@ export function listEachOther(mesh: VirtualMesh, ...nodes: readonly VirtualNode[
 /** Returns the name of the folder that holds a topic's log on a virtual drive. */
 export const folderOfTopic = (topic: string): string => `topics/shop/${topic}`;
 
+/** Flips a bit wherever this text occurs in a machine's log of the topic. */
+export async function damageText(mesh: VirtualMesh, name: string, topic: string, text: string): Promise<void> {
+  const disk = mesh.machine(name).drive.diskAt(folderOfTopic(topic));
+  for (const file of (await disk.list()).filter((each) => each.endsWith(".log"))) {
+    const bytes = Buffer.from(disk.bytesOf(file));
+    for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1)) disk.damage(file, at);
+  }
+}
+
 /** Copies the files of a topic from the drive of a machine that is switched off. */
 export async function backUp(mesh: VirtualMesh, name: string, topic: string): Promise<Map<string, Uint8Array>> {
   const disk = mesh.machine(name).drive.diskAt(folderOfTopic(topic));

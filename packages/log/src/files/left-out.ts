@@ -12,7 +12,7 @@ import { type Block, type Extent, type FileIndex, mayHaveKey } from "../indexes/
 import { hashOfFilter } from "../indexes/key-hashes.js";
 import { removeSpans, type Span, spanDecoder } from "../indexes/spans.js";
 import type { Position } from "../positions/position.js";
-import { type ChunkPace, type LogFile, OpenLogFile } from "./log-file.js";
+import { type ChunkPace, type Damage, type LogFile, OpenLogFile } from "./log-file.js";
 import { type Pacing, ReadPace } from "./read-pace.js";
 import type { IndexedLog } from "./seek.js";
 
@@ -41,6 +41,11 @@ const MAX_AHEAD_MS = 3_600_000;
  */
 const MAX_PASSED = 512;
 
+interface SearchedLog extends IndexedLog {
+  /** Called with the damage that the search finds. */
+  readonly report: (damage: Damage) => void;
+}
+
 export interface LeftOut {
   /** The events that the reader skips. */
   readonly left: Position;
@@ -52,7 +57,7 @@ export interface LeftOut {
  * Finds where a read begins. In the result, the position `left` lists the events that the reader skips. `seen` must
  * list all events that the log has at the moment of the call.
  */
-export function leftOut(log: IndexedLog, beginning: Beginning, seen: Position): Promise<LeftOut> {
+export function leftOut(log: SearchedLog, beginning: Beginning, seen: Position): Promise<LeftOut> {
   return new Search(log, beginning, seen).run();
 }
 
@@ -60,7 +65,7 @@ export function leftOut(log: IndexedLog, beginning: Beginning, seen: Position): 
 type Passed = (writers: ReadonlySet<string>) => readonly Span[] | Promise<readonly Span[]>;
 
 class Search {
-  readonly #log: IndexedLog;
+  readonly #log: SearchedLog;
   readonly #beginning: Beginning;
   readonly #sinceMs: number;
   readonly #matches: ((key: string | undefined) => boolean) | undefined;
@@ -81,7 +86,7 @@ class Search {
    */
   readonly #passed: Passed[] = [];
 
-  constructor(log: IndexedLog, beginning: Beginning, seen: Position) {
+  constructor(log: SearchedLog, beginning: Beginning, seen: Position) {
     const { last = Number.POSITIVE_INFINITY, sinceMs = 0, key } = beginning;
     this.#log = log;
     this.#beginning = beginning;
@@ -153,7 +158,7 @@ class Search {
         if (this.#isAllWanted(block)) this.#take(spansOf(block.spans), block.count);
         else {
           open ??= await OpenLogFile.open(this.#log.disk, file.name, index.firstBatchAt);
-          await this.#searchBlock(open, block, (writers) => spanDecoder(authors, writers)(block.spans));
+          await this.#searchBlock(open, file.name, block, (writers) => spanDecoder(authors, writers)(block.spans));
         }
       }
       pass();
@@ -162,7 +167,7 @@ class Search {
     }
   }
 
-  async #searchBlock(file: OpenLogFile, { at, end, oldestMs }: Block, whole: Passed): Promise<void> {
+  async #searchBlock(file: OpenLogFile, name: string, { at, end, oldestMs }: Block, whole: Passed): Promise<void> {
     const matches = this.#matches;
     const batches: { readonly span: Span; readonly indexes: readonly number[] | undefined }[] = [];
     const note = (batch: Batch) => {
@@ -172,7 +177,11 @@ class Search {
       batches.push({ span: { writer, incarnation, origin, first, last }, indexes });
     };
     const pace = new ReadPace(this.#beginning);
-    await file.readAll(end, note, at, untilAborted(pace, this.#beginning.signal)).finally(() => pace.release());
+    const read = await file
+      .readAll(end, note, at, untilAborted(pace, this.#beginning.signal))
+      .finally(() => pace.release());
+    const [damage] = read.end < end ? [{ at: read.end, bytes: end - read.end }] : read.damage;
+    if (damage !== undefined) this.#log.report({ ...damage, file: name });
     if (batches.every(({ indexes }) => indexes?.length === 0))
       return oldestMs < this.#sinceMs ? undefined : this.#pass(whole);
     let otherKeys: Span[] = [];

@@ -352,6 +352,10 @@ export class LogFiles {
     return describeLosses({ disk, files: [...this.#files], indexes: this.indexes, held, nowMs: now() }, events, file);
   }
 
+  get lossCount(): number {
+    return this.#losses;
+  }
+
   get records(): LossRecords {
     return this.#absences.records;
   }

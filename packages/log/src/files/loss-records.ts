@@ -33,6 +33,8 @@ export class LossRecords {
   #lists: LossLists = { missing: [], accepted: [], reclaimed: [] };
   /** False while the file lacks a change. */
   isStored = true;
+  /** These functions are called when a list has changed. Whoever adds a function removes it. */
+  readonly listeners = new Set<() => void>();
 
   /** `seen` is the log's own position, which changes with the log. */
   constructor(disk: Disk & LogDisk, seen: Position) {
@@ -96,6 +98,8 @@ export class LossRecords {
   #change(lists: Partial<LossLists>): void {
     this.#lists = { ...this.#lists, ...lists };
     this.isStored = false;
+    // Call the listeners later, when the log has finished its change.
+    for (const listener of this.listeners) void Promise.resolve().then(listener);
   }
 
   /** Writes the file if it lacks a change. */

@@ -1,5 +1,7 @@
 /** Formats a sink's reports as log messages, and limits how often a message is repeated. */
+
 import type { SinkReport } from "@meshwork/events/sink";
+import type { LostEvents } from "@meshwork/protocol";
 import { describeFailure } from "../terminal/failure.js";
 
 /**
@@ -19,6 +21,7 @@ export interface SinkMessage {
   readonly message: string;
   readonly events?: number;
   readonly left?: number | undefined;
+  readonly lost?: LostEvents;
 }
 
 const count = (events: number): string => `${events.toLocaleString("en")} ${events === 1 ? "event" : "events"}`;
@@ -42,8 +45,9 @@ export function inWords(print: (message: SinkMessage) => void, progressMs: numbe
     if (event === "failed") failure = message;
     if (performance.now() - (printedAtMs.get(event) ?? Number.NEGATIVE_INFINITY) < (pausesMs[event] ?? 0)) return;
     printedAtMs.set(event, performance.now());
-    const level = ["failed", "stalled", "missed", "rewound"].includes(event) ? "warn" : "info";
-    print({ event, level, message, ...(!("error" in figures) && figures) });
+    const lost = report.kind === "lost" ? report.error?.lost : undefined;
+    const level = lost || ["failed", "stalled", "missed", "rewound"].includes(event) ? "warn" : "info";
+    print({ event, level, message, ...(!("error" in figures) && figures), ...(lost && { lost }) });
   };
 }
 
@@ -65,6 +69,9 @@ function textOf(report: SinkReport): string {
       return "the sink works again";
     case "missed":
       return `the keeper lacks ${count(report.missed)}, deleted or late; the column missed shows this gap and all further gaps`;
+    case "lost":
+      if (report.error === undefined) return "no lost event is awaited any more";
+      return `${report.error.message}. The sink goes on, and copies these events if they come back.`;
     case "stalled": {
       const { code, message } = describeFailure(report.error);
       const why = NO_ANSWER.includes(code) ? "a keeper of the topic is missing or does not answer" : message;

@@ -95,7 +95,9 @@ export class CatchUps {
       event.removeFrom(session.behind!);
       this.#waitFor(session);
     };
-    for await (const events of topic.read({ after: sharedBy(readers), from: "disk", offset, signal })) {
+    // Wait for the repair of lost events, because the sessions advance past whatever this read does not return.
+    const repaired = { awaitsRepair: true, what: "a resumed MQTT session" };
+    for await (const events of topic.read({ after: sharedBy(readers), from: "disk", offset, signal, ...repaired })) {
       await prepare(events);
       const limit = followed();
       const handle = (event: ReadEvent) => {

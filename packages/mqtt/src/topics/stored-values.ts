@@ -148,7 +148,7 @@ export class StoredValues {
   }
 
   get #query() {
-    return { key: this.#options.filter, includeExpired: true, signal: this.#end.signal };
+    return { key: this.#options.filter, includeExpired: true, signal: this.#end.signal, what: "the MQTT broker" };
   }
 
   /**

@@ -42,7 +42,10 @@ test.each([
   const file = join(directory, readdirSync(directory).find((each) => each.endsWith(".log"))!);
   writeSync(openSync(file, "r+"), "\x01", readFileSync(file).indexOf("event 20") + shift);
   const texts: string[] = [];
-  for await (const { text } of desk.read(topic, { live: false })) texts.push(text());
+  const read = async () => {
+    for await (const { text } of desk.read(topic, { live: false })) texts.push(text());
+  };
+  await expect(read()).rejects.toMatchObject({ code: "MESH_E_EVENTS_LOST", lost: { count: 1 } });
   expect(texts, name).toEqual(events.filter((event) => event !== "event 20"));
   await expect.poll(async () => (await eventsOf(keeper).topic(topic).position()).count).toBe(49);
 });

@@ -117,6 +117,12 @@ export function showNotice(node: Reporter, notice: Notice): void {
       const error = new MeshError("MESH_E_DUPLICATE_IDENTITY", why);
       return void peerWarnings.warnOnce("copied machine", `${name} ${topic} ${writer}`, error);
     }
+    case "events-lost": {
+      const { topic, reader, error } = notice;
+      const why = `${error.detail}; ${reader} on ${name} goes on without them`;
+      const warning = new MeshError(error.code, why, { lost: error.lost });
+      return void warnOnce(`lost ${name} ${topic} ${reader} ${error.lost?.count}`, warning);
+    }
     case "table-missed-events": {
       const { topic, keeper } = notice;
       const why = `the table ${topic} may lack keys or have old values, because a limit of bytes or days at ${keeper} has deleted events that the table never got; keep the topic with { compact: true } instead, and set the lost keys again`;

@@ -340,6 +340,12 @@ export interface TopicGive {
   readonly isLeaf?: boolean | undefined;
 }
 
+/**
+ * An internal option of `node.read`, with which a read that is not live only warns of lost events, instead of failing. It is for
+ * callers that have to go on with the events that are left.
+ */
+export const DESPITE_LOSS: unique symbol = Symbol("despiteLoss");
+
 export interface TopicRead {
   readonly topic: string;
   readonly after: Uint8Array;

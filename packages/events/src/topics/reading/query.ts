@@ -1,4 +1,5 @@
 import type { Pacing, Position, ReadOffset } from "@meshwork/log";
+import type { MeshError } from "@meshwork/protocol";
 
 /** Says which events of a topic to read. An empty query reads what the keepers and this node have now, and ends. */
 export interface ReadQuery extends Pacing {
@@ -31,6 +32,23 @@ export interface ReadQuery extends Pacing {
    * search for the place to resume from.
    */
   readonly offset?: ReadOffset | undefined;
+  /**
+   * If true, a read that is not live fails with MESH_E_EVENTS_LOST after its last event, if it lacks lost events. Any
+   * other read only warns of them, so that a loss does not stop its reader for ever.
+   */
+  readonly failsOnLoss?: boolean | undefined;
+  /**
+   * Called at the end of a read that is not live, and whenever the loss changes during a live read. `error` describes
+   * the lost events that the read lacks, and is undefined if it lacks none.
+   */
+  readonly onLoss?: ((error: MeshError | undefined) => void) | undefined;
+  /**
+   * If true, a read with `from: "disk"` waits for the repair of lost events, as every other read does. The options
+   * `failsOnLoss` and `onLoss` imply this option.
+   */
+  readonly awaitsRepair?: boolean | undefined;
+  /** Names the reader in the warning about lost events, for example "the group billing". */
+  readonly what?: string | undefined;
 }
 
 export interface Tracking {

@@ -15,7 +15,7 @@ import {
   type LabelledEvent,
   MeshError,
 } from "@meshwork/protocol";
-import type { Reading } from "@meshwork/replicator";
+import type { LostRange, Reading } from "@meshwork/replicator";
 import type { TopicEvent } from "../../api/types.js";
 import type { EventsHost, HostClock } from "../../host.js";
 import { readersOf } from "../../values/user-values.js";
@@ -56,7 +56,8 @@ export function newEvents(
     key,
     includeExpired = false,
     isLazy,
-  }: Pick<EventReading, "position" | "key" | "includeExpired" | "isLazy">,
+    losses,
+  }: Pick<EventReading, "position" | "key" | "includeExpired" | "isLazy" | "losses">,
   { members, clock }: Pick<EventsHost, "members" | "clock">,
 ): ReadEvent[] {
   const isKeyWanted = key === undefined ? undefined : keyMatcher(key);
@@ -82,6 +83,8 @@ export function newEvents(
   }
   const lastRun = isLazy ? runs.at(-1) : undefined;
   if (lastRun !== undefined) events.push(...eventsBetween(lastRun, lastRun.last, lastRun.last));
+  const lost = isLazy || events.length === 0 ? undefined : losses?.lastEventsReached();
+  if (lost?.length) events.at(-1)!.addLastEvents(lost, position);
   // `more` tells a program that the next event has already arrived. Some programs store their results only when `more`
   // is false, so it must be false on the last event that they get. An event that expires before delivery is skipped, so
   // an earlier event may turn out to be the last. Therefore clear `more` from the end backwards, up to and including an
@@ -144,7 +147,7 @@ export class ReadEvent implements TopicEvent {
   readonly from: TopicEvent["from"];
   readonly n: number;
   readonly time: number;
-  readonly missed: number;
+  missed: number;
   readonly text: TopicEvent["text"];
   readonly json: TopicEvent["json"];
   more = true;
@@ -155,6 +158,8 @@ export class ReadEvent implements TopicEvent {
   done: TopicEvent["done"] = notNamed;
   readonly #run: Run;
   readonly #labels: LabelledEvent | undefined;
+  /** The lost last events of writers that `missed` counts. */
+  #lastEvents: readonly LostRange[] | undefined;
 
   constructor(run: Run, n: number, body: Uint8Array, labels: LabelledEvent | undefined, missed: number) {
     const { text, json } = readersOf(body);
@@ -201,6 +206,21 @@ export class ReadEvent implements TopicEvent {
     }
   }
 
+  /**
+   * Counts in `missed` the lost events after which their writer has no further event. They become a gap in the reader's
+   * position, so that they are not counted again, and are still delivered if they come back.
+   */
+  addLastEvents(lost: readonly LostRange[], position: Position): void {
+    this.#lastEvents = lost;
+    this.missed += this.missedLast;
+    addGaps(position, lost);
+  }
+
+  /** The part of `missed` that counts the last events of any writers, and not a gap before this event. */
+  get missedLast(): number {
+    return this.#lastEvents?.reduce((sum, [, , first, last]) => sum + last - first + 1, 0) ?? 0;
+  }
+
   /** Adds only this event to a position. */
   addTo(position: Position): void {
     const { writer, incarnation, origin } = this.#run.batch;
@@ -239,8 +259,17 @@ export class ReadEvent implements TopicEvent {
   }
 
   get #position(): Position {
-    return this.#run.positions.after(this.#run.index, this.n);
+    const position = this.#run.positions.after(this.#run.index, this.n);
+    return this.#lastEvents === undefined ? position : addGaps(position.copy(), this.#lastEvents);
   }
+}
+
+function addGaps(position: Position, gaps: readonly LostRange[]): Position {
+  for (const gap of gaps) {
+    position.add(...gap);
+    position.remove(...gap);
+  }
+  return position;
 }
 
 function headersOf({ headers = NO_HEADERS, appendedFor }: LabelledEvent): TopicEvent["headers"] {

@@ -8,7 +8,7 @@
 
 import { Position } from "@meshwork/log";
 import { MeshError, type Share, setNewest } from "@meshwork/protocol";
-import { askForLosses, type KeeperLoss, type Reading } from "@meshwork/replicator";
+import { askForLosses, type KeeperLoss, type Reading, ReadLosses } from "@meshwork/replicator";
 import type { EventsHost } from "../../host.js";
 import { checkedSignal } from "../../values/user-values.js";
 import type { LinkedTopics } from "../access/linked-topics.js";
@@ -198,6 +198,8 @@ export class Readings {
         pool: query.pool,
         looks: tracking === undefined,
         client: tracking?.client,
+        losses: this.#lossesOf(running.key, query, position),
+        awaitsRepair: query.awaitsRepair || query.failsOnLoss || query.onLoss !== undefined,
       };
       if (!signal.aborted) yield* this.#readReplica(running.key, reading, from);
       // Fail an aborted read, or the program would believe that it has read the whole topic.
@@ -210,6 +212,18 @@ export class Readings {
       this.#running.delete(end);
       if (isOwnWord) setNewest(this.#finished, running.key, position, MAX_REMEMBERED);
     }
+  }
+
+  #lossesOf(name: string, query: ReadQuery, position: Position): ReadLosses {
+    const { last, sinceMs, key, live = false, failsOnLoss, tracking } = query;
+    const onLoss = (error: MeshError | undefined) => {
+      query.onLoss?.(error);
+      if (error === undefined) return;
+      if (failsOnLoss && !live) throw error;
+      const reader = query.what ?? (tracking?.client === undefined ? "a reader" : `the reader ${tracking.client}`);
+      this.#options.host.report({ kind: "events-lost", topic: name, reader, error });
+    };
+    return new ReadLosses({ name, position, last, sinceMs, key, live, onLoss });
   }
 
   async *#readReplica(key: string, reading: Reading, from: ReadQuery["from"]): Batches {

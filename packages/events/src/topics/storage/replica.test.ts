@@ -1,6 +1,6 @@
 /** Tests that a keeper recovers damaged events from another keeper. */
 import { expect, test } from "vitest";
-import { eventually, folderOfTopic, textsOf } from "../../testing/topic-helpers.js";
+import { folderOfTopic, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
 import type { VirtualNode } from "../../testing/virtual-node.js";
 
@@ -24,8 +24,7 @@ test("a keeper gets damaged events from another keeper, although no node writes 
     // are idle.
     await mesh.sleep(12_000);
     await damage(mesh, "office", "second");
-    expect(await textsOf(office, "sales", { from: "disk" })).toEqual(["first", "third"]);
-    await eventually(mesh, async () => expect(await textsOf(office, "sales", { from: "disk" })).toHaveLength(3));
+    expect(await textsOf(office, "sales", { from: "disk" })).toEqual(["first", "third", "second"]);
     expect(office.notices).toContainEqual(expect.objectContaining({ kind: "damaged-file", topic: "shop/sales" }));
   }));
 

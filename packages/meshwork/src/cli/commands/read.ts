@@ -78,7 +78,10 @@ export function addRead(program: Command, context: CommandContext): void {
         );
         const printer = new EventPrinter((text) => io.out(text), flags.positions === true);
         const print = (event: TopicEvent) => {
-          if (event.missed > 0) io.err(`${event.missed} events of ${nameOf(event)} are missing here\n`);
+          const { missedLast = 0 } = event as { readonly missedLast?: number };
+          const missed = event.missed - missedLast;
+          if (missed > 0) io.err(`${missed} events of ${nameOf(event)} are missing here\n`);
+          if (missedLast > 0) io.err(`${missedLast} events are missing, which were the last events of their writers\n`);
           if (flags.json) printer.add(event);
           else
             io.out(

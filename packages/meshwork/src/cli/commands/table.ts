@@ -66,7 +66,7 @@ async function openTable(node: MeshNode, mesh: string, topic: string): Promise<V
 const NOT_CURRENT = "this node has not caught up with a keeper, and answers from its disk";
 
 const missed = (topic: string): string =>
-  `a keeper's limit has deleted events that this node never got; use \`--keep ${topic}=compact\`, and set the lost keys again`;
+  `a keeper has lost events, or a keeper's limit has deleted events that this node never got; use \`--keep ${topic}=compact\`, and set the lost keys again`;
 
 function changeIn(
   key: string | undefined,
