@@ -28,6 +28,8 @@ export type Notice =
   | { kind: "damaged-archive"; topic: string; error: MeshError }
   /** A topic's archive belongs to another mesh of the same name. */
   | { kind: "foreign-archive"; error: MeshError }
+  /** The node deletes less than its limits say, because it doubts its clock or runs without a topic's archive. */
+  | { kind: "deletions-held"; error: MeshError }
   /** A reader waits, and no node keeps its topic. */
   | { kind: "no-keeper"; topic: string; isRemote: boolean; isLeaf?: boolean }
   /** A program is waiting for a topic to be complete, but no keeper of the roster can answer the query. */

@@ -31,12 +31,14 @@ import {
 } from "./batches/batch.js";
 import type { Disk } from "./disk/disk.js";
 import { Arrivals, CommitQueue, type Queued } from "./files/commit-queue.js";
-import type { Confirmed } from "./files/confirmed-expiry.js";
+import type { Proof } from "./files/deletion-gate.js";
+import { NO_GUARD } from "./files/deletion-guard.js";
+import type { Confirmed } from "./files/deletions.js";
 import { sequenceOf } from "./files/file-names.js";
 import { type HistoryOptions, type LogArchive, readHistory } from "./files/history.js";
 import { Intake, type MayGrow } from "./files/intake.js";
 import { type Beginning, type LeftOut, leftOut } from "./files/left-out.js";
-import type { Damage, LogDisk } from "./files/log-file.js";
+import type { Damage, LogDisk, LogFile } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
 import { hasEvents, joinLosses, type Loss } from "./files/loss-format.js";
 import { ReadHandles } from "./files/read-handles.js";
@@ -230,6 +232,7 @@ export class Log implements PositionGate {
       indexCache: new IndexCache(),
       now: Date.now,
       clock: REAL_CLOCK,
+      guard: NO_GUARD,
       randomIncarnation: () => randomBytes(INCARNATION_BYTES).toString("hex"),
       onDamage: () => {},
       onCopied: () => {},
@@ -340,7 +343,8 @@ export class Log implements PositionGate {
   async acceptLoss(events: Position = this.missing): Promise<readonly Loss[]> {
     const losses = this.losses.map((loss) => ({ ...loss, events: loss.events.sharedWith(events) })).filter(hasEvents);
     if (losses.length === 0) return losses;
-    await this.forgo(joinLosses(losses).events);
+    const accepted = joinLosses(losses).events;
+    await this.forgo(accepted, { reason: "given up", events: accepted, givenUp: events });
     await this.#files.recordAccepted(losses);
     return losses;
   }
@@ -358,6 +362,12 @@ export class Log implements PositionGate {
    */
   ageOf(timeMs: number): number {
     return this.#files.ageOf(timeMs);
+  }
+
+  /** Returns how much time the node has seen pass since this timestamp. */
+  passedSince(timeMs: number): number {
+    // `ageOf` measures from the newest event. If this node has written no event, that time comes from another clock.
+    return this.#options.guard.passedSince(timeMs, !this.hasWritten);
   }
 
   /** The events that are in the log's files now. */
@@ -803,15 +813,15 @@ export class Log implements PositionGate {
    * The deleted events stay in `seen`, so the node does not pull them again. Resolves with the number of deleted files.
    */
   trim(maxBytes: number, keptElsewhere?: Position): Promise<number> {
-    return withSpareRoom(this.#options.disk, () => this.#files.deletions.trim(maxBytes, keptElsewhere));
+    return withSpareRoom(this.#options.disk, () => this.#files.deletions.trim(maxBytes, { confirmed: keptElsewhere }));
   }
 
   /**
    * Deletes the oldest files like `trim`, at a keeper with an archive. `settled` holds the events that the archive has
-   * stored permanently.
+   * stored permanently. A file goes only after its events have been read back from the archive.
    */
   trimArchived(maxBytes: number, settled: Position): Promise<number> {
-    return withSpareRoom(this.#options.disk, () => this.#files.deletions.trimArchived(maxBytes, settled));
+    return withSpareRoom(this.#options.disk, () => this.#files.deletions.trim(maxBytes, { settled }));
   }
 
   /**
@@ -820,6 +830,10 @@ export class Log implements PositionGate {
    */
   beginFile(): Promise<void> {
     return withSpareRoom(this.#options.disk, () => this.#files.beginFile());
+  }
+
+  get newestFile(): LogFile | undefined {
+    return this.#files.all.at(-1);
   }
 
   get newestFileBytes(): number {
@@ -831,7 +845,7 @@ export class Log implements PositionGate {
    * `settled` contains all of the file's events.
    */
   expire(maxAgeMs: number, settled?: Position): Promise<void> {
-    return this.#files.deletions.expire(maxAgeMs, settled);
+    return this.#files.deletions.expire(maxAgeMs, { settled });
   }
 
   /**
@@ -839,15 +853,15 @@ export class Log implements PositionGate {
    * has confirmed all of the file's events.
    */
   expireConfirmed(maxAgeMs: number, confirmed: Confirmed): Promise<void> {
-    return this.#files.deletions.expireConfirmed(maxAgeMs, confirmed);
+    return this.#files.deletions.expire(maxAgeMs, { confirmed: confirmed.seen, keeper: confirmed });
   }
 
   /**
    * Marks the events as deleted, although this log has never had them. The log then does not accept them from other
    * nodes.
    */
-  forgo(events: Position): Promise<void> {
-    const forgoing = this.#files.deletions.forgo(events);
+  forgo(events: Position, proof: Proof): Promise<void> {
+    const forgoing = this.#files.deletions.forgo(events, proof);
     return this.archive === undefined
       ? forgoing
       : forgoing.then(

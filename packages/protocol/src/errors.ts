@@ -38,6 +38,10 @@ export const MESH_ERRORS = {
     what: "the data directory cannot be read or written",
     hint: "check its permissions and the free space, or set MESH_DATA_DIR",
   },
+  MESH_E_CLOCK: {
+    what: "the node doubts its clock, and deletes old events later",
+    hint: "check the machine's date and its time server",
+  },
   MESH_E_SINK: {
     what: "the sink cannot use its database",
     hint: "check that PostgreSQL runs, and that this machine reaches it",

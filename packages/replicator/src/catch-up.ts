@@ -11,7 +11,7 @@
  * A replicator owns this object and ends it with `stop`. The object holds one listener for each push stream. Until this
  * keeper has caught up, it also holds the last answer of each other keeper.
  */
-import type { Batch, Clock, Log } from "@meshwork/log";
+import { type Batch, type Clock, type Log, Position } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
 import type { Invariant } from "./invariants.js";
 import { deletedForAll, type KeeperAnswer } from "./limits.js";
@@ -233,7 +233,9 @@ export class CatchUp {
     const deleted = deletedForAll(own, answers);
     if (log.seen.contains(deleted)) return;
     this.#isAdopting = true;
-    log.forgo(deleted).then(
+    const givenUp = new Position();
+    for (const { seen, held } of answers) givenUp.merge(seen.without(held));
+    log.forgo(deleted, { reason: "given up", events: deleted, givenUp }).then(
       () => {
         this.#isAdopting = false;
         onAdopted();

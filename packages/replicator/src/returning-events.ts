@@ -56,23 +56,39 @@ export class ReturningEvents {
       ? []
       : batches.filter((batch) => has(this.#seenElsewhere, batch) || has(log.lost, batch));
     if (returning.length === 0) return batches;
-    const isExpired = ({ timeMs }: Batch) => log.ageOf(timeMs) > maxAgeMs;
+    const expired = returning.filter(({ timeMs }) => Math.min(log.ageOf(timeMs), log.passedSince(timeMs)) > maxAgeMs);
     const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, log.bytes);
-    if (bytes <= FULL_SHARE * maxBytes) return this.#without(batches, returning.filter(isExpired));
-    return log.nextTrimmedMs().then((trimmedMs) => {
-      const isOld = (batch: Batch) =>
-        isExpired(batch) || (batch.timeMs <= trimmedMs && has(this.#deletedElsewhere, batch));
-      return this.#without(batches, returning.filter(isOld));
-    });
+    const isFull = bytes > FULL_SHARE * maxBytes;
+    if (!isFull && expired.length === 0) return batches;
+    return this.#without(batches, expired, maxAgeMs, isFull ? returning : []);
   }
 
-  #without(batches: readonly Batch[], old: readonly Batch[]): readonly Batch[] | Promise<readonly Batch[]> {
-    if (old.length === 0) return batches;
-    const events = new Position();
-    for (const batch of old) addSpan(events, batch);
-    const leftOut = new Set(old);
-    return this.#log.forgo(events).then(() => batches.filter((batch) => !leftOut.has(batch)));
+  /** Leaves out the expired batches, and those of `displacing` that are older than the file that they would displace. */
+  async #without(
+    batches: readonly Batch[],
+    expired: readonly Batch[],
+    maxAgeMs: number,
+    displacing: readonly Batch[],
+  ): Promise<readonly Batch[]> {
+    const log = this.#log;
+    if (expired.length > 0) {
+      const newestMs = expired.reduce((newest, { timeMs }) => Math.max(newest, timeMs), 0);
+      const ages = { ageMs: log.ageOf(newestMs), passedMs: log.passedSince(newestMs) };
+      await log.forgo(positionOf(expired), { reason: "age", ...ages, maxAgeMs });
+    }
+    const trimmedMs = displacing.length > 0 ? await log.nextTrimmedMs() : 0;
+    const old = displacing.filter((batch) => batch.timeMs <= trimmedMs && has(this.#deletedElsewhere, batch));
+    const events = positionOf(old);
+    if (old.length > 0) await log.forgo(events, { reason: "given up", events, givenUp: this.#deletedElsewhere });
+    const leftOut = new Set([...expired, ...old]);
+    return batches.filter((batch) => !leftOut.has(batch));
   }
+}
+
+function positionOf(batches: readonly Batch[]): Position {
+  const events = new Position();
+  for (const batch of batches) addSpan(events, batch);
+  return events;
 }
 
 const has = (events: Position, { writer, incarnation, first, last }: Batch): boolean =>

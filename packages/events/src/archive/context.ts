@@ -5,6 +5,7 @@
 import type { Batch, Folder, Log } from "@meshwork/log";
 import type { Replicator } from "@meshwork/replicator";
 import type { EventsHost } from "../host.js";
+import type { RetentionClock } from "../topics/storage/retention-clock.js";
 import type { Bucket } from "./bucket.js";
 
 export interface ArchiveOptions {
@@ -23,6 +24,8 @@ export interface ArchiveOptions {
   readonly maxBytes: number | undefined;
   /** Returns the current age limit for archive objects, or undefined if objects never expire. */
   readonly maxAgeMs: () => number | undefined;
+  /** Tells how much time this node has seen pass. No object expires sooner, whatever the bucket's clock says. */
+  readonly retentionClock: RetentionClock;
   readonly passes: {
     /** Asks the other keepers for these writers' passes, if this keeper lacks any. */
     askForMissing(ids: ReadonlySet<string>): Promise<unknown>;

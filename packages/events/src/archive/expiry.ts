@@ -6,14 +6,17 @@
  *
  * Each `Archive` owns one `Expiry`.
  */
+import { deleteEvents, type Proof } from "@meshwork/log";
 import { groupsTopicOf, MeshError } from "@meshwork/protocol";
+import { isPlausible } from "../topics/storage/retention-clock.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
-import { markedUpTo, markerName, objectsIn } from "./names.js";
+import { deleteObject } from "./delete-object.js";
+import { type ArchiveObject, markedUpTo, markerName, objectsIn } from "./names.js";
 import { isOwnerMarker } from "./owner-marker.js";
 import { ForeignArchive, Ownership, type OwnershipOptions } from "./ownership.js";
 import { isCopyName } from "./records-copy.js";
-import { replacementsIn } from "./replacements.js";
+import { isReplacement, replacementsIn } from "./replacements.js";
 import { isOutdated, isRulesMarker, rulesMarkerOf } from "./rules-marker.js";
 
 const FIRST_RETRY_MS = 1_000;
@@ -33,6 +36,7 @@ export class Expiry {
    * die before it deletes the objects.
    */
   #swept = 0;
+  #oldest: { readonly name: string; readonly seenAtMs: number } | undefined;
 
   constructor(context: ArchiveContext, catalog: Catalog) {
     this.#context = context;
@@ -53,7 +57,10 @@ export class Expiry {
     const earliestMs = this.#ranAtMs + Math.min(this.#context.everyMs, maxAgeMs / 8);
     if (chain.expired > this.#swept) return earliestMs;
     if (oldest === undefined || oldest.number >= chain.settled) return Number.POSITIVE_INFINITY;
-    return Math.max(earliestMs, this.#catalog.localMs(oldest.storedAtMs + maxAgeMs));
+    if (this.#oldest?.name !== oldest.name)
+      this.#oldest = { name: oldest.name, seenAtMs: this.#context.host.clock.nowMs() };
+    // A wrong clock may have dated the object in the future. It was stored before this keeper first saw it.
+    return Math.max(earliestMs, Math.min(this.#oldest.seenAtMs, this.#catalog.localMs(oldest.storedAtMs)) + maxAgeMs);
   }
 
   async run(): Promise<void> {
@@ -63,16 +70,14 @@ export class Expiry {
     await this.#catalog.ownership.check({ objects: listed, nowMs }, true);
     const marked = markedUpTo("expired", listed);
     const ageMs = isOutdated(rulesMarkerOf(host, key), listed) ? undefined : maxAgeMs();
-    const last = Math.max(marked, await this.#lastStoredBy(nowMs - (ageMs ?? Number.POSITIVE_INFINITY)));
-    if (last > marked) await bucket.put(key, markerName("expired", last), new Uint8Array(0), signal);
+    const last = ageMs === undefined ? marked : await this.#mark(marked, nowMs, ageMs);
     await this.#catalog.look();
-    const markers = listed.filter((each) => (markedUpTo("expired", [each]) || last) < last);
+    const markers = listed
+      .map((each) => ({ name: each.name, number: markedUpTo("expired", [each]) }))
+      .filter(({ number }) => number > 0 && number < last);
     try {
-      for (const { name } of [
-        ...[...objectsIn(listed), ...replacementsIn(listed)].filter(({ number }) => number <= last),
-        ...markers,
-      ])
-        await bucket.delete(key, name, signal);
+      for (const { name, number } of [...objectsIn(listed), ...replacementsIn(listed), ...markers])
+        if (number <= last) await deleteObject(this.#context, name, { reason: "marked", number, expired: last });
       this.#swept = last;
       this.failure = undefined;
     } catch (error) {
@@ -85,26 +90,55 @@ export class Expiry {
     }
   }
 
-  /**
-   * Finds the objects that were stored by `timeMs` and can be deleted. Resolves with the highest number among them, or
-   * with 0 if there are none.
-   */
-  async #lastStoredBy(timeMs: number): Promise<number> {
+  /** Marks the objects that are too old as expired. Resolves with the highest number that has expired. */
+  async #mark(marked: number, nowMs: number, maxAgeMs: number): Promise<number> {
+    const { bucket, key, signal, retentionClock } = this.#context;
     const { chain, downloads, own } = this.#catalog;
     const objects = chain.objects.filter(({ number }) => number <= chain.settled);
-    let staying = objects.findIndex(({ storedAtMs }, at) => storedAtMs > timeMs || at === objects.length - 1);
-    // The oldest object that stays in the bucket must be readable, because its header records which events have
-    // expired. If it is not readable, keep the object before it too.
-    while (staying > 0 && (await downloads.head(objects[staying]!, own)) === undefined) staying--;
-    return staying > 0 ? objects[staying]!.number - 1 : 0;
+    const latestMs = Math.max(nowMs, retentionClock.now().wallMs ?? 0);
+    const agesOf = ({ storedAtMs, newestMs }: ArchiveObject) => ({
+      ageMs: nowMs - storedAtMs,
+      passedMs: retentionClock.sinceTime(storedAtMs, Math.max(storedAtMs, newestMs)),
+    });
+    const old = wellDatedOf(chain.objects, latestMs).filter(
+      (object) => object.number <= chain.settled && Math.min(...Object.values(agesOf(object))) > maxAgeMs,
+    );
+    for (const object of old.toReversed()) {
+      // The oldest object that stays in the bucket must be settled and readable, because its header records which
+      // events have expired.
+      const staying = objects[objects.indexOf(object) + 1];
+      if (staying === undefined || (await downloads.head(staying, own)) === undefined) continue;
+      const last = staying.number - 1;
+      const put = () => bucket.put(key, markerName("expired", last), new Uint8Array(0), signal);
+      const proof = { reason: "age", ...agesOf(object), maxAgeMs } as const;
+      return last > marked && (await deleteEvents({ proofs: [proof] }, put)) ? last : marked;
+    }
+    return marked;
   }
+}
+
+/**
+ * Returns the objects whose upload time is believable, so that they can expire together with all earlier objects.
+ * Objects are uploaded in the order of their numbers, so a time before that of an earlier object comes from a wrong
+ * clock, and so does a time after `latestMs`. The object before a step backwards is left out too, because without it
+ * that step would no longer show. The replacement of a damaged object has only the time of its repair.
+ */
+function wellDatedOf(objects: readonly ArchiveObject[], latestMs: number): ArchiveObject[] {
+  const dated = objects.filter(
+    (each) => !isReplacement(each) && isPlausible(each.storedAtMs) && each.storedAtMs <= latestMs,
+  );
+  let highestMs = 0;
+  return dated.filter(({ storedAtMs }, at) => {
+    highestMs = Math.max(highestMs, storedAtMs);
+    return storedAtMs === highestMs && storedAtMs <= (dated[at + 1]?.storedAtMs ?? storedAtMs);
+  });
 }
 
 /**
  * Deletes the archive of a topic that a rule has deleted. `marker` identifies the version of this keeper's rules.
  * Nothing is deleted if the bucket shows that the topic is in use again under newer rules, or has another owner.
  */
-export async function erase(options: OwnershipOptions, marker: string): Promise<void> {
+export async function erase(options: OwnershipOptions, marker: string, proof: Proof): Promise<void> {
   const { host, bucket, key, signal } = options;
   const groups = groupsTopicOf(key);
   const { objects: copies } = await bucket.list(groups, "", signal);
@@ -123,8 +157,8 @@ export async function erase(options: OwnershipOptions, marker: string): Promise<
       markedUpTo("expired", [each]) + markedUpTo("lost", [each]) + markedUpTo("accepted", [each]) > 0,
   );
   for (const { name } of [...objectsIn(listed), ...replacementsIn(listed), ...markers])
-    await bucket.delete(key, name, signal);
-  for (const { name } of copies) if (isCopyName(name)) await bucket.delete(groups, name, signal);
+    await deleteObject(options, name, proof);
+  for (const { name } of copies) if (isCopyName(name)) await deleteObject({ ...options, key: groups }, name, proof);
   // The owner's markers go last, oldest first, so that an interrupted erasure leaves the rest with its owner.
-  for (const { name } of listed) if (isOwnerMarker(name)) await bucket.delete(key, name, signal);
+  for (const { name } of listed) if (isOwnerMarker(name)) await deleteObject(options, name, proof);
 }

@@ -65,7 +65,8 @@ export class Fetcher {
     const stored = lacking.sharedWith(view.readable);
     const isTooMuch = !this.#isNew && (await this.#exceedsLimit(view, stored));
     const skipsAll = this.#isNew || isTooMuch || hasLaterEvents(log.seen, stored);
-    await log.forgo(skipsAll ? lacking : lacking.without(stored));
+    const events = skipsAll ? lacking : lacking.without(stored);
+    await log.forgo(events, { reason: "confirmed", events, confirmed: view.settled });
     replicator.handle({ kind: "changed" });
     if (!isTooMuch || view.losses.length > 0) return;
     // The keeper has not downloaded the archived events that it lacks, because they would exceed its size limit.

@@ -4,7 +4,7 @@
  * lacks. Without the file, a keeper works as usual. But if somebody has emptied the bucket while the keeper was
  * offline, the keeper does not notice.
  */
-import type { Folder } from "@meshwork/log";
+import { type Folder, SmallFile } from "@meshwork/log";
 
 const FILE = "archive";
 
@@ -42,3 +42,15 @@ export class StateFile {
     }
   }
 }
+
+/** Whether the node has archived the topic in this folder. A damaged file counts as a yes. */
+export function hasArchived(folder: Folder): boolean {
+  try {
+    return new SmallFile(folder, "archive-state", FILE).peek(({ highest }) => highest !== 0) ?? false;
+  } catch {
+    return true;
+  }
+}
+
+/** Lets the node delete the topic's events without an archive again. */
+export const forgetArchive = (folder: Folder): void => new SmallFile(folder, "archive-state", FILE).remove();

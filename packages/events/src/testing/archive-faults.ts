@@ -9,27 +9,40 @@ import { Fetcher } from "../archive/fetcher.js";
 import { objectsIn } from "../archive/names.js";
 import { Ownership } from "../archive/ownership.js";
 import { Rescue } from "../archive/rescue.js";
+import { RetentionClock } from "../topics/storage/retention-clock.js";
+import { TopicGuard } from "../topics/storage/topic-guard.js";
 import { type Restore, replace } from "./planted-faults.js";
 
 async function* nothing(): AsyncGenerator<never> {}
+
+function together(...restores: Restore[]): Restore {
+  return () => {
+    for (const restore of restores) restore();
+  };
+}
 
 /**
  * Disables the class `Rescue` while an injected bug is active. `Rescue` re-uploads events that the archive has lost,
  * and would therefore hide the bug.
  */
-function withoutRescue(restore: Restore): Restore {
-  const restoreRescue = replace(Rescue, "isDue", () => () => false);
-  return () => {
-    restoreRescue();
-    restore();
-  };
-}
+const withoutRescue = (restore: Restore): Restore =>
+  together(
+    restore,
+    replace(Rescue, "isDue", () => () => false),
+  );
 
 export const ARCHIVE_FAULTS = {
   "follow-named-twin": () => withoutRescue(replace(Chain, "choose", (choose) => (twins) => choose(twins, undefined))),
   "wait-until-settled": () =>
     withoutRescue(replace(Chain, "settledIn", () => (listed) => objectsIn(listed).at(-1)?.number ?? 0)),
-  "delete-only-archived": () => replace(Log, "trimArchived", (_, log) => (bytes) => log.trim(bytes)),
+  "delete-only-archived": () =>
+    together(
+      replace(Log, "trimArchived", (_, log) => (bytes) => log.trim(bytes)),
+      replace(TopicGuard, "needsArchive", () => () => false),
+    ),
+  "read-back": () => replace(TopicGuard, "readBack", () => async () => true),
+  "hold-without-archive": () => replace(TopicGuard, "open", (_, guard) => (log) => guard.ages.open(log)),
+  "doubt-bucket-clock": () => replace(RetentionClock, "sinceTime", () => () => Number.POSITIVE_INFINITY),
   "fetch-from-bucket": () => replace(Fetcher, "fetch", () => async () => {}),
   "check-owner": () => replace(Ownership, "check", () => async () => {}),
   "read-deleted": () => replace(ArchiveRead, "owed", () => nothing),

@@ -20,6 +20,7 @@ import { Removals } from "../topics/storage/removals.js";
 import { Replicas } from "../topics/storage/replicas.js";
 import { RuleDays } from "../topics/storage/rule-days.js";
 import { TopicFolders } from "../topics/storage/topic-folders.js";
+import { TopicGuard } from "../topics/storage/topic-guard.js";
 
 export type Restore = () => void;
 
@@ -106,6 +107,7 @@ export const PLANTED_FAULTS = {
   "keepers-expire": () => replace(Log, "expire", () => async () => {}),
   "writers-expire": () => replace(Log, "expireConfirmed", () => async () => {}),
   "expire-only-old": () => replace(Log, "expire", (_, log) => async () => void (await log.trim(0))),
+  "doubt-clock": () => replace(TopicGuard, "heldMs", () => () => Number.POSITIVE_INFINITY),
   "expire-only-confirmed": () =>
     replace(RuleDays, "check", (check, days) => () => {
       check();

@@ -48,6 +48,8 @@ export class VirtualBucket {
   outage: "refuses" | "silent" | undefined;
   /** The bucket refuses this method, as if the access key lacked the permission. */
   forbidden: Method | undefined;
+  /** The bucket's clock is ahead by this time. */
+  clockErrorMs = 0;
   faultOfUpload: ((path: string) => UploadFault | undefined) | undefined;
   onChange: ((change: "stored" | "deleted", path: string, object: StoredObject) => void) | undefined;
   readonly #clock: VirtualClock;
@@ -58,7 +60,7 @@ export class VirtualBucket {
     this.objects = objects;
     this.#clock = clock;
     this.#random = random;
-    this.#wallMs = wallMs;
+    this.#wallMs = () => wallMs() + this.clockErrorMs;
   }
 
   get requestCount(): number {

@@ -382,7 +382,7 @@ for (const remedy of ["put back", "accepted"])
       [count, missed] = [count + 1, missed + event.missed];
     expect([count, missed]).toEqual([94, 6]);
     expect(complaintsOf(office)).toEqual([expect.stringContaining("check sales --accept-loss")]);
-    await sell(mesh, mesh.start("till"), numbers(100, 150));
+    await sell(mesh, mesh.start("kiosk"), numbers(100, 150));
     expect(await bytesAt(office)).toBeGreaterThan(10_000);
     mesh.bucket.objects.set(remedy === "accepted" ? `${FOLDER}/lost-0000000003` : path, object);
     await eventually(mesh, async () => expect(await bytesAt(office)).toBeLessThan(5_000));

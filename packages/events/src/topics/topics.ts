@@ -10,6 +10,7 @@
 import { IndexCache } from "@meshwork/log";
 import { type MeshError, type Share, setNewest } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/types.js";
+import { hasArchived } from "../archive/state-file.js";
 import type { EventsHost } from "../host.js";
 import { Scrub } from "../scrub/scrub.js";
 import { every } from "../timers.js";
@@ -38,6 +39,7 @@ import { handOver } from "./storage/hand-over.js";
 import { Removals, TopicDeleted } from "./storage/removals.js";
 import { Replica, type ReplicaContext } from "./storage/replica.js";
 import { Replicas } from "./storage/replicas.js";
+import { RetentionClock } from "./storage/retention-clock.js";
 import { TopicFolders } from "./storage/topic-folders.js";
 import { type Topic, TopicHandle, type TopicParts } from "./topic.js";
 
@@ -98,6 +100,7 @@ export class Topics {
    * with `archive`.
    */
   readonly groupCopies: GroupCopies | undefined;
+  readonly #retentionClock: RetentionClock;
   readonly #linked: LinkedTopics;
   readonly #searches: ArchiveSearches;
   readonly #indexCache = new IndexCache();
@@ -146,7 +149,9 @@ export class Topics {
     this.removals = new Removals({ host, kept, rules, folders, replicas, onRemoved: () => void this.#openForRules() });
     const receivers = new Receivers({ host, kept, realms, rights, passes, tenants, reserve, share, replicas });
     const keepers = new Keepers(host, rights, (name) => void this.#keepersChanged(name));
+    this.#retentionClock = new RetentionClock(host);
     const context: ReplicaContext = {
+      retentionClock: this.#retentionClock,
       ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes, archiveEveryMs },
       keepOpen: (key) => replicas.open(key),
       indexCache: this.#indexCache,
@@ -236,8 +241,10 @@ export class Topics {
     this.groupCopies?.start();
     this.scrub.start();
     // If the option `keep` covers a topic only through a wildcard, the topic is normally opened on first use. Open it
-    // now if it has an archive, because it may have events to upload or to expire.
-    for (const key of keys) if (this.kept.limitsOf(key)?.archive) this.#openToPush(key);
+    // now if it has an archive, because it may have events to upload or to expire. Also open a topic that had an
+    // archive, so that the node warns if it runs without that archive.
+    for (const key of keys)
+      if (this.kept.limitsOf(key)?.archive || hasArchived(this.folders.of(key))) this.#openToPush(key);
     // If this node is a leaf, tell its home which topics are on this node's disk. Otherwise the home might not tell the
     // leaf which nodes keep those topics.
     for (const key of keys) this.host.leaf?.uses(nameOf(key));
@@ -342,8 +349,10 @@ export class Topics {
     void this.removals.tick();
     for (const replica of this.replicas.opened) this.losses.check(replica);
     this.scrub.tick();
-    for (const { activity, archive, log, ruleDays, unconfirmed } of this.replicas.opened) {
-      ruleDays.check();
+    this.#retentionClock.tick();
+    for (const replica of this.replicas.opened) {
+      const { activity, archive, log, unconfirmed } = replica;
+      replica.applyLimits();
       archive?.schedule();
       activity?.sample();
       unconfirmed.confirmations.storeIfDue();
@@ -396,6 +405,8 @@ export class Topics {
     this.rules.stop();
     this.keepers.stop();
     if (this.groupCopies !== undefined) await this.groupCopies.close();
-    await Promise.all([this.scrub.close(), this.removals.close(), this.replicas.close()]);
+    await Promise.all([this.scrub.close(), this.removals.close(), this.replicas.close()]).finally(() =>
+      this.#retentionClock.close(),
+    );
   }
 }

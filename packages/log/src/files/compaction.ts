@@ -42,7 +42,7 @@ export interface Compaction extends Decided {
 export async function planCompaction(
   disk: LogDisk,
   files: readonly LogFile[],
-  isYoung: (batch: Batch) => boolean,
+  isYoung: (batch: Batch, file: LogFile) => boolean,
   onDamage: (damage: Damage) => void,
   roomBytes = Number.POSITIVE_INFINITY,
   maxFiles = files.length - 1,
@@ -60,7 +60,7 @@ export async function planCompaction(
     const { size, name } = file;
     const { damage } = await withLogFile(disk, name, (open) =>
       open.readAll(size, (batch) =>
-        newest.add(batch, next === undefined ? "elsewhere" : isYoung(batch) ? "young" : "mayGo"),
+        newest.add(batch, next === undefined ? "elsewhere" : isYoung(batch, file) ? "young" : "mayGo"),
       ),
     );
     for (const each of damage) onDamage({ ...each, file: name });

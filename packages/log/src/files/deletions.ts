@@ -1,20 +1,38 @@
 /**
- * Deletes events from the files of a log: by size, by age, and by compaction.
+ * Deletes events from the files of a log: by size, by age, and by compaction. Each deletion passes `deleteEvents`.
  *
  * Each `LogFiles` owns one instance.
  */
 import type { Batch } from "../batches/batch.js";
+import { addSpan } from "../indexes/spans.js";
 import { Incarnations } from "../positions/incarnations.js";
-import type { Position } from "../positions/position.js";
+import { Position } from "../positions/position.js";
 import type { Absences } from "./absences.js";
 import { type Compaction, planCompaction, writeCompaction } from "./compaction.js";
-import { type Confirmed, countExpired } from "./confirmed-expiry.js";
+import { deleteEvents, type Proof } from "./deletion-gate.js";
 import { isCompacted, removeLogFile } from "./file-names.js";
 import type { Indexes } from "./indexes.js";
 import { type Damage, type LogFile, withLogFile } from "./log-file.js";
 import type { LogFilesOptions } from "./log-files.js";
-import { snapshotOf } from "./losses.js";
-import { isKept, timesOf } from "./recovery.js";
+import { checkFile, isKept, timesOf } from "./recovery.js";
+
+/** A keeper's report of the events that it has stored. */
+export interface Confirmed {
+  /** The events that the keeper has or once had. */
+  readonly seen: Position;
+  /** The events that are on the keeper's disk now. */
+  readonly held: Position;
+}
+
+/** Says where a file's events must be before the file is deleted. Without any field, they need not be anywhere. */
+interface Elsewhere {
+  /** The events that a keeper has confirmed. */
+  readonly confirmed?: Position | undefined;
+  /** The keeper's whole report, from which `confirmed` is taken. */
+  readonly keeper?: Confirmed;
+  /** The events that are in final objects of the archive. */
+  readonly settled?: Position | undefined;
+}
 
 /** The parts of `LogFiles` that deletions need. */
 export interface DeletingLog {
@@ -41,8 +59,11 @@ export class Deletions {
   readonly #options: LogFilesOptions;
   readonly #log: DeletingLog;
   /**
-   * This promise chain serializes the operations that delete files: deletion by size, deletion by age, and compaction.
+   * This promise chain serializes the deletions by size and by age. They may wait for the bucket, so they enter
+   * `#deleting` only to remove a file.
    */
+  #deciding: Promise<unknown> = Promise.resolve();
+  /** This promise chain serializes the operations that change the list of files or of deleted events. */
   #deleting: Promise<unknown> = Promise.resolve();
   /**
    * The files that still have to be removed. These are old files that a compaction has replaced, listed from newest to
@@ -68,46 +89,120 @@ export class Deletions {
   }
 
   /** Removes the files that an interrupted compaction has left behind. */
-  removeStale(names: readonly string[]): Promise<void> {
+  removeStale(names: readonly string[], current: readonly string[]): Promise<void> {
     this.#replaced.push(...names);
-    return this.#removeReplaced();
+    return this.#removeReplaced(current);
   }
 
   /**
-   * Deletes the oldest files while the log is larger than `maxBytes`. If `keptElsewhere` is set, a file is deleted only
-   * if that position contains all of the file's events. Resolves with the number of deleted files.
+   * Deletes the oldest files while the log is larger than `maxBytes`, and while their events are `elsewhere`. Resolves
+   * with the number of deleted files.
    */
-  trim(maxBytes: number, keptElsewhere?: Position): Promise<number> {
-    return this.#delete(() => this.#trim(maxBytes, keptElsewhere));
-  }
-
-  /**
-   * Deletes the oldest files while the log is larger than `maxBytes`. A file is deleted only if all its events are in
-   * `settled`, the safely archived events. The log never pulls the deleted events again, because its archive has them.
-   */
-  trimArchived(maxBytes: number, settled: Position): Promise<number> {
-    return this.#delete(async () => {
-      let deleted = 0;
-      for (; this.#bytes > maxBytes && (await this.#isOldestIn(settled)); deleted++) await this.#removeOldest();
-      return deleted;
+  trim(maxBytes: number, elsewhere: Elsewhere): Promise<number> {
+    return this.#inTurn(async () => {
+      for (let deleted = 0; ; deleted++) {
+        const size = { reason: "size", bytes: this.#bytes, maxBytes } as const;
+        if (size.bytes <= maxBytes || !(await this.#deleteOldest(this.#log.files()[0]!, size, elsewhere)))
+          return deleted;
+      }
     });
   }
 
   /**
-   * Whether `events` contains every event that would count as deleted once the oldest file is removed. Returns false if
-   * the log has only one file.
+   * Deletes the oldest files whose events are all older than `maxAgeMs`, and are `elsewhere`.
+   *
+   * An event's age is measured against the current time or the timestamp of the log's newest event, whichever is
+   * earlier. The node must also have held the file for that long, so that no wrong clock can shorten an event's life.
+   * Timestamps in the future are ignored. A file that has only such timestamps is deleted when a later file expires.
+   *
+   * A writer that has fallen silent would keep its last events for ever. So if a keeper has already deleted a file's
+   * events, only the time for which the writer has held them counts, and it can delete even its last file.
    */
-  async #isOldestIn(events: Position): Promise<boolean> {
+  expire(maxAgeMs: number, elsewhere: Elsewhere): Promise<void> {
+    return this.#inTurn(async () => {
+      const { disk, now, guard } = this.#options;
+      const { keeper } = elsewhere;
+      const nowMs = now();
+      const ageOf = (timeMs: number) => Math.min(nowMs, this.#log.newestMs()) - timeMs;
+      const undated: LogFile[] = [];
+      for (const file of this.#log.files().map(({ name, size }) => ({ name, size }))) {
+        const { indexes } = this.#log;
+        const times = await timesOf({ disk, indexes }, file, nowMs);
+        const passedMs = guard.heldMs(file, times?.newestMs ?? nowMs);
+        let ageMs = times === undefined ? 0 : ageOf(times.newestMs);
+        if (keeper !== undefined && ageMs <= maxAgeMs && passedMs > maxAgeMs && (await indexes.of(file)).count > 0) {
+          const deleted = this.#own(keeper.seen).without(keeper.held);
+          if (await isKept(disk, file, deleted)) ageMs = passedMs;
+        }
+        const isOld = Math.min(ageMs, passedMs) > maxAgeMs;
+        if (!isOld && times === undefined) {
+          undated.push(file);
+          continue;
+        }
+        // Only whole files can be deleted, and never the file that is being written. In a topic with few events, that
+        // file would never fill up. So begin a new file when its oldest event has reached half the maximum age.
+        if (this.#log.files().at(-1)?.name === file.name && (isOld || ageOf(times!.oldestMs) > maxAgeMs / 2)) {
+          if (keeper === undefined) this.#log.endFileAtNextWrite();
+          else await this.#log.beginFileAfter(file);
+        }
+        if (!isOld) return;
+        for (const each of [...undated.splice(0), file])
+          if (!(await this.#deleteOldest(each, { reason: "age", ageMs, passedMs, maxAgeMs }, elsewhere))) return;
+      }
+    });
+  }
+
+  /**
+   * Deletes a file if the gate agrees, and if it is the oldest file but not the last. Also resolves with false if the
+   * file has grown, because `reason` does not cover the added events.
+   */
+  async #deleteOldest({ name, size }: LogFile, reason: Proof, { confirmed, settled }: Elsewhere): Promise<boolean> {
+    const { guard } = this.#options;
+    const isOldest = () => {
+      const [oldest, next] = this.#log.files();
+      return !this.#log.isClosed() && next !== undefined && oldest?.name === name && oldest.size === size;
+    };
+    if (!isOldest()) return false;
+    const proofs: [Proof, ...Proof[]] = [reason];
+    if (confirmed ?? settled) {
+      const events = await this.#eventsOfOldest();
+      if (confirmed) proofs.push({ reason: "confirmed", events, confirmed: this.#own(confirmed) });
+      const readBack = (all: Position) => guard.readBack(all);
+      if (settled) proofs.push({ reason: "archived", events, settled: this.#own(settled), readBack });
+    }
+    let isDeleted = false;
+    await deleteEvents({ proofs, needsArchive: guard.needsArchive() }, () =>
+      this.#delete(async () => {
+        if (confirmed !== undefined && isOldest()) await this.#log.absences().rememberElsewhere();
+        isDeleted = isOldest();
+        if (isDeleted) await this.#removeOldest();
+      }),
+    );
+    return isDeleted;
+  }
+
+  /** Resolves with the events that would count as deleted once the oldest file is removed. */
+  async #eventsOfOldest(): Promise<Position> {
     const { disk } = this.#options;
+    const { seen } = this.#log;
     await this.#log.betweenScans(async () => {});
     const [oldest, next] = this.#log.files();
-    if (this.#log.isClosed() || oldest === undefined || next === undefined) return false;
-    const known = events.rebasedOn(new Incarnations(this.#log.seen.incarnations));
-    const before = await withLogFile(disk, next.name, async ({ head }) => head?.before);
-    const isIn = before
-      ? known.contains(before.sharedWith(this.#log.seen).without(this.#log.absences().deleted))
-      : await isKept(disk, oldest, known);
-    return isIn && this.#log.files()[0] === oldest;
+    const before = next && (await withLogFile(disk, next.name, async ({ head }) => head?.before));
+    if (before) return before.sharedWith(seen).without(this.#log.absences().deleted);
+    const events = new Position(new Incarnations(seen.incarnations));
+    if (oldest !== undefined) await checkFile(disk, oldest, new Position(), (batch) => addSpan(events, batch));
+    return events;
+  }
+
+  /** Converts another node's position, so that it can be compared with this log's positions. */
+  #own(position: Position): Position {
+    return position.rebasedOn(new Incarnations(this.#log.seen.incarnations));
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#deciding.then(work);
+    this.#deciding = done.catch(() => {});
+    return done;
   }
 
   /**
@@ -120,85 +215,16 @@ export class Deletions {
     return done;
   }
 
-  async #trim(maxBytes: number, keptElsewhere: Position | undefined): Promise<number> {
-    let deleted = 0;
-    const known = keptElsewhere?.rebasedOn(new Incarnations(this.#log.seen.incarnations));
-    while (!this.#log.isClosed() && this.#bytes > maxBytes && this.#log.files().length > 1) {
-      if (known !== undefined) {
-        if (!(await isKept(this.#options.disk, this.#log.files()[0]!, known))) break;
-        await this.#log.absences().rememberElsewhere();
-      }
-      await this.#removeOldest();
-      deleted++;
-    }
-    return deleted;
-  }
-
-  /**
-   * Deletes the oldest files whose events are all older than `maxAgeMs`.
-   *
-   * An event's age is measured against the current time or the timestamp of the log's newest event, whichever is
-   * earlier. If this node's clock or a writer's clock jumps forward, only one of these two times jumps, so the jump
-   * cannot make all events expire. Timestamps in the future are ignored when ages are computed. A file that has only
-   * such timestamps is deleted when a later file expires.
-   */
-  expire(maxAgeMs: number, settled?: Position): Promise<void> {
-    return this.#delete(() => this.#expire(maxAgeMs, settled));
-  }
-
-  async #expire(maxAgeMs: number, settled: Position | undefined): Promise<void> {
-    const nowMs = this.#options.now();
-    const ageOf = (timeMs: number) => Math.min(nowMs, this.#log.newestMs()) - timeMs;
-    let expired = 0;
-    let hasYoungFile = false;
-    for (const [index, file] of this.#log.files().slice(0, -1).entries()) {
-      const times = await timesOf({ disk: this.#options.disk, indexes: this.#log.indexes }, file, nowMs);
-      if (times === undefined) continue;
-      hasYoungFile = ageOf(times.newestMs) <= maxAgeMs;
-      if (hasYoungFile) break;
-      expired = index + 1;
-    }
-    for (; expired > 0 && !this.#log.isClosed(); expired--) {
-      if (settled !== undefined && !(await this.#isOldestIn(settled))) break;
-      await this.#removeOldest();
-    }
-    // Only whole files can be deleted, and never the file that is being written. In a topic with few events, that file
-    // would never fill up, so its events would never be deleted. Therefore begin a new file when the oldest event of
-    // the last file has reached half the maximum age. This step is skipped if an earlier file has events that are too
-    // young to expire (`hasYoungFile`). An empty file, which a full disk can leave behind, does not set that flag.
-    const last = this.#log.files().at(-1);
-    if (last === undefined || hasYoungFile) return;
-    const times = await timesOf({ disk: this.#options.disk, indexes: this.#log.indexes }, last, nowMs);
-    if (times !== undefined && ageOf(times.oldestMs) > maxAgeMs / 2) this.#log.endFileAtNextWrite();
-  }
-
-  /**
-   * Deletes the oldest files whose events are older than `maxAgeMs`, on a node that writes the topic but does not keep
-   * it. A file stays until a keeper has confirmed all of the file's events.
-   */
-  expireConfirmed(maxAgeMs: number, confirmed: Confirmed): Promise<void> {
-    return this.#delete(async () => {
-      const { disk, now } = this.#options;
-      const log = snapshotOf(disk, this.#log.files(), this.#log.seen);
-      const ages = { maxAgeMs, nowMs: now(), newestMs: this.#log.newestMs() };
-      const { count, endsLastFile } = await countExpired(log, this.#log.indexes, ages, confirmed);
-      if (endsLastFile) await this.#log.beginFileAfter(log.files.at(-1)!);
-      for (const { name, size } of log.files.slice(0, count)) {
-        const [oldest, next] = this.#log.files();
-        // Stop if the file has grown since the expired files were counted above, because no keeper has confirmed the
-        // added events.
-        if (this.#log.isClosed() || next === undefined || oldest?.name !== name || oldest.size !== size) return;
-        await this.#log.absences().rememberElsewhere();
-        await this.#removeOldest();
-      }
-    });
-  }
-
   /**
    * Treats these events as if the log had stored and then deleted them, so that the node does not pull them. Events
    * that the log has already seen are not affected.
    */
-  forgo(events: Position): Promise<void> {
+  async forgo(events: Position, proof: Proof): Promise<void> {
+    if (!(await deleteEvents({ proofs: [proof] }, () => this.#forgo(events))))
+      throw new Error(`the events are not forgone, because the reason "${proof.reason}" does not hold`);
+  }
+
+  #forgo(events: Position): Promise<void> {
     return this.#delete(() =>
       this.#log.exclusively(async () => {
         const unseen = events.rebasedOn(this.#log.seen.incarnations).without(this.#log.seen);
@@ -226,11 +252,12 @@ export class Deletions {
   async #compact(minAgeMs: number, roomBytes: number): Promise<number> {
     await this.#removeReplaced();
     const bytes = this.#bytes;
-    const { disk, now } = this.#options;
+    const { disk, now, guard } = this.#options;
+    if (guard.needsArchive()) return bytes;
     const nowMs = Math.min(now(), this.#log.newestMs());
-    const isYoung = ({ timeMs }: Batch) => {
+    const isYoung = ({ timeMs }: Batch, file: LogFile) => {
       if (this.#log.isClosed()) throw new Error("the log has closed");
-      return minAgeMs > 0 && nowMs - timeMs <= minAgeMs;
+      return minAgeMs > 0 && Math.min(nowMs - timeMs, guard.passedMs(timeMs, file)) <= minAgeMs;
     };
     const compaction = await planCompaction(
       disk,
@@ -271,11 +298,16 @@ export class Deletions {
     });
   }
 
-  async #removeReplaced(): Promise<void> {
+  async #removeReplaced(replacements: readonly string[] = this.#log.files().map(({ name }) => name)): Promise<void> {
+    const { disk } = this.#options;
+    const found = this.#replaced.length > 0 ? await disk.list() : [];
     for (let name = this.#replaced[0]; name !== undefined; name = this.#replaced[0]) {
-      await removeLogFile(this.#options.disk, name).catch((error) => {
-        if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-      });
+      const isRemoved = await deleteEvents({ proofs: [{ reason: "replaced", name, replacements, found }] }, () =>
+        removeLogFile(disk, name).catch((error) => {
+          if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+        }),
+      );
+      if (!isRemoved) throw new Error(`${name} stays, because a file that replaces it is missing`);
       void this.#log.indexes.remove(name);
       this.#replaced.shift();
     }
@@ -294,6 +326,7 @@ export class Deletions {
 
   /** Resolves when the queued deletions have ended. */
   async idle(): Promise<void> {
+    await this.#deciding;
     await this.#deleting;
   }
 }

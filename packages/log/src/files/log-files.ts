@@ -12,6 +12,7 @@ import type { IndexCache } from "../indexes/index-cache.js";
 import { Position } from "../positions/position.js";
 import type { Clock } from "../time/clock.js";
 import { Absences } from "./absences.js";
+import type { DeletionGuard } from "./deletion-guard.js";
 import { Deletions, sizeOf } from "./deletions.js";
 import { logNames, nextName } from "./file-names.js";
 import { Indexes, indexHeadOf } from "./indexes.js";
@@ -38,6 +39,7 @@ export interface LogFilesOptions {
   readonly keeps: "everything" | "within limits" | undefined;
   readonly now: () => number;
   readonly clock: Clock;
+  readonly guard: DeletionGuard;
   /** Called when damage was found, after the destroyed events have been marked as missing. */
   readonly onDamage: (damage: Damage, lost: Position) => void;
   /** Called for each file that somebody else has deleted. */
@@ -110,7 +112,7 @@ export class LogFiles {
     const log = new LogFiles(options);
     const { current, stale } = await logNames(disk);
     // A failure to remove stale files must not keep the log from opening. The next compaction tries again.
-    await log.deletions.removeStale(stale).catch(() => {});
+    await log.deletions.removeStale(stale, current).catch(() => {});
     const last = current.at(-1);
     if (last !== undefined) await completeSums(disk, last);
     const { files, canContinue, damage, incomplete, newestMs } = await recover(

@@ -62,8 +62,10 @@ const ROWS = {
   "gone-events": { place: "data", path: "topics/**/gone", recovery: "cache" },
   confirmations: { place: "data", path: "topics/**/confirmed", recovery: "cache", skipsSync: true },
   activity: { place: "data", path: "topics/**/activity", recovery: "cache", skipsSync: true },
+  "file-ages": { place: "data", path: "topics/**/ages", recovery: "cache", skipsSync: true },
 
   // Other files about topics.
+  "retention-clock": { place: "data", path: "clock", recovery: "cache", skipsSync: true },
   "writer-passes": { place: "data", path: "topics/**/.passes", recovery: "only-here" },
   "realm-owner": {
     place: "data",

@@ -38,6 +38,7 @@ export function showNotice(node: Reporter, notice: Notice): void {
       return void warnOnce(`topics ${name} ${notice.error.code}`, notice.error);
     case "foreign-archive":
       return void warnOnce(`${name} ${notice.error.message}`, notice.error);
+    case "deletions-held":
     case "unarchived-events":
     case "damaged-archive":
       return void warn(notice.error);

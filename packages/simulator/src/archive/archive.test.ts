@@ -23,6 +23,9 @@ const FIRST_SEEDS: Record<ArchiveFault, number> = {
   "fetch-from-bucket": 3,
   "check-owner": 1,
   "read-deleted": 6,
+  "read-back": 11,
+  "hold-without-archive": 6,
+  "doubt-bucket-clock": 19,
   "read-overtaken": 26,
 };
 const SEARCHED = 300;
@@ -45,7 +48,7 @@ test.each(Object.keys(ARCHIVE_FAULTS) as ArchiveFault[])(
   async (omit) => {
     for (let seed = FIRST_SEEDS[omit]; seed < FIRST_SEEDS[omit] + SEARCHED; seed++) {
       const { failure = "" } = await runArchive({ seed, omit });
-      if (/^(lost|skipped|stuck|foreign):/.test(failure))
+      if (/^(lost|skipped|stuck|deleted-early|foreign):/.test(failure))
         return expect((await runArchive({ seed })).failure).toBeUndefined();
     }
     expect.fail("no schedule has failed");

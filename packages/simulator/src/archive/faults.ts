@@ -67,6 +67,7 @@ export class Faults {
     const { mesh, plan } = this.#world;
     const { random, bucket } = mesh;
     this.#repair(0.4);
+    if (plan.clockErrorMs !== 0 && random.chance(0.5)) this.#jumpClocks();
     if (random.chance(0.5)) await this.#inject(random.pick(plan.faults));
     // Choose objects that may be damaged or removed. The first and the last object are spared. A lost object is
     // detected by a gap in the objects' numbers, and losing the last object would leave no gap.
@@ -80,11 +81,29 @@ export class Faults {
     else bucket.damage(path);
   }
 
+  /**
+   * Sets the bucket's clock right or wrong. The keepers may jump with it, as they do if the bucket is a directory.
+   * Nothing shows that the very first object has too early a time, so clocks go back only once that object exists.
+   */
+  #jumpClocks(): void {
+    const { mesh, plan, objects } = this.#world;
+    const isWrong = mesh.bucket.clockErrorMs === 0 && (plan.clockErrorMs > 0 || objects.length > 0);
+    const errorMs = isWrong ? plan.clockErrorMs : 0;
+    this.#count("clock", `${errorMs}`);
+    this.#setClocks(errorMs, mesh.random.pick([0, errorMs]));
+  }
+
+  #setClocks(bucketErrorMs: number, keeperErrorMs: number): void {
+    this.#world.mesh.bucket.clockErrorMs = bucketErrorMs;
+    for (const keeper of this.#world.keepers) keeper.clockErrorMs = keeperErrorMs;
+  }
+
   /** Ends all faults. Resolves when all delayed uploads have reached the bucket. */
   async end(): Promise<void> {
     const { mesh, nowMs } = this.#world;
     mesh.bucket.faultOfUpload = undefined;
     this.#isSplit ||= this.#world.plan.isRace;
+    this.#setClocks(0, 0);
     this.#repair(1);
     await mesh.sleep(this.#quietAtMs - nowMs);
   }

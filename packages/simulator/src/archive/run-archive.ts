@@ -18,6 +18,7 @@
 import { ARCHIVE_FAULTS, type ArchiveFault, backUp } from "@meshwork/events/testing";
 import { catchingRejections } from "../events/run-events.js";
 import { Faults } from "./faults.js";
+import { sell, temptKeeper } from "./last-copies.js";
 import { Reader } from "./reader.js";
 import { SecondMesh } from "./second-mesh.js";
 import { BUCKET_FOLDER, MAX_AGE_MS, TOPIC, World } from "./world.js";
@@ -144,6 +145,7 @@ async function play(world: World, faults: Faults, second: SecondMesh): Promise<v
   if (!world.hasDamage) await judgeRecovery(world, live);
   isFollowing = false;
   for (const machine of mesh.machines) if (machine.isRunning) await world.stop(machine);
+  await temptKeeper(world);
   await judgeBucket(world, slow);
 }
 
@@ -178,6 +180,8 @@ async function judgeRecovery(world: World, live: Reader): Promise<void> {
   // In some simulation runs, old archive objects expire. Only 30 % of these runs wait here until the objects are gone.
   // The other runs do not wait, so that a later check can verify that recent events have not expired too early.
   if (plan.loss !== "expiry" || mesh.random.chance(0.7)) return;
+  // An object with a wrong upload time expires together with a later object, so let the keepers upload later objects.
+  for (let round = 0; plan.clockErrorMs !== 0 && round < 3; round++) await sell(world, keepers[0]!, 1);
   if (!(await recovers(world, () => settled().length <= 1))) world.find("not-expired", `the bucket has ${numbers()}`);
 }
 

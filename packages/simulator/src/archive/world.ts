@@ -3,6 +3,7 @@
  * events that the writers have appended.
  */
 import { type MachineOptions, type VirtualMachine, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
+import { Random } from "@meshwork/protocol/testing";
 
 export const TOPIC = "sales";
 export const BUCKET_FOLDER = `shop/${TOPIC}`;
@@ -16,6 +17,7 @@ export const FILE_BYTES = 1_024;
 export const ARCHIVE_EVERY_MS = 5_000;
 /** The topic's retention time in those simulation runs in which events expire. It corresponds to the option `days`. */
 export const MAX_AGE_MS = 60_000;
+const YEAR_MS = 365 * 86_400_000;
 
 const FAULTS = [
   "kill",
@@ -42,6 +44,8 @@ interface Plan {
   readonly isClosed: boolean;
   /** How objects can disappear from the bucket in this run. */
   readonly loss: "none" | "damage" | "expiry";
+  /** In some runs in which events expire, clocks jump back and forth between the true time and this error. */
+  readonly clockErrorMs: number;
   readonly faults: readonly Fault[];
 }
 
@@ -75,7 +79,8 @@ export class World {
     this.mesh = new VirtualMesh(seed);
     const { random } = this.mesh;
     const isRace = random.chance(0.25);
-    this.plan = {
+    const errorMs = new Random(seed, "clocks").pick([0, YEAR_MS, YEAR_MS, -YEAR_MS, -56 * YEAR_MS]);
+    const plan: Omit<Plan, "clockErrorMs"> = {
       isRace,
       diskBytes: FILE_BYTES * (isRace ? 1 : random.intBetween(1, 2)),
       keepers: isRace ? 2 : random.pick([1, 1, 2, 2, 3]),
@@ -86,6 +91,7 @@ export class World {
         ...(isRace || random.chance(0.4) ? ["bad-uploads" as const] : []),
       ],
     };
+    this.plan = { ...plan, clockErrorMs: plan.loss === "expiry" ? errorMs : 0 };
     this.trace = isTraced ? [JSON.stringify(this.plan)] : undefined;
     this.mesh.isClosed = this.plan.isClosed;
     this.keepers = Array.from({ length: this.plan.keepers }, () => this.addKeeper());

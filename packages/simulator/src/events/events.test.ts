@@ -106,6 +106,7 @@ test.each<Rule>([
   ["forgo-deleted", "replacement/deleted-returned", 2, { programs: [] }],
   ["hold-back-confirmed", "replacement/uploaded-again", 2, { programs: [] }],
   ["expire-only-old", "days/young-lost", 1, rules],
+  ["doubt-clock", "days/young-lost", 3, rules],
   ["expire-only-confirmed", "days/unconfirmed-lost", 1, { ...rules, faults: ["split", "stop"], keepers: 1 }],
   ["remove-files", "deletion/left-on-disk", 1, rules],
   ["remove-files", "deletion/came-back", 1, rules],

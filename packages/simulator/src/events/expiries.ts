@@ -1,6 +1,6 @@
 /**
  * Simulates programs that append to a topic while the authority changes the topic's retention (`days`). When the run's
- * random faults are over, one writer is cut off from the network while the old events expire. The writer reconnects
+ * random faults are over, clocks jump for a while. Then one writer is cut off from the network while the old events expire. The writer reconnects
  * when a new keeper starts. The simulation then checks that the expired events are gone from every disk.
  */
 import type { VirtualMachine, VirtualNode } from "@meshwork/events/testing";
@@ -19,12 +19,16 @@ const LONG_MS = 60_000;
  */
 const EXPIRY_MS = 2 * SHORT_MS + 100_000;
 const PAUSE_MS = 4_000;
+const JUMPS = 6;
+/** The errors of a jumping clock. The last error sets the clock to 1970. */
+const CLOCK_ERRORS_MS = [0, 3_600_000, 365 * DAY_MS, 365 * DAY_MS, -365 * DAY_MS, -56 * 365 * DAY_MS];
 
 interface Written {
   readonly machine: VirtualMachine;
   readonly atMs: number;
   /** The event's incarnation and number. They are set only if the append was reported as successful. */
   name?: EventName;
+  readonly hadRightClock: boolean;
 }
 
 export class Expiries implements Workload {
@@ -68,7 +72,8 @@ export class Expiries implements Workload {
   #append(node: VirtualNode | undefined): void {
     const { mesh, random, nowMs } = this.#world;
     if (node === undefined) return;
-    const written: Written = { machine: mesh.machine(node.name), atMs: nowMs };
+    const machine = mesh.machine(node.name);
+    const written: Written = { machine, atMs: nowMs, hadRightClock: hasRightClock(machine) };
     const value = { index: this.#written.push(written) - 1, padding: "x".repeat(random.int(600)) };
     node.events.append(TOPIC, value, undefined, (error, incarnation, n) => {
       if (error === undefined && node.life.isAlive) written.name = { incarnation, n };
@@ -81,6 +86,7 @@ export class Expiries implements Workload {
     this.#sign(SHORT_MS);
     await world.settle(() => this.#authority.countLacking());
     await this.#judgeLosses();
+    if (random.chance(0.5)) await this.#jumpClocks();
     const oldCount = this.#written.length;
     const { name: away } = random.pick(mesh.machines.filter(({ name }) => !isKeeper(name)));
     const endSplit = history.begin("split", undefined, [away]);
@@ -112,6 +118,33 @@ export class Expiries implements Workload {
   }
 
   /**
+   * Lets the clocks of a keeper and of a writer jump, while both append and the keeper sometimes crashes. An event that
+   * was on the keeper's disk must stay there until it is really too old.
+   */
+  async #jumpClocks(): Promise<void> {
+    const world = this.#world;
+    const { mesh, random } = world;
+    const keeper = random.pick(world.keepers);
+    const errors = new Map([keeper, random.pick(mesh.machines)].map((machine) => [machine, machine.clockErrorMs]));
+    let held: number[] = [];
+    for (let jump = 0; jump < JUMPS; jump++) {
+      for (const machine of errors.keys()) {
+        if (random.chance(0.6)) machine.clockErrorMs = random.pick(CLOCK_ERRORS_MS);
+        world.log(`the clock of ${machine.name} is ${machine.clockErrorMs} ms ahead`);
+        for (let left = 3; left > 0; left--) this.#append(world.nodes.find(({ name }) => name === machine.name));
+      }
+      await mesh.sleep(PAUSE_MS);
+      const found = await this.#indexesOn(keeper);
+      const lost = held.find((at) => !found.includes(at) && world.nowMs - this.#written[at]!.atMs < SHORT_MS);
+      if (lost !== undefined) world.find("days/young-lost", `${keeper.name} has deleted ${lost} while clocks jumped`);
+      held = found;
+      if (random.chance(0.2)) keeper.node!.crash();
+    }
+    for (const [machine, errorMs] of errors) machine.clockErrorMs = errorMs;
+    await this.#judgeLosses();
+  }
+
+  /**
    * Checks that every stored event has reached a keeper, even with wrong clocks, and that recent events have not
    * expired.
    */
@@ -131,17 +164,18 @@ export class Expiries implements Workload {
     });
     if (unseen.length > 0)
       world.find("days/unconfirmed-lost", `no keeper has got ${this.#written.indexOf(unseen[0]!)}`);
-    for (const keeper of world.keepers.every(hasRightClock) ? world.keepers : []) {
+    for (const keeper of world.keepers) {
       let lost = -1;
       await world.settle(async () => {
         const found = new Set(await this.#indexesOn(keeper));
         // Compute the reference time from which the keeper measures the age of events. Normally that is the time of the
         // newest event. A writer with a wrong clock can move the reference time forward, but never beyond the keeper's
         // current time.
-        const newestMs = world.mesh.machines.every(hasRightClock) ? (this.#written.at(-1)?.atMs ?? 0) : world.nowMs;
+        const wereRight = world.keepers.every(hasRightClock) && this.#written.every((each) => each.hadRightClock);
+        const newestMs = wereRight ? (this.#written.at(-1)?.atMs ?? 0) : world.nowMs;
         lost = this.#written.findIndex(
-          ({ machine, name, atMs }, at) =>
-            name && hasRightClock(machine) && newestMs - atMs < SHORT_MS / 2 && !found.has(at),
+          ({ hadRightClock, name, atMs }, at) =>
+            name && hadRightClock && newestMs - atMs < SHORT_MS / 2 && !found.has(at),
         );
         return lost < 0 ? 0 : 1;
       }, 30_000);

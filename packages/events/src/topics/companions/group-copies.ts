@@ -21,6 +21,7 @@ import { setMaxListeners } from "node:events";
 import { groupsTopicOf, isGroupsTopic, MeshError, ownerOfTopic, type Share, setNewest } from "@meshwork/protocol";
 import { adoptIncarnationsOf, digestOf } from "@meshwork/replicator";
 import type { Bucket } from "../../archive/bucket.js";
+import { deleteObject } from "../../archive/delete-object.js";
 import { ForeignArchive, Ownership } from "../../archive/ownership.js";
 import {
   copyNameAfter,
@@ -238,8 +239,11 @@ export class GroupCopies {
       if (decodeCopy(stored) === undefined) throw new Error(`${name} was damaged by its upload`);
     }
     state.last = { name, digest };
+    // The new backup was read back above, or by the fetch before this upload.
+    const replaced = { reason: "replaced", replacements: [name], found: [name] } as const;
     for (const [other, outcome] of found)
-      if (other < name && outcome !== "refused") await this.#bucket.delete(key, other, signal);
+      if (other < name && outcome !== "refused")
+        await deleteObject({ bucket: this.#bucket, key, signal }, other, { ...replaced, name: other });
   }
 
   #report(key: string, cause: Error): void {

@@ -77,7 +77,8 @@ export class Inquiry {
       await this.#take(writerOf(asked[at]!), report, elsewhere);
       // This keeper can never get events that the writer and the other keepers have all deleted on purpose.
       const expired = report.deleted.sharedWith(elsewhere.seen).without(elsewhere.held).without(log.missing);
-      if (elsewhere.isCertain && !log.seen.contains(expired)) await log.forgo(expired).catch(() => {});
+      const proof = { reason: "given up", events: expired, givenUp: elsewhere.seen.without(elsewhere.held) } as const;
+      if (elsewhere.isCertain && !log.seen.contains(expired)) await log.forgo(expired, proof).catch(() => {});
     }
     const coming = elsewhere.isCertain ? elsewhere.held : log.missing;
     const rest = lossesWithout(log.losses, coming);

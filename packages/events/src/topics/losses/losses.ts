@@ -120,8 +120,9 @@ export class Losses {
     const about = log.missing.onlyWriter(own).count === log.missing.count ? "own events" : "all events";
     for (const { id } of replicator.keepers) {
       const has = log.losses.length > 0 ? await askKeeper(replicator, id, about) : undefined;
-      const kept = typeof has === "object" ? log.missing.sharedWith(has.seen) : new Position();
-      if (kept.count > 0) await log.forgo(kept);
+      const confirmed = typeof has === "object" ? has.seen : new Position();
+      const events = log.missing.sharedWith(confirmed);
+      if (events.count > 0) await log.forgo(events, { reason: "confirmed", events, confirmed });
     }
     const isMissing = log.losses.length > 0;
     const ids = isMissing && !isRemote ? replicator.keepers.map(({ id }) => id) : this.#unaware(replica);

@@ -10,6 +10,7 @@
  *
  * `Topics` owns this class and ends it with `close`. Its size is limited by the number of rules and of local topics.
  */
+import { deleteEvents, type Proof } from "@meshwork/log";
 import { groupOfFailed, MeshError } from "@meshwork/protocol";
 import { erase } from "../../archive/expiry.js";
 import { rulesMarkerOf } from "../../archive/rules-marker.js";
@@ -220,7 +221,8 @@ export class Removals {
       for (const file of await tables.list())
         if (this.#isReady(`${mesh}/${TABLE_FILE.exec(file)?.[1] ?? file}`)) await tables.remove(file);
     }
-    for (const key of keys.toReversed()) if (this.#isReady(key)) await folders.remove(key);
+    for (const key of keys.toReversed())
+      await deleteEvents({ proofs: [this.#proofFor(key)] }, () => folders.remove(key));
     for (const key of [...this.#pending, ...this.#failed])
       if (this.#options.kept.limitsOf(key)?.archive) await this.#eraseArchive(key);
   }
@@ -229,7 +231,7 @@ export class Removals {
     const { bucket, clock } = this.#options.host;
     const marker = this.#markers.get(this.#deletedWith(key) ?? key);
     if (bucket !== undefined && marker !== undefined && this.#isReady(key))
-      await erase({ host: this.#options.host, bucket, key, signal: this.#stop.signal }, marker);
+      await erase({ host: this.#options.host, bucket, key, signal: this.#stop.signal }, marker, this.#proofFor(key));
     if (this.#deleted.has(key) && !this.#eraseAgainAtMs.has(key))
       this.#eraseAgainAtMs.set(key, clock.nowMs() + LATE_UPLOAD_MS);
   }
@@ -241,6 +243,10 @@ export class Removals {
    */
   #isReady(key: string): boolean {
     return !this.#mustRepeat && this.#deletedWith(key) !== undefined;
+  }
+
+  #proofFor(key: string): Proof {
+    return { reason: "rule", deletedBy: this.#isReady(key) ? this.#deletedWith(key) : undefined };
   }
 
   async #endUsers(): Promise<void> {

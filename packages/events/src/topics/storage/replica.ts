@@ -27,8 +27,10 @@ import { dropConfirmed } from "./drop-confirmed.js";
 import { fileBytesFor, ownBytesOn } from "./file-sizes.js";
 import { openArchive } from "./open-archive.js";
 import { Retention, topicLimitsOf } from "./retention.js";
+import type { RetentionClock } from "./retention-clock.js";
 import { RuleDays, ruleDaysOf } from "./rule-days.js";
 import type { TopicFolders } from "./topic-folders.js";
+import { TopicGuard } from "./topic-guard.js";
 import { TopicSpace } from "./topic-space.js";
 
 /** All replicas of a node share this context. */
@@ -41,6 +43,7 @@ export interface ReplicaContext {
   readonly passes: WriterPasses;
   readonly folders: TopicFolders;
   readonly keepers: Keepers;
+  readonly retentionClock: RetentionClock;
   readonly fileBytes: number | undefined;
   readonly archiveEveryMs: number | undefined;
   /** Creates a topic's folder, and keeps this node's copy of the topic open until the node closes. */
@@ -55,6 +58,7 @@ export interface ReplicaContext {
 interface Opened {
   readonly key: string;
   readonly log: Log;
+  readonly guard: TopicGuard;
   readonly space: TopicSpace;
   readonly damaged: ReadonlyMap<string, Position>;
   readonly fileBytes: number;
@@ -81,6 +85,7 @@ export class Replica {
   readonly archive: Archive | undefined;
   readonly space: TopicSpace;
   readonly #context: ReplicaContext;
+  readonly #guard: TopicGuard;
   readonly #retention: Retention | undefined;
   /** Holds the events that each damaged file has lost since the log was opened. */
   readonly #damaged: ReadonlyMap<string, Position>;
@@ -105,10 +110,15 @@ export class Replica {
     const wanted = kept.wantedOf(key);
     const hasDays = ruleDaysOf(host, context.rules, key, true) !== undefined;
     const damaged = new Map<string, Position>();
+    const guard = new TopicGuard({
+      ...{ host, key, folder: folders.of(key), clock: context.retentionClock },
+      wantsArchive: kept.limitsOf(key)?.archive === true,
+      archive: () => replica?.archive,
+    });
     const log = await folders.openLog(
       key,
       {
-        ...{ id, sign, verify },
+        ...{ id, sign, verify, guard },
         clock: host.clock,
         now: host.clock.wallMs,
         randomIncarnation: () => Buffer.from(host.random.bytes(INCARNATION_BYTES)).toString("hex"),
@@ -127,11 +137,11 @@ export class Replica {
       },
       (disk) => space.guard(disk),
     );
-    replica = new Replica({ key, log, space, damaged, fileBytes }, context);
+    replica = new Replica({ key, log, guard, space, damaged, fileBytes }, context);
     return replica;
   }
 
-  private constructor({ key, log, space, damaged, fileBytes }: Opened, context: ReplicaContext) {
+  private constructor({ key, log, guard, space, damaged, fileBytes }: Opened, context: ReplicaContext) {
     const { host, kept, realms, rules, folders, keepers } = context;
     const limits = kept.limitsOf(key);
     const onShortHistory = () => host.report({ kind: "short-history", topic: key, mainWriter: this.#mainWriter() });
@@ -142,6 +152,8 @@ export class Replica {
     this.limits = limits;
     this.isRemote = realms.isRemote(key);
     this.#context = context;
+    this.#guard = guard;
+    guard.open(log);
     this.#damaged = damaged;
     const partOf = (bytes: number) => context.family.limitOf(key, bytes);
     this.#leaveFamily = context.family.add(key, log);
@@ -155,6 +167,7 @@ export class Replica {
         ruleDays,
         partOf,
         settled: () => this.archive?.settled,
+        lacksArchive: () => guard.lacksArchive,
         fileBytes,
         space,
         clock: host.clock,
@@ -181,11 +194,23 @@ export class Replica {
     this.activity = limits && new TopicActivity(log, folders.of(key), host.clock);
     log.onOwnEventsRestored = () => context.onOwnEventsRestored(key);
     if (!this.isRemote) this.setKeepers(keepers.of(key));
+    guard.check(this.#hasAgeLimit);
     this.ruleDays.check();
     this.reportMissing();
     // Apply retention now. The operator may have lowered a limit, and on a full disk no new event would arrive to
     // trigger retention.
     if (space.isShort || this.#retention?.isOverLimit) this.#retention?.apply();
+  }
+
+  get #hasAgeLimit(): boolean {
+    return (this.limits?.days ?? this.ruleDays.days) !== undefined;
+  }
+
+  /** Deletes the events that may go by now. Call this every few seconds. */
+  applyLimits(): void {
+    this.#guard.check(this.#hasAgeLimit);
+    this.ruleDays.check();
+    this.#retention?.tick();
   }
 
   /**
@@ -204,7 +229,7 @@ export class Replica {
   async makeRoom(): Promise<boolean> {
     const { log, space } = this;
     await space.measure();
-    if (this.#isClosed || !space.isShort) return false;
+    if (this.#isClosed || !space.isShort || this.#guard.lacksArchive) return false;
     const before = log.bytes;
     this.#peakBytes = Math.max(this.#peakBytes, before);
     if (this.#retention !== undefined) await this.#retention.makeRoom();
@@ -220,10 +245,10 @@ export class Replica {
 
   #openArchive(fileBytes: number): Archive | undefined {
     const { key, log, limits, replicator } = this;
-    const { host, passes, folders, archiveEveryMs: everyMs, keepOpen } = this.#context;
+    const { host, passes, folders, archiveEveryMs: everyMs, keepOpen, retentionClock } = this.#context;
     if (!limits?.archive || host.bucket === undefined) return undefined;
     return openArchive({
-      ...{ host, key, log, replicator, passes, fileBytes, everyMs },
+      ...{ host, key, log, replicator, passes, fileBytes, everyMs, retentionClock },
       bucket: host.bucket,
       folder: folders.of(key),
       maxBytes: limits.bytes,
@@ -246,7 +271,7 @@ export class Replica {
       // A keeper with an archive announces no retention limits to other nodes, so that they send it all events. Which
       // events have expired is decided only in the archive.
       limits: () =>
-        this.limits?.archive ? undefined : this.limits && topicLimitsOf(this.limits, this.ruleDays.expectedDays),
+        this.#guard.needsArchive() ? undefined : this.limits && topicLimitsOf(this.limits, this.ruleDays.expectedDays),
       isRemote,
       leaf: host.leaf,
       network: host.network,
@@ -257,6 +282,7 @@ export class Replica {
       lackingProofOf: (batch) => this.#context.passes.lackingProofOf(key, batch),
       onStored: () => {
         this.#peakBytes = Math.max(this.#peakBytes, log.bytes);
+        this.#guard.ages.mark();
         this.#retention?.apply();
         this.archive?.onStored();
       },
@@ -425,6 +451,7 @@ export class Replica {
     if (this.archive !== undefined) await this.archive.close(reason === undefined);
     await this.ruleDays.close();
     await this.#retention?.idle();
+    this.#guard.ages.close(this.#hasAgeLimit);
     this.activity?.store();
     this.unconfirmed.confirmations.store();
     await this.log.close();

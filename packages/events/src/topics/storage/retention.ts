@@ -13,6 +13,8 @@ import type { TopicSpace } from "./topic-space.js";
 export const DAY_MS = 86_400_000;
 /** The interval between checks for expired events. It is long because each check reads the oldest file of the log. */
 const EXPIRE_EVERY_MS = 3_600_000;
+/** After a trim that the archive has blocked, the next attempt waits for a change of the archive, or for this long. */
+const BLOCKED_MS = 60_000;
 /** When `whenFull: "delete"` trims a topic to free disk space, the target size is at least this many bytes. */
 const MIN_KEPT_BYTES = 8 * 1024 ** 2;
 /**
@@ -73,6 +75,8 @@ export interface RetentionOptions {
   readonly partOf?: (bytes: number) => number;
   /** With `limits.archive`, only the events that this function returns may be deleted. */
   readonly settled?: () => Position | undefined;
+  /** Whether the keeper runs without the archive that the topic had. It then deletes nothing. */
+  readonly lacksArchive?: () => boolean;
   readonly fileBytes: number;
   readonly clock: Clock;
   readonly space: TopicSpace;
@@ -93,15 +97,15 @@ export class Retention {
    */
   #trimmed = { sinceMs: Number.NEGATIVE_INFINITY, bytes: 0 };
   #expiredAtMs = Number.NEGATIVE_INFINITY;
+  #idleAtMs = Number.NEGATIVE_INFINITY;
   /** The retention in days that the last expiry check has used. */
   #expiredDays: number | undefined;
   #compactedBytes: number;
   /**
    * A trim of an archived topic may delete only the events that are safely in the archive. If the last trim left the
-   * log above its size limit, this field holds the position of those events at that time. Another trim is pointless
-   * until that position changes.
+   * log above its size limit, this field holds the position of those events at that time.
    */
-  #blockedAt: Position | undefined;
+  #blocked: { readonly settled: Position | undefined; readonly untilMs: number } | undefined;
   /**
    * The log's size and the free disk space, measured after the log was last compacted because the disk was low on
    * space.
@@ -135,11 +139,20 @@ export class Retention {
   }
 
   /**
-   * Applies the limits. Call this when the log has grown. An idle log needs no deletion, because an event's age is
-   * measured against the log's newest event, not against the clock.
+   * Call this every few seconds. Even an idle log may have events to delete, because time has passed or the archive
+   * works again. This check does not put off the check that follows the next event.
    */
-  apply(): void {
-    if (this.#running !== undefined) return;
+  tick(): void {
+    const { clock, limits } = this.#options;
+    if (limits.compact || this.#running !== undefined) return;
+    const isIdle = clock.nowMs() - Math.max(this.#expiredAtMs, this.#idleAtMs) >= EXPIRE_EVERY_MS;
+    if (isIdle) this.#idleAtMs = clock.nowMs();
+    if (isIdle || this.isOverLimit) this.apply(isIdle);
+  }
+
+  /** Applies the limits. Call this when the log has grown. */
+  apply(isIdle = false): void {
+    if (this.#running !== undefined || this.#options.lacksArchive?.()) return;
     const { log, limits, clock } = this.#options;
     const ruleDays = this.#options.ruleDays?.();
     const [bytes, days] = [this.#maxBytes, daysOf(limits, ruleDays)];
@@ -148,13 +161,14 @@ export class Retention {
     const isDue = days !== undefined && (isLate || days !== this.#expiredDays);
     if (log.bytes <= bytes && !isDue) return;
     const settled = this.#options.settled?.();
-    if (limits.archive && (settled === undefined || (settled === this.#blockedAt && !isDue))) return;
+    const isBlocked = settled === this.#blocked?.settled && clock.nowMs() < (this.#blocked?.untilMs ?? 0);
+    if (limits.archive && (settled === undefined || (isBlocked && !isDue))) return;
     this.#run(async () => {
       const before = log.bytes;
       if ((await this.#trim(bytes)) > 0 && !limits.archive) this.#countTrimmed(before - log.bytes, bytes);
-      this.#blockedAt = log.bytes > bytes ? settled : undefined;
+      this.#blocked = log.bytes > bytes ? { settled, untilMs: clock.nowMs() + BLOCKED_MS } : undefined;
       if (!isDue) return;
-      this.#expiredAtMs = clock.nowMs();
+      if (!isIdle) this.#expiredAtMs = clock.nowMs();
       this.#expiredDays = days;
       await log.expire(days * DAY_MS, settled);
     });
@@ -172,6 +186,7 @@ export class Retention {
    * events. But a keeper that is low on space receives no new events, so without this call it would never free space.
    */
   async makeRoom(): Promise<void> {
+    if (this.#options.lacksArchive?.()) return;
     await this.#running;
     this.apply();
     await this.#running;

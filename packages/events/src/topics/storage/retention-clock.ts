@@ -1,0 +1,173 @@
+/**
+ * Tells retention how much time has passed, whatever the machine's clock does (docs/topic-logs.md).
+ *
+ * 1. The node counts its running time with the monotonic clock, and stores the sum in the file `clock`.
+ * 2. The node's trusted time advances with its running time. A jump of the machine's clock opens a gap between the two
+ *    times, and so does a period in which the node was stopped. The node cannot tell these two causes apart.
+ * 3. The trusted time takes over the part of a gap that has lasted through a probation of running time.
+ * 4. Without the file, nothing vouches for the machine's clock. During its first probation, the node therefore counts
+ *    only its running time.
+ *
+ * `Topics` owns the clock and ends it with `close`.
+ */
+import { SmallFile } from "@meshwork/log";
+import { MeshError } from "@meshwork/protocol";
+import type { EventsHost } from "../../host.js";
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+/** The shortest probation. It gives an operator or a time server a day to correct the clock. */
+const PROBATION_MS = DAY_MS;
+/** A long gap is less likely to be true, so its probation lasts a thirtieth of it: twelve days for a year. */
+const GAP_PER_PROBATION = 30;
+/** Smaller gaps are ignored, because the two clocks are not read at the same instant. */
+const TOLERANCE_MS = 1_000;
+/** A machine without a battery starts in 1970, 1980 or 2000. Times before September 2001 therefore count as unknown. */
+const EARLIEST_MS = 1e12;
+/** The node does not warn of a gap that its nightly stops or a weekend can explain. */
+const WARNED_GAP_MS = 7 * DAY_MS;
+
+export const isPlausible = (timeMs: number): boolean => timeMs >= EARLIEST_MS;
+
+/** A moment in the life of this node, from which `since` measures. */
+export interface Moment {
+  readonly ranMs: number;
+  /** The latest time that the moment can have had. Undefined if the node has never seen a plausible time. */
+  readonly wallMs: number | undefined;
+}
+
+export class RetentionClock {
+  readonly #host: Pick<EventsHost, "clock" | "report">;
+  readonly #file: SmallFile;
+  /** The running time, minus the monotonic time of this process. */
+  readonly #baseMs: number;
+  /** The trusted time, minus the running time. */
+  #offsetMs: number | undefined;
+  /** The machine's clock has been at least `ms` away from the trusted time since the running time `sinceMs`. */
+  #gap: { readonly ms: number; readonly sinceMs: number } | undefined;
+  /** The gap at the first reading of this process. A later change of the gap is a jump of the machine's clock. */
+  #startGapMs: number | undefined;
+  #isUsed = false;
+  #hasWarned = false;
+  /** The pause between two writes doubles up to an hour, so that even short runs that end in a crash count. */
+  #store = { atMs: Number.POSITIVE_INFINITY, pauseMs: 10_000 };
+
+  constructor(host: Pick<EventsHost, "clock" | "report" | "diskAt">) {
+    this.#host = host;
+    this.#file = new SmallFile(host.diskAt(""), "retention-clock", "clock");
+    const { ranMs = 0, offsetMs, gapMs, sinceMs = ranMs } = readCache(this.#file, numbersIn) ?? {};
+    this.#baseMs = ranMs - host.clock.nowMs();
+    this.#offsetMs = offsetMs;
+    this.#gap = gapMs === undefined ? undefined : { ms: gapMs, sinceMs };
+    this.#startGapMs = this.#read().gapMs;
+  }
+
+  /** Reads both clocks, and applies rule 3. `gapMs` is undefined while the machine's clock is not plausible. */
+  #read(): { readonly ranMs: number; readonly trustedMs: number | undefined; readonly gapMs: number | undefined } {
+    const { clock } = this.#host;
+    const [ranMs, wallMs] = [this.#baseMs + clock.nowMs(), clock.wallMs()];
+    if (!isPlausible(wallMs)) {
+      return { ranMs, trustedMs: this.#offsetMs === undefined ? undefined : ranMs + this.#offsetMs, gapMs: undefined };
+    }
+    this.#offsetMs ??= wallMs - ranMs;
+    const gapMs = wallMs - ranMs - this.#offsetMs;
+    const old = this.#gap !== undefined && this.#gap.ms * gapMs > 0 ? this.#gap : { ms: gapMs, sinceMs: ranMs };
+    const gap = Math.abs(gapMs) < Math.abs(old.ms) ? { ms: gapMs, sinceMs: old.sinceMs } : old;
+    this.#gap = Math.abs(gapMs) < TOLERANCE_MS ? undefined : gap;
+    if (this.#gap === undefined || ranMs - gap.sinceMs < probationOf(gap.ms))
+      return { ranMs, trustedMs: ranMs + this.#offsetMs, gapMs };
+    this.#offsetMs += gap.ms;
+    if (this.#startGapMs !== undefined) this.#startGapMs -= gap.ms;
+    this.#gap = undefined;
+    return this.#read();
+  }
+
+  now(): Moment {
+    const { ranMs, trustedMs, gapMs = 0 } = this.#read();
+    this.#isUsed = true;
+    return { ranMs: Math.ceil(ranMs), wallMs: trustedMs && Math.ceil(trustedMs + Math.max(0, gapMs)) };
+  }
+
+  /** Returns the time that has certainly passed since the moment. */
+  since({ ranMs, wallMs }: Moment): number {
+    return Math.max(this.#read().ranMs - ranMs, wallMs === undefined ? 0 : this.sinceTime(wallMs));
+  }
+
+  /**
+   * Returns the time that has passed since a timestamp. Rule 4 does not apply if `laterMs`, a second timestamp of the
+   * same data, shows that the data was written after this node's first start.
+   */
+  sinceTime(timeMs: number, laterMs: number = timeMs): number {
+    const { ranMs, trustedMs, gapMs = 0 } = this.#read();
+    if (trustedMs === undefined || !isPlausible(timeMs)) return 0;
+    const nowMs = trustedMs + Math.min(0, gapMs);
+    const isVouched = ranMs >= PROBATION_MS || trustedMs - laterMs <= ranMs;
+    return isVouched ? nowMs - timeMs : Math.min(nowMs - timeMs, ranMs);
+  }
+
+  /** Call this regularly while some topic has an age limit. It warns once if the machine's clock is in doubt. */
+  watch(): void {
+    this.#store.atMs = Math.min(this.#store.atMs, this.#host.clock.nowMs() + this.#store.pauseMs);
+    if (this.#hasWarned) return;
+    const { gapMs } = this.#read();
+    this.#startGapMs ??= gapMs;
+    const jumpMs = (gapMs ?? 0) - (this.#startGapMs ?? 0);
+    if (gapMs !== undefined && gapMs > -HOUR_MS && gapMs < WARNED_GAP_MS && Math.abs(jumpMs) < HOUR_MS) return;
+    this.#hasWarned = true;
+    const why =
+      gapMs === undefined
+        ? "this machine's clock has not been set"
+        : `this machine's clock is ${textOfSpan(gapMs)} ${gapMs > 0 ? "ahead of" : "behind"} the time that the node has counted`;
+    const hint =
+      gapMs !== undefined && gapMs > 0
+        ? `Check the clock. If it is right and the node was off, retention catches up after ${textOfSpan(probationOf(gapMs))} of running.`
+        : "Check the clock. Until it is right, old events may stay longer than their limit says.";
+    this.#host.report({ kind: "deletions-held", error: new MeshError("MESH_E_CLOCK", why, { hint }) });
+  }
+
+  /** Call this every few seconds, so that the clock notices when a gap has closed. */
+  tick(): void {
+    this.#read();
+    const { atMs, pauseMs } = this.#store;
+    if (this.#host.clock.nowMs() < atMs) return;
+    this.#store = { atMs: Number.POSITIVE_INFINITY, pauseMs: Math.min(HOUR_MS, 2 * pauseMs) };
+    this.#write();
+  }
+
+  close(): void {
+    if (this.#isUsed) this.#write();
+  }
+
+  #write(): void {
+    const { ranMs } = this.#read();
+    writeCache(this.#file, { ranMs, offsetMs: this.#offsetMs, gapMs: this.#gap?.ms, sinceMs: this.#gap?.sinceMs });
+  }
+}
+
+const probationOf = (gapMs: number): number => Math.max(PROBATION_MS, gapMs / GAP_PER_PROBATION);
+
+function textOfSpan(signedMs: number): string {
+  const ms = Math.abs(signedMs);
+  return ms < 2 * DAY_MS ? `${Math.round(ms / HOUR_MS)} h` : `${Math.round(ms / DAY_MS)} days`;
+}
+
+/** Returns the fields of an object that are numbers. */
+export const numbersIn = (content: object): Partial<Record<string, number>> =>
+  Object.fromEntries(Object.entries(content).filter(([, value]) => Number.isFinite(value)));
+
+/** Retention works without its files of times, and only deletes later then. So a failure to read is ignored. */
+export function readCache<T>(file: SmallFile, parse: (content: Record<string, unknown>) => T): T | undefined {
+  try {
+    return file.read(parse);
+  } catch {
+    return undefined;
+  }
+}
+
+export function writeCache(file: SmallFile, content: object): void {
+  try {
+    file.write(content);
+  } catch {
+    // The disk may be full or read-only. The next write includes what this write has failed to store.
+  }
+}

@@ -1,0 +1,80 @@
+/**
+ * Tells a topic's log what its deletions have to prove: how much time has passed, and whether the archive has the
+ * events. A node that has once archived the topic deletes nothing of it without that archive, until the operator runs
+ * `mesh archive forget`.
+ *
+ * A `Replica` owns the guard.
+ */
+import type { DeletionGuard, Folder, Log, LogFile, Position } from "@meshwork/log";
+import { MeshError } from "@meshwork/protocol";
+import type { Archive } from "../../archive/archive.js";
+import { hasArchived } from "../../archive/state-file.js";
+import type { EventsHost } from "../../host.js";
+import { nameOf } from "../keys.js";
+import { FileAges } from "./file-ages.js";
+import { isPlausible, type RetentionClock } from "./retention-clock.js";
+
+interface TopicGuardOptions {
+  readonly host: EventsHost;
+  readonly key: string;
+  readonly folder: Folder;
+  readonly clock: RetentionClock;
+  /** Whether the option `keep` says that the topic has an archive. */
+  readonly wantsArchive: boolean;
+  readonly archive: () => Archive | undefined;
+}
+
+export class TopicGuard implements DeletionGuard {
+  readonly ages: FileAges;
+  /** Whether this node has archived the topic, and now runs without an archive for it. */
+  lacksArchive = false;
+  readonly #options: TopicGuardOptions;
+  #hadAgeLimit = false;
+
+  constructor(options: TopicGuardOptions) {
+    this.#options = options;
+    this.ages = new FileAges(options.folder, options.clock);
+  }
+
+  open(log: Log): void {
+    const { host, key, folder, wantsArchive } = this.#options;
+    this.ages.open(log);
+    this.lacksArchive = !(wantsArchive && host.bucket !== undefined) && hasArchived(folder);
+    if (!this.lacksArchive) return;
+    const why = `this node has archived ${key}, and now runs without that archive, so it deletes none of the topic's events`;
+    const hint = `Keep the topic with archive again. To go on without the archive, run mesh archive forget ${nameOf(key)} on this machine.`;
+    host.report({ kind: "deletions-held", error: new MeshError("MESH_E_ARCHIVE", why, { hint }) });
+  }
+
+  /** Call this when the log has opened, and every few seconds. */
+  check(hasAgeLimit: boolean): void {
+    const { folder, clock } = this.#options;
+    this.lacksArchive &&= hasArchived(folder);
+    this.ages.mark();
+    if (hasAgeLimit) clock.watch();
+    if (hasAgeLimit && !this.#hadAgeLimit) this.ages.store();
+    this.#hadAgeLimit = hasAgeLimit;
+  }
+
+  needsArchive(): boolean {
+    return this.#options.wantsArchive || this.lacksArchive;
+  }
+
+  /** If the bucket fails, the events stay. The archive reports such a failure with its next request. */
+  async readBack(events: Position): Promise<boolean> {
+    const reading = this.#options.archive()?.readBack.events(events);
+    return (await reading?.catch(() => false)) ?? false;
+  }
+
+  heldMs(file: LogFile, newestMs: number): number {
+    return this.ages.heldMs(file, newestMs);
+  }
+
+  passedMs(timeMs: number, file: LogFile): number {
+    return isPlausible(timeMs) ? this.#options.clock.sinceTime(timeMs) : this.ages.heldMs(file, timeMs);
+  }
+
+  passedSince(timeMs: number, isWitnessed: boolean): number {
+    return this.#options.clock.sinceTime(timeMs, isWitnessed ? Number.POSITIVE_INFINITY : timeMs);
+  }
+}
