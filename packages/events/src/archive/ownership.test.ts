@@ -1,9 +1,11 @@
 /** Tests two meshes of the same name that share a bucket. The simulator adds random faults (`sim archive`). */
+import type { MeshLinks } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { textsOf } from "../testing/topic-helpers.js";
 import { VirtualMesh } from "../testing/virtual-mesh.js";
 import type { VirtualNode } from "../testing/virtual-node.js";
 import { adoptArchive } from "./offline-owner.js";
+import { ForeignArchive, Ownership } from "./ownership.js";
 
 const FOLDER = "shop/sales";
 const MINUTE_MS = 60_000;
@@ -104,4 +106,22 @@ test("after `adopt`, the new owner's keeper goes on, and the former owner's keep
     for (const text of textsFor("late")) await former.append("sales", text);
     await mesh.sleep(3 * MINUTE_MS);
     expect([isRefused(former), mesh.bucket.uploadedBytes]).toEqual([true, uploadedBytes]);
+  }));
+
+test("the archive of a linked mesh's topic belongs to both authorities", () =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.isClosed = true;
+    const { host } = mesh.start("office");
+    const linkedWith = (root: string | undefined) => {
+      const links = { admissionOf: () => root && { root } } as unknown as MeshLinks;
+      const linked = { ...host, access: { ...host.access, linksOf: () => links } };
+      const { signal } = new AbortController();
+      return new Ownership({ host: linked, bucket: host.bucket!, key: "shop/@acme/orders", signal });
+    };
+    const first = linkedWith("a1".repeat(32));
+    await first.check();
+    await first.claim();
+    await expect(linkedWith("a2".repeat(32)).check()).rejects.toBeInstanceOf(ForeignArchive);
+    // After the link has ended, the keeper still looks after the archive.
+    await linkedWith(undefined).check();
   }));

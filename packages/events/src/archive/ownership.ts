@@ -1,5 +1,5 @@
 /**
- * Decides whether a topic's folder in the bucket belongs to this keeper's mesh (rule 11 of docs/archive-format.md). A
+ * Decides whether a topic's folder in the bucket belongs to this keeper's mesh (rule 12 of docs/archive-format.md). A
  * trial mesh with copied settings has the same name and the same bucket as the real mesh, but another authority.
  *
  * 1. If the folder has one current marker, that marker names the owner.

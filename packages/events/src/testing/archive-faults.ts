@@ -1,5 +1,5 @@
 /**
- * Deliberate bugs that break rules 3 to 7 and 11 of the archive (docs/archive-format.md). The simulator injects them to prove
+ * Deliberate bugs that break rules 3 to 7 and 12 of the archive (docs/archive-format.md). The simulator injects them to prove
  * that its checks detect them.
  */
 import { Log } from "@meshwork/log";
