@@ -130,6 +130,8 @@ export interface TopicAccess {
    * call.
    */
   rulesOf(mesh: string): Rules | undefined;
+  /** Whether this node has lost the mesh's rules or revocations, and waits for a member to supply them again. */
+  awaitsRules?(mesh: string): boolean;
   /** Calls back whenever the rules of any mesh change. Returns a function that removes the listener. */
   onRulesChange(listener: () => void): () => void;
   /**

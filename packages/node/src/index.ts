@@ -23,6 +23,7 @@ export { type TicketOptions, ticketOptions } from "./config/ticket-options.js";
 export { NODE_VARIABLES, type NodeVariable, readEnvironment } from "./config/variables.js";
 export { lockOwner } from "./identity/directory-lock.js";
 export { awaitHandover } from "./identity/handover.js";
+export { smallFileAt } from "./identity/private-json.js";
 export { createSecretKeyFile, secretKeyFileId } from "./identity/secret-key.js";
 export { storedNodeId } from "./identity/stored-identity.js";
 export {
@@ -32,7 +33,6 @@ export {
   type StoredMesh,
 } from "./identity/stored-membership.js";
 export { Verifier } from "./identity/verifier.js";
-export { writePrivateFile } from "./identity/write-private-file.js";
 export { LOG_CHANNEL, LOG_LEVELS, type LogEntry, type LogLevel } from "./logging/log.js";
 export { type AddressTranslation, checkNetwork, type MemberCheck, type NetworkReport } from "./network/netcheck.js";
 export { type BootHooks, type BootStepName, bootNode } from "./runtime/boot.js";

@@ -18,7 +18,6 @@ export { ownServers } from "./events/http-clients.js";
 export { takeLock } from "./identity/directory-lock.js";
 export { listField, readPrivateJson } from "./identity/private-json.js";
 export { readStoredRules } from "./identity/stored-rules.js";
-export { writePrivateFile } from "./identity/write-private-file.js";
 export { hostsOf, isLoopbackHost } from "./limits/http-hosts.js";
 export { clientOfAddress, OpenConnections } from "./limits/open-connections.js";
 export { log } from "./logging/log.js";

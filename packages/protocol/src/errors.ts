@@ -56,7 +56,7 @@ export const MESH_ERRORS = {
   },
   MESH_E_IDENTITY_CORRUPT: {
     what: "the identity file is damaged",
-    hint: "restore the file from a backup, or move it away to give the node a new identity",
+    hint: "restore the file from a backup, or move it and its copy away to give the node a new identity",
   },
   MESH_E_SECRET_KEY: {
     what: "the secret key file cannot be used",

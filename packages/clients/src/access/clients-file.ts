@@ -13,7 +13,8 @@
 import { hash, randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { listField, readPrivateJson, writePrivateFile } from "@meshwork/node/parts";
+import { smallFileAt } from "@meshwork/node";
+import { listField, readPrivateJson } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import { hashPassword } from "./passwords.js";
 
@@ -92,8 +93,10 @@ export const expiryOf = ({ expiresAtMs = 0 }: Pick<Client, "expiresAtMs">): stri
 
 const digestOf = (token: string): string => hash("sha256", token);
 
-/** Throws MESH_E_DATA_DIR if the file cannot be read, or is damaged. */
-function readClients(dataDir: string): readonly Client[] {
+const fileIn = (dataDir: string) => smallFileAt(join(dataDir, FILE), "clients");
+
+/** Returns undefined if there is no file. Throws MESH_E_DATA_DIR if it is unreadable, or damaged beyond repair. */
+function readClients(dataDir: string): readonly Client[] | undefined {
   const read = (json: Record<string, unknown>) => {
     if (!Array.isArray(json.clients)) throw new Error("it has no list of clients");
     return json.clients.map((client: Record<string, unknown>) => ({
@@ -102,7 +105,7 @@ function readClients(dataDir: string): readonly Client[] {
       ...permissionsOf((right) => listField(client, right)),
     }));
   };
-  return readPrivateJson(join(dataDir, FILE), read, "MESH_E_DATA_DIR", "MESH_E_DATA_DIR") ?? [];
+  return readPrivateJson(fileIn(dataDir), read);
 }
 
 function secretsIn({ token, password }: Record<string, unknown>): Pick<Client, "token" | "password" | "expiresAtMs"> {
@@ -122,7 +125,7 @@ function asStored({ expiresAtMs, ...client }: Client): Client {
 }
 
 export function listClients(dataDir: string): readonly Client[] {
-  return readClients(dataDir);
+  return readClients(dataDir) ?? [];
 }
 
 interface AddOptions {
@@ -147,7 +150,7 @@ export function addClient(
       "MESH_E_BAD_ARGUMENT",
       `the name is ${JSON.stringify(name.slice(0, 100))}; use a-z, 0-9, '.', '_', '@' and '-', at most 63 characters`,
     );
-  const clients = readClients(dataDir);
+  const clients = listClients(dataDir);
   const known = clients.find((client) => client.name === name);
   if (known !== undefined && !renews)
     throw new MeshError(
@@ -165,7 +168,7 @@ export function addClient(
 
 /** Adds rights to a client. Returns whether a client of this name exists. */
 export function allowClient(dataDir: string, name: string, given: Partial<Permissions>): boolean {
-  const clients = readClients(dataDir);
+  const clients = listClients(dataDir);
   const known = clients.find((client) => client.name === name);
   if (known !== undefined) store(dataDir, clients, { ...known, ...bothOf(known, given) });
   return known !== undefined;
@@ -180,7 +183,7 @@ function bothOf(one: Partial<Permissions> = {}, other: Partial<Permissions>): Pe
 
 /** Returns whether the client existed. */
 export function removeClient(dataDir: string, name: string): boolean {
-  const clients = readClients(dataDir);
+  const clients = listClients(dataDir);
   const others = clients.filter((client) => client.name !== name);
   if (others.length < clients.length) write(dataDir, others);
   return others.length < clients.length;
@@ -188,7 +191,7 @@ export function removeClient(dataDir: string, name: string): boolean {
 
 function write(dataDir: string, clients: readonly Client[]): void {
   try {
-    writePrivateFile(join(dataDir, FILE), { version: 1, clients: clients.map(asStored) });
+    fileIn(dataDir).write({ version: 1, clients: clients.map(asStored) });
   } catch (error) {
     throw new MeshError("MESH_E_DATA_DIR", `${join(dataDir, FILE)}: ${(error as Error).message}`, { cause: error });
   }
@@ -205,7 +208,11 @@ export class KnownClients {
    */
   readonly #announced = new Set<string>();
   #byToken = new Map<string, Client>();
-  #stamp = "";
+  #stamp: string | undefined;
+  /** Whether the file was there at some look. */
+  #hadFile = false;
+  /** Whether the file is gone or unusable, so that the node may have clients that it does not know. */
+  #isBroken = false;
   #lookedAtMs = Number.NEGATIVE_INFINITY;
 
   /**
@@ -256,9 +263,10 @@ export class KnownClients {
     return [...this.#byToken.values()].find((client) => client.name === name);
   }
 
-  /** Whether some client may use MQTT. */
+  /** Whether some client may use MQTT. A node that has lost its clients assumes so. */
   get hasMqttUsers(): boolean {
     this.#look();
+    if (this.#isBroken) return true;
     return [...this.#byToken.values()].some(
       (each) => each.mqtt.length + each.mqttPublish.length + each.mqttSubscribe.length > 0,
     );
@@ -278,17 +286,29 @@ export class KnownClients {
     const nowMs = performance.now();
     if (nowMs - this.#lookedAtMs < LOOK_MS) return;
     this.#lookedAtMs = nowMs;
-    const found = statSync(join(this.#dataDir, FILE), { throwIfNoEntry: false });
-    const stamp = found === undefined ? "" : `${found.ino}-${found.size}-${found.mtimeMs}`;
+    const stamp = stampOf(join(this.#dataDir, FILE));
     if (stamp === this.#stamp) return;
-    if (stamp === "") this.#onBroken(new Error(`${FILE} has gone, so no client is known any more`));
+    this.#stamp = stamp;
     try {
       const clients = readClients(this.#dataDir);
-      this.#byToken = new Map(clients.map((client) => [client.token, client]));
+      this.#isBroken = clients === undefined && this.#hadFile;
+      this.#hadFile ||= clients !== undefined;
+      this.#byToken = new Map(clients?.map((client) => [client.token, client]));
       for (const token of this.#announced) if (!this.#byToken.has(token)) this.#announced.delete(token);
+      if (this.#isBroken) this.#onBroken(new Error(`${FILE} has gone, so no client is known any more`));
     } catch (error) {
+      this.#isBroken = true;
       this.#onBroken(error);
     }
-    this.#stamp = stamp;
+  }
+}
+
+/** Returns a string that changes whenever the file does. */
+function stampOf(path: string): string {
+  try {
+    const { ino, size, mtimeMs } = statSync(path);
+    return `${ino}-${size}-${mtimeMs}`;
+  } catch (error) {
+    return String((error as NodeJS.ErrnoException).code);
   }
 }

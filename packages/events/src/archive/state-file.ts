@@ -15,27 +15,30 @@ export interface ArchiveState {
   readonly isBehind: boolean;
 }
 
+function parseState({ highest, isBehind }: Record<string, unknown>): ArchiveState {
+  if (!Number.isSafeInteger(highest) || Number(highest) < 0) throw new Error("highest is not a whole number");
+  return { highest: Number(highest), isBehind: isBehind === true };
+}
+
 export class StateFile {
-  readonly #folder: Folder;
+  readonly #file: SmallFile;
   state: ArchiveState = { highest: 0, isBehind: false };
 
   constructor(folder: Folder) {
-    this.#folder = folder;
+    this.#file = new SmallFile(folder, "archive-state", FILE);
     try {
-      const { highest, isBehind } = JSON.parse(folder.readTextSync(FILE));
-      if (Number.isSafeInteger(highest) && highest >= 0) this.state = { highest, isBehind: isBehind === true };
+      this.state = this.#file.read(parseState) ?? this.state;
     } catch {
-      // Keep the default state if the file is missing, or if a power failure has emptied it. The keeper also works
-      // without the file.
+      // The damaged file may have said that the log lacks archived events, and readers must not skip those. The keeper
+      // therefore assumes so until it has compared its log with the bucket. It then writes the file again.
+      this.state = { highest: 0, isBehind: true };
     }
   }
 
   store(state: ArchiveState): void {
     if (state.highest === this.state.highest && state.isBehind === this.state.isBehind) return;
     try {
-      // Flush the file to disk if `isBehind` is set, which means that the archive may hold earlier events that the log
-      // lacks. A keeper that lost this flag would let its readers skip those events.
-      this.#folder.replaceTextSync(FILE, JSON.stringify(state), { isDurable: state.isBehind });
+      this.#file.write(state);
       this.state = state;
     } catch {
       // Ignore the error, such as a full disk. `this.state` is unchanged, so the next call writes the file again.

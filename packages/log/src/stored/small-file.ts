@@ -16,6 +16,7 @@ import { canonicalJson, decodeChecked, withChecksum } from "./checksum.js";
 import { COPY_SUFFIX, STORED_KINDS, type StoredKind, type StoredKindRow } from "./kinds.js";
 
 const DAMAGED_SUFFIX = ".damaged";
+const SUMMARY = "a stored file was not as it had been written";
 
 /** A read fails with these codes if the disk or the file system is damaged. Linux's EUCLEAN has no name in Node.js. */
 const DAMAGE_CODES: readonly string[] = ["EIO", "EBADMSG", "EILSEQ", "EUCLEAN", "Unknown system error -117"];
@@ -173,7 +174,7 @@ export class SmallFile {
   }
 
   #tell(what: string, hint: string): void {
-    this.#warn(new MeshError("MESH_E_DATA_DIR", `${this.path} ${what}`, { hint }));
+    this.#warn(new MeshError("MESH_E_DATA_DIR", `${this.path} ${what}; ${hint}`, { summary: SUMMARY, hint }));
   }
 
   #isBare(name: string): boolean {

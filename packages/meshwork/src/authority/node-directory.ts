@@ -8,13 +8,11 @@
  * directory, and retries with the same id.
  */
 import { createHash } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { makeDirectory, readMembership, secretKeyFileId, storedNodeId, Verifier } from "@meshwork/node";
+import { makeDirectory, readMembership, secretKeyFileId, smallFileAt, storedNodeId, Verifier } from "@meshwork/node";
 import { DecodeError, decodePass, MeshError, type Ticket, verifyPass } from "@meshwork/protocol";
 import { isInUse } from "../control/node-directories.js";
 import { ReportedError } from "../terminal/failure.js";
-import { attempt } from "../terminal/optional.js";
 
 /** How many nodes of one mesh and type can run at the same time without `--data-dir`. */
 const MAX_DIRECTORIES = 64;
@@ -104,15 +102,18 @@ function markOf({ grant }: Ticket): string {
   return createHash("sha256").update("meshwork/used-ticket").update(content).digest("hex");
 }
 
-const readMark = (dataDir: string): string | undefined =>
-  attempt(() => readFileSync(join(dataDir, "ticket"), "utf8").trim());
+const markFile = (dataDir: string) => smallFileAt(join(dataDir, "ticket"), "used-ticket");
+
+const markIn = ({ text }: Record<string, unknown>): string => String(text).trim();
+
+const readMark = (dataDir: string): string | undefined => markFile(dataDir).peek(markIn);
 
 function writeMark(dataDir: string, mark: string): void {
   // Skip the write if nothing has changed, so that a restart works on a full disk.
-  if (readMark(dataDir) === mark) return;
+  if (markFile(dataDir).read(markIn) === mark) return;
   try {
     makeDirectory(dataDir, 0o700);
-    writeFileSync(join(dataDir, "ticket"), `${mark}\n`, { mode: 0o600 });
+    markFile(dataDir).write({ text: `${mark}\n` });
   } catch (error) {
     throw new MeshError("MESH_E_DATA_DIR", `${dataDir}: ${(error as Error).message}`, { cause: error });
   }

@@ -3,11 +3,10 @@
  * owner can read it. The launcher removes the file when the cluster stops. If the launcher crashes, its watchdog
  * process removes the file.
  */
-import { readFileSync, rmSync } from "node:fs";
-import { writePrivateFile } from "@meshwork/node";
+import { rmSync } from "node:fs";
+import { smallFileAt } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
 import { type ProcessMark, parseMark } from "@meshwork/telemetry/process";
-import { attempt } from "../terminal/optional.js";
 
 /** The content of `console.json`. The inherited `pid` and `start` identify the launcher's process. */
 export interface ConsoleFile extends ProcessMark {
@@ -19,12 +18,9 @@ export interface ConsoleFile extends ProcessMark {
   readonly telemetryToken?: string;
 }
 
-/**
- * Writes `console.json`, or the file in which a console saves its port and tokens for its next start (saved-access.ts).
- */
-export function writeConsoleFile(path: string, file: ConsoleFile | Pick<ConsoleFile, "token">): void {
+export function writeConsoleFile(path: string, file: ConsoleFile): void {
   try {
-    writePrivateFile(path, file);
+    smallFileAt(path, "console-address").write(file);
   } catch (error) {
     throw new MeshError("MESH_E_DATA_DIR", `${path}: ${(error as Error).message}`, { cause: error });
   }
@@ -32,16 +28,13 @@ export function writeConsoleFile(path: string, file: ConsoleFile | Pick<ConsoleF
 
 /** Returns undefined if there is no file. Throws MESH_E_NO_CONSOLE if the file cannot be read or is damaged. */
 export function readConsoleFile(path: string): ConsoleFile | undefined {
-  let text: string;
   try {
-    text = readFileSync(path, "utf8");
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw new MeshError("MESH_E_NO_CONSOLE", `${path}: ${(error as Error).message}`, { cause: error });
+    return smallFileAt(path, "console-address").read(parse);
+  } catch (cause) {
+    const isDamaged = cause instanceof MeshError;
+    const why = isDamaged ? `${path} is not a console file` : `${path}: ${(cause as Error).message}`;
+    throw new MeshError("MESH_E_NO_CONSOLE", why, { cause });
   }
-  const file = parse(text);
-  if (file === undefined) throw new MeshError("MESH_E_NO_CONSOLE", `${path} is not a console file`);
-  return file;
 }
 
 /**
@@ -56,12 +49,11 @@ export function removeConsoleFile(path: string, token: string): void {
   }
 }
 
-function parse(text: string): ConsoleFile | undefined {
-  const file = attempt(() => JSON.parse(text) as Partial<ConsoleFile> | null) ?? {};
+function parse(file: Partial<ConsoleFile>): ConsoleFile {
   const { url, token, telemetryToken } = file;
   const launcher = parseMark(file);
   if (typeof url !== "string" || !URL.canParse(url) || typeof token !== "string" || launcher === undefined)
-    return undefined;
+    throw new Error("it lacks a field");
   const own = typeof telemetryToken === "string" ? { telemetryToken } : {};
   return { url: url.replace(/\/+$/, ""), token, ...launcher, ...own };
 }

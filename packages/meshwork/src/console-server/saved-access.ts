@@ -4,11 +4,10 @@
  * tokens, so that bookmarks, scripts and the nodes' settings stay valid.
  */
 import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { writeConsoleFile } from "../console-client/console-file.js";
+import { smallFileAt } from "@meshwork/node";
+import { MeshError } from "@meshwork/protocol";
 import { isOfOtherUser } from "../console-client/file-owner.js";
-import { attempt } from "../terminal/optional.js";
 
 /** `token` allows everything, `readToken` only reads, and `telemetryToken` only sends telemetry. */
 export interface Tokens {
@@ -26,15 +25,26 @@ export interface Access extends Tokens {
 const FILE = "access.json";
 
 /**
- * Reads the console's saved port and tokens from `access.json`. Returns undefined if the file is missing or damaged, or
- * if another system user controls it. In files of earlier versions, the only token is the main one (`token`).
+ * Reads the console's saved port and tokens from `access.json`. Returns undefined if the file is missing, or if another
+ * system user controls it. If the file is damaged beyond repair, the function warns and returns undefined too.
  */
-export function readAccess(directory: string): (Partial<Access> & Pick<Access, "port" | "token">) | undefined {
+export function readAccess(directory: string): SavedAccess | undefined {
   const path = join(directory, FILE);
-  if (isOfOtherUser(path, directory)) return undefined;
-  const saved = attempt(() => JSON.parse(readFileSync(path, "utf8")) as Partial<Access> | null);
-  const { port, token, readToken, telemetryToken } = saved ?? {};
-  if (typeof token !== "string" || !Number.isInteger(port)) return undefined;
+  if ([path, `${path}.copy`].some((each) => isOfOtherUser(each, directory))) return undefined;
+  try {
+    return smallFileAt(path, "console-access").read(parse);
+  } catch (error) {
+    if (error instanceof MeshError)
+      process.emitWarning(`${error.message}, so the saved port and tokens no longer apply`, { code: error.code });
+    return undefined;
+  }
+}
+
+/** In files of earlier versions, the only token is the main one (`token`). */
+type SavedAccess = Partial<Access> & Pick<Access, "port" | "token">;
+
+function parse({ port, token, readToken, telemetryToken }: Partial<Access>): SavedAccess {
+  if (typeof token !== "string" || !Number.isInteger(port)) throw new Error("it lacks the port or the token");
   return {
     port: port as number,
     token,
@@ -59,5 +69,10 @@ export function tokensFor(given: Given, saved: Given | undefined): Tokens {
 }
 
 export function saveAccess(directory: string, access: Access): void {
-  writeConsoleFile(join(directory, FILE), access);
+  const file = smallFileAt(join(directory, FILE), "console-access");
+  try {
+    file.write(access);
+  } catch (error) {
+    throw new MeshError("MESH_E_DATA_DIR", `${file.path}: ${(error as Error).message}`, { cause: error });
+  }
 }

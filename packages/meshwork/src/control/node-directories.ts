@@ -29,4 +29,4 @@ export const isInUse = (dataDir: string): boolean => attempt(() => lockOwner(dat
 
 /** Whether a node has run in this directory. A node whose key is stored elsewhere has only `generation.json`. */
 export const hasIdentity = (dataDir: string): boolean =>
-  ["identity.json", "generation.json"].some((name) => existsSync(join(dataDir, name)));
+  ["identity.json", "identity.json.copy", "generation.json"].some((name) => existsSync(join(dataDir, name)));

@@ -56,7 +56,7 @@ export async function initMember(site: Site, text: string, values: Values): Prom
  */
 function isKeeper(site: Site, root: string): boolean {
   const admission = new Admission({ mesh: site.mesh, root, verify: new Verifier().verify });
-  for (const document of readStoredRules(pathsOf(site).dataDir).get(site.mesh) ?? []) admission.offer(document);
+  for (const document of readStoredRules(pathsOf(site).dataDir)?.get(site.mesh) ?? []) admission.offer(document);
   return keepsAll(admission.rules?.rules ?? [], site.type);
 }
 

@@ -1,6 +1,7 @@
 /** Defines where `mesh init` puts a node's settings and data, and writes the settings file. */
 import { existsSync, lstatSync, readlinkSync, symlinkSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { syncName } from "@meshwork/log";
 import { makeDirectory, readMembership } from "@meshwork/node";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { CONFIG_FILE, readConfigFile } from "../settings/config-file.js";
@@ -87,7 +88,7 @@ export function makeDataDirectory({ serviceRoot }: Site, dataDir: string): void 
     // still exists. In that case, create the directory to which the link points.
     const target = attempt(() => resolve(dirname(dataDir), readlinkSync(dataDir)));
     makeDirectory(target ?? dataDir, 0o700);
-    removeTemporaryFiles(join(dataDir, "identity.json"));
+    for (const name of ["identity.json", "identity.json.copy"]) removeTemporaryFiles(join(dataDir, name));
   });
 }
 
@@ -109,7 +110,10 @@ export function writeSettings(site: Site, values: Values): WrittenFile[] {
   if (!isService) return [file];
   const path = join(site.cwd, CONFIG_FILE);
   if (existsSync(path)) return [file, { path, outcome: "unchanged" }];
-  orCannotWrite(path, () => symlinkSync(config, path));
+  orCannotWrite(path, () => {
+    symlinkSync(config, path);
+    syncName(path);
+  });
   return [file, { path, outcome: "created" }];
 }
 

@@ -6,7 +6,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { writePrivateFile } from "@meshwork/node";
+import { smallFileAt } from "@meshwork/node";
 import { keptTopics, listField, readPrivateJson } from "@meshwork/node/parts";
 import { listItems, readSwitch } from "@meshwork/protocol";
 import { attempt } from "../terminal/optional.js";
@@ -14,7 +14,7 @@ import { flagOf, flagsOf, type Values, type Variable } from "./flag-table.js";
 import { isSecret } from "./secrets.js";
 import type { Setting } from "./settings.js";
 
-const LAST_START_FILE = "last-start.json";
+const fileIn = (dataDir: string) => smallFileAt(join(dataDir, "last-start.json"), "last-start");
 
 export interface LastStart {
   readonly flags: Values;
@@ -38,15 +38,15 @@ export const hasFlags = (flags: Values): boolean => Object.keys(flags).some((nam
 
 /**
  * Reads the settings of the node's last start from `last-start.json`. Returns undefined if `mesh node` has never used
- * this data directory. Throws MESH_E_DATA_DIR if the file is damaged.
+ * this data directory. Throws MESH_E_DATA_DIR if the file and its copy are damaged.
  */
-export function readLastStart(dataDir: string): LastStart | undefined {
+export function readLastStart(dataDir: string, { repairs = false } = {}): LastStart | undefined {
   const read = (json: Record<string, unknown>): LastStart => ({
     flags: valuesField(json, "flags"),
     withheld: listField(json, "withheld"),
     served: valuesField(json, "served"),
   });
-  return readPrivateJson(join(dataDir, LAST_START_FILE), read, "MESH_E_DATA_DIR", "MESH_E_DATA_DIR");
+  return readPrivateJson(fileIn(dataDir), read, { peeks: !repairs });
 }
 
 export const saysLeaf = (values: Values | undefined): boolean => readSwitch(values?.MESH_LEAF ?? "0") === true;
@@ -105,9 +105,9 @@ const valuesOf = (settings: readonly Setting[]): Values =>
 
 /** Writes `last-start.json`, but only if its content has changed, so that a restart works on a full disk. */
 export function saveLastStart(dataDir: string, start: LastStart): void {
-  if (JSON.stringify(attempt(() => readLastStart(dataDir))) === JSON.stringify(start)) return;
+  if (JSON.stringify(attempt(() => readLastStart(dataDir, { repairs: true }))) === JSON.stringify(start)) return;
   const { flags, withheld, served } = start;
-  writePrivateFile(join(dataDir, LAST_START_FILE), { version: 1, flags, withheld, served });
+  fileIn(dataDir).write({ version: 1, flags, withheld, served });
 }
 
 /**

@@ -22,11 +22,11 @@ import {
   signPass,
   verifyCharter,
 } from "@meshwork/protocol";
-import { bytesField, hexField, readPrivateJson } from "../identity/private-json.js";
+import { bytesField, hexField, smallFileAt } from "../identity/private-json.js";
 import { mintSecret, privateKeyOf, publicIdOf } from "../identity/secret-key.js";
 import { signerOf } from "../identity/signatures.js";
 import { Verifier } from "../identity/verifier.js";
-import { writeAuthorityFile } from "./authority-files.js";
+import { readAuthorityFile, writeAuthorityFile } from "./authority-files.js";
 import { RevocationsFile } from "./revocations-file.js";
 
 export class Authority {
@@ -63,7 +63,7 @@ export class Authority {
 
   /** Throws MESH_E_AUTHORITY if the file is missing or damaged. */
   static open(path: string): Authority {
-    const authority = readPrivateJson(path, (json) => {
+    const authority = readAuthorityFile(smallFileAt(path, "authority"), (json) => {
       const secretKey = Buffer.from(hexField(json, "secretKey", 64), "hex");
       const charter = decodeCharter(bytesField(json, "charter") ?? new Uint8Array(0));
       if (charter.root !== publicIdOf(privateKeyOf(secretKey))) throw new Error("the charter is of another authority");
@@ -225,7 +225,7 @@ export class Authority {
   }
 
   #save(): void {
-    writeAuthorityFile(this.path, {
+    writeAuthorityFile(smallFileAt(this.path, "authority"), {
       version: 1,
       mesh: this.mesh,
       secretKey: Buffer.from(this.#secretKey).toString("hex"),

@@ -44,6 +44,7 @@ export class CharterKeeper {
   readonly #documents: DocumentExchange;
   #saveTimer: NodeJS.Timeout | undefined;
   #stopWatching = () => {};
+  #stopWatchingRules = () => {};
 
   /** `onCharter` is called when a new charter of a mesh takes effect. */
   constructor(parts: AdmissionParts, onCharter: (mesh: Swarm) => void) {
@@ -78,8 +79,10 @@ export class CharterKeeper {
 
   start(): void {
     if (this.#parts.followed.size === 0) return;
-    this.#save.run();
+    // Save the rules first, because `membership.json` records which rules the next start has to find.
     this.rules.start();
+    this.#save.run();
+    this.#stopWatchingRules = this.#parts.admissions.onRulesChange(() => this.#save.run());
     // Every minute, save members from the directory as seeds for this node's next start. A leaf skips this, because it
     // has no list of members. It would only rewrite the same file, which wears out an SD card.
     if (this.#parts.options.isLeaf) return;
@@ -112,6 +115,7 @@ export class CharterKeeper {
   stop(): void {
     clearInterval(this.#saveTimer);
     this.#stopWatching();
+    this.#stopWatchingRules();
     if (this.#saveTimer !== undefined) this.#save.run();
     this.#save.end();
     this.rules.stop();
@@ -197,7 +201,8 @@ export class CharterKeeper {
       // Keep the stored seeds that have a host name, because a host name stays valid when its address changes. They
       // cannot be rebuilt from the members' records, which contain only IP addresses.
       const named = stored.seeds.filter(hasName).slice(0, MAX_NAMED);
-      return [mesh, { ...stored, charter, links, seeds: seeds.length > 0 ? [...named, ...seeds] : stored.seeds }];
+      const current = { charter, links, rulesSeen: admissions.rulesSeenIn(mesh) };
+      return [mesh, { ...stored, ...current, seeds: seeds.length > 0 ? [...named, ...seeds] : stored.seeds }];
     });
     writeMembership(options.dataDir, {
       mesh: topics[0]!.mesh,

@@ -31,8 +31,8 @@ export async function followAuthorities(
   ask: AskIssuer,
 ): Promise<ReadonlyMap<string, StoredMesh>> {
   const { mesh: ownMesh, type, dataDir, tickets, authorities } = options;
-  const stored = readMembership(dataDir)?.meshes ?? new Map<string, StoredMesh>();
-  const storedRules = readStoredRules(dataDir);
+  const stored = readMembership(dataDir, { repairs: true })?.meshes ?? new Map<string, StoredMesh>();
+  const storedRules = readStoredRules(dataDir, { repairs: true });
   const files = authorities.filter((authority) => !isNodeId(authority)).map((path) => Authority.open(path));
   const ownRoot = authorities.find(isNodeId);
   const followed = new Map<string, StoredMesh>();
@@ -42,7 +42,8 @@ export async function followAuthorities(
     const before = stored.get(mesh);
     const root = file?.root ?? ticket?.root ?? (mesh === ownMesh ? ownRoot : undefined) ?? before?.root;
     if (root === undefined) continue;
-    const known = before?.root === root ? { ...before, rules: storedRules.get(mesh) } : undefined;
+    const hasLostRules = storedRules === undefined && mesh === ownMesh;
+    const known = before?.root === root ? { ...before, rules: storedRules?.get(mesh), hasLostRules } : undefined;
     if (file !== undefined) {
       const mayBeOld = options.seeds.some(({ id }) => id !== self) || (known?.seeds.length ?? 0) > 0;
       followed.set(mesh, enrol(file, self, role, type, known, mayBeOld));
@@ -51,6 +52,7 @@ export async function followAuthorities(
       followed.set(mesh, {
         ...redeemed,
         links: known?.links,
+        rulesSeen: known?.rulesSeen,
         rules: [known?.rules ?? [], redeemed.rules ?? []].flat(),
       });
     } else followed.set(mesh, known ?? { root, seeds: [] });
@@ -93,7 +95,9 @@ function enrol(
   const { bytes: charter } = waits ? file.charter : file.addIssuer(id);
   const links = [new LinksFile(file).signed?.bytes ?? [], known?.links ?? []].flat();
   const rules = [...new RulesFile(file).documents.map(({ bytes }) => bytes), ...(known?.rules ?? [])];
-  return { root: file.root, pass: file.issuePass(id, role, [type]), charter, links, rules, seeds: known?.seeds ?? [] };
+  const { seeds = [], rulesSeen, hasLostRules } = known ?? {};
+  const pass = file.issuePass(id, role, [type]);
+  return { root: file.root, pass, charter, links, rules, rulesSeen, hasLostRules, seeds };
 }
 
 /**

@@ -7,12 +7,12 @@
  * way, the same node can therefore ask again, and no use is counted twice.
  */
 import { createHash, randomBytes } from "node:crypto";
-import { chownSync, existsSync, readdirSync, rmSync, statSync } from "node:fs";
+import { chownSync, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { makeDirectory } from "@meshwork/log";
+import { giveTo, makeDirectory } from "@meshwork/log";
 import { isSiteLabel, MeshError, type PassRole, SITE_LABEL_RULE, TICKET_SECRET_BYTES } from "@meshwork/protocol";
-import { readPrivateJson } from "../identity/private-json.js";
-import { giveTo, writePrivateFile } from "../identity/write-private-file.js";
+import { smallFileAt } from "../identity/private-json.js";
+import { readAuthorityFile } from "./authority-files.js";
 
 export interface InvitationTerms {
   readonly mesh: string;
@@ -51,7 +51,7 @@ export function createInvitation(dataDir: string, terms: InvitationTerms, nowMs:
   }
   const secret = randomBytes(TICKET_SECRET_BYTES);
   const path = pathOf(dataDir, secret);
-  writePrivateFile(path, { version: 1, ...terms, usedBy: [] });
+  fileAt(path).write({ version: 1, ...terms, usedBy: [] });
   giveTo(owner, (uid, gid) => chownSync(path, uid, gid));
   return Uint8Array.from(secret);
 }
@@ -74,7 +74,7 @@ export const UNKNOWN_TICKET = "the issuer does not know this ticket; it may have
  * for this mesh. Throws if the invitation's file is damaged.
  */
 export function findInvitation(dataDir: string, secret: Uint8Array, mesh: string): Invitation | undefined {
-  const invitation = readPrivateJson(pathOf(dataDir, secret), readInvitation);
+  const invitation = readAuthorityFile(fileAt(pathOf(dataDir, secret)), readInvitation);
   return invitation?.mesh === mesh ? invitation : undefined;
 }
 
@@ -105,7 +105,7 @@ export function useInvitation(
   if (nowMs >= expiresAtMs) return refused(`it expired ${describeAge(nowMs - expiresAtMs)} ago`);
   if (usedBy.length >= uses) return refused(`it was already used, by ${usedBy.at(-1)?.name}`);
   const used = { ...invitation, usedBy: [...usedBy, { id: guest.id, name: guest.name, atMs: nowMs }] };
-  writePrivateFile(pathOf(dataDir, secret), { version: 1, ...used });
+  fileAt(pathOf(dataDir, secret)).write({ version: 1, ...used });
   return { ok: true, invitation: used };
 }
 
@@ -135,7 +135,7 @@ function filesIn(directory: string): string[] {
  */
 function readIntact(path: string): Invitation | undefined {
   try {
-    return readPrivateJson(path, readInvitation);
+    return readAuthorityFile(fileAt(path), readInvitation);
   } catch {
     return undefined;
   }
@@ -149,7 +149,7 @@ function removeExpired(directory: string, nowMs: number): number {
     return invitation !== undefined && invitation.expiresAtMs + KEPT_MS < nowMs;
   };
   const expired = names.filter(isExpired);
-  for (const name of expired) rmSync(join(directory, name), { force: true });
+  for (const name of expired) fileAt(join(directory, name)).remove();
   return names.length - expired.length;
 }
 
@@ -159,6 +159,8 @@ function removeExpired(directory: string, nowMs: number): number {
  * its pass can still ask again.
  */
 const KEPT_MS = 86_400_000;
+
+const fileAt = (path: string) => smallFileAt(path, "invitation");
 
 function pathOf(dataDir: string, secret: Uint8Array): string {
   return join(dataDir, DIRECTORY, `${hashOfSecret(secret)}.json`);

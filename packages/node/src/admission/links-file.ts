@@ -3,6 +3,7 @@
  * and has the same permissions. The links need their own file, because earlier versions of meshwork drop unknown fields
  * when they rewrite the authority's file.
  */
+import type { SmallFile } from "@meshwork/log";
 import {
   decodeLinks,
   LINKS_LEAD,
@@ -12,21 +13,23 @@ import {
   signLinks,
   verifyLinks,
 } from "@meshwork/protocol";
-import { bytesField, readPrivateJson } from "../identity/private-json.js";
+import { bytesField, smallFileAt } from "../identity/private-json.js";
 import { Verifier } from "../identity/verifier.js";
 import type { Authority } from "./authority.js";
-import { pathBeside, writeAuthorityFile } from "./authority-files.js";
+import { checkNotLost, pathBeside, readAuthorityFile, writeAuthorityFile } from "./authority-files.js";
 
 export class LinksFile {
   readonly path: string;
+  readonly #file: SmallFile;
   readonly #authority: Authority;
   #signed: SignedLinks | undefined;
 
-  /** Opens the authority's links file, which need not exist yet. Throws MESH_E_AUTHORITY if the file is damaged. */
+  /** Opens the authority's links file, which need not exist yet. Throws MESH_E_AUTHORITY if it cannot be used. */
   constructor(authority: Authority) {
     this.#authority = authority;
     this.path = pathBeside(authority.path, "links");
-    this.#signed = readPrivateJson(this.path, (json) => {
+    this.#file = smallFileAt(this.path, "authority-links");
+    this.#signed = readAuthorityFile(this.#file, (json) => {
       const links = decodeLinks(bytesField(json, "links") ?? new Uint8Array(0));
       if (!this.#isOwn(links)) throw new Error("the links are of another authority");
       return links;
@@ -44,6 +47,7 @@ export class LinksFile {
 
   /** Signs and saves a new version of the links. It does not publish them. */
   change(links: readonly Link[]): SignedLinks {
+    checkNotLost(this.#file);
     const { mesh, root } = this.#authority;
     const next = { mesh, serial: (this.#signed?.serial ?? 0) + 1, links, root };
     try {
@@ -76,6 +80,6 @@ export class LinksFile {
   #save(): void {
     const { mesh } = this.#authority;
     const links = Buffer.from(this.#signed?.bytes ?? []).toString("base64");
-    writeAuthorityFile(this.path, { version: 1, mesh, links });
+    writeAuthorityFile(this.#file, { version: 1, mesh, links });
   }
 }

@@ -43,7 +43,7 @@ import {
   OPEN_GATE,
 } from "@meshwork/transport";
 import type { Swarm } from "../config/meshes.js";
-import type { StoredMesh } from "../identity/stored-membership.js";
+import type { RulesSeen, StoredMesh } from "../identity/stored-membership.js";
 import { warn } from "../logging/warn.js";
 import { bringsRevocations, LinkedMeshes } from "./linked-meshes.js";
 
@@ -71,6 +71,8 @@ export class MeshAdmissions implements Gatekeeper {
   readonly #topics: readonly Swarm[];
   /** The meshes that have an authority, by name. The node's own mesh comes first. */
   readonly #followed = new Map<string, Followed>();
+  /** The meshes whose stored rules had an invalid signature. */
+  readonly #withDamagedRules = new Set<string>();
   #isKnown: (peerId: string) => boolean = () => false;
   #onDocument: (mesh: Swarm, content: Uint8Array) => void = () => {};
   /** The listeners of the components that enforce rules. Each component removes its listener when it closes. */
@@ -89,6 +91,31 @@ export class MeshAdmissions implements Gatekeeper {
     }
     this.links = new LinkedMeshes(topics[0]?.mesh ?? "", followed, verify, (mesh) => this.of(mesh));
     for (const [mesh, { rules = [] }] of followed) for (const document of rules) this.#restore(mesh, document);
+    for (const mesh of followed.keys()) if (this.awaitsRules(mesh)) warnOfLostRules(mesh);
+  }
+
+  /**
+   * Whether this node has lost rules or revocations that it once had, and no member has supplied them again. The node
+   * then cannot tell who may use a topic, so it serves no topics to other nodes and trusts no keeper.
+   */
+  awaitsRules(mesh: string): boolean {
+    const { rulesSeen, hasLostRules = false } = this.#options.followed.get(mesh) ?? {};
+    const { serial, pages } = this.#rulesHeld(mesh);
+    if (serial === 0 && (this.#withDamagedRules.has(mesh) || (hasLostRules && pages === 0))) return true;
+    return rulesSeen !== undefined && (serial < rulesSeen.serial || pages < rulesSeen.pages);
+  }
+
+  /** Returns the most that this node has ever had of the mesh's rules and revocations, or undefined for nothing. */
+  rulesSeenIn(mesh: string): RulesSeen | undefined {
+    const held = this.#rulesHeld(mesh);
+    const before = this.#options.followed.get(mesh)?.rulesSeen ?? held;
+    const seen = { serial: Math.max(held.serial, before.serial), pages: Math.max(held.pages, before.pages) };
+    return seen.serial + seen.pages === 0 ? undefined : seen;
+  }
+
+  #rulesHeld(mesh: string): RulesSeen {
+    const admission = this.of(mesh);
+    return { serial: admission?.rules?.serial ?? 0, pages: admission?.revocations.pages.length ?? 0 };
   }
 
   /**
@@ -100,9 +127,7 @@ export class MeshAdmissions implements Gatekeeper {
     if (this.offerRules(mesh, document) === "applied" || isRevocationPage(document) || !this.of(mesh)) return;
     // If the mesh's rules are already loaded, assume that the rejected document is a duplicate, and do not warn. A node
     // with the authority's file loads the rules twice: from the authority's files and from its data directory.
-    if (this.of(mesh)?.rules !== undefined) return;
-    const why = `rules.json is damaged, so this node enforces no rules of ${mesh} until it meets a member that has them`;
-    warn(new MeshError("MESH_E_DATA_DIR", why));
+    if (this.of(mesh)?.rules === undefined) this.#withDamagedRules.add(mesh);
   }
 
   /**
@@ -309,4 +334,9 @@ function standingOf(admission: Admission, id: string, hello: Hello | undefined):
 
 function typeOf(hello: Hello | undefined): string | undefined {
   return hello === undefined ? undefined : parseName(hello.name)?.type;
+}
+
+function warnOfLostRules(mesh: string): void {
+  const why = `rules.json is damaged, old or missing, so this node exchanges no events of ${mesh} until a member has supplied the rules`;
+  warn(new MeshError("MESH_E_DATA_DIR", why));
 }

@@ -4,6 +4,7 @@
  *
  * `Authority` owns this object. The class `Revocations` limits the number of entries.
  */
+import type { SmallFile } from "@meshwork/log";
 import {
   MeshError,
   REVOCATIONS_PER_PAGE,
@@ -13,9 +14,9 @@ import {
   type SignedRevocationPage,
   signRevocationPage,
 } from "@meshwork/protocol";
-import { listField, readPrivateJson } from "../identity/private-json.js";
+import { listField, smallFileAt } from "../identity/private-json.js";
 import { Verifier } from "../identity/verifier.js";
-import { pathBeside, writeAuthorityFile } from "./authority-files.js";
+import { checkNotLost, pathBeside, readAuthorityFile, writeAuthorityFile } from "./authority-files.js";
 
 interface Signer {
   readonly path: string;
@@ -26,16 +27,18 @@ interface Signer {
 
 export class RevocationsFile {
   readonly path: string;
+  readonly #file: SmallFile;
   readonly #authority: Signer;
   readonly #list: Revocations;
 
   /**
-   * Opens the authority's revocations file, which need not exist yet. Throws MESH_E_AUTHORITY if the file is damaged.
+   * Opens the authority's revocations file, which need not exist yet. Throws MESH_E_AUTHORITY if it cannot be used.
    */
   constructor(authority: Signer) {
     this.#authority = authority;
     this.#list = new Revocations(authority.mesh, authority.root, new Verifier().verify);
     this.path = pathBeside(authority.path, "revoked");
+    this.#file = smallFileAt(this.path, "authority-revocations");
     this.refresh();
   }
 
@@ -54,7 +57,7 @@ export class RevocationsFile {
 
   /** Loads the revocations that other processes have written to the file since it was opened. */
   refresh(): void {
-    readPrivateJson(this.path, (json) => {
+    readAuthorityFile(this.#file, (json) => {
       for (const text of listField(json, "pages")) {
         const outcome = this.#list.offer(Uint8Array.from(Buffer.from(text, "base64")));
         if (outcome === "invalid" || outcome === "foreign")
@@ -71,6 +74,7 @@ export class RevocationsFile {
     const { mesh, root } = this.#authority;
     const rest = [...new Set(ids.map((id) => id.slice(0, REVOKED_DIGITS)))].filter((id) => !this.has(id));
     if (rest.length === 0) return;
+    checkNotLost(this.#file);
     while (rest.length > 0) {
       const last = this.pages.at(-1);
       const hasRoom = last !== undefined && last.revoked.length < REVOCATIONS_PER_PAGE;
@@ -98,6 +102,6 @@ export class RevocationsFile {
   #save(): void {
     this.refresh();
     const pages = this.pages.map(({ bytes }) => Buffer.from(bytes).toString("base64"));
-    writeAuthorityFile(this.path, { version: 1, mesh: this.#authority.mesh, pages });
+    writeAuthorityFile(this.#file, { version: 1, mesh: this.#authority.mesh, pages });
   }
 }

@@ -3,6 +3,7 @@
  * same file permissions. It is a separate file because earlier versions of meshwork drop unknown fields when they
  * rewrite the authority's file.
  */
+import type { SmallFile } from "@meshwork/log";
 import {
   Admission,
   areRules,
@@ -12,13 +13,14 @@ import {
   type SignedRules,
   signRules,
 } from "@meshwork/protocol";
-import { bytesField, readPrivateJson } from "../identity/private-json.js";
+import { bytesField, smallFileAt } from "../identity/private-json.js";
 import { Verifier } from "../identity/verifier.js";
 import type { Authority } from "./authority.js";
-import { pathBeside, writeAuthorityFile } from "./authority-files.js";
+import { checkNotLost, pathBeside, readAuthorityFile, writeAuthorityFile } from "./authority-files.js";
 
 export class RulesFile {
   readonly path: string;
+  readonly #file: SmallFile;
   readonly #authority: Authority;
   /**
    * Holds the current rules, and decides which of two versions of the rules is newer. Running nodes use the same class,
@@ -26,13 +28,14 @@ export class RulesFile {
    */
   readonly #admission: Admission;
 
-  /** Opens the authority's rules file, which need not exist yet. Throws MESH_E_AUTHORITY if the file is damaged. */
+  /** Opens the authority's rules file, which need not exist yet. Throws MESH_E_AUTHORITY if it cannot be used. */
   constructor(authority: Authority) {
     const { mesh, root } = authority;
     this.#authority = authority;
     this.#admission = new Admission({ mesh, root, verify: new Verifier().verify });
     this.path = pathBeside(authority.path, "rules");
-    readPrivateJson(this.path, (json) => {
+    this.#file = smallFileAt(this.path, "authority-rules");
+    readAuthorityFile(this.#file, (json) => {
       this.#admission.offer(bytesField(json, "rules") ?? new Uint8Array(0));
       if (this.signed === undefined) throw new Error("the rules are damaged, or of another authority");
     });
@@ -54,6 +57,7 @@ export class RulesFile {
 
   /** Signs and saves a new version of the rules. It does not publish them. Throws MESH_E_AUTHORITY. */
   change(rules: readonly Rule[]): SignedRules {
+    checkNotLost(this.#file);
     const { mesh, root } = this.#authority;
     const next = { mesh, serial: (this.signed?.serial ?? 0) + 1, rules, root };
     try {
@@ -78,6 +82,6 @@ export class RulesFile {
   adopt(content: Uint8Array): void {
     if (!areRules(content) || this.#admission.offer(content) !== "applied") return;
     const rules = Buffer.from(content).toString("base64");
-    writeAuthorityFile(this.path, { version: 1, mesh: this.#authority.mesh, rules });
+    writeAuthorityFile(this.#file, { version: 1, mesh: this.#authority.mesh, rules });
   }
 }

@@ -98,6 +98,7 @@ export class RulesKeeper {
   take(swarm: Swarm, documents: readonly Uint8Array[]): Uint8Array[] {
     const { admissions, transport, hello } = this.#parts;
     const before = admissions.of(swarm.mesh)?.rules;
+    const wasWaiting = admissions.awaitsRules(swarm.mesh);
     const news: Uint8Array[] = [];
     for (const document of documents) {
       // Copy the document, because it may be a view of a network buffer. `slice` would not do, because on a Buffer it
@@ -113,9 +114,8 @@ export class RulesKeeper {
     transport.setHello({ ...hello, credentials: admissions.credentials() });
     if (news.some(isRevocationPage)) this.#onRevoked(swarm);
     const rules = admissions.of(swarm.mesh)?.rules;
-    if (rules === before) return news;
-    if (rules?.serial === before?.serial) warnOfConflict(swarm.mesh);
-    admissions.rulesChanged();
+    if (rules !== before && rules?.serial === before?.serial) warnOfConflict(swarm.mesh);
+    if (rules !== before || wasWaiting) admissions.rulesChanged();
     return news;
   }
 

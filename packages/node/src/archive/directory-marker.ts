@@ -5,9 +5,10 @@
  * saving the archive's path in the node's data directory. If the marker is missing later, the node treats the archive
  * as unavailable instead of empty.
  */
-import { access, readFile } from "node:fs/promises";
+import { access } from "node:fs/promises";
 import { join } from "node:path";
-import { NodeDisk } from "@meshwork/log";
+import type { SmallFile } from "@meshwork/log";
+import { smallFileAt } from "../identity/private-json.js";
 import { archiveError } from "./opened-bucket.js";
 
 export const MARKER_FILE = ".meshwork-archive";
@@ -23,13 +24,13 @@ const exists = async (path: string): Promise<boolean> => (await access(path).the
 
 export class DirectoryMarker {
   readonly #root: string;
-  readonly #dataDir: string | undefined;
+  readonly #record: SmallFile | undefined;
   #wasSeen = false;
-  #recording: Promise<void> | undefined;
+  #isRecorded = false;
 
   constructor(root: string, dataDir: string | undefined) {
     this.#root = root;
-    this.#dataDir = dataDir;
+    this.#record = dataDir === undefined ? undefined : smallFileAt(join(dataDir, RECORD_FILE), "archive-directory");
   }
 
   /**
@@ -39,17 +40,11 @@ export class DirectoryMarker {
   async check(): Promise<boolean> {
     // Find out whether the archive's marker file should exist, and only then look for the file. In the opposite order,
     // a parallel upload could create the marker between the two steps, and the marker would seem to have disappeared.
-    const isExpected = this.#wasSeen || (await this.#isRecorded());
+    const isExpected = this.#wasSeen || this.#record?.read(({ text }) => text) === this.#root;
     const marker = join(this.#root, MARKER_FILE);
     if (await exists(marker)) {
       this.#wasSeen = true;
-      // Record in the keeper's data directory that the archive has a marker file. Ignore a failure of this write: if
-      // the keeper's own disk is full, the keeper must still be able to upload events and so free space. The next call
-      // retries the write.
-      this.#recording ??= this.#record().catch(() => {
-        this.#recording = undefined;
-      });
-      await this.#recording;
+      if (!this.#isRecorded) this.#remember();
       return true;
     }
     if (isExpected)
@@ -61,14 +56,15 @@ export class DirectoryMarker {
     throw archiveError(`the directory ${this.#root} does not exist`, "create the directory, or mount its disk");
   }
 
-  async #isRecorded(): Promise<boolean> {
-    if (this.#dataDir === undefined) return false;
-    return (await readFile(join(this.#dataDir, RECORD_FILE), "utf8").catch(ignoreMissing)) === this.#root;
-  }
-
-  async #record(): Promise<void> {
-    if (this.#dataDir === undefined || (await this.#isRecorded())) return;
-    const file = await new NodeDisk(this.#dataDir).create(RECORD_FILE, Buffer.from(this.#root));
-    await file.close();
+  /** Records in the keeper's data directory that the archive has a marker file. */
+  #remember(): void {
+    try {
+      this.#record?.folder.make();
+      this.#record?.write({ text: this.#root });
+      this.#isRecorded = true;
+    } catch {
+      // If the keeper's own disk is full, the keeper must still be able to upload events and so free space. The next
+      // check retries the write.
+    }
   }
 }

@@ -14,11 +14,10 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { isNoSpace, isReadOnly } from "@meshwork/log";
+import { isNoSpace, isReadOnly, overwriteFile } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
 import { isRunning, ownMark, type ProcessMark, parseMark } from "@meshwork/telemetry/process";
 import { SOCKETS_FILE } from "./last-sockets.js";
-import { overwrite } from "./write-private-file.js";
 
 const SPARE_FILE = "lock.spare";
 
@@ -82,7 +81,7 @@ function create(dataDir: string, text: string): void {
     const own = `${path}.${process.pid}`;
     if (spare === undefined || !tryRename(spare, own)) throw error;
     try {
-      overwrite(own, Buffer.from(text));
+      overwriteFile(own, text);
       // Check whether the lock file names a running process. That the file exists proves nothing, because the failed
       // write above may have left an empty lock file.
       checkFree(dataDir);

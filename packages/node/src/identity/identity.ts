@@ -3,16 +3,15 @@
  * order restarts without comparing clocks.
  *
  * - The key and the generation are stored in `identity.json` (mode 0600, in a directory with 0700). The key can also
- *   come from a separate file (stored-identity.ts). `identity.json` is written under a temporary name, synced and
- *   renamed, so that a crash leaves either the old file or the new one.
+ *   come from a separate file (stored-identity.ts). `identity.json` has a checksum and a second copy (`SmallFile`).
  * - A node does not start if the file cannot be written, unless the disk is full or read-only and the file already
  *   holds the key. The node then overwrites the generation in place, which needs no free space. If even that fails, the
  *   node starts anyway and retries the write.
  * - A running node that needs a new generation keeps it in memory and retries the write.
  * - If that write never succeeds, the next start uses a generation that the mesh considers old. The mesh then tells the
  *   node its latest known generation, and the node switches to a higher one (own-record.ts in `protocol`).
- * - A damaged file is an error and is never overwritten, because a new key would change the node's name. A file that
- *   holds another node's key is not overwritten either.
+ * - If the file and its copy are both damaged, the node does not start, because a new key would change its name. A
+ *   file that holds another node's key is not overwritten.
  * - If its files disappear while the node runs, it writes them again as soon as the directory is there. It does not
  *   create the directory again.
  * - The file `lock` keeps a second process from using the identity (directory-lock.ts). Otherwise a peer could not know
@@ -21,7 +20,7 @@
 import { existsSync } from "node:fs";
 import { access } from "node:fs/promises";
 import { join } from "node:path";
-import { isUnwritable, makeDirectory, RESTORING } from "@meshwork/log";
+import { isUnwritable, makeDirectory, overwriteFile, RESTORING, withChecksum } from "@meshwork/log";
 import { allSettled, MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import { takeLock } from "./directory-lock.js";
@@ -29,7 +28,6 @@ import { RetriedWrite } from "./retried-write.js";
 import { privateKeyOf, publicIdOf } from "./secret-key.js";
 import { signerOf } from "./signatures.js";
 import { storedIdentity } from "./stored-identity.js";
-import { overwrite, writePrivateFile } from "./write-private-file.js";
 
 export type Identity = ReturnType<typeof loadIdentity>;
 
@@ -47,14 +45,15 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
   let lock = withDataDir(dataDir, () => takeLock(dataDir));
   try {
     const stored = storedIdentity(dataDir, keyFile);
-    const { path, secretKey, minted } = stored;
+    const { file, secretKey, minted } = stored;
+    const { path } = file;
     let generation = stored.generation;
     let isReleased = false;
     const write = () =>
       withDataDir(dataDir, () => {
         stored.checkFile();
         if (!lock.isHeld()) lock = takeLock(dataDir);
-        writePrivateFile(path, stored.contentOf(generation));
+        file.write(stored.contentOf(generation));
       });
     const later = new RetriedWrite(write, (error) =>
       warnOfDisk(error, `key and generation ${generation} are kept in memory until they can be written`),
@@ -66,7 +65,7 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
       try {
         // The disk is too full for a new file, so overwrite the identity's file in place. A crash cannot damage the
         // secret key, because the file is smaller than a disk sector and the key's bytes do not change.
-        overwrite(path, Buffer.from(`${JSON.stringify(stored.contentOf(generation))}\n`));
+        overwriteFile(path, withChecksum(stored.contentOf(generation)));
       } catch {
         later.run();
       }

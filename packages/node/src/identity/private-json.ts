@@ -1,37 +1,42 @@
 /**
- * Reads the JSON files of identities and authorities. Each file's format is described in the module that writes the
- * file.
+ * Opens the small files of nodes and authorities. Each file's format is described in the module that writes the file.
  */
+import { basename, dirname, join } from "node:path";
+import { DamagedFile, NodeFolder, type ParseContent, SmallFile, type StoredKind } from "@meshwork/log";
 import { MeshError, type MeshErrorCode } from "@meshwork/protocol";
 import { readTextFile } from "../values/text-file.js";
 
-/**
- * Returns undefined if the file does not exist. Throws if the file is unreadable or invalid, because a node must not
- * treat a damaged file as missing. The default error code is MESH_E_AUTHORITY.
- */
-export function readPrivateJson<T>(
-  path: string,
-  read: (json: Record<string, unknown>) => T,
-  unreadable: MeshErrorCode = "MESH_E_AUTHORITY",
-  damaged: MeshErrorCode = "MESH_E_AUTHORITY",
-): T | undefined {
-  let text: string;
-  try {
-    text = readTextFile(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw new MeshError(unreadable, `${path}: ${(error as Error).message}`, { cause: error });
+/** A folder whose files an editor may have saved as UTF-16, or with a byte order mark. */
+class EditableFolder extends NodeFolder {
+  override readTextSync(name: string): string {
+    return readTextFile(join(this.path, name));
   }
+}
+
+export const smallFileAt = (path: string, kind: StoredKind): SmallFile =>
+  new SmallFile(new EditableFolder(dirname(path)), kind, basename(path));
+
+export interface ReadOptions {
+  /** The code of the error for a damaged file. Default: MESH_E_DATA_DIR. */
+  readonly damaged?: MeshErrorCode;
+  /** The code of the error for any other failure. Default: MESH_E_DATA_DIR. */
+  readonly unreadable?: MeshErrorCode;
+  /** Whether the file belongs to another process, so that this process must not repair it. */
+  readonly peeks?: boolean;
+}
+
+/** Reads a file of format 1 as `SmallFile.read` does, and converts every failure into a `MeshError`. */
+export function readPrivateJson<T>(file: SmallFile, parse: ParseContent<T>, options: ReadOptions = {}): T | undefined {
+  const { damaged = "MESH_E_DATA_DIR", unreadable = "MESH_E_DATA_DIR", peeks = false } = options;
+  const parseFormat1: ParseContent<T> = (json) => {
+    if (json.version === 1) return parse(json);
+    throw new Error(`its format is ${JSON.stringify(json.version)}, and this version of meshwork reads format 1`);
+  };
   try {
-    if (text.trim() === "") throw new Error("the file is empty");
-    const json: unknown = JSON.parse(text);
-    if (typeof json !== "object" || json === null) throw new Error("it is not an object");
-    const { version } = json as { version?: unknown };
-    if (version !== 1) throw new Error(`its format is ${JSON.stringify(version)}, and this program reads format 1`);
-    return read(json as Record<string, unknown>);
-  } catch (error) {
-    const why = error instanceof SyntaxError ? "it is not JSON" : (error as Error).message;
-    throw new MeshError(damaged, `${path}: ${why}`, { cause: error });
+    return peeks ? file.peek(parseFormat1) : file.read(parseFormat1);
+  } catch (cause) {
+    if (cause instanceof DamagedFile) throw new MeshError(damaged, cause.detail, { cause, hint: cause.hint });
+    throw new MeshError(unreadable, `${file.path}: ${(cause as Error).message}`, { cause });
   }
 }
 

@@ -10,31 +10,37 @@
  * With a mounted key, `identity.json` is neither read nor written. Such a node may find no stored generation, because a
  * container may get an empty data directory at each start. The node then uses the Unix time in seconds as its
  * generation. That number exceeds the generation of the previous start.
+ *
+ * A node warns if it gets a new name in a data directory that another name has used.
  */
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
+import type { SmallFile } from "@meshwork/log";
 import { isNodeId, MeshError } from "@meshwork/protocol";
-import { readTextFile } from "../values/text-file.js";
-import { mintSecret, privateKeyOf, publicIdOf, readSecretKey } from "./secret-key.js";
+import { warn } from "../logging/warn.js";
+import { SOCKETS_FILE } from "./last-sockets.js";
+import { hexField, readPrivateJson, smallFileAt } from "./private-json.js";
+import { idOfKey, mintSecret, readSecretKey } from "./secret-key.js";
+import { MEMBERSHIP_FILE } from "./stored-membership.js";
 
-interface IdentityFile {
-  readonly version: 1;
-  readonly secretKey: string;
-  readonly generation: number;
-}
+/** Only a node that had a key can have written these files. */
+const SIGNS_OF_A_NODE = [SOCKETS_FILE, MEMBERSHIP_FILE, "generation.json"];
+
+const identityFile = (dataDir: string) => smallFileAt(join(dataDir, "identity.json"), "identity");
+const generationFile = (dataDir: string) => smallFileAt(join(dataDir, "generation.json"), "generation");
 
 export interface StoredIdentity {
-  readonly path: string;
+  readonly file: SmallFile;
   readonly secretKey: Uint8Array;
   /** The generation of this run of the node. */
   readonly generation: number;
   readonly minted: boolean;
   /**
-   * Throws if the file at `path` now holds another node's secret key. Call this before writing the file, because the
+   * Throws if `file` now holds another node's secret key. Call this before writing the file, because the
    * write would destroy that key.
    */
   checkFile(): void;
-  /** The content of the file at `path` for this generation. */
+  /** The content of `file` for this generation. */
   contentOf(generation: number): object;
 }
 
@@ -52,79 +58,71 @@ export function storedNodeId(dataDir: string): string | undefined {
   // A node normally keeps its key in `identity.json`, and rewrites that file at each start. If the key comes from
   // MESH_SECRET_KEY_FILE, the node rewrites `generation.json` instead. The newer file therefore shows which key the
   // last run used.
-  if (writtenAtMs("generation.json") > writtenAtMs("identity.json")) {
-    const { id } = readMounted(dataDir);
-    return typeof id === "string" && isNodeId(id) ? id : undefined;
-  }
-  const own = readIdentity(join(dataDir, "identity.json"), dataDir);
-  return own === undefined ? undefined : publicIdOf(privateKeyOf(own.secretKey));
+  if (writtenAtMs("generation.json") > writtenAtMs("identity.json")) return readMounted(dataDir)?.id;
+  const own = readIdentity(identityFile(dataDir), true);
+  return own === undefined ? undefined : idOfKey(own.secretKey);
 }
 
 function ownKey(dataDir: string): StoredIdentity {
-  const path = join(dataDir, "identity.json");
-  const existing = readIdentity(path, dataDir);
+  const file = identityFile(dataDir);
+  const existing = readIdentity(file, false);
   const secretKey = existing?.secretKey ?? mintSecret();
+  if (existing === undefined && SIGNS_OF_A_NODE.some((name) => existsSync(join(dataDir, name))))
+    warnOfNewName(`${file.path} is missing, although a node has used this directory`);
   return {
-    path,
+    file,
     secretKey,
     minted: existing === undefined,
     generation: (existing?.generation ?? 0) + 1,
     checkFile: () => {
-      const now = readIdentity(path, dataDir);
+      const now = readIdentity(file, true);
       if (now !== undefined && !Buffer.from(secretKey).equals(now.secretKey))
-        throw new MeshError("MESH_E_DATA_DIR", `${path} now has the key of another node`);
+        throw new MeshError("MESH_E_DATA_DIR", `${file.path} now has the key of another node`);
     },
     contentOf: (generation) => ({ version: 1, secretKey: Buffer.from(secretKey).toString("hex"), generation }),
   };
 }
 
 function mountedKey(dataDir: string, keyFile: string): StoredIdentity {
-  const path = join(dataDir, "generation.json");
-  const secretKey = readSecretKey(keyFile);
-  const id = publicIdOf(privateKeyOf(secretKey));
   const last = readMounted(dataDir);
-  const isKnown = last.id === id && Number.isSafeInteger(last.generation);
+  const secretKey = readSecretKey(keyFile, last?.id);
+  const id = idOfKey(secretKey);
+  if (last !== undefined && last.id !== id) warnOfNewName(`${keyFile} has another key than at the last start`);
   return {
-    path,
+    file: generationFile(dataDir),
     secretKey,
     minted: false,
-    generation: isKnown ? Number(last.generation) + 1 : Math.floor(Date.now() / 1_000),
+    generation: last?.id === id ? last.generation + 1 : Math.floor(Date.now() / 1_000),
     checkFile: () => {},
     contentOf: (generation) => ({ version: 1, id, generation }),
   };
 }
 
-/**
- * Reads `generation.json`, and returns an empty object if the file is missing or damaged. That is harmless, because the
- * node then uses the current Unix time as its generation.
- */
-function readMounted(dataDir: string): { readonly id?: unknown; readonly generation?: unknown } {
-  try {
-    return JSON.parse(readTextFile(join(dataDir, "generation.json"))) ?? {};
-  } catch {
-    return {};
-  }
+function warnOfNewName(why: string): void {
+  const detail = `${why}. If that is a mistake, stop the node and restore its key from a backup`;
+  warn(new MeshError("MESH_E_IDENTITY_CORRUPT", detail, { summary: "this node has a new name" }));
 }
 
-function readIdentity(path: string, dataDir: string): { secretKey: Uint8Array; generation: number } | undefined {
-  let text: string;
-  try {
-    text = readTextFile(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw new MeshError("MESH_E_DATA_DIR", `${dataDir}: ${(error as Error).message}`, { cause: error });
-  }
-  const corrupt = (why: string) => new MeshError("MESH_E_IDENTITY_CORRUPT", `${path}: ${why}`);
-  let file: Partial<IdentityFile>;
-  try {
-    file = JSON.parse(text) as Partial<IdentityFile>;
-  } catch {
-    throw corrupt("it is not JSON");
-  }
-  if (typeof file !== "object" || file === null || file.version !== 1) throw corrupt("its version is not 1");
-  if (typeof file.secretKey !== "string" || !/^[0-9a-f]{64}$/.test(file.secretKey))
-    throw corrupt("secretKey is not 64 hex digits");
-  if (!Number.isSafeInteger(file.generation) || (file.generation ?? -1) < 0)
-    throw corrupt("generation is not a whole number");
-  return { secretKey: Buffer.from(file.secretKey, "hex"), generation: file.generation as number };
+/**
+ * Reads `generation.json`, and returns undefined if the file is missing or damaged. That is harmless, because the node
+ * then uses the current Unix time as its generation.
+ */
+function readMounted(dataDir: string): { readonly id: string; readonly generation: number } | undefined {
+  return readPrivateJson(generationFile(dataDir), (json) => {
+    if (typeof json.id !== "string" || !isNodeId(json.id)) throw new Error("id is not a node id");
+    return { id: json.id, generation: generationIn(json) };
+  });
+}
+
+function readIdentity(file: SmallFile, peeks: boolean): { secretKey: Uint8Array; generation: number } | undefined {
+  return readPrivateJson(
+    file,
+    (json) => ({ secretKey: Buffer.from(hexField(json, "secretKey", 64), "hex"), generation: generationIn(json) }),
+    { damaged: "MESH_E_IDENTITY_CORRUPT", peeks },
+  );
+}
+
+function generationIn({ generation }: Record<string, unknown>): number {
+  if (Number.isSafeInteger(generation) && Number(generation) >= 0) return Number(generation);
+  throw new Error("generation is not a whole number");
 }

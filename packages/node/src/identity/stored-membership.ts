@@ -8,8 +8,14 @@
  */
 import { join } from "node:path";
 import { isMeshName, isNodeType, relayUrl } from "@meshwork/protocol";
-import { bytesField, hexField, listField, readPrivateJson } from "./private-json.js";
-import { writePrivateFile } from "./write-private-file.js";
+import { bytesField, hexField, listField, readPrivateJson, smallFileAt } from "./private-json.js";
+
+export interface RulesSeen {
+  /** The serial of the mesh's rules, or 0 if it has none. */
+  readonly serial: number;
+  /** The number of documents that list the mesh's revoked nodes. */
+  readonly pages: number;
+}
 
 export interface StoredMesh {
   /** The public key of the mesh's authority. */
@@ -25,6 +31,10 @@ export interface StoredMesh {
    * `rules.json` (stored-rules.ts).
    */
   readonly rules?: readonly Uint8Array[] | undefined;
+  /** How much of `rules` the node has had. A node that has less after a restart knows that it has lost some. */
+  readonly rulesSeen?: RulesSeen | undefined;
+  /** Whether `rules.json` was lost to damage. This field is not stored. */
+  readonly hasLostRules?: boolean | undefined;
   /** Members through which the node can join. */
   readonly seeds: readonly string[];
 }
@@ -40,10 +50,15 @@ export interface StoredMembership {
 
 export const MEMBERSHIP_FILE = "membership.json";
 
-/** Throws MESH_E_AUTHORITY if the file is damaged, and MESH_E_DATA_DIR if it cannot be read. */
-export function readMembership(dataDir: string): StoredMembership | undefined {
+const fileIn = (dataDir: string) => smallFileAt(join(dataDir, MEMBERSHIP_FILE), "membership");
+
+/**
+ * Only the node itself `repairs` the file. Throws MESH_E_AUTHORITY if the file and its copy are damaged, and
+ * MESH_E_DATA_DIR if the file cannot be read.
+ */
+export function readMembership(dataDir: string, { repairs = false } = {}): StoredMembership | undefined {
   return readPrivateJson(
-    join(dataDir, MEMBERSHIP_FILE),
+    fileIn(dataDir),
     (json) => {
       const { mesh, type, meshes } = json;
       if (typeof mesh !== "string" || !isMeshName(mesh)) throw new Error("mesh is not the name of a mesh");
@@ -53,17 +68,17 @@ export function readMembership(dataDir: string): StoredMembership | undefined {
       const relay = typeof json.relay === "string" ? relayUrl(json.relay) : undefined;
       return { mesh, type, addresses: listField(json, "addresses"), relay, meshes: new Map(stored) };
     },
-    "MESH_E_DATA_DIR",
+    { damaged: "MESH_E_AUTHORITY", peeks: !repairs },
   );
 }
 
 export function writeMembership(dataDir: string, stored: StoredMembership): void {
-  const meshes = [...stored.meshes].map(([name, { root, pass, invitation, charter, links, seeds }]) => [
+  const meshes = [...stored.meshes].map(([name, { root, pass, invitation, charter, links, rulesSeen, seeds }]) => [
     name,
-    { root, pass: base64(pass), invitation, charter: base64(charter), links: links?.map(base64), seeds },
+    { root, pass: base64(pass), invitation, charter: base64(charter), links: links?.map(base64), rulesSeen, seeds },
   ]);
   const { mesh, type, addresses, relay } = stored;
-  writePrivateFile(join(dataDir, MEMBERSHIP_FILE), {
+  fileIn(dataDir).write({
     version: 1,
     mesh,
     type,
@@ -82,6 +97,7 @@ function readMesh(name: string, entry: unknown): StoredMesh {
     invitation: json.invitation === undefined ? undefined : hexField(json, "invitation", 32),
     charter: bytesField(json, "charter"),
     links: listField(json, "links").map((text) => Uint8Array.from(Buffer.from(text, "base64"))),
+    rulesSeen: json.rulesSeen as RulesSeen | undefined,
     seeds: listField(json, "seeds"),
   };
 }

@@ -6,6 +6,7 @@
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
+import { COPY_SUFFIX } from "@meshwork/log";
 import { type Hello, MeshError, nodeName, PROTOCOL_VERSION } from "@meshwork/protocol";
 import { ATTR, BootTrace, createTelemetry, SPAN } from "@meshwork/telemetry";
 import {
@@ -118,7 +119,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   const undo: (() => Promise<void> | void)[] = [];
   try {
     const keyPath = resolved.secretKeyFile ?? join(resolved.dataDir, "identity.json");
-    const minted = resolved.secretKeyFile === undefined && !isReadable(keyPath);
+    const minted = resolved.secretKeyFile === undefined && ![keyPath, keyPath + COPY_SUFFIX].some(isReadable);
     // Read the node's previous ports from `sockets.json` before locking the data directory. If the disk is too full for
     // a new lock file, `sockets.json` may be reused as the lock file.
     const sockets = lastSockets(resolved.dataDir);

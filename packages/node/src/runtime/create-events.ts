@@ -156,6 +156,7 @@ function accessOf({ identity, admissions, transport, topics }: NodeParts, links:
     admissionOf: (mesh) => admissions.of(mesh),
     linksOf: (mesh) => admissions.links.of(mesh),
     rulesOf: (mesh) => admissions.of(mesh)?.rules,
+    awaitsRules: (mesh) => admissions.awaitsRules(mesh),
     onRulesChange: (listener) => admissions.onRulesChange(listener),
     isFromAuthority: (mesh, id) => admissions.isFromAuthority(mesh, id, transport.peer(id)?.hello),
     credentialOf: (mesh, id) => {

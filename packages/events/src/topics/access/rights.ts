@@ -45,6 +45,8 @@ type Types = readonly string[] | undefined;
 
 const BY_RULE = "; mesh rules shows and changes that";
 
+const AWAITS_RULES = "this keeper has lost its rules, and waits for a member to supply them again";
+
 const isAmong = (types: Types, type: string | undefined): boolean =>
   types === undefined || (type !== undefined && types.includes(type));
 
@@ -59,6 +61,10 @@ export class TopicRights {
   ruleOf(key: string): Rule | undefined {
     const rule = this.#options.rules.of(key);
     return rule !== undefined && this.#options.realms.isClosed(realmOf(key)) ? rule : undefined;
+  }
+
+  #awaitsRules(key: string): boolean {
+    return this.#options.host.access.awaitsRules?.(meshOf(key)) === true;
   }
 
   #kindOf(key: string): TopicKind {
@@ -81,6 +87,7 @@ export class TopicRights {
 
   /** Throws a `TopicRefusal` if a member lacks the right. The rights of a guest come from its link instead. */
   check(key: string, peer: Peer, right: Right): void {
+    if (this.#awaitsRules(key)) throw new TopicRefusal(AWAITS_RULES);
     const refusal = peer.guest === undefined ? this.refusalOf(key, peer, right) : undefined;
     if (refusal !== undefined) throw new TopicRefusal(refusal);
   }
@@ -98,6 +105,7 @@ export class TopicRights {
 
   /** Explains why a member lacks the right. Returns undefined if the member has it. */
   refusalOf(key: string, { type }: Peer, right: Right): string | undefined {
+    if (this.#awaitsRules(key)) return AWAITS_RULES;
     const types = this.#byOption(key, right);
     if (types !== undefined && !this.#options.realms.isClosed(realmOf(key)))
       return `${key} has a list of ${right}, but its mesh is open, so no node proves its type; close the mesh or leave out the list`;
@@ -174,6 +182,7 @@ export class TopicRights {
    */
   mayKeep(key: string, keeper: DirectoryEntry): boolean {
     const { host, keeperTypes, realms } = this.#options;
+    if (this.#awaitsRules(key)) return false;
     const [listed, readers] = [this.ruleOf(key)?.keepers, this.#byOption(key, "readers")];
     if (listed === undefined && readers === undefined && keeperTypes.length === 0) return true;
     const type = realms.provenTypeOf(keeper);

@@ -7,7 +7,7 @@
  * `MAX_WRITERS` writers, the least recently active entries are evicted.
  */
 import { createHash } from "node:crypto";
-import type { Folder, Log, Position } from "@meshwork/log";
+import { type Folder, type Log, type Position, SmallFile } from "@meshwork/log";
 import {
   type CountAt,
   dropOldest,
@@ -20,7 +20,7 @@ import type { ReaderHooks } from "@meshwork/replicator";
 import type { HostClock } from "../../host.js";
 import { Growth, KEPT_MS } from "./growth.js";
 
-const FILE = "activity";
+const fileIn = (folder: Folder) => new SmallFile(folder, "activity", "activity");
 const MAX_READERS = 100;
 const MAX_WRITERS = 1_000;
 const SHOWN_WRITERS = 100;
@@ -266,7 +266,7 @@ export class TopicActivity {
       readers: [...this.#readers.values()].map((reader) => ({ ...reader, taken: reader.taken.points })),
     };
     try {
-      this.#folder.replaceTextSync(FILE, JSON.stringify(stored));
+      fileIn(this.#folder).write(stored);
       this.#hasChanged = false;
     } catch {
       // Ignore the error, such as a full disk. The file holds only statistics, and a later sample writes it again.
@@ -275,10 +275,9 @@ export class TopicActivity {
 }
 
 function read(folder: Folder): Stored {
-  try {
-    const { events, writers, readers } = JSON.parse(folder.readTextSync(FILE)) as Stored;
+  const stored = fileIn(folder).read((content): Stored => {
+    const { events, writers, readers } = content as unknown as Stored;
     return { events: [...events], writers: [...writers], readers: [...readers] };
-  } catch {
-    return { events: [], writers: [], readers: [] };
-  }
+  });
+  return stored ?? { events: [], writers: [], readers: [] };
 }

@@ -10,11 +10,11 @@
  *
  * `Unconfirmed` owns this class, which holds one position for each keeper.
  */
-import { type Folder, type Position, positionFromText, positionToText, writerOf } from "@meshwork/log";
+import { type Folder, type Position, positionFromText, positionToText, SmallFile, writerOf } from "@meshwork/log";
 import type { Replicator } from "@meshwork/replicator";
 import type { HostClock } from "../../host.js";
 
-const FILE = "confirmed";
+const fileIn = (folder: Folder) => new SmallFile(folder, "confirmations", "confirmed");
 /**
  * This node stores the keepers' confirmations in the file `confirmed`. While keepers are reachable, it writes the file
  * at most this often. A crash therefore loses the latest confirmations.
@@ -83,9 +83,9 @@ export class Confirmations {
     // appended to the topic does not write it either, because an unused topic must leave no files behind.
     if (keeps || !this.#hasChanged || log.seen.endsOf(writer).length === 0) return;
     const own = positions.map((position) => position.onlyWriter(writer));
-    const text = textOf(own);
+    const texts = textsOf(own);
     try {
-      if (text !== textOf(this.#stored)) this.#folder.replaceTextSync(FILE, text);
+      if (texts.join() !== textsOf(this.#stored).join()) fileIn(this.#folder).write(texts);
       this.#stored = own;
       this.#hasChanged = false;
       this.#storedAtMs = this.#clock.nowMs();
@@ -97,13 +97,9 @@ export class Confirmations {
   /** Reads the stored confirmations. A missing or damaged file counts as empty. */
   #read(): Position[] {
     const { log, keeps } = this.#replicator.options;
-    try {
-      const texts: string[] = keeps ? [] : JSON.parse(this.#folder.readTextSync(FILE));
-      return texts.map((text) => positionFromText(text, log.seen.incarnations));
-    } catch {
-      return [];
-    }
+    const parse = (texts: unknown) => (texts as string[]).map((text) => positionFromText(text, log.seen.incarnations));
+    return keeps ? [] : (fileIn(this.#folder).read(parse) ?? []);
   }
 }
 
-const textOf = (positions: readonly Position[]): string => JSON.stringify([...new Set(positions.map(positionToText))]);
+const textsOf = (positions: readonly Position[]): string[] => [...new Set(positions.map(positionToText))];

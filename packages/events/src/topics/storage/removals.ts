@@ -10,7 +10,7 @@
  *
  * `Topics` owns this class and ends it with `close`. Its size is limited by the number of rules and of local topics.
  */
-import { deleteEvents, type Proof } from "@meshwork/log";
+import { deleteEvents, type Proof, SmallFile } from "@meshwork/log";
 import { groupOfFailed, MeshError } from "@meshwork/protocol";
 import { erase } from "../../archive/expiry.js";
 import { rulesMarkerOf } from "../../archive/rules-marker.js";
@@ -24,6 +24,7 @@ import type { Replicas } from "./replicas.js";
 import type { TopicFolders } from "./topic-folders.js";
 
 const FILE = "removals";
+const fileOf = (host: EventsHost) => new SmallFile(host.diskAt(""), "removals", FILE);
 /** An aborted upload can still complete in the bucket, so an archive is erased a second time after this delay. */
 const LATE_UPLOAD_MS = 120_000;
 const TABLE_FILE = /^(.+)\.table(?:\.new)?$/;
@@ -177,7 +178,7 @@ export class Removals {
   #begin(): void {
     if (this.#isClosed) return;
     try {
-      this.#options.host.diskAt("").replaceTextSync(FILE, JSON.stringify([...this.#pending, ...this.#markers]));
+      fileOf(this.#options.host).write([...this.#pending, ...this.#markers]);
     } catch {
       // The list of unfinished removals could not be stored. Go on anyway, because the disk may be full, and removing
       // the topic frees space. After a crash, the removal still restarts, because the node has stored the rule that
@@ -284,12 +285,7 @@ export class Removals {
  * meshwork ignore the pairs.
  */
 function unfinishedIn(host: EventsHost): unknown[] {
-  try {
-    const entries: unknown = JSON.parse(host.diskAt("").readTextSync(FILE));
-    return Array.isArray(entries) ? entries : [];
-  } catch {
-    return [];
-  }
+  return fileOf(host).read((entries) => (Array.isArray(entries) ? entries : [])) ?? [];
 }
 
 function ignoreMissing(error: unknown): void {

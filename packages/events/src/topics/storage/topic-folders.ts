@@ -2,7 +2,7 @@
  * Manages the topics' folders, which are below `topics` in a node's data directory. A folder's path is
  * `<realm>/<topic>`, such as `shop/sales`. This path is also called the topic's key.
  */
-import { type Disk, type Folder, Log, type LogOptions } from "@meshwork/log";
+import { type Disk, type Folder, Log, type LogOptions, SmallFile } from "@meshwork/log";
 import { isTopicName, MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import { textOf } from "../../values/user-values.js";
@@ -54,9 +54,10 @@ export class TopicFolders {
     if (owner === undefined) return;
     const folder = this.of(realmOf(key));
     folder.make();
-    const known = ownerIn(folder);
+    const file = new SmallFile(folder, "realm-owner", OWNER_FILE);
+    const known = file.read(({ text }) => String(text)) ?? "";
     // Write the file that names the folder's owner, if that file is missing or a crash has truncated it.
-    if (known.length < owner.length) folder.replaceTextSync(OWNER_FILE, owner);
+    if (known.length < owner.length) file.write({ text: owner });
     else if (known !== owner)
       throw new MeshError(code, `${folder.path} has events of another mesh with this name; move it away`);
   }
@@ -108,14 +109,5 @@ export class TopicFolders {
     return this.of(key)
       .list()
       .catch(() => []);
-  }
-}
-
-function ownerIn(folder: Folder): string {
-  try {
-    return folder.readTextSync(OWNER_FILE);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
-    throw error;
   }
 }

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { writePrivateFile } from "./write-private-file.js";
+import { replaceFile } from "./whole-files.js";
 
 const NOBODY = 65_534;
 
@@ -27,9 +27,9 @@ test("a symbolic link stays, and its target changes", () => {
   const [target, link] = [join(directory, "target"), join(directory, "link")];
   writeFileSync(target, "old");
   symlinkSync("target", link);
-  writePrivateFile(link, { is: "new" });
+  replaceFile(link, "new", { isDurable: true });
   expect(lstatSync(link).isSymbolicLink()).toBe(true);
-  expect(readFileSync(target, "utf8")).toBe('{"is":"new"}\n');
+  expect(readFileSync(target, "utf8")).toBe("new");
 });
 
 // The write runs as a user who owns the file but not its directory, and so cannot replace the file by renaming. This
@@ -43,11 +43,11 @@ test.skipIf(process.getuid?.() !== 0)("a file that cannot be replaced is overwri
   chownSync(path, NOBODY, NOBODY);
   process.seteuid!(NOBODY);
   try {
-    writePrivateFile(path, { is: "new" });
+    replaceFile(path, "new", { isDurable: true });
   } finally {
     process.seteuid!(0);
   }
-  expect(readFileSync(path, "utf8")).toBe('{"is":"new"}\n');
+  expect(readFileSync(path, "utf8")).toBe("new");
   expect(lstatSync(path).ino).toBe(before);
   expect(readdirSync(directory)).toEqual(["mounted"]);
 });
