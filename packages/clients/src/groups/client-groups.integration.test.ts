@@ -190,7 +190,7 @@ test("a client that may only read a topic cannot touch the work of its groups", 
   const page = addClient(dataDir, "page", { read: ["guarded"] });
   // Simulate a `clients.json` of an earlier version, which has no `work` field.
   const file = join(dataDir, "clients.json");
-  writeFileSync(file, readFileSync(file, "utf8").replaceAll(/"work":\s*\[\],?/g, ""));
+  writeFileSync(file, readFileSync(file, "utf8").replaceAll(/"work":\s*\[\],?|,"checksum":"[^"]*"/g, ""));
   await expect.poll(async () => (await ask("GET", "guarded?live=0", undefined, page)).status).toBe(200);
   await node.append("guarded", "tea");
   const program = await Program.start("guarded?group=ship");

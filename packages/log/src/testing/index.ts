@@ -1,3 +1,4 @@
+export * from "./file-system.js";
 export * from "./process-life.js";
 export * from "./simulated-disk.js";
 export * from "./test-log.js";

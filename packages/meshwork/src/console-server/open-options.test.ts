@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { type ConsoleFlags, resolveOpenOptions } from "./open-options.js";
 import { readAccess, saveAccess, tokensFor } from "./saved-access.js";
 
@@ -73,7 +73,7 @@ test("with --bind the seed may be on another host", () => {
   expect(options.bind).toBe("0.0.0.0:0");
 });
 
-test("port and token are kept in a file that only the owner can read; a damaged one is ignored", () => {
+test("port and token are kept in a file that only the owner can read; a damaged one is repaired or ignored", () => {
   const path = directory();
   expect(readAccess(path)).toBeUndefined();
   const access = { port: 4_711, ...tokensFor({ token: TOKEN }, undefined) };
@@ -86,7 +86,12 @@ test("port and token are kept in a file that only the owner can read; a damaged 
   expect([access.readToken, access.telemetryToken]).not.toContain(telemetryToken);
   expect(statSync(join(path, "access.json")).mode & 0o777).toBe(0o600);
   writeFileSync(join(path, "access.json"), "{");
+  const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  expect(readAccess(path)).toEqual(access);
+  for (const name of ["access.json", "access.json.copy"]) writeFileSync(join(path, name), "{");
   expect(readAccess(path)).toBeUndefined();
+  expect(warned).toHaveBeenCalledTimes(2);
+  warned.mockRestore();
 });
 
 test("the file of an authority in the current directory admits the console to its mesh, unless a variable names others", () => {

@@ -19,7 +19,7 @@ const id = (number: number) => idOf(number).split("").reverse().join("");
 const problem = (message: string, code = "MESH_E_AUTHORITY") =>
   expect.objectContaining({ code, message: expect.stringContaining(message) });
 const change = (content: (json: Record<string, unknown>) => object) =>
-  writeFileSync(path, JSON.stringify(content(JSON.parse(readFileSync(path, "utf8")))));
+  writeFileSync(path, JSON.stringify(content({ ...JSON.parse(readFileSync(path, "utf8")), checksum: undefined })));
 
 test("the file keeps the key and the newest charter, and only its owner may read it", () => {
   const authority = Authority.create(path, "mesh1", "ask");

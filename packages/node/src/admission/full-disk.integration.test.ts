@@ -4,24 +4,16 @@
  */
 import { openSync } from "node:fs";
 import { join } from "node:path";
+import { replaceFileFunctions } from "@meshwork/log/testing";
+import { decodeCharter } from "@meshwork/protocol";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { readMembership } from "../identity/stored-membership.js";
+import { ClosedMesh, listEachOther, lists } from "./testing/closed-mesh.js";
 
-vi.mock("node:fs", async (original) => {
-  const fs = await original<typeof import("node:fs")>();
-  return { ...fs, openSync: vi.fn(fs.openSync) };
-});
-// Test files share a module cache. Reset the cache, so that the node's modules are loaded again with the mocked file
-// system above. The cache is reset again after the tests.
-vi.resetModules();
-const { ClosedMesh, listEachOther, lists } = await import("./testing/closed-mesh.js");
-const { readMembership } = await import("../identity/stored-membership.js");
-const { decodeCharter } = await import("@meshwork/protocol");
+afterAll(replaceFileFunctions((fs) => ({ openSync: vi.fn(fs.openSync) })));
 const mesh = new ClosedMesh();
 afterEach(() => vi.restoreAllMocks());
-afterAll(async () => {
-  await mesh.close();
-  vi.resetModules();
-});
+afterAll(() => mesh.close());
 
 /**
  * Makes every write to a file in this directory fail as if the disk were full. Returns a function that lets writes
@@ -30,7 +22,7 @@ afterAll(async () => {
 function fillDisk(directory: string): () => void {
   const write = vi.mocked(openSync).getMockImplementation() as typeof openSync;
   vi.mocked(openSync).mockImplementation((path, ...rest) => {
-    if (!String(path).startsWith(directory)) return write(path, ...rest);
+    if (!String(path).startsWith(directory) || rest[0] === "r") return write(path, ...rest);
     throw Object.assign(new Error("ENOSPC: no space left on device"), { code: "ENOSPC" });
   });
   return () => vi.mocked(openSync).mockImplementation(write);

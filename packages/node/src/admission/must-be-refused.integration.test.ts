@@ -66,7 +66,7 @@ test("a node of another authority, in a mesh with the same name", async () => {
 test("a member's stored pass under another identity", async () => {
   const stolen = join(mesh.nodes.directory, "stolen");
   cpSync(join(mesh.nodes.directory, "1"), stolen, { recursive: true });
-  for (const file of ["identity.json", "lock"]) rmSync(join(stolen, file), { force: true });
+  for (const file of ["identity.json", "identity.json.copy", "lock"]) rmSync(join(stolen, file), { force: true });
   expect(await refused({ dataDir: stolen, type: "broker" })).toBe("MESH_E_NOT_ADMITTED");
 });
 
@@ -122,7 +122,7 @@ test("a ticket that was used by another node, has expired, or is for another typ
   await expect(mesh.join(ticket)).rejects.toMatchObject(why(`it was already used, by ${first.name}`));
   await first.close();
   // The node that redeemed the ticket can redeem it again after losing its stored pass.
-  rmSync(join(dataDir, "membership.json"));
+  for (const file of ["membership.json", "membership.json.copy"]) rmSync(join(dataDir, file));
   await (await mesh.join(ticket, { dataDir })).close();
   // The issuer refuses a node of the wrong type, even if the type was removed from the ticket string.
   const gateways = formatTicket({ ...parseTicket(issuer.admission.invite({ type: "gateway" })), type: undefined });

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Rule, signRules } from "@meshwork/protocol";
 import { afterEach, expect, test, vi } from "vitest";
@@ -74,9 +74,53 @@ test("a node warns if its stored rules are damaged, and gets them again", async 
   const stored = JSON.parse(readFileSync(path, "utf8"));
   const document = Buffer.from(stored.meshes.m[0], "base64");
   document[document.length - 1]! ^= 1;
-  writeFileSync(path, JSON.stringify({ ...stored, meshes: { m: [document.toString("base64")] } }));
+  writeFileSync(path, JSON.stringify({ version: 1, meshes: { m: [document.toString("base64")] } }));
   const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   await hasSerial(await mesh.join(ticket, { dataDir }), 1);
   expect(warned.mock.calls.join()).toContain("rules.json is damaged");
+  warned.mockRestore();
+});
+
+test.each([
+  ["damaged", (path: string) => writeFileSync(path, "\0\0")],
+  ["missing", (path: string) => rmSync(path)],
+])(
+  "a keeper whose rules and their copy are %s takes no events until a member has supplied the rules",
+  async (_, harm) => {
+    mesh = new ClosedMesh();
+    const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    const issuer = await mesh.issuer();
+    const [ticket, dataDir] = [issuer.admission.invite(), mkdtempSync(join(mesh.nodes.directory, "office-"))];
+    // The till has no rules, because it is off when the rule is signed.
+    const tillDir = mkdtempSync(join(mesh.nodes.directory, "till-"));
+    const tillTicket = issuer.admission.invite();
+    await (await mesh.join(tillTicket, { dataDir: tillDir })).close();
+    const first = await mesh.join(ticket, { dataDir, keep: ["*"] });
+    await listEachOther([issuer, first]);
+    const rules = sign({ topic: "wages", writers: ["issuer"] }).bytes;
+    first.admission.publish(rules);
+    await Promise.all([first.close(), issuer.close()]);
+    for (const name of ["rules.json", "rules.json.copy"]) harm(join(dataDir, name));
+    // The second start must know of the loss too.
+    await (await mesh.join(ticket, { dataDir, keep: ["*"] })).close();
+    const office = await mesh.join(ticket, { dataDir, keep: ["*"] });
+    const till = await mesh.join(tillTicket, { dataDir: tillDir, seeds: [office.seed] });
+    await listEachOther([office, till]);
+    await expect(till.append("sales", "tea", { copies: 1 })).rejects.toThrow("has lost its rules");
+    expect(warned.mock.calls.join()).toContain("exchanges no events of m");
+    till.admission.publish(rules);
+    await expect.poll(() => till.append("sales", "milk", { copies: 1 }).then(Boolean, () => false)).toBe(true);
+    warned.mockRestore();
+  },
+);
+
+test("an authority whose rules are damaged signs no new ones until it has the old ones again", () => {
+  mesh = new ClosedMesh();
+  const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  const { bytes } = sign(SALES);
+  writeFileSync(new RulesFile(mesh.authority).path, "{");
+  for (const _ of ["damaged", "moved aside"]) expect(() => sign()).toThrow("no member has supplied it");
+  new RulesFile(mesh.authority).adopt(bytes);
+  expect(sign().serial).toBe(2);
   warned.mockRestore();
 });

@@ -13,24 +13,19 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { replaceFileFunctions } from "@meshwork/log/testing";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { loadIdentity } from "./identity.js";
 import { Verifier } from "./verifier.js";
 
-vi.mock("node:fs", async (original) => {
-  const fs = await original<typeof import("node:fs")>();
-  return {
-    ...fs,
+afterAll(
+  replaceFileFunctions((fs) => ({
     openSync: vi.fn(fs.openSync),
     rmSync: vi.fn(fs.rmSync),
     fsyncSync: vi.fn(fs.fsyncSync),
     renameSync: vi.fn(fs.renameSync),
-  };
-});
-// Test files share a module cache. Reset the cache, so that identity.js is loaded again with the mocked file system
-// above. The cache is reset again after the tests.
-vi.resetModules();
-const { loadIdentity } = await import("./identity.js");
-afterAll(() => vi.resetModules());
+  })),
+);
 afterEach(() => {
   vi.useRealTimers();
   vi.resetAllMocks();
@@ -39,6 +34,7 @@ afterEach(() => {
 
 const root = mkdtempSync(join(tmpdir(), "meshwork-identity-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
+const FILES = ["identity.json", "identity.json.copy"];
 const temporary = () => mkdtempSync(join(root, "of-"));
 const codeOf = (work: () => unknown): string => {
   try {
@@ -60,7 +56,7 @@ test("a new identity is saved with mode 0600, and the next start has the same id
   const second = loadIdentity(dir);
   expect(second).toMatchObject({ minted: false, generation: 2, id: first.id });
   second.release();
-  expect(readdirSync(dir)).toEqual(["identity.json", "lock.spare"]);
+  expect(readdirSync(dir)).toEqual([...FILES, "lock.spare"]);
 });
 
 test("a signature is valid only for the signer's id and the signed message", () => {
@@ -80,7 +76,7 @@ test.each([
   ['{"version":2}', "version"],
   ['{"version":1,"secretKey":"abc","generation":1}', "secretKey"],
   [`{"version":1,"secretKey":"${"ab".repeat(32)}","generation":"x"}`, "generation"],
-  ["", "JSON"],
+  ["", "empty"],
 ])("a damaged file (%s) causes an error that names it, and is never overwritten", (content, why) => {
   const dir = temporary();
   const path = join(dir, "identity.json");
@@ -89,6 +85,28 @@ test.each([
   expect(() => loadIdentity(dir)).toThrow(why);
   expect(() => loadIdentity(dir)).toThrow(path);
   expect(readFileSync(path, "utf8")).toBe(content);
+});
+
+test("a node keeps its name if its file is damaged or missing, and says so if it gets a new one", () => {
+  const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  const dir = temporary();
+  const path = join(dir, "identity.json");
+  const start = () => {
+    const identity = loadIdentity(dir);
+    identity.release();
+    return identity.id;
+  };
+  const id = start();
+  const changeKey = (_: string, digit: string) => `"secretKey":"${digit === "0" ? "1" : "0"}`;
+  writeFileSync(path, readFileSync(path, "utf8").replace(/"secretKey":"(.)/, changeKey));
+  expect(start()).toBe(id);
+  rmSync(path);
+  expect(start()).toBe(id);
+  writeFileSync(join(dir, "sockets.json"), "");
+  for (const name of FILES) rmSync(join(dir, name));
+  expect(start()).not.toBe(id);
+  const warnings = ["was damaged", "was missing", "has a new name"].map((text) => expect.stringContaining(text));
+  expect(warned.mock.calls.map(([text]) => text)).toEqual(warnings);
 });
 
 test("a data directory that is a file or not writable causes MESH_E_DATA_DIR", () => {
@@ -132,7 +150,7 @@ test.each([
   vi.advanceTimersByTime(600_000);
   expect(identity.generation).toBe(8);
   expect(generationOnDisk()).toBe(1);
-  expect(readdirSync(dir)).toEqual(["identity.json", "lock"]);
+  expect(readdirSync(dir)).toEqual([...FILES, "lock"]);
   expect(warned.mock.calls).toEqual([[expect.stringContaining(code), { code: "MESH_E_DATA_DIR" }]]);
   vi.mocked(call).mockReset();
   vi.advanceTimersByTime(60_000);
@@ -163,7 +181,7 @@ test("if its directory is removed, a running node says so once, and writes its k
   expect(readFileSync(join(dir, "identity.json"), "utf8")).toBe(content);
   expect(codeOf(() => loadIdentity(dir))).toBe("MESH_E_DUPLICATE_IDENTITY");
   identity.release();
-  expect(readdirSync(dir)).toEqual(["identity.json", "lock.spare"]);
+  expect(readdirSync(dir)).toEqual([...FILES, "lock.spare"]);
 });
 
 test("single files that disappear are written again", async () => {
@@ -172,7 +190,7 @@ test("single files that disappear are written again", async () => {
   const dir = temporary();
   const identity = loadIdentity(dir);
   rmSync(join(dir, "lock"));
-  await untilLooked(() => expect(readdirSync(dir)).toEqual(["identity.json", "lock"]));
+  await untilLooked(() => expect(readdirSync(dir)).toEqual([...FILES, "lock"]));
   identity.release();
 });
 
@@ -188,7 +206,7 @@ test("a running node never writes into a directory that another node has got", (
     identity.nextGeneration();
     expect(() => identity.holdDirectory()).toThrow(expect.objectContaining({ code: "MESH_E_DATA_DIR" }));
     expect(readFileSync(join(dir, "identity.json"), "utf8")).toBe(content);
-    expect(readdirSync(dir)).toEqual(["identity.json", isRunning ? "lock" : "lock.spare"]);
+    expect(readdirSync(dir)).toEqual([...FILES, isRunning ? "lock" : "lock.spare"]);
     if (isRunning) other.release();
   }
   expect(warned.mock.calls).toEqual([[expect.stringContaining("another node"), { code: "MESH_E_DATA_DIR" }]]);
@@ -237,5 +255,5 @@ test("a node does not start if a broken disk cannot store its generation", () =>
   loadIdentity(dir).release();
   vi.mocked(fsyncSync).mockImplementationOnce(failing("EIO"));
   expect(codeOf(() => loadIdentity(dir))).toBe("MESH_E_DATA_DIR");
-  expect(readdirSync(dir)).toEqual(["identity.json", "lock.spare"]);
+  expect(readdirSync(dir)).toEqual([...FILES, "lock.spare"]);
 });

@@ -25,6 +25,24 @@ test("a new key has mode 0600, belongs to the printed id and is never replaced",
   expect(readFileSync(path, "utf8")).toBe(before);
 });
 
+test("a flipped bit in a key file never gives the node a new name", () => {
+  const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  const checked = "0123456789ABCdeF0123456789ABcDef0123456789aBCDeFfedCbA9876543210";
+  const flipped = (text: string) => `${text.slice(0, -1)}${String.fromCharCode(text.charCodeAt(63) ^ 1)}`;
+  expect(() => readSecretKey(file("checked.key", flipped(checked)))).toThrow("a bit of the key has flipped");
+  // A key of an earlier version has no checksum, but the data directory knows the node's id.
+  const [dir, plain] = [join(root, "flipped"), checked.toLowerCase()];
+  const ids = [plain, flipped(plain), "ab".repeat(32)].map((text) => {
+    const identity = loadIdentity(dir, file("plain.key", text));
+    identity.release();
+    return identity.id;
+  });
+  expect(ids[1]).toBe(ids[0]);
+  const warnings = ["has flipped", "has a new name"].map((text) => expect.stringContaining(text));
+  expect(warned.mock.calls.map(([text]) => text)).toEqual(warnings);
+  warned.mockRestore();
+});
+
 test("a key can be hex or base64, with any space around it", () => {
   const key = Buffer.from("fb".repeat(32), "hex");
   const forms = [

@@ -50,7 +50,8 @@ test.each<[string, (json: Record<string, unknown>) => unknown, string]>([
 ])("a file %s is an error that names the cause, because a node must not ignore it", (_, damage, why) => {
   writeMembership(dataDir, STORED);
   const path = join(dataDir, MEMBERSHIP_FILE);
-  writeFileSync(path, JSON.stringify(damage(JSON.parse(readFileSync(path, "utf8")))));
+  rmSync(`${path}.copy`);
+  writeFileSync(path, JSON.stringify(damage({ ...JSON.parse(readFileSync(path, "utf8")), checksum: undefined })));
   const message = expect.stringContaining(why);
   expect(() => readMembership(dataDir)).toThrow(expect.objectContaining({ code: "MESH_E_AUTHORITY", message }));
 });

@@ -192,7 +192,7 @@ test("a leaf makes an overdue cross-check at its start, and stores the time", as
   const stored = () => JSON.parse(readFileSync(path, "utf8"));
   for (const crossCheckedAtMs of [undefined, Date.now() - 25 * 3_600_000]) {
     await truck.close();
-    writeFileSync(path, JSON.stringify({ ...stored(), crossCheckedAtMs }));
+    writeFileSync(path, JSON.stringify({ ...stored(), crossCheckedAtMs, checksum: undefined }));
     const startedAtMs = Date.now();
     truck = await restart(truck);
     await expect.poll(() => stored().crossCheckedAtMs, SLOW).toBeGreaterThanOrEqual(startedAtMs);

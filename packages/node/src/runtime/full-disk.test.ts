@@ -2,20 +2,14 @@
 import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { replaceFileFunctions } from "@meshwork/log/testing";
 import { MemoryNetwork } from "@meshwork/transport";
 import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { MeshNode } from "../api/types.js";
-import type { BootHooks } from "./boot.js";
+import { loadIdentity } from "../identity/identity.js";
+import { type BootHooks, bootNode } from "./boot.js";
 
-vi.mock("node:fs", async (original) => {
-  const fs = await original<typeof import("node:fs")>();
-  return { ...fs, openSync: vi.fn(fs.openSync) };
-});
-// Test files share a module cache. Reset the cache, so that the node's modules are loaded again with the mocked file
-// system above. The cache is reset again after the tests.
-vi.resetModules();
-const [{ bootNode }, { loadIdentity }] = await Promise.all([import("./boot.js"), import("../identity/identity.js")]);
-afterAll(() => vi.resetModules());
+afterAll(replaceFileFunctions((fs) => ({ openSync: vi.fn(fs.openSync) })));
 
 let base = "";
 const nodes: MeshNode[] = [];
@@ -30,7 +24,9 @@ afterEach(async () => {
 });
 
 const fillDisk = () => {
-  vi.mocked(openSync).mockImplementation(() => {
+  const open = vi.mocked(openSync).getMockImplementation() as typeof openSync;
+  vi.mocked(openSync).mockImplementation((path, flags) => {
+    if (flags === "r") return open(path, flags);
     throw Object.assign(new Error("ENOSPC: no space left on device"), { code: "ENOSPC" });
   });
 };
@@ -47,7 +43,7 @@ test("A node that starts with an older generation than its last one takes a high
   };
   const file = join(base, "node", "identity.json");
   const keepGeneration = (generation: number) =>
-    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), generation }));
+    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), generation, checksum: undefined }));
   const { id, release } = loadIdentity(join(base, "node"));
   release();
   const witness = await boot("witness");
