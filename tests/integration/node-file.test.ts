@@ -59,7 +59,7 @@ test("a start without flags takes those of the last start, and another start war
   expect(fewer.output()).toContain(`warning: this node no longer listens on ${http}`);
   await fewer.stop();
 
-  writeFileSync(file, "{");
+  for (const path of [file, `${file}.copy`]) writeFileSync(path, "{");
   const damaged = await runningCommand(["node", ...names], { cwd });
   expect(damaged.output()).toContain("the flags of the last start are lost");
   await damaged.stop();

@@ -73,7 +73,7 @@ function storedIn(dataDir: string | undefined, key: string): Source[] {
   const { mesh } = parseTopicKey(key);
   const stored = readMembership(dataDir)?.meshes.get(mesh);
   if (stored === undefined) return [];
-  const documents = [stored.charter, ...(readStoredRules(dataDir).get(mesh) ?? [])];
+  const documents = [stored.charter, ...(readStoredRules(dataDir)?.get(mesh) ?? [])];
   const passesFile = join(dirname(join(dataDir, "topics", key)), ".passes");
   return [{ root: stored.root, documents, links: stored.links, passesFile }];
 }
