@@ -37,7 +37,7 @@ export * from "./positions/position-text.js";
 export * from "./positions/position-weight.js";
 export * from "./positions/range-set.js";
 export * from "./positions/ranges.js";
-export { withChecksum } from "./stored/checksum.js";
+export { decodeChecked, withChecksum } from "./stored/checksum.js";
 export * from "./stored/kinds.js";
 export * from "./stored/small-file.js";
 export * from "./time/clock.js";

@@ -102,7 +102,9 @@ async function measure(
   });
   const loaded = others.filter((copy): copy is CopyInMemory => Array.isArray(copy.content));
   const lists = memoryDisk(new Map(loaded.map(({ path, content }) => [path.slice(prefix.length), content[0]!])));
-  return isWhole && (await areListsCurrent(lists, await withFile(disk, names[0]!, positionIn)));
+  // The node rewrites the file `missing` by emptying it first.
+  const isRewriting = loaded.some(({ path, size }) => size === 0 && path === `${prefix}missing`);
+  return isWhole && !isRewriting && (await areListsCurrent(lists, await withFile(disk, names[0]!, positionIn)));
 }
 
 /** Whether the lists of absent events explain exactly the events that came before the log's oldest file. */

@@ -22,7 +22,13 @@ import { codeOf, OpenFiles, type ReadableDisk } from "./open-files.js";
 
 const LATE_KINDS: readonly (StoredKind | undefined)[] = ["writer-passes", "realm-owner", "rules", "removals"];
 /** A node overwrites files of these kinds in place, so an open file would not preserve their content. */
-const OVERWRITTEN_KINDS: readonly (StoredKind | undefined)[] = ["log-lost", "log-deleted", "log-forgone", "cursor"];
+const OVERWRITTEN_KINDS: readonly (StoredKind | undefined)[] = [
+  "log-lost",
+  "log-deleted",
+  "log-forgone",
+  "log-missing",
+  "cursor",
+];
 const SMALL_BYTES = 64 * 1024;
 /** Files up to `MEDIUM_BYTES` are read into memory until they take `MAX_LOADED_BYTES`. Larger files are held open. */
 const MEDIUM_BYTES = 1024 * 1024;

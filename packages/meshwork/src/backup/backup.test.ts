@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
-import { NodeDisk } from "@meshwork/log";
+import { NodeDisk, withChecksum } from "@meshwork/log";
 import { openLog } from "@meshwork/log/testing";
 import { startNode } from "@meshwork/node";
 import { Random } from "@meshwork/protocol/testing";
@@ -54,7 +54,7 @@ async function repacked(tar: Buffer, change: (path: string, entry: Buffer) => Bu
 }
 
 test("a restore brings back the data and the settings, in private files", async () => {
-  const settings = { "keys/bucket": "b", "shop.authority": "a", "shop.rules": "r", "other.authority": "o" };
+  const settings = { "keys/bucket": "b", "shop.authority": "{}", "shop.rules": "{}", "other.authority": "o" };
   const { at, run } = await site({ ...settings, "mesh.env": "MESH_ID=shop\nMESH_ARCHIVE_KEY_FILE=keys/bucket\n" });
   const made = await run("backup shop.tgz");
   expect(made).toMatchObject({ exitCode: 0, err: "", out: expect.stringContaining("the key that controls the mesh") });
@@ -62,8 +62,6 @@ test("a restore brings back the data and the settings, in private files", async 
   fs.rmSync(at("keys"), { recursive: true });
   const { commands } = JSON.parse((await run("restore shop.tgz new --json")).out);
   expect(commands.pop()).toBe(`mesh node --config ${at("mesh.env")} --data-dir ${at("new")}`);
-  execFileSync("sh", ["-ec", commands.join("\n")]);
-  expect(fs.readFileSync(at("keys/bucket"), "utf8")).toBe("b");
   expect(fs.readFileSync(at("new", LOG))).toEqual(fs.readFileSync(at(".mesh/office", LOG)));
   expect(fs.readdirSync(at("new"))).toEqual(["identity.json", "notes", "restored-settings", "topics"]);
   expect(fs.readdirSync(at("new/restored-settings", at()))).toEqual([
@@ -76,6 +74,9 @@ test("a restore brings back the data and the settings, in private files", async 
   expect(paths).toContain(LONG_NAME);
   expect(paths.filter((path) => path.endsWith(".index"))).toEqual([]);
   for (const path of ["../shop.tgz", ".", ...paths]) expect(fs.statSync(at("new", path)).mode & 0o077).toBe(0);
+  execFileSync("sh", ["-ec", commands.join("\n")]);
+  expect(fs.readFileSync(at("keys/bucket"), "utf8")).toBe("b");
+  expect(fs.existsSync(at("new/restored-settings"))).toBe(false);
 });
 
 test("a service's backup has its units, credentials and console, and the restore says how to put them back", async () => {
@@ -84,7 +85,7 @@ test("a service's backup has its units, credentials and console, and the restore
     "etc/systemd/system/meshwork@.service": "[Service]\n",
     "var/lib/meshwork/shop.console/console/access.json": "{}",
     "keys/bucket": "b",
-    "shop.authority": "a",
+    "shop.authority": "{}",
   };
   const { at, run, piped } = await site(files, "var/lib/private/meshwork/shop");
   fs.symlinkSync("../private/meshwork/shop", at("var/lib/meshwork/shop"));
@@ -153,7 +154,10 @@ test("the backup of a damaged log is made and reported, and the older backup sta
   const bytes = fs.readFileSync(at(".mesh/office", LOG));
   bytes[bytes.indexOf("milk")]! ^= 1;
   fs.writeFileSync(at(".mesh/office", LOG), bytes);
-  const err = expect.stringMatching(/already damaged.*sales\/0000000001.log: \d+ damaged bytes/s);
+  fs.writeFileSync(at(".mesh/office/clients.json"), withChecksum({ clients: ["a"] }).replace('"a"', '"b"'));
+  const err = expect.stringMatching(
+    /already damaged.*clients.json: its checksum is wrong.*sales\/0000000001.log: \d+ damaged bytes/s,
+  );
   for (const line of ["backup shop.tar", "backup shop.tar", "backup --check shop.tar"])
     expect(await run(line)).toMatchObject({ exitCode: 1, err });
   expect(await run("restore shop.tar new")).toMatchObject({ exitCode: 0, err });

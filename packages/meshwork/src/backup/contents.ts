@@ -4,7 +4,7 @@
  * Each command owns one instance, which holds one line for each entry.
  */
 import { createHash } from "node:crypto";
-import { type FileCopy, LogChecks } from "@meshwork/log";
+import { decodeChecked, type FileCopy, kindOfPath, LogChecks, STORED_KINDS } from "@meshwork/log";
 import { ABOUT_ENTRY, type About, DATA, type ListLine, relativeToRoot, SETTINGS } from "./format.js";
 
 export interface Summary extends About {
@@ -16,11 +16,22 @@ export interface Summary extends About {
   readonly damage: readonly string[];
 }
 
+const MAX_SMALL_BYTES = 16 * 1024 * 1024;
+
+/** Whether the entry is one of meshwork's small JSON files. Damage to a cache does not matter. */
+function hasChecksum({ path, size }: FileCopy): boolean {
+  const kind = kindOfPath(path.startsWith(DATA) ? path.slice(DATA.length) : path.slice(SETTINGS.length));
+  if (kind === undefined || kind === "inbox-file" || size > MAX_SMALL_BYTES) return false;
+  const isJson = /\.(json|copy)$/.test(path) || kind === "archive-state" || kind.startsWith("authority");
+  return isJson && STORED_KINDS[kind].recovery !== "cache";
+}
+
 export class Contents {
   readonly list: ListLine[] = [];
   readonly #logChecks = new LogChecks();
   readonly #consoleChecks = new LogChecks();
   readonly #onBytes: (bytes: number) => void;
+  readonly #damage: string[] = [];
   #bytes = 0;
 
   /** `onBytes` receives the number of bytes that have passed so far. */
@@ -31,13 +42,20 @@ export class Contents {
   /** Yields the entry's content unchanged, and then adds the entry to `list`. */
   async *pass(entry: FileCopy): AsyncGenerator<Uint8Array> {
     const hash = createHash("sha256");
+    const small: Uint8Array[] | undefined = hasChecksum(entry) ? [] : undefined;
     for await (const chunk of this.#checksOf(entry.path).pass(entry)) {
       hash.update(chunk);
+      small?.push(chunk);
       this.#bytes += chunk.length;
       this.#onBytes(this.#bytes);
       yield chunk;
     }
     this.list.push({ path: entry.path, size: entry.size, sha256: hash.digest("hex") });
+    try {
+      if (small !== undefined) decodeChecked(Buffer.concat(small).toString());
+    } catch (error) {
+      this.#damage.push(`${entry.path}: ${(error as Error).message}`);
+    }
   }
 
   /** The events of a console's own node are verified, but do not count as events of the saved node. */
@@ -52,7 +70,7 @@ export class Contents {
     sizes.delete(ABOUT_ENTRY);
     const { logs, events, damage } = this.#logChecks.report();
     const problems = list.flatMap((line) => ("problem" in line ? line.problem : []));
-    const all = [...new Set([...problems, ...damage, ...this.#consoleChecks.report().damage])];
+    const all = [...new Set([...problems, ...this.#damage, ...damage, ...this.#consoleChecks.report().damage])];
     const bytes = [...sizes.values()].reduce((sum, size) => sum + size, 0);
     const consolePrefix = `${SETTINGS}${relativeToRoot(about.consoleDir ?? "/")}/`;
     const shown = all.map((text) =>

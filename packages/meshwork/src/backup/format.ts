@@ -76,7 +76,9 @@ export function encodeList(list: readonly ListLine[]): Buffer {
   return Buffer.concat([lines, Buffer.from(lastLineOf(lines))]);
 }
 
-export function decodeList(bytes: Buffer): ListLine[] {
+/** The list may be followed by spaces, which fill up the archive. */
+export function decodeList(filled: Buffer): ListLine[] {
+  const bytes = filled.subarray(0, filled.findLastIndex((byte) => byte !== 0x20) + 1);
   const lines = bytes.subarray(0, bytes.lastIndexOf("\n", -2) + 1);
   const texts = lines.toString().split("\n").slice(0, -1);
   const list = texts.map((text) => attempt(() => JSON.parse(text)));

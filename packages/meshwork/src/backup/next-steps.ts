@@ -36,10 +36,17 @@ export function nextSteps(about: About, directory: string): NextSteps {
     ...missing.map(({ path, mode }) => command("install", "-m", (mode & 0o644).toString(8), copyOf(path), path)),
     ...(lacksLink ? [command("ln", "-s", config, link)] : []),
   ];
+  // The folder may hold the authority's key, which the node's user must not keep.
+  const folder = join(directory, SETTINGS_FOLDER);
+  const cleanUp = existsSync(folder) && differing.length === 0 ? [command("rm", "-r", folder)] : [];
+  if (differing.length > 0) notes.push("Move the saved settings out of the data directory before you start the node.");
   if (service === undefined) {
     const hasFlags = existsSync(join(directory, "last-start.json"));
     if (!hasFlags && config === undefined)
-      return { notes: [...notes, `Start the node's program with ${directory} as its dataDir.`], commands };
+      return {
+        notes: [...notes, `Start the node's program with ${directory} as its dataDir.`],
+        commands: [...commands, ...cleanUp],
+      };
     const start = command(
       "mesh",
       "node",
@@ -47,7 +54,7 @@ export function nextSteps(about: About, directory: string): NextSteps {
       "--data-dir",
       directory,
     );
-    return { notes, commands: [...commands, start] };
+    return { notes, commands: [...commands, ...cleanUp, start] };
   }
   const home = about.dataDir.replace("/var/lib/private/", "/var/lib/");
   if (directory.replace("/var/lib/private/", "/var/lib/") !== home)
@@ -66,6 +73,6 @@ export function nextSteps(about: About, directory: string): NextSteps {
   }
   return {
     notes,
-    commands: [...commands, "systemctl daemon-reload", command("systemctl", "enable", "--now", ...units)],
+    commands: [...commands, ...cleanUp, "systemctl daemon-reload", command("systemctl", "enable", "--now", ...units)],
   };
 }

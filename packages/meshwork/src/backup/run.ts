@@ -145,7 +145,7 @@ async function read(io: Io, file: string, verb: string, signal: AbortSignal, rec
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof BadBackup)) throw error;
-    throw new MeshError("MESH_E_BACKUP", `${nameOf(file)}: ${error.message}`);
+    throw new MeshError("MESH_E_BACKUP", file === "-" ? error.message : `${file}: ${error.message}`);
   } finally {
     ended.abort();
     meter.clear();

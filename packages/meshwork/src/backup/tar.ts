@@ -6,6 +6,8 @@
  */
 
 const BLOCK_BYTES = 512;
+/** `tar` works in records of this size. Its option `--delete` garbles an archive that ends inside a record. */
+const RECORD_BYTES = 20 * BLOCK_BYTES;
 const MAX_NAME_BYTES = 100;
 /** The largest number that fits into the eleven octal digits of a header's field. */
 const MAX_OCTAL = 8 ** 11 - 1;
@@ -32,6 +34,10 @@ export class BadBackup extends Error {}
 /** Returns the zeros that follow a content of this size. */
 export const paddingOf = (size: number): Uint8Array =>
   new Uint8Array((BLOCK_BYTES - (size % BLOCK_BYTES)) % BLOCK_BYTES);
+
+/** Returns how much the last file has to grow to complete a record. `offset` is where its header begins. */
+export const recordFillOf = (offset: number, size: number): number =>
+  (RECORD_BYTES - ((offset + BLOCK_BYTES + size + TAR_END.length) % RECORD_BYTES)) % RECORD_BYTES;
 
 export function encodeHeader({ path, size, modifiedMs }: TarHeader): Buffer {
   const isPlain = path.length <= MAX_NAME_BYTES && /^[ -~]*$/.test(path);
@@ -136,7 +142,9 @@ class Input {
   async *parts(size: number): AsyncGenerator<Uint8Array> {
     for (let left = size; left > 0; ) {
       if (!(await this.#hasMore()))
-        throw new BadBackup(this.offset === 0 ? "it is empty" : `it is cut off after ${this.offset} bytes`);
+        throw new BadBackup(
+          `it is ${this.offset < BLOCK_BYTES ? "too short, or " : ""}cut off after ${this.offset} bytes`,
+        );
       const part = this.#rest.subarray(0, left);
       this.#rest = this.#rest.subarray(part.length);
       this.offset += part.length;

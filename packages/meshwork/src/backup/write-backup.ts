@@ -15,7 +15,7 @@ import {
   relativeToRoot,
   SETTINGS,
 } from "./format.js";
-import { encodeHeader, paddingOf, TAR_END } from "./tar.js";
+import { encodeHeader, paddingOf, recordFillOf, TAR_END } from "./tar.js";
 
 const SPACE_CHECK_MS = 500;
 /**
@@ -30,6 +30,7 @@ export class BackupWriter {
   readonly #contents: Contents;
   readonly #parts: readonly { readonly directory: string; readonly prefix: string; readonly snapshot: Snapshot }[];
   readonly #problems = new Set<string>();
+  #offset = 0;
   #timer: NodeJS.Timeout | undefined;
 
   /** `isWanted` receives the name of each file in the data directories. */
@@ -73,7 +74,10 @@ export class BackupWriter {
         else yield* this.#entry({ ...file, path: prefix + file.path });
     for (const { path } of this.#about.settings) yield* this.#setting(path);
     list.push(...[...this.#problems].map((problem) => ({ problem })));
-    yield* tarEntry(fileOf(LIST_ENTRY, encodeList(list)));
+    const text = encodeList(list);
+    yield* tarEntry(
+      fileOf(LIST_ENTRY, Buffer.concat([text, Buffer.alloc(recordFillOf(this.#offset, text.length), " ")])),
+    );
     yield TAR_END;
   }
 
@@ -95,8 +99,11 @@ export class BackupWriter {
     if (bytes !== undefined) yield* this.#entry(fileOf(name, bytes));
   }
 
-  #entry(file: FileCopy): AsyncGenerator<Uint8Array> {
-    return tarEntry({ ...file, content: this.#contents.pass(file) });
+  async *#entry(file: FileCopy): AsyncGenerator<Uint8Array> {
+    for await (const chunk of tarEntry({ ...file, content: this.#contents.pass(file) })) {
+      this.#offset += chunk.length;
+      yield chunk;
+    }
   }
 }
 
