@@ -29,6 +29,7 @@
  * @module @meshwork/events
  */
 export type * from "./api/types.js";
+export { ArchivedWriters } from "./archive/archived-writers.js";
 export type { Bucket, ListedObject, Listing } from "./archive/bucket.js";
 export { type ArchiveReport, acceptLoss, checkArchive, type KnownMesh, type RestoredObject } from "./archive/check.js";
 export { adoptArchive } from "./archive/offline-owner.js";
@@ -41,7 +42,7 @@ export type * from "./host.js";
 export type { Notice } from "./notices.js";
 export { changeConsumer } from "./programs/change-request.js";
 export { forEachFailed, forgetConsumer, rewindConsumer, settleFailed } from "./programs/operator.js";
-export { checkedFindings, type Finding, FindingsFile, type Remains } from "./scrub/findings.js";
+export { type Finding, FindingsFile, type Remains } from "./scrub/findings.js";
 export { Cursor } from "./state/cursor.js";
 export { CursorFiles, type CursorName, type Epoch, MAX_POSITION_CHARS } from "./state/cursor-files.js";
 export { backOff, follow } from "./state/follow.js";
@@ -52,7 +53,6 @@ export { SharedWrite } from "./state/shared-write.js";
 export { isJson } from "./tables/is-json.js";
 export { withoutSpaces } from "./tables/json-text.js";
 export { textsOf } from "./tables/table-handle.js";
-export { parseLine as parsePassLine } from "./topics/access/writer-passes.js";
 export { askForStatus } from "./topics/figures/ask-for-status.js";
 export { acceptTopicLoss } from "./topics/losses/accept.js";
 export type { ReadQuery } from "./topics/reading/query.js";

@@ -9,6 +9,7 @@ export * from "./disk/folder.js";
 export { makeDirectory, syncNewParents } from "./disk/make-directory.js";
 export { isNoSpace, isReadOnly, isUnwritable } from "./disk/no-space.js";
 export { createFile, giveTo, overwriteFile, syncName } from "./disk/whole-files.js";
+export { type Audited, LogAudit } from "./files/audit.js";
 export { deleteEvents, type Proof } from "./files/deletion-gate.js";
 export type { DeletionGuard } from "./files/deletion-guard.js";
 export type { HistoryOptions, LogArchive, OwedEvents } from "./files/history.js";

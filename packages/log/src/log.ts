@@ -780,6 +780,11 @@ export class Log implements PositionGate {
     return this.#files.all.map(({ name }) => name);
   }
 
+  /** Repairs the files that list the log's deleted and lost events. Resolves with the names of the damaged files. */
+  restoreRecords(): Promise<string[]> {
+    return this.#files.restoreRecords();
+  }
+
   /** Like `check`, but for one file. It awaits `pause` with the size of each chunk before it reads that chunk. */
   scrubFile(name: string, pause: (bytes: number) => Promise<void>): Promise<void> {
     return scrubFile(this.#files, name, (bytes) => pause(bytes).then(() => this.#checkOpen()));

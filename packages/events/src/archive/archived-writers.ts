@@ -51,6 +51,10 @@ export class ArchivedWriters {
     return this.#proofs.size > 0;
   }
 
+  hasPassOf(id: string): boolean {
+    return this.#proofs.has(id);
+  }
+
   /** Keeps the valid passes among these lines of a file `.passes`. */
   learn(lines: Iterable<string>): void {
     for (const line of lines) {

@@ -114,7 +114,8 @@ test.each([
     await eventually(mesh, () => expect(first!.notices).toContainEqual(expect.objectContaining({ kind: "repaired" })));
     await second?.close();
     first!.crash({ losesPower: true });
-    expect(await textsOf(mesh.start("first", KEEPER), "sales")).toEqual(ALL);
+    mesh.start("first", KEEPER);
+    expect(await textsOf(mesh.start("desk"), "sales")).toEqual(ALL);
   }),
 );
 

@@ -6,6 +6,7 @@
  * `Topics` owns this class and ends it with `close`. It reads one log file and one object at a time, besides the
  * findings of the check commands. It holds one counter for each topic in which it has found damage.
  */
+import { join } from "node:path";
 import { SmallFile } from "@meshwork/log";
 import { MeshError, type ScrubFigures } from "@meshwork/protocol";
 import { FreshRun } from "../archive/fresh-run.js";
@@ -170,7 +171,7 @@ export class Scrub {
     topics: () => this.#storedTopics(),
     numbersOf: async (key) => {
       const replica = await this.#topics.replicas.open(key);
-      await this.#checkPasses(replica, this.#everyMs / 2);
+      await this.#checkRecords(replica, this.#everyMs / 2);
       return replica.log.fileNames.map((name) => Number.parseInt(name, 10));
     },
     check: async (key, number, pause) => {
@@ -201,9 +202,15 @@ export class Scrub {
     return (await folders.keys()).filter((key) => removals.refusalOf(key) === undefined);
   }
 
-  async #checkPasses(replica: Replica, freshMs: number): Promise<void> {
-    // A disk that refuses the passes must not keep the scrub from reading the log.
+  /** Checks the files beside a log: its lists of deleted and lost events, and the passes of its writers. */
+  async #checkRecords(replica: Replica, freshMs: number): Promise<void> {
+    const { host, folders } = this.#topics;
+    // A failure with these files must not keep the scrub from reading the log.
     const report = (error: unknown): void => this.#reportUnreadable(replica.key, error);
+    for (const name of (await replica.log.restoreRecords().catch(report)) ?? []) {
+      host.report({ kind: "repaired", topic: replica.key, what: join(folders.of(replica.key).path, name) });
+      this.#count(replica.key);
+    }
     await this.#passes.restoreFile(replica.key, freshMs).catch(report);
     await this.#passes.run(replica).catch(report);
   }
@@ -238,7 +245,7 @@ export class Scrub {
   repair(findings: readonly Finding[]): Promise<Remains[]> {
     const { clock } = this.#topics.host;
     const work = async (): Promise<Remains[]> => {
-      const first = await this.#handle(findings);
+      const first = await this.#handle(checkedFindings(findings));
       for (const untilMs = clock.nowMs() + REPAIR_MS; ; await sleep(clock, POLL_MS, this.#stop.signal)) {
         this.#stop.signal.throwIfAborted();
         const remains = first.map((each) => ({ ...each, ...this.#remainsOf(each.topic) }));
@@ -260,7 +267,7 @@ export class Scrub {
         if (objects.length > 0 && files.length === 0 && archive === undefined) continue;
         await log.checkMissing();
         for (const name of files) await this.checkFile(replica, name, async () => signal.throwIfAborted());
-        await this.#checkPasses(replica, 0);
+        await this.#checkRecords(replica, 0);
         if (objects.length > 0 && archive !== undefined) await unlessAborted(archive.catalog.review(), signal);
         for (const number of objects) await this.checkObject(replica, number);
         remains.push(this.#remainsOf(topic));

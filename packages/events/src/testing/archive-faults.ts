@@ -9,6 +9,7 @@ import { Fetcher } from "../archive/fetcher.js";
 import { objectsIn } from "../archive/names.js";
 import { Ownership } from "../archive/ownership.js";
 import { Rescue } from "../archive/rescue.js";
+import { Scrub } from "../scrub/scrub.js";
 import { RetentionClock } from "../topics/storage/retention-clock.js";
 import { TopicGuard } from "../topics/storage/topic-guard.js";
 import { type Restore, replace } from "./planted-faults.js";
@@ -45,6 +46,7 @@ export const ARCHIVE_FAULTS = {
   "doubt-bucket-clock": () => replace(RetentionClock, "sinceTime", () => () => Number.POSITIVE_INFINITY),
   "fetch-from-bucket": () => replace(Fetcher, "fetch", () => async () => {}),
   "check-owner": () => replace(Ownership, "check", () => async () => {}),
+  "scrub-objects": () => replace(Scrub, "checkObject", () => async () => {}),
   "read-deleted": () => replace(ArchiveRead, "owed", () => nothing),
   "read-overtaken": () => {
     const begun = new WeakSet<ArchiveRead>();

@@ -11,6 +11,8 @@ import { type CoreJob, GroupCore } from "../groups/group-core.js";
 import { GroupLeader } from "../groups/group-leader.js";
 import { GroupMemory } from "../groups/group-memory.js";
 import { TopicSource } from "../groups/topic-source.js";
+import { PassCheck } from "../scrub/pass-check.js";
+import { Scrub } from "../scrub/scrub.js";
 import { Watermarks } from "../sites/watermarks.js";
 import { Cursor } from "../state/cursor.js";
 import { IncrementBudget } from "../state/increments.js";
@@ -141,6 +143,13 @@ export const PLANTED_FAULTS = {
       await remove(key);
       await remove(`${key}.payment.failed`).catch(() => {});
     }),
+  "scrub-logs": () => replace(Scrub, "checkFile", () => async () => {}),
+  "scrub-passes": () => {
+    const restores = (["run", "restoreFile"] as const).map((name) => replace(PassCheck, name, () => async () => {}));
+    return () => {
+      for (const restore of restores) restore();
+    };
+  },
   "search-gaps": () =>
     replace(Position, "missing", (missing, position) => (writer, ...range) => {
       for (const { gaps } of position.endsOf(writer)) intersect(gaps.ranges(), gaps.ranges());

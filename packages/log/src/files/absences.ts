@@ -17,7 +17,7 @@
  *
  * The file `missing` says which of the wanted events readers must be told about (`loss-records.ts`).
  */
-import type { Disk } from "../disk/disk.js";
+import { type Disk, withFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import { removeLogFile } from "./file-names.js";
 import { encodeFileHead, type LogDisk, type LogFile, readFileHead } from "./log-file.js";
@@ -31,6 +31,17 @@ const DELETED = "deleted";
 const ELSEWHERE = "elsewhere";
 const FORGONE = "forgone";
 
+/**
+ * Returns the events of the log's newest files, if those files have vanished. The file `deleted` then lists events
+ * that no remaining file knows of. That happens in a copy that was made while a compaction replaced the files.
+ */
+export function vanishedAtEnd(deleted: Position, known: Position): Position {
+  const vanished = deleted.without(known);
+  for (const writer of [...vanished.writers])
+    for (const { incarnation, n } of vanished.endsOf(writer)) vanished.add(writer, incarnation, 1, n);
+  return vanished.without(known);
+}
+
 export class Absences {
   readonly #disk: Disk & LogDisk;
   #lost = new Position();
@@ -43,6 +54,8 @@ export class Absences {
   /** The events that the log has deleted on purpose. */
   deleted = new Position();
 
+  /** The events of the newest files, if those files were gone when the log opened. */
+  vanishedAtEnd = new Position();
   readonly records: LossRecords;
 
   private constructor(disk: Disk & LogDisk, seen: Position) {
@@ -68,6 +81,7 @@ export class Absences {
     absences.#forgone = (await read(FORGONE)) ?? absences.#forgone;
     const deleted = await read(DELETED);
     await absences.#loadRecords(names, seen, deleted, nowMs);
+    if (deleted !== undefined) absences.vanishedAtEnd = vanishedAtEnd(deleted, seen).without(absences.#lost);
     await absences.#update(files);
     absences.#unexplained = absences.deleted.without(deleted ?? absences.deleted);
     absences.#unexplained.removeAll(absences.#forgone);
@@ -169,6 +183,21 @@ export class Absences {
     this.deleted = this.deleted.without(events);
     await this.records.store();
     await this.#store(LOST, this.#lost);
+  }
+
+  /** Writes those of the files again that are damaged, from what is in memory. Resolves with their names. */
+  async restoreFiles(): Promise<string[]> {
+    const names = await this.#disk.list();
+    const restored: string[] = [];
+    for (const name of [LOST, DELETED, FORGONE].filter((each) => names.includes(each))) {
+      if (await withFile(this.#disk, name, readFileHead)) continue;
+      await this.#store(name, name === LOST ? this.#lost : name === DELETED ? this.deleted : this.#forgone);
+      restored.push(name);
+    }
+    if (!names.includes("missing") || (await new LossRecords(this.#disk, new Position()).load(names))) return restored;
+    this.records.isStored = false;
+    await this.records.store();
+    return [...restored, "missing"];
   }
 
   async #store(name: string, events: Position): Promise<void> {

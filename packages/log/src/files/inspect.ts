@@ -1,4 +1,5 @@
 /** Reads all files of a log without changing them. This also works while the log's node runs. */
+import type { Batch } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
@@ -18,7 +19,7 @@ export interface LogSummary {
   readonly damage: readonly Damage[];
 }
 
-export async function inspectLog(disk: Disk): Promise<LogSummary> {
+export async function inspectLog(disk: Disk, onBatch?: (batch: Batch) => void): Promise<LogSummary> {
   const { current: names } = await logNames(disk);
   const seen = new Position();
   const damage: Damage[] = [];
@@ -27,8 +28,9 @@ export async function inspectLog(disk: Disk): Promise<LogSummary> {
   for (const [index, name] of names.entries()) {
     try {
       const size = await withLogFile(disk, name, (file) => file.size());
-      const found = await checkFile(disk, { name, size }, seen, ({ first, last }) => {
-        events += last - first + 1;
+      const found = await checkFile(disk, { name, size }, seen, (batch) => {
+        events += batch.last - batch.first + 1;
+        onBatch?.(batch);
       });
       files++;
       bytes += size;

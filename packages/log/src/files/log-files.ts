@@ -139,6 +139,10 @@ export class LogFiles {
       if (wanted.count > 0) await log.#lose(wanted, await log.#describe(log.#absences.vanishedOf(wanted)));
       await log.#absences.forgetElsewhere().catch(() => {});
     }
+    if (log.#absences.vanishedAtEnd.count > 0) {
+      await log.recordLoss(log.#absences.vanishedAtEnd, {});
+      options.onDamage({ file: nextName(files.at(-1)?.name), at: 0, bytes: 0 }, log.#absences.vanishedAtEnd);
+    }
     for (const each of damage) log.report(each);
     for (const file of incomplete) log.report({ file, at: 0, bytes: 0 }, true);
     // Store the last file's index now. Storing it only on close would not be enough, because a machine that is simply
@@ -290,6 +294,10 @@ export class LogFiles {
     const files = await filesWith(snapshotOf(this.#options.disk, this.#files, this.seen), events);
     if (!this.#isClosed) for (const { name } of files) this.#scan({ file: name, at: 0, bytes: 0 }, true);
     await this.#repair;
+  }
+
+  restoreRecords(): Promise<string[]> {
+    return this.#exclusively(async () => (this.#isClosed ? [] : this.#absences.restoreFiles()));
   }
 
   /** Scans a file that may have lost events. The damage is reported only if it has. */

@@ -28,6 +28,8 @@ export interface FoundArchive {
   /** The form of the topic's name that writers include in their signatures. */
   readonly signedName: string;
   readonly known: KnownMesh | undefined;
+  /** The keeper's data directory, if the settings name one. */
+  readonly dataDir: string | undefined;
 }
 
 /**
@@ -50,7 +52,7 @@ export function findArchive(io: Io, topic: string, flags: Values, target?: strin
   const signedName = name.tenant === undefined ? key : `@${authorityOf(mesh, known)}/${name.topic}`;
   // The key file holds the credentials for a bucket, so ignore it if the archive is a directory. The user may check a
   // local copy of the archive while the node's settings still name a key file.
-  return { url, key, signedName, known, ...(keyFile !== undefined && isUrl(url) && { keyFile }) };
+  return { url, key, signedName, known, dataDir, ...(keyFile !== undefined && isUrl(url) && { keyFile }) };
 }
 
 function settingsOfKeeper(sources: Sources): Values {

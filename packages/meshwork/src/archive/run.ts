@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { type ArchiveReport, acceptLoss, checkArchive, describeOwner } from "@meshwork/events";
 import { Verifier } from "@meshwork/node";
 import { openBucket } from "@meshwork/node/parts";
+import { describeHandOver, type HandOver, isRepaired } from "../control/hand-findings.js";
 import type { Values } from "../settings/flag-table.js";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { describeFailure, EXIT, printFailure } from "../terminal/failure.js";
@@ -12,6 +13,7 @@ import { Progress } from "../terminal/progress.js";
 import { pairs } from "../terminal/table.js";
 import { findArchive } from "./find-archive.js";
 import { RestoredTopic } from "./restored-topic.js";
+import { tellKeepers } from "./tell-keepers.js";
 
 /** Without a terminal, the command prints a line of progress at this interval. */
 const PROGRESS_LINE_MS = 10_000;
@@ -35,6 +37,8 @@ interface Result extends ArchiveReport {
    */
   readonly isIntact: boolean;
   readonly restoredTo: string | undefined;
+  /** The keepers on this machine that were told of damaged objects. Undefined if no object is damaged. */
+  readonly handedTo: readonly HandOver[] | undefined;
 }
 
 const VERIFIED: Record<ArchiveReport["verified"], string> = {
@@ -77,7 +81,7 @@ async function readArchive(
   signal: AbortSignal,
 ): Promise<Result> {
   const targetDir = directory === undefined ? undefined : resolve(io.cwd, directory);
-  const { key, signedName, known, ...address } = findArchive(io, topic, flags, targetDir);
+  const { key, signedName, known, dataDir, ...address } = findArchive(io, topic, flags, targetDir);
   const target = targetDir === undefined ? undefined : new RestoredTopic(targetDir, key);
   const bucket = openBucket(address);
   const progress = new Progress(io);
@@ -110,6 +114,7 @@ async function readArchive(
       isIntact,
       ...report,
       faults,
+      handedTo: target === undefined ? await tellKeepers(io, key, faults, dataDir) : undefined,
       restoredTo: isRestored ? target?.path : undefined,
     };
   } finally {
@@ -150,7 +155,12 @@ function printResult(io: Io, result: Result): void {
     io.out(`${isAccepted ? "accepted loss: " : ""}${message}\n`);
   if (faults.length > MAX_PRINTED_FAULTS) io.out(`--json lists all ${count(faults.length)} faults\n`);
   if (isIntact) io.out(`the archive of ${topic} is ${faults.length > 0 ? "otherwise " : ""}intact\n`);
-  const open = faults.filter(({ isAccepted }) => !isAccepted);
+  for (const handOver of result.handedTo ?? []) io.out(describeHandOver(handOver));
+  if (result.handedTo?.length === 0)
+    io.out(
+      "no keeper on this machine has the findings; to have them repaired, run the check with a keeper's --data-dir\n",
+    );
+  const open = result.handedTo?.some(isRepaired) ? [] : faults.filter(({ isAccepted }) => !isAccepted);
   for (const advice of new Set(open.map(({ kind }) => ADVICE[kind] ?? "is damaged; put the objects back from a copy")))
     io.out(`the archive of ${topic} ${advice}, or run the check with --accept-loss\n`);
   if (restoredTo !== undefined)

@@ -5,11 +5,12 @@
  */
 import type { Socket } from "node:net";
 import { type MeshNode, VERSION } from "@meshwork/node";
+import { eventsOf } from "@meshwork/node/parts";
 import type { RunCommand } from "../terminal/command.js";
 import { asksForJson, printFailure } from "../terminal/failure.js";
 import { listenForCommands } from "./lasting-socket.js";
 import { LocalConsole } from "./local-console.js";
-import { type FromCommand, type Order, read, write } from "./messages.js";
+import { type Findings, type FromCommand, type Order, read, write } from "./messages.js";
 import { remoteIo } from "./remote-io.js";
 
 /** The maximum number of commands that run at the same time. Further commands are refused. */
@@ -34,7 +35,7 @@ export async function serveCommands(node: MeshNode, load: () => Promise<RunComma
     socket.once("close", () => sockets.delete(socket));
     const { name, mesh, observes, dataDir } = node;
     const links = node.meshes().flatMap((other) => (other.as === "link" ? other.mesh : []));
-    write(socket, { name, mesh, observes, dataDir, version: VERSION, beats: true, links });
+    write(socket, { name, mesh, observes, dataDir, version: VERSION, beats: true, repairs: true, links });
     void answer(socket, node, local, load).finally(() => socket.end());
   };
   const server = await listenForCommands(node.dataDir, accept);
@@ -47,17 +48,26 @@ export async function serveCommands(node: MeshNode, load: () => Promise<RunComma
   };
 }
 
+/** If the repair fails, for example because the node closes, the command gets no answer and stores its findings. */
+async function repair(socket: Socket, node: MeshNode, { findings }: Findings): Promise<void> {
+  const remains = await eventsOf(node)
+    .repair(findings)
+    .catch(() => undefined);
+  if (remains !== undefined) write(socket, { kind: "repaired", remains });
+}
+
 async function answer(
   socket: Socket,
   node: MeshNode,
   local: LocalConsole,
   load: () => Promise<RunCommand>,
 ): Promise<void> {
-  const messages = read<Order | FromCommand>(socket);
+  const messages = read<Order | Findings | FromCommand>(socket);
   const first = await messages.next().catch(() => undefined);
   // If no command has arrived, there is nothing to run. Either the caller only wanted the node's description, which is
   // sent on every new connection, or the caller does not speak this protocol.
   if (first === undefined || first.done) return;
+  if ("findings" in Object(first.value)) return repair(socket, node, first.value as Findings);
   const order = first.value as Order;
   const io = remoteIo(socket, order, messages as AsyncGenerator<FromCommand>);
   const beat = setInterval(() => write(socket, { kind: "alive" }), BEAT_MS);

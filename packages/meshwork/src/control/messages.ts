@@ -7,6 +7,7 @@
  */
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
+import type { Finding, Remains } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import type { Io } from "../terminal/io.js";
 
@@ -14,6 +15,8 @@ export interface Greeting extends Pick<MeshNode, "name" | "mesh" | "observes" | 
   readonly version: string;
   /** Whether the node sends heartbeats (`alive` messages) while a command runs. Nodes of earlier versions do not. */
   readonly beats?: boolean;
+  /** Whether the node takes `Findings`. Nodes of earlier versions do not. */
+  readonly repairs?: boolean;
   /** The names of the meshes that are linked with the node's mesh. */
   readonly links?: readonly string[];
 }
@@ -29,7 +32,13 @@ export interface Order extends Pick<Io, "pid" | "cwd" | "env" | "interactive" | 
   readonly sendsInputParts?: boolean;
 }
 
+/** A check command sends its findings instead of an `Order`. The node answers with the message `repaired`. */
+export interface Findings {
+  readonly findings: readonly Finding[];
+}
+
 export type FromNode =
+  | { readonly kind: "repaired"; readonly remains: readonly Remains[] }
   | { readonly kind: "out" | "err"; readonly text: string }
   | { readonly kind: "confirm"; readonly question: string }
   /** Asks the `mesh` process in the user's terminal for all of standard input. */
@@ -55,7 +64,7 @@ export type FromCommand =
   | { readonly kind: "input-part"; readonly base64: string; readonly error?: string }
   | { readonly kind: "interrupt" };
 
-export function write(socket: Socket, message: Greeting | Order | FromNode | FromCommand): void {
+export function write(socket: Socket, message: Greeting | Order | Findings | FromNode | FromCommand): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
 }
 

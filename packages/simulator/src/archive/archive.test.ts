@@ -22,6 +22,7 @@ const FIRST_SEEDS: Record<ArchiveFault, number> = {
   "delete-only-archived": 4,
   "fetch-from-bucket": 3,
   "check-owner": 1,
+  "scrub-objects": 59,
   "read-deleted": 6,
   "read-back": 11,
   "hold-without-archive": 6,

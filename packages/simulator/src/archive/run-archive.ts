@@ -17,6 +17,7 @@
  */
 import { ARCHIVE_FAULTS, type ArchiveFault, backUp } from "@meshwork/events/testing";
 import { catchingRejections } from "../events/run-events.js";
+import { silentDamage } from "../events/silent-damage.js";
 import { Faults } from "./faults.js";
 import { sell, temptKeeper } from "./last-copies.js";
 import { Reader } from "./reader.js";
@@ -77,6 +78,8 @@ export async function runArchive({ seed, omit, traced }: ArchiveOptions): Promis
   await catchingRejections(find("uncaught"), () =>
     clock.runUntil(play(world, faults, second), MAX_RUN_MS).catch(find("unsettled")),
   );
+  const loss = seed % 10 === 9 && (await silentDamage(seed, "objects").catch(find("uncaught")));
+  if (loss) world.find("lost", loss);
   restore?.();
   Error.stackTraceLimit = stackTraceLimit;
   for (const { error } of [...uncaught, ...second.mesh.uncaught]) find("uncaught")(error);

@@ -99,6 +99,8 @@ test.each<Rule>([
   ["confirm-only-what-was-read", "cursors/skipped", 1, { programs: ["readers"] }],
   ["load-progress", "derive/result-twice", 1, { programs: ["derive"] }],
   ["store-before-confirming", "counts/lost", 1, { programs: ["streams"] }],
+  ["scrub-logs", "scrub/lost", 9, { programs: [] }],
+  ["scrub-passes", "scrub/lost", 19, { programs: [] }],
   ["close-logs", "ends/left-open", 1, { programs: ["streams"] }],
   ["keepers-expire", "days/stays-at-keeper", 1, rules],
   ["writers-expire", "days/stays-at-writer", 1, rules],

@@ -28,6 +28,8 @@ export const JUDGES = {
   tables: ["stale-when-opened", "stale-for-ever", "foreign-value", "differ", "false-alarm"],
   /** A cursor skips nothing, and never moves back. A live read loop keeps running, whatever happens to other nodes. */
   cursors: ["skipped", "moved-back", "loop-failed"],
+  /** Damage that nobody reads is repaired, so that a much later loss of the other copy loses nothing. */
+  scrub: ["lost"],
   /** Readers of a derived topic see each result exactly once. */
   derive: ["result-twice", "result-missing"],
   /** The results and errors of appends, and the topic's status, tell the truth about which events were stored. */

@@ -22,6 +22,7 @@ import { loseHome } from "./lost-home.js";
 import type { Plan } from "./plan.js";
 import { Readers } from "./readers.js";
 import { replaceKeeper } from "./replacement.js";
+import { silentDamage } from "./silent-damage.js";
 import { Tables } from "./tables.js";
 import { Workers } from "./workers.js";
 import { TOPICS, World } from "./world.js";
@@ -85,6 +86,10 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
       .catch((error) => world.find("ends/unsettled", `the schedule has not ended: ${stackOf(error)}`)),
   );
   if (seed % 4 === 2) await replaceKeeper(world, seed).catch(onUncaught);
+  if (seed % 10 === 9) {
+    const loss = await silentDamage(seed, seed % 20 === 9 ? "logs" : "passes").catch(onUncaught);
+    if (loss) world.find("scrub/lost", loss);
+  }
   if (world.plan.leaves > 0) await loseHome(world, seed).catch(onUncaught);
   restore?.();
   restoreIncrements();

@@ -111,7 +111,7 @@ export class WriterPasses {
     batches: readonly Batch[],
     use: EventUse = "store",
   ): Promise<readonly Batch[]> {
-    const permitted = await this.#withRight(key, keeper, await this.#admitted(key, keeper, batches, use), use);
+    const permitted = await this.#withRight(key, keeper, await this.#admitted(key, keeper, batches), use);
     const realm = realmOf(key);
     if (use !== "read" && permitted.length > 0 && this.#passes.has(realm))
       await this.#persist(
@@ -238,14 +238,12 @@ export class WriterPasses {
   }
 
   /** Returns the batches whose writers have a pass. */
-  async #admitted(key: string, keeper: KeeperRef, batches: readonly Batch[], use: EventUse): Promise<readonly Batch[]> {
+  async #admitted(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
     const realm = realmOf(key);
     if (!this.#options.realms.isClosed(realm)) return batches;
     const unproven = new Set<string>();
     for (const id of new Set(batches.map((batch) => batch.id))) {
       if (this.#passOf(realm, id) !== undefined || (await this.#ask(key, keeper, id))) continue;
-      if (use === "read" && keeper.id === this.#options.host.self.id) await this.onLacking(key);
-      if (!this.lacks(key, id)) continue;
       unproven.add(id);
       this.#report(key, keeper, id, "pass");
     }
@@ -497,7 +495,7 @@ function shorten(folder: Folder, lines: readonly string[]): void {
 
 const lineOf = (id: string, { pass, charter }: WriterPass): string => `${id} ${base64(pass)} ${base64(charter)}\n`;
 
-export function parseLine(line: string): [id: string, proof: WriterPass] {
+function parseLine(line: string): [id: string, proof: WriterPass] {
   const [id = "", pass = "", charter = ""] = line.split(" ", 3);
   // Copy the id, because a slice of a string keeps the whole string in memory.
   return [

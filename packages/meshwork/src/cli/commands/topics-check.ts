@@ -1,21 +1,21 @@
 /** `mesh topics check DIR`: reads the events that a node stores, and names damaged files. */
 import { readdirSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { inspectLog, type LogSummary, NodeDisk } from "@meshwork/log";
+import { dirname, join, resolve } from "node:path";
 import { isTopicName, MeshError } from "@meshwork/protocol";
 import type { Command } from "commander";
+import { DirectoryCheck, isFaulty, type CheckedTopic as Row } from "../../check/check-directory.js";
+import { checkSmallFiles } from "../../check/small-files.js";
+import { describeHandOver, handFindings } from "../../control/hand-findings.js";
 import { type CommandContext, examples, jsonOption, printJson } from "../../terminal/command.js";
 import { EXIT } from "../../terminal/failure.js";
 import { table } from "../../terminal/table.js";
 
-interface Row extends LogSummary {
-  readonly topic: string;
-}
-
 export function addTopicsCheck(topics: Command, context: CommandContext): void {
   topics
     .command("check")
-    .description("read the events that a node has stored, and name damaged files; works beside a running node")
+    .description(
+      "read the events that a node has stored, name damaged and missing files, and have the node repair them; works beside a running node",
+    )
     .argument("<dir>", "data directory of the node, or a copy of it")
     .addOption(jsonOption())
     .addHelpText("after", examples(["mesh topics check .mesh/shop.office"]))
@@ -24,13 +24,16 @@ export function addTopicsCheck(topics: Command, context: CommandContext): void {
       // this subcommand sees it.
       const { json } = command.optsWithGlobals<{ json?: boolean }>();
       const { io } = context;
-      const root = join(resolve(io.cwd, directory), "topics");
+      const dataDir = resolve(io.cwd, directory);
+      const [root, check] = [join(dataDir, "topics"), new DirectoryCheck(dataDir)];
       const rows: Row[] = [];
-      for (const topic of namesIn(root).flatMap((mesh) => topicsIn(root, mesh)))
-        rows.push({ topic, ...(await inspectLog(new NodeDisk(join(root, topic)))) });
-      const damage = rows.flatMap(({ topic, damage }) => damage.map((each) => ({ ...each, topic })));
-      if (damage.length > 0) context.setExitCode(EXIT.failed);
-      if (json) return printJson(context, rows);
+      for (const topic of namesIn(root).flatMap((mesh) => topicsIn(root, mesh))) rows.push(await check.topic(topic));
+      const folders = rows.flatMap(({ topic }) => [`topics/${dirname(topic)}`, `topics/${topic}`]);
+      const smallFiles = checkSmallFiles(dataDir, [...new Set(folders)]);
+      const findings = rows.filter(isFaulty).map(({ topic, damage, incomplete }) => {
+        return { topic, files: [...new Set([...damage.map(({ file }) => file), ...incomplete])], objects: [] };
+      });
+      if (findings.length + smallFiles.length > 0) context.setExitCode(EXIT.failed);
       const number = (title: string, cell: (row: Row) => number) => {
         return { title, cell: (row: Row) => cell(row).toLocaleString("en"), align: "right" as const };
       };
@@ -41,9 +44,25 @@ export function addTopicsCheck(topics: Command, context: CommandContext): void {
         number("forks", (row) => row.forks),
         number("bytes", (row) => row.bytes),
       ];
-      io.out(table(columns, rows, io.columns));
-      for (const { topic, file, at, bytes } of damage) io.err(`${topic}/${file}: ${bytes} damaged bytes at ${at}\n`);
+      if (json) printJson(context, rows);
+      else io.out(table(columns, rows, io.columns));
+      for (const line of json ? [] : rows.flatMap(linesOf)) io.err(`${line}\n`);
+      for (const { path, why, hasIntactTwin } of smallFiles)
+        io.err(
+          `${path}: ${why}; ${hasIntactTwin ? "the node repairs it from the intact one of its two copies at its next start" : "restore it from a backup"}\n`,
+        );
+      if (findings.length > 0) io.err(describeHandOver(await handFindings(io, dataDir, findings)));
     });
+}
+
+function linesOf({ topic, damage, repaired, damagedRecords, missing, withoutPass }: Row): string[] {
+  return [
+    ...damage.map(({ file, at, bytes }) => `${topic}/${file}: ${bytes} damaged bytes at ${at}`),
+    ...repaired.map((file) => `${topic}/${file} has damaged bytes, but the log has all events of that file`),
+    ...damagedRecords.map((file) => `${topic}/${file} is damaged`),
+    ...(missing > 0 ? [`${topic}: missing events: ${missing.toLocaleString("en")}`] : []),
+    ...(withoutPass.length > 0 ? [`${topic}: writers without a valid pass in .passes: ${withoutPass.length}`] : []),
+  ];
 }
 
 /** Lists the topics of a realm, including those in the subdirectories of linked meshes, such as `@acme`. */
