@@ -18,6 +18,7 @@ export function errorsPage() {
     "- `mayHaveRun` is true if a request failed although its handler may have run.",
     "- `handlerCode` is the `code` of the error that the other node's handler threw, such as `ENOENT`.",
     "- `stored` says how many events `appendAll` had stored when it failed.",
+    "- `lost` has the number of lost events (`count`) and their period (`fromMs`, `toMs`), if the code is `MESH_E_EVENTS_LOST`.",
     "",
     "## Node, library and `mesh` command",
     "",

@@ -15,6 +15,15 @@ const ERROR = {
     message: { type: "string" },
     hint: { type: "string", description: "What to do." },
     stored: { type: "integer", description: "For an append: exactly this many of the first lines are stored." },
+    lost: {
+      type: "object",
+      description: "For MESH_E_EVENTS_LOST: the number of lost events, and their period as Unix times in ms.",
+      properties: {
+        count: { type: "integer", format: "int64" },
+        fromMs: { type: "integer", format: "int64" },
+        toMs: { type: "integer", format: "int64" },
+      },
+    },
   },
 } as const;
 

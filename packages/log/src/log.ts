@@ -694,8 +694,10 @@ export class Log implements PositionGate {
     const sinceMs = beginning.askedMsAgo === undefined ? this.#options.clock.nowMs() : askedAtMs;
     const arrivals = [...this.#arrivals.since(sinceMs)];
     const lost = archive?.lost.without(this.seen) ?? new Position();
-    let { left, wanted } = await this.#leftOut(beginning, this.seen.copy());
+    let { left, wanted, fromMs } = await this.#leftOut(beginning, this.seen.copy());
     if (lost.count > 0) left.merge(lost);
+    // The reader skips older missing events too, so that their loss does not concern it when it resumes later.
+    for (const { events, toMs } of this.losses) if (toMs < fromMs) left.merge(events.trimmed());
     if (archive !== undefined && wanted > 0) {
       await this.#files.deletions.removed;
       const deleted = left.sharedWith(this.deleted).rebasedOn(new Incarnations(this.seen.incarnations));

@@ -129,7 +129,7 @@ export class OwnLosses {
   answerFor(position: Position, wanted: Wanted, isKeeper: boolean): Pick<TopicSeen, "losses"> {
     // Only keepers need the keys, because a reader gets only the losses that concern its key.
     const missing = this.concerning(position, wanted).map((loss) => (isKeeper ? loss : { ...loss, keys: undefined }));
-    const accepted = wanted.key === undefined ? lossesWithout(this.#log.acceptedLosses, position) : [];
+    const accepted = wanted.key === undefined && !isKeeper ? lossesWithout(this.#log.acceptedLosses, position) : [];
     return missing.length + accepted.length === 0 ? {} : { losses: encodeLosses({ missing, accepted }) };
   }
 
@@ -139,8 +139,7 @@ export class OwnLosses {
    */
   async adopt(encoded: Uint8Array): Promise<void> {
     const log = this.#log;
-    const { missing, accepted } = decodeLosses(encoded, (bytes) => log.admit(bytes, log.seen.incarnations));
+    const { missing } = decodeLosses(encoded, (bytes) => log.admit(bytes, log.seen.incarnations));
     for (const loss of missing) await log.recordLoss(loss.events, loss);
-    for (const { events } of accepted) await log.acceptLoss(events);
   }
 }

@@ -11,7 +11,7 @@ import { MeshError } from "@meshwork/protocol";
 /** A range of one writer's events. */
 export type LostRange = readonly [writer: string, incarnation: string, first: number, last: number];
 
-export interface ReadLossesOptions extends Pick<Beginning, "last" | "sinceMs" | "key"> {
+export interface ReadLossesOptions extends Pick<Beginning, "sinceMs" | "key"> {
   /** The topic's name as it appears in error messages. */
   readonly name: string;
   /** The reader's position, which grows during the read. */
@@ -37,9 +37,6 @@ export class ReadLosses {
   readonly #missing = new Map<string, readonly Loss[]>();
   /** The lost events after which their writer has no further event. */
   #lastEvents: readonly (Loss & { readonly range: LostRange })[] = [];
-  /** How many events a read with the option `last` has delivered, and the time of the oldest one. */
-  #delivered = 0;
-  #oldestMs = Number.POSITIVE_INFINITY;
   /** The number of lost events that `onLoss` was last told of. */
   #told: number | undefined;
 
@@ -66,26 +63,15 @@ export class ReadLosses {
     if (live) this.tell();
   }
 
-  /** Call this with the events that the read delivers. */
-  delivered<T>(events: readonly T[], timeOf: (event: T) => number): void {
-    const { last, live } = this.#options;
-    if (last !== undefined && this.#delivered < last) {
-      this.#delivered += events.length;
-      for (const event of events) this.#oldestMs = Math.min(this.#oldestMs, timeOf(event));
-    }
-    if (live && this.#missing.size > 0) this.tell();
-  }
-
-  #concerns(loss: Loss): boolean {
-    const { last, live } = this.#options;
-    const isFull = last !== undefined && (live || this.#delivered >= last);
-    return mayConcern(loss, this.#options) && !(isFull && loss.toMs < this.#oldestMs);
+  /** Call this when a live read has got events, because they may be lost events that have come back. */
+  advanced(): void {
+    if (this.#missing.size > 0) this.tell();
   }
 
   /** Passes the current loss to `onLoss`, unless the loss has not changed. */
   tell(): void {
     const { name, position, onLoss } = this.#options;
-    const concerning = [...this.#missing.values()].flat().filter((loss) => this.#concerns(loss));
+    const concerning = [...this.#missing.values()].flat().filter((loss) => mayConcern(loss, this.#options));
     const losses = lossesWithout(concerning, position);
     const count = losses.length === 0 ? 0 : joinLosses(losses).events.count;
     if (count === this.#told) return;
@@ -109,7 +95,7 @@ export class ReadLosses {
       const previous = events.incarnations.originOf(writer, incarnation)?.previous;
       return forks.length === 0 && end.n === first - 1 && [incarnation, previous].includes(end.incarnation);
     };
-    const reached = this.#lastEvents.filter((each) => isReached(each) && this.#concerns(each));
+    const reached = this.#lastEvents.filter((each) => isReached(each) && mayConcern(each, this.#options));
     for (const { range, events } of reached) position.incarnations.adopt(events.incarnations, range[0], range[1]);
     return reached.map(({ range }) => range);
   }

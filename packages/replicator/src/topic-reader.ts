@@ -195,20 +195,8 @@ export class TopicReader<T> {
     if (reading.live) return yield* this.#followDisk(reading);
     const { keeps } = this.#replicator.options;
     const { awaitsRepair, signal } = reading;
-    yield* this.#counted(reading, awaitsRepair ? this.#readRepaired(reading) : this.#readDisk(reading));
+    yield* awaitsRepair ? this.#readRepaired(reading) : this.#readDisk(reading);
     if (!signal.aborted && (awaitsRepair || (keeps && !this.#replicator.losses.isRepairing))) this.#tellLosses(reading);
-  }
-
-  /** Tells `reading.losses` about the events of a read with the option `last`. */
-  #counted({ beginning, losses }: Reading, chunks: AsyncGenerator<readonly T[]>): AsyncGenerator<readonly T[]> {
-    const { timeOf } = this.#options;
-    async function* counted() {
-      for await (const events of chunks) {
-        losses?.delivered(events, timeOf);
-        yield events;
-      }
-    }
-    return beginning?.last === undefined ? chunks : counted();
   }
 
   /** Reports the lost events that a read which is not live still lacks at its end. */
@@ -225,14 +213,14 @@ export class TopicReader<T> {
 
   #eventsOf(batches: readonly Batch[], reading: Reading): readonly T[] {
     const events = this.#options.eventsOf(batches, reading);
-    if (reading.live) reading.losses?.delivered(events, this.#options.timeOf);
+    if (reading.live) reading.losses?.advanced();
     return events;
   }
 
   async *#readToEnd(reading: Reading): AsyncGenerator<readonly T[]> {
     const unproven = new Unproven(this.#replicator.options);
     try {
-      yield* this.#counted(reading, this.#read({ ...reading, unproven }));
+      yield* this.#read({ ...reading, unproven });
     } catch (error) {
       throw unprovenIn(error) ?? archiveErrorIn(error) ?? error;
     }
@@ -285,8 +273,7 @@ export class TopicReader<T> {
     const hear = () => reading.losses?.heard(OWN_LOG, this.#ownLosses);
     const stop = losses.watch(hear);
     try {
-      if (!losses.isRepairing) hear();
-      yield* this.#readDisk(reading);
+      yield* this.#readDisk(reading, () => losses.isRepairing || hear());
     } finally {
       stop();
     }
@@ -347,7 +334,8 @@ export class TopicReader<T> {
     }
   }
 
-  async *#readDisk(reading: Reading): AsyncGenerator<readonly T[]> {
+  /** Calls `onBegin` when the reader's position includes the events that the read skips. */
+  async *#readDisk(reading: Reading, onBegin?: () => void): AsyncGenerator<readonly T[]> {
     const log = this.#log;
     const { position, live, signal, seenBefore, offset, share, pool, key } = reading;
     position.incarnations.relyOn(log.seen.incarnations);
@@ -357,6 +345,7 @@ export class TopicReader<T> {
       if (seenBefore !== undefined) left.removeAll(log.seen.without(seenBefore));
       position.merge(left);
     }
+    onBegin?.();
     const session = position.rebasedOn(new Incarnations(log.seen.incarnations));
     const clarify = (writer: string) => this.#replicator.clarify(session, writer, signal);
     const onSkipped = (events: readonly Span[]) => {

@@ -35,7 +35,7 @@ const MESH: Parameter = { about: "The mesh of the table. Default: the node's own
 const VALUE = { description: "Any JSON value." };
 const WITHOUT_COPIES = "The change is stored, but too few keepers have answered in time. It still arrives.";
 const STATE =
-  "The header Mesh-Current is false if the node has not caught up with a keeper. Mesh-Missed-Events is true if a keeper's limit has deleted events that the table never got.";
+  "The header Mesh-Current is false if the node has not caught up with a keeper. Mesh-Missed-Events is true if the keepers have lost or deleted events that the table never got.";
 
 export class ClientTables {
   readonly #node: MeshNode;

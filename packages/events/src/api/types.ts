@@ -173,7 +173,7 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   readonly mark: string;
   /**
    * How many events of the same writer the read has skipped just before this event, because they are lost or have not
-   * arrived yet.
+   * arrived yet. If a keeper has lost the last events of a writer, an event of any writer counts them.
    */
   readonly missed: number;
   /**
@@ -227,9 +227,9 @@ export interface TopicTable<T = unknown> extends Iterable<readonly [key: string,
    */
   readonly isCurrent: boolean;
   /**
-   * Whether a keeper's retention limit (`bytes` or `days`) has deleted events that the table never got. The table may
-   * then lack keys or have old values. To avoid that, configure the keepers with `compact` instead of a retention
-   * limit.
+   * Whether the keepers have lost events that the table never got, or a retention limit (`bytes` or `days`) has deleted
+   * such events. The table may then lack keys or have old values. Configure the keepers with `compact` instead of a
+   * retention limit.
    */
   readonly hasMissedEvents: boolean;
   /**

@@ -51,6 +51,8 @@ export interface LeftOut {
   readonly left: Position;
   /** How many of the requested `last` events were not found on the disk. */
   readonly wanted: number;
+  /** The reader wants no event that is older than this Unix time. */
+  readonly fromMs: number;
 }
 
 /**
@@ -73,6 +75,8 @@ class Search {
   readonly #left: Position;
   /** How many more events the reader wants. */
   #wanted: number;
+  /** The time of the oldest event that the reader gets. */
+  #oldestMs = Number.POSITIVE_INFINITY;
   /**
    * The writers for which the search has found an event that matches the reader's key filter. Unused if the reader has
    * no key filter.
@@ -109,7 +113,8 @@ class Search {
       // events late, so a file with only old events may follow a file with newer events.
       else if ((await withFile(disk, file.name, (open) => open.modifiedMs())) < this.#sinceMs - MAX_AHEAD_MS) break;
     }
-    return { left: this.#left.trimmed(), wanted: this.#wanted };
+    const fromMs = this.#wanted > 0 ? this.#sinceMs : this.#oldestMs;
+    return { left: this.#left.trimmed(), wanted: this.#wanted, fromMs };
   }
 
   async #pause(): Promise<void> {
@@ -126,14 +131,15 @@ class Search {
     return this.#matches === undefined && oldestMs >= this.#sinceMs && count <= this.#wanted;
   }
 
-  #take(spans: readonly Span[], count: number): void {
+  #take(spans: readonly Span[], { count, oldestMs }: Pick<Extent, "count" | "oldestMs">): void {
+    this.#oldestMs = Math.min(this.#oldestMs, oldestMs);
     removeSpans(this.#left, spans);
     this.#wanted -= count;
   }
 
   async #searchFile(file: LogFile, index: FileIndex): Promise<void> {
     const [{ summary }, hash] = [index, this.#hash];
-    if (summary !== undefined && this.#isAllWanted(index)) return this.#take(await summary.spans(), index.count);
+    if (summary !== undefined && this.#isAllWanted(index)) return this.#take(await summary.spans(), index);
     if (summary !== undefined && hash !== undefined && !(await summary.mayHaveKey(hash)))
       return this.#pass((writers) => summary.spans(writers));
     const { authors, blocks } = await index.blocks();
@@ -155,7 +161,7 @@ class Search {
         }
         await this.#pause();
         pass();
-        if (this.#isAllWanted(block)) this.#take(spansOf(block.spans), block.count);
+        if (this.#isAllWanted(block)) this.#take(spansOf(block.spans), block);
         else {
           open ??= await OpenLogFile.open(this.#log.disk, file.name, index.firstBatchAt);
           await this.#searchBlock(open, file.name, block, (writers) => spanDecoder(authors, writers)(block.spans));
@@ -169,12 +175,12 @@ class Search {
 
   async #searchBlock(file: OpenLogFile, name: string, { at, end, oldestMs }: Block, whole: Passed): Promise<void> {
     const matches = this.#matches;
-    const batches: { readonly span: Span; readonly indexes: readonly number[] | undefined }[] = [];
+    const batches: { readonly span: Span; readonly timeMs: number; readonly indexes: readonly number[] | undefined }[] = [];
     const note = (batch: Batch) => {
       const { writer, incarnation, origin, first, last, timeMs } = batch;
       if (timeMs < this.#sinceMs) return;
       const indexes = matches && eventsOf(batch).flatMap((event, index) => (matches(keyOf(event)) ? index : []));
-      batches.push({ span: { writer, incarnation, origin, first, last }, indexes });
+      batches.push({ span: { writer, incarnation, origin, first, last }, timeMs, indexes });
     };
     const pace = new ReadPace(this.#beginning);
     const read = await file
@@ -185,7 +191,7 @@ class Search {
     if (batches.every(({ indexes }) => indexes?.length === 0))
       return oldestMs < this.#sinceMs ? undefined : this.#pass(whole);
     let otherKeys: Span[] = [];
-    for (const { span, indexes } of batches.toReversed()) {
+    for (const { span, timeMs, indexes } of batches.toReversed()) {
       if (this.#wanted <= 0) break;
       const count = indexes?.length ?? span.last - span.first + 1;
       if (count === 0) {
@@ -203,7 +209,7 @@ class Search {
       }
       // The reader normally gets the whole batch. If this batch completes the requested number of events, the reader
       // gets only the batch's events from `first` on.
-      this.#take([...between, { ...span, first: count < this.#wanted ? span.first : first }], count);
+      this.#take([...between, { ...span, first: count < this.#wanted ? span.first : first }], { count, oldestMs: timeMs });
     }
     if (otherKeys.length > 0) this.#pass((writers) => otherKeys.filter(({ writer }) => writers.has(writer)));
   }

@@ -170,7 +170,10 @@ test("a loss fails only the reads that it can concern, and the error names its p
       for (const options of [{ last: 1 }, { since: timesMs[2]! + 1 }, { key: "new" }])
         expect(await textsOf(node, "sales", options)).toEqual(["new"]);
       await expect(textsOf(node, "sales", { last: 3 })).rejects.toMatchObject({ lost });
+      for await (const { position } of node.read("sales", { last: 1, live: false }))
+ expect(await textsOf(node, "sales", { after: position })).toEqual([]);
     }
+    expect(await textsOf(office, "sales", { reader: "billing", last: 0 })).toEqual([]);
   }));
 
 test.each(["nothing", "lost", "missing"])("a loss outlives a restart with damage in: %s", (file) =>

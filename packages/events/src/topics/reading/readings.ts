@@ -215,7 +215,7 @@ export class Readings {
   }
 
   #lossesOf(name: string, query: ReadQuery, position: Position): ReadLosses {
-    const { last, sinceMs, key, live = false, failsOnLoss, tracking } = query;
+    const { sinceMs, key, live = false, failsOnLoss, tracking } = query;
     const onLoss = (error: MeshError | undefined) => {
       query.onLoss?.(error);
       if (error === undefined) return;
@@ -223,7 +223,7 @@ export class Readings {
       const reader = query.what ?? (tracking?.client === undefined ? "a reader" : `the reader ${tracking.client}`);
       this.#options.host.report({ kind: "events-lost", topic: name, reader, error });
     };
-    return new ReadLosses({ name, position, last, sinceMs, key, live, onLoss });
+    return new ReadLosses({ name, position, sinceMs, key, live, onLoss });
   }
 
   async *#readReplica(key: string, reading: Reading, from: ReadQuery["from"]): Batches {
