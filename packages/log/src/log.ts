@@ -40,6 +40,7 @@ import { Intake, type MayGrow } from "./files/intake.js";
 import { type Beginning, type LeftOut, leftOut } from "./files/left-out.js";
 import type { Damage, LogDisk, LogFile } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
+import { endOldLosses, endTrimmedLosses } from "./files/loss-expiry.js";
 import { hasEvents, joinLosses, type Loss } from "./files/loss-format.js";
 import { ReadHandles } from "./files/read-handles.js";
 import { type LogSource, type ReadOptions, readLog } from "./files/read-log.js";
@@ -315,7 +316,7 @@ export class Log implements PositionGate {
     return this.#files.lossCount;
   }
 
-  /** Calls the listener when events are lost or a loss is accepted. Returns a function that stops the calls. */
+  /** Calls the listener when events are lost or a loss is given up. Returns a function that stops the calls. */
   onLosses(listener: () => void): () => void {
     const { listeners } = this.#files.records;
     listeners.add(listener);
@@ -351,9 +352,12 @@ export class Log implements PositionGate {
 
   /** Resolves with the time of the newest event in the file that `trim` deletes next, or with 0 if that is unknown. */
   async nextTrimmedMs(): Promise<number> {
+    return (await this.#timesOfOldest())?.newestMs ?? 0;
+  }
+
+  async #timesOfOldest(): ReturnType<typeof timesOf> {
     const [file] = this.#files.all;
-    const times = file && (await timesOf(this.#files, file, this.#options.now()).catch(() => undefined));
-    return times?.newestMs ?? 0;
+    return file && timesOf(this.#files, file, this.#options.now()).catch(() => undefined);
   }
 
   /**
@@ -819,8 +823,13 @@ export class Log implements PositionGate {
    *
    * The deleted events stay in `seen`, so the node does not pull them again. Resolves with the number of deleted files.
    */
-  trim(maxBytes: number, keptElsewhere?: Position): Promise<number> {
-    return withSpareRoom(this.#options.disk, () => this.#files.deletions.trim(maxBytes, { confirmed: keptElsewhere }));
+  async trim(maxBytes: number, keptElsewhere?: Position): Promise<number> {
+    const { bytes } = this;
+    const trim = () => this.#files.deletions.trim(maxBytes, { confirmed: keptElsewhere });
+    const deleted = await withSpareRoom(this.#options.disk, trim);
+    if (deleted > 0 && keptElsewhere === undefined && bytes > maxBytes && this.losses.length > 0)
+      await endTrimmedLosses(this, bytes, maxBytes, (await this.#timesOfOldest())?.oldestMs ?? 0);
+    return deleted;
   }
 
   /**
@@ -851,8 +860,9 @@ export class Log implements PositionGate {
    * Deletes the oldest files whose events are all older than `maxAgeMs`. If `settled` is set, a file is deleted only if
    * `settled` contains all of the file's events.
    */
-  expire(maxAgeMs: number, settled?: Position): Promise<void> {
-    return this.#files.deletions.expire(maxAgeMs, { settled });
+  async expire(maxAgeMs: number, settled?: Position): Promise<void> {
+    await this.#files.deletions.expire(maxAgeMs, { settled });
+    if (this.losses.length > 0) await endOldLosses(this, maxAgeMs);
   }
 
   /**

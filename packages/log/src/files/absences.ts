@@ -133,6 +133,7 @@ export class Absences {
     if (lost !== this.#lost) await this.#store(LOST, lost);
     const deleted = this.deleted.copy();
     deleted.merge(events);
+    if (lost.count < this.#lost.count) this.records.announce();
     this.#forgone = forgone;
     this.#lost = lost;
     this.deleted = deleted;

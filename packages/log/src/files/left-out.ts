@@ -175,7 +175,8 @@ class Search {
 
   async #searchBlock(file: OpenLogFile, name: string, { at, end, oldestMs }: Block, whole: Passed): Promise<void> {
     const matches = this.#matches;
-    const batches: { readonly span: Span; readonly timeMs: number; readonly indexes: readonly number[] | undefined }[] = [];
+    const batches: { readonly span: Span; readonly timeMs: number; readonly indexes: readonly number[] | undefined }[] =
+      [];
     const note = (batch: Batch) => {
       const { writer, incarnation, origin, first, last, timeMs } = batch;
       if (timeMs < this.#sinceMs) return;
@@ -209,7 +210,10 @@ class Search {
       }
       // The reader normally gets the whole batch. If this batch completes the requested number of events, the reader
       // gets only the batch's events from `first` on.
-      this.#take([...between, { ...span, first: count < this.#wanted ? span.first : first }], { count, oldestMs: timeMs });
+      this.#take([...between, { ...span, first: count < this.#wanted ? span.first : first }], {
+        count,
+        oldestMs: timeMs,
+      });
     }
     if (otherKeys.length > 0) this.#pass((writers) => otherKeys.filter(({ writer }) => writers.has(writer)));
   }

@@ -98,7 +98,11 @@ export class LossRecords {
   #change(lists: Partial<LossLists>): void {
     this.#lists = { ...this.#lists, ...lists };
     this.isStored = false;
-    // Call the listeners later, when the log has finished its change.
+    this.announce();
+  }
+
+  /** Calls the listeners, after the log has finished its current change. */
+  announce(): void {
     for (const listener of this.listeners) void Promise.resolve().then(listener);
   }
 

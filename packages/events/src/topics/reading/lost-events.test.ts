@@ -12,6 +12,7 @@ import { VirtualTarget } from "../../testing/virtual-target.js";
 
 const keep = ["sales", "totals"];
 const [BEFORE, LOST, AFTER] = ["before", "vanishes", "after"];
+const DAY_MS = 86_400_000;
 const ONE_LOST = { code: "MESH_E_EVENTS_LOST", lost: { count: 1 } };
 const COPIES = ["nobody", "another keeper", "the writer", "the writer, which is a leaf"] as const;
 
@@ -171,7 +172,7 @@ test("a loss fails only the reads that it can concern, and the error names its p
         expect(await textsOf(node, "sales", options)).toEqual(["new"]);
       await expect(textsOf(node, "sales", { last: 3 })).rejects.toMatchObject({ lost });
       for await (const { position } of node.read("sales", { last: 1, live: false }))
- expect(await textsOf(node, "sales", { after: position })).toEqual([]);
+        expect(await textsOf(node, "sales", { after: position })).toEqual([]);
     }
     expect(await textsOf(office, "sales", { reader: "billing", last: 0 })).toEqual([]);
   }));
@@ -245,6 +246,18 @@ test("a writer's lost last events count once in missed, also after the loss is a
       expect([events.length, missed(events)]).toEqual([4, 1]);
     }
   }));
+
+test.each([{ days: 0.05 }, { bytes: 3_000 }])("a loss ends when the limit %o would have deleted the events", (limits) =>
+  VirtualMesh.test(async (mesh) => {
+    const { office } = await flipABit(mesh, "nobody", { keep: { sales: limits }, fileBytes: 1_000 });
+    await office.append("sales", 0);
+    await expect(textsOf(office, "sales")).rejects.toMatchObject(ONE_LOST);
+    await mesh.sleep("days" in limits ? 0.06 * DAY_MS : 1_000);
+    for (let n = 0; n < 40; n++) await office.append("sales", n);
+    await mesh.sleep(1_000);
+    expect(await textsOf(office, "sales")).toContain("39");
+  }),
+);
 
 test("a named reader goes on if its newest stored position is lost", () =>
   VirtualMesh.test(async (mesh) => {
