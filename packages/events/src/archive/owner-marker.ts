@@ -47,7 +47,7 @@ export function claimsIn(listed: readonly ListedObject[]): Claims {
 export const markerAfter = ({ serial }: Claims, { root, tenant }: Owner): string =>
   `${OWNER_PREFIX}${numberText(serial + 1)}-${root}${tenant === undefined ? "" : `-${tenant}`}`;
 
-export const isSameKey = (one: string, other: string): boolean => one.startsWith(other) || other.startsWith(one);
+const isSameKey = (one: string, other: string): boolean => one.startsWith(other) || other.startsWith(one);
 
 /** A keeper whose link has ended no longer knows the linked mesh's key, so an unknown `tenant` matches any. */
 export const isSameOwner = (one: Owner, other: Owner): boolean =>

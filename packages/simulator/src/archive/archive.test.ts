@@ -17,8 +17,8 @@ const GROUP = 10;
  * the code, the same seed may produce different faults, so the test also tries the following seeds.
  */
 const FIRST_SEEDS: Record<ArchiveFault, number> = {
-  "follow-named-twin": 43,
-  "wait-until-settled": 88,
+  "follow-named-twin": 94,
+  "wait-until-settled": 94,
   "delete-only-archived": 4,
   "fetch-from-bucket": 3,
   "check-owner": 1,
