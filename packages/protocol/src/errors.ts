@@ -149,6 +149,10 @@ export const MESH_ERRORS = {
     what: "events are lost",
     hint: "start their writer or a keeper that has them, or restore a backup. To go on without the events, run `mesh topics NAME --accept-loss`",
   },
+  MESH_E_REPAIRED: {
+    what: "stored data was damaged, and has been repaired",
+    hint: "nothing is lost. If this happens again, check the disk or the bucket",
+  },
   MESH_E_UNPROVEN_EVENTS: {
     what: "the read had to leave events out",
     hint: "if the writer's pass is missing, restore the keeper's file topics/MESH/.passes. To go on without the events, revoke their writer or replace that keeper",

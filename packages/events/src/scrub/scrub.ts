@@ -9,6 +9,7 @@
 import { join } from "node:path";
 import { SmallFile } from "@meshwork/log";
 import { MeshError, type ScrubFigures } from "@meshwork/protocol";
+import { isIn } from "../archive/chain.js";
 import { FreshRun } from "../archive/fresh-run.js";
 import { sleep, unlessAborted } from "../timers.js";
 import type { Replica } from "../topics/storage/replica.js";
@@ -59,9 +60,9 @@ export class Scrub {
   #rounds: { readonly logs: Rounds; readonly objects: Rounds } | undefined;
   /** The damaged objects from the stored state. The keeper has forgotten them until the scrub has read them again. */
   #inherited: readonly Finding[] = [];
-  #savedFindings = "[]";
-  /** The content of the file `findings`, if this process has worked through it and has not removed it. */
-  #handled = "";
+  #savedFindings: readonly Finding[] = [];
+  /** The stored findings that this process has worked through, and has not been able to remove. */
+  #handled: readonly Finding[] = [];
   #startedAtMs = 0;
   #saveAtMs = Number.POSITIVE_INFINITY;
 
@@ -82,7 +83,7 @@ export class Scrub {
     if (signal.aborted) return;
     const saved = this.#load();
     this.#inherited = saved.findings;
-    this.#savedFindings = JSON.stringify(saved.findings);
+    this.#savedFindings = saved.findings;
     if (this.#inherited.length > 0 || this.#findings.read().length > 0) this.tick();
     if (everyMs === 0) return;
     const offMs = Math.max(0, clock.wallMs() - saved.wallMs);
@@ -122,7 +123,7 @@ export class Scrub {
     const findings = this.#damagedObjects;
     try {
       this.#file.write({ ...rounds, wallMs: Math.floor(host.clock.wallMs()), findings });
-      this.#savedFindings = JSON.stringify(findings);
+      this.#savedFindings = findings;
     } catch {
       // The scrub goes on if the disk is full or read-only. After a restart, it repeats a part of its round.
     }
@@ -130,10 +131,9 @@ export class Scrub {
 
   get #damagedObjects(): Finding[] {
     const found = this.#topics.replicas.opened.flatMap(({ key, archive }) => {
-      const { chain, downloads } = archive?.catalog ?? {};
-      if (!downloads?.damaged.size) return [];
-      const objects = chain!.objects.filter(({ name }) => downloads.damaged.has(name)).map(({ number }) => number);
-      return { topic: key, files: [], objects };
+      const { chain, view } = archive?.catalog ?? {};
+      const damaged = view?.losses.flatMap((loss) => chain!.objects.filter((object) => isIn(loss, object))) ?? [];
+      return damaged.length === 0 ? [] : { topic: key, files: [], objects: damaged.map(({ number }) => number) };
     });
     return joinFindings([...this.#inherited, ...found]);
   }
@@ -145,7 +145,7 @@ export class Scrub {
     // most half of its run, and a node that keeps running hardly writes.
     const isDue = nowMs >= this.#saveAtMs;
     if (isDue) this.#saveAtMs = nowMs + Math.min(DAY_MS, nowMs - this.#startedAtMs);
-    if (isDue || JSON.stringify(this.#damagedObjects) !== this.#savedFindings) this.#save();
+    if (isDue || !isSame(this.#damagedObjects, this.#savedFindings)) this.#save();
     this.#chores.run().catch(() => {});
     void this.#passes.runDue();
   }
@@ -153,18 +153,14 @@ export class Scrub {
   /** Works through the stored findings. */
   async #doChores(): Promise<void> {
     const stored = this.#findings.read();
-    if (this.#stop.signal.aborted) return;
-    if (this.#inherited.length > 0 || (stored.length > 0 && JSON.stringify(stored) !== this.#handled)) {
-      const remains = await this.#handle(joinFindings([...this.#inherited, ...stored]));
-      // If a log or an archive could not be read, keep the findings for the next start.
-      this.#handled = JSON.stringify(stored);
-      this.#inherited = [];
-      const isDone = remains.every(({ error }) => error === undefined);
-      if (stored.length > 0 && isDone && JSON.stringify(this.#findings.read()) === this.#handled) {
-        this.#findings.remove();
-        this.#handled = "";
-      }
-    }
+    const findings = joinFindings([...this.#inherited, ...stored]);
+    if (this.#stop.signal.aborted || findings.length === 0 || isSame(findings, this.#handled)) return;
+    this.#handled = findings;
+    // If a log or an archive cannot be read, the findings stay for the next start.
+    if ((await this.#handle(findings)).some(({ error }) => error !== undefined)) return;
+    this.#inherited = [];
+    if (stored.length > 0 && isSame(stored, this.#findings.read())) this.#findings.remove();
+    this.#handled = [];
   }
 
   readonly #logFiles: Items = {
@@ -311,11 +307,14 @@ export class Scrub {
   /** Saves the place, and starts no further reads. Resolves when the running reads have ended. */
   async close(): Promise<void> {
     const hasRun = this.#topics.host.clock.nowMs() - this.#startedAtMs > DELAY_SHARE * this.#everyMs;
-    if ((this.#rounds && hasRun) || JSON.stringify(this.#damagedObjects) !== this.#savedFindings) this.#save();
+    if ((this.#rounds && hasRun) || !isSame(this.#damagedObjects, this.#savedFindings)) this.#save();
     this.#stop.abort(new MeshError("MESH_E_CLOSED", "the scrub"));
     await Promise.all([...this.#running, this.#chores.idle(), this.#passes.idle()].map((work) => work.catch(() => {})));
   }
 }
+
+const isSame = (one: readonly Finding[], other: readonly Finding[]): boolean =>
+  JSON.stringify(one) === JSON.stringify(other);
 
 const objectOf = ({ archive }: Replica, number: number) =>
   archive?.catalog.view?.objects.find((object) => object.number === number);

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NodeDisk, withChecksum } from "@meshwork/log";
 import { openLog } from "@meshwork/log/testing";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { startNode } from "../control/start-node.js";
 import { mesh } from "../testing/command.js";
 
@@ -79,6 +79,8 @@ test("the check names a damaged small file", async () => {
 
 test("a running keeper repairs its files and objects at once, and the next checks pass", async () => {
   const { at, flip, run } = site();
+  const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warnings.mockRestore());
   const logger = { debug() {}, info() {}, warn() {}, error() {} };
   const options = { mesh: "shop", type: "office", dataDir: at("office"), archive: at("bucket"), logger };
   const start = () => startNode({ ...options, keep: { sales: { archive: true } }, discovery: [] });
@@ -99,4 +101,5 @@ test("a running keeper repairs its files and objects at once, and the next check
     expect([exitCode, out + err]).toEqual([1, expect.stringContaining(`${node.name} has repaired shop/sales`)]);
     expect(await run(line)).toMatchObject({ exitCode: 0 });
   }
+  expect(warnings).toHaveBeenCalledWith(expect.stringContaining("object 1"), { code: "MESH_E_REPAIRED" });
 });

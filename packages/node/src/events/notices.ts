@@ -42,10 +42,8 @@ export function showNotice(node: Reporter, notice: Notice): void {
     case "unarchived-events":
     case "damaged-archive":
       return void warn(notice.error);
-    case "repaired": {
-      const why = `${notice.what} was damaged or missing, and ${name} has repaired it; ${notice.topic} has lost nothing`;
-      return void warn(new MeshError("MESH_E_DATA_DIR", why, { hint: "If this happens again, check the hardware." }));
-    }
+    case "repaired":
+      return void warn(new MeshError("MESH_E_REPAIRED", `${notice.what}, by ${name}`));
     case "damaged-file": {
       const why = `${notice.file} is damaged; the node gets lost events of ${notice.topic} from others if they have them`;
       return void warn(new MeshError("MESH_E_DATA_DIR", why));
