@@ -58,7 +58,9 @@ export class DirectoryCheck {
   #loadRealm(key: string): void {
     const sources = { cwd: this.#dataDir, dataDir: this.#dataDir, target: undefined, flag: undefined, variable: "" };
     const known = attempt(() => knownMesh({ ...sources, key }));
-    const writers = known?.writers && new ArchivedWriters(key, known.writers);
+    // A mesh that has an authority needs no passes until it is closed. The writers of a linked mesh always do.
+    const needsPasses = known?.writers?.mode === "closed" || known?.owner.tenant !== undefined;
+    const writers = needsPasses && known?.writers ? new ArchivedWriters(key, known.writers) : undefined;
     writers?.learn(known!.passes);
     this.#realm = { path: dirname(key), writers };
   }
