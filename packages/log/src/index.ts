@@ -3,6 +3,7 @@ export { LogChecks, type LogsReport } from "./backup/log-checks.js";
 export { isLeftOut, Snapshot, type Tree } from "./backup/snapshot.js";
 export * from "./batches/batch.js";
 export * from "./batches/event-packer.js";
+export { BadSectors, isDiskFault } from "./disk/bad-sectors.js";
 export { DeferredSyncs, syncLog } from "./disk/deferred-syncs.js";
 export * from "./disk/disk.js";
 export * from "./disk/folder.js";
@@ -12,6 +13,14 @@ export { createFile, giveTo, overwriteFile, syncName } from "./disk/whole-files.
 export { type Audited, LogAudit } from "./files/audit.js";
 export { deleteEvents, type Proof } from "./files/deletion-gate.js";
 export type { DeletionGuard } from "./files/deletion-guard.js";
+export {
+  type BoundFile,
+  type BoundOptions,
+  boundFileOf,
+  boundNameOf,
+  readBound,
+  topicOfBound,
+} from "./files/end-bound.js";
 export type { HistoryOptions, LogArchive, OwedEvents } from "./files/history.js";
 export { inspectLog, type LogSummary } from "./files/inspect.js";
 export { MAX_WRITERS, type MayGrow } from "./files/intake.js";

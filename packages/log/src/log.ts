@@ -29,6 +29,7 @@ import {
   sizeIn,
   writerOf,
 } from "./batches/batch.js";
+import { BadSectors } from "./disk/bad-sectors.js";
 import type { Disk } from "./disk/disk.js";
 import { Arrivals, CommitQueue, type Queued } from "./files/commit-queue.js";
 import type { Proof } from "./files/deletion-gate.js";
@@ -82,7 +83,7 @@ const LAZY_MS = 100;
  */
 const MAX_KEYS = 12;
 
-export interface LogOptions extends Partial<Omit<LogFilesOptions, "disk" | "onMissing">> {
+export interface LogOptions extends Partial<Omit<LogFilesOptions, "disk" | "onMissing" | "sectors" | "writer">> {
   readonly disk: Disk;
   /** Syncs all pending appends now. Present only if the disk defers its syncs. */
   readonly syncDeferred?: (() => Promise<void>) | undefined;
@@ -92,7 +93,6 @@ export interface LogOptions extends Partial<Omit<LogFilesOptions, "disk" | "onMi
   readonly sign: (message: Uint8Array) => Uint8Array;
   /** The log uses this function to find signatures that the disk damaged shortly before a crash. */
   readonly verify?: Verify | undefined;
-  readonly randomIncarnation?: () => string;
   /** Called when the node `id` was cloned together with its memory, and both clones write events. */
   readonly onCopied?: (id: string) => void;
 }
@@ -210,6 +210,11 @@ export class Log implements PositionGate {
     this.#handles = handles;
     this.#readDisk = { ...files.disk, open: (name) => handles.open(name) };
     this.#files = files;
+    files.onRestored = (batches) => {
+      if (batches.some(({ id }) => id === options.id)) this.onOwnEventsRestored();
+      this.onAppended();
+      this.#notify();
+    };
     this.#queue = new CommitQueue({
       maxGroupBytes: MAX_BATCH_BYTES - HEAD_BYTES,
       maxWaitingBytes: MAX_WAITING_BYTES,
@@ -226,6 +231,7 @@ export class Log implements PositionGate {
   static async open(given: LogOptions): Promise<Log> {
     const options: Required<LogOptions> = {
       keeps: undefined,
+      bound: undefined,
       verify: undefined,
       syncDeferred: undefined,
       maxFileBytes: MAX_FILE_BYTES,
@@ -240,17 +246,20 @@ export class Log implements PositionGate {
       ...given,
     };
     const { disk, topic, id, sign, verify } = options;
-    const handles = new ReadHandles(disk, options.clock);
+    const sectors = new BadSectors(disk);
+    const handles = new ReadHandles(sectors, options.clock);
     const logDisk = {
       known: new Incarnations(),
       list: () => disk.list(),
-      create: (name: string, content: Uint8Array) =>
-        name.endsWith(".log")
-          ? withSpareRoom(disk, () => disk.create(name, content), isNoInode)
-          : disk.create(name, content),
-      open: (name: string) => disk.open(name),
+      create: (name: string, content: Uint8Array) => {
+        sectors.forget(name);
+        const create = () => disk.create(name, content);
+        return name.endsWith(".log") ? withSpareRoom(disk, create, isNoInode) : create();
+      },
+      open: (name: string) => sectors.open(name),
       remove: (name: string) => {
         handles.expire(name);
+        sectors.forget(name);
         return disk.remove(name);
       },
       isSigned: verify && ((batch: Batch) => isSigned(topic, batch, verify)),
@@ -258,7 +267,13 @@ export class Log implements PositionGate {
     };
     return new Log(
       options,
-      await LogFiles.open({ ...options, disk: logDisk, onMissing: (name) => handles.expire(name) }),
+      await LogFiles.open({
+        ...options,
+        disk: logDisk,
+        sectors,
+        writer: writerOf(id),
+        onMissing: (name) => handles.expire(name),
+      }),
       handles,
     );
   }
@@ -465,6 +480,7 @@ export class Log implements PositionGate {
     return this.#turns.run(async () => {
       // Wait for the appends that are already queued, so that their events are numbered first.
       await this.#storeOwn([]);
+      if (!this.isEndKnown) await this.#files.rescue.attempt(true);
       const batches = this.#nextBatches([...events]);
       const { incarnation, origin, last, hash } = batches.at(-1)!;
       try {
@@ -556,6 +572,7 @@ export class Log implements PositionGate {
   }
 
   async #commit(items: readonly Item[]): Promise<void> {
+    if (!this.isEndKnown && items.some((item) => item instanceof OwnItem)) await this.#files.rescue.attempt(true);
     const own = items.filter((item): item is OwnItem => item instanceof OwnItem && item.admit());
     const copies = new Map<string, Batch>();
     let haveReturned = false;
@@ -639,6 +656,14 @@ export class Log implements PositionGate {
       return false;
     this.#run = undefined;
     return true;
+  }
+
+  /**
+   * False while an unreadable end of the log may hide events of this node. That lasts until the disk reads again, until
+   * the next append, or for about a minute. Events that stay hidden then count as missing.
+   */
+  get isEndKnown(): boolean {
+    return !this.#files.rescue.hidesEvents;
   }
 
   /** Whether the log has seen any event that this node wrote. */

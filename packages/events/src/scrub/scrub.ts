@@ -195,7 +195,8 @@ export class Scrub {
 
   async #storedTopics(): Promise<string[]> {
     const { folders, removals } = this.#topics;
-    return (await folders.keys()).filter((key) => removals.refusalOf(key) === undefined);
+    const keys = await folders.keys().catch((error) => void this.#reportUnreadable("the topics", error));
+    return (keys ?? []).filter((key) => removals.refusalOf(key) === undefined);
   }
 
   /** Checks the files beside a log: its lists of deleted and lost events, and the passes of its writers. */

@@ -18,10 +18,12 @@ export async function lastWordsOf(topics: Topics, mesh: string, replicas: readon
     (replica) => isOfPrograms(mesh, replica.key) && writtenBy(replica.log, host.self.id).writerCount > 0,
   );
   const ends = written
+    .filter(({ log }) => log.isEndKnown)
     .map(({ key, log }) => [nameOf(key), positionToText(writtenBy(log, host.self.id))] as const)
     .filter(([, end]) => end.length <= MAX_LAST_END_CHARS)
     .slice(0, MAX_TOPICS);
-  const opened = new Set(replicas.map(({ key }) => key));
-  const hasUnopened = (await folders.keys()).some((key) => isOfPrograms(mesh, key) && !opened.has(key));
+  const opened = new Set(replicas.filter(({ log }) => log.isEndKnown).map(({ key }) => key));
+  const stored = await folders.keys().catch(() => undefined);
+  const hasUnopened = stored?.some((key) => isOfPrograms(mesh, key) && !opened.has(key)) ?? true;
   return { nowMs, ends, isAll: ends.length === written.length && !hasUnopened };
 }

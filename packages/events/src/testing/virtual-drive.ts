@@ -145,6 +145,8 @@ export class VirtualDrive {
     return {
       path,
       syncDeferred: syncs.everyMs > 0 ? () => later(() => deferred?.syncAll()).then(() => {}) : undefined,
+      whenSynced: syncs.everyMs > 0 ? async () => deferred?.whenSynced() : undefined,
+      openBuffered: async (name) => diskOf(found()?.disk ?? fail("ENOENT"), life, this.#clock).openBuffered(name),
       make: () => {
         if (found() === undefined) this.#checkWritable();
         this.#make(path);
@@ -163,7 +165,7 @@ export class VirtualDrive {
       },
       create: async (name, content) => counted(await disk().create(name, content), life),
       open: async (name) => {
-        const text = found()?.texts.get(name);
+        const text = (found() ?? fail("ENOENT")).texts.get(name);
         return counted(
           await (text === undefined
             ? disk().open(name)

@@ -149,6 +149,7 @@ export async function ownLogEnd(
   // write begins, but enters the position only when the write has ended.
   await log.flush();
   await log.countLosses();
+  if (!log.isEndKnown) throw new MeshError("MESH_E_DATA_DIR", `the disk cannot read the end of the log of ${key}`);
   const position = positionToText(writtenBy(log, host.self.id));
   if (asked === LOG_END.afterAcceptance) losses.check(replica, true);
   if (host.leaf !== undefined) {

@@ -7,7 +7,7 @@
  * `Events` owns this class and ends it with `close`.
  */
 
-import { IndexCache } from "@meshwork/log";
+import { IndexCache, isDiskFault } from "@meshwork/log";
 import { type MeshError, type Share, setNewest } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/types.js";
 import { hasArchived } from "../archive/state-file.js";
@@ -114,6 +114,8 @@ export class Topics {
   readonly #openingToPush = new Set<Promise<unknown>>();
   readonly #stopTicking: () => void;
   #ticks = 0;
+  /** True if a read error has kept a topic from being listed or opened. The next tick then tries again. */
+  #hasUnreadTopics = false;
   #cancelReport = () => {};
 
   /**
@@ -233,13 +235,19 @@ export class Topics {
     if (mistake !== undefined) this.#cannotKeep(mistake);
     if (this.kept.names.length > 0)
       this.#cancelReport = this.host.clock.inBackground(RULES_MS, () => this.rights.reportGaps());
+    await this.#openStored();
+    this.groupCopies?.start();
+    this.scrub.start();
+    if (this.removals.isBusy || this.host.access.meshes.some((mesh) => this.host.access.rulesOf(mesh)))
+      this.#applyRules();
+  }
+
+  async #openStored(): Promise<void> {
     // Open the logs in the background, because opening a large log takes seconds. An append or read waits until its log
     // is open. If the opening has failed, the next append or read tries again.
     for (const key of this.kept.named) this.replicas.open(key).catch((error) => this.#cannotKeep(error));
-    const keys = await this.folders.keys();
+    const keys = await this.#listed(this.folders.keys());
     this.replicas.inherit(keys);
-    this.groupCopies?.start();
-    this.scrub.start();
     // If the option `keep` covers a topic only through a wildcard, the topic is normally opened on first use. Open it
     // now if it has an archive, because it may have events to upload or to expire. Also open a topic that had an
     // archive, so that the node warns if it runs without that archive.
@@ -253,8 +261,14 @@ export class Topics {
     for (const key of keys) if (this.realms.isRemote(key) || this.keepers.of(key).length > 0) this.#openToPush(key);
     void this.#openOnShortDisks(keys);
     void this.#openWithLosses(keys);
-    if (this.removals.isBusy || this.host.access.meshes.some((mesh) => this.host.access.rulesOf(mesh)))
-      this.#applyRules();
+  }
+
+  /** Reports a listing that has failed, and then resolves with no topics. */
+  #listed(listing: Promise<readonly string[]>): Promise<readonly string[]> {
+    return listing.catch((error) => {
+      this.#cannotKeep(error);
+      return [];
+    });
   }
 
   /**
@@ -273,8 +287,10 @@ export class Topics {
   /** Opens the topics that may have missing events, so that the node warns of them even if no program uses them. */
   async #openWithLosses(keys: readonly string[]): Promise<void> {
     for (const key of keys) {
-      const names = await this.folders.namesIn(key);
-      if (names.includes("missing") || names.includes("lost")) this.#openToPush(key);
+      const names = await this.#listed(this.folders.namesIn(key));
+      // A stored topic without any file in its folder has lost that folder.
+      const isGone = names.length === 0 && (await this.folders.has(key));
+      if (isGone || names.includes("missing") || names.includes("lost")) this.#openToPush(key);
     }
   }
 
@@ -290,7 +306,9 @@ export class Topics {
    * an earlier rule has deleted. They may also set a retention time that makes a topic's events expire.
    */
   async #openForRules(): Promise<void> {
-    const expiring = (await this.folders.keys()).filter((key) => this.kept.has(key) && this.rules.of(key)?.days);
+    const expiring = (await this.#listed(this.folders.keys())).filter(
+      (key) => this.kept.has(key) && this.rules.of(key)?.days,
+    );
     for (const key of [...this.kept.named, ...expiring]) this.#openToPush(key);
   }
 
@@ -301,6 +319,7 @@ export class Topics {
   }
 
   #cannotKeep(error: MeshError): void {
+    this.#hasUnreadTopics ||= isDiskFault(error);
     if (!(error instanceof TopicDeleted)) this.host.report({ kind: "cannot-keep", error });
   }
 
@@ -320,7 +339,7 @@ export class Topics {
       replica.setKeepers(this.keepers.of(replica.key));
       this.losses.check(replica);
     }
-    for (const key of await this.folders.keysIn(realmOf(name)))
+    for (const key of await this.#listed(this.folders.keysIn(realmOf(name))))
       if (covers(name, key) && this.keepers.of(key).length > 0 && (await this.folders.has(key))) this.#openToPush(key);
   }
 
@@ -338,8 +357,7 @@ export class Topics {
       replica.reader.leaveFormerKeepers();
     }
     // A topic that had no allowed keeper may have one under the new rules, so open such topics to push their events.
-    // Disk errors are ignored here, because the next append reports them.
-    for (const key of await this.folders.keys().catch(() => []))
+    for (const key of await this.#listed(this.folders.keys()))
       if (this.keepers.of(key).length > 0 && this.replicas.ready(key) === undefined) this.#openToPush(key);
   }
 
@@ -349,6 +367,10 @@ export class Topics {
     void this.removals.tick();
     for (const replica of this.replicas.opened) this.losses.check(replica);
     this.scrub.tick();
+    if (this.#hasUnreadTopics) {
+      this.#hasUnreadTopics = false;
+      void this.#openStored();
+    }
     this.#retentionClock.tick();
     for (const replica of this.replicas.opened) {
       const { activity, archive, log, unconfirmed } = replica;

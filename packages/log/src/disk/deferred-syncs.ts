@@ -30,6 +30,8 @@ export class DeferredSyncs implements Disk {
   /** The error of a failed sync. It is kept until an append has reported it. */
   #failure: unknown;
   #newestName = "";
+  /** The callers of `whenSynced` that wait for the next sync. */
+  readonly #waiting: (() => void)[] = [];
 
   constructor(disk: BufferingDisk, options: DeferredSyncOptions) {
     this.#disk = disk;
@@ -104,7 +106,13 @@ export class DeferredSyncs implements Disk {
         this.#failure = error;
         this.#options.onFailed(error);
       });
+    if (this.#unsynced.size === 0) for (const resolve of this.#waiting.splice(0)) void this.#syncing.then(resolve);
     return this.#syncing;
+  }
+
+  /** Resolves when the appends so far are synced, but causes no sync. */
+  whenSynced(): Promise<void> {
+    return this.#unsynced.size === 0 ? this.#syncing : new Promise((resolve) => this.#waiting.push(resolve));
   }
 
   /** Syncs all appends now. Rejects if one of these syncs fails. */

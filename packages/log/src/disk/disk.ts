@@ -22,7 +22,7 @@ export interface DiskFile {
   size(): Promise<number>;
   /** Returns the time of the last write to the file, by this machine's clock. */
   modifiedMs(): Promise<number>;
-  /** Returns fewer than `length` bytes if the file ends earlier. */
+  /** Returns fewer than `length` bytes if the file ends earlier. Rejects if the disk cannot read them. */
   read(from: number, length: number): Promise<Buffer>;
   /** Resolves when the bytes would survive a power failure. After a failed write, the range may hold anything. */
   write(bytes: Uint8Array, at: number): Promise<void>;
@@ -57,7 +57,6 @@ export async function withFile<T>(disk: Pick<Disk, "open">, name: string, work: 
  * pool, which takes 80 µs. The flag is used only on Linux. On macOS, it would not flush the data to the physical disk.
  */
 const SYNCED = process.platform === "linux" ? constants.O_DSYNC : 0;
-const SECTOR_BYTES = 4096;
 const CREATED = constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC;
 
 export const PRIVATE_FOLDER = 0o700;
@@ -66,7 +65,14 @@ export const PRIVATE_FOLDER = 0o700;
  * A sync fails with these codes if the file system does not support syncing, or if the permission model of Node.js
  * forbids it. Windows uses EISDIR for an unsupported call. After any other error, the data may not be on the disk.
  */
-export const NO_SYNC: ReadonlySet<string> = new Set(["EINVAL", "ENOSYS", "ENOTSUP", "EOPNOTSUPP", "EISDIR", "ERR_ACCESS_DENIED"]);
+export const NO_SYNC: ReadonlySet<string> = new Set([
+  "EINVAL",
+  "ENOSYS",
+  "ENOTSUP",
+  "EOPNOTSUPP",
+  "EISDIR",
+  "ERR_ACCESS_DENIED",
+]);
 /**
  * These error codes are ignored when a directory is synced. Windows and some network shares refuse to sync a directory,
  * and a process may lack the permission to open a parent directory.
@@ -168,6 +174,12 @@ async function ifPossible(ignored: ReadonlySet<string>, sync: () => Promise<void
 
 const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === "ENOENT";
 
+/** Ignores the error that a file does not exist, and throws any other error. */
+export function ignoreMissing(error: unknown): undefined {
+  if (!isMissing(error)) throw error;
+  return undefined;
+}
+
 /**
  * Closes the file handle of a `NodeFile` that was garbage-collected while open, which happens if a program abandons a
  * reader. Until then, the registry keeps the handle itself from being collected. That is necessary because Node.js 26
@@ -217,22 +229,10 @@ class NodeFile implements BufferedFile {
   async read(from: number, length: number): Promise<Buffer> {
     const bytes = Buffer.allocUnsafeSlow(length);
     let filled = 0;
-    let portion = length;
     while (filled < length) {
-      const wanted = Math.min(portion, length - filled);
-      try {
-        const { bytesRead } = await this.#handle.read(bytes, filled, wanted, from + filled);
-        if (bytesRead === 0) break;
-        filled += bytesRead;
-      } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== "EIO") throw error;
-        // The disk has a bad sector. Retry sector by sector, and fill the unreadable ones with zeros. The log treats
-        // the zeros like any other damage, and continues after them.
-        if (wanted <= SECTOR_BYTES) {
-          bytes.fill(0, filled, filled + wanted);
-          filled += wanted;
-        } else portion = SECTOR_BYTES;
-      }
+      const { bytesRead } = await this.#handle.read(bytes, filled, length - filled, from + filled);
+      if (bytesRead === 0) break;
+      filled += bytesRead;
     }
     return bytes.subarray(0, filled);
   }

@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync, renameSync, type StatsFs } from "node:fs"
 import { readFile, rename, rm, rmdir, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type DeferredSyncOptions, DeferredSyncs } from "./deferred-syncs.js";
-import { type Disk, type DiskFile, NodeDisk, PRIVATE_FOLDER, syncBlocking, syncDirectory } from "./disk.js";
+import { type BufferingDisk, type DiskFile, NodeDisk, PRIVATE_FOLDER, syncBlocking, syncDirectory } from "./disk.js";
 import { makeDirectory } from "./make-directory.js";
 import { type ReplaceOptions, removeFile, replaceFile } from "./whole-files.js";
 
@@ -23,11 +23,13 @@ export type Text = string | AsyncIterable<string>;
  * A `Disk` that can also store text files. Text files are synced only on request. Without a sync, a power failure can
  * undo their last changes. `replaceText` writes a new file and renames it, so a reader never sees half of the text.
  */
-export interface Folder extends Disk {
+export interface Folder extends BufferingDisk {
   /** The folder's path, for use in error and log messages. */
   readonly path: string;
   /** Syncs all pending appends now. Present only if the folder defers its syncs. */
   readonly syncDeferred?: (() => Promise<void>) | undefined;
+  /** Resolves when the appends so far are synced, but causes no sync. Present only if the folder defers its syncs. */
+  readonly whenSynced?: (() => Promise<void>) | undefined;
   /** Creates the folder and its parents. */
   make(): void;
   /** Removes the folder, which has to be empty. */
@@ -134,6 +136,7 @@ export class DeferredFolder extends NodeFolder {
   }
 
   readonly syncDeferred = (): Promise<void> => this.#disk.syncAll();
+  readonly whenSynced = (): Promise<void> => this.#disk.whenSynced();
 
   override create(name: string, content: Uint8Array): Promise<DiskFile> {
     return this.#disk.create(name, content);

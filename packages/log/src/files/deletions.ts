@@ -45,6 +45,8 @@ export interface DeletingLog {
   newestMs(): number;
   isClosed(): boolean;
   hasUnrecordedLoss(): boolean;
+  /** Whether a file with read errors may hold missing events. With `needsRoom`, permanent errors do not count. */
+  mayHideEvents(name: string, needsRoom: boolean): boolean;
   report(damage: Damage): void;
   /** Runs `work` while nothing is written to the log. */
   exclusively<T>(work: () => Promise<T>): Promise<T>;
@@ -158,7 +160,9 @@ export class Deletions {
    */
   async #deleteOldest({ name, size }: LogFile, reason: Proof, { confirmed, settled }: Elsewhere): Promise<boolean> {
     const { guard } = this.#options;
+    const needsRoom = reason.reason === "size" && (confirmed ?? settled) === undefined;
     const isOldest = () => {
+      if (this.#log.mayHideEvents(name, needsRoom)) return false;
       const [oldest, next] = this.#log.files();
       return !this.#log.isClosed() && next !== undefined && oldest?.name === name && oldest.size === size;
     };
@@ -283,6 +287,7 @@ export class Deletions {
     const isCurrent = () =>
       !this.#log.isClosed() &&
       !this.#log.hasUnrecordedLoss() &&
+      !files.some(({ name }) => this.#log.mayHideEvents(name, false)) &&
       files.every((file, index) => this.#log.files()[index] === file);
     if (!isCurrent()) return 0;
     const lost = this.#log.absences().lostWithout(found.position(before.incarnations));

@@ -1,9 +1,13 @@
 /** Reads all files of a log without changing them. This also works while the log's node runs. */
 import type { Batch } from "../batches/batch.js";
+import { BadSectors } from "../disk/bad-sectors.js";
 import type { Disk } from "../disk/disk.js";
+import { ignoreMissing, withFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
+import { type BoundFile, isForeign, readBound } from "./end-bound.js";
+import { endStateOf } from "./end-check.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
-import { type Damage, withLogFile } from "./log-file.js";
+import { type Damage, type LogFile, readFileHead } from "./log-file.js";
 import { checkFile } from "./recovery.js";
 
 export interface LogSummary {
@@ -19,15 +23,25 @@ export interface LogSummary {
   readonly damage: readonly Damage[];
 }
 
-export async function inspectLog(disk: Disk, onBatch?: (batch: Batch) => void): Promise<LogSummary> {
-  const { current: names } = await logNames(disk);
+/** Without `boundFile`, damage at the end of the log cannot be told from a torn write, and is not reported. */
+export async function inspectLog(
+  given: Pick<Disk, "list" | "open">,
+  boundFile?: BoundFile,
+  onBatch?: (batch: Batch) => void,
+): Promise<LogSummary> {
+  // Read the bound first, so that it is not ahead of the files if the node is running.
+  const stored = await (boundFile && readBound(boundFile))?.catch(() => undefined);
+  const disk = new BadSectors(given);
+  const { current: names } = await logNames(given);
   const seen = new Position();
   const damage: Damage[] = [];
   let [files, bytes, events] = [0, 0, 0];
   let expected: string | undefined;
-  for (const [index, name] of names.entries()) {
+  let last: LogFile | undefined;
+  let tail: Damage | undefined;
+  for (const name of names) {
     try {
-      const size = await withLogFile(disk, name, (file) => file.size());
+      const size = await withFile(disk, name, (file) => file.size());
       const found = await checkFile(disk, { name, size }, seen, (batch) => {
         events += batch.last - batch.first + 1;
         onBatch?.(batch);
@@ -37,16 +51,28 @@ export async function inspectLog(disk: Disk, onBatch?: (batch: Batch) => void): 
       if (expected !== undefined && sequenceOf(expected) !== sequenceOf(name))
         damage.push({ file: expected, at: 0, bytes: 0 });
       expected = nextName(name);
-      // An incomplete end of the last file is not damage: a node may be writing there, or was killed during a write.
-      const isEnd = (each: Damage) =>
-        index === names.length - 1 && each.at + each.bytes === size && each.isWhole !== true;
-      damage.push(...found.filter((each) => !isEnd(each)));
+      if (tail !== undefined) damage.push(tail);
+      last = { name, size };
+      tail = found.find((each) => each.at + each.bytes === size && each.isWhole !== true);
+      damage.push(...found.filter((each) => each !== tail));
     } catch (error) {
       // Skip a file that no longer exists, because a running node may delete old files during the inspection.
       if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
       expected = undefined;
     }
   }
+  const bound = stored !== undefined && isForeign(stored, seen) ? undefined : stored;
+  // An incomplete end beyond the bound is not damage: a node may be writing there, or was killed during a write.
+  const state = endStateOf(last, tail?.at ?? last?.size ?? 0, bound, last !== undefined && disk.has(last.name));
+  // A running node may have deleted the last listed file since.
+  const isListed = last?.name === names.at(-1);
+  if (state.kind === "damaged" && isListed) damage.push(state.tail);
+  let absent = bound?.events.without(seen).without(bound.deleted) ?? new Position();
+  // The log already knows that it lacks the events in these two files.
+  for (const name of ["lost", "forgone"])
+    absent = absent.without((await withFile(disk, name, readFileHead).catch(ignoreMissing))?.before ?? new Position());
+  if (absent.count > 0 && isListed && damage.length === 0) damage.push({ file: last!.name, at: 0, bytes: 0 });
+  for (const file of disk.names) if (!damage.some((each) => each.file === file)) damage.push({ file, at: 0, bytes: 0 });
   const writers = [...seen.writers];
   const forks = writers.reduce((sum, writer) => sum + seen.endsOf(writer).length - 1, 0);
   return { files, bytes, events, writers: writers.length, forks, damage };

@@ -116,7 +116,8 @@ export class OpenLogFile {
   /** Reads some batches, beginning at the offset `at`. Reads nothing at or after the offset `end`. */
   async read(at: number, end: number, pace?: ChunkPace, decode = decodeBatch): Promise<ReadBatches> {
     if (at < this.#sumsFrom || at + CHUNK_BYTES > this.#sumsFrom + SUMS_WINDOW_BYTES) {
-      this.#sums = await SignatureSums.read(this.#disk, this.#name, at, at + SUMS_WINDOW_BYTES);
+      // Checksums that cannot be read must not keep anybody from reading the events.
+      this.#sums = await SignatureSums.read(this.#disk, this.#name, at, at + SUMS_WINDOW_BYTES).catch(() => undefined);
       this.#sumsFrom = at;
     }
     const sums = this.#sums;
@@ -155,10 +156,6 @@ export class OpenLogFile {
 
   size(): Promise<number> {
     return this.#file.size();
-  }
-
-  async truncate(size: number): Promise<void> {
-    await this.#file.truncate(size);
   }
 
   async close(): Promise<void> {

@@ -7,21 +7,26 @@
 
 import { invariant } from "@meshwork/protocol";
 import { type Batch, joined } from "../batches/batch.js";
+import type { BadSectors } from "../disk/bad-sectors.js";
 import type { Disk, DiskFile } from "../disk/disk.js";
 import type { IndexCache } from "../indexes/index-cache.js";
 import { Position } from "../positions/position.js";
 import type { Clock } from "../time/clock.js";
-import { Absences } from "./absences.js";
+import type { Absences } from "./absences.js";
 import type { DeletionGuard } from "./deletion-guard.js";
 import { Deletions, sizeOf } from "./deletions.js";
-import { logNames, nextName } from "./file-names.js";
+import { type BoundOptions, BoundWriter, type EndBound } from "./end-bound.js";
+import { nextName } from "./file-names.js";
 import { Indexes, indexHeadOf } from "./indexes.js";
-import { completeSums, type Damage, encodeFileHead, type LogDisk, type LogFile } from "./log-file.js";
+import { type Damage, encodeFileHead, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 import type { Loss } from "./loss-format.js";
 import { describeLosses } from "./loss-periods.js";
 import type { LossRecords } from "./loss-records.js";
 import { filesWith, lostEvents, snapshotOf } from "./losses.js";
-import { checkFile, recordBatch, recover, timesOf } from "./recovery.js";
+import { openFiles } from "./open-files.js";
+import { checkFile, recordBatch } from "./recovery.js";
+import { Rescue } from "./rescue.js";
+import { expiredSideFiles } from "./side-files.js";
 import { SumsWriter, sumsOf } from "./signature-sums.js";
 
 /** The last write stays in memory if it is at most this large, so that waiting readers need not read the disk. */
@@ -31,6 +36,13 @@ const CHECK_MS = 1_000;
 
 export interface LogFilesOptions {
   readonly disk: Disk & LogDisk;
+  /** The sectors that `disk` cannot read. It returns zeros for them. */
+  readonly sectors: BadSectors;
+  /** Where the lower bound of the log's end is stored. Without a bound, damage at the end counts as a torn write. */
+  readonly bound: BoundOptions | undefined;
+  /** This node's name in positions. */
+  readonly writer: string;
+  readonly randomIncarnation: () => string;
   readonly maxFileBytes: number;
   /** An index describes its file in blocks of this size. */
   readonly indexBlockBytes: number;
@@ -76,6 +88,11 @@ export class LogFiles {
   /** The size of all batches that this process has written. */
   writtenBytes = 0;
   readonly deletions: Deletions;
+  readonly rescue: Rescue;
+  /** Undefined until the log has compared its files with the stored bound. */
+  #bound: BoundWriter | undefined;
+  /** Called when the log has got missing events back from its own disk. */
+  onRestored: (batches: readonly Batch[]) => void = () => {};
 
   private constructor(options: LogFilesOptions) {
     const { disk, indexBlockBytes: blockBytes, indexCache: cache } = options;
@@ -94,60 +111,40 @@ export class LogFiles {
       hasUnrecordedLoss: () => this.#hasUnrecordedLoss,
       report: (damage) => this.report(damage),
       exclusively: (work) => this.#exclusively(work),
-      betweenScans: (work) => {
-        const done = this.#repair.then(work);
-        this.#repair = done.then(
-          () => {},
-          () => {},
-        );
-        return done;
-      },
+      betweenScans: (work) => this.betweenScans(work),
+      mayHideEvents: (name, needsRoom) => this.#mayHideEvents(name, needsRoom),
       endFileAtNextWrite: () => (this.#beginsFile = true),
       beginFileAfter: (file) => this.#exclusively(() => this.#beginFileAfter(file)),
+    });
+    this.rescue = new Rescue(options, {
+      betweenScans: (work) => this.betweenScans(work),
+      restoreFrom: (name) => this.#restoreFrom(name),
+      skipNumbers: (count, name) => this.#skipNumbers(count, name),
     });
   }
 
   static async open(options: LogFilesOptions): Promise<LogFiles> {
-    const { disk, keeps } = options;
     const log = new LogFiles(options);
-    const { current, stale } = await logNames(disk);
-    // A failure to remove stale files must not keep the log from opening. The next compaction tries again.
-    await log.deletions.removeStale(stale, current).catch(() => {});
-    const last = current.at(-1);
-    if (last !== undefined) await completeSums(disk, last);
-    const { files, canContinue, damage, incomplete, newestMs } = await recover(
-      disk,
-      log.seen,
-      log.indexes,
-      options.now(),
-    );
-    await log.indexes.removeOrphans(files);
-    log.#files = files;
-    log.#newestMs = newestMs;
-    // A full disk can leave a last file without events. In that case, take the newest event time from the previous
-    // file.
-    if (newestMs === 0 && files.length > 1)
-      log.#newestMs = (await timesOf(log, files.at(-2)!, options.now()))?.newestMs ?? 0;
-    log.#absences = await Absences.read(disk, files, log.seen, options.now());
-    if (canContinue) {
-      const { name } = files.at(-1)!;
-      log.#current = await disk.open(name);
-      log.#sums = new SumsWriter(disk, name);
-    }
-    if (keeps !== undefined) {
-      const wanted = log.#absences.wantedBy(keeps);
-      if (wanted.count > 0) await log.#lose(wanted, await log.#describe(log.#absences.vanishedOf(wanted)));
-      await log.#absences.forgetElsewhere().catch(() => {});
-    }
-    if (log.#absences.vanishedAtEnd.count > 0) {
-      await log.recordLoss(log.#absences.vanishedAtEnd, {});
-      options.onDamage({ file: nextName(files.at(-1)?.name), at: 0, bytes: 0 }, log.#absences.vanishedAtEnd);
-    }
-    for (const each of damage) log.report(each);
-    for (const file of incomplete) log.report({ file, at: 0, bytes: 0 }, true);
-    // Store the last file's index now. Storing it only on close would not be enough, because a machine that is simply
-    // switched off never closes its logs.
-    if (damage.length === 0) log.indexes.checkpoint();
+    await openFiles(options, {
+      files: log,
+      begin: (files, absences, newestMs) => {
+        log.#files = files;
+        log.#absences = absences;
+        log.#newestMs = newestMs;
+      },
+      continueIn: (file, name) => {
+        log.#current = file;
+        log.#sums = new SumsWriter(options.disk, name);
+      },
+      lose: (events, damage, vanished) => log.#loseNow(events, damage, vanished),
+      skipNumbers: (count, name) => log.#skipNumbers(count, name),
+      dropIndex: (name) => log.#dropIndex(name),
+      onBadSector: (name, at) => log.#onBadSector(name, at),
+      keepBound: (bound, stored) => {
+        log.#bound = new BoundWriter(bound, options.clock, () => log.#end);
+        return log.#bound.begin(stored);
+      },
+    });
     return log;
   }
 
@@ -178,6 +175,16 @@ export class LogFiles {
 
   ageOf(timeMs: number): number {
     return Math.min(this.#options.now(), this.#newestMs) - timeMs;
+  }
+
+  /** Runs `work` after the queued scans of damaged files, and before any later scan. */
+  betweenScans<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#repair.then(work);
+    this.#repair = done.then(
+      () => {},
+      () => {},
+    );
+    return done;
   }
 
   #exclusively<T>(work: () => Promise<T>): Promise<T> {
@@ -229,10 +236,13 @@ export class LogFiles {
     this.writtenBytes += bytes.length;
     entry.newest = bytes.length <= MAX_NEWEST_BYTES ? newest : undefined;
     const nowMs = this.#options.now();
+    let events = 0;
     for (const batch of batches) {
       recordBatch(this.seen, batch);
+      events += batch.last - batch.first + 1;
       if (batch.timeMs <= nowMs) this.#newestMs = Math.max(this.#newestMs, batch.timeMs);
     }
+    this.#bound?.wrote(events);
   }
 
   /** The last file, or undefined if it cannot take more batches. */
@@ -251,6 +261,7 @@ export class LogFiles {
     const { disk } = this.#options;
     const last = this.#files.at(-1);
     await this.#finish();
+    await this.rescue.mark();
     if (last === undefined) await this.#absences.begin();
     else this.indexes.seal(last.size);
     const name = nextName(last?.name);
@@ -263,6 +274,7 @@ export class LogFiles {
     this.#sums = new SumsWriter(disk, name);
     this.#files.push({ name, size: head.length });
     this.#beginsFile = false;
+    this.#bound?.hurry();
     return this.#current;
   }
 
@@ -413,6 +425,91 @@ export class LogFiles {
     }
   }
 
+  /**
+   * Marks events as lost without a scan. With `damage`, the loss is reported. `vanished` holds those of the events that
+   * were not deleted on purpose.
+   */
+  async #loseNow(events: Position, damage: Damage | undefined, vanished = events): Promise<void> {
+    const losses = await this.#describe(vanished, damage?.file);
+    if (events.count > 0) await this.#exclusively(() => this.#lose(events, losses));
+    if (damage === undefined) return;
+    this.#scanned.add(damage.file);
+    this.#options.onDamage(damage, vanished);
+  }
+
+  /** Counts the next numbers of this node as lost events, because an unreadable end of the log may hold them. */
+  async #skipNumbers(count: number, file: string): Promise<void> {
+    const { writer, keeps, randomIncarnation } = this.#options;
+    const [end] = this.seen.endsOf(writer).toSorted((one, other) => other.n - one.n);
+    // Most keepers never write events of their own.
+    if (end === undefined && keeps !== undefined) return;
+    const { incarnation, n } = end ?? { incarnation: randomIncarnation(), n: 0 };
+    if (end === undefined) this.seen.incarnations.learn(writer, incarnation, { from: 1, previous: undefined });
+    const events = new Position(this.seen.incarnations);
+    events.add(writer, incarnation, n + 1, n + count);
+    this.seen.merge(events);
+    this.seen.removeAll(events);
+    await this.#loseNow(events, { file, at: 0, bytes: 0 });
+  }
+
+  #onBadSector(file: string, at: number): void {
+    // A scan may still mark events as lost while the log closes, so the file needs its marker even then.
+    this.rescue.add(file);
+    this.rescue.schedule();
+    if (!this.#isClosed) this.#scan({ file, at, bytes: 0 }, false);
+  }
+
+  /** Appends the batches of a file that the log lacks. Call this when parts of the file have become readable. */
+  async #restoreFrom(name: string): Promise<void> {
+    await this.#exclusively(() => this.#dropIndex(name));
+    await withLogFile(this.disk, name, async (file) => {
+      const size = this.#files.find((each) => each.name === name)?.size ?? (await file.size());
+      for (let at = file.firstBatchAt; at < size; ) {
+        if (this.#isClosed) throw new Error("the log has closed");
+        const { batches, next } = await file.read(at, size);
+        at = next;
+        await this.#exclusively(() => this.#restore(batches, name));
+      }
+    });
+  }
+
+  async #restore(found: readonly Batch[], name: string): Promise<void> {
+    const { seen } = this;
+    const batches = found.filter((each) => seen.missing(each.writer, each.incarnation, each.first, each.last).length);
+    if (batches.length === 0) return;
+    try {
+      await this.#write(batches, undefined);
+    } catch (error) {
+      // A disk that takes no writes can still deliver the events from where they are. Readers find them there, unless
+      // the header of a later file says that the log lacked them.
+      const events = new Position(seen.incarnations);
+      for (const batch of batches) recordBatch(events, batch);
+      const last = this.#files.at(-1);
+      const head = last && (await withLogFile(this.disk, last.name, async (file) => file.head));
+      if (!this.#files.some((file) => file.name === name) || !(last?.name === name || head?.before.contains(events)))
+        throw error;
+      seen.merge(events);
+    }
+    this.onRestored(batches);
+  }
+
+  /**
+   * Whether a file with read errors may hold missing events, so that it must not be deleted. A log that `needsRoom`
+   * waits only until the errors count as permanent.
+   */
+  #mayHideEvents(name: string, needsRoom: boolean): boolean {
+    const errors = this.rescue.errorsOf(name);
+    return errors === "recent" || (errors === "permanent" && !needsRoom && this.records.missing.length > 0);
+  }
+
+  get #end(): EndBound | undefined {
+    const last = this.#files.at(-1);
+    if (last === undefined) return undefined;
+    const events = this.seen.copy();
+    events.merge(this.lost);
+    return { events, deleted: this.deleted, sequence: Number.parseInt(last.name, 10), size: last.size };
+  }
+
   /** Checks that all files still exist. Call this when a file is unexpectedly missing. */
   checkMissing(): Promise<void> {
     return this.#exclusively(() => this.#checkMissing());
@@ -435,6 +532,10 @@ export class LogFiles {
       this.#current = again;
     }
     this.#files = this.#files.filter((file) => !gone.includes(file));
+    const [oldest] = this.#files;
+    if (oldest !== undefined && gone.length === 0)
+      for (const name of expiredSideFiles(names, oldest.name))
+        if (this.records.missing.length === 0) await disk.remove(name).catch(() => {});
     for (const { name, size } of gone) {
       this.#options.onMissing(name);
       void this.indexes.remove(name);
@@ -445,6 +546,7 @@ export class LogFiles {
   /** Reads all files, marks destroyed events as missing, and resolves with the damage found. */
   async check(): Promise<Damage[]> {
     const damage: Damage[] = [];
+    await this.rescue.attempt();
     await this.#sums?.flush();
     for (const file of [...this.#files]) damage.push(...(await checkFile(this.#options.disk, file, new Position())));
     for (const each of damage) this.report(each);
@@ -465,6 +567,7 @@ export class LogFiles {
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.rescue.close();
     await this.deletions.idle();
     await this.#repair;
     await this.#exclusively(() => this.#finish());
@@ -472,5 +575,7 @@ export class LogFiles {
     // Wait again for the scans of damaged files. Building an index may have revealed new damage while the log was
     // closing.
     await this.#repair;
+    await this.#exclusively(() => this.#finish());
+    await this.#bound?.close();
   }
 }

@@ -8,6 +8,7 @@
  * although the event is still missing or has been stored again in a later file. Such an event therefore counts as
  * present only if its batch is found on the disk.
  */
+import { ignoreMissing } from "../disk/disk.js";
 import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
 import { sequenceOf } from "./file-names.js";
@@ -108,10 +109,4 @@ export async function inAllHeads(disk: LogDisk, files: readonly LogFile[], event
  */
 function headOf(disk: LogDisk, { name }: LogFile): Promise<Position | undefined> {
   return withLogFile(disk, name, async ({ head }) => head?.before).catch(ignoreMissing);
-}
-
-/** Ignores ENOENT and rethrows other errors, because a file can be deleted during a search. */
-function ignoreMissing(error: unknown): undefined {
-  if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-  return undefined;
 }

@@ -4,9 +4,8 @@
  * intact. Normally that is the last file. If the file has a saved index, only the batches that the index does not cover
  * have to be read.
  *
- * If the last file ends with an incomplete batch, that batch is cut off, because its events were never confirmed. If an
- * intact batch follows an unreadable batch, nothing is cut off, and the file counts as damaged. The missing events then
- * become a gap, so that the node pulls them from other nodes.
+ * Recovery changes no file. If an intact batch follows a damaged batch, the missing events become a gap, so that the
+ * node pulls them from other nodes. `end-check.ts` decides what the bytes after the last intact batch mean.
  */
 
 import {
@@ -16,6 +15,7 @@ import {
   batchLength,
   decodeBatch,
   HEAD_BYTES,
+  LENGTH_BYTES,
   MAX_BATCH_BYTES,
 } from "../batches/batch.js";
 import { type Disk, type DiskFile, withFile } from "../disk/disk.js";
@@ -28,9 +28,17 @@ import type { IndexedLog } from "./seek.js";
 
 export interface Recovered {
   readonly files: LogFile[];
-  /** Whether the last file can take further batches. */
+  /** Whether the last file has an intact header, so that it can take further batches. */
   readonly canContinue: boolean;
+  /** Whether any file has an intact header. */
+  readonly hasHead: boolean;
+  /** The offset in the last file at which its last whole batch ends. */
+  readonly end: number;
   readonly damage: readonly Damage[];
+  /** The events that a writer's next intact batch skips after `damage`. */
+  readonly skipped: Position;
+  /** The entries of `damage` in the last file that no batch of this node follows. They may hide its last events. */
+  readonly afterOwn: readonly Damage[];
   /**
    * The names of the log files, other than the newest, that are missing or do not end with a whole batch. Their events
    * may be lost.
@@ -48,23 +56,34 @@ export interface Recovered {
  * Also starts indexing the last file.
  */
 export async function recover(
-  disk: LogDisk & Pick<Disk, "list" | "remove">,
+  disk: LogDisk & Pick<Disk, "list">,
   seen: Position,
   indexes: Indexes,
-  nowMs: number,
+  { nowMs, writer }: { readonly nowMs: number; readonly writer: string },
 ): Promise<Recovered> {
   const { current: names } = await logNames(disk);
   const newest = await newestHead(disk, names, seen);
   const files: LogFile[] = [];
   const damage: Damage[] = [];
   const incomplete: string[] = [];
-  let canContinue = newest.head !== undefined && newest.index === names.length - 1;
+  const canContinue = newest.head !== undefined && newest.index === names.length - 1;
   let newestMs = 0;
+  let end = 0;
   const noteTime = (timeMs: number) => {
     if (timeMs <= nowMs) newestMs = Math.max(newestMs, timeMs);
   };
+  const skipped = new Position(seen.incarnations);
+  let [nextAt, ownAt, damagedBytes] = [0, 0, 0];
   const take = (batch: Batch, at: number) => {
-    recordBatch(seen, batch);
+    damagedBytes += at - nextAt;
+    nextAt = at + batch.bytes.length;
+    if (batch.writer === writer) ownAt = at;
+    const gap = recordBatch(seen, batch);
+    // A gap that does not fit into the damaged bytes has another cause, such as a compaction at another keeper.
+    if (gap > 0 && gap * LENGTH_BYTES < damagedBytes) {
+      const incarnation = batch.origin.from < batch.first ? batch.incarnation : batch.origin.previous!;
+      skipped.add(batch.writer, incarnation, batch.first - gap, batch.first - 1);
+    }
     indexes.add(batch, at);
     noteTime(batch.timeMs);
   };
@@ -98,19 +117,30 @@ export async function recover(
     const file = await OpenLogFile.open(disk, name, index === newest.index ? newest.head?.firstBatchAt : undefined);
     try {
       const size = await file.size();
-      const found = await file.readAll(size, take, canContinue ? await resume(name, size) : undefined);
+      ownAt = 0;
+      nextAt = (canContinue ? await resume(name, size) : undefined) ?? file.firstBatchAt;
+      const found = await file.readAll(size, take, nextAt);
+      damagedBytes += size - found.end;
       damage.push(...found.damage.map((each) => ({ ...each, file: name })));
       files.push({ name, size });
-      if (index < names.length - 1) continue;
-      files[index] = { name, size: found.end };
-      if (found.end < size) await file.truncate(found.end).catch(() => (canContinue = false));
+      end = found.end;
+      if (index < names.length - 1 && end < size) incomplete.push(name);
     } finally {
       await file.close();
     }
   }
-  // Remove an empty last file. It results from a crash during the file's creation, and holds no events.
-  if (files.at(-1)?.size === 0) await disk.remove(files.pop()!.name).catch(() => {});
-  return { files, canContinue, damage, incomplete, newestMs };
+  const afterOwn = damage.filter(({ file, at }) => file === names.at(-1) && at >= ownAt);
+  return {
+    files,
+    skipped,
+    afterOwn,
+    canContinue,
+    hasHead: newest.head !== undefined,
+    end,
+    damage,
+    incomplete,
+    newestMs,
+  };
 }
 
 /**
@@ -174,9 +204,10 @@ export function checkFile(
   });
 }
 
-export function recordBatch(seen: Position, { writer, incarnation, origin, first, last }: Span): void {
+/** Adds a batch's events to a position. Returns the number of events in the gap that this leaves before the batch. */
+export function recordBatch(seen: Position, { writer, incarnation, origin, first, last }: Span): number {
   seen.incarnations.learn(writer, incarnation, origin);
-  seen.add(writer, incarnation, first, last);
+  return seen.add(writer, incarnation, first, last);
 }
 
 /** Returns a position that lists the events that the log had seen before the oldest of `files` began. */

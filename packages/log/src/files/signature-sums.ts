@@ -9,7 +9,7 @@
  * Readers then receive a batch with an invalid signature, and skip its events.
  */
 import { type Batch, HEAD_BYTES } from "../batches/batch.js";
-import type { Disk } from "../disk/disk.js";
+import { type Disk, ignoreMissing } from "../disk/disk.js";
 
 const ENTRY_BYTES = 12;
 /**
@@ -37,7 +37,7 @@ export class SignatureSums {
    * include the checksums of other batches too.
    */
   static async read(disk: Pick<Disk, "open">, name: string, from = 0, to = Number.POSITIVE_INFINITY) {
-    const file = await disk.open(sumsOf(name)).catch(() => undefined);
+    const file = await disk.open(sumsOf(name)).catch(ignoreMissing);
     if (file === undefined) return undefined;
     try {
       const size = await file.size();
@@ -133,7 +133,7 @@ export class SumsWriter {
   }
 
   async #write(entries: Buffer): Promise<void> {
-    const file = await this.#disk.open(this.#name).catch(() => undefined);
+    const file = await this.#disk.open(this.#name).catch(ignoreMissing);
     if (file === undefined) return (await this.#disk.create(this.#name, entries)).close();
     try {
       await file.write(entries, await file.size());

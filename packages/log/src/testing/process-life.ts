@@ -1,5 +1,5 @@
 /** Models the life of a process on a simulated machine. After a crash, no operation of the process ever finishes. */
-import type { Disk, DiskFile } from "../disk/disk.js";
+import type { BufferingDisk, Disk, DiskFile } from "../disk/disk.js";
 import type { VirtualClock } from "./virtual-clock.js";
 
 export interface Life {
@@ -21,7 +21,7 @@ export interface Life {
 export const forever = (): Promise<never> => new Promise(() => {});
 
 /** Wraps a simulated disk, so that writes take time and a crashed process can no longer use the disk. */
-export function diskOf(disk: Disk, life: Life, clock: VirtualClock): Disk {
+export function diskOf(disk: Disk & Partial<BufferingDisk>, life: Life, clock: VirtualClock): BufferingDisk {
   const run = async <T>(work: () => Promise<T>): Promise<T> => {
     if (!life.isAlive) return forever();
     try {
@@ -51,6 +51,12 @@ export function diskOf(disk: Disk, life: Life, clock: VirtualClock): Disk {
     list: () => run(() => disk.list()),
     create: (name, content) => run(async () => fileOf(await disk.create(name, content))),
     open: (name) => run(async () => fileOf(await disk.open(name))),
+    // A write that is not synced takes no time.
+    openBuffered: (name) =>
+      run(async () => {
+        const file = await disk.openBuffered!(name);
+        return { ...fileOf(file), write: (bytes, at) => run(() => file.write(bytes, at)), sync: () => run(file.sync) };
+      }),
     remove: (name) => run(() => disk.remove(name)),
   };
 }

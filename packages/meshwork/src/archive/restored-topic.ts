@@ -8,9 +8,9 @@
  * Each `mesh archive restore` owns one `RestoredTopic`, which holds at most `MAX_PASSES` passes in memory.
  */
 import { appendFile, rename, rm, rmdir } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import type { RestoredObject } from "@meshwork/events";
-import { makeDirectory, NodeDisk, PRIVATE_FOLDER } from "@meshwork/log";
+import { boundNameOf, makeDirectory, NodeDisk, PRIVATE_FOLDER } from "@meshwork/log";
 import { takeLock } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import { entriesOf, isInUse } from "../control/node-directories.js";
@@ -77,6 +77,8 @@ export class RestoredTopic {
       // If the topic's folder exists and is empty, remove it first, because Windows cannot rename onto an existing
       // folder. If the folder has files, ignore the error of `rmdir`, because `rename` then fails too.
       await rmdir(this.path).catch(() => {});
+      // The bound of an earlier log would make the node report the events as lost that the archive does not have.
+      await rm(join(dirname(this.path), boundNameOf(basename(this.path))), { force: true });
       await rename(this.#unfinished, this.path);
     });
     return true;

@@ -1,7 +1,7 @@
 /** Reads all that a node has stored for `mesh topics check`, without changing a file. */
 import { dirname, join } from "node:path";
 import { ArchivedWriters } from "@meshwork/events";
-import { type Audited, inspectLog, LogAudit, type LogSummary, NodeDisk } from "@meshwork/log";
+import { type Audited, boundFileOf, inspectLog, LogAudit, type LogSummary, NodeDisk } from "@meshwork/log";
 import { storedNodeId } from "@meshwork/node";
 import { knownMesh } from "../archive/known-mesh.js";
 import { attempt } from "../terminal/optional.js";
@@ -34,7 +34,7 @@ export class DirectoryCheck {
     const disk = new NodeDisk(folder);
     for (let attempts = 1; ; attempts++) {
       const [audit, names] = [new LogAudit(), `${await disk.list()}`];
-      const summary = await inspectLog(disk, audit.add);
+      const summary = await inspectLog(disk, boundFileOf(folder), audit.add);
       const { accounted, ...audited } = await audit.finish(disk);
       if (audited.missing > 0 && attempts < ATTEMPTS && names !== `${await disk.list()}`) continue;
       const damage = summary.damage.filter(({ file }) => !accounted.includes(file));

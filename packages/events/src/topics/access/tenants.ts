@@ -104,6 +104,7 @@ export class Tenants {
       return { topics: new Set(keys), running: new Semaphore(MAX_RUNNING), rate: new RateLimit(host.clock) };
     });
     this.#tenants.set(realm, tenant);
+    tenant.catch(() => this.#tenants.delete(realm));
     return tenant;
   }
 }

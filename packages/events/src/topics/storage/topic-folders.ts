@@ -1,9 +1,23 @@
 /**
  * Manages the topics' folders, which are below `topics` in a node's data directory. A folder's path is
  * `<realm>/<topic>`, such as `shop/sales`. This path is also called the topic's key.
+ *
+ * The lower bound of a log's end is a file beside the topic's folder, such as `shop/.sales.end`. A topic with a bound
+ * counts as stored even without its folder, so that the node opens its log and notices the loss.
  */
-import { type Disk, type Folder, Log, type LogOptions, SmallFile } from "@meshwork/log";
-import { isTopicName, MeshError } from "@meshwork/protocol";
+import {
+  boundNameOf,
+  type Disk,
+  type Folder,
+  ignoreMissing,
+  Log,
+  type LogOptions,
+  SmallFile,
+  syncLog,
+  topicOfBound,
+  withFile,
+} from "@meshwork/log";
+import { isSitesTopic, isTopicName, MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import { textOf } from "../../values/user-values.js";
 import type { TopicRealms } from "../access/realms.js";
@@ -12,14 +26,17 @@ import { realmOf, tenantOf } from "../keys.js";
 /** The file in a linked mesh's folder that stores the public key of that mesh's authority. */
 const OWNER_FILE = ".owner";
 
+/** These errors prove that a path does not exist. After any other error, that is unknown. */
+const NOT_THERE: ReadonlySet<string> = new Set(["ENOENT", "ENOTDIR", "ENAMETOOLONG"]);
+
 /** Returns the folder of a topic or realm. */
 export const folderOf = (host: Pick<EventsHost, "diskAt">, key: string): Folder => host.diskAt(`topics/${key}`);
 
 export class TopicFolders {
-  readonly #host: Pick<EventsHost, "diskAt">;
+  readonly #host: Pick<EventsHost, "diskAt" | "leaf">;
   readonly #realms: Pick<TopicRealms, "signedNameOf" | "ownerOf">;
 
-  constructor(host: Pick<EventsHost, "diskAt">, realms: Pick<TopicRealms, "signedNameOf" | "ownerOf">) {
+  constructor(host: Pick<EventsHost, "diskAt" | "leaf">, realms: Pick<TopicRealms, "signedNameOf" | "ownerOf">) {
     this.#host = host;
     this.#realms = realms;
   }
@@ -28,12 +45,24 @@ export class TopicFolders {
     return folderOf(this.#host, key);
   }
 
+  /** Returns the folder and the name of the bound of a topic's log. */
+  boundOf(key: string): { readonly disk: Folder; readonly name: string } {
+    const slash = key.lastIndexOf("/");
+    return { disk: this.of(key.slice(0, slash)), name: boundNameOf(key.slice(slash + 1)) };
+  }
+
   async openLog(key: string, options: Omit<LogOptions, "disk" | "topic">, guard: (disk: Disk) => Disk): Promise<Log> {
     const topic = this.#realms.signedNameOf(key);
     if (await this.has(key)) this.checkOwner(key, "MESH_E_DATA_DIR");
-    return this.#withPathInError(key, (disk) =>
-      Log.open({ ...options, disk: guard(disk), syncDeferred: disk.syncDeferred, topic }),
-    );
+    return this.#withPathInError(key, (disk) => {
+      const { syncDeferred, whenSynced } = disk;
+      const sparesDisk = this.#host.leaf !== undefined;
+      // The roster of sites has no bound, because an operator begins a new roster by removing its folder.
+      const bound = isSitesTopic(key)
+        ? undefined
+        : { ...this.boundOf(key), sparesDisk, whenSynced, syncLog: () => syncLog(disk) };
+      return Log.open({ ...options, disk: guard(disk), syncDeferred, bound, topic });
+    });
   }
 
   /**
@@ -74,23 +103,30 @@ export class TopicFolders {
   /** Removes a topic's folder, whose log must be closed. */
   remove(key: string): Promise<void> {
     return this.#withPathInError(key, async (folder) => {
+      const { disk, name } = this.boundOf(key);
+      await disk.remove(name).catch(ignoreMissing);
       // Delete the log files last. If a crash interrupts the removal, the restarted node must still be able to tell
       // whether this is a dead-letter topic. It finds that out from the log's oldest event.
       const names = await folder.list();
       for (const name of names.toSorted((one, other) => +one.endsWith(".log") - +other.endsWith(".log")))
         await folder.remove(name);
-      await folder.unmake();
+      await folder.unmake().catch(ignoreMissing);
     });
   }
 
-  /** Whether the topic's folder has any file. */
+  /** Whether the topic has any file. A topic whose files cannot be listed may have some, so the answer is true. */
   async has(key: string): Promise<boolean> {
-    return (await this.namesIn(key)).length > 0;
+    const { disk, name } = this.boundOf(key);
+    try {
+      return (await this.namesIn(key)).length > 0 || (await withFile(disk, name, async () => true));
+    } catch (error) {
+      return !NOT_THERE.has((error as NodeJS.ErrnoException).code ?? "");
+    }
   }
 
-  /** Returns all topics that have a folder, each as `<realm>/<topic>`. */
+  /** Returns all topics that have a folder, each as `<realm>/<topic>`. Rejects if a listing fails. */
   async keys(): Promise<string[]> {
-    const meshes = await this.namesIn("");
+    const meshes = (await this.namesIn("")).filter((name) => name !== "lost+found");
     return (await Promise.all(meshes.map((mesh) => this.keysIn(mesh)))).flat();
   }
 
@@ -98,7 +134,8 @@ export class TopicFolders {
   async keysIn(realm: string): Promise<string[]> {
     const names = await this.namesIn(realm);
     const tenants = names.filter((name) => name.startsWith("@")).map((name) => this.keysIn(`${realm}/${name}`));
-    const topics = names.filter(isTopicName).map((topic) => `${realm}/${topic}`);
+    const stored = new Set(names.map((name) => topicOfBound(name) ?? name));
+    const topics = [...stored].filter(isTopicName).map((topic) => `${realm}/${topic}`);
     if (tenantOf(realm) === undefined) return [...topics, ...(await Promise.all(tenants)).flat()];
     // Skip empty folders. Earlier versions created a folder for each topic that a linked mesh had merely searched for.
     const hasEvents = await Promise.all(topics.map((topic) => this.has(topic)));
@@ -106,8 +143,8 @@ export class TopicFolders {
   }
 
   namesIn(key: string): Promise<readonly string[]> {
-    return this.of(key)
-      .list()
-      .catch(() => []);
+    return this.#withPathInError(key, (folder) =>
+      folder.list().catch((error) => (NOT_THERE.has(error.code) ? [] : Promise.reject(error))),
+    );
   }
 }

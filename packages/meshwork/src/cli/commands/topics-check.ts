@@ -1,6 +1,7 @@
 /** `mesh topics check DIR`: reads the events that a node stores, and names damaged files. */
 import { readdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { topicOfBound } from "@meshwork/log";
 import { isTopicName, MeshError } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { DirectoryCheck, isFaulty, type CheckedTopic as Row } from "../../check/check-directory.js";
@@ -67,7 +68,7 @@ function linesOf({ topic, damage, repaired, damagedRecords, missing, withoutPass
 
 /** Lists the topics of a realm, including those in the subdirectories of linked meshes, such as `@acme`. */
 function topicsIn(root: string, realm: string): string[] {
-  return namesIn(join(root, realm)).flatMap((name) => {
+  return [...new Set(namesIn(join(root, realm)).map((name) => topicOfBound(name) ?? name))].sort().flatMap((name) => {
     const path = `${realm}/${name}`;
     return name.startsWith("@") ? topicsIn(root, path) : isTopicName(name) ? [path] : [];
   });

@@ -1,0 +1,197 @@
+/**
+ * Opens the files of a log: recovers its events, compares them with the bound of its end, and tidies up after a crash.
+ *
+ * 1. Bytes are cut off or removed only if the disk has read them, and after they have been copied to a side file.
+ * 2. Damaged and unreadable bytes stay where they are, and the log continues in a new file.
+ * 3. No step needs a writable disk. What could not be stored is found again at the next start.
+ */
+import { isDiskFault } from "../disk/bad-sectors.js";
+import { type DiskFile, withFile } from "../disk/disk.js";
+import { Position } from "../positions/position.js";
+import { Absences } from "./absences.js";
+import { type BoundOptions, type EndBound, isForeign, readBound } from "./end-bound.js";
+import { type EndState, endStateOf, mostEventsIn } from "./end-check.js";
+import { logNames, nextName, sequenceOf } from "./file-names.js";
+import { completeSums, type Damage, type LogFile } from "./log-file.js";
+import type { LogFiles, LogFilesOptions } from "./log-files.js";
+import { recover, timesOf } from "./recovery.js";
+import { copyAside } from "./side-files.js";
+import { onlyInStale } from "./stale-files.js";
+
+/** The parts of `LogFiles` that only its opening needs. */
+export interface OpeningLog {
+  readonly files: LogFiles;
+  begin(files: LogFile[], absences: Absences, newestMs: number): void;
+  /** Makes the log append to its last file. */
+  continueIn(file: DiskFile, name: string): void;
+  /** Marks events as lost. With `damage`, it reports `vanished`, the events that were not deleted on purpose. */
+  lose(events: Position, damage: Damage | undefined, vanished?: Position): Promise<void>;
+  skipNumbers(count: number, name: string): Promise<void>;
+  dropIndex(name: string): Promise<void>;
+  onBadSector(name: string, at: number): void;
+  keepBound(options: BoundOptions, stored: EndBound | undefined): Promise<void>;
+}
+
+export async function openFiles(options: LogFilesOptions, log: OpeningLog): Promise<void> {
+  const { rescue } = log.files;
+  try {
+    // Scans of damaged files wait until the log knows its events.
+    const { bound, stale, onlyCopies } = await log.files.betweenScans(() => load(options, log));
+    if (onlyCopies.count > 0) for (const name of stale) rescue.add(name, 0, true);
+    await rescue.resume();
+    await removeStale(options, log.files, stale, onlyCopies).catch(() => {});
+    // A log without files gives its bound up, unless that bound is the only record of lost events.
+    const isOnlyRecord = log.files.all.length === 0 && log.files.lost.count > 0;
+    if (options.bound !== undefined) await log.keepBound(options.bound, isOnlyRecord ? undefined : bound);
+  } catch (error) {
+    await log.files.close().catch(() => {});
+    throw error;
+  }
+}
+
+async function load(options: LogFilesOptions, log: OpeningLog) {
+  const { disk, sectors, keeps, writer, now } = options;
+  const { seen, indexes, rescue } = log.files;
+  const { current, stale } = await logNames(disk);
+  // Without a bound, a log with files can still open. Without both, nothing says which numbers were used.
+  let bound = await (options.bound && readBound(options.bound))?.catch((error) => {
+    if (current.length === 0 || !isDiskFault(error)) throw error;
+    return undefined;
+  });
+  // The log works without checksums of signatures.
+  if (current.length > 0) await completeSums(disk, current.at(-1)!).catch(() => {});
+  const { files, canContinue, hasHead, end, damage, incomplete, ...found } = await recover(disk, seen, indexes, {
+    nowMs: now(),
+    writer,
+  });
+  const last = files.at(-1);
+  if (!hasHead && bound === undefined && files.some(({ name }) => sectors.has(name)) && last?.name !== nextName("0"))
+    throw Object.assign(new Error("EIO: no file of the log has a readable header"), { code: "EIO" });
+  await rescue.load();
+  const absences = await Absences.read(disk, files, seen, now());
+  if (bound !== undefined && isForeign(bound, seen)) bound = undefined;
+  const state = endStateOf(last, end, bound, last !== undefined && sectors.has(last.name));
+  const isCut = state.kind === "torn" && (await cutAside(options, last!, end));
+  // An empty last file results from a crash during the file's creation.
+  if (last?.size === 0 && (state.kind !== "torn" || isCut)) await disk.remove(files.pop()!.name).catch(() => {});
+  await indexes.removeOrphans(files);
+  // A full disk can leave a last file without events. In that case, take the newest event time from the previous file.
+  const earlier = found.newestMs === 0 && files.length > 1 ? await timesOf(log.files, files.at(-2)!, now()) : undefined;
+  log.begin(files, absences, earlier?.newestMs ?? found.newestMs);
+  // The log copies this file if somebody deletes it. That copy must not get zeros in place of unreadable bytes.
+  if (canContinue && (state.kind === "whole" || isCut)) log.continueIn(await sectors.disk.open(last!.name), last!.name);
+
+  const vanished = absences.vanishedOf(absences.deleted).without(bound?.deleted ?? new Position());
+  const onlyCopies = await onlyInStale(disk, stale, files, absences.deleted.without(vanished));
+  const unreadable = sectors.names;
+  for (const name of unreadable) {
+    if (name.endsWith(".log")) log.onBadSector(name, 0);
+    else options.onDamage({ file: name, at: 0, bytes: 0 }, new Position());
+  }
+  sectors.onFound = (name, at) => name.endsWith(".log") && log.onBadSector(name, at);
+  if (last !== undefined && sectors.has(last.name)) {
+    const known = bound?.sequence === Number(sequenceOf(last.name)) ? bound.size : 0;
+    const inMiddle = found.afterOwn.map(({ at, bytes }) => mostEventsIn(at + bytes - Math.max(at, known)));
+    rescue.add(
+      last.name,
+      inMiddle.reduce((sum, count) => sum + count, state.kind === "damaged" ? state.hidden : 0),
+    );
+  }
+  await recordEnd(options, log, absences, state, bound);
+  const skipped = found.skipped.without(seen).without(absences.lost);
+  if (skipped.count > 0) await log.lose(skipped, damage[0] ?? { file: last!.name, at: 0, bytes: 0 });
+  if (onlyCopies.count > 0) await log.lose(onlyCopies, undefined);
+
+  // Events that precede the oldest file have vanished, unless the log has a record of deleting them.
+  const wanted = keeps === undefined ? vanished.without(onlyCopies) : absences.wantedBy(keeps).without(onlyCopies);
+  const isProven = bound !== undefined || unreadable.length > 0;
+  if (wanted.count > 0 && (keeps !== undefined || isProven)) {
+    const lost = absences.vanishedOf(wanted);
+    const [{ name, size } = { name: nextName("0"), size: 0 }] = files;
+    const file = size === 0 || sectors.has(name) ? name : nextName(`${Math.max(0, Number(sequenceOf(name)) - 2)}`);
+    await log.lose(wanted, isProven && vanished.count > 0 ? { file, at: 0, bytes: 0 } : undefined, lost);
+  }
+  if (keeps !== undefined) await absences.forgetElsewhere().catch(() => {});
+  const vanishedAtEnd = absences.vanishedAtEnd.without(seen).without(absences.lost);
+  if (vanishedAtEnd.count > 0) await log.lose(vanishedAtEnd, { file: nextName(last?.name), at: 0, bytes: 0 });
+  for (const each of damage) log.files.report(each);
+  for (const file of incomplete) log.files.report({ file, at: 0, bytes: 0 }, true);
+  // Store the last file's index now. Storing it only on close would not be enough, because a machine that is simply
+  // switched off never closes its logs.
+  if (damage.length === 0) indexes.checkpoint();
+  return { bound, stale, onlyCopies };
+}
+
+/**
+ * Moves a torn write from the end of the last file to a side file. If that fails, for example on a full disk, the bytes
+ * stay and the promise resolves with false. In both cases, the log no longer reads them.
+ */
+async function cutAside({ disk, sectors }: LogFilesOptions, last: LogFile, end: number): Promise<boolean> {
+  last.size = end;
+  try {
+    await copyAside({ ...disk, open: (name) => sectors.disk.open(name) }, last.name, end, last.name);
+    await withFile(disk, last.name, (file) => file.truncate(end));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Marks the events as lost that the bound lists and the files lack, and makes sure that no number is used again. */
+async function recordEnd(
+  { sectors, keeps, writer }: LogFilesOptions,
+  log: OpeningLog,
+  absences: Absences,
+  state: EndState,
+  bound: EndBound | undefined,
+): Promise<void> {
+  const { seen, all } = log.files;
+  const { deleted = new Position(), events = new Position() } = bound ?? {};
+  // The bound also repairs the log's record of its deleted events.
+  const isRecordUnknown = sectors.names.some((name) => !name.endsWith(".log"));
+  const forgotten = deleted.without(isRecordUnknown ? absences.deleted : seen).without(absences.lost);
+  if (forgotten.count > 0) {
+    await absences.forgo(forgotten.rebasedOn(seen.incarnations)).catch(() => {});
+    seen.merge(forgotten);
+  }
+  // An operator removes the folder of a topic that the node no longer keeps. Only its own events still concern it.
+  const isGivenUp = all.length === 0 && keeps === undefined && events.writerCount > 0;
+  const expected = isGivenUp ? events.onlyWriter(writer) : events;
+  const absent = expected.without(seen).rebasedOn(seen.incarnations);
+  if (isGivenUp && absent.count === 0) return;
+  const lost = state.kind === "damaged" ? absent : absent.without(absences.lost);
+  const isIntact = state.kind !== "damaged" && lost.count === 0;
+  if (absent.count > 0) {
+    // The log's position now ends where the bound ends, with a gap. New events are numbered after that gap.
+    seen.merge(isIntact ? absent.onlyWriter(writer) : absent);
+    seen.removeAll(absent);
+  }
+  if (isIntact) return;
+  const damage = state.kind === "damaged" ? state.tail : { file: all.at(-1)?.name ?? nextName("0"), at: 0, bytes: 0 };
+  // Unreadable bytes may become readable, so `Rescue` decides later whether their numbers are skipped.
+  if (state.kind === "damaged" && state.hidden > 0 && !sectors.has(damage.file))
+    await log.skipNumbers(state.hidden, damage.file);
+  await log.lose(lost, damage);
+  await log.dropIndex(damage.file);
+}
+
+/**
+ * Removes the files that an interrupted compaction has left behind. If they held `onlyCopies` of events, they go only
+ * after the log has these events again, and a side file keeps their bytes.
+ */
+async function removeStale(
+  { disk, onDamage }: LogFilesOptions,
+  log: LogFiles,
+  stale: readonly string[],
+  onlyCopies: Position,
+): Promise<void> {
+  if (stale.length === 0) return;
+  const lost = onlyCopies.without(log.seen);
+  if (onlyCopies.count > 0) onDamage({ file: stale[0]!, at: 0, bytes: 0 }, lost);
+  if (lost.count > 0 || stale.some((name) => log.rescue.errorsOf(name) !== undefined)) return;
+  if (onlyCopies.count > 0) for (const name of stale) await copyAside(disk, name, 0, log.all.at(-1)!.name);
+  await log.deletions.removeStale(
+    stale,
+    log.all.map(({ name }) => name),
+  );
+}
