@@ -67,7 +67,10 @@ test("a member's stored pass under another identity", async () => {
   const stolen = join(mesh.nodes.directory, "stolen");
   cpSync(join(mesh.nodes.directory, "1"), stolen, { recursive: true });
   for (const file of ["identity.json", "identity.json.copy", "lock"]) rmSync(join(stolen, file), { force: true });
+  const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   expect(await refused({ dataDir: stolen, type: "broker" })).toBe("MESH_E_NOT_ADMITTED");
+  expect(warned.mock.calls.join()).toContain("this node has a new name");
+  warned.mockRestore();
 });
 
 test("nodes of a removed issuer; a new ticket brings them back", async () => {
