@@ -117,6 +117,7 @@ export const EXAMPLES: readonly Scenario[] = [
       `mesh append sales --data '{"item":"tea"}'`,
       interrupt("mesh node"),
       "mesh topics check .mesh/shop.office",
+      "mesh archive forget sales --yes",
       "mesh node --mesh shop --type office --keep '*,sales=archive' --archive history --http 127.0.0.1:0",
       "mesh append prices --key tea --data 350",
       "seq 3 | tee visits.ndjson app.log",

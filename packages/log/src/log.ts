@@ -383,6 +383,17 @@ export class Log implements PositionGate {
     return this.#files.ageOf(timeMs);
   }
 
+  /** Resolves with the size of the oldest files whose timestamps are all older than `maxAgeMs`. */
+  async bytesOlderThan(maxAgeMs: number): Promise<number> {
+    let bytes = 0;
+    for (const file of this.#files.all.slice(0, -1)) {
+      const times = await timesOf(this.#files, file, this.#options.now()).catch(() => undefined);
+      if (times !== undefined && this.ageOf(times.newestMs) <= maxAgeMs) break;
+      bytes += file.size;
+    }
+    return bytes;
+  }
+
   /** Returns how much time the node has seen pass since this timestamp. */
   passedSince(timeMs: number): number {
     // `ageOf` measures from the newest event. If this node has written no event, that time comes from another clock.

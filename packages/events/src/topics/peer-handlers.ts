@@ -28,6 +28,7 @@ import { pacedPush } from "./paced-push.js";
 import { inSlot, type SharedCall } from "./peer-share.js";
 import { ownLogEnd, type Status } from "./status.js";
 import type { Replica } from "./storage/replica.js";
+import { storedHistory } from "./storage/stored-history.js";
 import { appendTo } from "./topic.js";
 import type { Topics } from "./topics.js";
 
@@ -53,6 +54,8 @@ export class TopicPeerHandlers {
     [TOPIC_OPERATIONS.figures]: (call) => inTurn(call, () => this.#status.figures()),
     [TOPIC_OPERATIONS.writers]: (call) =>
       inTurn(call, () => this.#status.writerTypes(Buffer.from(call.body.subarray(0, 100)).toString(), call.share)),
+    [TOPIC_OPERATIONS.history]: (call) =>
+      inTurn(call, () => storedHistory(this.#topics, Buffer.from(call.body.subarray(0, 200)).toString(), call.share)),
     [TOPIC_OPERATIONS.activity]: async ({ body, share }) =>
       this.#serve(this.#keyIn(body), share, ({ activity }) => asJson(activity?.figures)),
     [TOPIC_OPERATIONS.pass]: (call) => this.#passOfWriter(call),

@@ -2,7 +2,7 @@
  * The one gate through which every deletion of events passes, on a disk or in a bucket. A caller names its reasons, each
  * with a proof, and hands over the function that deletes. The gate calls that function only if every proof holds.
  *
- * `tests/deletion-gate.test.ts` fails if other code removes a log file or an object.
+ * `deletion-gate.test.ts` fails if other code removes a log file or an object.
  */
 import type { Position } from "../positions/position.js";
 

@@ -62,6 +62,28 @@ test("mesh rules names who is locked out, reaches all members, and an old copy o
   });
 });
 
+test("days that apply to an archive need --yes, even while its keeper is stopped, and the keeper can forget it", async () => {
+  const { path } = create("shop");
+  const [archive, dataDir] = [join(cwd, "bucket"), join(cwd, ".mesh", "office")];
+  mkdirSync(archive);
+  const keep = { "*": {}, sales: { archive: true } };
+  const office = await start({ mesh: "shop", type: "office", authority: path, keep, archive, dataDir });
+  for (const topic of ["sales", "logs"]) await office.append(topic, "tea");
+  const rules = (...args: string[]) => mesh(["rules", ...args, "--seed", office.seed], { cwd });
+  const refused = await rules("*", "--days", "30");
+  expect([refused.exitCode, office.admission.rulesOf()]).toEqual([2, undefined]);
+  expect(refused.err).toMatch(/sales +\S+ +archive \S+bucket.*logs +\S+ +disk +1 .*--yes/s);
+  expect((await rules("logs", "--days", "30")).exitCode).toBe(0);
+  const { deletes } = JSON.parse((await rules("sales", "--days", "30", "--yes", "--json")).out);
+  expect(deletes).toMatchObject([{ topic: "sales", events: 1, oldBytes: 0 }, { archive }]);
+  await office.close();
+  const offline = async (...args: string[]) => (await mesh(args, { cwd })).exitCode;
+  expect(await offline("rules", "sales", "--days", "7")).toBe(2);
+  expect(await offline("archive", "forget", "sales")).toBe(2);
+  expect(await offline("archive", "forget", "sales", "--yes")).toBe(0);
+  expect(await offline("rules", "sales", "--days", "7")).toBe(3);
+});
+
 test("the 181st mesh revoke reaches the members, and a linked mesh that offers nothing", async () => {
   const [shop, bank] = [withFullCharter("shop"), create("bank")];
   const office = await start({ mesh: "shop", type: "office", authority: shop.path });

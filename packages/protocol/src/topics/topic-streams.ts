@@ -49,6 +49,8 @@ export const TOPIC_OPERATIONS = {
    * type write, it can list the type under `formerWriters`, so that the type's existing events stay readable.
    */
   writers: "mesh.topic.writers",
+  /** Asks a keeper how much of its history a new rule would delete. The answer is a list of `StoredHistory` as JSON. */
+  history: "mesh.topic.history",
   /** Asks a keeper of the roster to list its sites, to change the roster, or to say whether a topic is complete. */
   sites: "mesh.topic.sites",
   /** Tells a keeper of lost events, asks it who may still have them, or accepts their loss. */
@@ -220,6 +222,21 @@ export interface TopicFigures
   readonly groups?: readonly GroupFigures[];
   /** The figures of the MQTT clients. Undefined if the node serves no MQTT clients on the topic. */
   readonly mqtt?: MqttFigures;
+}
+
+/** What a keeper stores of a topic. Each `oldBytes` counts the bytes that a new rule would delete now. */
+export interface StoredHistory {
+  readonly topic: string;
+  /** The keeper's own limit. */
+  readonly days?: number | undefined;
+  readonly events: number;
+  readonly bytes: number;
+  /** Undefined for a compacted topic, in which only replaced values expire. */
+  readonly oldBytes?: number | undefined;
+  /** The sizes are undefined if the keeper has not listed the topic's objects. */
+  readonly archive?:
+    | { readonly url: string; readonly bytes?: number | undefined; readonly oldBytes?: number | undefined }
+    | undefined;
 }
 
 /** The MQTT clients of a node. */

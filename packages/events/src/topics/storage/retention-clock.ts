@@ -24,6 +24,8 @@ const GAP_PER_PROBATION = 30;
 const TOLERANCE_MS = 1_000;
 /** A machine without a battery starts in 1970, 1980 or 2000. Times before September 2001 therefore count as unknown. */
 const EARLIEST_MS = 1e12;
+/** Some machines start with an old date until they reach a time server. That must not restart a probation each time. */
+const SETTLING_MS = 600_000;
 /** The node does not warn of a gap that its nightly stops or a weekend can explain. */
 const WARNED_GAP_MS = 7 * DAY_MS;
 
@@ -41,6 +43,7 @@ export class RetentionClock {
   readonly #file: SmallFile;
   /** The running time, minus the monotonic time of this process. */
   readonly #baseMs: number;
+  readonly #settledAtMs: number;
   /** The trusted time, minus the running time. */
   #offsetMs: number | undefined;
   /** The machine's clock has been at least `ms` away from the trusted time since the running time `sinceMs`. */
@@ -57,6 +60,7 @@ export class RetentionClock {
     this.#file = new SmallFile(host.diskAt(""), "retention-clock", "clock");
     const { ranMs = 0, offsetMs, gapMs, sinceMs = ranMs } = readCache(this.#file, numbersIn) ?? {};
     this.#baseMs = ranMs - host.clock.nowMs();
+    this.#settledAtMs = host.clock.nowMs() + SETTLING_MS;
     this.#offsetMs = offsetMs;
     this.#gap = gapMs === undefined ? undefined : { ms: gapMs, sinceMs };
     this.#startGapMs = this.#read().gapMs;
@@ -71,6 +75,7 @@ export class RetentionClock {
     }
     this.#offsetMs ??= wallMs - ranMs;
     const gapMs = wallMs - ranMs - this.#offsetMs;
+    if (gapMs < -HOUR_MS && clock.nowMs() < this.#settledAtMs) return { ranMs, trustedMs: wallMs - gapMs, gapMs };
     const old = this.#gap !== undefined && this.#gap.ms * gapMs > 0 ? this.#gap : { ms: gapMs, sinceMs: ranMs };
     const gap = Math.abs(gapMs) < Math.abs(old.ms) ? { ms: gapMs, sinceMs: old.sinceMs } : old;
     this.#gap = Math.abs(gapMs) < TOLERANCE_MS ? undefined : gap;
@@ -118,11 +123,10 @@ export class RetentionClock {
       gapMs === undefined
         ? "this machine's clock has not been set"
         : `this machine's clock is ${textOfSpan(gapMs)} ${gapMs > 0 ? "ahead of" : "behind"} the time that the node has counted`;
-    const hint =
-      gapMs !== undefined && gapMs > 0
-        ? `Check the clock. If it is right and the node was off, retention catches up after ${textOfSpan(probationOf(gapMs))} of running.`
-        : "Check the clock. Until it is right, old events may stay longer than their limit says.";
-    this.#host.report({ kind: "deletions-held", error: new MeshError("MESH_E_CLOCK", why, { hint }) });
+    const next = gapMs !== undefined && gapMs > 0 ? textOfSpan(probationOf(gapMs)) : undefined;
+    const detail =
+      next === undefined ? why : `${why}; if the clock is right, retention catches up after ${next} of running`;
+    this.#host.report({ kind: "deletions-held", error: new MeshError("MESH_E_CLOCK", detail) });
   }
 
   /** Call this every few seconds, so that the clock notices when a gap has closed. */

@@ -41,8 +41,8 @@ export class TopicGuard implements DeletionGuard {
     this.ages.open(log);
     this.lacksArchive = !(wantsArchive && host.bucket !== undefined) && hasArchived(folder);
     if (!this.lacksArchive) return;
-    const why = `this node has archived ${key}, and now runs without that archive, so it deletes none of the topic's events`;
-    const hint = `Keep the topic with archive again. To go on without the archive, run mesh archive forget ${nameOf(key)} on this machine.`;
+    const why = `this node has archived ${key}, and now runs without that archive, so it deletes none of the topic's events until you run mesh archive forget ${nameOf(key)}`;
+    const hint = "If the archive was dropped by mistake, keep the topic with archive again.";
     host.report({ kind: "deletions-held", error: new MeshError("MESH_E_ARCHIVE", why, { hint }) });
   }
 

@@ -1,8 +1,9 @@
 /**
- * Defines `mesh archive check`, `restore` and `adopt`, which need no running node. They are implemented in
+ * Defines `mesh archive check`, `restore`, `adopt` and `forget`, which need no running node. They are implemented in
  * ../../archive.
  */
 import type { Command } from "commander";
+import type { ForgetFlags } from "../../archive/local-archives.js";
 import { type CommandContext, examples, jsonOption } from "../../terminal/command.js";
 import { givenFlags, withArchiveFlags } from "../node-flags.js";
 
@@ -14,6 +15,10 @@ Exit codes: 0 intact, 1 faults or no objects, 2 wrong usage, 3 the archive is un
 const ADOPT_NOTES = `
 Use this command after a mesh has changed its authority. The keepers of the former owner stop using the archive.
 Exit codes: 0 adopted, 1 declined or no archive, 2 wrong usage, 3 the archive is unreachable or refuses
+`;
+
+const FORGET_NOTES = `
+A keeper that has archived a topic deletes none of its events while it runs without that archive. Run this command on the keeper's machine if the archive has ended on purpose. The keeper may be running.
 `;
 
 export function addArchive(program: Command, context: CommandContext): void {
@@ -55,5 +60,17 @@ export function addArchive(program: Command, context: CommandContext): void {
     .action(async (topic: string, { json = false, yes = false }, command: Command) => {
       const { runAdopt } = await import("../../archive/adopt.js");
       await runAdopt(context, { topic, flags: givenFlags(command), isJson: json, isAgreed: yes });
+    });
+  archive
+    .command("forget")
+    .description("let a keeper that no longer archives a topic delete the topic's events again")
+    .argument("<topic>", "name of the topic")
+    .option("--data-dir <path>", "data directory of the keeper (default: that of the node in this directory)")
+    .option("--yes", "do not ask for confirmation")
+    .addOption(jsonOption())
+    .addHelpText("after", FORGET_NOTES + examples(["mesh archive forget sales --yes"]))
+    .action(async (topic: string, flags: ForgetFlags) => {
+      const { runForget } = await import("../../archive/local-archives.js");
+      await runForget(context, topic, flags);
     });
 }

@@ -16,6 +16,15 @@ import {
   toName,
 } from "@meshwork/protocol";
 import type { Command } from "commander";
+import { localArchives } from "../../archive/local-archives.js";
+import {
+  type Doomed,
+  type DoomedHistory,
+  describeDoomed,
+  doomedHistory,
+  type RulesChange,
+  shortens,
+} from "../../authority/doomed-history.js";
 import { openAuthority } from "../../authority/find-authority.js";
 import { findSeeds } from "../../authority/find-seeds.js";
 import type { Member } from "../../authority/members.js";
@@ -30,6 +39,7 @@ import {
 import { type Lacking, membersLackingRules } from "../../authority/rules-delivery.js";
 import { deliver, survey } from "../../authority/survey.js";
 import { type TopicUse, topicUseOf, UNKNOWN_USE } from "../../authority/topic-use.js";
+import { isInUse } from "../../control/node-directories.js";
 import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
 import { EXIT, undecided, usage } from "../../terminal/failure.js";
 import { type Column, table } from "../../terminal/table.js";
@@ -68,12 +78,12 @@ export function addRules(program: Command, context: CommandContext): void {
     )
     .option(
       "--days <days>",
-      "every node deletes events that are this many days older than the topic's newest event; 'forever' keeps them",
+      "every node deletes events that are this many days older than the topic's newest event, and keepers delete older objects in their archives; 'forever' keeps them",
       (text) => (toName(text) === "forever" ? Number.POSITIVE_INFINITY : readDays(text)),
     )
     .option("--mqtt", "MQTT hubs use the topic, so the rule also covers their retained messages and sessions")
     .option("--no-mqtt", "undo --mqtt")
-    .option("--delete", "delete the topic's events on every node, and refuse its name until --clear")
+    .option("--delete", "delete the topic's events on every node and in its archive, and refuse its name until --clear")
     .option("--clear", "remove the rule")
     .option("-y, --yes", "do not ask for confirmation")
     .addHelpText(
@@ -82,7 +92,8 @@ export function addRules(program: Command, context: CommandContext): void {
 The mesh's authority signs the rules, and every node enforces them, even offline. The longest match applies: logs.web, then logs.*, then *.
 A flag changes only its own part of a rule. A new rule begins as a copy of the rule that applied to its topic before, such as the rule of *.
 Only a closed mesh can restrict a topic to certain node types.
-Before it signs, the command names the members that lose a right, and on a terminal it asks for confirmation. Afterwards it names the members that have not received the new rules yet.
+Before it signs, the command names the members that lose a right, and lists the history that the keepers will delete. On a terminal it asks for confirmation. Afterwards it names the members that have not received the new rules yet.
+Without a terminal, days that apply to an archive need --yes.
 Exit code 3: no member could be reached, and a change is only saved beside the authority's file.
 ${examples([
   "mesh rules",
@@ -137,11 +148,14 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
   const own = new RulesFile(authority).signed;
   // Besides querying the mesh, `survey` synchronises the rules. It sends the rules in the operator's file to the mesh,
   // and stores newer rules from the mesh in that file.
-  const seen = await survey(authority, await findSeeds(io, mesh, flags.seed), async (node) =>
-    topic === undefined || change === undefined
-      ? { lacking: await membersLackingRules(node, authority), use: UNKNOWN_USE }
-      : { lacking: [], use: await topicUseOf(node, mesh, topic, new RulesFile(authority).rules) },
-  );
+  const seen = await survey(authority, await findSeeds(io, mesh, flags.seed), async (node) => {
+    if (topic === undefined || change === undefined)
+      return { lacking: await membersLackingRules(node, authority), use: UNKNOWN_USE, doomed: NOTHING_KNOWN };
+    const { rules: before } = new RulesFile(authority);
+    const use = await topicUseOf(node, mesh, topic, before);
+    const after = changedRules(before, topic, change, use);
+    return { lacking: [], use, doomed: await doomedHistory(node, mesh, { pattern: topic, before, after }) };
+  });
   const { signed } = new RulesFile(authority);
   if (own !== undefined && own.serial === signed?.serial && !Buffer.from(own.bytes).equals(signed.bytes))
     io.err(
@@ -150,11 +164,11 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
   else if (own !== undefined && signed !== undefined && textOf(own.rules) !== textOf(signed.rules))
     io.err("The mesh has newer rules than this file had. They replace each change that this file has not delivered.\n");
   let lacking: readonly Lacking[] | undefined = seen?.found.lacking;
-  let losers: readonly LockedOut[] | undefined = [];
+  let signing: Signing | undefined = { losers: [], deletes: [] };
   if (topic !== undefined && change !== undefined) {
-    const use = seen?.found.use ?? UNKNOWN_USE;
-    losers = await sign(context, authority, { topic, change, use, members: seen?.members ?? [] }, flags);
-    if (losers === undefined) return;
+    const { use = UNKNOWN_USE, doomed = NOTHING_KNOWN } = seen?.found ?? {};
+    signing = await sign(context, authority, { topic, change, use, doomed, members: seen?.members ?? [] }, flags);
+    if (signing === undefined) return;
     lacking = undefined;
     await deliver(authority, { members: seen?.members ?? [] }, async (node) => {
       lacking = await membersLackingRules(node, authority);
@@ -172,7 +186,8 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
       delivered: isDelivered,
       rules: shown,
       lacking: lacking ?? null,
-      lockedOut: losers,
+      lockedOut: signing.losers,
+      deletes: signing.deletes,
     });
     return;
   }
@@ -192,12 +207,21 @@ interface Order {
   readonly topic: string;
   readonly change: RuleChange;
   readonly use: TopicUse;
+  readonly doomed: DoomedHistory;
   readonly members: readonly Member[];
 }
 
+const NOTHING_KNOWN: DoomedHistory = { places: [], silent: [] };
+
+interface Signing {
+  /** The members that lose a right. */
+  readonly losers: readonly LockedOut[];
+  readonly deletes: readonly Doomed[];
+}
+
 /**
- * Prints what the change will do, asks for confirmation on a terminal, and signs the new rules. Returns the members
- * that lose a right, or undefined if the user declines.
+ * Prints what the change will do, asks for confirmation on a terminal, and signs the new rules. Returns undefined if
+ * the user declines.
  */
 async function sign(context: CommandContext, authority: Authority, order: Order, flags: RulesFlags) {
   const { io } = context;
@@ -227,10 +251,19 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
     );
   const losers = change.isDeleted ? [] : lockedOut(members, before, after, use);
   const sentences = consequencesOf(topic, before, after, losers);
+  const rulesChange = { pattern: topic, before: file.rules, after: next };
+  const deletes = shortens(rulesChange, topic);
+  const { silent } = order.doomed;
+  const places = deletes ? withLocalArchives(context, authority.mesh, order, rulesChange) : [];
+  const archived = [...new Set(places.flatMap(({ topic, archive }) => (archive === undefined ? [] : topic)))];
+  if (archived.length > 0) sentences.push(`This also deletes history in the archive of ${namesOf(archived)}.`);
+  if (deletes) io.err(describeDoomed({ places, silent }));
   const consequence = sentences.pop();
   for (const sentence of sentences) io.err(`${sentence}\n`);
+  // A script may set days without --yes only if no keeper can have an archive that the days apply to.
+  const needsYes = deletes && !after?.isDeleted && archived.length + silent.length > 0;
   if (consequence !== undefined) {
-    if (flags.yes || io.confirm === undefined) io.err(`${consequence}\n`);
+    if (flags.yes || (io.confirm === undefined && !needsYes)) io.err(`${consequence}\n`);
     else if (!(await agreed(context, consequence, "Sign the rules?", "add --yes to sign them"))) return undefined;
   }
   // Read the file again, because another command may have changed the rules while this command waited for the user's
@@ -239,7 +272,23 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
   if (newest.signed?.serial !== file.signed?.serial)
     throw undecided("another command has changed the rules in the meantime", "run this command again");
   if (textOf(next) !== textOf(file.rules)) newest.change(next);
-  return losers;
+  return { losers, deletes: places };
+}
+
+/** Adds the archives of the keepers on this machine, which cannot report them while they are stopped or unreachable. */
+function withLocalArchives({ io }: CommandContext, mesh: string, { doomed, members }: Order, change: RulesChange) {
+  const isReached = members.length > 0;
+  const unreported = localArchives(io).filter(
+    (local) =>
+      local.mesh === mesh &&
+      !local.topic.startsWith("@") &&
+      !(isReached && isInUse(local.dataDir)) &&
+      shortens(change, local.topic),
+  );
+  return [
+    ...doomed.places,
+    ...unreported.map(({ topic, dataDir }): Doomed => ({ topic, keeper: dataDir, archive: "" })),
+  ];
 }
 
 function checkChange({ mesh, charter }: Authority, { topic, change }: Order, before: Rule | undefined): void {
