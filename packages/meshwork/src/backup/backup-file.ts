@@ -13,7 +13,7 @@ import { isBackup } from "./read-backup.js";
 
 /** The lowest level is used, because the backup shares the processor with a running node. */
 const GZIP = { level: 1, chunkSize: 256 * 1024 } as const;
-const SPACE_CHECK_BYTES = 8 * 1024 * 1024;
+const SPACE_CHECK_BYTES = 1024 * 1024;
 
 export class BackupFile {
   readonly #path: string;

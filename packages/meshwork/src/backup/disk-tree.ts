@@ -1,6 +1,9 @@
-/** Gives a snapshot read-only access to a real directory. */
-import { constants, type Stats } from "node:fs";
-import { lstat, open, readdir, realpath, stat } from "node:fs/promises";
+/**
+ * Gives a snapshot read-only access to a real directory. Files are opened and read synchronously, because a trip through
+ * the thread pool for each call would give the node more time to change a log during its capture.
+ */
+import { closeSync, fstatSync, openSync, readSync, type Stats } from "node:fs";
+import { lstat, readdir, realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
 import { type DiskFile, isLeftOut, type OnUnreadable, type Tree } from "@meshwork/log";
 
@@ -45,20 +48,20 @@ async function targetOf(root: string, path: string): Promise<Stats | string> {
 }
 
 export async function openToRead(path: string): Promise<DiskFile> {
-  const handle = await open(path, constants.O_RDONLY);
+  const descriptor = openSync(path, "r");
   const refuse = () => Promise.reject(new Error(`${path} is open only for reading`));
   return {
-    size: async () => (await handle.stat()).size,
-    modifiedMs: async () => (await handle.stat()).mtimeMs,
+    size: async () => fstatSync(descriptor).size,
+    modifiedMs: async () => fstatSync(descriptor).mtimeMs,
     read: async (from, length) => {
       const bytes = Buffer.allocUnsafeSlow(length);
       let filled = 0;
       for (let count = -1; count !== 0 && filled < length; filled += count)
-        count = (await handle.read(bytes, filled, length - filled, from + filled)).bytesRead;
+        count = readSync(descriptor, bytes, filled, length - filled, from + filled);
       return bytes.subarray(0, filled);
     },
     write: refuse,
     truncate: refuse,
-    close: () => handle.close(),
+    close: async () => closeSync(descriptor),
   };
 }

@@ -1,5 +1,5 @@
 /** Produces the bytes of a backup: the snapshots of the data directories, the settings, and the list. */
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { reserveOf } from "@meshwork/events";
 import { type FileCopy, NodeFolder, Snapshot, withFile } from "@meshwork/log";
 import { isInUse } from "../control/node-directories.js";
@@ -104,6 +104,8 @@ export class BackupWriter {
       this.#offset += chunk.length;
       yield chunk;
     }
+    // Let the check of the free space run, even if reading and writing never have to wait.
+    await setImmediate();
   }
 }
 
