@@ -1,0 +1,119 @@
+import { encodeEvent } from "@meshwork/protocol";
+import { Random } from "@meshwork/protocol/testing";
+import { expect, test } from "vitest";
+import { type Disk, withFile } from "../disk/disk.js";
+import { logNames } from "../files/file-names.js";
+import { readFileHead } from "../files/log-file.js";
+import type { Log } from "../log.js";
+import { SimulatedDisk } from "../testing/simulated-disk.js";
+import { openLog } from "../testing/test-log.js";
+import { Snapshot, type SnapshotOptions, type Tree } from "./snapshot.js";
+
+const FOLDER = "topics/shop/sales/";
+const OPTIONS = { maxFileBytes: 400, keeps: "within limits" } as const;
+const CHANGES = {
+  compaction: (log: Log) => log.compact(),
+  retention: (log: Log) => log.trim(log.bytes - 400),
+};
+
+async function filledLog(disk: Disk): Promise<Log> {
+  const log = await openLog(disk, OPTIONS);
+  for (const key of "axxxbxx") await log.append(encodeEvent({ key, body: Buffer.alloc(50) }));
+  return log;
+}
+
+/** Shows the disk as the only topic of a data directory, and awaits `step` before each operation. */
+const treeOf = (disk: Disk, step = async (): Promise<unknown> => undefined): Tree => ({
+  list: async (folder) => {
+    if (folder !== FOLDER) return { files: [], folders: [FOLDER.slice(folder.length).split("/")[0]!] };
+    // A real listing may lack the files that were created or removed while it ran.
+    const before = await disk.list();
+    await step();
+    return { files: (await disk.list()).filter((name) => before.includes(name)), folders: [] };
+  },
+  open: (path) => step().then(() => disk.open(path.slice(FOLDER.length))),
+});
+
+async function copyOf(options: Pick<SnapshotOptions, "tree"> & Partial<SnapshotOptions>): Promise<SimulatedDisk> {
+  const snapshot = new Snapshot({ pause: async () => {}, onUnreadable: (path) => expect.fail(path), ...options });
+  const files = new Map<string, Uint8Array>();
+  await snapshot.capture();
+  for await (const file of snapshot.files()) {
+    if ("withdrawn" in file) files.delete(file.withdrawn.slice(FOLDER.length));
+    else {
+      const chunks: Uint8Array[] = [];
+      for await (const chunk of file.content) chunks.push(chunk);
+      files.set(file.path.slice(FOLDER.length), Buffer.concat(chunks));
+    }
+  }
+  await snapshot.close();
+  return new SimulatedDisk(new Random(1), files);
+}
+
+/** Expects a copy without losses, which has the log's last event and at least the events that the log still holds. */
+async function expectWhole(copy: SimulatedDisk, log: Log, moment: string): Promise<void> {
+  const restored = await openLog(copy, OPTIONS);
+  const found = { damage: await restored.check(), lost: restored.lost.count, seen: restored.seen.count };
+  expect(found, moment).toEqual({ damage: [], lost: 0, seen: log.seen.count });
+  expect(restored.held.contains(log.held), moment).toBe(true);
+  await Promise.all([restored.close(), log.close()]);
+}
+
+test.for(Object.entries(CHANGES))("a copy is whole if a %s runs between any two of its steps", async ([, change]) => {
+  for (const maxOpenFiles of [undefined, 1])
+    for (let at = 0, steps = 1; at < steps; at++) {
+      const disk = new SimulatedDisk(new Random(1));
+      const log = await filledLog(disk);
+      steps = 0;
+      const tree = treeOf(disk, async () => steps++ === at && change(log));
+      await expectWhole(await copyOf({ tree, maxOpenFiles, pause: undefined }), log, `step ${at}`);
+    }
+});
+
+test.for(Object.entries(CHANGES))("a copy is whole if it is made between any two steps of a %s", async ([, change]) => {
+  for (let at = 0, steps = 1; at < steps; at++) {
+    const disk = new SimulatedDisk(new Random(1));
+    let copy: Promise<SimulatedDisk> | undefined;
+    let changed: Promise<unknown> | undefined;
+    // The log stands still until the snapshot pauses or ends.
+    const step = () =>
+      new Promise<void>((resume) => {
+        if (changed === undefined || steps++ !== at) return resume();
+        const pause = async () => void (await Promise.all([resume(), changed]));
+        copy = copyOf({ tree: treeOf(disk), pause }).finally(resume);
+      });
+    const log = await filledLog({
+      list: () => disk.list(),
+      open: (name) => disk.open(name),
+      remove: (name) => step().then(() => disk.remove(name)),
+      // A real file is empty for a moment before it gets its content.
+      create: async (name, content) => {
+        await step();
+        const file = await disk.create(name, new Uint8Array(0));
+        await step();
+        await file.write(content, 0);
+        return file;
+      },
+    });
+    steps = 0;
+    changed = change(log);
+    await changed;
+    changed = undefined;
+    const copied = await copy!;
+    const [deleted, beforeOldest] = await Promise.all(
+      ["deleted", (await logNames(copied)).current[0]!].map((name) => withFile(copied, name, readFileHead)),
+    );
+    expect(deleted?.before.count, `step ${at}`).toBe(beforeOldest!.before.count);
+    await expectWhole(copied, log, `step ${at}`);
+  }
+});
+
+test("a bad sector is reported, and the other files are copied", async () => {
+  const disk = new SimulatedDisk(new Random(1));
+  await (await filledLog(disk)).close();
+  disk.breakSector("0000000002.log", 0);
+  const unreadable: string[] = [];
+  const copy = await copyOf({ tree: treeOf(disk), onUnreadable: (path) => unreadable.push(path) });
+  expect(unreadable).toEqual([`${FOLDER}0000000002.log`]);
+  expect(copy.bytesOf("0000000003.log")).toEqual(disk.bytesOf("0000000003.log"));
+});
