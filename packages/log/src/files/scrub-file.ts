@@ -12,7 +12,7 @@ const CHUNK_BYTES = 256 * 1024;
 
 /**
  * Marks the events that the file has lost as missing, so that the node pulls them again. Awaits `pause` with the size
- * of each chunk before it reads that chunk. Rejects if `pause` rejects, or if the file cannot be read.
+ * of each chunk before it reads that chunk. Rejects if `pause` rejects, or if the whole disk fails.
  */
 export async function scrubFile(log: LogFiles, name: string, pause: (bytes: number) => Promise<void>): Promise<void> {
   const { disk, files, seen } = snapshotOf(log.disk, log.all, log.seen);
@@ -41,12 +41,8 @@ export async function scrubFile(log: LogFiles, name: string, pause: (bytes: numb
     if (!hasHead) log.report({ file: name, at: 0, bytes: 0 });
     else if (absent === undefined || absent.count > 0) log.rescan(name);
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === "ENOENT") await log.checkMissing();
-    else {
-      if (code === "EIO") log.rescan(name);
-      throw error;
-    }
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+    await log.checkMissing();
   } finally {
     await log.countLosses();
   }
