@@ -6,7 +6,7 @@
  * Each read owns one instance, which holds the last answer of each keeper that the read has asked.
  */
 import { type Beginning, type End, joinLosses, type Loss, lossesWithout, mayConcern, Position } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
+import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
 
 /** A range of one writer's events. */
 export type LostRange = readonly [writer: string, incarnation: string, first: number, last: number];
@@ -114,5 +114,6 @@ export function eventsLost(name: string, losses: readonly Loss[]): MeshError {
   const period = fromMs === 0 ? `before ${to}` : fromMs === toMs ? `at ${to}` : `between ${from} and ${to}`;
   const what = count === 1 ? `1 event of ${name}` : `${count} events of ${name}`;
   const why = `no running node has supplied ${what}, appended ${period}`;
-  return new MeshError("MESH_E_EVENTS_LOST", why, { lost: { count, fromMs, toMs } });
+  const hint = MESH_ERRORS.MESH_E_EVENTS_LOST.hint.replace("NAME", name.slice(name.indexOf("/") + 1));
+  return new MeshError("MESH_E_EVENTS_LOST", why, { hint, lost: { count, fromMs, toMs } });
 }

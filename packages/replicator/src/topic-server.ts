@@ -463,7 +463,7 @@ export class TopicServer {
     }
     if (leftOut.bytes > 0) await send([leftOut.take()]);
     if (wanted !== undefined && !signal.aborted && (await losses.haveStruck(position, wanted, lossCount)))
-      throw ASK_AGAIN;
+      return channel.reset(ASK_AGAIN);
     // Fail a leaf's read if this keeper, while pulling, has skipped events that could not be proven authentic. The leaf
     // asks no other keeper, so it would not notice that events are missing.
     if (request.isLeaf && !live && last !== 0) this.#replicator.checkPulls(position);

@@ -119,7 +119,7 @@ export function showNotice(node: Reporter, notice: Notice): void {
     case "events-lost": {
       const { topic, reader, error } = notice;
       const why = `${error.detail}; ${reader} on ${name} goes on without them`;
-      const warning = new MeshError(error.code, why, { lost: error.lost });
+      const warning = new MeshError(error.code, why, { hint: error.hint, lost: error.lost });
       return void warnOnce(`lost ${name} ${topic} ${reader} ${error.lost?.count}`, warning);
     }
     case "table-missed-events": {
