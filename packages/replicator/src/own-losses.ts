@@ -58,6 +58,11 @@ export class OwnLosses {
     this.#check(0);
   }
 
+  /** Call this when a writer begins to push. If it has missing events, readers wait for them as after a new loss. */
+  expect(theirs: Position): void {
+    if (this.#log.missing.sharedWith(theirs).count > 0) this.#changed();
+  }
+
   #check(waitedMs: number): void {
     const { count } = this.#log.missing;
     if (count !== this.#count) this.#idleMs = 0;

@@ -227,6 +227,7 @@ export class TopicServer {
     const waiting = theirs.writerCount > 0 ? (archive?.whileBehind() ?? catchUp.beforePush()) : undefined;
     if (waiting !== undefined) await waiting;
     if (this.#endedBy !== undefined) throw this.#endedBy;
+    if (log.losses.length > 0) this.#replicator.losses.expect(theirs);
     const writer = writerOf(from);
     const mayGrow = this.#growth.forStream(from);
     adoptIncarnations(log, theirs, () => mayGrow("incarnation"));
