@@ -89,7 +89,8 @@ export async function loadLarge(topic: Topic, { id, headers }: Head, signal: Abo
   const after = await topic.position();
   after.remove(writerOf(node), incarnation, first, Number(last) - 1);
   const parts: Uint8Array[] = [];
-  for await (const events of topic.read({ after, from: "disk", includeExpired: true, live, signal })) {
+  const query = { after, includeExpired: true, live, signal, awaitsRepair: true, what: "the MQTT broker" };
+  for await (const events of topic.read({ ...query, from: "disk" })) {
     for (const event of events)
       if (event.id === `${node}/${incarnation}/${first + parts.length}`) parts.push(event.body);
     if (parts.length >= head.count) return { ...head, body: Buffer.concat(parts.slice(0, head.count)) };

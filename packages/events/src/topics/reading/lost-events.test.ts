@@ -271,3 +271,27 @@ test("a named reader goes on if its newest stored position is lost", () =>
       { kind: "events-lost", topic: groupsTopicOf("shop/sales") },
     ]);
   }));
+
+test("a group goes on if its stored progress is lost", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, done] = [mesh.start("office", { keep }), new Set<string>()];
+    await office.append("sales", "old");
+    await office.work("sales", { group: "billing" }, (event) => void done.add(event.text()));
+    await mesh.until(() => done.has("old"));
+    await office.close();
+    await damageText(mesh, "office", groupsTopicOf("sales"), "billing");
+    const restarted = mesh.start("office");
+    await restarted.append("sales", "new");
+    await restarted.work("sales", { group: "billing" }, (event) => void done.add(event.text()));
+    await mesh.until(() => done.has("new"));
+    expect(restarted.notices).toContainEqual(expect.objectContaining({ kind: "events-lost" }));
+  }));
+
+test("a read fails if the damage came while the keeper was off after a power cut", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    for (const text of [BEFORE, LOST, AFTER]) await office.append("sales", text);
+    office.crash({ losesPower: true });
+    await damageText(mesh, "office", "sales", LOST);
+    await expect(textsOf(mesh.start("office"), "sales")).rejects.toMatchObject(ONE_LOST);
+  }));
