@@ -27,6 +27,7 @@ export { MAX_WRITERS, type MayGrow } from "./files/intake.js";
 export type { Beginning } from "./files/left-out.js";
 export { type Damage, encodeFileHead, type LogFile } from "./files/log-file.js";
 export {
+  capped,
   decodeLosses,
   encodeLosses,
   joinLosses,

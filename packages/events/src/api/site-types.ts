@@ -165,7 +165,7 @@ export interface EventLoss {
   readonly fromMs: number;
   /** The events were not appended after this Unix time. */
   readonly toMs: number;
-  /** The writer of the events. It is absent for the events of damaged archive objects. */
+  /** The writer of the events. It is absent if the number of events is unknown. */
   readonly writer?: Pick<Site, "id" | "name" | "label">;
   /** The nodes that are switched off and may have the events. */
   readonly mayHave: readonly Pick<Site, "id" | "name" | "label">[];

@@ -134,7 +134,7 @@ async function judge(
   for (const writer of accounted.writers) withEvents.add(writer);
   const offKeepers = known === undefined ? [] : keepersThatAreOff(witness, topic);
   const losses: EventLoss[] = (known?.inArchive ?? [])
-    .filter(({ fromMs }) => fromMs <= untilMs)
+    .filter(({ events, fromMs }) => events === 0 && fromMs <= untilMs)
     .map((loss) => ({ ...loss, state: "lost", mayHave: [] }));
   const missing: MissingWriter[] = [];
   const [keepers, absentKeepers]: [MissingKeeper[], MissingKeeper[]] = [[], []];

@@ -1,6 +1,6 @@
 import { DecodeError, decodeTopicGive, encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, test } from "vitest";
-import { backUp, eventually, folderOfTopic, listEachOther, restore, textsOf } from "../testing/topic-helpers.js";
+import { backUp, damageText, eventually, listEachOther, restore, textsOf } from "../testing/topic-helpers.js";
 import { type MachineOptions, VirtualMesh } from "../testing/virtual-mesh.js";
 import type { VirtualNode } from "../testing/virtual-node.js";
 import { acceptTopicLoss } from "../topics/losses/accept.js";
@@ -23,9 +23,7 @@ async function sell(mesh: VirtualMesh, till: VirtualNode, texts: readonly string
 
 /** Flips a bit of the event with this text, and lets the node find the damage. */
 async function damage(mesh: VirtualMesh, node: VirtualNode, text: string) {
-  const disk = mesh.machine(node.name).drive.diskAt(folderOfTopic("sales"));
-  const file = (await disk.list()).find((name) => name.endsWith(".log") && disk.bytesOf(name).includes(text))!;
-  disk.damage(file, disk.bytesOf(file).indexOf(text));
+  await damageText(mesh, node.name, "sales", text);
   await textsOf(node, "sales", { from: "disk" }).catch(() => {});
 }
 
@@ -177,6 +175,37 @@ scenario("under a rule only a keeper accepts a loss, and never one that a runnin
   expect(await accept(till, office)).toMatchObject({ accepted: [], failures: [{ name: "office" }] });
   expect(await accept(office)).toMatchObject({ accepted: [], repairing: 1, failures: [] });
   expect((await check(office)).losses).toMatchObject([{ state: "repairing" }]);
+});
+
+scenario("the events of a damaged archive object count as missing, also after a restart", async (mesh) => {
+  const keep = { sales: { archive: true, bytes: 2_000 }, "mesh.sites": {} };
+  let office = mesh.start("office", { keep, fileBytes: 500, archiveEveryMs: 60_000 });
+  const till = mesh.start("till");
+  await sell(mesh, till, Array.from({ length: 30 }, String));
+  await till.close();
+  const until = nowOf(office) - 10_000;
+  const [, name] = mesh.bucket.namesIn("shop/sales").filter((each) => /^\d/.test(each));
+  mesh.bucket.damage(`shop/sales/${name}`);
+  await textsOf(office, "sales").catch(() => {});
+  office = await restart(mesh, office);
+  expect((await figuresOf(office))?.archive?.damagedObjects).toBe(1);
+  expect(await check(office, until)).toMatchObject({ isComplete: false, losses: [{ state: "waiting", events: 3 }] });
+  await office.events.sites.retire(till.id);
+  expect(await check(office, until)).toMatchObject({ isComplete: false, isLost: true });
+  expect(await accept(office)).toMatchObject({ accepted: [], isArchiveDamaged: true });
+  mesh.bucket.objects.set("shop/sales/lost-0000000002", mesh.bucket.objects.get(`shop/sales/${name}`)!);
+  mesh.start("till");
+  await eventually(mesh, async () => expect((await check(office, until)).isComplete).toBe(true));
+});
+
+scenario("a loss in the roster does not block the check, and can be accepted", async (mesh) => {
+  let office = mesh.start("office", KEEPER);
+  await sell(mesh, mesh.start("till"), ["monday"]);
+  await damageText(mesh, "office", "mesh.sites", "till");
+  office = await restart(mesh, office);
+  expect((await check(office)).isComplete).toBe(true);
+  await acceptTopicLoss(office, [office], "mesh.sites");
+  expect(await office.events.figures()).toMatchObject([{ topic: "sales" }]);
 });
 
 test("damaged messages about losses are refused with an error", () =>

@@ -9,6 +9,7 @@
  * `Losses` owns one instance for each open topic that has needed an inquiry.
  */
 import {
+  capped,
   type Folder,
   joinLosses,
   type Loss,
@@ -56,18 +57,32 @@ export class Inquiry {
     }
   }
 
+  get #inArchive(): Loss[] {
+    return lossesInArchive(this.#replica, this.#host.clock.wallMs());
+  }
+
+  /** The losses of the log, and those of the archive whose events are known. */
+  get #losses(): readonly Loss[] {
+    const { losses, missing } = this.#replica.log;
+    return capped([...losses, ...lossesWithout(this.#inArchive, missing)]);
+  }
+
+  get #missing(): Position {
+    return joinLosses(this.#losses).events;
+  }
+
   /**
    * Asks the other keepers, the writers of the missing events and the members in `ids`, and sorts the losses by their
    * answers. A writer that was asked a moment ago is asked again only if `isFinal`.
    */
   async inquire(ids: readonly string[], isFinal = false): Promise<KeeperLosses> {
-    const { log, archive } = this.#replica;
+    const { log } = this.#replica;
     await log.countLosses();
-    const unclear = new Set([...log.missing.without(this.#gone).trimmed().writers, ...ids.map(writerOf)]);
+    const unclear = new Set([...this.#missing.without(this.#gone).trimmed().writers, ...ids.map(writerOf)]);
     const asked = this.#members(unclear)
       .filter((id) => isFinal || this.#queries.isDue(id))
       .slice(0, MAX_ASKED_WRITERS);
-    const isNeeded = asked.length > 0 || log.losses.length > 0;
+    const isNeeded = asked.length > 0 || this.#losses.length > 0;
     const [elsewhere, reports] = await Promise.all([
       isNeeded ? this.#askKeepers() : { seen: new Position(), held: new Position(), isCertain: true },
       Promise.all(asked.map((id) => this.#queries.ask(id))),
@@ -76,17 +91,18 @@ export class Inquiry {
       if (report === undefined) continue;
       await this.#take(writerOf(asked[at]!), report, elsewhere);
       // This keeper can never get events that the writer and the other keepers have all deleted on purpose.
-      const expired = report.deleted.sharedWith(elsewhere.seen).without(elsewhere.held).without(log.missing);
+      const expired = report.deleted.sharedWith(elsewhere.seen).without(elsewhere.held).without(this.#missing);
       const proof = { reason: "given up", events: expired, givenUp: elsewhere.seen.without(elsewhere.held) } as const;
       if (elsewhere.isCertain && !log.seen.contains(expired)) await log.forgo(expired, proof).catch(() => {});
     }
-    const coming = elsewhere.isCertain ? elsewhere.held : log.missing;
-    const rest = lossesWithout(log.losses, coming);
-    const gone = this.#gone.withWriter(writerOf(this.#host.self.id), log.missing);
+    const [losses, missing] = [this.#losses, this.#missing];
+    const coming = elsewhere.isCertain ? elsewhere.held : missing;
+    const rest = lossesWithout(losses, coming);
+    const gone = this.#gone.withWriter(writerOf(this.#host.self.id), missing);
     return {
-      ...{ coming: within(log.losses, coming), gone: within(rest, gone), atWriter: lossesWithout(rest, gone) },
+      ...{ coming: within(losses, coming), gone: within(rest, gone), atWriter: lossesWithout(rest, gone) },
       accepted: log.acceptedLosses,
-      inArchive: archive === undefined ? [] : lossesInArchive(this.#replica, this.#host.clock.wallMs()),
+      inArchive: this.#inArchive.map(({ events, fromMs, toMs }) => ({ events: events.distinctCount, fromMs, toMs })),
     };
   }
 
@@ -108,7 +124,7 @@ export class Inquiry {
     for (const { events, ...period } of elsewhere.isCertain ? [...losses, { events: deleted }] : [])
       hasGrown = (await log.recordLoss(events.without(elsewhere.seen), period)) || hasGrown;
     if (hasGrown) this.#replica.reportMissing();
-    const { missing } = log;
+    const missing = this.#missing;
     const gone = missing.onlyWriter(writer).without(held);
     if (this.#gone.contains(gone)) return;
     gone.merge(this.#gone.sharedWith(missing));
@@ -129,7 +145,9 @@ export class Inquiry {
     const repairable = new Position();
     for (const id of this.#members(new Set(unreachable.writers)))
       repairable.merge(unreachable.onlyWriter(writerOf(id)));
-    const given = { gone, atWriter: lossesWithout(atWriter, repairable) };
+    // The loss of an archive's objects is accepted in the bucket, with `mesh archive check --accept-loss`.
+    const { missing } = log;
+    const given = { gone: within(gone, missing), atWriter: within(lossesWithout(atWriter, repairable), missing) };
     await this.#accept(joinLosses([...given.gone, ...given.atWriter]).events);
     return { ...given, coming: [...coming, ...within(atWriter, repairable)], accepted: [], inArchive };
   }
@@ -175,16 +193,19 @@ export class Inquiry {
   }
 }
 
-function lossesInArchive({ archive, log }: Replica, nowMs: number): KeeperLosses["inArchive"] {
-  const { view, chain } = archive!.catalog;
-  return (view?.losses ?? []).flatMap(({ first, last, events, unknown }) => {
-    const count = events.sharedWith(log.deleted).distinctCount;
-    if (count === 0 && unknown === undefined) return [];
+/**
+ * Returns a loss for each range of damaged archive objects whose events are not on the disk. Its position is empty if
+ * nobody knows which events the objects held.
+ */
+function lossesInArchive({ archive, log }: Replica, nowMs: number): Loss[] {
+  return (archive?.catalog.view?.losses ?? []).flatMap(({ first, last, events: all, unknown }) => {
+    const events = all.without(log.held);
+    if (events.count === 0 && unknown === undefined) return [];
     // The name of a damaged object still has the times of its events. A missing object has left no name.
-    const damaged = chain.objects.filter(({ number }) => number >= first && number <= last);
+    const damaged = archive!.catalog.chain.objects.filter(({ number }) => number >= first && number <= last);
     const isNamed = damaged.length === last - first + 1;
     const fromMs = isNamed ? Math.min(...damaged.map(({ oldestMs }) => oldestMs)) : 0;
     const toMs = isNamed ? Math.max(...damaged.map(({ newestMs }) => newestMs)) : Math.floor(nowMs);
-    return { events: count, fromMs, toMs };
+    return { events, fromMs, toMs };
   });
 }

@@ -47,7 +47,10 @@ export interface WriterReport {
  */
 export const LOSS_STATES = ["coming", "gone", "atWriter", "accepted"] as const;
 export type KeeperLosses = Readonly<Record<(typeof LOSS_STATES)[number], readonly Loss[]>> & {
-  /** The events of damaged archive objects that the keeper's disk no longer has. 0 means an unknown number. */
+  /**
+   * The events of damaged archive objects that the keeper's disk no longer has. They are in the other lists too, unless
+   * their number is 0, which means that nobody knows them.
+   */
   readonly inArchive: readonly (Period & { readonly events: number })[];
 };
 
