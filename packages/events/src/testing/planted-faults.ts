@@ -17,6 +17,7 @@ import { Watermarks } from "../sites/watermarks.js";
 import { Cursor } from "../state/cursor.js";
 import { IncrementBudget } from "../state/increments.js";
 import { LatestValues } from "../state/latest-values.js";
+import { Losses } from "../topics/losses/losses.js";
 import { Appends } from "../topics/storage/appends.js";
 import { Removals } from "../topics/storage/removals.js";
 import { Replicas } from "../topics/storage/replicas.js";
@@ -72,6 +73,12 @@ export const PLANTED_FAULTS = {
   "hand-out-every-job": () => changeJobs((job) => (job.id.endsWith("/7") ? undefined : job)),
   "ask-writers": () => replace(Watermarks, "markOf", () => () => ({ untilMs: Number.MAX_SAFE_INTEGER, end: "" })),
   "store-watermarks": () => replace(Watermarks, "settle", () => async () => {}),
+  // The check takes the missing events as accounted for, and does not hold them against their writer.
+  "count-losses": () =>
+    replace(Losses, "inquire", (inquire) => async (...question) => {
+      const { coming, gone, atWriter, ...rest } = await inquire(...question);
+      return { ...rest, coming: [], gone: [], atWriter: [], accepted: [...coming, ...gone, ...atWriter] };
+    }),
   "one-job-per-key": () => changeJobs((job) => ({ ...job, key: undefined })),
   "await-previous-members": () =>
     replace(TopicSource, "load", (load) => async (signal) => ({ ...(await load(signal)), members: [] })),

@@ -136,6 +136,10 @@ export class SimulatedDisk implements BufferingDisk {
     Object.assign(content, syncedContent(content.bytes.subarray(0, Math.floor(share * content.bytes.length))));
   }
 
+  get names(): string[] {
+    return [...this.#files.keys()];
+  }
+
   bytesOf(name: string): Buffer {
     const content = this.#files.get(name)!;
     // The caller may change these bytes.

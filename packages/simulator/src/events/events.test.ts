@@ -116,6 +116,8 @@ test.each<Rule>([
   ["spare-lookalikes", "deletion/took-others", 1, rules],
   ["ask-writers", "complete/late-event", 1, { ...roster, faults: ["split"] }],
   ["store-watermarks", "complete/never", 1, roster],
+  ["count-losses", "answers/complete-without-event", 3, { ...roster, keepers: 1, damages: ["flipped-bit"] }],
+  ["answer-with-losses", "answers/short-read", 1, { programs: [], keepers: 1, damages: ["flipped-bit"] }],
   ["move-home", "leaves/homeless", 1, { ...leaves, faults: ["crash"] }],
   ["push-again-after-move", "leaves/confirmed-lost", 1, leaves],
   ["hold-back-confirmed", "leaves/uploaded-again", 1, leaves],

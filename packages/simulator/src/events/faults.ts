@@ -2,6 +2,7 @@
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { Position } from "@meshwork/log";
 import { openLog, type SimulatedDisk } from "@meshwork/log/testing";
+import type { Damages } from "./damages.js";
 import type { Fault } from "./plan.js";
 import { isUsable, TOPICS, type World } from "./world.js";
 
@@ -11,12 +12,19 @@ const STEP_BACK_MS = 60_000;
 export class Faults {
   readonly counts: Record<string, number> = {};
   readonly #world: World;
+  readonly #damages: Damages;
   /** For each active fault, the function that ends it. */
   readonly #endings = new Set<() => void>();
   #isSplit = false;
 
-  constructor(world: World) {
+  constructor(world: World, damages: Damages) {
     this.#world = world;
+    this.#damages = damages;
+  }
+
+  damage(): void {
+    const damage = this.#damages.step();
+    if (damage !== undefined) this.counts[damage] = (this.counts[damage] ?? 0) + 1;
   }
 
   step(): void {

@@ -23,7 +23,7 @@ export const JUDGES = {
   /**
    * When a connected node opens a table, the table has every value that a keeper had confirmed. All copies of the table
    * end with the same values, except for copies that report `hasMissedEvents`. A copy may report that only if the
-   * keepers have a size limit.
+   * keepers have a size limit, or if a fault has damaged the topic.
    */
   tables: ["stale-when-opened", "stale-for-ever", "foreign-value", "differ", "false-alarm"],
   /** A cursor skips nothing, and never moves back. A live read loop keeps running, whatever happens to other nodes. */
@@ -54,6 +54,11 @@ export const JUDGES = {
    * lists every site and the topic becomes complete.
    */
   complete: ["late-event", "never", "site-unlisted"],
+  /**
+   * No completeness check and no read claims to be complete while an event is missing. Events are called lost only if a
+   * fault has destroyed every copy, and no node misses events after an operator has accepted the loss.
+   */
+  answers: ["short-read", "complete-without-event", "false-loss", "missing-for-ever"],
   /**
    * A leaf finds a home, and loses no confirmed event if that home dies. It does not upload its events again to a new
    * home. A revoked leaf cannot rejoin.

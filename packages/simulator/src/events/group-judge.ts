@@ -4,7 +4,7 @@
  */
 import type { VirtualNode } from "@meshwork/events/testing";
 import { RECOVERY_MS } from "./history.js";
-import { isKeeper, type World } from "./world.js";
+import { isKeeper, TOPICS, type World } from "./world.js";
 import type { Offered } from "./writers.js";
 
 /**
@@ -109,6 +109,11 @@ export class GroupJudge {
     state.doneAtMs = nowMs;
   }
 
+  /** A damaged event arrives after its repair, which may be later than the writer's next events. */
+  #isDamaged({ serial }: Offered): boolean {
+    return this.#world.casualties[TOPICS.events]!.damaged.has(serial);
+  }
+
   #judgeRepeat(run: Run, before: Run | undefined): void {
     if (before === undefined || before.outcome === "failed" || this.#mayBeRepeated(before)) return;
     const where = `runs at ${run.member.node.name}, and is ${before.outcome} at ${before.member.node.name}`;
@@ -120,7 +125,7 @@ export class GroupJudge {
     const what = `${short(run.id)} of ${this.#name} with the key ${run.key}`;
     if (last?.outcome === "running" && last.id !== run.id && !this.#mayBeRepeated(last))
       world.find("order/overlapped", `${what} runs beside ${short(last.id)}`);
-    if (offered === undefined || this.#begun.has(offered)) return;
+    if (offered === undefined || this.#begun.has(offered) || this.#isDamaged(offered)) return;
     const later = begun.get(offered.writer);
     if (later === undefined || later.serial < offered.serial) begun.set(offered.writer, offered);
     else if (world.history.isCalmSince(offered.atMs)) world.find("order/overtook", `${what} begins after a later one`);
@@ -173,7 +178,7 @@ export class GroupJudge {
     const keyless = this.#stateOf(undefined);
     if (keyless.waiting.size > 0 && keyless.doneAtMs >= sinceMs) return;
     for (const [key, { waiting, open, doneAtMs }] of this.#keys) {
-      const first = [...waiting].find(({ serial }) => serial >= this.firstSerial);
+      const first = [...waiting].find((offered) => offered.serial >= this.firstSerial && !this.#isDamaged(offered));
       const isFree = key === undefined || (open.size === 0 && doneAtMs < sinceMs);
       if (isFree && first?.storedAtMs !== undefined && first.storedAtMs < sinceMs)
         this.#world.find("blocking/free-key-waits", `${first.serial} with the key ${key} waits in ${this.#name}`);

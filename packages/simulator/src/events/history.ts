@@ -22,6 +22,7 @@ export interface Disturbance {
     | "disconnected"
     | "full"
     | "lost-file"
+    | "unreadable"
     | "forged";
   /** The affected machine, or undefined if the disturbance concerns the whole mesh. */
   readonly machine: string | undefined;

@@ -9,6 +9,10 @@ import type { Random } from "@meshwork/protocol/testing";
 const FAULTS = ["crash", "power", "stop", "split", "freeze", "disconnect", "full-disk", "lost-file", "clock"] as const;
 export type Fault = (typeof FAULTS)[number];
 
+/** These faults can destroy the last copy of an event. */
+const DAMAGES = ["flipped-bit", "damaged-end", "read-errors"] as const;
+export type Damage = (typeof DAMAGES)[number];
+
 /** For each kind of program, the probability that a simulation run includes it. */
 const PROGRAMS = { workers: 0.6, readers: 0.3, tables: 0.35, derive: 0.3, streams: 0.25, forger: 0.1 };
 export type Program = keyof typeof PROGRAMS;
@@ -24,6 +28,7 @@ export interface Plan {
   readonly compresses: boolean;
   readonly programs: readonly Program[];
   readonly faults: readonly Fault[];
+  readonly damages: readonly Damage[];
   /** Whether the machines start one after the other, while programs already run. */
   readonly isStaggered: boolean;
   /**
@@ -62,7 +67,12 @@ export interface Plan {
 
 /** Draws a random plan. The fields of `changes` override the drawn values. */
 export function drawPlan(random: Random, seed: number, changes: Partial<Plan>): Plan {
-  const plan = { ...draw(random, seed), ...changes };
+  const drawn = draw(random, seed);
+  // A run with given faults or a given roster repeats a known schedule, so it gets damage only on request.
+  const damages = changes.faults === undefined && changes.roster === undefined ? drawn.damages : [];
+  let plan = { ...drawn, damages, ...changes };
+  // The fault `lost-file` relies on another keeper's copy, which may be damaged. A flood makes each search of a disk slow.
+  if (plan.damages.length > 0) plan = { ...plan, flood: 0, faults: plan.faults.filter((each) => each !== "lost-file") };
   if (plan.leaves === 0) return plan;
   return { ...plan, flood: 0, compresses: true, programs: plan.programs.filter((each) => OF_LEAVES.includes(each)) };
 }
@@ -80,10 +90,11 @@ function draw(random: Random, seed: number): Plan {
     programs: programs.length > 0 ? programs : [random.pick(all)],
     faults: FAULTS.filter(() => random.chance(faultChance)),
     isStaggered: random.chance(0.2),
-    // The next four fields are computed directly from the simulation's seed. Drawing random numbers for them would
+    // The next five fields are computed directly from the simulation's seed. Drawing random numbers for them would
     // change all later random choices of the run.
     leaves: seed % 5 === 0 && seed % 4 !== 0 ? 1 + (seed % 3) : 0,
     compresses: seed % 5 === 1,
+    damages: seed % 8 === 7 || seed % 32 === 3 ? DAMAGES.filter((_, at) => ((seed % 7) + 1) & (1 << at)) : [],
     hasRules: seed % 4 === 0,
     roster: seed % 4 !== 3 ? "none" : seed % 16 === 3 ? "apart" : "keepers",
     fileBytes,

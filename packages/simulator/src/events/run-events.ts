@@ -7,8 +7,10 @@
 import { forceIncrements, PLANTED_FAULTS, type PlantedFault } from "@meshwork/events/testing";
 import { rangeWork, WEIGHT_MARGIN, weighed } from "@meshwork/log";
 import { failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
+import { Answers } from "./answers.js";
 import { Authority } from "./authority.js";
 import { Completers } from "./completers.js";
+import { Damages } from "./damages.js";
 import { Deletions } from "./deletions.js";
 import { Derivers } from "./derivers.js";
 import { Expiries } from "./expiries.js";
@@ -66,7 +68,7 @@ export interface EventsResult {
 
 export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Promise<EventsResult> {
   const world = new World(seed, traced !== undefined, plan);
-  const faults = new Faults(world);
+  const faults = new Faults(world, new Damages(world, seed));
   const { writers, groups } = addWorkloads(world);
   const { clock, uncaught } = world.mesh;
   clock.onStep = () => {
@@ -115,6 +117,7 @@ function addWorkloads(world: World): { readonly writers: Writers; readonly group
     for (const group of groups) group.onStored(offered);
   };
   if (plan.leaves > 0) workloads.push(new Leaves(world));
+  if (plan.damages.length > 0) workloads.push(new Answers(world, writers));
   workloads.push(writers, ...groups);
   if (plan.programs.includes("readers")) workloads.push(new Readers(world));
   if (plan.programs.includes("tables")) workloads.push(new Tables(world));
@@ -139,6 +142,7 @@ async function play(world: World, faults: Faults): Promise<void> {
     // Sleep only briefly, so that the programs are often still busy when the next fault or operation begins.
     await mesh.sleep(random.length(300));
     if (random.chance(faultChance)) faults.step();
+    faults.damage();
     await mesh.sleep(random.int(random.pick([1, 1, 100, 1_000, 3_000, 12_000])));
   }
   world.log("the faults are over");

@@ -127,12 +127,14 @@ export class Tables implements Workload {
 
   /**
    * Returns the table's flag `hasMissedEvents`. If the flag is set, the simulation does not count missing values as a
-   * violation. Only a size limit at the keepers can make a table miss events. If the flag is set without a size limit,
+   * violation. Only a size limit at the keepers, or damage, can make a table miss events. If the flag is set without either,
    * this method reports a violation.
    */
   #mayLackValues({ node, table }: Handle): boolean {
     const world = this.#world;
-    if (table.hasMissedEvents && world.plan.tableLimits.bytes === undefined)
+    const { damaged, destroyed } = world.casualties[TOPICS.table]!;
+    const mayMiss = (world.phase === "faults" || world.plan.tableLimits.compact ? damaged : destroyed).size > 0;
+    if (table.hasMissedEvents && world.plan.tableLimits.bytes === undefined && !mayMiss)
       world.find("tables/false-alarm", `${node.name} says that it has missed events, but no keeper has a limit`);
     return table.hasMissedEvents;
   }

@@ -184,7 +184,7 @@ export class Workers implements Workload {
       // holds the events that the group is still required to process. If the group's progress was deleted, the group
       // may first spend a long time on old events that are not in `open`. To make the number fall during that time, add
       // the count of all events that are not done yet.
-      return open.length === 0 ? 0 : open.length + all.length - this.#judge.done.size;
+      return open.length === 0 ? 0 : open.length + all.filter(({ id }) => !this.#judge.done.has(id)).length;
     }, 150_000);
     // Simulate that the handler's bug is fixed, and that an operator then retries the failed events.
     this.#isRepaired = true;
@@ -210,7 +210,9 @@ export class Workers implements Workload {
       const { length } = await world.readAll(this.#topic);
       const figures = await world.onNode((node) => statusOf(node, this.#topic, group));
       const { done = 0, running = 0, waiting = 0, failed = 0 } = figures ?? {};
-      const wrong = Math.abs(length - done) + running + waiting + failed;
+      // An event whose loss was accepted counts as done, although no read returns it.
+      const destroyed = world.casualties[TOPICS.events]!.destroyed.size;
+      const wrong = Math.max(length - done, done - length - destroyed, 0) + running + waiting + failed;
       shown = wrong === 0 ? "" : `${JSON.stringify(figures)}, although all ${length} events are done`;
       return wrong;
     }, 30_000);

@@ -1,6 +1,7 @@
 /** The state of one run of the events simulation: its machines and programs, and the helpers that all checks share. */
 import type { TopicEvent } from "@meshwork/events";
 import { type VirtualMachine, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
+import type { Batch } from "@meshwork/log";
 import { MeshError, SITES_TOPIC } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import type { Finding, Verdict } from "./findings.js";
@@ -39,12 +40,24 @@ export interface Workload {
   finish(): Promise<void>;
 }
 
+/** The events that faults have damaged in one topic. Each event is named by the serial number in its body. */
+class Casualties {
+  /** Maps each event that a fault has damaged on some disk to its batch. */
+  readonly damaged = new Map<number, Batch>();
+  /** The events of which a fault has damaged the last copy. */
+  readonly destroyed = new Set<number>();
+}
+
 export class World {
   readonly mesh: VirtualMesh;
   readonly random: Random;
   readonly plan: Plan;
   readonly history: History;
   readonly workloads: Workload[] = [];
+  readonly casualties: Readonly<Record<string, Casualties>> = {
+    [TOPICS.events]: new Casualties(),
+    [TOPICS.table]: new Casualties(),
+  };
   /** The violations that the checks have found. Only the first violation of each kind is kept. */
   readonly findings: Finding[] = [];
   readonly trace: string[] | undefined;

@@ -4,7 +4,7 @@
  */
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { MeshError } from "@meshwork/protocol";
-import { TOPICS, type Workload, type World } from "./world.js";
+import { isKeeper, TOPICS, type Workload, type World } from "./world.js";
 
 const KEYS = 6;
 const TOO_LARGE_BYTES = 2 ** 20 + 1;
@@ -28,6 +28,8 @@ export interface Offered {
   storedAtMs?: number;
   /** What the writer was told about the event. After a crash or a timeout, the outcome stays "unknown". */
   outcome: "unknown" | "stored" | "refused";
+  /** True if a keeper has the event when the append succeeds. */
+  hasCopy: boolean;
   /** True if the event was streamed to `appendAll` and was not on the writer's disk after `STREAM_MS`. */
   wasLate?: boolean;
 }
@@ -63,7 +65,14 @@ export class Writers implements Workload {
     const serial = this.offered.length;
     const key = random.chance(plan.hotShare) ? "hot" : `k${random.int(KEYS)}`;
     const hasKey = random.chance(plan.keyShare);
-    this.offered.push({ serial, key: hasKey ? key : undefined, writer, atMs: nowMs, outcome: "unknown" });
+    this.offered.push({
+      serial,
+      key: hasKey ? key : undefined,
+      writer,
+      atMs: nowMs,
+      outcome: "unknown",
+      hasCopy: isKeeper(writer.name),
+    });
     if (isSmall || !random.chance(plan.largeShare)) return { serial };
     return { serial, padding: "x".repeat(random.chance(0.2) ? TOO_LARGE_BYTES : random.int(60_000)) };
   }
@@ -82,6 +91,7 @@ export class Writers implements Workload {
     const world = this.#world;
     const sale = this.#offer(node);
     const options = { key: this.offered[sale.serial]!.key, copies: world.random.pick([0, 0, 1]) };
+    this.offered[sale.serial]!.hasCopy ||= options.copies > 0;
     world.log(`${node.name} appends ${sale.serial} with the key ${options.key}`);
     world.call(node, "append", node.append(TOPICS.events, sale, options)).then(
       () => node.life.isAlive && this.#told(sale.serial, "stored"),
@@ -106,7 +116,11 @@ export class Writers implements Workload {
       // The event should be on disk by now. If it is not, mark it as late, but do not fail the simulation yet.
       // `appendAll` may have failed at an earlier event, and then does not have to store this event. The simulator
       // learns that only when `appendAll` ends.
-      if (!(await isOnDisk(node, sale))) this.offered[sale.serial]!.wasLate = true;
+      const isStored = await isOnDisk(node, sale).catch(
+        (error: MeshError) => error.code === "MESH_E_EVENTS_LOST" || Promise.reject(error),
+      );
+      if (!isStored && !this.#world.casualties[TOPICS.events]!.damaged.has(sale.serial))
+        this.offered[sale.serial]!.wasLate = true;
     }
   }
 
@@ -144,7 +158,10 @@ export class Writers implements Workload {
       (await world.readAll<Sale>(TOPICS.events, ...where)).map(({ json }) => json().serial);
     const lacking = (serials: readonly number[]) => {
       const found = new Set(serials);
-      return this.offered.filter(({ serial, outcome }) => outcome === "stored" && !found.has(serial));
+      const { destroyed } = world.casualties[TOPICS.events]!;
+      return this.offered.filter(
+        ({ serial, outcome }) => outcome === "stored" && !found.has(serial) && !destroyed.has(serial),
+      );
     };
     for (const keeper of world.keepers) {
       let missing: readonly Offered[] = [];
