@@ -1,5 +1,5 @@
 /** Answers whether all writers of a topic have delivered their events up to a time. */
-import { type Position, positionToText, writerOf } from "@meshwork/log";
+import { Incarnations, type Position, positionToText, writerOf } from "@meshwork/log";
 import { MeshError, type Share, SITES_TOPIC } from "@meshwork/protocol";
 import type { Completeness, EventLoss, MissingKeeper, MissingWriter } from "../api/site-types.js";
 import { sleep } from "../timers.js";
@@ -128,8 +128,8 @@ async function judge(
   const { clock, members, self } = topics.host;
   const position = await stored(topics, topic);
   // A missing event is judged by its loss, so the watermarks do not wait for it as well.
-  const accounted = known === undefined ? position : known.events.copy();
-  if (known !== undefined) accounted.merge(position);
+  const accounted = position.rebasedOn(new Incarnations(position.incarnations));
+  if (known !== undefined) accounted.merge(known.events);
   await watermarks.settle(topic, accounted);
   for (const writer of accounted.writers) withEvents.add(writer);
   const offKeepers = known === undefined ? [] : keepersThatAreOff(witness, topic);

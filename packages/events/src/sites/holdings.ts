@@ -13,6 +13,7 @@ import {
 } from "@meshwork/protocol";
 import { within } from "../timers.js";
 import { meshOf, tenantOf } from "../topics/keys.js";
+import { reclaimedOf } from "../topics/losses/inquiry.js";
 import type { Topics } from "../topics/topics.js";
 import { fieldsIn } from "./records.js";
 
@@ -24,8 +25,11 @@ const ANSWER_MS = 2_000;
  */
 export async function storedEventsOf(topics: Topics, topic: string): Promise<Position | undefined> {
   const key = topics.realms.keyOf(topic);
-  if (topics.rights.isKeeper(key)) return topics.at(key).position();
-  return (await positionsOfOthers(topics, topic)).positions[0];
+  if (!topics.rights.isKeeper(key)) return (await positionsOfOthers(topics, topic)).positions[0];
+  const position = await topics.at(key).position();
+  const log = topics.replicas.ready(key)?.log;
+  if (log !== undefined && log.lost.count > 0) position.merge(reclaimedOf(log));
+  return position;
 }
 
 /**

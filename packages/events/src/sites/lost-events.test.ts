@@ -152,6 +152,20 @@ test.each(["this version", "an earlier version"])(
     }),
 );
 
+test.each(["office", "till"])("a roster at the %s does not miss the events that a former rule has deleted", (at) =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.isClosed = true;
+    const office = mesh.start("office", { keep: at === "office" ? ["*"] : ["sales"], fileBytes: 1 });
+    const till = mesh.start("till", { keep: at === "office" ? [] : ["mesh.sites"], fileBytes: 1 });
+    mesh.signRules([{ topic: "sales", days: 0.0001 }], "office");
+    await sell(mesh, till, ["monday", "a", "b", "c", "d", "e", "f"]);
+    expect(await textsOf(till, "sales")).not.toContain("monday");
+    mesh.signRules([], "office");
+    await restart(mesh, office);
+    expect(await check(till)).toMatchObject({ isComplete: true, losses: [] });
+  }),
+);
+
 /** Makes a writer behave like a version that says nothing about its lost or deleted events. */
 function withoutReports({ events, network }: VirtualNode) {
   const requests = events.peerHandlers.requests as Record<string, (typeof events.peerHandlers.requests)[string]>;

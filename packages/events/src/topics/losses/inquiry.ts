@@ -12,6 +12,7 @@ import {
   capped,
   type Folder,
   joinLosses,
+  type Log,
   type Loss,
   lossesWithout,
   Position,
@@ -36,6 +37,12 @@ interface Elsewhere {
 
 const within = (losses: readonly Loss[], events: Position): Loss[] =>
   losses.map((loss) => ({ ...loss, events: loss.events.sharedWith(events) })).filter((loss) => loss.events.count > 0);
+
+/**
+ * Returns the events that a log has deleted on purpose and now wants back, for example because its limit was removed.
+ * They were delivered, so a completeness check does not wait for them.
+ */
+export const reclaimedOf = (log: Log): Position => log.lost.without(log.seen).without(log.missing).trimmed();
 
 export class Inquiry {
   readonly #host: EventsHost;
@@ -90,9 +97,11 @@ export class Inquiry {
     for (const [at, report] of reports.entries()) {
       if (report === undefined) continue;
       await this.#take(writerOf(asked[at]!), report, elsewhere);
-      // This keeper can never get events that the writer and the other keepers have all deleted on purpose.
-      const expired = report.deleted.sharedWith(elsewhere.seen).without(elsewhere.held).without(this.#missing);
-      const proof = { reason: "given up", events: expired, givenUp: elsewhere.seen.without(elsewhere.held) } as const;
+      // This keeper can never get the events that a keeper has deleted on purpose, and that nobody has any more.
+      const givenUp = report.deleted.sharedWith(elsewhere.seen);
+      givenUp.merge(reclaimedOf(log).onlyWriter(writerOf(asked[at]!)).without(report.held));
+      const expired = givenUp.without(elsewhere.held).without(this.#missing);
+      const proof = { reason: "given up", events: expired, givenUp } as const;
       if (elsewhere.isCertain && !log.seen.contains(expired)) await log.forgo(expired, proof).catch(() => {});
     }
     const [losses, missing] = [this.#losses, this.#missing];
