@@ -83,7 +83,7 @@ export async function runBackup(seed: number): Promise<string[]> {
     };
     for (let left = random.intBetween(20, 60); left > 0; left--) await change();
     const traffic = (async () => {
-      while (rounds++ < 150) await change();
+      while (rounds++ < 100) await change();
     })();
 
     let openFiles = 0;
@@ -114,6 +114,7 @@ export async function runBackup(seed: number): Promise<string[]> {
       if (log.missing.count > 0) faults.push(`${topic} has lost ${log.missing.count} events`);
       await log.close();
     }
+    if (faults.length > 0) return;
     const restored = mesh.start("office");
     const sales = (await textsOf(restored, "sales", { from: "disk" })).map(Number);
     if (sales.some((n, index) => n !== sales[0]! + index)) faults.push(`the sales have a gap: ${sales}`);

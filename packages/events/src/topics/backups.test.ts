@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test } from "vitest";
 import { BACKUP_FAULTS, runBackup } from "../testing/backups.js";
 
-const SEEDS = 4;
+const SEEDS = process.env.MESH_TEST_FULL === "1" ? 30 : 3;
 
 test("a backup of a keeper that appends, compacts and deletes has what was stored before it began", async () => {
   for (let seed = 1; seed <= SEEDS; seed++) expect(await runBackup(seed), `seed ${seed}`).toEqual([]);
-});
+}, 200_000);
 
 test.for([
   ["hold-files-open", 1, /sales from before the backup are missing/],

@@ -2,11 +2,13 @@ import { encodeEvent } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { type Disk, withFile } from "../disk/disk.js";
+import { encodeBound } from "../files/end-bound.js";
 import { logNames } from "../files/file-names.js";
 import { readFileHead } from "../files/log-file.js";
 import type { Log } from "../log.js";
 import { SimulatedDisk } from "../testing/simulated-disk.js";
 import { openLog } from "../testing/test-log.js";
+import { LogChecks } from "./log-checks.js";
 import { Snapshot, type SnapshotOptions, type Tree } from "./snapshot.js";
 
 const FOLDER = "topics/shop/sales/";
@@ -117,3 +119,27 @@ test("a bad sector is reported, and the other files are copied", async () => {
   expect(unreadable).toEqual([`${FOLDER}0000000002.log`]);
   expect(copy.bytesOf("0000000003.log")).toEqual(disk.bytesOf("0000000003.log"));
 });
+
+test.for([
+  ["nothing", () => {}, /^$/],
+  ["a bit at its end", (disk, [, last]) => disk.damage(last, disk.bytesOf(last).length - 1), /damaged bytes/],
+  ["its newest file", (disk, [, last]) => disk.remove(last), /log: it is missing/],
+  ["its oldest file", (disk, [first]) => disk.remove(first), /events cannot be found/],
+  ["the list of deleted events", (disk) => disk.cut("deleted", 0.5), /deleted: it is damaged/],
+] satisfies [string, (disk: SimulatedDisk, ends: [string, string]) => unknown, RegExp][])(
+  "the check of a copied log that has lost %s",
+  async ([, harm, expected]) => {
+    const disk = new SimulatedDisk(new Random(1));
+    const log = await filledLog(disk);
+    await log.close();
+    const { current } = await logNames(disk);
+    const last = current.at(-1)!;
+    const bound = { events: log.seen, deleted: log.deleted, sequence: current.length, size: disk.bytesOf(last).length };
+    await harm(disk, [current[0]!, last]);
+    const checks = new LogChecks();
+    const files = (await disk.list()).map((name) => [FOLDER + name, disk.bytesOf(name)] as const);
+    for (const [path, bytes] of [["topics/shop/.sales.end", encodeBound(bound)] as const, ...files])
+      for await (const _ of checks.pass({ path, size: bytes.length, content: [bytes] }));
+    expect((await checks.report()).damage.join()).toMatch(expected);
+  },
+);

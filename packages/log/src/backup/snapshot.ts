@@ -27,6 +27,7 @@ const OVERWRITTEN_KINDS: readonly (StoredKind | undefined)[] = [
   "log-deleted",
   "log-forgone",
   "log-missing",
+  "log-bound",
   "cursor",
 ];
 const SMALL_BYTES = 64 * 1024;

@@ -41,7 +41,7 @@ export class BackupFile {
   }
 
   /** `isDamaged` is called at the end. A backup of damaged files must not replace what may be their last good copy. */
-  async write(bytes: AsyncIterable<Uint8Array>, isDamaged: () => boolean, signal: AbortSignal): Promise<void> {
+  async write(bytes: AsyncIterable<Uint8Array>, isDamaged: () => Promise<boolean>, signal: AbortSignal): Promise<void> {
     const path = this.#path;
     const found = attempt(() => statSync(path));
     const writeTo = (store: (chunks: AsyncIterable<Uint8Array>) => Promise<void>) =>
@@ -66,7 +66,7 @@ export class BackupFile {
       });
       await syncHandle(file);
       await file.close();
-      if (isDamaged() && found?.size) {
+      if (found?.size && (await isDamaged())) {
         this.keptAs = `${path}.before-damage`;
         if (!existsSync(this.keptAs)) await rename(path, this.keptAs);
       }

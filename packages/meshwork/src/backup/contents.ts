@@ -64,13 +64,13 @@ export class Contents {
   }
 
   /** `list` is the backup's complete list. */
-  summary(about: About, list: readonly ListLine[]): Summary {
+  async summary(about: About, list: readonly ListLine[]): Promise<Summary> {
     const { sizes, withdrawn } = resolveList(list);
     for (const path of withdrawn) this.#checksOf(path).withdraw(path);
     sizes.delete(ABOUT_ENTRY);
-    const { logs, events, damage } = this.#logChecks.report();
+    const { logs, events, damage } = await this.#logChecks.report();
     const problems = list.flatMap((line) => ("problem" in line ? line.problem : []));
-    const all = [...new Set([...problems, ...this.#damage, ...damage, ...this.#consoleChecks.report().damage])];
+    const all = [...new Set([...problems, ...this.#damage, ...damage, ...(await this.#consoleChecks.report()).damage])];
     const bytes = [...sizes.values()].reduce((sum, size) => sum + size, 0);
     const consolePrefix = `${SETTINGS}${relativeToRoot(about.consoleDir ?? "/")}/`;
     const shown = all.map((text) =>

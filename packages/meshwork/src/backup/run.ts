@@ -56,7 +56,7 @@ export async function makeBackup(context: CommandContext, file: string, flags: B
       }
     })();
     if (target !== undefined)
-      await target.write(chunks, () => writer.summary().damage.length > 0, io.untilInterrupted());
+      await target.write(chunks, async () => (await writer.summary()).damage.length > 0, io.untilInterrupted());
     else {
       io.keepPrivate?.();
       await writeBytes?.(chunks);
@@ -67,7 +67,7 @@ export async function makeBackup(context: CommandContext, file: string, flags: B
     meter.clear();
     await writer.close();
   }
-  const summary = writer.summary();
+  const summary = await writer.summary();
   // Standard output may carry the backup itself.
   const print = isPiped ? io.err : io.out;
   const hasAuthority = about.settings.some(({ path }) => path.endsWith(".authority"));

@@ -30,6 +30,7 @@ export class BackupWriter {
   readonly #contents: Contents;
   readonly #parts: readonly { readonly directory: string; readonly prefix: string; readonly snapshot: Snapshot }[];
   readonly #problems = new Set<string>();
+  #summary: Promise<Summary> | undefined;
   #offset = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -82,8 +83,9 @@ export class BackupWriter {
   }
 
   /** Call this when `bytes` has ended. */
-  summary(): Summary {
-    return this.#contents.summary(this.#about, this.#contents.list);
+  summary(): Promise<Summary> {
+    this.#summary ??= this.#contents.summary(this.#about, this.#contents.list);
+    return this.#summary;
   }
 
   async close(): Promise<void> {
