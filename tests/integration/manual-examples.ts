@@ -109,6 +109,19 @@ export const EXAMPLES: readonly Scenario[] = [
     ],
   },
   {
+    name: "backups",
+    placeholders: [],
+    steps: [
+      "mesh node --mesh shop --type office --keep sales",
+      "mesh append sales --data tea",
+      "mesh backup office.tar",
+      "mesh backup --check office.tar",
+      "mesh backup - --node .mesh/shop.office | gzip > office.tgz",
+      "mesh restore office.tar office",
+      "mesh restore - office-copy < office.tgz",
+    ],
+  },
+  {
     name: "events",
     placeholders: [[/\/mnt\/history/, "history"]],
     steps: [

@@ -21,7 +21,7 @@ export function addBackup(program: Command, context: CommandContext): void {
       examples([
         "mesh backup office.tar",
         "mesh backup --check office.tar",
-        "mesh backup - --node office | gzip | ssh vault 'cat > office.tgz'",
+        "mesh backup - --node .mesh/shop.office | gzip > office.tgz",
       ]),
     )
     .action(async (file: string, flags: BackupFlags & { readonly check?: boolean }, command: Command) => {
@@ -34,7 +34,7 @@ export function addBackup(program: Command, context: CommandContext): void {
     .argument("<file>", "file from `mesh backup`; - reads standard input")
     .argument("<dir>", "new or empty data directory")
     .addOption(jsonOption())
-    .addHelpText("after", examples(["mesh restore office.tar office", "mesh restore shop.tgz /var/lib/meshwork/shop"]))
+    .addHelpText("after", examples(["mesh restore office.tar office", "mesh restore - office-copy < office.tgz"]))
     .action(async (file: string, dir: string, flags: BackupFlags) =>
       (await load()).restoreBackup(context, file, dir, flags),
     );
