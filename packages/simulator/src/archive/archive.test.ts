@@ -26,7 +26,7 @@ const FIRST_SEEDS: Record<ArchiveFault, number> = {
   "read-deleted": 6,
   "read-back": 11,
   "hold-without-archive": 6,
-  "doubt-bucket-clock": 19,
+  "doubt-bucket-clock": 2,
   "read-overtaken": 26,
 };
 const SEARCHED = 300;

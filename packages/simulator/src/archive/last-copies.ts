@@ -10,6 +10,7 @@ const UPLOAD_MS = 20_000;
 
 export async function temptKeeper(world: World): Promise<void> {
   const { mesh, plan } = world;
+  if (plan.clockErrorMs > 0) return jumpAhead(world);
   const temptation = mesh.random.weighted({ none: 6, "damaged-object": 1, "no-archive": 1 });
   if (temptation === "none" || plan.loss !== "none") return;
   const keeper = mesh.random.pick(world.keepers);
@@ -28,6 +29,18 @@ export async function temptKeeper(world: World): Promise<void> {
   keeper.options = options;
   world.start(keeper);
   await sell(world, keeper, 1);
+  await world.stop(keeper);
+}
+
+/** Lets the clocks of the bucket and of a keeper jump ahead while the bucket has young, settled objects. */
+async function jumpAhead(world: World): Promise<void> {
+  const { mesh, plan } = world;
+  const keeper = mesh.random.pick(world.keepers);
+  world.start(keeper);
+  await sell(world, keeper, 3);
+  mesh.bucket.clockErrorMs = keeper.clockErrorMs = plan.clockErrorMs;
+  for (let round = 0; round < 2; round++) await sell(world, keeper, 3);
+  mesh.bucket.clockErrorMs = keeper.clockErrorMs = 0;
   await world.stop(keeper);
 }
 
