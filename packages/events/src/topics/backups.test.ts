@@ -1,7 +1,8 @@
+import { env } from "node:process";
 import { expect, onTestFinished, test } from "vitest";
 import { BACKUP_FAULTS, runBackup } from "../testing/backups.js";
 
-const SEEDS = process.env.MESH_TEST_FULL === "1" ? 30 : 3;
+const SEEDS = env.MESH_TEST_FULL === "1" ? 30 : 3;
 
 test("a backup of a keeper that appends, compacts and deletes has what was stored before it began", async () => {
   for (let seed = 1; seed <= SEEDS; seed++) expect(await runBackup(seed), `seed ${seed}`).toEqual([]);
