@@ -42,7 +42,7 @@ test.each<[Proof, Partial<Proof>[]]>([
 const REMOVALS: [RegExp, string][] = [
   // These functions remove log files, and run only inside `deleteEvents`.
   [/\bremoveLogFile\(/, "absences deletions file-names"],
-  [/\.deleteOldest\(|absences(\(\))?\.(forgo|compacted)\(/, "deletions"],
+  [/\.deleteOldest\(|absences(\(\))?\.(forgo|compacted)\(/, "deletions open-files"],
   [/\bfolders\.remove\(/, "removals"],
   // The marker of the rules is an empty object.
   [/[bB]ucket[?!]?\.delete\(/, "delete-object rules-marker"],

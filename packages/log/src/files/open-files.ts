@@ -5,10 +5,12 @@
  * 2. Damaged and unreadable bytes stay where they are, and the log continues in a new file.
  * 3. No step needs a writable disk. What could not be stored is found again at the next start.
  */
+
 import { isDiskFault } from "../disk/bad-sectors.js";
 import { type DiskFile, withFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import { Absences } from "./absences.js";
+import { deleteEvents } from "./deletion-gate.js";
 import { type BoundOptions, type EndBound, isForeign, readBound } from "./end-bound.js";
 import { type EndState, endStateOf, mostEventsIn } from "./end-check.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
@@ -151,7 +153,10 @@ async function recordEnd(
   const isRecordUnknown = sectors.names.some((name) => !name.endsWith(".log"));
   const forgotten = deleted.without(isRecordUnknown ? absences.deleted : seen).without(absences.lost);
   if (forgotten.count > 0) {
-    await absences.forgo(forgotten.rebasedOn(seen.incarnations)).catch(() => {});
+    const forgo = () => absences.forgo(forgotten.rebasedOn(seen.incarnations));
+    await deleteEvents({ proofs: [{ reason: "given up", events: forgotten, givenUp: deleted }] }, forgo).catch(
+      () => {},
+    );
     seen.merge(forgotten);
   }
   // An operator removes the folder of a topic that the node no longer keeps. Only its own events still concern it.
