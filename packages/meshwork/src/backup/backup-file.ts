@@ -9,11 +9,17 @@ import { NodeFolder, syncDirectory, syncHandle } from "@meshwork/log";
 import { removeTemporaryFiles } from "../init/temporary-files.js";
 import { ReportedError, undecided } from "../terminal/failure.js";
 import { attempt } from "../terminal/optional.js";
-import { isBackup } from "./read-backup.js";
+import { isBackup, readBackup } from "./read-backup.js";
 
 /** The lowest level is used, because the backup shares the processor with a running node. */
 const GZIP = { level: 1, chunkSize: 256 * 1024 } as const;
 const SPACE_CHECK_BYTES = 1024 * 1024;
+
+const isIntact = (path: string): Promise<boolean> =>
+  readBackup(createReadStream(path)).then(
+    ({ damage }) => damage.length === 0,
+    () => false,
+  );
 
 export class BackupFile {
   readonly #path: string;
@@ -68,7 +74,7 @@ export class BackupFile {
       await file.close();
       if (found?.size && (await isDamaged())) {
         this.keptAs = `${path}.before-damage`;
-        if (!existsSync(this.keptAs)) await rename(path, this.keptAs);
+        if (!existsSync(this.keptAs) || (await isIntact(path))) await rename(path, this.keptAs);
       }
       await rename(temporary, path);
       await syncDirectory(dirname(path));

@@ -164,6 +164,31 @@ test("the backup of a damaged log is made and reported, and the older backup sta
   expect((await run("backup --check shop.tar.before-damage")).exitCode).toBe(0);
 });
 
+test("a second damage keeps the newest intact backup", async () => {
+  const { at, run } = await site();
+  for (const round of ["first", "second"]) {
+    fs.writeFileSync(at(".mesh/office/clients.json"), withChecksum({ clients: [round] }));
+    await run("backup shop.tar");
+    const intact = fs.readFileSync(at("shop.tar"));
+    fs.writeFileSync(at(".mesh/office/clients.json"), "");
+    await run("backup shop.tar");
+    expect(fs.readFileSync(at("shop.tar.before-damage")).equals(intact), round).toBe(true);
+  }
+});
+
+test("--no-authority leaves out the authority under any name, and nothing else", async () => {
+  const data = ["inbox/firewall.rules", "topics/shop/price.rules/notes"];
+  const { piped } = await site({
+    ...Object.fromEntries([...data, "shop.authority"].map((path) => [`.mesh/office/${path}`, "{}"])),
+    "mesh.env": "MESH_ID=shop\nMESH_AUTHORITY=./root-key\n",
+    "root-key": "{}",
+  });
+  expect(namesIn(await piped()).join()).toContain("root-key");
+  const names = namesIn(await piped("backup - --no-authority"));
+  expect(names.join()).not.toMatch(/authority|root-key/);
+  expect(names).toEqual(expect.arrayContaining(data.map((path) => `data/${path}`)));
+});
+
 test("the commands overwrite no data, guess no node, and refuse a terminal", async () => {
   const { at, run } = await site({ notes: "mine", ".mesh/till/identity.json": "{}" });
   await run("backup shop.tar --node .mesh/office");

@@ -8,7 +8,7 @@ import { join, sep } from "node:path";
 import { type DiskFile, isLeftOut, type OnUnreadable, type Tree } from "@meshwork/log";
 
 /** Symbolic links are followed, because an operator may have moved a folder such as `topics` to another disk. */
-export function diskTree(root: string, isWanted: (name: string) => boolean, report: OnUnreadable): Tree {
+export function diskTree(root: string, isWanted: (path: string) => boolean, report: OnUnreadable): Tree {
   return {
     open: (path) => openToRead(join(root, path)),
     list: async (folder) => {
@@ -18,12 +18,12 @@ export function diskTree(root: string, isWanted: (name: string) => boolean, repo
         if (error.code !== "ENOENT" || folder === "") throw error;
         return [];
       });
-      for (const entry of entries.filter(({ name }) => name !== "lost+found" && isWanted(name))) {
+      for (const entry of entries.filter(({ name }) => name !== "lost+found")) {
         const path = folder + entry.name;
         const found = entry.isSymbolicLink() && !isLeftOut(path) ? await targetOf(root, path) : entry;
         if (typeof found === "string") report(path, found);
         else if (found.isDirectory()) listed.folders.push(entry.name);
-        else if (found.isFile()) listed.files.push(entry.name);
+        else if (found.isFile() && isWanted(path)) listed.files.push(entry.name);
       }
       return listed;
     },

@@ -1,6 +1,6 @@
 /** Finds the files outside a node's data directory that belong into its backup (docs/how-to/backup.md). */
 import { existsSync, lstatSync, readFileSync, realpathSync, statSync } from "node:fs";
-import { dirname, join, resolve, sep } from "node:path";
+import { basename, dirname, join, resolve, sep } from "node:path";
 import { COPY_SUFFIX, kindOfPath } from "@meshwork/log";
 import { AUTHORITY_SUFFIX, readMembership, readTextFile } from "@meshwork/node";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
@@ -28,16 +28,18 @@ const MAX_FOLDER_DEPTH = 4;
 export interface SettingsChoice {
   /** The settings file that the user has named. */
   readonly config: string | undefined;
-  readonly isWanted: (name: string) => boolean;
+  readonly withAuthority: boolean;
   readonly warn: (text: string) => void;
 }
 
-export const isOfAuthority = (name: string): boolean => kindOfPath(name)?.startsWith("authority") === true;
+/** `path` is relative to a data directory. A received file such as `inbox/firewall.rules` is not the authority's. */
+export const isOfAuthority = (path: string): boolean =>
+  path.endsWith(AUTHORITY_SUFFIX) || kindOfPath(path)?.startsWith("authority") === true;
 
 const realOf = (path: string): string => attempt(() => realpathSync(path)) ?? path;
 
 export function findSettings(place: Place, dataDir: string, choice: SettingsChoice): About {
-  const { isWanted, warn } = choice;
+  const { withAuthority, warn } = choice;
   const service = serviceOf(dataDir);
   const config = configOf(place, dataDir, choice.config, service?.config);
   const named = [
@@ -50,13 +52,9 @@ export function findSettings(place: Place, dataDir: string, choice: SettingsChoi
   const authorities = [
     ...named.filter(({ variable }) => variable === "MESH_AUTHORITY").map(({ path }) => path),
     ...beside,
-  ];
-  const paths = [
-    config ?? [],
-    named.map(({ path }) => path),
-    service?.files ?? [],
-    authorities.flatMap(withCompanions),
-  ];
+  ].flatMap(withCompanions);
+  const paths = [config ?? [], named.map(({ path }) => path), service?.files ?? [], authorities];
+  const isWanted = (path: string) => withAuthority || !(authorities.includes(path) || isOfAuthority(basename(path)));
   for (const { variable, path } of named)
     if (!existsSync(path)) warn(`${path} is not in the backup: ${variable} names it, but it cannot be found`);
   const hasKey =
@@ -66,7 +64,7 @@ export function findSettings(place: Place, dataDir: string, choice: SettingsChoi
   const settings = [...new Set(paths.flat())].flatMap((path) => {
     const found = attempt(() => statSync(path));
     const isInData = realOf(path).startsWith(realOf(dataDir) + sep);
-    if (!found?.isFile() || isInData || !isWanted(path.slice(path.lastIndexOf(sep) + 1))) return [];
+    if (!found?.isFile() || isInData || !isWanted(path)) return [];
     if (found.size <= MAX_SETTING_BYTES) return { path, mode: found.mode & 0o644 };
     warn(`${path} is not in the backup, because it is too large for a setting`);
     return [];

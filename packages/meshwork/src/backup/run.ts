@@ -42,8 +42,9 @@ export async function makeBackup(context: CommandContext, file: string, flags: B
   const dataDir = findDataDir(io, flags.node);
   const target = isPiped ? undefined : new BackupFile(resolve(io.cwd, file), dataDir);
   await target?.check();
-  const isWanted = (name: string) => flags.authority !== false || !isOfAuthority(name);
-  const about = findSettings(io, dataDir, { config, isWanted, warn: (text) => io.err(`warning: ${text}\n`) });
+  const withAuthority = flags.authority !== false;
+  const isWanted = (path: string) => withAuthority || !isOfAuthority(path);
+  const about = findSettings(io, dataDir, { config, withAuthority, warn: (text) => io.err(`warning: ${text}\n`) });
   const meter = new Meter(io, "saved");
   const writer = new BackupWriter(about, isWanted, (count) => meter.show(count));
   try {

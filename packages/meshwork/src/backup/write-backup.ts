@@ -34,8 +34,8 @@ export class BackupWriter {
   #offset = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `isWanted` receives the name of each file in the data directories. */
-  constructor(about: About, isWanted: (name: string) => boolean, onBytes: (bytes: number) => void) {
+  /** `isWanted` receives the path of each file below its data directory. */
+  constructor(about: About, isWanted: (path: string) => boolean, onBytes: (bytes: number) => void) {
     this.#about = about;
     this.#contents = new Contents(onBytes);
     const partOf = (directory: string, prefix: string) => {
