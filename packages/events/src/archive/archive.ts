@@ -145,7 +145,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   onStored(): void {
     if (this.#doubts > 0) this.#storeState();
     this.#uploader.onStored();
-    this.#wantsRound ||= this.repair.isDue();
+    if (this.catalog.view?.losses.length) this.#wantsRound ||= this.repair.isDue();
     this.schedule();
   }
 

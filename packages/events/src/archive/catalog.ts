@@ -65,6 +65,8 @@ export interface View {
    * operator has accepted it.
    */
   readonly losses: readonly Loss[];
+  /** The losses that the operator has accepted. A keeper that still has their events uploads them again. */
+  readonly accepted: readonly Loss[];
   /** The id of the keeper that has uploaded the last object. */
   readonly keeper: string | undefined;
   readonly next: { readonly number: number; readonly parent: string };
@@ -196,6 +198,7 @@ export class Catalog {
     const readable = uploaded.without(expired);
     const holes = new Map<string, Position>();
     const losses: Loss[] = [];
+    const accepted: Loss[] = [];
     for (const hole of chain.holesBetween(objects)) {
       const { previous, next } = hole;
       const name = `${previous?.name} ${next?.name}`;
@@ -203,7 +206,10 @@ export class Catalog {
         this.#holes.get(name) ?? (await headOf(next))?.before.without((await headOf(previous))?.after ?? none) ?? none;
       holes.set(name, events);
       readable.removeAll(events);
-      if (chain.isAccepted(hole)) continue;
+      if (chain.isAccepted(hole)) {
+        accepted.push({ ...hole, events, unknown: undefined });
+        continue;
+      }
       const newestMs = events.count > 0 ? undefined : await this.#newestUnrepeated(hole, objects, uploaded);
       const unknown =
         newestMs === undefined ? undefined : { newestMs, before: (await headOf(next))?.before ?? uploaded };
@@ -219,7 +225,8 @@ export class Catalog {
     // parent even if that parent is damaged.
     const last = (chain.settled >= chain.highest - 1 ? objects : chain.objects).at(-1);
     const next = { number: chain.highest + 1, parent: last?.number === chain.highest ? last.hash : NO_PARENT };
-    return { objects, uploaded, readable, expired, settled: settled.sharedWith(uploaded), losses, keeper, next };
+    const positions = { uploaded, readable, expired, settled: settled.sharedWith(uploaded) };
+    return { objects, ...positions, losses, accepted, keeper, next };
   }
 
   /**

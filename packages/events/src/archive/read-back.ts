@@ -25,13 +25,14 @@ export class ReadBack {
 
   /**
    * Reads back all objects that hold these events, and repairs the damaged ones. Resolves with true if each event is
-   * in an object that was intact just now, has expired, or was given up by the operator. Rejects if the bucket fails.
+   * in an object that was intact just now, has expired, or was given up by the operator and cannot be replaced.
+   * Rejects if the bucket fails.
    */
   async events(events: Position): Promise<boolean> {
     const catalog = this.#catalog;
     let left = events;
     for (let view = catalog.view ?? (await catalog.look()), after = 0; ; ) {
-      const isLost = view.losses.some((loss) => loss.events.sharedWith(left).count > 0);
+      const isLost = this.#repair.openIn(view).some((loss) => loss.events.sharedWith(left).count > 0);
       if (isLost || !view.uploaded.contains(left)) return false;
       left = left.sharedWith(view.readable);
       if (left.count === 0) return true;

@@ -4,6 +4,8 @@ import { eventually, textsOf } from "../testing/topic-helpers.js";
 import { VirtualMesh } from "../testing/virtual-mesh.js";
 import type { VirtualNode } from "../testing/virtual-node.js";
 import { Replica } from "../topics/storage/replica.js";
+import { markerName } from "./names.js";
+import { isReplacement } from "./replacements.js";
 
 const FOLDER = "shop/sales";
 const ALL = Array.from({ length: 50 }, (_, at) => `${at}`);
@@ -59,3 +61,26 @@ for (const source of ["writer", "other keeper"])
       await eventually(mesh, () => expect(archive!.repair.replaced).toBe(1));
       await expectWholeBucket(mesh, office, other ?? till);
     }));
+
+const accept = (mesh: VirtualMesh, number: number) =>
+  mesh.bucket.objects.set(`${FOLDER}/${markerName("lost", number)}`, { body: new Uint8Array(0), storedAtMs: 0 });
+
+test("a keeper that still has the events of an object replaces it, although its loss was accepted", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, till } = await shop(mesh, 100_000);
+    for (const node of [till, office]) await node.close();
+    mesh.bucket.damage(pathOf(mesh, 2));
+    accept(mesh, 3);
+    const smaller = mesh.start("office", keeping(2_000));
+    await mesh.sleep(70_000);
+    await expectWholeBucket(mesh, smaller);
+  }));
+
+test("a replacement that an earlier version has left of a deleted topic replaces no new object", () =>
+  VirtualMesh.test(async (mesh) => {
+    const name = `repair_0000000001_01010101_0000000002-${"a".repeat(16)}-${"b".repeat(16)}-9-1-1`;
+    mesh.bucket.objects.set(`${FOLDER}/${name}`, { body: new Uint8Array(9), storedAtMs: 1_700_000_000_000 });
+    const { office, till, archive } = await shop(mesh, 100_000);
+    expect(archive!.catalog.chain.objects.filter(isReplacement)).toEqual([]);
+    await expectWholeBucket(mesh, office, till);
+  }));

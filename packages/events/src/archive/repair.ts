@@ -43,7 +43,13 @@ export class Repair {
   }
 
   isDue(): boolean {
-    return this.#catalog.view?.losses.some((loss) => this.canReplace(loss) || this.#canAsk(loss)) ?? false;
+    const { view } = this.#catalog;
+    return view !== undefined && this.openIn(view).some((loss) => this.canReplace(loss) || this.#canAsk(loss));
+  }
+
+  /** Returns the holes that wait for a repair. An accepted loss counts too while this keeper can undo it. */
+  openIn({ losses, accepted }: View): Loss[] {
+    return [...losses, ...accepted.filter((loss) => this.canReplace(loss))];
   }
 
   /** Whether this keeper has all events of the hole on its disk, and will upload them. */
@@ -74,7 +80,7 @@ export class Repair {
     const { log, replicator } = this.#context;
     while (this.isDue()) {
       // List the bucket first, because another keeper may have replaced the objects already.
-      for (const loss of (await this.#catalog.look()).losses) {
+      for (const loss of this.openIn(await this.#catalog.look())) {
         if (this.canReplace(loss)) await this.#replace(loss);
         else if (this.#canAsk(loss)) {
           this.#asked.add(nameOf(loss));
@@ -82,7 +88,8 @@ export class Repair {
           replicator.lost(loss.events);
         }
       }
-      const open = new Set((await this.#catalog.look()).losses.map(nameOf));
+      const { losses, accepted } = await this.#catalog.look();
+      const open = new Set([...losses, ...accepted].map(nameOf));
       for (const name of this.#asked) if (!open.has(name)) this.#asked.delete(name);
       for (const name of this.#attempts.keys()) if (!open.has(name)) this.#attempts.delete(name);
     }

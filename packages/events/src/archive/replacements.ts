@@ -25,6 +25,14 @@ export function nextPrefix(objects: readonly ArchiveObject[], keeper: string): s
   return `repair_${numberText(generation + 1)}_${keeper.slice(0, 8)}_`;
 }
 
+/**
+ * An earlier version that deletes a topic leaves the replacements behind, and the topic's name may be used again. Such a
+ * replacement is older than the object with its number. Copying a bucket changes the times of the uploads, so the
+ * replacement must also be older than that object's newest event.
+ */
+const isLeftOver = ({ hash, storedAtMs }: ArchiveObject, original: ArchiveObject | undefined): boolean =>
+  original !== undefined && hash !== original.hash && storedAtMs < Math.min(original.storedAtMs, original.newestMs);
+
 /** Puts the listed replacements in the place of the chain's objects with the same numbers. */
 export function withReplacements(
   chain: readonly ArchiveObject[],
@@ -33,7 +41,9 @@ export function withReplacements(
   const [expired, highest] = [markedUpTo("expired", listed), chain.at(-1)?.number ?? 0];
   const replacements = replacementsIn(listed).filter(({ number }) => number > expired && number < highest);
   if (replacements.length === 0) return chain;
-  const byNumber = new Map([...chain, ...replacements].map((object) => [object.number, object]));
+  const byNumber = new Map(chain.map((object) => [object.number, object]));
+  const current = replacements.filter((each) => !isLeftOver(each, byNumber.get(each.number)));
+  for (const replacement of current) byNumber.set(replacement.number, replacement);
   const objects = [...byNumber.values()].sort((one, other) => one.number - other.number);
   // A replacement counts as no younger than the next object. Otherwise it would delay the expiry of all later objects.
   for (let at = objects.length - 2; at >= 0; at--) {
