@@ -149,9 +149,10 @@ test.each([
   }),
 );
 
-test("a leader that stops in order while events fail leaves one dead letter for each", async () => {
-  for (let seed = 1; seed <= 30; seed++)
-    await VirtualMesh.test(async (mesh) => {
+test.each(Array.from({ length: 30 }, (_, at) => at + 1))(
+  "a leader that stops in order while events fail leaves one dead letter for each (seed %i)",
+  (seed) =>
+    VirtualMesh.test(async (mesh) => {
       const [keepers, worker] = [[mesh.start("a", KEEP), mesh.start("b", KEEP)], mesh.start("worker")];
       await worker.work("sales", { group: "fraud", retries: 1 }, () => mesh.sleep(20).then(failing));
       await worker.appendAll("sales", Array(100).fill("tea"), { copies: 2 });
@@ -161,8 +162,8 @@ test("a leader that stops in order while events fail leaves one dead letter for 
       mesh.start(keepers[seed % 2]!.name);
       await mesh.sleep(20_000);
       expect(await textsOf(worker, "sales.fraud.failed")).toHaveLength(100);
-    }, seed);
-});
+    }, seed),
+);
 
 test("commands that discard events at the same time do not undo each other", () =>
   VirtualMesh.test(async (mesh) => {
