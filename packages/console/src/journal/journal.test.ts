@@ -19,7 +19,9 @@ test("what was appended is there after a restart, except a line that a crash has
   await journal.close();
   const [name = ""] = readdirSync(directory);
   appendFileSync(join(directory, name), '{"atMs":1000000010,"kind":"spans","val');
+  const warn = vi.spyOn(process, "emitWarning").mockImplementationOnce(() => {});
   expect(valuesOf(open())).toEqual([{ a: 1 }, { a: "ü\n" }]);
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("lacks 1 of its lines"), expect.anything());
   expect(statSync(join(directory, name)).mode & 0o777).toBe(0o600);
 });
 

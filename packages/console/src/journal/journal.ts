@@ -1,6 +1,6 @@
 /**
  * Stores the console's data on disk, so that it survives a restart. The journal has one line of JSON for each entry, in
- * files of up to 8 MiB.
+ * files of up to 8 MiB. Each line ends with a field that holds its checksum, which earlier versions ignore.
  *
  * Lines are collected for two seconds and written together. A write can fail, for example because the disk is full or
  * the directory was removed. The console then continues without a journal, reports the failure once, and retries every
@@ -12,6 +12,7 @@
 import { appendFileSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { appendFile } from "node:fs/promises";
 import { join } from "node:path";
+import { crc32 } from "node:zlib";
 import { makeDirectory } from "@meshwork/node";
 
 export interface JournalOptions {
@@ -75,15 +76,16 @@ export class Journal {
 
   append(kind: string, value: unknown): void {
     if (this.#pause !== undefined || this.#waitingBytes > MAX_WAITING_BYTES) return;
-    const line = `${JSON.stringify({ atMs: this.#options.wallMs(), kind, value })}\n`;
+    const fields = JSON.stringify({ atMs: this.#options.wallMs(), kind, value }).slice(0, -1);
+    const line = `${fields}${endOf(fields)}\n`;
     this.#lines.push(line);
     this.#waitingBytes += line.length;
     this.#timer ??= setTimeout(() => this.#flush(), FLUSH_MS).unref();
   }
 
   /**
-   * Yields the entries of the newest files, up to about `maxBytes`, in chronological order. Skips lines that a crash
-   * has cut off. Only one file at a time is in memory.
+   * Yields the entries of the newest files, up to about `maxBytes`, in chronological order. Skips damaged lines and
+   * unreadable files, and reports each such file once. Only one file at a time is in memory.
    */
   *read(maxBytes = Number.POSITIVE_INFINITY): Generator<JournalEntry> {
     const chosen: string[] = [];
@@ -94,7 +96,10 @@ export class Journal {
       chosen.push(path);
     }
     const oldestMs = this.#options.wallMs() - this.#options.maxAgeMs;
-    for (const path of chosen.reverse()) for (const entry of entriesOf(path)) if (entry.atMs >= oldestMs) yield entry;
+    for (const path of chosen.reverse()) {
+      const warn = (why: string) => process.emitWarning(`${path} ${why}`, { code: "MESH_E_DATA_DIR" });
+      for (const entry of entriesOf(path, warn)) if (entry.atMs >= oldestMs) yield entry;
+    }
   }
 
   #flush(): void {
@@ -184,17 +189,31 @@ export class Journal {
   }
 }
 
-function* entriesOf(path: string): Generator<JournalEntry> {
-  for (const line of readFileSync(path, "utf8").split("\n")) {
-    const entry = parsed(line);
-    if (typeof entry?.atMs === "number" && typeof entry.kind === "string") yield entry as JournalEntry;
+const endOf = (fields: string): string => `,"crc32":"${crc32(fields).toString(16).padStart(8, "0")}"}`;
+const END_LENGTH = endOf("").length;
+
+function* entriesOf(path: string, warn: (why: string) => void): Generator<JournalEntry> {
+  let [lines, damaged]: [string[], number] = [[], 0];
+  try {
+    lines = readFileSync(path, "utf8").split("\n");
+  } catch (error) {
+    warn(`cannot be read, so the console's history lacks its entries: ${(error as Error).message}`);
   }
+  for (const line of lines) {
+    const entry = parsed(line);
+    if (entry !== undefined) yield entry;
+    else if (line !== "") damaged++;
+  }
+  if (damaged > 0) warn(`is damaged or was cut off, so the console's history lacks ${damaged} of its lines`);
 }
 
-function parsed(line: string): Partial<JournalEntry> | null {
+/** Returns undefined for a damaged line. The lines of earlier versions have no checksum. */
+function parsed(line: string): JournalEntry | undefined {
   try {
-    return JSON.parse(line);
+    const { atMs, kind, value, ...checksum } = JSON.parse(line);
+    const isIntact = Object.keys(checksum).length === 0 || line.endsWith(endOf(line.slice(0, -END_LENGTH)));
+    return isIntact && typeof atMs === "number" && typeof kind === "string" ? { atMs, kind, value } : undefined;
   } catch {
-    return null;
+    return undefined;
   }
 }
