@@ -5,7 +5,7 @@
  * cursor, so a crash can lose only the update that is being written.
  */
 import { createHash } from "node:crypto";
-import { type Disk, type Position, positionFromText, positionToText } from "@meshwork/log";
+import { type Disk, isDiskFault, type Position, positionFromText, positionToText } from "@meshwork/log";
 import { checkedLine, parseCheckedLine } from "./checked-line.js";
 import type { CursorStore } from "./cursor.js";
 import { changedWriters, IncrementBudget, onlyWriters } from "./increments.js";
@@ -86,7 +86,10 @@ export class CursorFiles implements CursorStore {
     const damaged: string[] = [];
     for (const file of await disk.list()) {
       const stem = file.replace(/\.\d$/, "");
-      const content = await contentOf(disk, file);
+      const content = await contentOf(disk, file).catch((error) => {
+        if (!isDiskFault(error)) throw error;
+        return undefined;
+      });
       if (content === undefined) damaged.push(stem);
       else if (content.turn >= (newest.get(stem)?.turn ?? 0)) newest.set(stem, content);
     }

@@ -1,6 +1,7 @@
 /** Reads single files for a snapshot. A bad sector or an unreadable file is reported, and does not end the snapshot. */
+
+import { isDiskFault } from "../disk/bad-sectors.js";
 import type { DiskFile } from "../disk/disk.js";
-import { codeOf } from "./open-files.js";
 
 const CHUNK_BYTES = 1024 * 1024;
 const SECTOR_BYTES = 4096;
@@ -45,7 +46,7 @@ async function* chunksOf(path: string, file: DiskFile, size: number, report: OnU
     try {
       bytes = await file.read(from, length);
     } catch (error) {
-      if (codeOf(error) !== "EIO") throw error;
+      if (!isDiskFault(error)) throw error;
       if (length > SECTOR_BYTES) {
         const sectors: Uint8Array[] = [];
         for (let at = 0; at < length; at += SECTOR_BYTES)

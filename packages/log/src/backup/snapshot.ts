@@ -12,6 +12,7 @@
  *
  * A snapshot holds about `MAX_LOADED_BYTES` of small files in memory, and the other files open until `close`.
  */
+import { isDiskFault } from "../disk/bad-sectors.js";
 import { type DiskFile, withFile } from "../disk/disk.js";
 import { isLogName } from "../files/file-names.js";
 import { sumsOf } from "../files/signature-sums.js";
@@ -247,7 +248,7 @@ export class Snapshot {
   #report(path: string, error: unknown): undefined {
     const code = codeOf(error) ?? "";
     if (code === "ENOENT") return;
-    if (!["EIO", "EUCLEAN", "EBADMSG", "EACCES", "EPERM"].includes(code)) throw error;
+    if (!isDiskFault(error) && code !== "EACCES" && code !== "EPERM") throw error;
     this.#options.onUnreadable(path, `it cannot be read (${code})`);
   }
 }

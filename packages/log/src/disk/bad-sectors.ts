@@ -17,11 +17,13 @@ const PROBED_FILES = 4;
 /** A log works without these files, so their readers handle read errors themselves. */
 const OPTIONAL = /\.(sums|index)$/;
 
-/** Whether an error, or one of its causes, says that the disk has failed. File systems with checksums use EBADMSG. */
+/** File systems with checksums also report damage with the codes after EIO. Linux's EUCLEAN has no name in Node.js. */
+const FAULT_CODES: readonly unknown[] = ["EIO", "EBADMSG", "EILSEQ", "EUCLEAN", "Unknown system error -117"];
+
+/** Whether an error, or one of its causes, says that the disk or its file system is damaged. */
 export function isDiskFault(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
-  const { code } = error as NodeJS.ErrnoException;
-  return code === "EIO" || code === "EBADMSG" || isDiskFault(error.cause);
+  return FAULT_CODES.includes((error as NodeJS.ErrnoException).code) || isDiskFault(error.cause);
 }
 
 export class BadSectors {

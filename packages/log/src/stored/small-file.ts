@@ -11,15 +11,13 @@
  */
 import { join } from "node:path";
 import { MeshError } from "@meshwork/protocol";
+import { isDiskFault } from "../disk/bad-sectors.js";
 import type { Folder } from "../disk/folder.js";
 import { canonicalJson, decodeChecked, withChecksum } from "./checksum.js";
 import { COPY_SUFFIX, STORED_KINDS, type StoredKind, type StoredKindRow } from "./kinds.js";
 
 const DAMAGED_SUFFIX = ".damaged";
 const SUMMARY = "a stored file was not as it had been written";
-
-/** A read fails with these codes if the disk or the file system is damaged. Linux's EUCLEAN has no name in Node.js. */
-const DAMAGE_CODES: readonly string[] = ["EIO", "EBADMSG", "EILSEQ", "EUCLEAN", "Unknown system error -117"];
 
 /** Converts a file's JSON object or list, and throws if it is invalid. A bare string arrives as `{ text }`. */
 export type ParseContent<T> = (content: Record<string, unknown>) => T;
@@ -211,7 +209,7 @@ export class SmallFile {
     } catch (error) {
       const { code = "" } = error as NodeJS.ErrnoException;
       if (code === "ENOENT") return MISSING;
-      if (DAMAGE_CODES.includes(code) || isCache || name === this.#copyName) return damaged(error);
+      if (isDiskFault(error) || isCache || name === this.#copyName) return damaged(error);
       throw error;
     }
     let hasChecksum = false;
