@@ -115,7 +115,9 @@ const ROWS = {
     place: "data",
     path: "invitations/*.json",
     recovery: "only-here",
-    remedy: "delete it, and create a new ticket",
+    hasCopy: true,
+    isNumbered: true,
+    remedy: "delete it and its copy, and create a new ticket",
   },
   "used-ticket": { place: "data", path: "ticket", recovery: "cache", hasCopy: true, isBare: true },
   "last-start": {

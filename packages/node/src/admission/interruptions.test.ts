@@ -34,7 +34,7 @@ afterEach(async () => {
  */
 function usedBy(): string[] {
   const directory = join(issuerDir, "invitations");
-  const [file, ...others] = readdirSync(directory);
+  const [file, ...others] = readdirSync(directory).filter((name) => !name.endsWith(".copy"));
   expect(others).toEqual([]);
   const { usedBy } = JSON.parse(readFileSync(join(directory, file as string), "utf8")) as Invitation;
   return usedBy.map(({ id }) => id);

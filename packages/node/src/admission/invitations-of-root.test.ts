@@ -11,7 +11,7 @@ test.runIf(process.geteuid?.() === 0)("an invitation that root writes belongs to
   chownSync(dataDir, NOBODY, NOBODY);
   createInvitation(dataDir, { mesh: "m", role: "member", type: undefined, uses: 1, expiresAtMs: 1_000 }, 0);
   const paths = readdirSync(dataDir, { recursive: true, encoding: "utf8" });
-  expect(paths).toHaveLength(2);
-  expect(paths.map((path) => statSync(join(dataDir, path)).uid)).toEqual([NOBODY, NOBODY]);
+  expect(paths).toHaveLength(3);
+  expect(paths.map((path) => statSync(join(dataDir, path)).uid)).toEqual([NOBODY, NOBODY, NOBODY]);
   rmSync(dataDir, { recursive: true });
 });

@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 
-const files = () => readdirSync(join(dataDir, "invitations"));
+const files = () => readdirSync(join(dataDir, "invitations")).filter((name) => !name.endsWith(".copy"));
 const invite = (terms: Partial<InvitationTerms> = {}, nowMs = NOW_MS) =>
   createInvitation(dataDir, { mesh: "mesh1", role: "member", uses: 1, expiresAtMs: nowMs + HOUR_MS, ...terms }, nowMs);
 
