@@ -21,6 +21,7 @@ export { readStoredRules } from "./identity/stored-rules.js";
 export { hostsOf, isLoopbackHost } from "./limits/http-hosts.js";
 export { clientOfAddress, OpenConnections } from "./limits/open-connections.js";
 export { log } from "./logging/log.js";
+export { forgetWarnings } from "./logging/warn.js";
 export { allowSlowHandshakes } from "./network/slow-handshakes.js";
 export type { AttachedPart } from "./runtime/node-runtime.js";
 export { addBootTime, attachTo, eventsOf } from "./runtime/of-node.js";

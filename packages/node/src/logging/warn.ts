@@ -32,6 +32,9 @@ export function warnOnceFor(kind: string): (key: string, error: MeshError, throw
 /** Reports a mistake in the program or its environment once for each `key`, however often it happens. */
 export const warnOnce = warnOnceFor("mistake");
 
+/** Lets each warning appear once more. Tests call this if they start the same node many times in one process. */
+export const forgetWarnings = (): void => reported.clear();
+
 function stackOf(thrown: unknown): { detail?: string } {
   try {
     const { stack } = thrown as { stack?: unknown };
