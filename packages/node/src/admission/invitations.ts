@@ -9,7 +9,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { chownSync, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { giveTo, makeDirectory } from "@meshwork/log";
+import { COPY_SUFFIX, giveTo, makeDirectory } from "@meshwork/log";
 import { isSiteLabel, MeshError, type PassRole, SITE_LABEL_RULE, TICKET_SECRET_BYTES } from "@meshwork/protocol";
 import { smallFileAt } from "../identity/private-json.js";
 import { readAuthorityFile } from "./authority-files.js";
@@ -52,7 +52,7 @@ export function createInvitation(dataDir: string, terms: InvitationTerms, nowMs:
   const secret = randomBytes(TICKET_SECRET_BYTES);
   const path = pathOf(dataDir, secret);
   fileAt(path).write({ version: 1, ...terms, usedBy: [] });
-  giveTo(owner, (uid, gid) => chownSync(path, uid, gid));
+  for (const file of [path, path + COPY_SUFFIX]) giveTo(owner, (uid, gid) => chownSync(file, uid, gid));
   return Uint8Array.from(secret);
 }
 
