@@ -42,6 +42,7 @@ import { TopicPeerHandlers } from "./topics/peer-handlers.js";
 import { withShare } from "./topics/peer-share.js";
 import { Status, type StatusSource } from "./topics/status.js";
 import type { Removals } from "./topics/storage/removals.js";
+import type { RetentionClock } from "./topics/storage/retention-clock.js";
 import type { Topic } from "./topics/topic.js";
 import { Topics, type TopicsOptions } from "./topics/topics.js";
 
@@ -107,6 +108,11 @@ export class Events {
   /** Reports which topics a rule has deleted, so that other packages can remove their own data about those topics. */
   get removals(): Pick<Removals, "refusalOf" | "addUser"> {
     return this.#topics.removals;
+  }
+
+  /** Protects deadlines from a clock that jumps ahead. */
+  get retentionClock(): Pick<RetentionClock, "timeFor"> {
+    return this.#topics.retentionClock;
   }
 
   /**

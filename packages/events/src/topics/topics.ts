@@ -100,7 +100,7 @@ export class Topics {
    * with `archive`.
    */
   readonly groupCopies: GroupCopies | undefined;
-  readonly #retentionClock: RetentionClock;
+  readonly retentionClock: RetentionClock;
   readonly #linked: LinkedTopics;
   readonly #searches: ArchiveSearches;
   readonly #indexCache = new IndexCache();
@@ -151,9 +151,9 @@ export class Topics {
     this.removals = new Removals({ host, kept, rules, folders, replicas, onRemoved: () => void this.#openForRules() });
     const receivers = new Receivers({ host, kept, realms, rights, passes, tenants, reserve, share, replicas });
     const keepers = new Keepers(host, rights, (name) => void this.#keepersChanged(name));
-    this.#retentionClock = new RetentionClock(host);
+    this.retentionClock = new RetentionClock(host);
     const context: ReplicaContext = {
-      retentionClock: this.#retentionClock,
+      retentionClock: this.retentionClock,
       ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes, archiveEveryMs },
       keepOpen: (key) => replicas.open(key),
       indexCache: this.#indexCache,
@@ -371,7 +371,7 @@ export class Topics {
       this.#hasUnreadTopics = false;
       void this.#openStored();
     }
-    this.#retentionClock.tick();
+    this.retentionClock.tick();
     for (const replica of this.replicas.opened) {
       const { activity, archive, log, unconfirmed } = replica;
       replica.applyLimits();
@@ -428,7 +428,7 @@ export class Topics {
     this.keepers.stop();
     if (this.groupCopies !== undefined) await this.groupCopies.close();
     await Promise.all([this.scrub.close(), this.removals.close(), this.replicas.close()]).finally(() =>
-      this.#retentionClock.close(),
+      this.retentionClock.close(),
     );
   }
 }

@@ -32,7 +32,7 @@ import { UnusedGroups } from "./unused-groups.js";
 import type { LastWill } from "./wills.js";
 
 export interface BrokerOptions extends Pick<SystemTopicsOptions, "name" | "directory"> {
-  readonly events: Pick<Events, "clock" | "groups" | "removals" | "shares" | "topic">;
+  readonly events: Pick<Events, "clock" | "groups" | "removals" | "retentionClock" | "shares" | "topic">;
   readonly topic: string;
   /** The id of this node. */
   readonly self: string;
@@ -81,7 +81,8 @@ export class Broker {
     shares.configure("mqttRetainedBytes", { total: limits.retainedBytes });
     const topic = events.topic(options.topic);
     const sessionsTopic = events.topic(sessionsTopicOf(topic.name));
-    const store = new SessionStore({ clock, self, onError, topic: sessionsTopic }, shares);
+    const timeFor = (setAtMs: number) => events.retentionClock.timeFor(setAtMs);
+    const store = new SessionStore({ clock, self, onError, timeFor, topic: sessionsTopic }, shares);
     const history = new History({ ...options, topic, store });
     const isDeleted = () => removals.refusalOf(topic.key) !== undefined;
     const dispatcher = new Dispatcher({

@@ -1,6 +1,6 @@
 /** Tests large sessions, offline sessions, and sessions across restarts of their hub. */
 import { afterEach, expect, test, vi } from "vitest";
-import { eventually, VirtualHubs } from "../testing/virtual-hubs.js";
+import { eventually, sleep, VirtualHubs } from "../testing/virtual-hubs.js";
 
 const hubs = new VirtualHubs();
 afterEach(() => hubs.close());
@@ -211,4 +211,27 @@ test("a hub that drains waits for confirmations, and sends a lasting session not
   await robot.disconnect();
   const back = await (await hubs.restart(hub)).connect({ clientId: "robot" });
   await eventually(() => expect(back.got).toEqual(["order weld"]));
+});
+
+test.each([
+  ["while the hub runs", false],
+  ["at a restart", true],
+])("a clock that jumps a year ahead %s ends no session, and later sessions still expire", async (_, restarts) => {
+  const YEAR_MS = 365 * 86_400_000;
+  let hub = await hubs.start();
+  const lamp = await hub.connect({ clientId: "lamp" });
+  await lamp.subscribe("lamp");
+  await lamp.disconnect();
+  await hub.node.append("devices", "on", { key: "lamp" });
+  if (restarts) await hubs.stop(hub);
+  hubs.mesh.machines[0]!.clockErrorMs = YEAR_MS;
+  vi.setSystemTime(Date.now() + YEAR_MS);
+  if (restarts) hub = await hubs.start({}, hub.node.name);
+  const back = await hub.connect({ clientId: "lamp" });
+  await eventually(() => expect(back.got).toEqual(["lamp on"]));
+
+  await back.disconnect(1);
+  await eventually(() => expect(hub.broker.store.get("/lamp")?.endedAtMs).toBeDefined());
+  await sleep(1_100);
+  expect(hub.broker.store.get("/lamp")).toBeUndefined();
 });

@@ -157,7 +157,8 @@ export class SessionStore {
 
   /** Whether the session has not expired. An expired session stays stored until its will has been sent. */
   isResumable({ expirySeconds, endedAtMs = this.nowMs }: SessionRecord): boolean {
-    return expirySeconds > 0 && endedAtMs + expirySeconds * 1_000 > Date.now();
+    const nowMs = this.#options.timeFor?.(endedAtMs) ?? Date.now();
+    return expirySeconds > 0 && endedAtMs + expirySeconds * 1_000 > nowMs;
   }
 
   /**

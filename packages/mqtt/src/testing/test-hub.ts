@@ -89,7 +89,8 @@ export class HubOn<Node extends Pick<MeshNode, "id" | "name">> {
         onOwnEventsRestored: (listener) => real.onOwnEventsRestored(listener),
       };
     };
-    return { clock: events.clock, groups: events.groups, removals: events.removals, shares: events.shares, topic };
+    const { clock, groups, removals, retentionClock, shares } = events;
+    return { clock, groups, removals, retentionClock, shares, topic };
   }
 
   /**

@@ -61,6 +61,8 @@ export interface Owners {
 export interface StoredValuesOptions {
   readonly topic: Topic;
   readonly clock: HostClock;
+  /** If this option is set, it must confirm that a value has expired. It returns the present time for that value. */
+  readonly timeFor?: (changedAtMs: number) => number;
   /** The id of this node. */
   readonly self: string;
   /** The store reads only the keys that match this filter. */
@@ -300,7 +302,9 @@ export class StoredValues {
   }
 
   #isGone(value: Value): boolean {
-    return value.body === undefined || isExpired(value, this.#options.clock);
+    const { clock, timeFor } = this.#options;
+    if (value.body === undefined) return true;
+    return isExpired(value, clock) && (timeFor === undefined || value.expiresAtMs! <= timeFor(value.changedAtMs));
   }
 
   async close(): Promise<void> {

@@ -110,6 +110,18 @@ export class RetentionClock {
     return isVouched ? nowMs - timeMs : Math.min(nowMs - timeMs, ranMs);
   }
 
+  /**
+   * Returns the present time, to be compared with a deadline that was set at `setAtMs`. This is the machine's time,
+   * unless the clock has since moved so far ahead that the node doubts it. Unlike retention, a deadline thus believes a
+   * short stop at once.
+   */
+  timeFor(setAtMs: number): number {
+    const { trustedMs, gapMs = 0 } = this.#read();
+    this.#isUsed = true;
+    const isBeforeGap = trustedMs !== undefined && gapMs >= WARNED_GAP_MS && setAtMs < trustedMs + gapMs / 2;
+    return isBeforeGap ? trustedMs : this.#host.clock.wallMs();
+  }
+
   /** Call this regularly while some topic has an age limit. It warns once if the machine's clock is in doubt. */
   watch(): void {
     this.#store.atMs = Math.min(this.#store.atMs, this.#host.clock.nowMs() + this.#store.pauseMs);
