@@ -63,7 +63,7 @@ export const LINKS = row(
   OF_AUTHORITY,
 );
 
-const manyIds = (version: number) => Array.from({ length: 150 }, (_, n) => `${version}${n + 100}`.padEnd(64, "a"));
+const manyIds = (version: number) => Array.from({ length: 190 }, (_, n) => `${version}${n + 100}`.padEnd(64, "a"));
 
 /** The first revocations fit into the charter, so it takes many to fill this file. */
 export const REVOCATIONS = row(

@@ -14,7 +14,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { isNoSpace, isReadOnly, overwriteFile } from "@meshwork/log";
+import { isDiskFault, isNoSpace, isReadOnly, overwriteFile } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
 import { isRunning, ownMark, type ProcessMark, parseMark } from "@meshwork/telemetry/process";
 import { SOCKETS_FILE } from "./last-sockets.js";
@@ -136,6 +136,8 @@ function readIfThere(path: string): string | undefined {
     return readFileSync(path, "utf8");
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+    // A lock that the disk cannot read counts as damaged, so it has no owner.
+    if (isDiskFault(error)) return "";
     throw error;
   }
 }
