@@ -20,6 +20,8 @@ export const INVARIANTS = [
   "release-when-needed",
   "adopt-deleted",
   "complete-when-stalled",
+  "bound-log-end",
+  "unread-is-unknown",
 ] as const;
 
 export type Invariant = (typeof INVARIANTS)[number];

@@ -94,11 +94,15 @@ export class BadSectors {
     return bytes;
   }
 
-  /** Returns true also if there is no other file to try. */
+  /**
+   * Whether the disk can read other files. Log files decide if there are enough of them, because a small file may come
+   * from a cache. Returns true if there is no other file to try.
+   */
   async #readsOtherFile(name: string): Promise<boolean> {
+    const others = (await this.disk.list()).filter((other) => other !== name).sort();
+    const logs = others.filter((other) => other.endsWith(".log"));
     let failures = 0;
-    for (const other of await this.disk.list()) {
-      if (other === name) continue;
+    for (const other of logs.length > 1 ? logs.reverse() : others) {
       try {
         if ((await withFile(this.disk, other, (file) => file.read(0, 1))).length > 0) return true;
       } catch (error) {

@@ -149,7 +149,7 @@ test.each([false, true])("a read error in any file loses nothing (restart: %s)",
   await trimming.trim(19_000);
   const count = await countOf(trimming);
   await trimming.close();
-  for (const failing of [...(await original.disk.list()), ".log"]) {
+  for (const failing of await original.disk.list()) {
     const machine = new Machine(original.options);
     [machine.disk, machine.outside] = [original.disk.copy(), original.outside.copy()];
     machine.disk.failsReads = (name) => name.endsWith(failing);
@@ -165,6 +165,17 @@ test.each([false, true])("a read error in any file loses nothing (restart: %s)",
     const after = [await countOf(log), log.missing.count, await machine.names(".unread")];
     expect({ failing, after }).toEqual({ failing, after: [count + 1, 0, []] });
   }
+});
+
+test("a log whose only file is unreadable has its events again when the disk reads", async () => {
+  const machine = await new Machine().fill(5);
+  machine.disk.failsReads = (name) => name.endsWith(".log");
+  const log = await machine.open();
+  expect([log.missing.count, await nextNumber(log)]).toEqual([5, 6]);
+  await log.close();
+  machine.disk.failsReads = false;
+  const again = await machine.open();
+  expect([again.missing.count, await countOf(again)]).toEqual([0, 6]);
 });
 
 test("a bad sector blocks neither the other events nor appends, and its file outlasts a keeper's confirmation", async () => {

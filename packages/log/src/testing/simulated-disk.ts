@@ -88,8 +88,8 @@ export class SimulatedDisk implements BufferingDisk {
 
   /** Makes each read of this byte fail with EIO, until the file is replaced or `healSectors` is called. */
   breakSector(name: string, at: number): void {
-    const content = this.#files.get(name)!;
-    content.badOffsets = [...(content.badOffsets ?? []), at];
+    const content = this.#files.get(name);
+    if (content !== undefined) content.badOffsets = [...(content.badOffsets ?? []), at];
   }
 
   healSectors(): void {

@@ -2,6 +2,7 @@
  * Defines the steps that the simulation picks at random, and their relative frequencies. Each step is an append or a
  * fault.
  */
+import { END_DAMAGES } from "@meshwork/log/testing";
 import type { Random } from "@meshwork/protocol/testing";
 import type { Simulation } from "./simulation.js";
 import type { Disks, TopicMachine } from "./topic-machine.js";
@@ -28,6 +29,9 @@ const WEIGHTS = {
   damage: 2,
   cutFile: 1,
   jumpClock: 2,
+  damageEnd: 2,
+  failReads: 2,
+  breakSector: 1,
 } as const;
 /** The weights for the runs in which crashes and disk failures are frequent. */
 const HARSH = { loseDisk: 12, crash: 20, restore: 8, backUp: 8 } as const;
@@ -80,6 +84,9 @@ const FAULTS: Readonly<Record<Kind, (simulation: Simulation, any: TopicMachine, 
   },
   damage: (simulation, any, keeper) => void damage(simulation, simulation.world.random.chance(0.7) ? keeper : any),
   cutFile: (simulation, any) => void cutFile(simulation, any),
+  damageEnd: (simulation, any) => void damageEnd(simulation, any),
+  failReads: (simulation, any) => failReads(simulation, any),
+  breakSector: (simulation, any) => void breakSector(simulation, any),
   jumpClock: ({ world: { random } }, any) => {
     any.clockAheadMs = random.intBetween(-1e10, 1e10);
   },
@@ -164,6 +171,7 @@ async function cutFile({ world, ledger, processes }: Simulation, machine: TopicM
   processes.crash(machine);
   const names = (await disk.copy().list()).filter((name) => name.endsWith(".log")).sort();
   const share = random.chance(0.5) ? 0 : random.next();
+  machine.promises.end();
   if (names.length > 0) await ledger.harm(machine, () => disk.cut(random.pick(names), share));
   processes.restart(machine, random.int(20_000));
 }
@@ -177,5 +185,45 @@ async function damage({ world: { random }, ledger }: Simulation, machine: TopicM
   const names = (await disk.copy().list()).filter((name) => disk.bytesOf(name).length > 0).sort();
   if (names.length === 0) return;
   const name = random.pick(names);
+  machine.promises.end();
   await ledger.damage(machine, disk, name, random.int(disk.bytesOf(name).length));
+}
+
+/** Stops a machine cleanly, and damages the end of one of its logs before it restarts. */
+async function damageEnd({ world: { random }, ledger, processes }: Simulation, machine: TopicMachine): Promise<void> {
+  const { running, life } = machine;
+  if (running === undefined || machine.options.role === "reader") return;
+  for (const { replicator } of running.values()) replicator.stop();
+  // The node cannot store its bound if that write fails.
+  const mayLag = [...machine.disks.values()].some((disk) => disk.failsNextWrite);
+  await Promise.all([...running.values()].map(({ log }) => log.close().catch(() => {})));
+  if (life?.isAlive !== true) return;
+  // The machine stays on, so its disk writes the bound.
+  const disks = [...machine.disks].map(([topic, disk]) => [topic, disk.afterExit()] as const);
+  processes.crash(machine);
+  for (const [topic, disk] of disks) machine.disks.set(topic, disk);
+  if (mayLag) machine.promises.end();
+  else for (const [topic, { log }] of running) machine.promises.stopped(topic, log);
+  await ledger.harm(machine, () => random.pick(disks)[1].damageEnd(random.pick([...END_DAMAGES])));
+  processes.restart(machine, random.int(20_000));
+}
+
+/** For a while, a machine's disk cannot read anything, or cannot read its log files. The machine may restart meanwhile. */
+function failReads({ world: { random, clock }, processes }: Simulation, machine: TopicMachine): void {
+  const topic = random.pick([...machine.disks.keys()]);
+  machine.disks.get(topic)!.failsReads = random.chance(0.5) || ((name) => name.endsWith(".log"));
+  if (random.chance(0.5)) processes.crashAndRestart(machine);
+  clock.after(random.int(30_000), () => {
+    machine.disks.get(topic)!.failsReads = false;
+  });
+}
+
+/** Makes a sector of any file unreadable until all faults end. */
+async function breakSector({ world: { random } }: Simulation, machine: TopicMachine): Promise<void> {
+  const disk = random.pick([...machine.disks.values()]);
+  const copy = disk.copy();
+  const names = (await copy.list()).filter((name) => copy.bytesOf(name).length > 0).sort();
+  if (names.length === 0) return;
+  const name = random.pick(names);
+  disk.breakSector(name, random.int(copy.bytesOf(name).length));
 }

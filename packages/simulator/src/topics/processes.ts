@@ -36,6 +36,7 @@ export class Processes {
       machineAt: (address) => world.at(address),
       writerAt: (writer) => world.writers.find(({ options }) => options.id.startsWith(writer))?.options.address,
       crash: (machine) => this.crashAndRestart(machine),
+      fail: (machine, text) => void (text !== undefined && world.fail(`${nameOf(machine)}: ${text}`)),
       trace: (machine, event, decisions) => world.trace.addDecisions(machine, event, decisions),
     };
   }

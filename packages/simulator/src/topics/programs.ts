@@ -2,13 +2,15 @@
  * Simulates the programs on the machines. They append events and read topics. A reader saves its position atomically
  * with the values that it has read.
  */
-import { positionFromText, positionToText } from "@meshwork/log";
+
+import { type EventName, positionFromText, positionToText } from "@meshwork/log";
 import type { MeshError } from "@meshwork/protocol";
 import type { EventLedger } from "./event-ledger.js";
 import { readLive } from "./event-reader.js";
 import type { Links } from "./links.js";
 import type { Running, TopicMachine } from "./topic-machine.js";
 import type { TopicWorld } from "./topic-world.js";
+import { nameOf } from "./trace.js";
 
 /** The checks assume that a keeper learns of all other keepers within this time after it has started. */
 const INTRODUCED_MS = 2_000;
@@ -35,15 +37,20 @@ export class Programs {
     const value = this.#world.newValue();
     const body = Buffer.from(`${value} ${"x".repeat(this.#world.random.int(250))}`);
     let copies = wantedCopies;
+    let name: EventName | undefined;
     try {
-      await machine.append(topic, body, copies).catch((error) => {
+      name = await machine.append(topic, body, copies).catch((error) => {
         if ((error as MeshError).code !== "MESH_E_TIMEOUT") throw error;
         copies = 0;
+        return undefined;
       });
     } catch {
       return;
     }
-    if (life?.isAlive === true) await this.#ledger.confirm(value, copies);
+    if (life?.isAlive !== true) return;
+    const broken = name && machine.promises.appended(topic, name.n);
+    if (broken !== undefined) this.#world.fail(`${nameOf(machine)}: ${broken}`);
+    await this.#ledger.confirm(value, copies);
   }
 
   async read(machine: TopicMachine, topic: string, running: Running): Promise<void> {

@@ -11,6 +11,8 @@
  * - No reader has received an event twice. A duplicate is excused if no reachable keeper could interpret the reader's
  *   position (docs/topic-logs.md).
  * - No node has deleted an event's last copy, and no copy was confirmed before it was on a keeper's disk.
+ * - No event has vanished silently from the end of a log, and no number was used twice (`disk-promises.ts`). Read
+ *   errors excuse no loss.
  * - If nothing changes, nobody sends anything. Without faults, events are confirmed and read quickly.
  * - A new keeper receives the history from the other keepers, and does not receive events that they have deleted
  *   (`new-keepers.ts`).
@@ -97,8 +99,10 @@ async function heal({ world, links, processes }: Simulation): Promise<void> {
   world.trace.add("everything heals");
   for (const machine of world.machines) {
     Object.assign(machine, { writeMs: 1, refuses: false, clockAheadMs: 0 });
-    for (const disk of machine.disks.values())
-      Object.assign(disk, { failsNextWrite: false, crashAfter: Number.POSITIVE_INFINITY });
+    for (const disk of machine.disks.values()) {
+      Object.assign(disk, { failsNextWrite: false, failsReads: false, crashAfter: Number.POSITIVE_INFINITY });
+      disk.healSectors();
+    }
   }
   for (const link of links.all) link.isCut = false;
   world.healedAtMs = world.clock.nowMs();

@@ -5,9 +5,11 @@
 
 import {
   type Batch,
+  type Disk,
   type EventName,
   eventsOf,
   Incarnations,
+  isDiskFault,
   isSigned,
   Log,
   type LogOptions,
@@ -28,6 +30,7 @@ import {
   Replicator,
   TopicServer,
 } from "@meshwork/replicator";
+import { DiskPromises } from "./disk-promises.js";
 import { valueIn } from "./event-value.js";
 
 const START_MS = 1_700_000_000_000;
@@ -86,6 +89,7 @@ export interface Surroundings {
   readonly machineAt: (address: string) => TopicMachine;
   readonly writerAt: (writer: string) => string | undefined;
   readonly crash: (machine: TopicMachine) => void;
+  readonly fail: (machine: TopicMachine, text: string | undefined) => void;
   readonly trace: (machine: TopicMachine, event: CoreEvent, decisions: readonly Decision[]) => void;
 }
 
@@ -95,6 +99,7 @@ export class TopicMachine {
   /** An earlier copy of this machine's disks, which the fault `restore` puts back. */
   backup: Disks | undefined;
   readonly saved = new Map<string, Saved>();
+  readonly promises = new DiskPromises();
   /** Writers whose pass this machine has stored. */
   readonly #passes = new Set<string>();
   keeps: boolean;
@@ -134,10 +139,11 @@ export class TopicMachine {
   }
 
   insert(disks: Disks): void {
+    this.promises.end();
     for (const [topic, disk] of disks) this.disks.set(topic, disk);
   }
 
-  /** Resolves with false if the machine crashes while its process starts. */
+  /** Resolves with false if the machine crashes while its process starts, or if it cannot read its disk. */
   async start(random: Random, around: Surroundings): Promise<boolean> {
     const life: Life = { isAlive: true, crash: () => around.crash(this), writeMs: () => this.writeMs };
     this.life = life;
@@ -147,7 +153,12 @@ export class TopicMachine {
     await around.onStart(this);
     if (!life.isAlive) return false;
     const running = new Map<string, Running>();
-    for (const topic of this.disks.keys()) running.set(topic, await this.#open(topic, life, random.fork(), around));
+    try {
+      for (const topic of this.disks.keys()) running.set(topic, await this.#open(topic, life, random.fork(), around));
+    } catch (error) {
+      if (!isDiskFault(error)) throw error;
+      life.crash();
+    }
     if (!life.isAlive) return false;
     this.running = running;
     this.startedAtMs = around.clock.nowMs();
@@ -160,8 +171,11 @@ export class TopicMachine {
     const { keeps } = this;
     const wants: LogOptions["keeps"] = maxBytes === undefined ? "everything" : "within limits";
     let replicator: Replicator | undefined;
+    const disk = diskOf(this.disks.get(topic)!, life, clock);
     const log = await Log.open({
-      disk: diskOf(this.disks.get(topic)!, life, clock),
+      disk: omit === "unread-is-unknown" ? withZerosForErrors(disk) : disk,
+      // The bound shares the simulated disk with the log, so that backups and lost disks include it.
+      bound: omit === "bound-log-end" ? undefined : { disk, name: "bound" },
       topic,
       id,
       sign: testSign(id),
@@ -174,6 +188,7 @@ export class TopicMachine {
         omit === "unique-incarnation" ? id.slice(0, 12) : Buffer.from(random.bytes(6)).toString("hex"),
       onDamage: (_, lost) => replicator?.lost(lost),
     });
+    around.fail(this, this.promises.opened(topic, log));
     if (omit === "remember-deleted") Object.defineProperty(log, "deleted", { value: new Position() });
     const trim = log.trim.bind(log);
     log.trim = (bytes, kept) => around.onDelete(this, kept !== undefined, () => trim(bytes, kept));
@@ -246,4 +261,15 @@ export class TopicMachine {
     }
     return positionFromText(this.saved.get(topic)?.position ?? "", incarnations).isClear(writer);
   }
+}
+
+/** A planted fault: a read that fails returns zeros, as if the disk had stored them. */
+function withZerosForErrors(disk: Disk): Disk {
+  const open: Disk["open"] = async (name) => {
+    const file = await disk.open(name);
+    const zeros = async (from: number, length: number) =>
+      Buffer.alloc(Math.max(0, Math.min(length, (await file.size()) - from)));
+    return { ...file, read: (from, length) => file.read(from, length).catch(() => zeros(from, length)) };
+  };
+  return { ...disk, open };
 }
