@@ -258,10 +258,14 @@ export class Absences {
     // Add the file's events to `this.deleted` before the file is removed, because other nodes may ask at any time which
     // events the log still has.
     await this.#update(left);
+    // Store the list before the file is removed, or a crash in between would look like the loss of that file.
+    const isStored = await this.#store(DELETED, this.deleted).then(
+      () => true,
+      () => false,
+    );
     await removeLogFile(this.#disk, file.name);
     if (!isLostStored) await this.#store(LOST, this.#lost);
-    // Store the list of deleted events last, because a full disk has no room for it until the log file is gone. If the
-    // process crashes before the list is stored, a keeper pulls the events of the removed file once more.
-    await this.#store(DELETED, this.deleted);
+    // A full disk has no room for the list until the log file is gone.
+    if (!isStored) await this.#store(DELETED, this.deleted);
   }
 }

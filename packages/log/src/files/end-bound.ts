@@ -213,7 +213,7 @@ export class BoundWriter {
       this.#timer = { atMs, cancel };
       return;
     }
-    if (this.#credit >= 1 && atMs > Number.NEGATIVE_INFINITY) this.#credit--;
+    if (atMs > Number.NEGATIVE_INFINITY) this.#credit = Math.max(0, this.#credit - 1);
     this.#writing = this.#write().then(() => {
       this.#writing = undefined;
       this.#decide();
