@@ -118,14 +118,14 @@ export class GroupProgress {
     return Math.max(0, this.#topics.host.clock.wallMs() - timeMs);
   }
 
-  /** Returns the groups without workers, and how long they have been idle. */
+  /** Returns the groups without workers, and how long they have been idle. A jump of the clock does not count. */
   async idle(key: string): Promise<readonly Pick<GroupFigures, "name" | "idleMs">[]> {
     const known = await this.#knownOf(key);
     if (known === undefined) return [];
     return known.records.flatMap((record, stored) => {
       const [kind, name = ""] = record.split("/");
       if (kind !== "group" || this.#membersOf(stored).length > 0) return [];
-      return [{ name, idleMs: this.#msSince(stored.atMs) }];
+      return [{ name, idleMs: Math.max(0, this.#topics.retentionClock.timeFor(stored.atMs) - stored.atMs) }];
     });
   }
 

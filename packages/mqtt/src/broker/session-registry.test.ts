@@ -213,19 +213,23 @@ test("a hub that drains waits for confirmations, and sends a lasting session not
   await eventually(() => expect(back.got).toEqual(["order weld"]));
 });
 
+function jumpYearAhead(): void {
+  const yearMs = 365 * 86_400_000;
+  hubs.mesh.machines[0]!.clockErrorMs = yearMs;
+  vi.setSystemTime(Date.now() + yearMs);
+}
+
 test.each([
   ["while the hub runs", false],
   ["at a restart", true],
 ])("a clock that jumps a year ahead %s ends no session, and later sessions still expire", async (_, restarts) => {
-  const YEAR_MS = 365 * 86_400_000;
   let hub = await hubs.start();
   const lamp = await hub.connect({ clientId: "lamp" });
   await lamp.subscribe("lamp");
   await lamp.disconnect();
   await hub.node.append("devices", "on", { key: "lamp" });
   if (restarts) await hubs.stop(hub);
-  hubs.mesh.machines[0]!.clockErrorMs = YEAR_MS;
-  vi.setSystemTime(Date.now() + YEAR_MS);
+  jumpYearAhead();
   if (restarts) hub = await hubs.start({}, hub.node.name);
   const back = await hub.connect({ clientId: "lamp" });
   await eventually(() => expect(back.got).toEqual(["lamp on"]));
@@ -234,4 +238,20 @@ test.each([
   await eventually(() => expect(hub.broker.store.get("/lamp")?.endedAtMs).toBeDefined());
   await sleep(1_100);
   expect(hub.broker.store.get("/lamp")).toBeUndefined();
+});
+
+test("a clock that jumps a year ahead does not delete what waits for a shared subscription", async () => {
+  const hub = await hubs.start();
+  const worker = await hub.connect({ clientId: "worker" });
+  await worker.subscribe("$share/checks/jobs");
+  await worker.disconnect();
+  await hub.node.append("devices", "waits", { key: "jobs" });
+  const { groups } = hub.node.events;
+  while ((await groups.idle(hub.node.events.topic("devices"))).length === 0) await sleep(100);
+  jumpYearAhead();
+  const forget = vi.spyOn(groups, "forget");
+  await hub.broker.unusedGroups.look(0);
+  expect(forget).not.toHaveBeenCalled();
+  const back = await hub.connect({ clientId: "worker" });
+  await eventually(() => expect(back.got).toEqual(["jobs waits"]));
 });

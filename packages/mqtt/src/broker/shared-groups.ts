@@ -3,7 +3,7 @@
  * It reads the stored sessions of all hubs, including hubs that are unreachable now.
  */
 import { createHash } from "node:crypto";
-import { type Events, isExpired, LatestValues, type ReadQuery } from "@meshwork/events";
+import { type Events, LatestValues, type ReadQuery } from "@meshwork/events";
 import type { ChangeStamp } from "@meshwork/protocol";
 import { sessionsTopicOf } from "../options.js";
 import { parseShared } from "../packets/filters.js";
@@ -33,7 +33,7 @@ interface SharedFilter {
 
 /** Resolves with the shared subscriptions of all sessions, by group name. Rejects if other hubs do not answer. */
 export async function sharedFilters(
-  events: Pick<Events, "clock" | "topic">,
+  events: Pick<Events, "retentionClock" | "topic">,
   topic: string,
   { mesh, except, ...query }: SessionsQuery,
 ): Promise<ReadonlyMap<string, SharedFilter>> {
@@ -49,7 +49,9 @@ export async function sharedFilters(
       // Accept a stored session only if the event's key begins with the id of the node that wrote the event. Any node
       // can append events with any key, and could otherwise overwrite another hub's sessions.
       if (!key?.startsWith(`${from.id}/`) || from.id === except) continue;
-      const record = labels === undefined || isExpired(labels, events.clock) ? undefined : readSession(labels.body);
+      const expiresAtMs = labels?.expiresAtMs;
+      const hasExpired = expiresAtMs !== undefined && expiresAtMs <= events.retentionClock.timeFor(changedAtMs);
+      const record = hasExpired ? undefined : readSession(labels?.body);
       const filters =
         record?.subscriptions.map(({ filter }) => ({ filter, expirySeconds: record.expirySeconds })) ?? [];
       sessions.apply(key, {

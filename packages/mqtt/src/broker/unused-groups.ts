@@ -25,7 +25,7 @@ const ABANDONED_MS = 31 * 86_400_000;
 const ANSWER_MS = 5_000;
 
 export interface UnusedGroupsOptions {
-  readonly events: Pick<Events, "clock" | "groups" | "topic">;
+  readonly events: Pick<Events, "groups" | "retentionClock" | "topic">;
   readonly topic: string;
 }
 
