@@ -85,7 +85,10 @@ export class Answers implements Workload {
   async finish(): Promise<void> {
     const world = this.#world;
     const topics = [TOPICS.events, TOPICS.table];
-    // Reading each disk finds all damage, as the scrub would do within a week.
+    // Reading each disk finds all damage, as the scrub would do within a week. The nodes restart first, because a log
+    // serves its last writes from memory. The restart also shows that the earlier losses are stored.
+    const isDamaged = topics.some((topic) => world.casualties[topic]!.damaged.size > 0);
+    if (isDamaged) await Promise.all(world.nodes.map((node) => Promise.race([world.stop(node), node.ended])));
     for (const machine of world.mesh.machines)
       for (const topic of topics) await world.onNode((node) => readDisk(node, topic), machine);
     await world.mesh.sleep(60_000);
