@@ -338,6 +338,11 @@ export class Log implements PositionGate {
     return () => listeners.delete(listener);
   }
 
+  /** Whether the missing events may come back from this disk, because its read errors may still pass. */
+  get mayRecover(): boolean {
+    return this.#files.rescue.hasRecentErrors;
+  }
+
   /** The losses that the operator has accepted. Their events count as deleted. */
   get acceptedLosses(): readonly Loss[] {
     return this.#files.records.accepted;

@@ -119,6 +119,17 @@ test.each<[string, MachineOptions]>([
   }),
 );
 
+scenario("events behind a read error that may pass are not called lost", async (mesh) => {
+  const office = mesh.start("office", KEEPER);
+  await sell(mesh, office, ["monday", "tuesday"], 0);
+  mesh.machine("office").drive.setFailingReads((path) => /sales\/.*\.log$/.test(path));
+  await textsOf(office, "sales").catch(() => {});
+  expect(await check(office)).toMatchObject({ isComplete: false, isLost: false });
+  expect(await accept(office)).toMatchObject({ accepted: [] });
+  mesh.machine("office").drive.setFailingReads(false);
+  expect(await office.complete("sales", { until: nowOf(office) - 1 })).toMatchObject({ losses: [] });
+});
+
 scenario("a writer does not miss the lost events that a keeper has", async (mesh) => {
   const [office, till] = [mesh.start("office", KEEPER), mesh.start("till")];
   await sell(mesh, till, ["monday", "tuesday", "wednesday"]);

@@ -97,6 +97,10 @@ export class Rescue {
     return entry && (this.#clock.nowMs() - entry.sinceMs < PERMANENT_MS ? "recent" : "permanent");
   }
 
+  get hasRecentErrors(): boolean {
+    return [...this.#entries.keys()].some((name) => this.errorsOf(name) === "recent");
+  }
+
   /** Stores the markers that are not on the disk yet. */
   async mark(): Promise<void> {
     for (const [name, entry] of this.#entries) {

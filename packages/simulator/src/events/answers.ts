@@ -2,7 +2,7 @@
  * Checks that no answer claims to be complete while an event is missing, and that the mesh calls events lost only if
  * a fault has destroyed them. When the faults are over, an operator accepts the losses, and the other checks follow.
  */
-import { acceptTopicLoss, type Completeness } from "@meshwork/events";
+import { acceptTopicLoss, type Completeness, type EventLoss } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import { Incarnations, positionFromText } from "@meshwork/log";
 import type { MeshError } from "@meshwork/protocol";
@@ -59,7 +59,8 @@ export class Answers implements Workload {
     const stored = [...damaged].filter(([serial]) => this.#writers.offered[serial]!.outcome === "stored");
     const answer = await world.call(node, "complete", node.events.sites.completeness(TOPICS.events, { until }));
     const words = `${node.name} hears ${JSON.stringify(answer)}`;
-    if (answer.isLost && destroyed.size === 0) world.find("answers/false-loss", words);
+    const isFalse = ({ state, writer }: EventLoss) => state === "lost" && !this.#mayHaveSkipped(writer!.id);
+    if (answer.losses.some(isFalse) && destroyed.size === 0) world.find("answers/false-loss", words);
     if (!answer.isComplete) return answer;
     const position = positionFromText(answer.position, this.#incarnations());
     const isCovered = ({ writer, incarnation, first, last, timeMs }: (typeof stored)[number][1]) =>
@@ -100,7 +101,8 @@ export class Answers implements Workload {
       const keeper = world.nodes.find(({ name }) => isKeeper(name));
       for (const topic of topics) {
         const { accepted } = keeper ? await acceptTopicLoss(keeper, world.keepers, topic) : { accepted: [] };
-        if (accepted.length > 0 && world.casualties[topic]!.destroyed.size === 0 && !this.#mayDelete(topic))
+        const hasReal = accepted.some(({ writer }) => !this.#mayHaveSkipped(writer));
+        if (hasReal && world.casualties[topic]!.destroyed.size === 0 && !this.#mayDelete(topic))
           world.find("answers/false-loss", `${JSON.stringify(accepted)} of ${topic} are accepted as lost`);
       }
       const figures = await Promise.all(world.nodes.map(({ events }) => events.figures()));
@@ -108,6 +110,16 @@ export class Answers implements Workload {
       return open.length;
     }, 400_000);
     if (open !== "") world.find("answers/missing-for-ever", `${open} still misses events`);
+  }
+
+  /**
+   * A writer that appends while the end of its log is unreadable skips the numbers that the unreadable bytes may hold.
+   * Those numbers count as lost, although they may never have been used.
+   */
+  #mayHaveSkipped(writer: string): boolean {
+    const { mesh, history } = this.#world;
+    const { name } = mesh.machines.find(({ id }) => id.startsWith(writer))!;
+    return history.since(0).some(({ kind, machine }) => kind === "unreadable" && machine === name);
   }
 
   /** Whether the keepers delete events of the topic, so that a copy which has survived a fault may go later. */

@@ -105,7 +105,7 @@ export class Inquiry {
       if (elsewhere.isCertain && !log.seen.contains(expired)) await log.forgo(expired, proof).catch(() => {});
     }
     const [losses, missing] = [this.#losses, this.#missing];
-    const coming = elsewhere.isCertain ? elsewhere.held : missing;
+    const coming = elsewhere.isCertain && !log.mayRecover ? elsewhere.held : missing;
     const rest = lossesWithout(losses, coming);
     const gone = this.#gone.withWriter(writerOf(this.#host.self.id), missing);
     return {

@@ -185,8 +185,9 @@ export class Losses {
   async #accept(replica: Replica | undefined): Promise<KeeperLosses> {
     if (replica === undefined) return NO_LOSSES;
     if (replica.limits === undefined) {
+      const { log } = replica;
       await this.#writerRound(replica);
-      return { ...NO_LOSSES, gone: await replica.log.acceptLoss() };
+      return { ...NO_LOSSES, ...(log.mayRecover ? { coming: log.losses } : { gone: await log.acceptLoss() }) };
     }
     const losses = await this.#inquiryOf(replica).accept();
     await this.#passOn(replica);

@@ -40,7 +40,8 @@ export interface WriterReport {
 /**
  * A keeper sorts its losses by who may still have the events:
  *
- * - `coming`: another running keeper or the archive has the events, or has not said yet that it lacks them.
+ * - `coming`: another running keeper or the archive has the events, or has not said yet that it lacks them. Or the
+ *   keeper's own disk has read errors that may pass.
  * - `atWriter`: the events' writer may have them, and no running keeper has them.
  * - `gone`: neither the writer nor a running keeper has the events.
  * - `accepted`: the operator has given the events up.
@@ -113,8 +114,11 @@ const ofWriter = (losses: readonly Loss[], writer: string): Loss[] =>
 
 /** `log` is undefined if the writer has no log of the topic. */
 export function reportOf(log: Log | undefined, writer: string): Fields {
+  // Events behind a recent read error are not lost yet.
+  const held = log?.heldOf(writer) ?? new Position();
+  if (log?.mayRecover) held.merge(log.missing.onlyWriter(writer));
   return {
-    held: positionText(log?.heldOf(writer) ?? new Position()),
+    held: positionText(held),
     deleted: positionText(log?.deleted.onlyWriter(writer) ?? new Position()),
     losses: lossesText(ofWriter(log?.losses ?? [], writer).map(({ keys: _, ...loss }) => loss)),
   };
