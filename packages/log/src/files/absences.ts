@@ -93,18 +93,17 @@ export class Absences {
   /** Loads the file `missing`. That file and the file `lost` each restore what the other file lacks. */
   async #loadRecords(names: readonly string[], seen: Position, deleted: Position | undefined, nowMs: number) {
     const { records } = this;
-    const isLoaded = await records.load(names);
+    await records.load(names);
     const accepted = joinLosses(records.accepted).events;
     this.#forgone.merge(accepted);
     this.#lost.removeAll(accepted);
     seen.merge(this.forgone);
     const wanted = this.#lost.without(seen);
     const period = { fromMs: 0, toMs: nowMs };
-    if (!isLoaded) {
-      const onPurpose = this.#forgone.copy();
-      if (deleted !== undefined) onPurpose.merge(deleted);
-      records.add("reclaimed", [{ ...period, events: wanted.sharedWith(onPurpose) }]);
-    }
+    // An older version adds deleted events to the file `lost` when it wants them back, and ignores the file `missing`.
+    const onPurpose = this.#forgone.copy();
+    if (deleted !== undefined) onPurpose.merge(deleted);
+    records.add("reclaimed", [{ ...period, events: wanted.sharedWith(onPurpose) }]);
     records.add("missing", [{ ...period, events: wanted }]);
     const missing = joinLosses(records.missing).events;
     const isLostStored = this.#lost.contains(missing);
