@@ -106,3 +106,13 @@ test("the marks of many files never overstate an age, and files of an earlier ve
     expect(lagMs >= 0 && lagMs < 2 * HOUR_MS).toBe(true);
   }
 });
+
+test("a deadline from before the clock was first set counts only the running time", () => {
+  const { start, pass, state } = newMachine();
+  state.errorMs = -START_MS;
+  const retention = start();
+  pass(retention, HOUR_MS);
+  state.errorMs = 0;
+  expect(retention.timeFor(0)).toBe(HOUR_MS);
+  expect(retention.timeFor(state.trueMs)).toBe(state.trueMs);
+});

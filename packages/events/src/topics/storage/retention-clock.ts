@@ -116,9 +116,12 @@ export class RetentionClock {
    * short stop at once.
    */
   timeFor(setAtMs: number): number {
-    const { trustedMs, gapMs = 0 } = this.#read();
+    const { ranMs, trustedMs, gapMs } = this.#read();
     this.#isUsed = true;
-    const isBeforeGap = trustedMs !== undefined && gapMs >= WARNED_GAP_MS && setAtMs < trustedMs + gapMs / 2;
+    if (trustedMs === undefined || gapMs === undefined) return this.#host.clock.wallMs();
+    // The clock has been set since. The age of the deadline is unknown, so the node's running time stands in for it.
+    if (!isPlausible(setAtMs)) return setAtMs + ranMs;
+    const isBeforeGap = gapMs >= WARNED_GAP_MS && setAtMs < trustedMs + gapMs / 2;
     return isBeforeGap ? trustedMs : this.#host.clock.wallMs();
   }
 
