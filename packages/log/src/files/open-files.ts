@@ -108,7 +108,7 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
   const wanted = keeps === undefined ? vanished.without(onlyCopies) : absences.wantedBy(keeps).without(onlyCopies);
   const isProven = bound !== undefined || unreadable.length > 0;
   if (wanted.count > 0 && (keeps !== undefined || isProven)) {
-    const lost = absences.vanishedOf(wanted);
+    const lost = absences.vanishedOf(wanted).without(bound?.deleted ?? new Position());
     const [{ name, size } = { name: nextName("0"), size: 0 }] = files;
     const file = size === 0 || sectors.has(name) ? name : nextName(`${Math.max(0, Number(sequenceOf(name)) - 2)}`);
     await log.lose(wanted, isProven && vanished.count > 0 ? { file, at: 0, bytes: 0 } : undefined, lost);
@@ -149,9 +149,14 @@ async function recordEnd(
 ): Promise<void> {
   const { seen, all } = log.files;
   const { deleted = new Position(), events = new Position() } = bound ?? {};
+  // An operator removes the folder of a topic that the node no longer keeps. Only its own events still concern it.
+  const isGivenUp = all.length === 0 && keeps === undefined && events.writerCount > 0;
+  const relevant = (position: Position) => (isGivenUp ? position.onlyWriter(writer) : position);
   // The bound also repairs the log's record of its deleted events.
   const isRecordUnknown = sectors.names.some((name) => !name.endsWith(".log"));
-  const forgotten = deleted.without(isRecordUnknown ? absences.deleted : seen).without(absences.lost);
+  const forgotten = relevant(deleted)
+    .without(isRecordUnknown ? absences.deleted : seen)
+    .without(absences.lost);
   if (forgotten.count > 0) {
     const forgo = () => absences.forgo(forgotten.rebasedOn(seen.incarnations));
     await deleteEvents({ proofs: [{ reason: "given up", events: forgotten, givenUp: deleted }] }, forgo).catch(
@@ -159,10 +164,7 @@ async function recordEnd(
     );
     seen.merge(forgotten);
   }
-  // An operator removes the folder of a topic that the node no longer keeps. Only its own events still concern it.
-  const isGivenUp = all.length === 0 && keeps === undefined && events.writerCount > 0;
-  const expected = isGivenUp ? events.onlyWriter(writer) : events;
-  const absent = expected.without(seen).rebasedOn(seen.incarnations);
+  const absent = relevant(events).without(seen).rebasedOn(seen.incarnations);
   if (isGivenUp && absent.count === 0) return;
   const lost = state.kind === "damaged" ? absent : absent.without(absences.lost);
   const isIntact = state.kind !== "damaged" && lost.count === 0;
