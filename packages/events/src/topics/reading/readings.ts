@@ -6,7 +6,7 @@
  * final positions of the last `MAX_REMEMBERED` topics that were read.
  */
 
-import { Position } from "@meshwork/log";
+import { isDiskFault, Position } from "@meshwork/log";
 import { MeshError, type Share, setNewest } from "@meshwork/protocol";
 import { askForLosses, type KeeperLoss, type Reading, ReadLosses } from "@meshwork/replicator";
 import type { EventsHost } from "../../host.js";
@@ -239,6 +239,9 @@ export class Readings {
     tracker?.onStart(position);
     try {
       yield* from === "disk" ? replica.reader.readDisk(reading) : replica.reader.read(reading);
+    } catch (error) {
+      if (error instanceof MeshError || !isDiskFault(error)) throw error;
+      throw new MeshError("MESH_E_DATA_DIR", `topic ${key}: ${(error as Error).message}`, { cause: error });
     } finally {
       tracker?.onEnd();
       release();
