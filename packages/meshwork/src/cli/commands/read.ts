@@ -6,6 +6,7 @@ import type { Command } from "commander";
 import { type CommandContext, examples, quantity } from "../../terminal/command.js";
 import { plainColumn } from "../../terminal/plain-text.js";
 import { EventPrinter } from "../event-printer.js";
+import { GapNotices, nameOf } from "../gap-notices.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 import { untilKept } from "../topic-keepers.js";
 
@@ -77,11 +78,9 @@ export function addRead(program: Command, context: CommandContext): void {
           QUIET_MS,
         );
         const printer = new EventPrinter((text) => io.out(text), flags.positions === true);
+        const gaps = new GapNotices((line) => io.err(line));
         const print = (event: TopicEvent) => {
-          const { missedLast = 0 } = event as { readonly missedLast?: number };
-          const missed = event.missed - missedLast;
-          if (missed > 0) io.err(`${missed} events of ${nameOf(event)} are missing here\n`);
-          if (missedLast > 0) io.err(`${missedLast} events are missing, which were the last events of their writers\n`);
+          gaps.add(event);
           if (flags.json) printer.add(event);
           else
             io.out(
@@ -105,8 +104,6 @@ export function addRead(program: Command, context: CommandContext): void {
 }
 
 const collect = (value: string, earlier: readonly string[] = []) => [...earlier, value];
-
-const nameOf = ({ from }: TopicEvent) => from.name ?? from.id.slice(0, 6);
 
 const keyOf = ({ key }: TopicEvent) => (key === undefined ? "" : `${plainColumn(key)}  `);
 
