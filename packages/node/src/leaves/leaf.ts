@@ -7,7 +7,7 @@
  * `NodeRuntime` owns this object and ends it with `stop`. `HomeChoice` limits the number of known keepers.
  */
 import { textOf } from "@meshwork/events/values";
-import { NodeFolder } from "@meshwork/log";
+import type { Folder } from "@meshwork/log";
 import {
   HomeChoice,
   isKeepName,
@@ -62,14 +62,18 @@ export class Leaf {
   #wake = () => {};
   #isStopped = false;
 
-  constructor(parts: LeafParts, admission: NodeAdmission) {
+  /**
+   * `space` measures the disk, and also refreshes the node's stats. No console polls the stats of a leaf, so
+   * `mesh status` would otherwise print the figures that its previous run had asked for.
+   */
+  constructor(parts: LeafParts, admission: NodeAdmission, space: Folder["space"]) {
     this.#parts = parts;
     this.#admission = admission;
     this.#choice = new HomeChoice({ homeTags: Object.entries(parts.options.homeTags), random: Math.random });
     this.#file = new HomesFile(parts.options.dataDir);
     this.#uplink = new Uplink(parts, (id, verdict) => this.#onVerdict(id, verdict));
     const { dataDir } = parts.options;
-    const disk = { space: () => new NodeFolder(dataDir).space(), isReadOnly: () => hasReadOnlyDisk(dataDir) };
+    const disk = { space, isReadOnly: () => hasReadOnlyDisk(dataDir) };
     this.#disk = new LeafDisk(disk, () => this.visitAgain());
     this.members = new LeafMembers(parts);
     this.dialer = new LeafDialer(parts, (id, leastPauseMs) => {

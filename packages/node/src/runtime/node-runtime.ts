@@ -186,7 +186,7 @@ export class NodeRuntime implements MeshNode {
     if (options.isLeaf) this.#greetings.stop();
     this.#member.onCaller = (content) => this.#greetings.told(content);
     const leafParts = { ...parts, directories, labels: this.#labels, calls: this.#calls };
-    const leaf = options.isLeaf ? new Leaf(leafParts, admission) : undefined;
+    const leaf = options.isLeaf ? new Leaf(leafParts, admission, () => this.#stats.lookAtDisk()) : undefined;
     this.#leaf = leaf;
     this.#leaves = new MemberLeaves(leafParts);
     this.#member.onMoved = () => leaf?.retryNow();

@@ -12,6 +12,15 @@ test("the disk of a directory is known after the first look, and unknown without
   expect(nowhere!.read()).toBeUndefined();
 });
 
+test("a look refreshes the cached figures at once", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "meshwork-disk-"));
+  const disk = new DiskWatch(directory);
+  await vi.waitFor(() => expect(disk.read()).toBeDefined());
+  rmSync(directory, { recursive: true });
+  await disk.look();
+  expect(disk.read()).toBeUndefined();
+});
+
 test("after a failed write, nothing is free until the disk takes something again", async () => {
   const directory = mkdtempSync(join(tmpdir(), "meshwork-disk-"));
   let nowMs = performance.now();

@@ -34,10 +34,7 @@ export class DiskWatch {
 
   read(): DiskFigures | undefined {
     const nowMs = performance.now();
-    if (nowMs - this.#lookedAtMs >= LOOK_MS) {
-      this.#lookedAtMs = nowMs;
-      void this.#look();
-    }
+    if (nowMs - this.#lookedAtMs >= LOOK_MS) void this.look();
     if (!this.#hasFailed) return this.#figures;
     if (nowMs - this.#triedAtMs >= TRIAL_MS) {
       this.#triedAtMs = nowMs;
@@ -46,11 +43,14 @@ export class DiskWatch {
     return this.#figures && { ...this.#figures, freeBytes: 0 };
   }
 
-  async #look(): Promise<void> {
+  /** Measures the disk now, and caches the figures for `read`. */
+  async look(): Promise<DiskFigures | undefined> {
+    this.#lookedAtMs = performance.now();
     const space = await new NodeFolder(this.#directory).space();
     const isReadOnly = await hasReadOnlyDisk(this.#directory);
     const figures = space && { freeBytes: space.freeBytes, sizeBytes: space.sizeBytes };
     this.#figures = figures && isReadOnly ? { ...figures, freeBytes: 0, isReadOnly } : figures;
+    return this.#figures;
   }
 
   async #try(): Promise<void> {

@@ -59,6 +59,10 @@ export class NodeStatsSource {
     return this.#load.sample();
   }
 
+  lookAtDisk(): Promise<NodeStats["disk"]> {
+    return this.#disk.look();
+  }
+
   diskFailed(): void {
     this.#disk.failed();
   }
