@@ -8,6 +8,7 @@ import { type Finding, FindingsFile, type Remains } from "@meshwork/events";
 import { NodeFolder } from "@meshwork/log";
 import type { Io } from "../terminal/io.js";
 import { attempt } from "../terminal/optional.js";
+import { ownLines, plainText } from "../terminal/plain-text.js";
 import { type FromNode, write } from "./messages.js";
 import { isInUse } from "./node-directories.js";
 import { findNode } from "./running-nodes.js";
@@ -60,10 +61,10 @@ export function describeHandOver(handOver: HandOver): string {
     return `the findings are stored in ${handOver.dataDir}, and its node repairs what it can ${when}\n`;
   }
   const lines = handOver.remains.map(({ topic, error, ...counts }) => {
-    if (error !== undefined) return `${handOver.node} cannot check ${topic}: ${error}\n`;
+    if (error !== undefined) return `${handOver.node} cannot check ${topic}: ${error}`;
     const lacking = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? `${what}: ${count}` : []));
-    if (lacking.length === 0) return `${handOver.node} has repaired ${topic}\n`;
-    return `${handOver.node} has the findings, and goes on asking other nodes for what ${topic} lacks (${lacking.join(", ")})\n`;
+    if (lacking.length === 0) return `${handOver.node} has repaired ${topic}`;
+    return `${handOver.node} has the findings, and goes on asking other nodes for what ${topic} lacks (${lacking.join(", ")})`;
   });
-  return lines.join("");
+  return lines.map((line) => ownLines(`${plainText(line)}\n`)).join("");
 }

@@ -7,7 +7,6 @@
  * documents. For each mesh, it also holds a `CharterRepeats`, which decides when to broadcast the charter again.
  */
 
-import { textOf } from "@meshwork/events/values";
 import {
   CHARTER_LEAD,
   CharterRepeats,
@@ -20,10 +19,10 @@ import {
   VOUCHER_LEAD,
 } from "@meshwork/protocol";
 import type { Swarm } from "../config/meshes.js";
+import { warnOfDisk } from "../identity/identity.js";
 import { RetriedWrite } from "../identity/retried-write.js";
 import { type StoredMesh, writeMembership } from "../identity/stored-membership.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
-import { warn } from "../logging/warn.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { DocumentExchange } from "./document-exchange.js";
 import { RulesKeeper } from "./rules-keeper.js";
@@ -62,7 +61,7 @@ export class CharterKeeper {
     const lasting = "charter and pass are kept in memory until they can be written";
     this.#save = new RetriedWrite(
       () => this.#write(),
-      (error) => warn(new MeshError("MESH_E_DATA_DIR", `${textOf(error)}; ${lasting}`)),
+      (error) => warnOfDisk(error, lasting),
     );
     for (const { mesh } of topics) {
       const admission = admissions.of(mesh);

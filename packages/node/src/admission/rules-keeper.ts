@@ -8,7 +8,6 @@
  * `CharterKeeper` owns this object and ends it with `stop`. At most `MAX_PULLS` pulls run at once, and at most one push
  * for each link. The object remembers the last `MAX_ASKED` pulls and pushes, so that it does not repeat them too soon.
  */
-import { textOf } from "@meshwork/events/values";
 import {
   decodeRulesExchange,
   digestOfDocuments,
@@ -26,10 +25,10 @@ import {
 } from "@meshwork/protocol";
 import type { Handler } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";
+import { warnOfDisk } from "../identity/identity.js";
 import { RetriedWrite } from "../identity/retried-write.js";
 import { writeStoredRules } from "../identity/stored-rules.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
-import { warn } from "../logging/warn.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { bringsRevocations } from "./linked-meshes.js";
 import { pushRules } from "./push-rules.js";
@@ -70,7 +69,7 @@ export class RulesKeeper {
     const lasting = "rules and revocations are kept in memory until they can be written";
     this.#save = new RetriedWrite(
       () => this.#write(),
-      (error) => warn(new MeshError("MESH_E_DATA_DIR", `${textOf(error)}; ${lasting}`)),
+      (error) => warnOfDisk(error, lasting),
     );
   }
 

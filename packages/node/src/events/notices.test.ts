@@ -13,7 +13,7 @@ const error = new MeshError("MESH_E_OVERLOADED", "40 MiB are free in /data");
 test.each<[Notice, string]>([
   [{ kind: "cannot-keep", error }, "40 MiB are free in /data"],
   [{ kind: "tenant-full", realm: "shop/@acme", error }, "40 MiB are free in /data"],
-  [{ kind: "damaged-file", topic, file: "/data/1.log" }, "/data/1.log is damaged"],
+  [{ kind: "damaged-file", topic, file: "/data/1.log" }, "stored events are damaged: /data/1.log is damaged"],
   [{ kind: "missing-events", topic, count: 3 }, "misses 3 events of shop/sales"],
   [{ kind: "short-history", topic, mainWriter: "till" }, "push out all earlier ones; most are by till"],
   [{ kind: "table-missed-events", topic, keeper: "office" }, "keep the topic with { compact: true }"],

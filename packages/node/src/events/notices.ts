@@ -46,7 +46,8 @@ export function showNotice(node: Reporter, notice: Notice): void {
       return void warn(new MeshError("MESH_E_REPAIRED", `${notice.what}, by ${name}`));
     case "damaged-file": {
       const why = `${notice.file} is damaged; the node gets lost events of ${notice.topic} from others if they have them`;
-      return void warn(new MeshError("MESH_E_DATA_DIR", why));
+      const hint = `check the disk; \`mesh topics ${parseTopicKey(notice.topic).name}\` shows whether events are still missing`;
+      return void warn(new MeshError("MESH_E_DATA_DIR", why, { hint, summary: "stored events are damaged" }));
     }
     case "missing-events": {
       const { topic, count } = notice;

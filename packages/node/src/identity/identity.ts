@@ -132,7 +132,8 @@ function withDataDir<T>(dataDir: string, work: () => T): T {
   }
 }
 
-function warnOfDisk(error: unknown, consequence: string): void {
+/** Warns that a file in the data directory cannot be written, and says what follows from that. */
+export function warnOfDisk(error: unknown, consequence: string): void {
   const detail = error instanceof MeshError ? error.detail : String(error);
   warn(new MeshError("MESH_E_DATA_DIR", `${detail}; ${consequence}`, { cause: error }));
 }

@@ -57,9 +57,10 @@ export function addTopicsCheck(topics: Command, context: CommandContext): void {
 }
 
 function linesOf({ topic, damage, repaired, damagedRecords, missing, withoutPass }: Row): string[] {
+  const outcome = missing > 0 ? "" : ", whose events are repaired, deleted or given up";
   return [
     ...damage.map(({ file, at, bytes }) => `${topic}/${file}: ${bytes} damaged bytes at ${at}`),
-    ...repaired.map((file) => `${topic}/${file} has damaged bytes, but the log has all events of that file`),
+    ...repaired.map((file) => `${topic}/${file} has damaged bytes${outcome}`),
     ...damagedRecords.map((file) => `${topic}/${file} is damaged`),
     ...(missing > 0 ? [`${topic}: missing events: ${missing.toLocaleString("en")}`] : []),
     ...(withoutPass.length > 0 ? [`${topic}: writers without a valid pass in .passes: ${withoutPass.length}`] : []),
