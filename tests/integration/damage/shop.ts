@@ -184,6 +184,9 @@ const topic = (name: string) => (shop: Shop) => readers(shop, (node) => read(nod
 /** Reads a topic of the leaf after the leaf has delivered what it has. */
 const ofTruck = (name: string) => async (shop: Shop) => {
   const truck = await read(shop.nodes.get("truck")!, name);
+  const arrived = async () => String((await read(shop.keeper, name)).value).split(" ");
+  const held = String(truck.value).split(" ").filter(Boolean);
+  await expect.poll(arrived).toEqual(expect.arrayContaining(held));
   return { truck, ...(await topic(name)(shop)) };
 };
 
