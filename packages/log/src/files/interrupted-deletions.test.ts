@@ -29,6 +29,7 @@ async function trimmedLog(keeps: Keeps) {
 test.each<[string, Keeps, (log: Log) => Promise<unknown>]>([
   ["a keeper trims its log", "within limits", (log) => log.trim(0)],
   ["a writer deletes confirmed events", undefined, (log) => log.trim(0, log.seen.copy())],
+  ["a keeper asks for deleted events", "within limits", (log) => log.reclaim(log.deleted)],
 ])("no loss is reported if the power fails while %s", async (_, keeps, work) => {
   const { disk: before, open, reports } = await trimmedLog(keeps);
   for (let steps = 0, isDone = false; !isDone; steps++) {

@@ -87,10 +87,14 @@ test("a writer notices that its oldest file or its whole folder is gone", async 
 });
 
 test("a node that no longer keeps a topic does not miss the events of others in the removed folder", async () => {
-  const machine = await new Machine().fill(3, { id: testId(2) });
+  const machine = await new Machine({ maxFileBytes: 1_000 }).fill(3, { id: testId(2) });
+  const keeper = await machine.open({ keeps: "within limits" });
+  await keeper.trim(0);
+  await keeper.close();
   machine.disk = new SimulatedDisk(new Random(3));
   const log = await machine.open();
   expect([log.missing.count, machine.reports, await machine.outside.list()]).toEqual([0, [], []]);
+  expect(await machine.disk.list()).toEqual([]);
 });
 
 test("the bound stays right if a version without bounds appends, deletes, or begins the topic again", async () => {
