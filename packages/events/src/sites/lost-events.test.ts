@@ -1,9 +1,11 @@
+import { Position, writerOf } from "@meshwork/log";
 import { DecodeError, decodeTopicGive, encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { backUp, damageText, eventually, listEachOther, restore, textsOf } from "../testing/topic-helpers.js";
 import { type MachineOptions, VirtualMesh } from "../testing/virtual-mesh.js";
 import type { VirtualNode } from "../testing/virtual-node.js";
 import { acceptTopicLoss } from "../topics/losses/accept.js";
+import { encodeLossRequest, lossesText, reportOf } from "../topics/losses/messages.js";
 
 const KEEPER = { keep: ["*"] };
 const scenario = (name: string, body: (mesh: VirtualMesh) => Promise<void>) => test(name, () => VirtualMesh.test(body));
@@ -249,3 +251,18 @@ test("damaged messages about losses are refused with an error", () =>
     }
     expect((await figuresOf(office))?.missing).toBe(1);
   }));
+
+scenario("a writer's reports cannot make a keeper store ever more branches", async (mesh) => {
+  const [office, till] = [mesh.start("office", KEEPER), mesh.start("till")];
+  await sell(mesh, till, ["monday"]);
+  const writer = writerOf(till.id);
+  for (let round = 0; round < 10; round++) {
+    const [events, incarnation] = [new Position(), `${round}`.repeat(12)];
+    events.incarnations.learn(writer, incarnation, { from: 1, previous: undefined });
+    events.add(writer, incarnation, 1);
+    const report = { ...reportOf(undefined, writer), losses: lossesText([{ events, fromMs: 0, toMs: 1 }]) };
+    const body = encodeLossRequest("sales", { ask: "report", report });
+    await till.network.request(office.id, TOPIC_OPERATIONS.losses, body, 8_000);
+  }
+  expect((await figuresOf(office))?.missing).toBe(5);
+});

@@ -25,7 +25,7 @@ import type { EventsHost } from "../../host.js";
 import { meshOf, nameOf } from "../keys.js";
 import type { Replica } from "../storage/replica.js";
 import { gapsOf, WriterQueries } from "./ask-writers.js";
-import { type KeeperLosses, MAX_ASKED_WRITERS, type WriterReport } from "./messages.js";
+import { type KeeperLosses, MAX_ASKED_WRITERS, mayStore, type WriterReport } from "./messages.js";
 
 /** What the other running keepers and the archive have. */
 interface Elsewhere {
@@ -130,12 +130,14 @@ export class Inquiry {
   async #take(writer: string, { held, deleted, losses }: WriterReport, elsewhere: Elsewhere): Promise<void> {
     const { log } = this.#replica;
     let hasGrown = false;
-    for (const { events, ...period } of elsewhere.isCertain ? [...losses, { events: deleted }] : [])
-      hasGrown = (await log.recordLoss(events.without(elsewhere.seen), period)) || hasGrown;
+    for (const { events, ...period } of elsewhere.isCertain ? [...losses, { events: deleted }] : []) {
+      const lost = events.without(elsewhere.seen);
+      if (mayStore(log, writer, log.missing, lost)) hasGrown = (await log.recordLoss(lost, period)) || hasGrown;
+    }
     if (hasGrown) this.#replica.reportMissing();
     const missing = this.#missing;
     const gone = missing.onlyWriter(writer).without(held);
-    if (this.#gone.contains(gone)) return;
+    if (this.#gone.contains(gone) || !mayStore(log, writer, this.#gone.sharedWith(missing), gone)) return;
     gone.merge(this.#gone.sharedWith(missing));
     this.#gone = gone.trimmed();
     try {

@@ -29,6 +29,8 @@ export const MAX_ASKED_WRITERS = 200;
 /** A writer's report may take this many characters in each field, which limits what it can make a keeper store. */
 const MAX_REPORT_CHARS = 16_384;
 const NAMED_INCARNATIONS = 100;
+/** A writer gets a new branch when it is restored from a backup, so it seldom loses several that no keeper knows. */
+const MAX_UNSEEN_BRANCHES = 4;
 
 /** What a writer says about its own events. */
 export interface WriterReport {
@@ -132,6 +134,20 @@ export function reportIn({ held, deleted, losses }: Fields, writer: string, know
     deleted: own(deleted),
     losses: ofWriter(lossesIn(losses, known, MAX_REPORT_CHARS), writer),
   };
+}
+
+/**
+ * Whether a keeper may add events from a writer's report to the position `stored`. No signature proves such events, so
+ * all reports of a writer together may describe only a little more than the log has seen of that writer.
+ */
+export function mayStore({ seen }: Known, writer: string, stored: Position, added: Position): boolean {
+  const sizeOf = (position: Position) => encodePosition(position, Number.POSITIVE_INFINITY).length;
+  const all = stored.onlyWriter(writer).rebasedOn(new Incarnations(seen.incarnations));
+  all.merge(added.trimmed());
+  return (
+    all.trimmed().endsOf(writer).length <= seen.endsOf(writer).length + MAX_UNSEEN_BRANCHES &&
+    sizeOf(all) <= sizeOf(seen.onlyWriter(writer)) + MAX_REPORT_CHARS
+  );
 }
 
 export const keeperLossesText = (losses: KeeperLosses): Fields => ({
