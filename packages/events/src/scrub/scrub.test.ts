@@ -88,6 +88,15 @@ test("the scrub replaces a damaged object with one download of each object in a 
     expect(mesh.bucket.requests.get - get).toBeLessThan(objects.length + 8);
   }));
 
+test("an outage of the bucket is no finding", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office] = await sell(mesh, { office: ARCHIVIST });
+    mesh.bucket.outage = "refuses";
+    await mesh.sleep(ROUND_MS);
+    expect(JSON.stringify(office!.notices.map((each) => "error" in each && `${each.error}`))).toContain("the scrub");
+    expect(await figuresOf(office!)).toMatchObject({ scrub: { found: 0 } });
+  }));
+
 const PASS_DAMAGES: Record<string, (text: string) => string | undefined> = {
   "a flipped id": (text) => text.replaceAll(/[0-9a-f] /g, "- "),
   "a cut": (text) => text.slice(0, 100),

@@ -235,7 +235,8 @@ export class Scrub {
     const code = cause instanceof MeshError ? cause.code : "MESH_E_DATA_DIR";
     const why = `the scrub cannot check ${key}: ${(cause as MeshError).detail ?? textOf(cause)}`;
     host.report({ kind: "cannot-keep", error: new MeshError(code, why, { cause }) });
-    this.#count(key);
+    // An outage of the bucket or another owner is no damage, and has its own alert.
+    if (code !== "MESH_E_ARCHIVE") this.#count(key);
   }
 
   /** Checks the findings of a check command at full speed, and waits briefly for the repair. */
