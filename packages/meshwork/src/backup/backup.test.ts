@@ -148,6 +148,17 @@ test("a node does not start in a directory whose restore was killed, and the nex
   expect(fs.readdirSync(at("volume/topics"))).toEqual(["shop"]);
 });
 
+test("a restore that was killed while it moved its files up can be repeated, but replaces no other data", async () => {
+  const killed = { "volume/.restoring/.restoring": "identity.json\0topics", "volume/topics/half": "" };
+  const { at, run, piped } = await site({ ...killed, "volume/mine": "" });
+  const tar = await piped();
+  expect((await run("restore - volume", inputOf(tar))).err).toContain("already has data");
+  fs.rmSync(at("volume/mine"));
+  expect((await run("restore - volume", inputOf(tar))).exitCode).toBe(0);
+  expect(fs.readdirSync(at("volume"))).toEqual(["identity.json", "notes", "topics"]);
+  expect(fs.readdirSync(at("volume/topics"))).toEqual(["shop"]);
+});
+
 test("the backup of a damaged log is made and reported, and the older backup stays", async () => {
   const { at, run } = await site();
   await run("backup shop.tar");

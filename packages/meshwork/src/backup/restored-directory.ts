@@ -2,12 +2,12 @@
  * Unpacks a backup into a data directory, which gets its files only when all of them are verified and synced.
  *
  * A new directory is built beside its place, and renamed. An existing directory may be a mount point, so its files are
- * built in its folder `RESTORING`, and moved up. A node does not start while that folder exists. If the command is
+ * built in its folder `RESTORING`, and moved up. A node does not start while that folder has files. If the command is
  * killed, the next restore removes what it has left.
  *
  * Each `mesh restore` owns one instance, which holds the paths of the folders that it has created.
  */
-import { existsSync, readdirSync, readlinkSync, realpathSync, type Stats, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync, type Stats, statSync } from "node:fs";
 import { chmod, chown, open, readdir, rename, rm, rmdir } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { makeDirectory, PRIVATE_FOLDER, RESTORING, syncDirectory, syncHandle, syncNewParents } from "@meshwork/log";
@@ -50,12 +50,24 @@ export class RestoredDirectory implements Receiver {
     this.#checkEmpty();
   }
 
+  /** The file that lists the entries which are moved up. No backup has an entry with its name. */
+  get #listPath(): string {
+    return join(this.#path, RESTORING, RESTORING);
+  }
+
+  /** Returns the entries of the directory that a killed restore has moved up. */
+  #leftOver(): string[] {
+    const listed = attempt(() => readFileSync(this.#listPath, "utf8").split("\0"));
+    return listed === undefined ? [] : readdirSync(this.#path).filter((name) => listed.includes(name));
+  }
+
   #checkEmpty(): void {
     const path = this.#path;
     if (isInUse(path))
       throw undecided(`a node runs in ${path}`, "stop it and move its directory away, or name a new one");
     if (!existsSync(path)) return;
-    if (!statSync(path).isDirectory() || readdirSync(path).some((name) => name !== RESTORING && !NO_DATA.test(name)))
+    const own = [RESTORING, ...this.#leftOver()];
+    if (!statSync(path).isDirectory() || readdirSync(path).some((name) => !own.includes(name) && !NO_DATA.test(name)))
       throw undecided(
         `${path} already has data, and this command replaces none`,
         "name a new directory, or move that one away",
@@ -68,6 +80,8 @@ export class RestoredDirectory implements Receiver {
     // A service's user must be able to pass /var/lib/meshwork, whereas systemd insists on a private /var/lib/private.
     const isPublic = !this.#isLink && this.#path.includes("/var/lib/meshwork/");
     makeDirectory(dirname(this.#scratch), isPublic ? 0o755 : PRIVATE_FOLDER);
+    for (const name of this.#leftOver()) await rm(join(this.#path, name), { recursive: true });
+    if (this.#existing) await syncDirectory(this.#path);
     await rm(this.#scratch, { recursive: true, force: true });
     this.#ownsScratch = true;
     makeDirectory(this.#unfinished, PRIVATE_FOLDER);
@@ -129,13 +143,21 @@ export class RestoredDirectory implements Receiver {
     } else {
       // Only the directory's owner may change its mode. The files in it are private in any case.
       await chmod(this.#path, PRIVATE_FOLDER).catch(() => {});
-      for (const name of (await readdir(this.#unfinished)).filter((each) => each !== "lock")) {
+      const names = (await readdir(this.#unfinished)).filter((each) => each !== "lock");
+      const list = await open(this.#listPath, "w", 0o600);
+      await list
+        .writeFile(names.join("\0"))
+        .then(() => syncHandle(list))
+        .finally(() => list.close());
+      for (const folder of [this.#unfinished, this.#path]) await syncDirectory(folder);
+      for (const name of names) {
         await rename(join(this.#unfinished, name), join(this.#path, name));
         this.#moved.push(join(this.#path, name));
       }
       await syncDirectory(this.#path);
       this.#moved = [];
       await rm(join(this.#unfinished, "lock"));
+      await rm(this.#listPath);
     }
     await rmdir(this.#scratch);
     this.#ownsScratch = false;

@@ -17,7 +17,7 @@
  * - The file `lock` keeps a second process from using the identity (directory-lock.ts). Otherwise a peer could not know
  *   which of the two processes it reaches.
  */
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { access } from "node:fs/promises";
 import { join } from "node:path";
 import { isUnwritable, makeDirectory, overwriteFile, RESTORING, withChecksum } from "@meshwork/log";
@@ -37,7 +37,9 @@ const LOOK_MS = 30_000;
 /** `keyFile` names a file with the secret key, which is used instead of the key in the data directory. */
 export function loadIdentity(dataDir: string, keyFile?: string) {
   withDataDir(dataDir, () => makeDirectory(dataDir, 0o700));
-  if (existsSync(join(dataDir, RESTORING)))
+  // The folder is empty if the restore was killed after it had moved all files.
+  const restoring = join(dataDir, RESTORING);
+  if (existsSync(restoring) && withDataDir(dataDir, () => readdirSync(restoring)).length > 0)
     throw new MeshError(
       "MESH_E_DATA_DIR",
       `\`mesh restore\` has not finished in ${dataDir}; wait for it, or run it again`,
