@@ -115,6 +115,14 @@ test("a bare string stays as earlier versions expect it, and its copy repairs it
   expect([read(), texts.get("file")]).toEqual([{ text: "ab12" }, "ab12"]);
 });
 
+test.each(["used-ticket", "archive-directory"] as const)("a newer or damaged bare file %s is no fault", (kind) => {
+  const { file, texts, warnings } = stored(kind, { text: "old" });
+  texts.set("file", "new");
+  expect(["new", "old", "other"].map((text) => file.hasText(text))).toEqual([true, true, false]);
+  file.write({ text: "new" });
+  expect([file.hasText("old"), texts.get("file"), warnings]).toEqual([false, "new", []]);
+});
+
 test.each(["EROFS", "ENOSPC"])("on a disk that answers %s, a read uses the copy, and a write has the code", (code) => {
   const { file, texts, disk, read } = stored("identity");
   texts.set("file", "");

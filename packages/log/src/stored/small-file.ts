@@ -85,6 +85,17 @@ export class SmallFile {
   }
 
   /**
+   * Whether a bare file or its copy has this text. If the two differ, the file may be damaged, or it may be newer: an
+   * earlier version writes no copy, and a process can die before it writes the copy. The next `write` renews both.
+   */
+  hasText(text: string): boolean {
+    return [this.name, this.#copyName].some((name) => {
+      const found = this.#find(name, (content) => String(content.text).trim());
+      return found.state === "intact" && found.value === text.trim();
+    });
+  }
+
+  /**
    * Stores an object or a list in a folder that exists. Writes nothing if the file already has this content. Throws the
    * system's error.
    */

@@ -49,7 +49,7 @@ export function directoryForTicket(kind: NodeKind, ticket: Ticket, secretKeyFile
     if (!isFor(ticket, secretKeyFileId(secretKeyFile))) wrongNode();
   }
   const chosen =
-    free.find((path) => readMark(path) === mark) ?? free.find((path) => !hasPass(path, ticket)) ?? tooMany(kind);
+    free.find((path) => markFile(path).hasText(mark)) ?? free.find((path) => !hasPass(path, ticket)) ?? tooMany(kind);
   if (!kind.isCheck) writeMark(chosen, mark);
   return chosen;
 }
@@ -104,17 +104,13 @@ function markOf({ grant }: Ticket): string {
 
 const markFile = (dataDir: string) => smallFileAt(join(dataDir, "ticket"), "used-ticket");
 
-const markIn = ({ text }: Record<string, unknown>): string => String(text).trim();
-
-const readMark = (dataDir: string): string | undefined => markFile(dataDir).peek(markIn);
-
 function writeMark(dataDir: string, mark: string): void {
-  // Skip the write if nothing has changed, so that a restart works on a full disk.
-  if (markFile(dataDir).read(markIn) === mark) return;
   try {
     makeDirectory(dataDir, 0o700);
     markFile(dataDir).write({ text: `${mark}\n` });
   } catch (error) {
+    // A restart with the same ticket has to work on a full disk.
+    if (markFile(dataDir).hasText(mark)) return;
     throw new MeshError("MESH_E_DATA_DIR", `${dataDir}: ${(error as Error).message}`, { cause: error });
   }
 }

@@ -40,7 +40,7 @@ export class DirectoryMarker {
   async check(): Promise<boolean> {
     // Find out whether the archive's marker file should exist, and only then look for the file. In the opposite order,
     // a parallel upload could create the marker between the two steps, and the marker would seem to have disappeared.
-    const isExpected = this.#wasSeen || this.#record?.read(({ text }) => text) === this.#root;
+    const isExpected = this.#wasSeen || this.#record?.hasText(this.#root);
     const marker = join(this.#root, MARKER_FILE);
     if (await exists(marker)) {
       this.#wasSeen = true;
