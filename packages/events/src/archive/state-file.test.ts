@@ -19,7 +19,7 @@ const checkStateFile = () =>
       expect(new StateFile(folder).state, "after a power cut").toEqual({ highest, isBehind: false });
     }
     const texts = drive.textsAt(PATH);
-    texts.set("archive", texts.get("archive")!.replace(":20", ":21"));
+    for (const [name, text] of [...texts]) texts.set(name, text.replace(":20", ":21"));
     expect(new StateFile(folder).state, "after a flipped bit").toEqual(UNKNOWN);
   });
 

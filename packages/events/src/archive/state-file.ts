@@ -1,8 +1,7 @@
 /**
  * The file `archive` beside a topic's log stores two facts that a restarted keeper cannot learn from the bucket: the
  * highest object number that the keeper has seen, and whether the archive may hold old events that the keeper's log
- * lacks. Without the file, a keeper works as usual. But if somebody has emptied the bucket while the keeper was
- * offline, the keeper does not notice.
+ * lacks. The file also keeps a node that runs without the archive from deleting events, so it has a second copy.
  */
 import { type Folder, SmallFile } from "@meshwork/log";
 

@@ -61,7 +61,7 @@ const ROWS = {
   "log-aside": { place: "data", path: "topics/**/*.aside", recovery: "cache" },
   "log-unread": { place: "data", path: "topics/**/*.unread", recovery: "only-here" },
   "log-bound": { place: "data", path: "topics/**/.*.end", recovery: "only-here" },
-  "archive-state": { place: "data", path: "topics/**/archive", recovery: "only-here" },
+  "archive-state": { place: "data", path: "topics/**/archive", recovery: "only-here", hasCopy: true },
   "gone-events": { place: "data", path: "topics/**/gone", recovery: "cache" },
   confirmations: { place: "data", path: "topics/**/confirmed", recovery: "cache", skipsSync: true },
   activity: { place: "data", path: "topics/**/activity", recovery: "cache", skipsSync: true },

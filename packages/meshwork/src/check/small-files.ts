@@ -21,7 +21,7 @@ export function checkSmallFiles(dataDir: string, folders: readonly string[]): Da
   return [...new Set(originals)].sort().flatMap((path) => {
     const kind = kindOfPath(path);
     const row = kind && STORED_KINDS[kind];
-    const isChecked = row?.hasCopy || path.endsWith(".json") || kind === "archive-state";
+    const isChecked = row?.hasCopy || path.endsWith(".json");
     // The node builds a cache again by itself, and loses nothing by that.
     if (row?.place !== "data" || !isChecked || row.recovery === "cache" || row.recovery === "runtime") return [];
     const copy = row.hasCopy && existsSync(join(dataDir, path + COPY_SUFFIX)) ? path + COPY_SUFFIX : undefined;

@@ -96,6 +96,7 @@ test.each([
     const first = mesh.start("office", ARCHIVED);
     await sell(mesh, first, 4, "tea");
     await first.close();
+    if (!("keep" in options)) mesh.machine("office").drive.textsAt(folderOfTopic("sales")).delete("archive");
     mesh.start("branch", { keep: ["sales"] });
     const office = mesh.start("office", options);
     if (!("keep" in options)) mesh.signRules([{ topic: "sales", days: 5_000 / DAY_MS }], "office");
