@@ -102,7 +102,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.#uploader = new Uploader(this.context, this.catalog);
     this.#rescue = new Rescue(this.context, this.catalog, this.#uploader);
     this.repair = new Repair(this.context, this.catalog);
-    this.readBack = new ReadBack(this.catalog, this.repair);
+    this.readBack = new ReadBack(this.catalog, this.repair, options.log);
     this.#expiry = new Expiry(this.context, this.catalog);
     this.refresh();
   }

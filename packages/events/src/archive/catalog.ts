@@ -14,10 +14,11 @@ import { Chain, type Hole, isIn } from "./chain.js";
 import type { ArchiveContext } from "./context.js";
 import { Downloads, type Requester, roomFor } from "./downloads.js";
 import { FreshRun } from "./fresh-run.js";
-import { type ArchiveObject, NO_PARENT, numberText } from "./names.js";
+import { type ArchiveObject, markerName, NO_PARENT, numberText } from "./names.js";
 import { batchesIn } from "./object-format.js";
 import { Ownership } from "./ownership.js";
 import { Repetition } from "./repetition.js";
+import { isPartial } from "./replacements.js";
 
 /**
  * Two keepers may upload objects with the same number, and only one of those objects stays valid. A keeper has to list
@@ -32,6 +33,10 @@ interface Loss extends Hole {
    * If no intact object follows, this position is empty.
    */
   readonly events: Position;
+  /** Whether `events` also has expired events, because only the lost object told which events have expired. */
+  readonly hasExpired?: boolean;
+  /** Set if a partial replacement has the hole's number. It holds these events, and `events` are the other ones. */
+  readonly saved?: Position;
   /**
    * Set if the keeper cannot tell which events the lost objects held. It then knows only two things about those events:
    * they are not in the position `before`, and none is newer than `newestMs`.
@@ -97,6 +102,10 @@ export class Catalog {
   readonly #repetitions = new Map<string, Repetition>();
   /** The ranges of damaged or missing objects in the current `view`. */
   #open: readonly Hole[] = [];
+  /** The expired objects and their events, as of the last snapshot in which the oldest object was intact. */
+  #expired = { number: 0, events: new Position() };
+  /** The names of the intact objects whose marker `lost` this keeper has tried to delete, while the marker exists. */
+  #unmarked: ReadonlySet<string> = new Set();
   #listsAll = true;
   #clockOffsetMs = 0;
 
@@ -151,6 +160,7 @@ export class Catalog {
       const names = new Set(damaged.size === 0 ? [] : chain.objects.map(({ name }) => name));
       for (const name of damaged) if (!names.has(name)) damaged.delete(name);
       for (const name of this.#repetitions.keys()) if (!damaged.has(name)) this.#repetitions.delete(name);
+      await this.#removeStaleMarkers();
       // `#survey` builds a snapshot from the listed objects. If it cannot read an object, it returns undefined. The
       // loop then lists the bucket again, because the object may merely have expired since the last listing.
       view = await this.#survey();
@@ -163,6 +173,26 @@ export class Catalog {
     this.#open = chain.holesBetween(objects);
     if (isRepaired) this.repairs++;
     this.#onLooked(isRepaired);
+  }
+
+  /** Deletes the marker `lost` of each object that is back or replaced, because it would hide later damage. */
+  async #removeStaleMarkers(): Promise<void> {
+    const { bucket, key, signal } = this.#context;
+    const { chain, downloads, own } = this;
+    const marked = chain.objects.filter(
+      ({ number, name }) => chain.lostMarkers.has(number) && !downloads.damaged.has(name),
+    );
+    for (const object of marked.filter(({ name }) => !this.#unmarked.has(name))) {
+      const hold = await roomFor(own, object.bytes + object.size);
+      if (!(await downloads.read(object, signal, (open) => open.body()).finally(() => hold.release()))) continue;
+      // The marker may also stand for a fault of the intact object, which has to stay accepted. Reads must work with a
+      // key that may not write, so a failure is ignored.
+      await bucket
+        .put(key, markerName("accepted", object.number), new Uint8Array(0), signal)
+        .then(() => bucket.delete(key, markerName("lost", object.number), signal))
+        .catch(() => {});
+    }
+    this.#unmarked = new Set(marked.map(({ name }) => name));
   }
 
   async #list(from: number): Promise<void> {
@@ -201,9 +231,10 @@ export class Catalog {
     const accepted: Loss[] = [];
     for (const hole of chain.holesBetween(objects)) {
       const { previous, next } = hole;
-      const name = `${previous?.name} ${next?.name}`;
-      const events =
-        this.#holes.get(name) ?? (await headOf(next))?.before.without((await headOf(previous))?.after ?? none) ?? none;
+      const name = `${previous?.name ?? chain.expired} ${next?.name}`;
+      const hasExpired = previous === undefined && this.#expired.number !== chain.expired;
+      const earlier = async () => (previous ? (await headOf(previous))?.after : this.#expired.events) ?? none;
+      const events = this.#holes.get(name) ?? (await headOf(next))?.before.without(await earlier()) ?? none;
       holes.set(name, events);
       readable.removeAll(events);
       if (chain.isAccepted(hole)) {
@@ -213,10 +244,28 @@ export class Catalog {
       const newestMs = events.count > 0 ? undefined : await this.#newestUnrepeated(hole, objects, uploaded);
       const unknown =
         newestMs === undefined ? undefined : { newestMs, before: (await headOf(next))?.before ?? uploaded };
-      if (unknown !== undefined || !this.#isHealed(hole, events, uploaded)) losses.push({ ...hole, events, unknown });
+      if (unknown !== undefined || !this.#isHealed(hole, events, uploaded))
+        losses.push({ ...hole, events, unknown, hasExpired });
+    }
+    for (const [at, next] of objects.entries()) {
+      const [previous, { number }] = [objects[at - 1], next];
+      if (previous?.number !== number - 1 || !isPartial(next)) continue;
+      const { before = none, after = none } = (await headOf(next)) ?? {};
+      const events = before.without((await headOf(previous))?.after ?? none);
+      readable.removeAll(events);
+      accepted.push({
+        first: number,
+        last: number,
+        previous,
+        next,
+        events,
+        unknown: undefined,
+        saved: after.without(before),
+      });
     }
     if (downloads.damaged.size !== damagedBefore) return undefined;
     this.#holes = holes;
+    if (objects[0]?.number === chain.expired + 1) this.#expired = { number: chain.expired, events: expired };
     // Each archive object names the previous object as its parent. If the previous object is damaged, the next object
     // normally names no parent.
     //

@@ -7,6 +7,7 @@
  * A `Catalog` owns the chain, which has one entry for each unexpired object.
  */
 import type { ListedObject } from "./bucket.js";
+import { isGivenUp, type LostMarkers, lostMarkersIn } from "./lost-markers.js";
 import { type ArchiveObject, chainOf, chooseTwin, losersOf, markedUpTo, NO_PARENT, objectsIn } from "./names.js";
 import { withReplacements } from "./replacements.js";
 
@@ -38,11 +39,7 @@ export class Chain {
   /** The objects up to this number are final: no other upload with the same number can replace them. */
   settled = 0;
   expired = 0;
-  /**
-   * The operator can accept that a range of archive objects is lost. This set holds the first and the last object
-   * number of each such range.
-   */
-  #accepted: ReadonlySet<number> = new Set();
+  lostMarkers: LostMarkers = new Map();
 
   constructor(highest: number) {
     this.highest = highest;
@@ -54,7 +51,7 @@ export class Chain {
    */
   update(listed: readonly ListedObject[], from: number): void {
     this.expired = markedUpTo("expired", listed);
-    this.#accepted = new Set(listed.map((each) => markedUpTo("lost", [each])));
+    this.lostMarkers = lostMarkersIn(listed);
     const isEarlier = ({ number }: ArchiveObject) => number > this.expired && number < from;
     const chain = chainOf(listed, (twins, next) => this.choose(twins, next));
     this.#linked = this.#linked.filter(isEarlier).concat(chain);
@@ -94,7 +91,7 @@ export class Chain {
   }
 
   isAccepted({ first, last }: Hole): boolean {
-    return this.#accepted.has(first) && this.#accepted.has(last);
+    return isGivenUp(this.lostMarkers, this.objects, first, last);
   }
 
   holesBetween(intact: readonly ArchiveObject[]): Hole[] {

@@ -12,6 +12,7 @@ import { meshOf, tenantOf } from "../topics/keys.js";
 import { type ArchivePlace, contentsOf } from "./archive-objects.js";
 import { ArchivedWriters } from "./archived-writers.js";
 import { Holes } from "./holes.js";
+import { isGivenUp, lostMarkersIn, markLost } from "./lost-markers.js";
 import { chainOf, losersOf, markedUpTo, markerName } from "./names.js";
 import { shownOwner } from "./offline-owner.js";
 import { describeOwner, isSameOwner, OPEN, type Owner } from "./owner-marker.js";
@@ -82,11 +83,14 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
   const { objects: listed } = await bucket.list(key, "", signal);
   const names = new Set(listed.map(({ name }) => name));
   const chain = withReplacements(chainOf(listed), listed);
+  const lost = lostMarkersIn(listed);
   const totals = { objects: chain.length, bytes: 0, logBytes: 0, events: 0, writers: 0 };
   const faults: Fault[] = [];
   const report = (kind: Fault["kind"], number: number, what: string, lastNumber: number = number): void => {
     const subject = lastNumber > number ? `each object from ${number} to ${lastNumber}` : `object ${number}`;
-    const isAccepted = markersOf({ kind, number, lastNumber }).every((name) => names.has(name));
+    const isAccepted =
+      (!isLoss(kind) && names.has(markerName("accepted", number))) ||
+      (!["hole", "pass", "right"].includes(kind) && isGivenUp(lost, chain, number, lastNumber));
     faults.push({ kind, number, lastNumber, message: `${subject} ${what}`, isAccepted });
   };
   let expiredObjects = markedUpTo("expired", listed);
@@ -231,20 +235,17 @@ function withoutRefused(position: Position, refused: Position): Position {
  * Writes markers to the bucket, which tell keepers and later checks that the faulty objects are lost for good. Resolves
  * with the faults, marked as accepted. The archive of another owner is left as it is.
  */
-export async function acceptLoss({ bucket, key, signal }: ArchivePlace, faults: readonly Fault[]): Promise<Fault[]> {
+export async function acceptLoss(place: ArchivePlace, faults: readonly Fault[]): Promise<Fault[]> {
   if (faults.some(({ kind }) => kind === "owner")) return [...faults];
-  for (const name of new Set(faults.filter(({ isAccepted }) => !isAccepted).flatMap(markersOf)))
-    await bucket.put(key, name, new Uint8Array(0), signal);
+  for (const { kind, number, lastNumber } of faults.filter(({ isAccepted }) => !isAccepted)) {
+    if (isLoss(kind)) for (const end of new Set([number, lastNumber])) await markLost(place, end, lastNumber);
+    else await place.bucket.put(place.key, markerName("accepted", number), new Uint8Array(0), place.signal);
+  }
   return faults.map((fault) => ({ ...fault, isAccepted: true }));
 }
 
-/**
- * Returns the names of the marker objects which record that the operator has accepted this fault as a permanent loss.
- * Each fault has its own markers, so that accepting one fault does not hide new damage in earlier objects. A fault
- * of an intact object gets no marker `lost`, which would hide later damage of that object.
- */
-const markersOf = ({ kind, number, lastNumber }: Pick<Fault, "kind" | "number" | "lastNumber">): string[] =>
-  [number, lastNumber].map((end) => markerName(["hole", "pass", "right"].includes(kind) ? "accepted" : "lost", end));
+/** A fault of an intact object gets no marker `lost`, which would hide later damage of that object. */
+const isLoss = (kind: Fault["kind"]): boolean => kind === "missing" || kind === "damaged";
 
 async function expiredNow({ bucket, key, signal }: ArchivePlace): Promise<number> {
   return markedUpTo("expired", (await bucket.list(key, markerName("expired", 0), signal)).objects);

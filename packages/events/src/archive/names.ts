@@ -1,5 +1,5 @@
 /**
- * Builds and parses the names of archive objects, and of the empty markers that declare objects expired or lost. An
+ * Builds and parses the names of archive objects, and of the markers that declare objects expired or lost. An
  * object's name includes the hash of the previous object, so this module can also link the objects into a chain
  * (docs/archive-format.md).
  */
@@ -25,10 +25,9 @@ export interface ObjectName {
 export type ArchiveObject = ObjectName & ListedObject;
 
 /**
- * A marker is an empty object whose name ends in a number. An `expired` marker says that all objects up to that number
- * have expired. When the operator gives up a range of damaged or missing objects, the first and the last number of the
- * range each get a `lost` marker. An `accepted` marker says that the operator knows of the holes and the refused events
- * that `mesh archive check` finds in an intact object. Keepers ignore that marker.
+ * A marker is an object whose name ends in a number. An `expired` marker says that all objects up to that number
+ * have expired. lost-markers.ts explains the marker `lost`. An `accepted` marker says that the operator knows of the
+ * faults that `mesh archive check` finds in an intact object. Keepers ignore that marker.
  */
 type MarkerKind = "expired" | "lost" | "accepted";
 

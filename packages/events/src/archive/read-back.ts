@@ -4,35 +4,39 @@
  *
  * An `Archive` owns this class, which holds one object at a time.
  */
-import type { Position } from "@meshwork/log";
+import type { Log, Position } from "@meshwork/log";
 import type { Catalog } from "./catalog.js";
 import { roomFor } from "./downloads.js";
 import type { ArchiveObject } from "./names.js";
 import type { Repair } from "./repair.js";
-import { isReplacement } from "./replacements.js";
+import { isPartial, isReplacement } from "./replacements.js";
 import { seek } from "./walk.js";
 
 export class ReadBack {
   readonly #catalog: Catalog;
   readonly #repair: Repair;
+  readonly #log: Log;
   /** The last object that `events` has read. Files are deleted in order, so the next call usually begins there. */
   #last: { readonly name: string; readonly before: Position } | undefined;
 
-  constructor(catalog: Catalog, repair: Repair) {
+  constructor(catalog: Catalog, repair: Repair, log: Log) {
+    this.#log = log;
     this.#catalog = catalog;
     this.#repair = repair;
   }
 
   /**
    * Reads back all objects that hold these events, and repairs the damaged ones. Resolves with true if each event is
-   * in an object that was intact just now, has expired, or was given up by the operator and cannot be replaced.
+   * in an object that was intact just now, has expired, or was given up by the operator and is not on the disk.
    * Rejects if the bucket fails.
    */
   async events(events: Position): Promise<boolean> {
     const catalog = this.#catalog;
     let left = events;
     for (let view = catalog.view ?? (await catalog.look()), after = 0; ; ) {
-      const isLost = this.#repair.openIn(view).some((loss) => loss.events.sharedWith(left).count > 0);
+      const isLost =
+        view.losses.some((loss) => loss.events.sharedWith(left).count > 0) ||
+        view.accepted.some((loss) => loss.events.sharedWith(left).sharedWith(this.#log.held).count > 0);
       if (isLost || !view.uploaded.contains(left)) return false;
       left = left.sharedWith(view.readable);
       if (left.count === 0) return true;
@@ -83,7 +87,8 @@ export class ReadBack {
   async #misfitAt(object: ArchiveObject, before: Position): Promise<ArchiveObject | undefined> {
     const { chain, downloads, own } = this.#catalog;
     const previous = chain.objects.findLast(({ number }) => number === object.number - 1);
-    const replacement = previous && [previous, object].find(isReplacement);
+    const replacement =
+      previous === undefined || isPartial(object) ? undefined : [previous, object].find(isReplacement);
     const head = replacement && (await downloads.head(previous!, own));
     return head === undefined || head.after.contains(before) ? undefined : replacement;
   }

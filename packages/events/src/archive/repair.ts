@@ -4,6 +4,9 @@
  * asks other keepers and the writers for them. Once all of them are on its disk, it uploads one replacement for each
  * number of the hole. A hole at the end of the archive needs no replacement, because the `Uploader` repeats its events.
  *
+ * Once the operator has accepted the loss, the keeper uploads those of the events that it has, under the hole's last
+ * numbers. The first object of such a partial replacement names no parent.
+ *
  * An `Archive` owns this class. It holds the batches of one object at a time, and two names for each hole.
  */
 import { addSpan, type Batch, Incarnations, Position } from "@meshwork/log";
@@ -13,6 +16,7 @@ import type { Catalog, View } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { roomFor } from "./downloads.js";
 import { FreshRun } from "./fresh-run.js";
+import { markLost } from "./lost-markers.js";
 import { NO_PARENT } from "./names.js";
 import { addIfNew } from "./new-batches.js";
 import { encodeObject, OBJECT_BYTES } from "./object-format.js";
@@ -44,28 +48,39 @@ export class Repair {
 
   isDue(): boolean {
     const { view } = this.#catalog;
-    return view !== undefined && this.openIn(view).some((loss) => this.canReplace(loss) || this.#canAsk(loss));
+    return view !== undefined && (this.#uploadsFor(view).length > 0 || view.losses.some((loss) => this.#canAsk(loss)));
   }
 
-  /** Returns the holes that wait for a repair. An accepted loss counts too while this keeper can undo it. */
-  openIn({ losses, accepted }: View): Loss[] {
-    return [...losses, ...accepted.filter((loss) => this.canReplace(loss))];
+  /** Returns the holes for which this keeper can upload replacements now, each with the events to upload. */
+  #uploadsFor({ losses, accepted }: View): (readonly [Loss, Position])[] {
+    const { held } = this.#context.log;
+    const uploads = losses.filter((loss) => this.canReplace(loss)).map((loss) => [loss, loss.events] as const);
+    for (const loss of accepted) {
+      const { saved = new Position() } = loss;
+      const events = this.#copyOf(loss.events.sharedWith(held));
+      if (events.count === 0 || !held.contains(saved) || !this.#mayTry(loss)) continue;
+      events.merge(saved);
+      uploads.push([loss, events]);
+    }
+    return uploads;
   }
 
   /** Whether this keeper has all events of the hole on its disk, and will upload them. */
   canReplace(loss: Loss): boolean {
-    const mayTry = this.#isKnown(loss) && (this.#attempts.get(nameOf(loss)) ?? 0) < MAX_ATTEMPTS;
-    return mayTry && this.#context.log.held.contains(loss.events);
+    return this.#isKnown(loss) && this.#mayTry(loss) && this.#context.log.held.contains(loss.events);
+  }
+
+  #mayTry(loss: Loss): boolean {
+    return (this.#attempts.get(nameOf(loss)) ?? 0) < MAX_ATTEMPTS;
   }
 
   #canAsk(loss: Loss): boolean {
     const mayAsk = this.#isKnown(loss) && !this.#asked.has(nameOf(loss));
-    return mayAsk && loss.events.sharedWith(this.#context.log.deleted).count > 0;
+    return mayAsk && !this.canReplace(loss) && loss.events.sharedWith(this.#context.log.deleted).count > 0;
   }
 
-  /** Whether the hole's events are known. If the hole follows expired objects, `events` includes their events too. */
-  #isKnown({ previous, next, first, events, unknown }: Loss): boolean {
-    return next !== undefined && unknown === undefined && events.count > 0 && (previous !== undefined || first === 1);
+  #isKnown({ next, events, unknown, hasExpired }: Loss): boolean {
+    return next !== undefined && unknown === undefined && events.count > 0 && !hasExpired;
   }
 
   run(): Promise<void> {
@@ -80,13 +95,12 @@ export class Repair {
     const { log, replicator } = this.#context;
     while (this.isDue()) {
       // List the bucket first, because another keeper may have replaced the objects already.
-      for (const loss of this.openIn(await this.#catalog.look())) {
-        if (this.canReplace(loss)) await this.#replace(loss);
-        else if (this.#canAsk(loss)) {
-          this.#asked.add(nameOf(loss));
-          await log.reclaim(loss.events);
-          replicator.lost(loss.events);
-        }
+      const view = await this.#catalog.look();
+      for (const [loss, events] of this.#uploadsFor(view)) await this.#replace(loss, events);
+      for (const loss of view.losses.filter((each) => this.#canAsk(each))) {
+        this.#asked.add(nameOf(loss));
+        await log.reclaim(loss.events);
+        replicator.lost(loss.events);
       }
       const { losses, accepted } = await this.#catalog.look();
       const open = new Set([...losses, ...accepted].map(nameOf));
@@ -95,12 +109,13 @@ export class Repair {
     }
   }
 
-  async #replace(loss: Loss): Promise<void> {
-    const { first, last, previous, events } = loss;
+  async #replace(loss: Loss, events: Position): Promise<void> {
+    const { last, previous, next } = loss;
     const { bucket, key, host, signal, passes } = this.#context;
     const { chain, downloads, own } = this.#catalog;
     const start = previous === undefined ? new Position() : (await downloads.head(previous, own))?.after;
-    if (start === undefined) return;
+    const end = (await downloads.head(next!, own))?.before;
+    if (start === undefined || end === undefined) return;
     const left = { batches: 0, bytes: 0 };
     const ids = new Set<string>();
     for await (const { id, bytes } of this.#batchesOf(events)) {
@@ -112,7 +127,11 @@ export class Repair {
     await learnArchivedPasses(this.#context, this.#catalog, ids);
     const prefix = nextPrefix(chain.objects, host.self.id);
     const after = this.#copyOf(start);
-    let parent = previous?.hash ?? NO_PARENT;
+    after.merge(end.without(events));
+    const isWhole = events.contains(loss.events);
+    const first = isWhole ? loss.first : Math.max(loss.first, last + 1 - Math.ceil(left.bytes / OBJECT_BYTES));
+    if (first > loss.first && first <= last) await markLost(this.#context, first - 1, last);
+    let parent = (isWhole && previous?.hash) || NO_PARENT;
     for (let number = first; number <= last; number++) {
       const hold = await roomFor(own, 2 * Math.min(OBJECT_BYTES, left.bytes));
       try {

@@ -4,11 +4,14 @@
  * instead. Earlier versions of meshwork ignore names with that prefix.
  */
 import type { ListedObject } from "./bucket.js";
-import { type ArchiveObject, markedUpTo, numberText, objectsIn } from "./names.js";
+import { type ArchiveObject, markedUpTo, NO_PARENT, numberText, objectsIn } from "./names.js";
 
 const PREFIX = /^repair_(\d{10})_[0-9a-f]{8}_/;
 
 export const isReplacement = ({ name }: ListedObject): boolean => PREFIX.test(name);
+
+/** Whether the object is a replacement before which events may be missing, because the operator has given them up. */
+export const isPartial = (object: ArchiveObject): boolean => isReplacement(object) && object.parent === NO_PARENT;
 
 /** Returns the replacements in a listing. If several replacements have the same number, the last one counts. */
 export function replacementsIn(listed: readonly ListedObject[]): ArchiveObject[] {
