@@ -49,8 +49,8 @@ export function KeyTable({ mesh, topic, version }: TopicRef & { readonly version
       )}
       {data?.hasMissedEvents === true && (
         <p className="note">
-          Keys may be missing or old, because a keeper has lost events, or a keeper's limit has deleted events. Keep
-          the topic with <code>compact</code> instead of a limit.
+          Keys may be missing or old, because a keeper has lost events, or a keeper's limit has deleted events. Keep the
+          topic with <code>compact</code> instead of a limit.
         </p>
       )}
       {data === null && failure === null && <Empty title="Reading…" />}
