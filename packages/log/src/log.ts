@@ -40,9 +40,10 @@ import { type HistoryOptions, type LogArchive, readHistory } from "./files/histo
 import { Intake, type MayGrow } from "./files/intake.js";
 import { type Beginning, type LeftOut, leftOut } from "./files/left-out.js";
 import type { Damage, LogDisk, LogFile } from "./files/log-file.js";
-import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
+import { LogFiles } from "./files/log-files.js";
 import { endOldLosses, endTrimmedLosses } from "./files/loss-expiry.js";
 import { hasEvents, joinLosses, type Loss } from "./files/loss-format.js";
+import type { LogFilesOptions } from "./files/options.js";
 import { ReadHandles } from "./files/read-handles.js";
 import { type LogSource, type ReadOptions, readLog } from "./files/read-log.js";
 import { timesOf } from "./files/recovery.js";

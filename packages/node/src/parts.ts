@@ -22,7 +22,7 @@ export { hostsOf, isLoopbackHost } from "./limits/http-hosts.js";
 export { clientOfAddress, OpenConnections } from "./limits/open-connections.js";
 export { log } from "./logging/log.js";
 export { forgetWarnings } from "./logging/warn.js";
-export { allowSlowHandshakes } from "./network/slow-handshakes.js";
 export type { AttachedPart } from "./runtime/node-runtime.js";
 export { addBootTime, attachTo, eventsOf } from "./runtime/of-node.js";
 export { StatsServer } from "./stats/stats-server.js";
+export { allowSlowHandshakes } from "./timers/slow-handshakes.js";

@@ -16,8 +16,8 @@ import {
   rightsRuleFor,
   setNewest,
 } from "@meshwork/protocol";
-import { typesThatKept, typesThatWrote, WITHOUT_TYPE } from "../topics/access/rule-rights.js";
-import { nameOf, tenantOf } from "../topics/keys.js";
+import { typesThatKept, typesThatWrote, WITHOUT_TYPE } from "../rule-rights.js";
+import { nameOf, tenantOf } from "../topic-keys.js";
 
 const MAX_WRITERS = 32_768;
 const MAX_PASSES_OF_WRITER = 8;

@@ -8,7 +8,7 @@
 import { addSpan, type Batch, encodeFileHead, isSigned, Position } from "@meshwork/log";
 import { Admission, DecodeError, isNodeId } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
-import { meshOf, tenantOf } from "../topics/keys.js";
+import { meshOf, tenantOf } from "../topic-keys.js";
 import { type ArchivePlace, contentsOf } from "./archive-objects.js";
 import { ArchivedWriters } from "./archived-writers.js";
 import { Holes } from "./holes.js";

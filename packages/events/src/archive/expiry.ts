@@ -8,7 +8,7 @@
  */
 import { deleteEvents, type Proof } from "@meshwork/log";
 import { groupsTopicOf, MeshError } from "@meshwork/protocol";
-import { isPlausible } from "../topics/storage/retention-clock.js";
+import { isPlausible } from "../retention-clock.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { deleteObject } from "./delete-object.js";

@@ -1,6 +1,6 @@
 /** Finds and changes the owner of an archive for `mesh archive`, without a running node. */
 import { DecodeError, MeshError } from "@meshwork/protocol";
-import { tenantOf } from "../topics/keys.js";
+import { tenantOf } from "../topic-keys.js";
 import { type ArchivePlace, contentsOf } from "./archive-objects.js";
 import type { ListedObject } from "./bucket.js";
 import { chainOf } from "./names.js";

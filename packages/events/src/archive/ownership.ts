@@ -13,7 +13,7 @@
 import { isSigned, type Log, type Position } from "@meshwork/log";
 import { DecodeError, MeshError, parseTopicKey, setNewest } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
-import { meshOf, nameOf, tenantOf } from "../topics/keys.js";
+import { meshOf, nameOf, tenantOf } from "../topic-keys.js";
 import type { Bucket, ListedObject, Listing } from "./bucket.js";
 import { roomFor } from "./downloads.js";
 import { type ArchiveObject, chainOf } from "./names.js";

@@ -17,7 +17,7 @@ import {
 } from "@meshwork/protocol";
 import { type Channel, refusalIn } from "@meshwork/replicator";
 import type { WorkEvent } from "../api/types.js";
-import { tenantOf } from "../topics/keys.js";
+import { tenantOf } from "../topic-keys.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { readersOf } from "../values/user-values.js";

@@ -13,7 +13,7 @@ import {
   NotOffered,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
-import { meshOf } from "../topics/keys.js";
+import { meshOf } from "../topic-keys.js";
 import type { SharedCall } from "../topics/peer-share.js";
 import type { Topics } from "../topics/topics.js";
 import { forgetConsumer, type GroupChange, type Program, rewindConsumer, settleFailed } from "./operator.js";

@@ -9,7 +9,7 @@
  */
 import { SITES_TOPIC } from "@meshwork/protocol";
 import { sleep } from "../timers.js";
-import { nameOf } from "../topics/keys.js";
+import { nameOf } from "../topic-keys.js";
 import type { Topics } from "../topics/topics.js";
 import { isOfPrograms, positionAt } from "./holdings.js";
 

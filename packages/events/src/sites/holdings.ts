@@ -12,7 +12,7 @@ import {
   type TopicStatus,
 } from "@meshwork/protocol";
 import { within } from "../timers.js";
-import { meshOf, tenantOf } from "../topics/keys.js";
+import { meshOf, tenantOf } from "../topic-keys.js";
 import { reclaimedOf } from "../topics/losses/inquiry.js";
 import type { Topics } from "../topics/topics.js";
 import { fieldsIn } from "./records.js";

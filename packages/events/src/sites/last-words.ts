@@ -1,6 +1,6 @@
 /** Builds the message in which a stopping node tells a keeper of the roster where its logs end. */
 import { positionToText } from "@meshwork/log";
-import { nameOf } from "../topics/keys.js";
+import { nameOf } from "../topic-keys.js";
 import { writtenBy } from "../topics/status.js";
 import type { Replica } from "../topics/storage/replica.js";
 import type { Topics } from "../topics/topics.js";

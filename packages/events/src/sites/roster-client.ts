@@ -6,7 +6,7 @@ import { isErrorCode, MeshError, SITE_LIMITS, SITES_TOPIC, TOPIC_OPERATIONS } fr
 import type { Completeness, CompletenessOptions, CompleteOptions, Sites, SitesOptions } from "../api/site-types.js";
 import type { PeerCall } from "../host.js";
 import { sleep, unlessAborted, within } from "../timers.js";
-import { meshOf } from "../topics/keys.js";
+import { meshOf } from "../topic-keys.js";
 import type { Replica } from "../topics/storage/replica.js";
 import type { Topics } from "../topics/topics.js";
 import { reportUnknown } from "../values/arguments.js";

@@ -9,7 +9,7 @@
 
 import { memoryOf, writerOf } from "@meshwork/log";
 import { type Share, SITES_TOPIC } from "@meshwork/protocol";
-import { nameOf } from "../topics/keys.js";
+import { nameOf } from "../topic-keys.js";
 import type { Topics } from "../topics/topics.js";
 import type { RosterParts } from "./completeness.js";
 import { isOfPrograms, storedEventsOf } from "./holdings.js";

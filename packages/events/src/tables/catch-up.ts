@@ -14,7 +14,7 @@
 import type { Position } from "@meshwork/log";
 import type { KeeperLoss } from "@meshwork/replicator";
 import { unlessAborted } from "../timers.js";
-import { meshOf } from "../topics/keys.js";
+import { meshOf } from "../topic-keys.js";
 import type { Topics } from "../topics/topics.js";
 
 /**

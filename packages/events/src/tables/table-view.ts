@@ -9,7 +9,7 @@
 import { type Hold, isThenable, MeshError, type Share } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
 import { LatestValues, type ReadonlyValueMap } from "../state/latest-values.js";
-import { realmOf } from "../topics/keys.js";
+import { realmOf } from "../topic-keys.js";
 import type { Change } from "./change.js";
 import { memoryOfText } from "./json-text.js";
 import { ChangeList, type HeldChange, heldChange } from "./packed-changes.js";

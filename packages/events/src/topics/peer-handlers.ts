@@ -22,8 +22,8 @@ import {
 import { agreesToFrames, type Channel, digestOf, expandedPush, type Receiver } from "@meshwork/replicator";
 import type { Peer } from "../host.js";
 import { every } from "../timers.js";
+import { meshOf, realmOf, tenantOf } from "../topic-keys.js";
 import { TopicRefusal } from "./access/refusal.js";
-import { meshOf, realmOf, tenantOf } from "./keys.js";
 import { pacedPush } from "./paced-push.js";
 import { inSlot, type SharedCall } from "./peer-share.js";
 import { ownLogEnd, type Status } from "./status.js";

@@ -15,6 +15,7 @@ import {
   type TopicFigures,
   type TopicStatus,
 } from "@meshwork/protocol";
+import { meshOf, nameOf } from "../topic-keys.js";
 import {
   archiveFiguresOf,
   figuresOf,
@@ -22,7 +23,6 @@ import {
   type TopicUsers,
   unreadableFigures,
 } from "./figures/topic-figures.js";
-import { meshOf, nameOf } from "./keys.js";
 import { LOG_END, reportOf } from "./losses/messages.js";
 import type { Topics } from "./topics.js";
 

@@ -12,10 +12,10 @@ import {
 } from "@meshwork/log";
 import { groupOfFailed, isSitesTopic, MeshError, ownerOfTopic, parseTopicKey, type Share } from "@meshwork/protocol";
 import type { Appending } from "@meshwork/replicator";
+import { tenantOf } from "../topic-keys.js";
 import type { TopicRights } from "./access/rights.js";
 import type { TopicRules } from "./access/topic-rules.js";
 import type { KeptSet } from "./kept-set.js";
-import { tenantOf } from "./keys.js";
 import type { ReadQuery } from "./reading/query.js";
 import type { ReadEvent } from "./reading/read-event.js";
 import type { Readings } from "./reading/readings.js";

@@ -13,7 +13,7 @@ import { deleteEvents, type Proof } from "./deletion-gate.js";
 import { isCompacted, removeLogFile } from "./file-names.js";
 import type { Indexes } from "./indexes.js";
 import { type Damage, type LogFile, withLogFile } from "./log-file.js";
-import type { LogFilesOptions } from "./log-files.js";
+import type { LogFilesOptions } from "./options.js";
 import { checkFile, isKept, timesOf } from "./recovery.js";
 
 /** A keeper's report of the events that it has stored. */

@@ -7,15 +7,11 @@
 
 import { invariant } from "@meshwork/protocol";
 import { type Batch, joined } from "../batches/batch.js";
-import type { BadSectors } from "../disk/bad-sectors.js";
-import type { Disk, DiskFile } from "../disk/disk.js";
-import type { IndexCache } from "../indexes/index-cache.js";
+import type { DiskFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
-import type { Clock } from "../time/clock.js";
 import type { Absences } from "./absences.js";
-import type { DeletionGuard } from "./deletion-guard.js";
 import { Deletions, sizeOf } from "./deletions.js";
-import { type BoundOptions, BoundWriter, type EndBound } from "./end-bound.js";
+import { BoundWriter, type EndBound } from "./end-bound.js";
 import { nextName } from "./file-names.js";
 import { Indexes, indexHeadOf } from "./indexes.js";
 import { type Damage, encodeFileHead, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
@@ -24,6 +20,7 @@ import { describeLosses } from "./loss-periods.js";
 import type { LossRecords } from "./loss-records.js";
 import { filesWith, lostEvents, snapshotOf } from "./losses.js";
 import { openFiles } from "./open-files.js";
+import type { LogFilesOptions } from "./options.js";
 import { checkFile, recordBatch } from "./recovery.js";
 import { Rescue } from "./rescue.js";
 import { expiredSideFiles } from "./side-files.js";
@@ -33,30 +30,6 @@ import { SumsWriter, sumsOf } from "./signature-sums.js";
 const MAX_NEWEST_BYTES = 64 * 1024;
 /** Before a write, the log checks that its files still exist, unless it has checked within this time. */
 const CHECK_MS = 1_000;
-
-export interface LogFilesOptions {
-  readonly disk: Disk & LogDisk;
-  /** The sectors that `disk` cannot read. It returns zeros for them. */
-  readonly sectors: BadSectors;
-  /** Where the lower bound of the log's end is stored. Without a bound, damage at the end counts as a torn write. */
-  readonly bound: BoundOptions | undefined;
-  /** This node's name in positions. */
-  readonly writer: string;
-  readonly randomIncarnation: () => string;
-  readonly maxFileBytes: number;
-  /** An index describes its file in blocks of this size. */
-  readonly indexBlockBytes: number;
-  readonly indexCache: IndexCache;
-  /** Which events of other nodes this node keeps. Undefined for a node that only writes. */
-  readonly keeps: "everything" | "within limits" | undefined;
-  readonly now: () => number;
-  readonly clock: Clock;
-  readonly guard: DeletionGuard;
-  /** Called when damage was found, after the destroyed events have been marked as missing. */
-  readonly onDamage: (damage: Damage, lost: Position) => void;
-  /** Called for each file that somebody else has deleted. */
-  readonly onMissing: (name: string) => void;
-}
 
 export class LogFiles {
   readonly #options: LogFilesOptions;

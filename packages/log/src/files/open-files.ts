@@ -11,18 +11,35 @@ import { type DiskFile, withFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import { Absences } from "./absences.js";
 import { deleteEvents } from "./deletion-gate.js";
+import type { Deletions } from "./deletions.js";
 import { type BoundOptions, type EndBound, isForeign, readBound } from "./end-bound.js";
 import { type EndState, endStateOf, mostEventsIn } from "./end-check.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
-import { completeSums, type Damage, type LogFile } from "./log-file.js";
-import type { LogFiles, LogFilesOptions } from "./log-files.js";
+import type { Indexes } from "./indexes.js";
+import { completeSums, type Damage, type LogDisk, type LogFile } from "./log-file.js";
+import type { LogFilesOptions } from "./options.js";
 import { recover, timesOf } from "./recovery.js";
+import type { Rescue } from "./rescue.js";
 import { copyAside } from "./side-files.js";
 import { onlyInStale } from "./stale-files.js";
 
+/** The public members of `LogFiles` that its opening uses. */
+interface OpenedFiles {
+  readonly disk: LogDisk;
+  readonly all: readonly LogFile[];
+  readonly seen: Position;
+  readonly lost: Position;
+  readonly indexes: Indexes;
+  readonly deletions: Deletions;
+  readonly rescue: Rescue;
+  betweenScans<T>(work: () => Promise<T>): Promise<T>;
+  report(damage: Damage, isGuess?: boolean): void;
+  close(): Promise<void>;
+}
+
 /** The parts of `LogFiles` that only its opening needs. */
 export interface OpeningLog {
-  readonly files: LogFiles;
+  readonly files: OpenedFiles;
   begin(files: LogFile[], absences: Absences, newestMs: number): void;
   /** Makes the log append to its last file. */
   continueIn(file: DiskFile, name: string): void;
@@ -188,7 +205,7 @@ async function recordEnd(
  */
 async function removeStale(
   { disk, onDamage }: LogFilesOptions,
-  log: LogFiles,
+  log: OpenedFiles,
   stale: readonly string[],
   onlyCopies: Position,
 ): Promise<void> {

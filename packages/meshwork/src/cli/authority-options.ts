@@ -2,8 +2,7 @@
 
 import type { AdmissionMode } from "@meshwork/protocol";
 import type { Command } from "commander";
-import { type CommandContext, collect, jsonOption } from "../terminal/command.js";
-import { EXIT, undecided } from "../terminal/failure.js";
+import { collect, jsonOption } from "../terminal/command.js";
 import { ownLines } from "../terminal/plain-text.js";
 
 export interface AuthorityFlags {
@@ -36,24 +35,4 @@ export const MODE_TEXT: Readonly<Record<AdmissionMode, string>> = {
 export function undelivered(mesh: string, whom = "member"): string {
   return ownLines(`No ${whom} of ${mesh} could be reached, so no running node knows the change yet. It is saved in the authority's file.
 When the mesh runs, bring it there with: mesh authority status ${mesh} --seed ID@HOST:PORT\n`);
-}
-
-/**
- * Prints `consequence`, which says what the command is about to do, and asks the user to confirm. If there is no
- * terminal to ask on, it throws MESH_E_USAGE with `hint`. If the user declines, it sets the exit code to 1.
- */
-export async function agreed(
-  { io, setExitCode }: CommandContext,
-  consequence: string,
-  question: string,
-  hint: string,
-): Promise<boolean> {
-  if (io.confirm === undefined) throw undecided(consequence, hint);
-  io.err(`${consequence}\n`);
-  const isAgreed = await io.confirm(question);
-  if (!isAgreed) {
-    io.err("nothing was changed\n");
-    setExitCode(EXIT.failed);
-  }
-  return isAgreed;
 }

@@ -4,7 +4,7 @@
  */
 import { type ClientRequest, Agent as HttpAgent, type IncomingHttpHeaders, request } from "node:http";
 import { Agent as HttpsAgent } from "node:https";
-import { slowHandshakes } from "../network/slow-handshakes.js";
+import { slowHandshakes } from "../timers/slow-handshakes.js";
 
 export interface Exchange {
   readonly agent: HttpAgent;

@@ -6,7 +6,7 @@
  * Each request opens and closes its own connection.
  */
 import type { IncomingMessage } from "node:http";
-import { slowHandshakes } from "./slow-handshakes.js";
+import { slowHandshakes } from "../timers/slow-handshakes.js";
 
 export interface WebRequest {
   readonly signal: AbortSignal;

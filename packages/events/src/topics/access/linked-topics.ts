@@ -15,7 +15,7 @@ import { dropOldest, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshw
 import { readHas } from "@meshwork/replicator";
 import type { EventsHost, KeeperRef } from "../../host.js";
 import { sleep } from "../../timers.js";
-import { meshOf, nameOf } from "../keys.js";
+import { meshOf, nameOf } from "../../topic-keys.js";
 import type { TopicFolders } from "../storage/topic-folders.js";
 import type { TopicRealms } from "./realms.js";
 

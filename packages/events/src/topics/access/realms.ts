@@ -23,8 +23,8 @@ import {
   parseKeptName,
 } from "@meshwork/protocol";
 import type { EventsHost, Peer, TopicAccess } from "../../host.js";
+import { meshOf, nameOf, tenantOf } from "../../topic-keys.js";
 import { describe } from "../../values/user-values.js";
-import { meshOf, nameOf, tenantOf } from "../keys.js";
 import { TopicRefusal } from "./refusal.js";
 
 export class TopicRealms {

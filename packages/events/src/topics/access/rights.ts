@@ -17,11 +17,11 @@ import {
   type Rule,
 } from "@meshwork/protocol";
 import type { EventsHost, Peer } from "../../host.js";
+import { RIGHTS, type Right, type TopicKind, typesThatKept, typesThatWrote, typesWith } from "../../rule-rights.js";
+import { meshOf, realmOf } from "../../topic-keys.js";
 import type { KeptSet } from "../kept-set.js";
-import { meshOf, realmOf } from "../keys.js";
 import type { TopicRealms } from "./realms.js";
 import { TopicRefusal } from "./refusal.js";
-import { RIGHTS, type Right, type TopicKind, typesThatKept, typesThatWrote, typesWith } from "./rule-rights.js";
 import type { TopicRules } from "./topic-rules.js";
 
 export interface TopicRightsOptions {

@@ -10,7 +10,7 @@ import { MeshError, Semaphore } from "@meshwork/protocol";
 import type { KeepLimits } from "../../api/types.js";
 import type { EventsHost } from "../../host.js";
 import { sleep, unlessAborted } from "../../timers.js";
-import { realmOf, tenantOf } from "../keys.js";
+import { realmOf, tenantOf } from "../../topic-keys.js";
 import type { TopicFolders } from "../storage/topic-folders.js";
 import type { TopicRealms } from "./realms.js";
 

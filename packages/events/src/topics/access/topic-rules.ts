@@ -6,7 +6,7 @@
  */
 import { ownerUnder, type Rule, rightsRuleFor, setNewest } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
-import { meshOf, nameOf, tenantOf } from "../keys.js";
+import { meshOf, nameOf, tenantOf } from "../../topic-keys.js";
 
 const MAX_CACHED = 4_096;
 

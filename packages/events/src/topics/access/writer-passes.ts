@@ -32,13 +32,13 @@ import {
   type WriterPass,
 } from "@meshwork/protocol";
 import type { EventsHost, KeeperRef } from "../../host.js";
+import { WITHOUT_TYPE } from "../../rule-rights.js";
+import { nameOf, realmOf, tenantOf } from "../../topic-keys.js";
 import { textOf } from "../../values/user-values.js";
-import { nameOf, realmOf, tenantOf } from "../keys.js";
 import { folderOf } from "../storage/topic-folders.js";
 import { PassesFlush } from "./passes-flush.js";
 import type { TopicRealms } from "./realms.js";
 import type { EventUse, TopicRights } from "./rights.js";
-import { WITHOUT_TYPE } from "./rule-rights.js";
 
 const FILE = ".passes";
 /** A file of passes that cannot be read gets this name. */

@@ -11,7 +11,7 @@ import {
 } from "@meshwork/protocol";
 import type { KeepLimits } from "../../api/types.js";
 import type { HostClock } from "../../host.js";
-import { nameOf } from "../keys.js";
+import { nameOf } from "../../topic-keys.js";
 import type { Replica } from "../storage/replica.js";
 import { DAY_MS } from "../storage/retention.js";
 import type { ReaderProgress } from "./activity.js";

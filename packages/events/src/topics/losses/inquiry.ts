@@ -22,7 +22,7 @@ import {
 } from "@meshwork/log";
 import { askKeeper } from "@meshwork/replicator";
 import type { EventsHost } from "../../host.js";
-import { meshOf, nameOf } from "../keys.js";
+import { meshOf, nameOf } from "../../topic-keys.js";
 import type { Replica } from "../storage/replica.js";
 import { gapsOf, WriterQueries } from "./ask-writers.js";
 import { type KeeperLosses, MAX_ASKED_WRITERS, mayStore, type WriterReport } from "./messages.js";

@@ -1,6 +1,6 @@
 import { type Rule, ruleFor } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
-import { meshOf, nameOf, tenantOf } from "../keys.js";
+import { meshOf, nameOf, tenantOf } from "../../topic-keys.js";
 
 /**
  * Returns the rule that matches a topic's own name. Even if the topic is named like a companion topic, this function

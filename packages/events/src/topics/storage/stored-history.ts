@@ -1,6 +1,6 @@
 /** Tells `mesh rules` how much of this keeper's history a new rule would delete, on its disk and in its archive. */
 import { isGroupsTopic, isRulePattern, MeshError, ruleFor, type Share, type StoredHistory } from "@meshwork/protocol";
-import { nameOf } from "../keys.js";
+import { nameOf } from "../../topic-keys.js";
 import type { Topics } from "../topics.js";
 import { DAY_MS } from "./retention.js";
 

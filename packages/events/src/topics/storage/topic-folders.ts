@@ -19,9 +19,9 @@ import {
 } from "@meshwork/log";
 import { isSitesTopic, isTopicName, MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
+import { realmOf, tenantOf } from "../../topic-keys.js";
 import { textOf } from "../../values/user-values.js";
 import type { TopicRealms } from "../access/realms.js";
-import { realmOf, tenantOf } from "../keys.js";
 
 /** The file in a linked mesh's folder that stores the public key of that mesh's authority. */
 const OWNER_FILE = ".owner";

@@ -10,9 +10,9 @@ import { MeshError } from "@meshwork/protocol";
 import type { Archive } from "../../archive/archive.js";
 import { hasArchived } from "../../archive/state-file.js";
 import type { EventsHost } from "../../host.js";
-import { nameOf } from "../keys.js";
+import { isPlausible, type RetentionClock } from "../../retention-clock.js";
+import { nameOf } from "../../topic-keys.js";
 import { FileAges } from "./file-ages.js";
-import { isPlausible, type RetentionClock } from "./retention-clock.js";
 
 interface TopicGuardOptions {
   readonly host: EventsHost;

@@ -11,11 +11,12 @@ import { checkedMesh, openAuthority } from "../../authority/find-authority.js";
 import { findSeeds } from "../../authority/find-seeds.js";
 import type { Member } from "../../authority/members.js";
 import { deliver, survey } from "../../authority/survey.js";
+import { agreed } from "../../terminal/agreement.js";
 import { type CommandContext, examples, jsonOption, printJson } from "../../terminal/command.js";
 import { EXIT } from "../../terminal/failure.js";
 import { ownLines } from "../../terminal/plain-text.js";
 import { pairs } from "../../terminal/table.js";
-import { type AuthorityFlags, agreed, MODE_TEXT, undelivered, withAuthority } from "../authority-options.js";
+import { type AuthorityFlags, MODE_TEXT, undelivered, withAuthority } from "../authority-options.js";
 import { addAuthorityStatus } from "./authority-status.js";
 
 export function addAuthority(program: Command, context: CommandContext): void {

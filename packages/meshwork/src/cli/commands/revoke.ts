@@ -7,10 +7,11 @@ import type { Member } from "../../authority/members.js";
 import { type Drop, findNode, sameTicket, tellLinkedMeshes, watchDrop } from "../../authority/removal.js";
 import { bringRules } from "../../authority/rules-delivery.js";
 import { deliver, survey } from "../../authority/survey.js";
+import { agreed } from "../../terminal/agreement.js";
 import { type CommandContext, examples, printJson } from "../../terminal/command.js";
 import { EXIT } from "../../terminal/failure.js";
 import { duration } from "../../terminal/format.js";
-import { type AuthorityFlags, agreed, undelivered, withAuthority } from "../authority-options.js";
+import { type AuthorityFlags, undelivered, withAuthority } from "../authority-options.js";
 
 interface RevokeFlags extends AuthorityFlags {
   readonly mesh?: string;

@@ -40,10 +40,11 @@ import { type Lacking, membersLackingRules } from "../../authority/rules-deliver
 import { deliver, survey } from "../../authority/survey.js";
 import { type TopicUse, topicUseOf, UNKNOWN_USE } from "../../authority/topic-use.js";
 import { isInUse } from "../../control/node-directories.js";
+import { agreed } from "../../terminal/agreement.js";
 import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
 import { EXIT, undecided, usage } from "../../terminal/failure.js";
 import { type Column, table } from "../../terminal/table.js";
-import { type AuthorityFlags, agreed, undelivered, withAuthority } from "../authority-options.js";
+import { type AuthorityFlags, undelivered, withAuthority } from "../authority-options.js";
 
 interface RulesFlags extends AuthorityFlags {
   readonly mesh?: string;

@@ -9,14 +9,16 @@
 import { join } from "node:path";
 import { SmallFile } from "@meshwork/log";
 import { MeshError, type ScrubFigures } from "@meshwork/protocol";
-import { isIn } from "../archive/chain.js";
-import { FreshRun } from "../archive/fresh-run.js";
-import { sleep, unlessAborted } from "../timers.js";
-import type { Replica } from "../topics/storage/replica.js";
-import type { Topics } from "../topics/topics.js";
-import { textOf } from "../values/user-values.js";
+import { isIn } from "../../archive/chain.js";
+import { FreshRun } from "../../archive/fresh-run.js";
+import { sleep, unlessAborted } from "../../timers.js";
+import { textOf } from "../../values/user-values.js";
+import type { KeptSet } from "../kept-set.js";
+import type { Removals } from "../storage/removals.js";
+import type { Replica } from "../storage/replica.js";
+import type { TopicFolders } from "../storage/topic-folders.js";
 import { checkedFindings, type Finding, FindingsFile, joinFindings, type Remains } from "./findings.js";
-import { PassCheck } from "./pass-check.js";
+import { type CheckedTopics, PassCheck } from "./pass-check.js";
 import { checkedRounds, type Items, Rounds, type SavedRounds } from "./rounds.js";
 
 const DAY_MS = 86_400_000;
@@ -45,8 +47,15 @@ interface Saved {
   readonly findings: readonly Finding[];
 }
 
+/** The parts of `Topics` that the scrub needs. */
+interface ScrubbedTopics extends CheckedTopics {
+  readonly kept: KeptSet;
+  readonly folders: TopicFolders;
+  readonly removals: Removals;
+}
+
 export class Scrub {
-  readonly #topics: Topics;
+  readonly #topics: ScrubbedTopics;
   readonly #everyMs: number;
   readonly #stop = new AbortController();
   readonly #passes: PassCheck;
@@ -67,7 +76,7 @@ export class Scrub {
   #saveAtMs = Number.POSITIVE_INFINITY;
 
   /** `everyMs` is the length of a round of the logs. With 0, no rounds run, but findings are still repaired. */
-  constructor(topics: Topics, everyMs: number) {
+  constructor(topics: ScrubbedTopics, everyMs: number) {
     const dataDir = topics.host.diskAt("");
     this.#topics = topics;
     this.#everyMs = everyMs && Math.max(everyMs, LEAST_ROUND_MS);

@@ -1,8 +1,8 @@
 /** Tests that the scrub finds damage that nobody reads, and keeps to its budget. */
 import { expect, test, vi } from "vitest";
-import { eventually, folderOfTopic, textsOf } from "../testing/topic-helpers.js";
-import { type MachineOptions, VirtualMesh } from "../testing/virtual-mesh.js";
-import type { VirtualNode } from "../testing/virtual-node.js";
+import { eventually, folderOfTopic, textsOf } from "../../testing/topic-helpers.js";
+import { type MachineOptions, VirtualMesh } from "../../testing/virtual-mesh.js";
+import type { VirtualNode } from "../../testing/virtual-node.js";
 import { FindingsFile } from "./findings.js";
 import { Scrub } from "./scrub.js";
 

@@ -8,7 +8,7 @@
  *
  * A `Scrub` owns two instances, and ends them with its signal.
  */
-import type { HostClock } from "../host.js";
+import type { HostClock } from "../../host.js";
 
 /** Node.js would fire a timer at once if its delay exceeded 24 days. */
 const MAX_TIMER_MS = 86_400_000;

@@ -12,7 +12,7 @@
  */
 import { SmallFile } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
-import type { EventsHost } from "../../host.js";
+import type { EventsHost } from "./host.js";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;

@@ -8,17 +8,28 @@
  */
 import { Incarnations, type Log, writerOf } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
-import { learnArchivedPasses } from "../archive/archived-passes.js";
-import { FreshRun } from "../archive/fresh-run.js";
-import { within } from "../timers.js";
-import { realmOf } from "../topics/keys.js";
-import type { Replica } from "../topics/storage/replica.js";
-import type { Topics } from "../topics/topics.js";
+import { learnArchivedPasses } from "../../archive/archived-passes.js";
+import { FreshRun } from "../../archive/fresh-run.js";
+import type { EventsHost } from "../../host.js";
+import { within } from "../../timers.js";
+import { realmOf } from "../../topic-keys.js";
+import type { TopicRealms } from "../access/realms.js";
+import type { WriterPasses } from "../access/writer-passes.js";
+import type { Replica } from "../storage/replica.js";
+import type { Replicas } from "../storage/replicas.js";
 
 const ANSWER_MS = 2_000;
 
+/** The parts of `Topics` that the check of passes needs. */
+export interface CheckedTopics {
+  readonly host: EventsHost;
+  readonly realms: TopicRealms;
+  readonly passes: WriterPasses;
+  readonly replicas: Replicas;
+}
+
 export class PassCheck {
-  readonly #topics: Topics;
+  readonly #topics: CheckedTopics;
   readonly #signal: AbortSignal;
   readonly #onRepaired: (key: string) => void;
   /** For each checked replica, the writers without a pass, and the keepers that were asked for their passes. */
@@ -31,7 +42,7 @@ export class PassCheck {
       if (this.#isDue(replica)) await this.run(replica).catch(() => {});
   });
 
-  constructor(topics: Topics, signal: AbortSignal, onRepaired: (key: string) => void) {
+  constructor(topics: CheckedTopics, signal: AbortSignal, onRepaired: (key: string) => void) {
     this.#topics = topics;
     this.#signal = signal;
     this.#onRepaired = onRepaired;
