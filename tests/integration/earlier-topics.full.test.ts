@@ -53,7 +53,7 @@ test.for(COMMITS_WITH_TOPICS)(
     for (const version of ["old", "new"] as const) {
       const { dataDir } = keepers[version];
       await keepers[version].host.kill();
-      await rm(join(dataDir, "topics"), { recursive: true });
+      for (const folder of ["topics", "ends"]) await rm(join(dataDir, folder), { recursive: true, force: true });
       await appendAll(`without the ${version} one`, 1);
       keepers[version] = await start(version, { type: "archive", keep, dataDir });
       await expect.poll(() => storedAt(keepers[version])).toBe(texts.length);

@@ -14,12 +14,12 @@ export { type Audited, LogAudit } from "./files/audit.js";
 export { deleteEvents, type Proof } from "./files/deletion-gate.js";
 export type { DeletionGuard } from "./files/deletion-guard.js";
 export {
+  BOUNDS_FOLDER,
   type BoundFile,
   type BoundOptions,
-  boundFileOf,
-  boundNameOf,
+  boundedNames,
+  boundPlaceOf,
   readBound,
-  topicOfBound,
 } from "./files/end-bound.js";
 export type { HistoryOptions, LogArchive, OwedEvents } from "./files/history.js";
 export { inspectLog, type LogSummary } from "./files/inspect.js";

@@ -34,7 +34,7 @@ export const TABLE: Record<string, readonly Row[] | string> = {
     row("truck/topics/shop/readings/*.log", "readings"),
     row("truck/topics/shop/unsent/*.log", "unsent", { isOnlyCopy: true }),
   ],
-  "log-bound": [row("office/topics/shop/.sales.end", "sales"), row("truck/topics/shop/.unsent.end", "unsent")],
+  "log-bound": [row("office/ends/shop/sales.end", "sales"), row("truck/ends/shop/unsent.end", "unsent")],
   "log-sums": [row(`${SALES}/*.sums`, "sales")],
   "log-index": [row(`${SALES}/*.index`, "sales")],
   "log-lost": [row(`${SALES}/lost`, "sales", LOST)],

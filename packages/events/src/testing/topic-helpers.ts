@@ -1,6 +1,5 @@
 /** Helpers for tests of topics on a virtual mesh. */
-import { dirname } from "node:path/posix";
-import { boundNameOf, ignoreMissing } from "@meshwork/log";
+import { boundPlaceOf, ignoreMissing } from "@meshwork/log";
 import type { ReadTopicOptions } from "../api/types.js";
 import type { VirtualMesh } from "./virtual-mesh.js";
 import type { VirtualNode } from "./virtual-node.js";
@@ -58,10 +57,8 @@ export async function restore(
   const disk = drive.diskAt(folderOfTopic(topic));
   drive.textsAt(folderOfTopic(topic)).clear();
   // The bound of the log's end is on the same disk, so the backup replaces it too.
-  await drive
-    .diskAt(dirname(folderOfTopic(topic)))
-    .remove(boundNameOf(topic))
-    .catch(ignoreMissing);
+  const bound = boundPlaceOf(`shop/${topic}`);
+  await drive.diskAt(bound.folder).remove(bound.name).catch(ignoreMissing);
   for (const file of await disk.list()) await disk.remove(file);
   for (const [file, bytes] of backup) await disk.create(file, bytes);
 }

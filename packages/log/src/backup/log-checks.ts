@@ -6,7 +6,7 @@
  */
 import { withFile } from "../disk/disk.js";
 import { LogAudit } from "../files/audit.js";
-import { decodeBound, type EndBound, isForeign, topicOfBound } from "../files/end-bound.js";
+import { decodeBound, type EndBound, isForeign, logFolderOfBound } from "../files/end-bound.js";
 import { endStateOf } from "../files/end-check.js";
 import { isLogName, nextName, sequenceOf } from "../files/file-names.js";
 import { type Damage, type LogFile, readFileHead } from "../files/log-file.js";
@@ -62,9 +62,10 @@ export class LogChecks {
   /** Yields the file's content unchanged, and checks it if it belongs to a log. */
   async *pass({ path, size, content }: Omit<FileCopy, "modifiedMs">): AsyncGenerator<Uint8Array> {
     const [prefix, name] = split(path);
-    const topic = topicOfBound(name);
-    const isNeeded = isLogName(name) || name.endsWith(".sums") || RECORDS.includes(name) || topic !== undefined;
-    if (!isNeeded || !/(^|\/)topics\//.test(prefix) || size > MAX_CHECKED_BYTES) return yield* content;
+    const boundedLog = logFolderOfBound(path);
+    const isOfLog = isLogName(name) || name.endsWith(".sums") || RECORDS.includes(name);
+    const isNeeded = boundedLog !== undefined || (isOfLog && /(^|\/)topics\//.test(prefix));
+    if (!isNeeded || size > MAX_CHECKED_BYTES) return yield* content;
     let filled = 0;
     for await (const chunk of content) {
       if (this.#buffer.length < size) this.#buffer = Buffer.allocUnsafeSlow(Math.ceil(size * BUFFER_FACTOR));
@@ -73,7 +74,7 @@ export class LogChecks {
       yield chunk;
     }
     const bytes = this.#buffer.subarray(0, filled);
-    if (topic !== undefined) this.#logAt(`${prefix}${topic}/`).bound = decodeBound(Buffer.from(bytes));
+    if (boundedLog !== undefined) this.#logAt(boundedLog).bound = decodeBound(Buffer.from(bytes));
     else if (RECORDS.includes(name)) this.#keep(this.#logAt(prefix), name, bytes);
     else if (isLogName(name)) await this.#check(prefix, name, bytes);
     else this.#sums = { path, bytes: Buffer.from(bytes) };

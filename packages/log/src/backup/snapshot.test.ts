@@ -138,7 +138,7 @@ test.for([
     await harm(disk, [current[0]!, last]);
     const checks = new LogChecks();
     const files = (await disk.list()).map((name) => [FOLDER + name, disk.bytesOf(name)] as const);
-    for (const [path, bytes] of [["topics/shop/.sales.end", encodeBound(bound)] as const, ...files])
+    for (const [path, bytes] of [["ends/shop/sales.end", encodeBound(bound)] as const, ...files])
       for await (const _ of checks.pass({ path, size: bytes.length, content: [bytes] }));
     expect((await checks.report()).damage.join()).toMatch(expected);
   },

@@ -17,10 +17,9 @@
  *       36   rest  the position `events`, then the position `deleted`
  */
 import { createHash } from "node:crypto";
-import { basename, dirname } from "node:path";
 import { DecodeError } from "@meshwork/protocol";
 import { isDiskFault } from "../disk/bad-sectors.js";
-import { type BufferingDisk, type Disk, NodeDisk, withFile } from "../disk/disk.js";
+import { type BufferingDisk, type Disk, withFile } from "../disk/disk.js";
 import type { Position } from "../positions/position.js";
 import { decodePosition, encodePosition } from "../positions/position-text.js";
 import type { Clock } from "../time/clock.js";
@@ -55,17 +54,26 @@ export interface BoundOptions extends BoundFile {
   readonly whenSynced?: (() => Promise<void>) | undefined;
 }
 
-/** Returns the name of a topic's bound, which is a file beside the topic's folder. */
-export const boundNameOf = (topic: string): string => `.${topic}.end`;
+/**
+ * The folder of a data directory that holds the bounds. It is outside `topics`, so that the bounds remain if that whole
+ * folder is lost. The bound of the log in `topics/shop/sales` is `ends/shop/sales.end`.
+ */
+export const BOUNDS_FOLDER = "ends";
 
-/** Returns the bound of the log in this directory of the real file system. */
-export const boundFileOf = (directory: string): BoundFile => ({
-  disk: new NodeDisk(dirname(directory)),
-  name: boundNameOf(basename(directory)),
-});
+/** Returns the place of a topic's bound below the data directory. `key` is a path such as `shop/sales`. */
+export function boundPlaceOf(key: string): { readonly folder: string; readonly name: string } {
+  const slash = key.lastIndexOf("/");
+  return { folder: `${BOUNDS_FOLDER}/${key.slice(0, slash)}`, name: `${key.slice(slash + 1)}.end` };
+}
 
-/** Returns the topic whose bound has this file name, or undefined for any other file. */
-export const topicOfBound = (name: string): string | undefined => /^\.(.+)\.end$/.exec(name)?.[1];
+/** Returns the names in a folder of bounds as they appear below `topics`, that is, without the bounds' suffix. */
+export const boundedNames = (names: readonly string[]): string[] => names.map((name) => name.replace(/\.end$/, ""));
+
+const BOUND_PATH = new RegExp(`^(.*/)?${BOUNDS_FOLDER}/([^/@]+/(?:@[^/]+/)?[^/]+)\\.end$`);
+
+/** Returns the folder of the log whose bound has this path, with a final slash, or undefined for any other file. */
+export const logFolderOfBound = (path: string): string | undefined =>
+  BOUND_PATH.test(path) ? path.replace(BOUND_PATH, "$1topics/$2/") : undefined;
 
 export function encodeBound({ events, deleted, sequence, size }: EndBound): Buffer {
   const [first, second] = [events, deleted].map((each) => encodePosition(each, Number.POSITIVE_INFINITY));

@@ -60,7 +60,7 @@ const ROWS = {
   "log-elsewhere": { place: "data", path: "topics/**/elsewhere", recovery: "only-here" },
   "log-aside": { place: "data", path: "topics/**/*.aside", recovery: "cache" },
   "log-unread": { place: "data", path: "topics/**/*.unread", recovery: "only-here" },
-  "log-bound": { place: "data", path: "topics/**/.*.end", recovery: "only-here" },
+  "log-bound": { place: "data", path: "ends/**/*.end", recovery: "only-here" },
   "archive-state": { place: "data", path: "topics/**/archive", recovery: "only-here", hasCopy: true },
   "gone-events": { place: "data", path: "topics/**/gone", recovery: "cache" },
   confirmations: { place: "data", path: "topics/**/confirmed", recovery: "cache", skipsSync: true },
@@ -196,7 +196,7 @@ const WILDCARDS: Readonly<Record<string, string>> = {
 let patterns: readonly (readonly [StoredKind, RegExp])[] | undefined;
 
 /** The folders of a data directory that never contain another node's data directory. */
-const OWN_FOLDERS = /^(topics|tables|readers|invitations|journal|inbox)\//;
+const OWN_FOLDERS = /^(topics|ends|tables|readers|invitations|journal|inbox)\//;
 
 /**
  * Returns the kind of a file or object, or undefined if meshwork does not know the path. The path has forward slashes,

@@ -8,9 +8,9 @@
  * Each `mesh archive restore` owns one `RestoredTopic`, which holds at most `MAX_PASSES` passes in memory.
  */
 import { appendFile, rename, rm, rmdir } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import type { RestoredObject } from "@meshwork/events";
-import { boundNameOf, makeDirectory, NodeDisk, PRIVATE_FOLDER } from "@meshwork/log";
+import { boundPlaceOf, makeDirectory, NodeDisk, PRIVATE_FOLDER } from "@meshwork/log";
 import { takeLock } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import { entriesOf, isInUse } from "../control/node-directories.js";
@@ -24,6 +24,7 @@ export class RestoredTopic {
   readonly path: string;
   readonly #dataDir: string;
   readonly #unfinished: string;
+  readonly #bound: string;
   readonly #passes = new Set<string>();
   #fileNumber = 0;
   /**
@@ -38,6 +39,8 @@ export class RestoredTopic {
     this.#dataDir = dataDir;
     this.path = join(dataDir, "topics", key);
     this.#unfinished = join(dirname(this.path), ".restoring");
+    const { folder, name } = boundPlaceOf(key);
+    this.#bound = join(dataDir, folder, name);
     if (isInUse(dataDir)) throw undecided(`another process uses ${dataDir}`, "stop its node, or name a new directory");
     if (entriesOf(this.path).length > 0)
       throw undecided(
@@ -78,7 +81,7 @@ export class RestoredTopic {
       // folder. If the folder has files, ignore the error of `rmdir`, because `rename` then fails too.
       await rmdir(this.path).catch(() => {});
       // The bound of an earlier log would make the node report the events as lost that the archive does not have.
-      await rm(join(dirname(this.path), boundNameOf(basename(this.path))), { force: true });
+      await rm(this.#bound, { force: true });
       await rename(this.#unfinished, this.path);
     });
     return true;

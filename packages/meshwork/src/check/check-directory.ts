@@ -1,8 +1,19 @@
 /** Reads all that a node has stored for `mesh topics check`, without changing a file. */
+import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ArchivedWriters } from "@meshwork/events";
-import { type Audited, boundFileOf, inspectLog, LogAudit, type LogSummary, NodeDisk } from "@meshwork/log";
+import {
+  type Audited,
+  BOUNDS_FOLDER,
+  boundedNames,
+  boundPlaceOf,
+  inspectLog,
+  LogAudit,
+  type LogSummary,
+  NodeDisk,
+} from "@meshwork/log";
 import { storedNodeId } from "@meshwork/node";
+import { isTopicName, MeshError } from "@meshwork/protocol";
 import { knownMesh } from "../archive/known-mesh.js";
 import { attempt } from "../terminal/optional.js";
 
@@ -20,6 +31,24 @@ export interface CheckedTopic extends LogSummary, Pick<Audited, "missing" | "inc
 export const isFaulty = ({ damage, missing, damagedRecords, withoutPass }: CheckedTopic): boolean =>
   damage.length + missing + damagedRecords.length + withoutPass.length > 0;
 
+/** Lists the topics that have a folder or a bound, including those of linked meshes, such as `shop/@acme/sales`. */
+export function storedTopics(dataDir: string, realm = ""): string[] {
+  const folder = join(dataDir, "topics", realm);
+  const bounded = boundedNames(attempt(() => readdirSync(join(dataDir, BOUNDS_FOLDER, realm))) ?? []);
+  let names: string[] = [];
+  try {
+    names = readdirSync(folder);
+  } catch (cause) {
+    if ((bounded.length === 0 && realm === "") || (cause as NodeJS.ErrnoException).code !== "ENOENT")
+      throw new MeshError("MESH_E_DATA_DIR", `no stored events in ${folder}`, { cause });
+  }
+  return [...new Set([...names, ...bounded])].sort().flatMap((name) => {
+    if (realm === "") return name === "lost+found" ? [] : storedTopics(dataDir, name);
+    const path = `${realm}/${name}`;
+    return name.startsWith("@") ? storedTopics(dataDir, path) : isTopicName(name) ? [path] : [];
+  });
+}
+
 /** Checks the topics of one data directory. It holds the verified passes of the realm that it has checked last. */
 export class DirectoryCheck {
   readonly #dataDir: string;
@@ -30,11 +59,12 @@ export class DirectoryCheck {
   }
 
   async topic(topic: string): Promise<CheckedTopic> {
-    const folder = join(this.#dataDir, "topics", topic);
-    const disk = new NodeDisk(folder);
+    const disk = new NodeDisk(join(this.#dataDir, "topics", topic));
+    const { folder, name } = boundPlaceOf(topic);
+    const bound = { disk: new NodeDisk(join(this.#dataDir, folder)), name };
     for (let attempts = 1; ; attempts++) {
       const [audit, names] = [new LogAudit(), `${await disk.list()}`];
-      const summary = await inspectLog(disk, boundFileOf(folder), audit.add);
+      const summary = await inspectLog(disk, bound, audit.add);
       const { accounted, ...audited } = await audit.finish(disk);
       if (audited.missing > 0 && attempts < ATTEMPTS && names !== `${await disk.list()}`) continue;
       const damage = summary.damage.filter(({ file }) => !accounted.includes(file));

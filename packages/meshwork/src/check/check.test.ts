@@ -65,6 +65,42 @@ test("the check and the log notice a copy whose newest files were replaced while
   await copy.close();
 });
 
+test.each(["topics", "topics/shop"])(
+  "a node and the check notice that %s is missing, until it is back",
+  async (name) => {
+    const { at, run } = site();
+    const [folder, away] = [at("office", name), at("away")];
+    const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    onTestFinished(() => warnings.mockRestore());
+    const start = async () => {
+      const node = await startNode({ mesh: "shop", type: "office", discovery: [], dataDir: at("office"), keep: ["*"] });
+      onTestFinished(() => node.close());
+      return node;
+    };
+    const first = await start();
+    for (const item of ["tea", "milk"]) await first.append("sales", item);
+    await first.close();
+    fs.renameSync(folder, away);
+    expect(await run("topics check office")).toMatchObject({ exitCode: 1, err: expect.stringContaining("shop/sales") });
+    const second = await start();
+    await vi.waitFor(() => expect(warnings.mock.calls.join()).toContain("lost events of shop/sales"));
+    await second.close();
+
+    fs.rmSync(folder, { recursive: true });
+    fs.renameSync(away, folder);
+    warnings.mockClear();
+    const third = await start();
+    await third.append("sales", "rice");
+    await third.close();
+    expect(warnings.mock.calls).toEqual([]);
+    expect(await run("topics check office")).toMatchObject({
+      exitCode: 0,
+      err: "",
+      out: expect.stringMatching(/sales +3 /),
+    });
+  },
+);
+
 test("the check names a damaged small file", async () => {
   const { at, run } = site();
   await writeLog(at(TOPIC));

@@ -54,7 +54,7 @@ test("a keeper that comes back without its disk gets everything again from write
   const first = await startKeeper();
   await acme.node.append("orders", "tea", { mesh: "shop", copies: 1, timeoutMs: 60_000 });
   await first.close();
-  rmSync(join(keeperDir, "topics"), { recursive: true });
+  for (const folder of ["topics", "ends"]) rmSync(join(keeperDir, folder), { recursive: true });
   const again = await startKeeper();
   expect(again.id).toBe(first.id);
   for await (const event of again.read("@acme/orders")) {

@@ -47,26 +47,30 @@ class Shop {
   async #step(): Promise<void> {
     const keeper = this.#random.pick(KEEPERS);
     const writer = this.#random.pick(WRITERS);
-    const backup = `${this.#topicsOf(writer)}.backup`;
+    const backupOf = (folder: string) => `${folder}.backup`;
+    const remove = (folder: string) => rmSync(folder, { recursive: true, force: true });
+    const replace = (to: string, from: string) => {
+      remove(to);
+      if (existsSync(from)) cpSync(from, to, { recursive: true });
+    };
     const steps = {
       restart: () => this.#restart(this.#random.pick([keeper, writer, "page"])),
-      loseDisk: () => this.#restart(keeper, () => rmSync(this.#topicsOf(keeper), { recursive: true, force: true })),
+      loseDisk: () => this.#restart(keeper, () => this.#foldersOf(keeper).forEach(remove)),
       backUp: async () => {
-        rmSync(backup, { recursive: true, force: true });
-        if (existsSync(this.#topicsOf(writer))) cpSync(this.#topicsOf(writer), backup, { recursive: true });
+        for (const folder of this.#foldersOf(writer)) replace(backupOf(folder), folder);
       },
       restore: () =>
         this.#restart(writer, () => {
-          if (!existsSync(backup)) return;
-          rmSync(this.#topicsOf(writer), { recursive: true });
-          cpSync(backup, this.#topicsOf(writer), { recursive: true });
+          const folders = this.#foldersOf(writer);
+          if (folders.map(backupOf).some(existsSync)) for (const folder of folders) replace(folder, backupOf(folder));
         }),
     };
     await steps[this.#random.weighted({ restart: 3, loseDisk: 2, backUp: 2, restore: 2 })]();
   }
 
-  #topicsOf(name: Name): string {
-    return join(this.#network.directory, name, "topics");
+  /** The bounds come first, so that a copy of them is not ahead of the copy of the logs. */
+  #foldersOf(name: Name): string[] {
+    return ["ends", "topics"].map((folder) => join(this.#network.directory, name, folder));
   }
 
   async #start(name: Name): Promise<void> {

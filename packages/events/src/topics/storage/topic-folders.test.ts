@@ -36,5 +36,5 @@ test("a till that has lost a topic's files warns at its start, and a rule still 
     expect(await till.append("sales", "rice")).toBe(3);
     mesh.signRules([{ topic: "sales", isDeleted: true }], "till");
     await mesh.sleep(10_000);
-    expect(await drive.diskAt("topics/shop").list()).toEqual([]);
+    expect(await drive.diskAt("ends/shop").list()).toEqual([]);
   }));

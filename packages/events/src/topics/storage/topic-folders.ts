@@ -2,11 +2,13 @@
  * Manages the topics' folders, which are below `topics` in a node's data directory. A folder's path is
  * `<realm>/<topic>`, such as `shop/sales`. This path is also called the topic's key.
  *
- * The lower bound of a log's end is a file beside the topic's folder, such as `shop/.sales.end`. A topic with a bound
+ * The lower bound of a log's end is outside `topics`, in a file such as `ends/shop/sales.end`. A topic with a bound
  * counts as stored even without its folder, so that the node opens its log and notices the loss.
  */
 import {
-  boundNameOf,
+  BOUNDS_FOLDER,
+  boundedNames,
+  boundPlaceOf,
   type Disk,
   type Folder,
   ignoreMissing,
@@ -14,7 +16,6 @@ import {
   type LogOptions,
   SmallFile,
   syncLog,
-  topicOfBound,
   withFile,
 } from "@meshwork/log";
 import { isSitesTopic, isTopicName, MeshError } from "@meshwork/protocol";
@@ -47,14 +48,14 @@ export class TopicFolders {
 
   /** Returns the folder and the name of the bound of a topic's log. */
   boundOf(key: string): { readonly disk: Folder; readonly name: string } {
-    const slash = key.lastIndexOf("/");
-    return { disk: this.of(key.slice(0, slash)), name: boundNameOf(key.slice(slash + 1)) };
+    const { folder, name } = boundPlaceOf(key);
+    return { disk: this.#host.diskAt(folder), name };
   }
 
   async openLog(key: string, options: Omit<LogOptions, "disk" | "topic">, guard: (disk: Disk) => Disk): Promise<Log> {
     const topic = this.#realms.signedNameOf(key);
     if (await this.has(key)) this.checkOwner(key, "MESH_E_DATA_DIR");
-    return this.#withPathInError(key, (disk) => {
+    return this.#withPathInError(this.of(key), (disk) => {
       const { syncDeferred, whenSynced } = disk;
       const sparesDisk = this.#host.leaf !== undefined;
       // The roster of sites has no bound, because an operator begins a new roster by removing its folder.
@@ -71,7 +72,7 @@ export class TopicFolders {
    */
   async prepare(key: string): Promise<void> {
     this.checkOwner(key, "MESH_E_DATA_DIR");
-    await this.#withPathInError(key, async (folder) => folder.make());
+    await this.#withPathInError(this.of(key), async (folder) => folder.make());
   }
 
   /**
@@ -87,12 +88,20 @@ export class TopicFolders {
     const known = file.read(({ text }) => String(text)) ?? "";
     // Write the file that names the folder's owner, if that file is missing or a crash has truncated it.
     if (known.length < owner.length) file.write({ text: owner });
-    else if (known !== owner)
-      throw new MeshError(code, `${folder.path} has events of another mesh with this name; move it away`);
+    else if (known !== owner) {
+      const bounds = this.#boundsIn(realmOf(key)).path;
+      throw new MeshError(
+        code,
+        `${folder.path} has events of another mesh with this name; move it away, and ${bounds} too`,
+      );
+    }
   }
 
-  async #withPathInError<T>(key: string, work: (folder: Folder) => Promise<T>): Promise<T> {
-    const folder = this.of(key);
+  #boundsIn(realm: string): Folder {
+    return this.#host.diskAt(`${BOUNDS_FOLDER}/${realm}`);
+  }
+
+  async #withPathInError<T>(folder: Folder, work: (folder: Folder) => Promise<T>): Promise<T> {
     try {
       return await work(folder);
     } catch (error) {
@@ -102,7 +111,7 @@ export class TopicFolders {
 
   /** Removes a topic's folder, whose log must be closed. */
   remove(key: string): Promise<void> {
-    return this.#withPathInError(key, async (folder) => {
+    return this.#withPathInError(this.of(key), async (folder) => {
       const { disk, name } = this.boundOf(key);
       await disk.remove(name).catch(ignoreMissing);
       // Delete the log files last. If a crash interrupts the removal, the restarted node must still be able to tell
@@ -124,18 +133,17 @@ export class TopicFolders {
     }
   }
 
-  /** Returns all topics that have a folder, each as `<realm>/<topic>`. Rejects if a listing fails. */
+  /** Returns all topics that have a folder or a bound, each as `<realm>/<topic>`. Rejects if a listing fails. */
   async keys(): Promise<string[]> {
-    const meshes = (await this.namesIn("")).filter((name) => name !== "lost+found");
+    const meshes = (await this.#storedIn("")).filter((name) => name !== "lost+found");
     return (await Promise.all(meshes.map((mesh) => this.keysIn(mesh)))).flat();
   }
 
   /** Returns the topics of a realm and of its tenants, each as `<realm>/<topic>`. */
   async keysIn(realm: string): Promise<string[]> {
-    const names = await this.namesIn(realm);
+    const names = await this.#storedIn(realm);
     const tenants = names.filter((name) => name.startsWith("@")).map((name) => this.keysIn(`${realm}/${name}`));
-    const stored = new Set(names.map((name) => topicOfBound(name) ?? name));
-    const topics = [...stored].filter(isTopicName).map((topic) => `${realm}/${topic}`);
+    const topics = names.filter(isTopicName).map((topic) => `${realm}/${topic}`);
     if (tenantOf(realm) === undefined) return [...topics, ...(await Promise.all(tenants)).flat()];
     // Skip empty folders. Earlier versions created a folder for each topic that a linked mesh had merely searched for.
     const hasEvents = await Promise.all(topics.map((topic) => this.has(topic)));
@@ -143,7 +151,17 @@ export class TopicFolders {
   }
 
   namesIn(key: string): Promise<readonly string[]> {
-    return this.#withPathInError(key, (folder) =>
+    return this.#list(this.of(key));
+  }
+
+  /** Returns the names in a folder below `topics`, and the names that it should have according to the bounds. */
+  async #storedIn(realm: string): Promise<string[]> {
+    const [names, bounds] = await Promise.all([this.namesIn(realm), this.#list(this.#boundsIn(realm))]);
+    return [...new Set([...names, ...boundedNames(bounds)])];
+  }
+
+  #list(folder: Folder): Promise<readonly string[]> {
+    return this.#withPathInError(folder, () =>
       folder.list().catch((error) => (NOT_THERE.has(error.code) ? [] : Promise.reject(error))),
     );
   }

@@ -1,10 +1,7 @@
 /** `mesh topics check DIR`: reads the events that a node stores, and names damaged files. */
-import { readdirSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import { topicOfBound } from "@meshwork/log";
-import { isTopicName, MeshError } from "@meshwork/protocol";
+import { dirname, resolve } from "node:path";
 import type { Command } from "commander";
-import { DirectoryCheck, isFaulty, type CheckedTopic as Row } from "../../check/check-directory.js";
+import { DirectoryCheck, isFaulty, type CheckedTopic as Row, storedTopics } from "../../check/check-directory.js";
 import { checkSmallFiles } from "../../check/small-files.js";
 import { describeHandOver, handFindings } from "../../control/hand-findings.js";
 import { type CommandContext, examples, jsonOption, printJson } from "../../terminal/command.js";
@@ -26,9 +23,9 @@ export function addTopicsCheck(topics: Command, context: CommandContext): void {
       const { json } = command.optsWithGlobals<{ json?: boolean }>();
       const { io } = context;
       const dataDir = resolve(io.cwd, directory);
-      const [root, check] = [join(dataDir, "topics"), new DirectoryCheck(dataDir)];
+      const check = new DirectoryCheck(dataDir);
       const rows: Row[] = [];
-      for (const topic of namesIn(root).flatMap((mesh) => topicsIn(root, mesh))) rows.push(await check.topic(topic));
+      for (const topic of storedTopics(dataDir)) rows.push(await check.topic(topic));
       const folders = rows.flatMap(({ topic }) => [`topics/${dirname(topic)}`, `topics/${topic}`]);
       const smallFiles = checkSmallFiles(dataDir, [...new Set(folders)]);
       const findings = rows.filter(isFaulty).map(({ topic, damage, incomplete }) => {
@@ -65,20 +62,4 @@ function linesOf({ topic, damage, repaired, damagedRecords, missing, withoutPass
     ...(missing > 0 ? [`${topic}: missing events: ${missing.toLocaleString("en")}`] : []),
     ...(withoutPass.length > 0 ? [`${topic}: writers without a valid pass in .passes: ${withoutPass.length}`] : []),
   ];
-}
-
-/** Lists the topics of a realm, including those in the subdirectories of linked meshes, such as `@acme`. */
-function topicsIn(root: string, realm: string): string[] {
-  return [...new Set(namesIn(join(root, realm)).map((name) => topicOfBound(name) ?? name))].sort().flatMap((name) => {
-    const path = `${realm}/${name}`;
-    return name.startsWith("@") ? topicsIn(root, path) : isTopicName(name) ? [path] : [];
-  });
-}
-
-function namesIn(directory: string): string[] {
-  try {
-    return readdirSync(directory).sort();
-  } catch (error) {
-    throw new MeshError("MESH_E_DATA_DIR", `no stored events in ${directory}`, { cause: error });
-  }
 }
