@@ -63,7 +63,7 @@ export async function inspectLog(
   }
   const bound = stored !== undefined && isForeign(stored, seen) ? undefined : stored;
   // An incomplete end beyond the bound is not damage: a node may be writing there, or was killed during a write.
-  const state = endStateOf(last, tail?.at ?? last?.size ?? 0, bound, last !== undefined && disk.has(last.name));
+  const state = endStateOf(last, tail?.at ?? last?.size ?? 0, bound, last !== undefined && disk.has(last.name), seen);
   // A running node may have deleted the last listed file since.
   const isListed = last?.name === names.at(-1);
   if (state.kind === "damaged" && isListed) damage.push(state.tail);

@@ -89,7 +89,7 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
   await rescue.load();
   const absences = await Absences.read(disk, files, seen, now());
   if (bound !== undefined && isForeign(bound, seen)) bound = undefined;
-  const state = endStateOf(last, end, bound, last !== undefined && sectors.has(last.name));
+  const state = endStateOf(last, end, bound, last !== undefined && sectors.has(last.name), seen);
   const isCut = state.kind === "torn" && (await cutAside(options, last!, end));
   // An empty last file results from a crash during the file's creation.
   if (last?.size === 0 && (state.kind !== "torn" || isCut)) await disk.remove(files.pop()!.name).catch(() => {});

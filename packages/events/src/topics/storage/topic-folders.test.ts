@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { eventually, folderOfTopic, textsOf } from "../../testing/topic-helpers.js";
+import { backUp, eventually, folderOfTopic, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
 
 /** Lets a till store two sales that no keeper has, and stops it. Resolves with the till's drive. */
@@ -37,4 +37,22 @@ test("a till that has lost a topic's files warns at its start, and a rule still 
     mesh.signRules([{ topic: "sales", isDeleted: true }], "till");
     await mesh.sleep(10_000);
     expect(await drive.diskAt("ends/shop").list()).toEqual([]);
+  }));
+
+test("a keeper that has fetched its events again reports no damage when its folder is back", () =>
+  VirtualMesh.test(async (mesh) => {
+    const start = (name: string) => mesh.start(name, { keep: ["sales"] });
+    const [office] = [start("office"), start("depot")];
+    await mesh.start("till").append("sales", "tea", { copies: 2 });
+    await office.close();
+    for (const files of [new Map<string, Uint8Array>(), await backUp(mesh, "office", "sales")]) {
+      const disk = mesh.machine("office").drive.diskAt(folderOfTopic("sales"));
+      for (const name of await disk.list()) await disk.remove(name);
+      for (const [name, bytes] of files) await disk.create(name, bytes);
+      const again = start("office");
+      await mesh.sleep(5_000);
+      expect(again.notices.some(({ kind }) => kind === "damaged-file")).toBe(files.size === 0);
+      expect(await textsOf(again, "sales", { from: "disk" })).toEqual(["tea"]);
+      await again.close();
+    }
   }));
