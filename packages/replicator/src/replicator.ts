@@ -1028,6 +1028,11 @@ export class Replicator {
     return isMet;
   }
 
+  /** Why this replicator has stopped, or undefined while it runs. */
+  get stopReason(): MeshError | undefined {
+    return this.#isStopped ? (this.#stoppedBy ?? new MeshError("MESH_E_CLOSED", "")) : undefined;
+  }
+
   stop(reason?: MeshError): void {
     this.#stoppedBy ??= reason;
     this.#isStopped = true;

@@ -383,6 +383,13 @@ export class TopicReader<T> {
       if (ended !== undefined) throw ended;
       const wait = { kind: "keeper", having, not, untilMs: clock.nowMs() + PAUSE_MS } as const;
       const { keeper } = await this.#replicator.wait(wait, signal);
+      const { stopReason } = this.#replicator;
+      if (stopReason !== undefined) {
+        // A stopped replicator ends each wait at once. Its owner may be about to abort the read, which is no failure.
+        await this.#pause(signal);
+        if (signal.aborted) return;
+        throw stopReason;
+      }
       if (keeper === undefined) {
         not.clear();
         // A live read normally waits for a keeper that has this node's own events. If no keeper has confirmed those
