@@ -14,7 +14,8 @@ import { Chain, type Hole, isIn } from "./chain.js";
 import type { ArchiveContext } from "./context.js";
 import { Downloads, type Requester, roomFor } from "./downloads.js";
 import { FreshRun } from "./fresh-run.js";
-import { type ArchiveObject, markerName, NO_PARENT, numberText } from "./names.js";
+import { removeLostMarker } from "./lost-markers.js";
+import { type ArchiveObject, NO_PARENT, numberText } from "./names.js";
 import { batchesIn } from "./object-format.js";
 import { Ownership } from "./ownership.js";
 import { Repetition } from "./repetition.js";
@@ -185,12 +186,8 @@ export class Catalog {
     for (const object of marked.filter(({ name }) => !this.#unmarked.has(name))) {
       const hold = await roomFor(own, object.bytes + object.size);
       if (!(await downloads.read(object, signal, (open) => open.body()).finally(() => hold.release()))) continue;
-      // The marker may also stand for a fault of the intact object, which has to stay accepted. Reads must work with a
-      // key that may not write, so a failure is ignored.
-      await bucket
-        .put(key, markerName("accepted", object.number), new Uint8Array(0), signal)
-        .then(() => bucket.delete(key, markerName("lost", object.number), signal))
-        .catch(() => {});
+      // Reads must work with a key that may not write, so a failure is ignored.
+      await removeLostMarker(bucket, key, object.number, signal).catch(() => {});
     }
     this.#unmarked = new Set(marked.map(({ name }) => name));
   }

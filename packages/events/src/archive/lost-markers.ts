@@ -33,3 +33,17 @@ export const markLost = (
   first: number,
   last: number,
 ): Promise<void> => bucket.put(key, markerName("lost", first), new Uint8Array(last - first + 1), signal);
+
+/**
+ * Removes the marker of an object that is intact again. The marker may also stand for a fault inside that object, which
+ * has to stay accepted.
+ */
+export async function removeLostMarker(
+  bucket: Bucket,
+  key: string,
+  number: number,
+  signal: AbortSignal,
+): Promise<void> {
+  await bucket.put(key, markerName("accepted", number), new Uint8Array(0), signal);
+  await bucket.delete(key, markerName("lost", number), signal);
+}

@@ -44,8 +44,8 @@ const REMOVALS: [RegExp, string][] = [
   [/\bremoveLogFile\(/, "absences deletions file-names"],
   [/\.deleteOldest\(|absences(\(\))?\.(forgo|compacted)\(/, "deletions open-files"],
   [/\bfolders\.remove\(/, "removals"],
-  // The marker of the rules is an empty object.
-  [/[bB]ucket[?!]?\.delete\(/, "delete-object rules-marker"],
+  // Markers hold no events.
+  [/[bB]ucket[?!]?\.delete\(/, "delete-object rules-marker lost-markers"],
   [
     /([dD]isk|[fF]older|diskAt\(.*\)|\.of\(.*\))[?!]?\.(remove|removeTextSync)\((?!sumsOf|indexNameOf|[A-Z_]+\))/,
     // The first line implements the functions above and the disks. The second line removes only files without events.
