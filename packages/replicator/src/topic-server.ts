@@ -13,6 +13,7 @@ import {
   type Beginning,
   encodeLeftOut,
   encodePosition,
+  Incarnations,
   joined,
   joinLosses,
   labelledEventsOf,
@@ -117,6 +118,8 @@ export interface TopicServerOptions {
    * compacted topic.
    */
   readonly dropsEvents?: () => boolean;
+  /** Returns an error while this keeper runs without the archive that has the events which it has deleted. */
+  readonly archiveError?: () => MeshError | undefined;
 }
 
 interface PushOptions {
@@ -163,12 +166,32 @@ export class TopicServer {
   }
 
   /**
-   * Counts the events that retention has deleted and that `position` lacks. Returns undefined if the topic is compacted
-   * or has no retention limit.
+   * Counts the events that `position` lacks, and that retention has deleted or the operator has given up. Returns
+   * undefined if there are none, and the topic is compacted or has no retention limit.
    */
   countDropped(position: Position): number | undefined {
-    if (!this.#options.dropsEvents?.()) return undefined;
-    return Math.min(position.countLacking(this.#replicator.options.log.gone), Number.MAX_SAFE_INTEGER);
+    const { log } = this.#replicator.options;
+    const drops = this.#options.dropsEvents?.();
+    const count = position.countLacking(drops ? log.gone : joinLosses(log.acceptedLosses).events);
+    return drops || count > 0 ? Math.min(count, Number.MAX_SAFE_INTEGER) : undefined;
+  }
+
+  /**
+   * Rejects if this keeper runs without its archive, and a read that is not live may need archived events. A reader
+   * that has got these events from another keeper needs none.
+   */
+  async checkArchive(
+    { last, key, sinceMs }: Pick<Beginning, "last" | "key" | "sinceMs">,
+    after: Position,
+  ): Promise<void> {
+    const { log } = this.#replicator.options;
+    const error = this.#options.archiveError?.();
+    if (error === undefined || last === 0) return;
+    if (last !== undefined && key === undefined && log.held.count >= last) return;
+    const read = after.rebasedOn(new Incarnations(log.seen.incarnations));
+    if (read.contains(log.deleted.without(joinLosses(log.acceptedLosses).events))) return;
+    // Only the archive knows the times of its events. They arrived before the events of the oldest file.
+    if (sinceMs === undefined || sinceMs <= ((await log.nextTrimmedMs()) || sinceMs)) throw error;
   }
 
   /**
@@ -405,6 +428,7 @@ export class TopicServer {
     // A leaf asks only one keeper. This error makes it ask the next keeper, which may have the archive.
     if (request.isLeaf && !live && this.#replicator.lacksArchivedFor(beginning, position))
       throw new MeshError("MESH_E_ARCHIVE", "older events are only in the archive of another keeper");
+    if (!live && !isKeeper && this.#options.archiveError?.()) await this.checkArchive(beginning, position);
     share?.hold("overhead", memoryOf(position) + (isFramed ? DICTIONARY_BYTES : 0));
     const dropped = beginning.last === 0 && !live ? this.countDropped(position) : undefined;
     const isPartial = beginning.last !== undefined || beginning.sinceMs !== undefined;

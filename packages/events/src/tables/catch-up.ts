@@ -8,6 +8,7 @@
  * 3. Retention deletes events only when new events arrive. If a keeper has a retention limit, new events therefore
  *    cause another attempt.
  * 4. Without a keeper, the table is not current.
+ * 5. When a loss ends, its events have either come back or been given up. Another attempt finds out which.
  *
  * An `OpenTable` owns this class and ends it through the abort signal. At most one attempt and one timer are active.
  */
@@ -43,8 +44,8 @@ export interface CatchUpOptions {
   /** Returns the position up to which the table has read its topic. */
   readonly position: () => Position;
   /**
-   * Called when `CatchUp.missedAt` has changed. That field names a keeper that has deleted events which the table
-   * lacks.
+   * Called when `CatchUp.missedAt` or `CatchUp.isInDoubt` has changed. The first field names a keeper that has deleted
+   * events which the table lacks.
    */
   readonly onMissed: () => void;
 }
@@ -56,6 +57,9 @@ export class CatchUp {
    * the same keeper later reports that the table lacks none of the deleted events.
    */
   missedAt: string | undefined;
+  /** True from the end of a loss until the keepers have said whether the table lacks events that were given up. */
+  isInDoubt = false;
+  #isStarted = false;
   readonly #options: CatchUpOptions;
   /** One callback for each pending `wait`. The callback restarts that call's timeout when the table makes progress. */
   readonly #waiting = new Set<() => void>();
@@ -85,6 +89,7 @@ export class CatchUp {
   start(): void {
     const { topics, topic, signal } = this.#options;
     if (signal.aborted) return;
+    this.#isStarted = true;
     const isLeaf = topics.host.leaf !== undefined;
     const listKeepers = () => topics.keepers.of(topic).map(({ id, boot }) => `${id} ${boot}`);
     let known = listKeepers();
@@ -133,6 +138,13 @@ export class CatchUp {
   /** Call this when the table has got new events. */
   onEvents(): void {
     if (this.#mayHaveLimits) this.#beginAfter(CHECK_MS);
+  }
+
+  /** Call this when the keepers no longer report lost events that the table lacked. */
+  onLossEnded(): void {
+    this.isInDoubt = true;
+    this.#mustRepeat = true;
+    if (this.#isStarted) this.#begin();
   }
 
   /** False only if this node knows all members of the mesh, and none of them keeps the topic. */
@@ -198,7 +210,10 @@ export class CatchUp {
     this.#mayHaveLimits = answers.some(({ dropped }) => dropped !== undefined);
     const isTakenBack = answers.some(({ keeper }) => keeper === this.missedAt);
     const missedAt = answers.find(hasLoss)?.keeper ?? (isTakenBack ? undefined : this.missedAt);
-    if (missedAt === this.missedAt) return;
+    // The answers may be older than the end of the loss if another attempt is due.
+    const isInDoubt = this.isInDoubt && this.#mustRepeat;
+    if (missedAt === this.missedAt && isInDoubt === this.isInDoubt) return;
+    this.isInDoubt = isInDoubt;
     this.missedAt = missedAt;
     onMissed();
   }

@@ -69,7 +69,7 @@ export class OpenTable {
   }
 
   get hasMissedEvents(): boolean {
-    return this.#catchUp.missedAt !== undefined || this.#hasLoss;
+    return this.#catchUp.missedAt !== undefined || this.#hasLoss || this.#catchUp.isInDoubt;
   }
 
   async #open(opening: Opening, fileIsFree: Promise<void> | undefined): Promise<void> {
@@ -137,6 +137,7 @@ export class OpenTable {
     const onLoss = (error: MeshError | undefined) => {
       if (this.#hasLoss === (error !== undefined) || this.#stop.signal.aborted) return;
       this.#hasLoss = error !== undefined;
+      if (!this.#hasLoss) this.#catchUp.onLossEnded();
       this.#recordProgress();
     };
     return { onLoss };
@@ -186,7 +187,8 @@ export class OpenTable {
 
   #recordProgress(): void {
     const position = positionToText(this.#position);
-    const missed = { missedAt: this.#catchUp.missedAt, hasLoss: this.#hasLoss || undefined };
+    const { missedAt, isInDoubt } = this.#catchUp;
+    const missed = { missedAt, hasLoss: this.#hasLoss || isInDoubt || undefined };
     this.view.file.setProgress({ position, isComplete: this.#isComplete, ...missed });
   }
 

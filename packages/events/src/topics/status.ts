@@ -73,7 +73,7 @@ export class Status {
       troubles,
       groups,
       ...framed,
-      ...archiveFiguresOf(replica.archive),
+      ...archiveFiguresOf(replica),
       scrub: this.#topics.scrub.figuresOf(replica),
     };
   }

@@ -125,7 +125,7 @@ export function showNotice(node: Reporter, notice: Notice): void {
     }
     case "table-missed-events": {
       const { topic, keeper } = notice;
-      const why = `the table ${topic} may lack keys or have old values, because a limit of bytes or days at ${keeper} has deleted events that the table never got; keep the topic with { compact: true } instead, and set the lost keys again`;
+      const why = `the table ${topic} may lack keys or have old values, because a limit of bytes or days at ${keeper} has deleted events that the table never got, or their loss was accepted; keep the topic with { compact: true } instead of a limit, and set the lost keys again`;
       return void warnOnce(`missed ${name} ${topic}`, new MeshError("MESH_E_OVERLOADED", why));
     }
     case "short-history": {

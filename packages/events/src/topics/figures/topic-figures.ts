@@ -21,6 +21,8 @@ const MAX_CLIENTS = 20;
 const MAX_FORKS = 10;
 /** A reader whose lag exceeds this fraction of the keeper's retention limit may soon lose events. */
 const LATE_SHARE = 0.8;
+/** A keeper that runs without the archive that it had reports these figures, so that its archive counts as failing. */
+const NO_ARCHIVE = { url: "none", objects: 0, bytes: 0, waiting: 0, damagedObjects: 0 };
 
 /** The groups, HTTP clients and MQTT clients that use a topic. */
 export type TopicUsers = {
@@ -28,7 +30,18 @@ export type TopicUsers = {
 };
 
 export async function figuresOf(
-  { key, log, limits, unconfirmed, activity, replicator, damagedFiles, missingEvents, archive }: Replica,
+  {
+    key,
+    log,
+    limits,
+    unconfirmed,
+    activity,
+    replicator,
+    damagedFiles,
+    missingEvents,
+    archive,
+    archiveFailure,
+  }: Replica,
   { clients = [], groups = [], mqtt, scrub }: TopicUsers & Pick<TopicFigures, "scrub">,
   clock: HostClock,
 ): Promise<TopicFigures> {
@@ -61,15 +74,20 @@ export async function figuresOf(
     ...(clients.length > 0 && { clients: clients.slice(0, MAX_CLIENTS) }),
     ...(groups.length > 0 && { groups: mostImportantGroups(groups) }),
     ...(mqtt !== undefined && { mqtt }),
-    ...archiveFiguresOf(archive),
+    ...archiveFiguresOf({ archive, archiveFailure }),
     ...(scrub && { scrub }),
   };
   return { ...figures, isTroubled: isTopicTroubled(figures) };
 }
 
-export function archiveFiguresOf(archive: Replica["archive"]): Pick<TopicFigures, "archive"> {
-  if (archive === undefined) return {};
-  const { url, error, ...figures } = archive.figures;
+export function archiveFiguresOf({
+  archive,
+  archiveFailure,
+}: Pick<Replica, "archive" | "archiveFailure">): Pick<TopicFigures, "archive"> {
+  const all =
+    archive?.figures ?? (archiveFailure && { ...NO_ARCHIVE, ...archiveFailure, error: archiveFailure.error.message });
+  if (all === undefined) return {};
+  const { url, error, ...figures } = all;
   const cut = (text: string): string => text.slice(0, MAX_ARCHIVE_TEXT);
   return { archive: { url: cut(url), ...figures, ...(error !== undefined && { error: cut(error) }) } };
 }

@@ -209,6 +209,16 @@ test("an empty keeper inherits the loss, which ends when the writer returns", ()
     expect(await textsOf(page, "sales")).toHaveLength(3);
   }));
 
+test("a compacted table that lacks events says so after their loss is accepted", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office } = await flipABit(mesh, "nobody", { keep: { sales: { compact: true } } });
+    const tables = [await office.table("sales"), await mesh.start("page").table("sales")];
+    await (await logOf(mesh, "office")).acceptLoss();
+    await mesh.sleep(5_000);
+    tables.push(await mesh.start("desk").table("sales"));
+    expect(tables.map(({ size, hasMissedEvents }) => [size, hasMissedEvents])).toEqual(Array(3).fill([2, true]));
+  }));
+
 test("a loss outlives a compaction", () =>
   VirtualMesh.test(async (mesh) => {
     const { office } = await flipABit(mesh, "nobody", { keep: { sales: { compact: true } }, fileBytes: 1_000 });

@@ -238,7 +238,13 @@ export class Readings {
     const tracker = live && !looks ? replica.activity?.track(reader) : undefined;
     tracker?.onStart(position);
     try {
+      const { beginning, signal } = reading;
+      const lacksArchive = !live && from !== "disk" && replica.archiveFailure !== undefined;
+      // A read with `last` or `since` adds the events that it skips to its position, so it is checked first. Any other
+      // read is checked at its end, because another keeper may supply the archived events.
+      if (lacksArchive && beginning) await replica.server.checkArchive({ ...beginning, key: reading.key }, position);
       yield* from === "disk" ? replica.reader.readDisk(reading) : replica.reader.read(reading);
+      if (lacksArchive && !beginning && !signal.aborted) await replica.server.checkArchive({}, position);
     } catch (error) {
       if (error instanceof MeshError || !isDiskFault(error)) throw error;
       throw new MeshError("MESH_E_DATA_DIR", `topic ${key}: ${(error as Error).message}`, { cause: error });

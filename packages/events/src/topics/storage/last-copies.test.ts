@@ -111,6 +111,30 @@ test.each([
   }),
 );
 
+test.each([{ bytes: 4_000 }, {}])("a keeper without its archive fails the reads that need it, with %o", (limits) =>
+  VirtualMesh.test(async (mesh) => {
+    const first = mesh.start("office", ARCHIVED);
+    await sell(mesh, first, 30, "tea");
+    await first.close();
+    const [office, desk] = [mesh.start("office", keeping(limits)), mesh.start("desk")];
+    const since = office.host.clock.wallMs();
+    await sell(mesh, office, 1);
+    for (const node of [office, desk]) {
+      for (const options of [{}, { since: 1 }, { last: 30 }, { last: 1, key: "cake" }])
+        await expect(textsOf(node, "sales", options)).rejects.toMatchObject({ code: "MESH_E_ARCHIVE" });
+      for (const options of [{ since }, { last: 1 }]) expect(await textsOf(node, "sales", options)).toHaveLength(1);
+    }
+    expect((await office.events.figures())[0]!.archive!.failingMs).toBeGreaterThan(MINUTE_MS);
+    const branch = mesh.start("branch", ARCHIVED);
+    await mesh.sleep(10_000);
+    for (const node of [office, desk, branch]) expect(await textsOf(node, "sales")).toHaveLength(31);
+    await branch.close();
+    forgetArchive(office.host.diskAt(folderOfTopic("sales")));
+    await mesh.sleep(20_000);
+    expect((await textsOf(desk, "sales")).length).toBeLessThan(30);
+  }),
+);
+
 test("a keeper that gets another, empty bucket deletes nothing, and names the remedy", () =>
   VirtualMesh.test(async (mesh) => {
     const first = mesh.start("office", ARCHIVED);

@@ -122,7 +122,7 @@ export class Replica {
         clock: host.clock,
         now: host.clock.wallMs,
         randomIncarnation: () => Buffer.from(host.random.bytes(INCARNATION_BYTES)).toString("hex"),
-        keeps: wanted !== undefined && hasDays ? "within limits" : wanted,
+        keeps: wanted !== undefined && (hasDays || guard.lacksArchive) ? "within limits" : wanted,
         maxFileBytes: fileBytes,
         indexCache: context.indexCache,
         onDamage: ({ file }, lost) => {
@@ -188,6 +188,7 @@ export class Replica {
         !limits.compact &&
         (((limits.archive ? undefined : limits.bytes) ?? limits.days ?? ruleDays()) !== undefined ||
           log.gone.count > 0),
+      archiveError: () => this.archiveFailure?.error,
     });
     this.reader = this.#createReader();
     this.unconfirmed = new Unconfirmed(this.replicator, folders.of(key), host.clock);
@@ -200,6 +201,11 @@ export class Replica {
     // Apply retention now. The operator may have lowered a limit, and on a full disk no new event would arrive to
     // trigger retention.
     if (space.isShort || this.#retention?.isOverLimit) this.#retention?.apply();
+  }
+
+  /** Set while this node keeps the topic without the archive that it had. */
+  get archiveFailure(): TopicGuard["archiveFailure"] {
+    return this.limits && this.#guard.archiveFailure;
   }
 
   get #hasAgeLimit(): boolean {

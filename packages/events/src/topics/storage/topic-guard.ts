@@ -27,19 +27,31 @@ interface TopicGuardOptions {
 export class TopicGuard implements DeletionGuard {
   readonly ages: FileAges;
   /** Whether this node has archived the topic, and now runs without an archive for it. */
-  lacksArchive = false;
+  lacksArchive: boolean;
   readonly #options: TopicGuardOptions;
+  readonly #openedAtMs: number;
   #hadAgeLimit = false;
 
   constructor(options: TopicGuardOptions) {
     this.#options = options;
     this.ages = new FileAges(options.folder, options.clock);
+    this.lacksArchive = !(options.wantsArchive && options.host.bucket !== undefined) && hasArchived(options.folder);
+    this.#openedAtMs = options.host.clock.nowMs();
+  }
+
+  /** Tells readers and the operator that the keeper runs without its archive. Undefined if it does not. */
+  get archiveFailure(): { readonly error: MeshError; readonly failingMs: number } | undefined {
+    if (!this.lacksArchive) return undefined;
+    const { host, key } = this.#options;
+    const why = `the keeper has archived ${key}, and now runs without that archive`;
+    const hint = `keep the topic with archive again, or give up the archived events with mesh archive forget ${nameOf(key)}`;
+    const failingMs = Math.round(host.clock.nowMs() - this.#openedAtMs);
+    return { error: new MeshError("MESH_E_ARCHIVE", why, { hint }), failingMs };
   }
 
   open(log: Log): void {
-    const { host, key, folder, wantsArchive } = this.#options;
+    const { host, key } = this.#options;
     this.ages.open(log);
-    this.lacksArchive = !(wantsArchive && host.bucket !== undefined) && hasArchived(folder);
     if (!this.lacksArchive) return;
     const why = `this node has archived ${key}, and now runs without that archive, so it deletes none of the topic's events until you run mesh archive forget ${nameOf(key)}`;
     const hint = "If the archive was dropped by mistake, keep the topic with archive again.";
