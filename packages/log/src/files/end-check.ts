@@ -1,9 +1,22 @@
 /** Decides whether the end of a log is intact, is an interrupted write, or has lost events. */
-import { HEAD_BYTES, LENGTH_BYTES } from "../batches/batch.js";
-import type { Position } from "../positions/position.js";
+import { DecodeError } from "@meshwork/protocol";
+import {
+  type Batch,
+  batchLength,
+  decodeUnchecked,
+  HEAD_BYTES,
+  LENGTH_BYTES,
+  MAX_BATCH_BYTES,
+} from "../batches/batch.js";
+import { withFile } from "../disk/disk.js";
+import { Position } from "../positions/position.js";
 import type { EndBound } from "./end-bound.js";
 import { nextName } from "./file-names.js";
-import type { Damage, LogFile } from "./log-file.js";
+import type { Damage, LogDisk, LogFile } from "./log-file.js";
+import { recordBatch } from "./recovery.js";
+
+/** A disk writes this many bytes either whole or not at all. */
+const SECTOR_BYTES = 512;
 
 export type EndState =
   | { readonly kind: "whole" }
@@ -39,4 +52,40 @@ export function endStateOf(
   if (tail.bytes === 0) return { kind: "whole" };
   if (known === end && !isUnreadable) return { kind: "torn", tail };
   return { kind: "damaged", tail, hidden: mostEventsIn(size - known) };
+}
+
+/**
+ * After a crash, the bound lags behind the log. This function extends it over a damaged batch at the offset `end` of the
+ * last file, if that batch was written whole. A write that was interrupted is too short, or has sectors of zeros. The
+ * bound also gets the batch's events if they continue the events of `writer`.
+ */
+export async function boundWithLastBatch(
+  disk: LogDisk,
+  { last, end, seen, writer }: { last: LogFile | undefined; end: number; seen: Position; writer?: string },
+  bound: EndBound | undefined,
+): Promise<EndBound | undefined> {
+  if (last === undefined || endStateOf(last, end, bound, false, seen).kind !== "torn") return bound;
+  const tail = await withFile(disk, last.name, (file) => file.read(end, Math.min(last.size - end, MAX_BATCH_BYTES)));
+  const batch = writtenBatchIn(tail, end);
+  if (batch === undefined) return bound;
+  const events = (bound?.events ?? seen).copy();
+  const isNext = batch.first === Math.max(0, ...seen.endsOf(batch.writer).map(({ n }) => n)) + 1;
+  if (batch.writer === writer && isNext && batch.last - batch.first < mostEventsIn(batch.bytes.length))
+    recordBatch(events, batch);
+  const [sequence, size] = [Number.parseInt(last.name, 10), end + batch.bytes.length];
+  return { events, deleted: bound?.deleted ?? new Position(), sequence, size };
+}
+
+/** `tail` begins at the offset `at` of its file. The header of the returned batch may be damaged. */
+function writtenBatchIn(tail: Buffer, at: number): Batch | undefined {
+  try {
+    const length = batchLength(tail) ?? Number.POSITIVE_INFINITY;
+    if (length > tail.length) return undefined;
+    for (let from = -(at % SECTOR_BYTES); from < length; from += SECTOR_BYTES)
+      if (!tail.subarray(Math.max(0, from), Math.min(length, from + SECTOR_BYTES)).some(Boolean)) return undefined;
+    return decodeUnchecked(tail.subarray(0, length));
+  } catch (error) {
+    if (error instanceof DecodeError) return undefined;
+    throw error;
+  }
 }

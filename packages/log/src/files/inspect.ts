@@ -5,7 +5,7 @@ import type { Disk } from "../disk/disk.js";
 import { ignoreMissing, withFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import { type BoundFile, isForeign, readBound } from "./end-bound.js";
-import { endStateOf } from "./end-check.js";
+import { boundWithLastBatch, endStateOf } from "./end-check.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
 import { type Damage, type LogFile, readFileHead } from "./log-file.js";
 import { checkFile } from "./recovery.js";
@@ -63,7 +63,9 @@ export async function inspectLog(
   }
   const bound = stored !== undefined && isForeign(stored, seen) ? undefined : stored;
   // An incomplete end beyond the bound is not damage: a node may be writing there, or was killed during a write.
-  const state = endStateOf(last, tail?.at ?? last?.size ?? 0, bound, last !== undefined && disk.has(last.name), seen);
+  const end = tail?.at ?? last?.size ?? 0;
+  const endBound = await boundWithLastBatch(disk, { last, end, seen }, bound).catch(ignoreMissing);
+  const state = endStateOf(last, end, endBound ?? bound, last !== undefined && disk.has(last.name), seen);
   // A running node may have deleted the last listed file since.
   const isListed = last?.name === names.at(-1);
   if (state.kind === "damaged" && isListed) damage.push(state.tail);

@@ -13,7 +13,7 @@ import { Absences } from "./absences.js";
 import { deleteEvents } from "./deletion-gate.js";
 import type { Deletions } from "./deletions.js";
 import { type BoundOptions, type EndBound, isForeign, readBound } from "./end-bound.js";
-import { type EndState, endStateOf, mostEventsIn } from "./end-check.js";
+import { boundWithLastBatch, type EndState, endStateOf, mostEventsIn } from "./end-check.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
 import type { Indexes } from "./indexes.js";
 import { completeSums, type Damage, type LogDisk, type LogFile } from "./log-file.js";
@@ -89,7 +89,8 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
   await rescue.load();
   const absences = await Absences.read(disk, files, seen, now());
   if (bound !== undefined && isForeign(bound, seen)) bound = undefined;
-  const state = endStateOf(last, end, bound, last !== undefined && sectors.has(last.name), seen);
+  const endBound = await boundWithLastBatch(disk, { last, end, seen, writer }, bound);
+  const state = endStateOf(last, end, endBound, last !== undefined && sectors.has(last.name), seen);
   const isCut = state.kind === "torn" && (await cutAside(options, last!, end));
   // An empty last file results from a crash during the file's creation.
   if (last?.size === 0 && (state.kind !== "torn" || isCut)) await disk.remove(files.pop()!.name).catch(() => {});
@@ -116,7 +117,7 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
       inMiddle.reduce((sum, count) => sum + count, state.kind === "damaged" ? state.hidden : 0),
     );
   }
-  await recordEnd(options, log, absences, state, bound);
+  await recordEnd(options, log, absences, state, endBound);
   const skipped = found.skipped.without(seen).without(absences.lost);
   if (skipped.count > 0) await log.lose(skipped, damage[0] ?? { file: last!.name, at: 0, bytes: 0 });
   if (onlyCopies.count > 0) await log.lose(onlyCopies, undefined);

@@ -55,6 +55,17 @@ async function append(log: Log, count: number): Promise<void> {
 const nextNumber = async (log: Log) => (await log.append(Buffer.from("next"))).n;
 const countOf = async (log: Log) => (await readEvents(log)).length;
 
+test("after a kill, a flipped bit in a last batch that the bound does not list is no interrupted write", async () => {
+  const machine = await new Machine().fill(5);
+  const lagging = machine.outside.copy();
+  await machine.fill(1);
+  machine.outside = lagging;
+  machine.disk.damage(FIRST, (await (await machine.disk.open(FIRST)).size()) - 10);
+  expect((await inspectLog(machine.disk, machine.bound)).damage).toMatchObject([{ file: FIRST }]);
+  const log = await machine.open();
+  expect([machine.reports, log.missing.count, await nextNumber(log)]).toEqual([[FIRST], 1, 7]);
+});
+
 test.each(END_DAMAGES.flatMap((how) => [[how, 1e6] as const, [how, 8_000] as const]))(
   "damage at the end is reported, repaired from a keeper, and frees no number: %s, files of %i bytes",
   async (how, maxFileBytes) => {
