@@ -25,7 +25,7 @@ export { lockOwner } from "./identity/directory-lock.js";
 export { awaitHandover } from "./identity/handover.js";
 export { smallFileAt } from "./identity/private-json.js";
 export { createSecretKeyFile, secretKeyFileId } from "./identity/secret-key.js";
-export { storedNodeId } from "./identity/stored-identity.js";
+export { hasStaleBounds, storedNodeId } from "./identity/stored-identity.js";
 export {
   MEMBERSHIP_FILE,
   readMembership,

@@ -1,7 +1,8 @@
 /** Produces the bytes of a backup: the snapshots of the data directories, the settings, and the list. */
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { reserveOf } from "@meshwork/events";
-import { type FileCopy, NodeFolder, Snapshot, withFile } from "@meshwork/log";
+import { BOUNDS_FOLDER, type FileCopy, NodeFolder, Snapshot, withFile } from "@meshwork/log";
+import { hasStaleBounds } from "@meshwork/node";
 import { isInUse } from "../control/node-directories.js";
 import { Contents, type Summary } from "./contents.js";
 import { diskTree, openToRead } from "./disk-tree.js";
@@ -40,7 +41,9 @@ export class BackupWriter {
     this.#contents = new Contents(onBytes);
     const partOf = (directory: string, prefix: string) => {
       const onUnreadable = (path: string, why: string) => void this.#problems.add(`${prefix}${path}: ${why}`);
-      const tree = diskTree(directory, isWanted, onUnreadable);
+      const skipsBounds = hasStaleBounds(directory);
+      const isCopied = (path: string) => isWanted(path) && !(skipsBounds && path.startsWith(`${BOUNDS_FOLDER}/`));
+      const tree = diskTree(directory, isCopied, onUnreadable);
       // The lock does not show a node in another container, so wait for unfinished writes in any case, but briefly.
       const maxPauseMs = isInUse(directory) ? Number.POSITIVE_INFINITY : 60;
       const pause = (ms: number) => sleep(Math.min(ms, maxPauseMs));

@@ -12,7 +12,7 @@ import {
   type LogSummary,
   NodeDisk,
 } from "@meshwork/log";
-import { storedNodeId } from "@meshwork/node";
+import { hasStaleBounds, storedNodeId } from "@meshwork/node";
 import { isTopicName, MeshError } from "@meshwork/protocol";
 import { knownMesh } from "../archive/known-mesh.js";
 import { attempt } from "../terminal/optional.js";
@@ -34,7 +34,8 @@ export const isFaulty = ({ damage, missing, damagedRecords, withoutPass }: Check
 /** Lists the topics that have a folder or a bound, including those of linked meshes, such as `shop/@acme/sales`. */
 export function storedTopics(dataDir: string, realm = ""): string[] {
   const folder = join(dataDir, "topics", realm);
-  const bounded = boundedNames(attempt(() => readdirSync(join(dataDir, BOUNDS_FOLDER, realm))) ?? []);
+  const bounds = hasStaleBounds(dataDir) ? [] : attempt(() => readdirSync(join(dataDir, BOUNDS_FOLDER, realm)));
+  const bounded = boundedNames(bounds ?? []);
   let names: string[] = [];
   try {
     names = readdirSync(folder);
@@ -61,7 +62,7 @@ export class DirectoryCheck {
   async topic(topic: string): Promise<CheckedTopic> {
     const disk = new NodeDisk(join(this.#dataDir, "topics", topic));
     const { folder, name } = boundPlaceOf(topic);
-    const bound = { disk: new NodeDisk(join(this.#dataDir, folder)), name };
+    const bound = hasStaleBounds(this.#dataDir) ? undefined : { disk: new NodeDisk(join(this.#dataDir, folder)), name };
     for (let attempts = 1; ; attempts++) {
       const [audit, names] = [new LogAudit(), `${await disk.list()}`];
       const summary = await inspectLog(disk, bound, audit.add);

@@ -139,3 +139,15 @@ test("a running keeper repairs its files and objects at once, and the next check
   }
   expect(warnings).toHaveBeenCalledWith(expect.stringContaining("object 1"), { code: "MESH_E_REPAIRED" });
 });
+
+test("a topic that an earlier version has deleted is no loss for the check or for a backup", async () => {
+  const { at, run } = site();
+  const node = await startNode({ mesh: "shop", type: "office", discovery: [], dataDir: at("office"), keep: ["*"] });
+  await node.append("sales", "tea");
+  await node.close();
+  const { checksum: _, ...earlier } = JSON.parse(fs.readFileSync(at("office/identity.json"), "utf8"));
+  fs.writeFileSync(at("office/identity.json"), JSON.stringify(earlier));
+  fs.rmSync(at(TOPIC), { recursive: true });
+  expect(await run("topics check office")).toMatchObject({ exitCode: 0 });
+  expect(await run("backup office.tar --node office")).toMatchObject({ exitCode: 0 });
+});

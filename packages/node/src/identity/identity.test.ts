@@ -257,3 +257,16 @@ test("a node does not start if a broken disk cannot store its generation", () =>
   expect(codeOf(() => loadIdentity(dir))).toBe("MESH_E_DATA_DIR");
   expect(readdirSync(dir)).toEqual([...FILES, "lock.spare"]);
 });
+
+test("a start removes the bounds of the logs only if a version without bounds has run since they were written", () => {
+  const dir = temporary();
+  loadIdentity(dir).release();
+  mkdirSync(join(dir, "ends/shop"), { recursive: true });
+  writeFileSync(join(dir, "ends/shop/sales.end"), "");
+  loadIdentity(dir).release();
+  expect(readdirSync(dir)).toContain("ends");
+  const { checksum: _, ...earlier } = JSON.parse(readFileSync(join(dir, "identity.json"), "utf8"));
+  writeFileSync(join(dir, "identity.json"), JSON.stringify(earlier));
+  loadIdentity(dir).release();
+  expect(readdirSync(dir)).not.toContain("ends");
+});

@@ -17,22 +17,31 @@
  * - The file `lock` keeps a second process from using the identity (directory-lock.ts). Otherwise a peer could not know
  *   which of the two processes it reaches.
  */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, rmSync } from "node:fs";
 import { access } from "node:fs/promises";
 import { join } from "node:path";
-import { isUnwritable, makeDirectory, overwriteFile, RESTORING, withChecksum } from "@meshwork/log";
+import { BOUNDS_FOLDER, isUnwritable, makeDirectory, overwriteFile, RESTORING, withChecksum } from "@meshwork/log";
 import { allSettled, MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import { takeLock } from "./directory-lock.js";
 import { RetriedWrite } from "./retried-write.js";
 import { privateKeyOf, publicIdOf } from "./secret-key.js";
 import { signerOf } from "./signatures.js";
-import { storedIdentity } from "./stored-identity.js";
+import { hasStaleBounds, storedIdentity } from "./stored-identity.js";
 
 export type Identity = ReturnType<typeof loadIdentity>;
 
 /** How often the node checks that its files still exist. */
 const LOOK_MS = 30_000;
+
+/** Call this before the identity is read, because that adds the checksum. Each log then writes a new bound. */
+function removeStaleBounds(dataDir: string): void {
+  try {
+    if (hasStaleBounds(dataDir)) rmSync(join(dataDir, BOUNDS_FOLDER), { recursive: true, force: true });
+  } catch {
+    // A node has to start on a read-only disk too. Its identity then stays as it is, so the next start tries again.
+  }
+}
 
 /** `keyFile` names a file with the secret key, which is used instead of the key in the data directory. */
 export function loadIdentity(dataDir: string, keyFile?: string) {
@@ -46,6 +55,7 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
     );
   let lock = withDataDir(dataDir, () => takeLock(dataDir));
   try {
+    removeStaleBounds(dataDir);
     const stored = storedIdentity(dataDir, keyFile);
     const { file, secretKey, minted } = stored;
     const { path } = file;

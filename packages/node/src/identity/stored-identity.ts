@@ -13,9 +13,9 @@
  *
  * A node warns if it gets a new name in a data directory that another name has used.
  */
-import { existsSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { SmallFile } from "@meshwork/log";
+import { decodeChecked, type SmallFile } from "@meshwork/log";
 import { isNodeId, MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import { SOCKETS_FILE } from "./last-sockets.js";
@@ -54,13 +54,30 @@ export function storedIdentity(dataDir: string, keyFile: string | undefined): St
  * MESH_E_IDENTITY_CORRUPT if it is damaged.
  */
 export function storedNodeId(dataDir: string): string | undefined {
-  const writtenAtMs = (name: string) => statSync(join(dataDir, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  // A node normally keeps its key in `identity.json`, and rewrites that file at each start. If the key comes from
-  // MESH_SECRET_KEY_FILE, the node rewrites `generation.json` instead. The newer file therefore shows which key the
-  // last run used.
-  if (writtenAtMs("generation.json") > writtenAtMs("identity.json")) return readMounted(dataDir)?.id;
+  if (fileOfLastStart(dataDir) === "generation.json") return readMounted(dataDir)?.id;
   const own = readIdentity(identityFile(dataDir), true);
   return own === undefined ? undefined : idOfKey(own.secretKey);
+}
+
+/**
+ * Whether the node last ran with a version before 0.6, which writes no checksums. Such a version deletes and rewrites
+ * logs without updating the bounds of their ends, so the bounds in this directory prove nothing.
+ */
+export function hasStaleBounds(dataDir: string): boolean {
+  try {
+    return !decodeChecked(readFileSync(join(dataDir, fileOfLastStart(dataDir)), "utf8")).hasChecksum;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * A node normally keeps its key in `identity.json`, and rewrites that file at each start. If the key comes from
+ * MESH_SECRET_KEY_FILE, the node rewrites `generation.json` instead. The newer file therefore belongs to the last run.
+ */
+function fileOfLastStart(dataDir: string): "identity.json" | "generation.json" {
+  const writtenAtMs = (name: string) => statSync(join(dataDir, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  return writtenAtMs("generation.json") > writtenAtMs("identity.json") ? "generation.json" : "identity.json";
 }
 
 function ownKey(dataDir: string): StoredIdentity {
