@@ -145,11 +145,7 @@ export const PLANTED_FAULTS = {
   },
   "remove-files": () => replace(TopicFolders, "remove", () => async () => {}),
   "refuse-deleted": () => replace(Removals, "refusalOf", () => () => undefined),
-  "spare-lookalikes": () =>
-    replace(TopicFolders, "remove", (remove) => async (key) => {
-      await remove(key);
-      await remove(`${key}.payment.failed`).catch(() => {});
-    }),
+  "spare-lookalikes": () => replace(Removals, "isDeadLetterTopic", () => async () => true),
   "scrub-logs": () => replace(Scrub, "checkFile", () => async () => {}),
   "scrub-passes": () => {
     const restores = (["run", "restoreFile"] as const).map((name) => replace(PassCheck, name, () => async () => {}));

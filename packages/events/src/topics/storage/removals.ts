@@ -260,15 +260,18 @@ export class Removals {
    */
   async #findFailed(key: string): Promise<boolean> {
     if (!this.#mayHoldFailed(key)) return false;
-    const isFailed = await this.#options.replicas
-      .existing(key)
-      .then((replica) => replica && holdsFailedEvents(replica.log))
-      // Do not delete a log that cannot be read, because it may belong to an ordinary topic that is merely named like a
-      // dead-letter topic.
-      .catch(() => false);
+    // Do not delete a log that cannot be read, because it may belong to an ordinary topic that is merely named like a
+    // dead-letter topic.
+    const isFailed = await this.isDeadLetterTopic(key).catch(() => false);
     if (isFailed !== true || !this.#mayHoldFailed(key)) return false;
     this.#failed.add(key);
     return true;
+  }
+
+  /** Resolves with undefined if the topic has no events on this disk. */
+  async isDeadLetterTopic(key: string): Promise<boolean | undefined> {
+    const replica = await this.#options.replicas.existing(key);
+    return replica && holdsFailedEvents(replica.log);
   }
 
   /** Stops removing deleted topics. If a removal is in progress, this method waits for it to end. */
