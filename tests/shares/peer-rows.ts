@@ -390,6 +390,21 @@ export const PEER_ROWS: readonly Row[] = [
   operation(TOPIC.figures, "member", () => ({ "all topics": "" })),
   operation(TOPIC.activity, "member", () => ({ "unknown topics": (n) => give(`@lima/t${n}`) })),
   operation(TOPIC.writers, "member", () => ({ "all topics": "*" })),
+  operation(TOPIC.history, "member", () => ({ "all topics": "*" }), { needs: ["history"] }),
+  operation(
+    TOPIC.losses,
+    "member",
+    () => {
+      const ask = (topic: string, request: object) =>
+        encodeTopicGive({ topic, starts: Buffer.from(JSON.stringify(request)) });
+      return {
+        "inquiries about unknown topics": (n) => ask(`t${n}`, { ask: "inquire", writers: [] }),
+        "inquiries about a long log": ask("history", { ask: "inquire", writers: [] }),
+        "broken reports": ask("history", { ask: "report", report: { held: "x" } }),
+      };
+    },
+    { needs: ["history"] },
+  ),
   operation(TOPIC.change, "member", () => ({ "unknown topics": (n) => give(`t${n}`) })),
   {
     entrance: TOPIC.sites,
