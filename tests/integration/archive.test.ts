@@ -43,9 +43,8 @@ const archive = (...args: string[]): Promise<CommandRun> => mesh(["archive", ...
  * Reads the topic `sales` through a newly started node. That node has never met the writers, so it can verify their
  * events only if the keeper supplies their passes.
  */
-async function salesAt({ seed }: { readonly seed: string }, after = ""): Promise<string[]> {
+async function salesAt({ seed }: { readonly seed: string }, after = "", texts: string[] = []): Promise<string[]> {
   const desk = await start({ type: "desk", seeds: [seed] });
-  const texts: string[] = [];
   for await (const { text } of desk.read("sales", { live: false, after, timeoutMs })) texts.push(text());
   await desk.close();
   return texts;
@@ -139,7 +138,9 @@ test.each([
   expect([exitCode, JSON.parse(out)]).toMatchObject([1, { events: 4, faults: [{ kind, number: 2 }] }]);
   expect((await archive("restore", "sales", "data")).exitCode).toBe(1);
   const office = await start({ dataDir: join(cwd, "data"), keep: ["sales"] });
-  expect(await salesAt(office)).toEqual(shop.sales.filter((sale) => !sale.endsWith("2")));
+  const texts: string[] = [];
+  await expect(salesAt(office, "", texts)).rejects.toMatchObject({ code: "MESH_E_EVENTS_LOST", lost: { count: 2 } });
+  expect(texts).toEqual(shop.sales.filter((sale) => !sale.endsWith("2")));
 });
 
 test("an accepted loss no longer fails the check, but new damage does", async () => {
