@@ -42,7 +42,11 @@ export const ARCHIVE_FAULTS = {
       replace(TopicGuard, "needsArchive", () => () => false),
     ),
   "read-back": () => replace(TopicGuard, "readBack", () => async () => true),
-  "hold-without-archive": () => replace(TopicGuard, "open", (_, guard) => (log) => guard.ages.open(log)),
+  "hold-without-archive": () =>
+    replace(TopicGuard, "open", (open, guard) => (log) => {
+      guard.lacksArchive = false;
+      open(log);
+    }),
   "doubt-bucket-clock": () => replace(RetentionClock, "sinceTime", () => () => Number.POSITIVE_INFINITY),
   "fetch-from-bucket": () => replace(Fetcher, "fetch", () => async () => {}),
   "check-owner": () => replace(Ownership, "check", () => async () => {}),
