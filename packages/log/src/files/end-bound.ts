@@ -16,15 +16,14 @@
  *       32      4  length of the first position
  *       36   rest  the position `events`, then the position `deleted`
  */
-import { createHash } from "node:crypto";
 import { DecodeError } from "@meshwork/protocol";
 import { isDiskFault } from "../disk/bad-sectors.js";
 import { type BufferingDisk, type Disk, withFile } from "../disk/disk.js";
 import type { Position } from "../positions/position.js";
 import { decodePosition, encodePosition } from "../positions/position-text.js";
 import type { Clock } from "../time/clock.js";
+import { HASH_BYTES, hashOf } from "./log-file.js";
 
-const HASH_BYTES = 16;
 const FIXED_BYTES = 36;
 
 export interface EndBound {
@@ -82,7 +81,7 @@ export function encodeBound({ events, deleted, sequence, size }: EndBound): Buff
   bytes.writeUIntBE(sequence, 20, 6);
   bytes.writeUIntBE(size, 26, 6);
   bytes.writeUInt32BE(first!.length, 32);
-  hashOf(bytes).copy(bytes);
+  hashOfRest(bytes).copy(bytes);
   return bytes;
 }
 
@@ -90,7 +89,7 @@ export function encodeBound({ events, deleted, sequence, size }: EndBound): Buff
 export function decodeBound(file: Buffer): EndBound | undefined {
   if (file.length < FIXED_BYTES) return undefined;
   const bytes = file.subarray(0, Math.max(FIXED_BYTES, file.readUInt32BE(16)));
-  if (!hashOf(bytes).equals(bytes.subarray(0, HASH_BYTES))) return undefined;
+  if (!hashOfRest(bytes).equals(bytes.subarray(0, HASH_BYTES))) return undefined;
   const second = FIXED_BYTES + bytes.readUInt32BE(32);
   try {
     const events = decodePosition(bytes.subarray(FIXED_BYTES, second), undefined, true);
@@ -102,8 +101,7 @@ export function decodeBound(file: Buffer): EndBound | undefined {
   }
 }
 
-const hashOf = (bytes: Buffer): Buffer =>
-  createHash("sha256").update(bytes.subarray(HASH_BYTES)).digest().subarray(0, HASH_BYTES);
+const hashOfRest = (bytes: Buffer): Buffer => hashOf(bytes.subarray(HASH_BYTES));
 
 /** Resolves with undefined if the bound is absent or damaged. Rejects if the disk cannot read it. */
 export async function readBound({ disk, name }: BoundFile): Promise<EndBound | undefined> {
@@ -169,10 +167,10 @@ export class BoundWriter {
   async begin(stored: EndBound | undefined): Promise<void> {
     const { disk, name, syncLog } = this.#options;
     const bound = this.#current();
-    this.#stored = stored && hashOf(encodeBound(stored));
+    this.#stored = stored && hashOfRest(encodeBound(stored));
     try {
       if (bound === undefined) return void (stored && (await disk.remove(name)));
-      if (this.#stored?.equals(hashOf(encodeBound(bound)))) return;
+      if (this.#stored?.equals(hashOfRest(encodeBound(bound)))) return;
       await syncLog?.();
       this.hurry();
     } catch {

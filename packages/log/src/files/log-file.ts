@@ -277,8 +277,11 @@ export async function readFileHead(file: DiskFile, known?: Incarnations): Promis
   }
 }
 
-function hashOf(bytes: Uint8Array): Buffer {
-  return createHash("sha256").update(bytes).digest().subarray(0, 16);
+export const HASH_BYTES = 16;
+
+/** Returns the hash that protects a file's head, a list of losses, or the bound of a log's end. */
+export function hashOf(bytes: Uint8Array): Buffer {
+  return createHash("sha256").update(bytes).digest().subarray(0, HASH_BYTES);
 }
 
 /**

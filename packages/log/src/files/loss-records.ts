@@ -7,12 +7,11 @@
  *
  * `Absences` owns one instance. Each list has at most `MAX_LOSSES` entries.
  */
-import { createHash } from "node:crypto";
 import { DecodeError } from "@meshwork/protocol";
 import { type Disk, withFile } from "../disk/disk.js";
 import type { Position } from "../positions/position.js";
 import { decodePosition } from "../positions/position-text.js";
-import type { LogDisk } from "./log-file.js";
+import { HASH_BYTES, hashOf, type LogDisk } from "./log-file.js";
 import {
   capped,
   decodeLosses,
@@ -25,7 +24,6 @@ import {
 } from "./loss-format.js";
 
 const MISSING = "missing";
-const HASH_BYTES = 16;
 
 export class LossRecords {
   readonly #disk: Disk & LogDisk;
@@ -33,7 +31,7 @@ export class LossRecords {
   #lists: LossLists = { missing: [], accepted: [], reclaimed: [] };
   /** False while the file lacks a change. */
   isStored = true;
-  /** These functions are called when a list has changed. Whoever adds a function removes it. */
+  /** Each listener is called after a list of losses has changed. The code that adds a listener must also remove it. */
   readonly listeners = new Set<() => void>();
 
   /** `seen` is the log's own position, which changes with the log. */
@@ -115,5 +113,3 @@ export class LossRecords {
     this.isStored = lists === this.#lists;
   }
 }
-
-const hashOf = (bytes: Uint8Array): Buffer => createHash("sha256").update(bytes).digest().subarray(0, HASH_BYTES);

@@ -8,8 +8,8 @@ import { randomUUID } from "node:crypto";
 import { mkdir, open, readdir, readFile, rename, stat, unlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { ListedObject, Listing } from "@meshwork/events";
-import { syncDirectory, syncHandle } from "@meshwork/log";
-import { DirectoryMarker, ignoreMissing, MARKER_FILE } from "./directory-marker.js";
+import { ignoreMissing, syncDirectory, syncHandle } from "@meshwork/log";
+import { DirectoryMarker, MARKER_FILE } from "./directory-marker.js";
 import {
   archiveError,
   compareNames,

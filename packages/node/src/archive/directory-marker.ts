@@ -7,18 +7,12 @@
  */
 import { access } from "node:fs/promises";
 import { join } from "node:path";
-import type { SmallFile } from "@meshwork/log";
+import { ignoreMissing, type SmallFile } from "@meshwork/log";
 import { smallFileAt } from "../identity/private-json.js";
 import { archiveError } from "./opened-bucket.js";
 
 export const MARKER_FILE = ".meshwork-archive";
 const RECORD_FILE = "archive-directory";
-
-/** A handler for `catch` that turns a missing file into undefined. */
-export function ignoreMissing(error: NodeJS.ErrnoException): undefined {
-  if (error.code !== "ENOENT") throw error;
-  return undefined;
-}
 
 const exists = async (path: string): Promise<boolean> => (await access(path).then(() => true, ignoreMissing)) === true;
 

@@ -10,7 +10,7 @@
  *
  * `Topics` owns this class and ends it with `close`. Its size is limited by the number of rules and of local topics.
  */
-import { deleteEvents, type Proof, SmallFile } from "@meshwork/log";
+import { deleteEvents, ignoreMissing, type Proof, SmallFile } from "@meshwork/log";
 import { groupOfFailed, MeshError } from "@meshwork/protocol";
 import { erase } from "../../archive/expiry.js";
 import { rulesMarkerOf } from "../../archive/rules-marker.js";
@@ -289,8 +289,4 @@ export class Removals {
  */
 function unfinishedIn(host: EventsHost): unknown[] {
   return fileOf(host).read((entries) => (Array.isArray(entries) ? entries : [])) ?? [];
-}
-
-function ignoreMissing(error: unknown): void {
-  if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
 }
