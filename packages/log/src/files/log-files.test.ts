@@ -1,6 +1,6 @@
 /** Tests what a log notices when its files are damaged, missing or deleted. */
 import { Random } from "@meshwork/protocol/testing";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { BATCH_MARKER, eventsOf, isSigned } from "../batches/batch.js";
 import type { Log } from "../log.js";
 import { Position } from "../positions/position.js";
@@ -246,4 +246,23 @@ test("one event from the future does not stop the deletion of old ones", async (
   const left = await textsOf(office);
   expect(left).toContain("1040");
   expect(left).not.toContain("1010");
+});
+
+test("a full file grows while the disk has no inode for the next file, and the log shrinks again later", async () => {
+  const disk = newDisk();
+  let log = await openLog(disk, SMALL);
+  const texts = Array.from({ length: 40 }, (_, n) => `event ${n}`);
+  await log.append(Buffer.from(texts[0]!));
+  const noInode = Object.assign(new Error("no inode"), { code: "ENOSPC", syscall: "open" });
+  const create = vi.spyOn(disk, "create").mockRejectedValue(noInode);
+  for (const text of texts.slice(1, 20)) await log.append(Buffer.from(text));
+  await log.beginFile();
+  for (const text of texts.slice(20, 39)) await log.append(Buffer.from(text));
+  expect(await logsOn(disk)).toHaveLength(1);
+  create.mockRestore();
+  await log.append(Buffer.from(texts[39]!));
+  await log.close();
+  log = await openLog(disk, SMALL);
+  expect([await log.check(), await textsOf(log)]).toEqual([[], texts]);
+  expect([await log.trim(700), await textsOf(log)]).toEqual([1, ["event 39"]]);
 });

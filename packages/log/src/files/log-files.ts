@@ -25,6 +25,7 @@ import { checkFile, recordBatch } from "./recovery.js";
 import { Rescue } from "./rescue.js";
 import { expiredSideFiles } from "./side-files.js";
 import { SumsWriter, sumsOf } from "./signature-sums.js";
+import { isNoInode } from "./spare-room.js";
 
 /** The last write stays in memory if it is at most this large, so that waiting readers need not read the disk. */
 const MAX_NEWEST_BYTES = 64 * 1024;
@@ -39,8 +40,10 @@ export class LogFiles {
   #files: LogFile[] = [];
   /** The last file, open for writing. Undefined while the log has no file that it can append to. */
   #current: DiskFile | undefined;
-  /** If true, the next write begins a new file even if the last file is not full. */
+  /** If true, nothing more may be written to the last file, so the next write begins a new one. */
   #beginsFile = false;
+  /** If true, the last file counts as full whatever its size. */
+  #countsAsFull = false;
   /** The time of the newest event, by its writer's clock. Events with a timestamp in the future are ignored. */
   #newestMs = 0;
   #absences!: Absences;
@@ -86,7 +89,7 @@ export class LogFiles {
       exclusively: (work) => this.#exclusively(work),
       betweenScans: (work) => this.betweenScans(work),
       mayHideEvents: (name, needsRoom) => this.#mayHideEvents(name, needsRoom),
-      endFileAtNextWrite: () => (this.#beginsFile = true),
+      endFileAtNextWrite: () => (this.#countsAsFull = true),
       beginFileAfter: (file) => this.#exclusively(() => this.#beginFileAfter(file)),
     });
     this.rescue = new Rescue(options, {
@@ -224,29 +227,43 @@ export class LogFiles {
     // A file counts as full only if its batches take at least as many bytes as its header. The header lists the log's
     // earlier events, and grows with each restart of a writer. If `maxFileBytes` is small, the header alone could
     // otherwise fill a file.
-    const isFull = this.#beginsFile || (size >= maxFileBytes && size >= 2 * this.indexes.headBytes);
-    return isFull ? undefined : this.#current;
+    const isFull = this.#countsAsFull || (size >= maxFileBytes && size >= 2 * this.indexes.headBytes);
+    return isFull || this.#beginsFile ? undefined : this.#current;
   }
 
-  /** Returns the last file, or creates a new file if the last one cannot take more batches. */
+  /**
+   * Returns the last file, or creates a new file if the last one cannot take more batches. While the disk has no inode
+   * for a new file, a full file goes on growing. Any other file may take the inode that a deletion has freed.
+   */
   async #writable(): Promise<DiskFile> {
     if (this.#ready !== undefined) return this.#ready;
+    const full = this.#current === undefined || this.#beginsFile ? undefined : this.#files.at(-1);
+    try {
+      return await this.#createFile();
+    } catch (error) {
+      if (full === undefined || !isNoInode(error)) throw error;
+      this.#current = await this.disk.open(full.name);
+      return this.#current;
+    }
+  }
+
+  async #createFile(): Promise<DiskFile> {
     const { disk } = this.#options;
     const last = this.#files.at(-1);
     await this.#finish();
     await this.rescue.mark();
     if (last === undefined) await this.#absences.begin();
-    else this.indexes.seal(last.size);
     const name = nextName(last?.name);
     const head = encodeFileHead(this.seen);
     const indexHead = indexHeadOf(this.seen, head.length);
     this.#current = await disk.create(name, head);
+    if (last !== undefined) this.indexes.seal(last.size);
     // Remove old checksums, which remain if somebody has deleted an earlier log file of the same name.
     await disk.remove(sumsOf(name)).catch(() => {});
     this.indexes.begin(name, indexHead);
     this.#sums = new SumsWriter(disk, name);
     this.#files.push({ name, size: head.length });
-    this.#beginsFile = false;
+    this.#beginsFile = this.#countsAsFull = false;
     this.#bound?.hurry();
     return this.#current;
   }
@@ -534,7 +551,7 @@ export class LogFiles {
 
   async #beginFileAfter({ name }: LogFile): Promise<void> {
     if (this.#isClosed || this.#files.at(-1)?.name !== name) return;
-    this.#beginsFile = true;
+    this.#countsAsFull = true;
     await this.#writable();
   }
 
