@@ -27,7 +27,8 @@ import { BUCKET_FOLDER, MAX_AGE_MS, TOPIC, World } from "./world.js";
 const STEPS = 10;
 const PAUSES_MS = [50, 300, 1_000, 3_000, 6_000];
 const RACE_PAUSE_MS = 6_000;
-const MAX_RUN_MS = 3_600_000;
+const DAY_MS = 86_400_000;
+const MAX_RUN_MS = DAY_MS + 3_600_000;
 /** After the faults have ended, each recovery check waits about this long for its condition to become true. */
 const RECOVERY_MS = 400_000;
 /**
@@ -185,7 +186,11 @@ async function judgeRecovery(world: World, live: Reader): Promise<void> {
   if (plan.loss !== "expiry" || mesh.random.chance(0.7)) return;
   // An object with a wrong upload time expires together with a later object, so let the keepers upload later objects.
   for (let round = 0; plan.clockErrorMs !== 0 && round < 3; round++) await sell(world, keepers[0]!, 1);
-  if (!(await recovers(world, () => settled().length <= 1))) world.find("not-expired", `the bucket has ${numbers()}`);
+  const hasExpired = () => recovers(world, () => settled().length <= 1);
+  if (await hasExpired()) return;
+  // A keeper that has first started with a wrong clock doubts the right clock for a day, and says so.
+  if (keepers.some(({ node }) => node!.notices.some(({ kind }) => kind === "deletions-held"))) await mesh.sleep(DAY_MS);
+  if (!(await hasExpired())) world.find("not-expired", `the bucket has ${numbers()}`);
 }
 
 /** Checks that a new, empty keeper can serve the topic from the bucket alone. All earlier nodes have stopped by now. */
