@@ -19,6 +19,8 @@
  *                --omit RULE disables one rule, --trace shows what the programs and faults do)
  *   archive      keepers that fill one bucket while they, their disks and their uploads fail (--seeds N, 10,000 by default;
  *                --omit RULE and --trace as for events)
+ *   disks        backups of a busy keeper, read-only cards, and small files between power cuts (--seeds N, 1,000 by default;
+ *                --omit RULE as for events)
  *   swarm        random faults with seeds 1 to N (--first S starts at S); --safety checks only the invariants,
  *                --observers N adds N observers
  *   replay       one seed of a swarm run, with details (--observers N as in that run)
@@ -31,6 +33,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import {
   ARCHIVE_FAULTS,
+  DISK_FAULTS,
   FAULT_KINDS,
   INVARIANTS,
   PLANTED_FAULTS,
@@ -71,6 +74,7 @@ const COMMANDS = [
   "events",
   "groups",
   "archive",
+  "disks",
   "swarm",
   "replay",
 ];
@@ -137,6 +141,9 @@ else if (command === "topics") {
     traced: rest.includes("--trace") ? "" : undefined,
   };
   finish(await runTopicSeeds(range(10_000), report, { commit, workers, kind: "archive", ...options }));
+} else if (command === "disks") {
+  const omit = choice("omit", Object.keys(DISK_FAULTS));
+  finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "disks", omit }));
 } else if (command === "backbone") await plan(backbonePlan({ meshes: number("meshes"), ...range(1) }));
 else if (command === "boot") await plan(bootPlan({ nodes: number("nodes") }));
 else if (command === "scale") await plan(scalePlan({ nodes: number("nodes") }));
@@ -152,7 +159,7 @@ else
 
 function list() {
   report.log(
-    "gates, boot, membership, scale, admission, backbone, topics, events, archive, swarm --seeds N, replay SEED",
+    "gates, boot, membership, scale, admission, backbone, topics, events, archive, disks, swarm --seeds N, replay SEED",
   );
   report.log(`faults: ${FAULT_KINDS.join(", ")}`);
   report.pass("list");

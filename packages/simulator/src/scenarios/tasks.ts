@@ -3,6 +3,7 @@
  * scenario's name and its options, and the result is plain data too.
  */
 import { runArchive } from "../archive/run-archive.js";
+import { runDisks } from "../disks/run-disks.js";
 import { runEvents } from "../events/run-events.js";
 import { runTopics } from "../topics/run-topics.js";
 import { runAdmission } from "./admission.js";
@@ -18,6 +19,7 @@ const SCENARIOS = {
   admission: runAdmission,
   archive: runArchive,
   backbone: runBackbone,
+  disks: runDisks,
   events: runEvents,
   "loaded-boot": runLoadedBoot,
   "loaded-loss": runLoadedLoss,

@@ -2,42 +2,13 @@
  * A scenario for backups. A keeper appends, compacts a table and deletes old events, while a `Snapshot` copies its disk
  * with random pauses between all steps. The copy then replaces the keeper's disk, and is judged.
  */
+import { folderOfTopic, textsOf, type VirtualDrive, VirtualMesh } from "@meshwork/events/testing";
 import { type FileCopy, LogChecks, Snapshot, type Tree } from "@meshwork/log";
 import { openLog, SimulatedDisk } from "@meshwork/log/testing";
 import { Random } from "@meshwork/protocol/testing";
-import { type Restore, replace } from "./planted-faults.js";
-import { folderOfTopic, textsOf } from "./topic-helpers.js";
-import type { VirtualDrive } from "./virtual-drive.js";
-import { VirtualMesh } from "./virtual-mesh.js";
 
 const KEEP = { prices: { compact: true }, sales: { bytes: 6_000 } };
 const STILL_KEYS = 5;
-
-/** Deliberate bugs of `Snapshot`. Each is named after the rule that it breaks. */
-export const BACKUP_FAULTS = {
-  "hold-files-open": () =>
-    replace(Snapshot, "capture", (capture, snapshot) => () => capture().finally(() => snapshot.release())),
-  "withdraw-replaced-files": () =>
-    replace(
-      Snapshot,
-      "files",
-      (files) =>
-        async function* () {
-          for await (const file of files()) if (!("withdrawn" in file)) yield file;
-        },
-    ),
-  "describe-before-copying": () =>
-    replace(
-      Snapshot,
-      "files",
-      (files, snapshot) =>
-        async function* () {
-          yield* files();
-          await snapshot.capture();
-          for await (const file of files()) if ("path" in file && file.path.endsWith(".table")) yield file;
-        },
-    ),
-} satisfies Record<string, () => Restore>;
 
 function treeOf(drive: VirtualDrive, pause: () => Promise<void>, countOpen: (by: number) => void): Tree {
   return {
