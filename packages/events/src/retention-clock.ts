@@ -28,6 +28,8 @@ const EARLIEST_MS = 1e12;
 const SETTLING_MS = 600_000;
 /** The node does not warn of a gap that its nightly stops or a weekend can explain. */
 const WARNED_GAP_MS = 7 * DAY_MS;
+/** Each write of the file costs an SD card several blocks. */
+const FIRST_PAUSE_MS = 180_000;
 
 export const isPlausible = (timeMs: number): boolean => timeMs >= EARLIEST_MS;
 
@@ -52,8 +54,11 @@ export class RetentionClock {
   #startGapMs: number | undefined;
   #isUsed = false;
   #hasWarned = false;
-  /** The pause between two writes doubles up to an hour, so that even short runs that end in a crash count. */
-  #store = { atMs: Number.POSITIVE_INFINITY, pauseMs: 10_000 };
+  /**
+   * The first write stores the trusted time at once. The pause between later writes doubles up to an hour, so that even
+   * short runs that end in a crash count.
+   */
+  #store = { atMs: Number.POSITIVE_INFINITY, pauseMs: 0 };
 
   constructor(host: Pick<EventsHost, "clock" | "report" | "diskAt">) {
     this.#host = host;
@@ -128,6 +133,7 @@ export class RetentionClock {
   /** Call this regularly while some topic has an age limit. It warns once if the machine's clock is in doubt. */
   watch(): void {
     this.#store.atMs = Math.min(this.#store.atMs, this.#host.clock.nowMs() + this.#store.pauseMs);
+    if (this.#store.pauseMs === 0) this.tick();
     if (this.#hasWarned) return;
     const { gapMs } = this.#read();
     this.#startGapMs ??= gapMs;
@@ -149,7 +155,7 @@ export class RetentionClock {
     this.#read();
     const { atMs, pauseMs } = this.#store;
     if (this.#host.clock.nowMs() < atMs) return;
-    this.#store = { atMs: Number.POSITIVE_INFINITY, pauseMs: Math.min(HOUR_MS, 2 * pauseMs) };
+    this.#store = { atMs: Number.POSITIVE_INFINITY, pauseMs: Math.min(HOUR_MS, 2 * pauseMs || FIRST_PAUSE_MS) };
     this.#write();
   }
 

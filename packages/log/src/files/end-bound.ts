@@ -132,8 +132,10 @@ const SPARING = { credit: 1, earned: 1 / 32, lagMs: 15 * 60_000 };
 const MAX_CREDIT = 8;
 /** A write of the log with this many events earns one write of the bound. */
 const MANY_EVENTS = 256;
-/** The shortest time between two writes of the bound. A burst of appends counts as ended after the same time. */
+/** A burst of appends counts as ended after this time. */
 const PAUSE_MS = 20;
+/** The shortest time between two writes of the bound during a burst. */
+const BURST_LAG_MS = 250;
 /** A bound with many writers is large. It costs one credit for each block. */
 const BLOCK_BYTES = 4096;
 
@@ -200,8 +202,7 @@ export class BoundWriter {
 
   /** The last credit is saved for the end of a burst, where it makes the bound exact. */
   get #dueMs(): number {
-    if (this.#credit >= 2) return this.#writtenAtMs + PAUSE_MS;
-    const latestMs = this.#writtenAtMs + this.#pace.lagMs * this.#price;
+    const latestMs = this.#writtenAtMs + (this.#credit >= 2 ? BURST_LAG_MS : this.#pace.lagMs * this.#price);
     return this.#credit >= 1 ? Math.min(latestMs, this.#changedAtMs + PAUSE_MS) : latestMs;
   }
 
