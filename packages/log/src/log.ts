@@ -848,7 +848,7 @@ export class Log implements PositionGate {
    * these events. If events turn out to be lost, the log records that it lacks them.
    */
   reportUnread(events: Position): Promise<void> {
-    return this.#files.reportUnread(events);
+    return this.#files.scans.reportUnread(events);
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
  * Manages the files of a log, from the oldest file to the file that is being written. It detects lost and damaged
- * files, even while the log is open. `Deletions` deletes old files.
+ * files, even while the log is open. `DamageScans` finds out what they have lost, and `Deletions` deletes old files.
  *
  * Each `Log` owns one instance.
  */
@@ -10,6 +10,7 @@ import { type Batch, joined } from "../batches/batch.js";
 import type { DiskFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import type { Absences } from "./absences.js";
+import { DamageScans } from "./damage-scans.js";
 import { Deletions, sizeOf } from "./deletions.js";
 import { BoundWriter, type EndBound } from "./end-bound.js";
 import { nextName } from "./file-names.js";
@@ -18,7 +19,7 @@ import { type Damage, encodeFileHead, type LogDisk, type LogFile, withLogFile } 
 import type { Loss } from "./loss-format.js";
 import { describeLosses } from "./loss-periods.js";
 import type { LossRecords } from "./loss-records.js";
-import { filesWith, lostEvents, snapshotOf } from "./losses.js";
+import { snapshotOf } from "./losses.js";
 import { openFiles } from "./open-files.js";
 import type { LogFilesOptions } from "./options.js";
 import { checkFile, recordBatch } from "./recovery.js";
@@ -47,15 +48,8 @@ export class LogFiles {
   /** The time of the newest event, by its writer's clock. Events with a timestamp in the future are ignored. */
   #newestMs = 0;
   #absences!: Absences;
-  /** The locations of the damage that was already reported, each as a file name and an offset. */
-  readonly #damaged = new Set<string>();
-  /** The damaged files that are queued to be scanned for lost events. */
-  readonly #pendingScans = new Set<string>();
-  /** The files that this process has scanned for lost events. */
-  readonly #scanned = new Set<string>();
   /** Counts how often the log has marked events as lost. */
   #losses = 0;
-  #repair: Promise<void> = Promise.resolve();
   /** This promise chain serializes all operations that change the last file. */
   #writing: Promise<unknown> = Promise.resolve();
   /** For each batch of the current file, this object writes a checksum of the batch's signature to a separate file. */
@@ -63,6 +57,7 @@ export class LogFiles {
   #checkedAtMs: number;
   /** The size of all batches that this process has written. */
   writtenBytes = 0;
+  readonly scans: DamageScans;
   readonly deletions: Deletions;
   readonly rescue: Rescue;
   /** Undefined until the log has compared its files with the stored bound. */
@@ -76,6 +71,13 @@ export class LogFiles {
     this.seen = new Position(disk.known);
     this.indexes = new Indexes({ disk, blockBytes, cache, onDamage: (damage) => this.report(damage) });
     this.#checkedAtMs = options.clock.nowMs();
+    this.scans = new DamageScans({
+      snapshot: () => snapshotOf(disk, this.#files, this.seen),
+      absent: () => this.#absences,
+      lose: (file, events) => this.#loseFrom(file, events),
+      onDamage: (damage, lost) => options.onDamage(damage, lost),
+      isClosed: () => this.#isClosed,
+    });
     this.deletions = new Deletions(options, {
       seen: this.seen,
       indexes: this.indexes,
@@ -87,13 +89,13 @@ export class LogFiles {
       hasUnrecordedLoss: () => this.#hasUnrecordedLoss,
       report: (damage) => this.report(damage),
       exclusively: (work) => this.#exclusively(work),
-      betweenScans: (work) => this.betweenScans(work),
+      betweenScans: (work) => this.scans.between(work),
       mayHideEvents: (name, needsRoom) => this.#mayHideEvents(name, needsRoom),
       endFileAtNextWrite: () => (this.#countsAsFull = true),
       beginFileAfter: (file) => this.#exclusively(() => this.#beginFileAfter(file)),
     });
     this.rescue = new Rescue(options, {
-      betweenScans: (work) => this.betweenScans(work),
+      betweenScans: (work) => this.scans.between(work),
       restoreFrom: (name) => this.#restoreFrom(name),
       skipNumbers: (count, name) => this.#skipNumbers(count, name),
     });
@@ -151,16 +153,6 @@ export class LogFiles {
 
   ageOf(timeMs: number): number {
     return Math.min(this.#options.now(), this.#newestMs) - timeMs;
-  }
-
-  /** Runs `work` after the queued scans of damaged files, and before any later scan. */
-  betweenScans<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#repair.then(work);
-    this.#repair = done.then(
-      () => {},
-      () => {},
-    );
-    return done;
   }
 
   #exclusively<T>(work: () => Promise<T>): Promise<T> {
@@ -281,64 +273,24 @@ export class LogFiles {
    * `isGuess` means that the file may turn out to be intact.
    */
   report(damage: Damage, isGuess = false): void {
-    const location = `${damage.file} ${damage.at}`;
-    if (this.#damaged.has(location)) return;
-    this.#damaged.add(location);
-    this.#scan(damage, isGuess);
-  }
-
-  /**
-   * Scans the files that should contain these events, which a read has failed to find. A file can lose events without
-   * any visible damage, for example if it is replaced with an older copy. Resolves when the lost events are marked as
-   * missing.
-   */
-  async reportUnread(events: Position): Promise<void> {
-    const files = await filesWith(snapshotOf(this.#options.disk, this.#files, this.seen), events);
-    if (!this.#isClosed) for (const { name } of files) this.#scan({ file: name, at: 0, bytes: 0 }, true);
-    await this.#repair;
+    this.scans.report(damage, isGuess);
   }
 
   restoreRecords(): Promise<string[]> {
     return this.#exclusively(async () => (this.#isClosed ? [] : this.#absences.restoreFiles()));
   }
 
-  /** Scans a file that may have lost events. The damage is reported only if it has. */
-  rescan(name: string): void {
-    if (!this.#isClosed) this.#scan({ file: name, at: 0, bytes: 0 }, true);
-  }
-
   /** Waits until all reported damage has been scanned. Resolves with a number that grows with each loss of events. */
   async countLosses(): Promise<number> {
-    await this.#repair;
+    await this.scans.idle;
     return this.#losses;
   }
 
-  #scan(damage: Damage, isGuess: boolean): void {
-    const { file } = damage;
-    // One scan finds all damage in a file, so a file is queued only once.
-    if (this.#pendingScans.has(file)) return;
-    this.#pendingScans.add(file);
-    let isKnown = false;
-    const find = async () => {
-      this.#pendingScans.delete(file);
-      isKnown = this.#scanned.has(file);
-      const snapshot = snapshotOf(this.#options.disk, this.#files, this.seen);
-      const all = (await lostEvents(snapshot, file, this.#absences.lost)).without(this.deleted);
-      // If this file was scanned before, report only newly lost events. The earlier scan removed the lost events that
-      // it found from `seen`, so a lost event that is still in `snapshot.seen` is a new loss.
-      const lost = isKnown ? all.sharedWith(snapshot.seen) : all;
-      this.#scanned.add(file);
-      const losses = await this.#describe(lost, file);
-      await this.#exclusively(async () => {
-        await this.#dropIndex(file);
-        if (lost.count > 0) await this.#lose(lost, losses);
-      });
-      return lost;
-    };
-    // The scan fails if the file is deleted in the meantime. A failed scan counts as finding no lost events.
-    const found = this.#repair.then(find).catch(() => new Position());
-    this.#repair = found.then((lost) => {
-      if (lost.count > 0 || !(isGuess || isKnown)) this.#options.onDamage(damage, lost);
+  async #loseFrom(file: string, events: Position): Promise<void> {
+    const losses = await this.#describe(events, file);
+    await this.#exclusively(async () => {
+      await this.#dropIndex(file);
+      if (events.count > 0) await this.#lose(events, losses);
     });
   }
 
@@ -423,7 +375,7 @@ export class LogFiles {
     const losses = await this.#describe(vanished, damage?.file);
     if (events.count > 0) await this.#exclusively(() => this.#lose(events, losses));
     if (damage === undefined) return;
-    this.#scanned.add(damage.file);
+    this.scans.skip(damage.file);
     this.#options.onDamage(damage, vanished);
   }
 
@@ -446,7 +398,7 @@ export class LogFiles {
     // A scan may still mark events as lost while the log closes, so the file needs its marker even then.
     this.rescue.add(file);
     this.rescue.schedule();
-    if (!this.#isClosed) this.#scan({ file, at, bytes: 0 }, false);
+    if (!this.#isClosed) this.scans.scan({ file, at, bytes: 0 }, false);
   }
 
   /** Appends the batches of a file that the log lacks. Call this when parts of the file have become readable. */
@@ -540,7 +492,7 @@ export class LogFiles {
     await this.#sums?.flush();
     for (const file of [...this.#files]) damage.push(...(await checkFile(this.#options.disk, file, new Position())));
     for (const each of damage) this.report(each);
-    await this.#repair;
+    await this.scans.idle;
     return damage;
   }
 
@@ -559,12 +511,12 @@ export class LogFiles {
     this.#isClosed = true;
     this.rescue.close();
     await this.deletions.idle();
-    await this.#repair;
+    await this.scans.idle;
     await this.#exclusively(() => this.#finish());
     await this.indexes.close();
     // Wait again for the scans of damaged files. Building an index may have revealed new damage while the log was
     // closing.
-    await this.#repair;
+    await this.scans.idle;
     await this.#exclusively(() => this.#finish());
     await this.#bound?.close();
   }

@@ -10,6 +10,7 @@ import { isDiskFault } from "../disk/bad-sectors.js";
 import { type DiskFile, withFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import { Absences } from "./absences.js";
+import type { DamageScans } from "./damage-scans.js";
 import { deleteEvents } from "./deletion-gate.js";
 import type { Deletions } from "./deletions.js";
 import { type BoundOptions, type EndBound, isForeign, readBound } from "./end-bound.js";
@@ -32,7 +33,7 @@ interface OpenedFiles {
   readonly indexes: Indexes;
   readonly deletions: Deletions;
   readonly rescue: Rescue;
-  betweenScans<T>(work: () => Promise<T>): Promise<T>;
+  readonly scans: DamageScans;
   report(damage: Damage, isGuess?: boolean): void;
   close(): Promise<void>;
 }
@@ -55,7 +56,7 @@ export async function openFiles(options: LogFilesOptions, log: OpeningLog): Prom
   const { rescue } = log.files;
   try {
     // Scans of damaged files wait until the log knows its events.
-    const { bound, stale, onlyCopies } = await log.files.betweenScans(() => load(options, log));
+    const { bound, stale, onlyCopies } = await log.files.scans.between(() => load(options, log));
     if (onlyCopies.count > 0) for (const name of stale) rescue.add(name, 0, true);
     await rescue.resume();
     await removeStale(options, log.files, stale, onlyCopies).catch(() => {});

@@ -39,7 +39,7 @@ export async function scrubFile(log: LogFiles, name: string, pause: (bytes: numb
     const absent = expected?.without(found).sharedWith(log.seen).without(log.deleted);
     // Without both heads, only a scan of the neighbouring files can tell which events are lost.
     if (!hasHead) log.report({ file: name, at: 0, bytes: 0 });
-    else if (absent === undefined || absent.count > 0) log.rescan(name);
+    else if (absent === undefined || absent.count > 0) log.scans.rescan(name);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
     await log.checkMissing();
