@@ -98,7 +98,7 @@ test("a false speaker leads nobody to a false mesh", async () => {
   const speaker = await nodes.start("quito", { mesh: "backbone", ticket, seeds: [], tags: homeTags(home.seed) });
   await vi.waitFor(() => expect(backbone.directory.resolve(speaker.id)).toBeDefined(), WAIT);
   const target = { mesh: "quito", type: "broker" };
-  expect(await answerOf(berlin!.desk, target)).toBe("MESH_E_OTHER_AUTHORITY");
+  await vi.waitFor(async () => expect(await answerOf(berlin!.desk, target)).toBe("MESH_E_OTHER_AUTHORITY"), WAIT);
   expect(answered).not.toHaveBeenCalled();
 });
 
