@@ -24,7 +24,7 @@ const bad = (detail: string): MeshError => new MeshError("MESH_E_BAD_OPTION", de
 
 /** Parses an address to listen on. A bare port means loopback. Throws MESH_E_BAD_OPTION. */
 export function listenAddress(option: "http" | "mqtt", text: string): { readonly ip: string; readonly port: number } {
-  const address = parseServiceAddress(text);
+  const address = parseServiceAddress(String(text));
   if (!("why" in address)) return address;
   throw bad(`--${option} (MESH_${option.toUpperCase()}) is ${JSON.stringify(text)}: ${address.why}`);
 }
