@@ -3,6 +3,7 @@
 import { isUtf8 } from "node:buffer";
 import { type ServerResponse, STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
+import { TLSSocket } from "node:tls";
 import type { Hold, Share } from "@meshwork/protocol";
 import { answerOf, ClientError } from "../errors.js";
 
@@ -71,8 +72,7 @@ export function unreadOf(response: ServerResponse, share: Share): () => void {
 export function answerError(response: ServerResponse, error: unknown, onUpload: () => void): void {
   if (response.headersSent || response.destroyed || response.req.socket.destroyed) {
     // An export must deliver all events that exist before it fails because of the lost ones.
-    if (answerOf(error).body.lost !== undefined && response.socket?.writable) response.socket.destroySoon();
-    else response.destroy();
+    breakOff(response, answerOf(error).body.lost !== undefined);
     return;
   }
   const { status, headers, body } = answerOf(error);
@@ -83,6 +83,19 @@ export function answerError(response: ServerResponse, error: unknown, onUpload: 
   const own = { "content-type": JSON_TYPE, "content-length": Buffer.byteLength(text), connection: "close" };
   response.writeHead(status, { ...COMMON_HEADERS, ...headers, ...own }).write(text);
   endAfterUpload(response, onUpload);
+}
+
+/**
+ * Ends a response so that its client sees a failure. In HTTP/1.0, which nginx speaks by default, an orderly close marks
+ * a complete response. Such a connection is therefore reset, or with TLS closed without the closing message.
+ */
+function breakOff(response: ServerResponse, deliversFirst: boolean): void {
+  const { socket } = response;
+  const needsReset = response.req.httpVersion === "1.0" && socket?.writable && !(socket instanceof TLSSocket);
+  const destroy = () => void (needsReset ? socket.resetAndDestroy() : response.destroy());
+  if (!deliversFirst || !socket?.writable) destroy();
+  else if (response.req.httpVersion === "1.0") socket.write("", destroy);
+  else socket.destroySoon();
 }
 
 /**

@@ -1,5 +1,7 @@
 /** Tests that HTTP clients are told about the events that their node has lost. */
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startNode } from "@meshwork/node";
@@ -32,6 +34,10 @@ test("an export delivers what is left and breaks, its continuation names the los
     .split("\n")
     .map((line) => JSON.parse(line));
   expect(events).toMatchObject([{ key: "before" }, { key: "after", missed: 1 }]);
+
+  const old = connect(port!, "127.0.0.1");
+  old.write(`GET /topics/sales?live=0 HTTP/1.0\r\nhost: 127.0.0.1\r\nauthorization: ${headers.authorization}\r\n\r\n`);
+  await expect(once(old.resume(), "end")).rejects.toMatchObject({ code: "ECONNRESET" });
 
   const rest = await get(`/topics/sales?live=0&after=${events[1].position}`);
   expect([rest.status, await rest.json()]).toMatchObject([502, { code: "MESH_E_EVENTS_LOST", lost: { count: 1 } }]);
