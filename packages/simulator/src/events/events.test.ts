@@ -52,6 +52,10 @@ test.each<[number, string, Plan["faults"]]>([
   expect((await runEvents({ seed, plan })).failure).toBeUndefined();
 });
 
+test("old events expire in schedule 96, in which a crash sets a keeper's running time back", async () => {
+  expect((await runEvents({ seed: 96 })).failure).toBeUndefined();
+});
+
 test("a seed always gives the same schedule", async () => {
   const traceOf = async () => (await runEvents({ seed: 6, traced: "" })).trace;
   expect(await traceOf()).toEqual(await traceOf());

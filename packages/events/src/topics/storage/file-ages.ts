@@ -40,9 +40,13 @@ export class FileAges {
     const { newestFile } = log;
     if (newestFile === undefined) return;
     const stored = readCache(this.#file, ({ marks }) => (marks as object[]).map(numbersIn)) ?? [];
+    // A crash sets the running time back to its last stored value, but no mark can be later than this start.
+    const latestMs = this.#clock.now().ranMs;
     // Ignore the marks of files that are gone, because new files will reuse their numbers.
     this.#marks = stored.flatMap(({ file = 0, size = 0, ranMs, wallMs, inherited }) =>
-      ranMs !== undefined && file <= numberOf(newestFile) ? { file, size, ranMs, wallMs, inherited } : [],
+      ranMs !== undefined && file <= numberOf(newestFile)
+        ? { file, size, ranMs: Math.min(ranMs, latestMs), wallMs, inherited }
+        : [],
     );
     this.mark(this.#marks.length === 0);
   }
