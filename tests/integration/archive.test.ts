@@ -151,6 +151,24 @@ test("an accepted loss no longer fails the check, but new damage does", async ()
   expect((await archive("check", "sales")).exitCode).toBe(1);
 });
 
+test("a keeper's data directory shows that the newest object is missing, unless another archive is checked", async () => {
+  const dataDir = join(cwd, "office");
+  const office = await start({ dataDir, archive: { url: join(cwd, "bucket") }, keep: { sales: { archive: true } } });
+  await salesAt(office);
+  await office.close();
+  writeFileSync(join(cwd, "mesh.env"), "MESH_DATA_DIR=office\nMESH_ARCHIVE=bucket\n");
+  expect((await archive("check", "sales")).exitCode).toBe(0);
+  rmSync(pathOfObject(3));
+  cpSync(join(cwd, "bucket"), join(cwd, "older-copy"), { recursive: true });
+  expect((await mesh(["archive", "check", "sales", "--archive", "older-copy"], { cwd })).exitCode).toBe(0);
+  const missing = { exitCode: 1, out: expect.stringContaining("object 3 is missing") };
+  expect(await archive("check", "sales")).toMatchObject(missing);
+  expect(await archive("restore", "sales", "data")).toMatchObject(missing);
+  await archive("check", "sales", "--accept-loss");
+  expect(existsSync(join(cwd, "bucket/shop/sales/lost-0000000003"))).toBe(true);
+  expect((await archive("check", "sales")).exitCode).toBe(0);
+});
+
 test("`check` tells wrong signatures, expired objects, an unknown topic and an unreachable archive apart", async () => {
   cpSync(join(cwd, "bucket/shop/sales"), join(cwd, "bucket/shop/orders"), { recursive: true });
   expect(await archive("check", "orders")).toMatchObject({ exitCode: 1, out: expect.stringContaining("signature") });

@@ -34,7 +34,7 @@ export type { Bucket, ListedObject, Listing } from "./archive/bucket.js";
 export { type ArchiveReport, acceptLoss, checkArchive, type KnownMesh, type RestoredObject } from "./archive/check.js";
 export { adoptArchive } from "./archive/offline-owner.js";
 export { describeOwner, OPEN, type Owner } from "./archive/owner-marker.js";
-export { forgetArchive, hasArchived } from "./archive/state-file.js";
+export { forgetArchive, hasArchived, highestArchived } from "./archive/state-file.js";
 export { DELETION } from "./derived/deletion.js";
 export { Events, type EventsOptions } from "./events.js";
 export type { Groups, Joining, Membership } from "./groups/groups.js";

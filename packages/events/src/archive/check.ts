@@ -31,6 +31,8 @@ export interface KnownMesh {
 interface CheckOptions extends ArchivePlace {
   /** Without this option, the check trusts the authority that the archive names, and knows no rules. */
   readonly known?: KnownMesh | undefined;
+  /** The highest object number that a keeper had seen before the check. The bucket alone does not show its end. */
+  readonly highest?: number | undefined;
   /** The topic's name in the form that writers use when they sign their batches. */
   readonly signedName: string;
   readonly verify: EventsHost["self"]["verify"];
@@ -79,7 +81,7 @@ export interface ArchiveReport {
  * request to the bucket fails.
  */
 export async function checkArchive(options: CheckOptions): Promise<ArchiveReport> {
-  const { bucket, key, signal, signedName, verify, known, onProgress, onObject } = options;
+  const { bucket, key, signal, signedName, verify, known, highest = 0, onProgress, onObject } = options;
   const { objects: listed } = await bucket.list(key, "", signal);
   const names = new Set(listed.map(({ name }) => name));
   const chain = withReplacements(chainOf(listed), listed);
@@ -184,6 +186,8 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
     }
     onProgress(++done, chain.length);
   }
+  // An empty listing more likely means a wrong address than a loss, so it must not be accepted as one.
+  if (chain.length > 0 && highest > previous) report("missing", previous + 1, "is missing", highest);
   // If several uploaded objects have the same number, the archive uses only one of them. Keepers upload the events of
   // the unused objects again in later objects. Check that this has happened. Skip unused objects with the archive's
   // highest number, because keepers may not have had time for that upload yet.

@@ -54,5 +54,9 @@ export function hasArchived(folder: Folder): boolean {
   }
 }
 
+/** Returns the highest object number that the node has seen, without changing a file. Throws if the file is damaged. */
+export const highestArchived = (folder: Folder): number | undefined =>
+  new SmallFile(folder, "archive-state", FILE).peek(parseState)?.highest;
+
 /** Lets the node delete the topic's events without an archive again. */
 export const forgetArchive = (folder: Folder): void => new SmallFile(folder, "archive-state", FILE).remove();

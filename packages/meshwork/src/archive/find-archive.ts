@@ -2,8 +2,9 @@
  * Finds the archive of a topic for `mesh archive`. It reads the same settings as `mesh node`: flags, environment
  * variables, `mesh.env`, and the settings that the node saved at its last start.
  */
-import { resolve } from "node:path";
-import { type KnownMesh, OPEN } from "@meshwork/events";
+import { join, resolve } from "node:path";
+import { highestArchived, type KnownMesh, OPEN } from "@meshwork/events";
+import { NodeFolder } from "@meshwork/log";
 import { readMembership } from "@meshwork/node";
 import { parseKeptName } from "@meshwork/protocol";
 import { checkedMesh } from "../authority/find-authority.js";
@@ -30,6 +31,8 @@ export interface FoundArchive {
   readonly known: KnownMesh | undefined;
   /** The keeper's data directory, if the settings name one. */
   readonly dataDir: string | undefined;
+  /** The highest object number that this keeper has seen in the archive. */
+  readonly highest: number | undefined;
 }
 
 /**
@@ -50,9 +53,16 @@ export function findArchive(io: Io, topic: string, flags: Values, target?: strin
   const authority = { flag: flags.MESH_AUTHORITY, variable: values.MESH_AUTHORITY };
   const known = knownMesh({ cwd: io.cwd, key, target, dataDir, ...authority });
   const signedName = name.tenant === undefined ? key : `@${authorityOf(mesh, known)}/${name.topic}`;
+  const highest = attempt(() => {
+    // `--archive` may name an older copy of the keeper's archive, which rightly ends earlier.
+    const { MESH_ARCHIVE: _, ...others } = flags;
+    const { MESH_ARCHIVE: own = url } = settingsOfKeeper({ flags: others, env: io.env, cwd: io.cwd, file });
+    if (dataDir === undefined || own !== url) return undefined;
+    return highestArchived(new NodeFolder(join(dataDir, "topics", key)));
+  });
   // The key file holds the credentials for a bucket, so ignore it if the archive is a directory. The user may check a
   // local copy of the archive while the node's settings still name a key file.
-  return { url, key, signedName, known, dataDir, ...(keyFile !== undefined && isUrl(url) && { keyFile }) };
+  return { url, key, signedName, known, dataDir, highest, ...(keyFile !== undefined && isUrl(url) && { keyFile }) };
 }
 
 function settingsOfKeeper(sources: Sources): Values {

@@ -81,7 +81,7 @@ async function readArchive(
   signal: AbortSignal,
 ): Promise<Result> {
   const targetDir = directory === undefined ? undefined : resolve(io.cwd, directory);
-  const { key, signedName, known, dataDir, ...address } = findArchive(io, topic, flags, targetDir);
+  const { key, signedName, known, dataDir, highest, ...address } = findArchive(io, topic, flags, targetDir);
   const target = targetDir === undefined ? undefined : new RestoredTopic(targetDir, key);
   const bucket = openBucket(address);
   const progress = new Progress(io);
@@ -100,6 +100,7 @@ async function readArchive(
       key,
       signedName,
       known,
+      highest,
       verify,
       signal,
       onProgress,
