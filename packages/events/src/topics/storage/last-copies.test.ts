@@ -1,4 +1,5 @@
 /** Tests that a wrong clock, a damaged object or a missing archive does not make a keeper delete the last copy. */
+import { TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import type { KeepLimits } from "../../api/types.js";
 import { forgetArchive } from "../../archive/state-file.js";
@@ -134,6 +135,19 @@ test.each([{ bytes: 4_000 }, {}])("a keeper without its archive fails the reads 
     expect((await textsOf(desk, "sales")).length).toBeLessThan(30);
   }),
 );
+
+test("a keeper without its archive still tells `mesh rules` that the topic has one", () =>
+  VirtualMesh.test(async (mesh) => {
+    const first = mesh.start("office", ARCHIVED);
+    await sell(mesh, first, 2);
+    await first.close();
+    const [office, desk] = [mesh.start("office", keeping({})), mesh.start("desk")];
+    await mesh.sleep(5_000);
+    const ask = async () => (await desk.request(office.id, TOPIC_OPERATIONS.history, Buffer.from("* 30"))).json();
+    expect(await ask()).toMatchObject([{ topic: "sales", archive: {} }]);
+    forgetArchive(office.host.diskAt(folderOfTopic("sales")));
+    expect(await ask()).toEqual([expect.not.objectContaining({ archive: expect.anything() })]);
+  }));
 
 test("a keeper that gets another, empty bucket deletes nothing, and names the remedy", () =>
   VirtualMesh.test(async (mesh) => {

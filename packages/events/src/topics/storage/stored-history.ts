@@ -1,5 +1,6 @@
 /** Tells `mesh rules` how much of this keeper's history a new rule would delete, on its disk and in its archive. */
 import { isGroupsTopic, isRulePattern, MeshError, ruleFor, type Share, type StoredHistory } from "@meshwork/protocol";
+import { hasArchived } from "../../archive/state-file.js";
 import { nameOf } from "../../topic-keys.js";
 import type { Topics } from "../topics.js";
 import { DAY_MS } from "./retention.js";
@@ -37,9 +38,11 @@ export async function storedHistory(topics: Topics, question: string, share: Sha
       events: log?.held.distinctCount ?? 0,
       bytes,
       oldBytes: days === 0 ? bytes : limits.compact ? undefined : ((await log?.bytesOlderThan(days * DAY_MS)) ?? 0),
-      archive: limits.archive
-        ? { url: host.bucket?.url ?? "", bytes: sizeOf(objects), oldBytes: sizeOf(old) }
-        : undefined,
+      // A keeper that runs without its archive applies the rule to that archive once it has it again.
+      archive:
+        limits.archive || hasArchived(folders.of(key))
+          ? { url: host.bucket?.url ?? "", bytes: sizeOf(objects), oldBytes: sizeOf(old) }
+          : undefined,
     });
   }
   return all;
