@@ -127,11 +127,11 @@ export const isForeign = ({ events }: EndBound, seen: Position): boolean =>
  * On ext4, writing the bound adds one block to the next commit of the journal, and one block to the next writeback.
  * An append that is synced costs at least four blocks.
  */
-const USUAL = { credit: 8, earned: 1 / 64, lagMs: 30_000 };
+const USUAL = { credit: 8, earned: 1 / 64, lagMs: 60_000 };
 const SPARING = { credit: 1, earned: 1 / 32, lagMs: 15 * 60_000 };
 const MAX_CREDIT = 8;
 /** A write of the log with this many events earns one write of the bound. */
-const MANY_EVENTS = 256;
+const MANY_EVENTS = 512;
 /** A burst of appends counts as ended after this time. */
 const PAUSE_MS = 20;
 /** The shortest time between two writes of the bound during a burst. */
