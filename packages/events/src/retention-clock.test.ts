@@ -116,3 +116,15 @@ test("a deadline from before the clock was first set counts only the running tim
   expect(retention.timeFor(0)).toBe(HOUR_MS);
   expect(retention.timeFor(state.trueMs)).toBe(state.trueMs);
 });
+
+test("without the file, the newest event of all logs decides whether the clock is in doubt", () => {
+  const { start, pass, warnings } = newMachine();
+  const retention = start();
+  retention.witness(START_MS - YEAR_MS);
+  pass(retention, 1_000);
+  retention.witness(START_MS - HOUR_MS);
+  retention.witness(START_MS - 30 * DAY_MS);
+  pass(retention, DAY_MS);
+  expect(retention.sinceTime(START_MS - YEAR_MS)).toBe(YEAR_MS + DAY_MS + 1_000);
+  expect(warnings).toEqual([]);
+});

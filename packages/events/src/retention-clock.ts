@@ -6,7 +6,7 @@
  *    times, and so does a period in which the node was stopped. The node cannot tell these two causes apart.
  * 3. The trusted time takes over the part of a gap that has lasted through a probation of running time.
  * 4. Without the file, nothing vouches for the machine's clock. During its first probation, the node therefore counts
- *    only its running time.
+ *    only its running time. If its newest event is over a week old, the time since that event counts as a gap.
  *
  * `Topics` owns the clock and ends it with `close`.
  */
@@ -30,6 +30,8 @@ const SETTLING_MS = 600_000;
 const WARNED_GAP_MS = 7 * DAY_MS;
 /** Each write of the file costs an SD card several blocks. */
 const FIRST_PAUSE_MS = 180_000;
+/** A node without the file warns only after this time, because a log that opens later may have newer events. */
+const OPENING_MS = 60_000;
 
 export const isPlausible = (timeMs: number): boolean => timeMs >= EARLIEST_MS;
 
@@ -52,6 +54,8 @@ export class RetentionClock {
   #gap: { readonly ms: number; readonly sinceMs: number } | undefined;
   /** The gap at the first reading of this process. A later change of the gap is a jump of the machine's clock. */
   #startGapMs: number | undefined;
+  /** Only without the file: the machine's time at the start, and the newest earlier timestamp in the logs. */
+  #first: { readonly startMs: number; newestMs: number } | undefined;
   #isUsed = false;
   #hasWarned = false;
   /**
@@ -69,6 +73,22 @@ export class RetentionClock {
     this.#offsetMs = offsetMs;
     this.#gap = gapMs === undefined ? undefined : { ms: gapMs, sinceMs };
     this.#startGapMs = this.#read().gapMs;
+    if (offsetMs === undefined && this.#offsetMs !== undefined)
+      this.#first = { startMs: this.#offsetMs + ranMs, newestMs: 0 };
+  }
+
+  /** Call this with the time of the newest event of each log that opens. It applies rule 4. */
+  witness(timeMs: number): void {
+    const first = this.#first;
+    if (first === undefined || this.#host.clock.nowMs() >= this.#settledAtMs) return;
+    if (!isPlausible(timeMs) || timeMs <= first.newestMs || timeMs > first.startMs) return;
+    const gapSince = (ms: number) => (ms > 0 && first.startMs - ms >= WARNED_GAP_MS ? first.startMs - ms : 0);
+    const changeMs = gapSince(timeMs) - gapSince(first.newestMs);
+    first.newestMs = timeMs;
+    if (changeMs === 0) return;
+    this.#offsetMs! -= changeMs;
+    this.#startGapMs! += changeMs;
+    if (this.#store.pauseMs > 0) this.#write();
   }
 
   /** Reads both clocks, and applies rule 3. `gapMs` is undefined while the machine's clock is not plausible. */
@@ -134,7 +154,8 @@ export class RetentionClock {
   watch(): void {
     this.#store.atMs = Math.min(this.#store.atMs, this.#host.clock.nowMs() + this.#store.pauseMs);
     if (this.#store.pauseMs === 0) this.tick();
-    if (this.#hasWarned) return;
+    const isOpening = this.#host.clock.nowMs() < this.#settledAtMs - SETTLING_MS + OPENING_MS;
+    if (this.#hasWarned || (isOpening && this.#first?.newestMs)) return;
     const { gapMs } = this.#read();
     this.#startGapMs ??= gapMs;
     const jumpMs = (gapMs ?? 0) - (this.#startGapMs ?? 0);

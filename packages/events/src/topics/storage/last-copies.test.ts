@@ -75,6 +75,21 @@ test("a keeper that was off for a month deletes its old events after a day of ru
     expect(await onDisk(office)).toHaveLength(4);
   }));
 
+test("a keeper without the file `clock` doubts a clock that is a year ahead of its newest event", () =>
+  VirtualMesh.test(async (mesh) => {
+    const first = mesh.start("office", keeping({ days: 7 }));
+    await sell(mesh, first, 6);
+    await first.close();
+    expect(mesh.machine("office").drive.textsAt("").delete("clock")).toBe(true);
+    mesh.machine("office").drive.textsAt(folderOfTopic("sales")).delete("ages");
+    mesh.machine("office").clockErrorMs = YEAR_MS;
+    const office = mesh.start("office");
+    await sell(mesh, office, 4);
+    await mesh.sleep(DAY_MS + 90 * MINUTE_MS);
+    expect(await onDisk(office)).toHaveLength(10);
+    expect(warningsOf(office)).toEqual([expect.stringContaining("365 days ahead")]);
+  }));
+
 const ARCHIVED = keeping({ archive: true, bytes: 4_000 });
 
 test("a keeper repairs a damaged object before it deletes the file with the same events", () =>
