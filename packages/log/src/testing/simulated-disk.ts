@@ -59,6 +59,10 @@ export class SimulatedDisk implements BufferingDisk {
     this.#files = new Map([...files].map(([name, bytes]) => [name, syncedContent(bytes)]));
   }
 
+  hasBadSector(name: string): boolean {
+    return (this.#files.get(name)?.badOffsets?.length ?? 0) > 0;
+  }
+
   /** Returns a copy of the disk, including bytes that are not synced, like a backup of a disk that is in use. */
   copy(): SimulatedDisk {
     return new SimulatedDisk(this.#random.fork(), new Map([...this.#files].map(([name, { bytes }]) => [name, bytes])));

@@ -37,9 +37,15 @@ export class Readers implements Workload {
       // Ignore the error if the simulation has aborted the read on purpose. The abort makes a pending confirmation
       // (`event.done()`) reject with the signal's reason.
       if (error === running.stop.signal.reason) return;
-      // A named reader's read may fail if a disk is full or the reader's own node is ending. Any other failure violates
-      // a guarantee.
-      if (isUsable(node) && !world.history.since(world.nowMs).some(({ kind }) => kind === "full"))
+      // A named reader's read may fail if a disk is full, if its own node is ending, or if that node's disk reads
+      // nothing. Any other failure violates a guarantee.
+      const isExcused = world.history
+        .since(world.nowMs)
+        .some(
+          ({ kind, machine }) =>
+            kind === "full" || (kind === "unreadable" && machine === node.name && error.code === "MESH_E_DATA_DIR"),
+        );
+      if (isUsable(node) && !isExcused)
         world.find("cursors/loop-failed", `the loop on ${node.name} has ended with ${error.message}`);
     });
     void reading.then(() => {

@@ -194,8 +194,8 @@ async function damageEnd({ world: { random }, ledger, processes }: Simulation, m
   const { running, life } = machine;
   if (running === undefined || machine.options.role === "reader") return;
   for (const { replicator } of running.values()) replicator.stop();
-  // The node cannot store its bound if that write fails.
-  const mayLag = [...machine.disks.values()].some((disk) => disk.failsNextWrite);
+  // The node has no exact bound if that write fails, or if the bound's own sector is broken.
+  const mayLag = [...machine.disks.values()].some((disk) => disk.failsNextWrite || disk.hasBadSector("bound"));
   await Promise.all([...running.values()].map(({ log }) => log.close().catch(() => {})));
   if (life?.isAlive !== true) return;
   // The machine stays on, so its disk writes the bound.
