@@ -320,14 +320,15 @@ export class Topics {
 
   #cannotKeep(error: MeshError): void {
     this.#hasUnreadTopics ||= isDiskFault(error);
-    if (!(error instanceof TopicDeleted)) this.host.report({ kind: "cannot-keep", error });
+    if (error instanceof TopicDeleted || error.code === "MESH_E_CLOSED") return;
+    this.host.report({ kind: "cannot-keep", error });
   }
 
   #openToPush(key: string): void {
     const opening: Promise<unknown> = this.replicas
       .open(key)
       .then((replica) => this.losses.check(replica))
-      .catch((error: MeshError) => error.code === "MESH_E_CLOSED" || this.#cannotKeep(error))
+      .catch((error: MeshError) => this.#cannotKeep(error))
       .finally(() => this.#openingToPush.delete(opening));
     this.#openingToPush.add(opening);
   }
