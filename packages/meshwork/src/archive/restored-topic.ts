@@ -10,7 +10,7 @@
 import { appendFile, rename, rm, rmdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { RestoredObject } from "@meshwork/events";
-import { boundPlaceOf, makeDirectory, NodeDisk, PRIVATE_FOLDER } from "@meshwork/log";
+import { boundPlaceOf, makeDirectory, NodeDisk, PRIVATE_FOLDER, syncName } from "@meshwork/log";
 import { takeLock } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import { entriesOf, isInUse } from "../control/node-directories.js";
@@ -83,6 +83,7 @@ export class RestoredTopic {
       // The bound of an earlier log would make the node report the events as lost that the archive does not have.
       await rm(this.#bound, { force: true });
       await rename(this.#unfinished, this.path);
+      syncName(this.path);
     });
     return true;
   }
