@@ -45,6 +45,8 @@ export interface Site {
   readonly expectMs?: number;
   /** The topics for which the site or its type is declared as a writer. */
   readonly writes: readonly string[];
+  /** Present only if the site had an archive at its last contact. It lists the topics and patterns that the site kept. */
+  readonly mayArchive?: readonly string[];
   /** The site has been out of contact for longer than `expectMs`. */
   readonly isOverdue: boolean;
   /**

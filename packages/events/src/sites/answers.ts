@@ -32,7 +32,7 @@ export const isSite = shaped<Site>({
   ...{ id: isText, name: isText, label: optional(isText), type: isText, version: optional(isText), state: isText },
   ...{ firstContactMs: isTime, lastContactMs: isTime, expectMs: optional(isTime), writes: listOf(isText) },
   ...{ isOverdue: isFlag, isSilent: isFlag, isLeaf: optional(isFlag), home: optional(isText) },
-  ...{ isDiskLow: optional(isFlag), isDiskReadOnly: optional(isFlag) },
+  ...{ isDiskLow: optional(isFlag), isDiskReadOnly: optional(isFlag), mayArchive: optional(listOf(isText)) },
 });
 
 export const isSitesPage = shaped<SitesPage>({

@@ -26,6 +26,7 @@ export interface Contact {
   readonly label?: string | undefined;
   /** The topics that the node keeps. */
   readonly keeps?: readonly string[] | undefined;
+  readonly hasArchive?: true | undefined;
   readonly isLeaf?: true | undefined;
   /**
    * The site's state, as a witness has recorded it. `present` means only that the site was there at the time of the
@@ -159,7 +160,7 @@ function recordOf(kind: string | undefined, first: string, second: string, field
 }
 
 function contactIn(fields: Fields, site: string): Contact | undefined {
-  const { id, type, version, label, keeps, isLeaf, state, firstMs, cameMs, lastMs } = fields;
+  const { id, type, version, label, keeps, hasArchive, isLeaf, state, firstMs, cameMs, lastMs } = fields;
   if (!isIdOf(site, id) || typeof type !== "string" || !isNodeType(type) || !STATES.includes(state)) return undefined;
   if (!isTime(firstMs) || !isTime(cameMs) || !isTime(lastMs)) return undefined;
   return {
@@ -168,6 +169,7 @@ function contactIn(fields: Fields, site: string): Contact | undefined {
     version: isText(version, RECORD_LIMITS.stringBytes) ? version : undefined,
     label: isLabel(label) ? label : undefined,
     keeps: Array.isArray(keeps) && keeps.every((name) => isText(name, RECORD_LIMITS.stringBytes)) ? keeps : undefined,
+    hasArchive: hasArchive === true || undefined,
     isLeaf: isLeaf === true || undefined,
   };
 }

@@ -191,7 +191,7 @@ export class Witness {
     const { id, type, record } = entry;
     const [site, nowMs] = [writerOf(id), this.#nowMs()];
     const known = this.#contactOf(site);
-    const { version } = record;
+    const { version, hasArchive } = record;
     const label = suggestedLabel(record.tags?.[SITE_TAG.label]);
     const keeps = record.keeps?.length ? record.keeps : undefined;
     const isLeaf = this.#host.members.homeOf?.(id) !== undefined || undefined;
@@ -206,12 +206,13 @@ export class Witness {
       known.version === version &&
       known.label === label &&
       known.isLeaf === isLeaf &&
+      known.hasArchive === hasArchive &&
       `${known.keeps}` === `${keeps}`;
     // If the site was retired, the recorded time of its return must be later than its retirement. `nowMs` may be too
     // early, because the keeper that retired the site may have a fast clock.
     const cameMs = stays ? known.cameMs : Math.max(nowMs, retiredMs + 1);
     const times = { firstMs: known?.firstMs ?? nowMs, cameMs, lastMs: nowMs };
-    if (isSame || this.#note(site, { id, type, version, label, keeps, isLeaf, state: "present", ...times }))
+    if (isSame || this.#note(site, { id, type, version, label, keeps, hasArchive, isLeaf, state: "present", ...times }))
       this.#seen.add(site);
   }
 

@@ -1,13 +1,13 @@
 /** Finds out for `mesh rules` which history a change of the rules deletes, and describes it. */
 import type { MeshNode } from "@meshwork/node";
 import {
-  type DirectoryEntry,
   forEachLimited,
   isOperationName,
   keepsTopic,
   ownerUnder,
   type Rule,
   ruleFor,
+  SITES_TOPIC,
   type StoredHistory,
   TOPIC_OPERATIONS,
   type TopicFigures,
@@ -41,7 +41,7 @@ export interface Doomed {
 
 export interface DoomedHistory {
   readonly places: readonly Doomed[];
-  /** The names of the running keepers that have not answered. */
+  /** The names of the keepers that have not answered, including stopped keepers with an archive. */
   readonly silent: readonly string[];
 }
 
@@ -59,10 +59,19 @@ export const shortens = ({ before, after }: RulesChange, topic: string, days = N
 
 export async function doomedHistory(node: MeshNode, mesh: string, change: RulesChange): Promise<DoomedHistory> {
   const { pattern, after } = change;
-  const [places, silent]: [Doomed[], string[]] = [[], []];
-  const mayKeep = ({ record: { keeps = [] } }: DirectoryEntry) =>
-    keepsTopic(keeps, pattern) || keeps.some((name) => shortens(change, name));
-  const keepers = shortens(change, pattern) ? node.directory.entries({ mesh }).filter(mayKeep) : [];
+  if (!shortens(change, pattern)) return { places: [], silent: [] };
+  const mayKeep = (keeps: readonly string[] = []) =>
+    keepsTopic(keeps, pattern) || keeps.some((name) => name !== SITES_TOPIC && shortens(change, name));
+  const keepers = node.directory.entries({ mesh }).filter(({ record }) => mayKeep(record.keeps));
+  // A stopped keeper applies the rules when it returns, also to its archive. A mesh without a roster knows of none.
+  const { sites } = await node.sites
+    .list({ mesh, signal: AbortSignal.timeout(ANSWER_MS) })
+    .catch(() => ({ sites: [] }));
+  const silent = sites
+    .filter(({ state, mayArchive }) => state !== "retired" && mayKeep(mayArchive))
+    .filter(({ id }) => !keepers.some((keeper) => keeper.id === id))
+    .map(({ name }) => name);
+  const places: Doomed[] = [];
   await forEachLimited(PARALLEL, keepers, async ({ id, name: keeper }) => {
     const stored = await storedAt(node, id, `${pattern} ${daysUnder(after, pattern)}`).catch(() => undefined);
     if (stored === undefined) silent.push(keeper);

@@ -84,6 +84,21 @@ test("days that apply to an archive need --yes, even while its keeper is stopped
   expect(await offline("rules", "sales", "--days", "7")).toBe(3);
 });
 
+test("days need --yes while the roster lists a keeper with an archive that is stopped on another machine", async () => {
+  const { path } = create("shop");
+  const office = await start({ mesh: "shop", type: "office", authority: path, keep: ["mesh.sites"] });
+  const archive = mkdtempSync(join(cwd, "bucket-"));
+  const vault = await invited(office, "vault", { keep: { sales: { archive: true } }, archive });
+  await (await invited(office, "depot", { keep: ["logs"] })).close();
+  const listed = async () => (await office.sites.list()).sites.find(({ id }) => id === vault.id);
+  await expect.poll(listed).toMatchObject({ mayArchive: ["sales"] });
+  await vault.close();
+  await expect.poll(listed).toMatchObject({ state: "stopped" });
+  const rules = (topic: string) => mesh(["rules", topic, "--days", "30", "--seed", office.seed], { cwd });
+  expect(await rules("*")).toMatchObject({ exitCode: 2, err: expect.stringContaining(`they have: ${vault.name}`) });
+  expect((await rules("logs")).exitCode).toBe(0);
+});
+
 test("the 181st mesh revoke reaches the members, and a linked mesh that offers nothing", async () => {
   const [shop, bank] = [withFullCharter("shop"), create("bank")];
   const office = await start({ mesh: "shop", type: "office", authority: shop.path });

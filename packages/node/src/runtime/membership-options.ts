@@ -91,6 +91,7 @@ function ownDescription(
       ...labels.current,
       readsIncrements: true,
       ...(credential !== undefined && (labels.current.keeps?.length ?? 0) > 0 && { takesLeaves: true }),
+      ...(options.archive !== undefined && { hasArchive: true }),
       // A node can admit guests only if its mesh has an authority, because only such a mesh can be linked to other
       // meshes.
       ...(admissions.of(options.mesh) !== undefined && { admitsGuests: true }),

@@ -56,6 +56,7 @@ test("records and envelopes", () => {
     takesLeaves: true,
     isDiskLow: true,
     isDiskReadOnly: true,
+    hasArchive: true,
     admitsGuests: true,
     servesRelay: true,
   });

@@ -85,6 +85,8 @@ export interface NodeRecord {
   readonly isDiskLow?: true;
   /** True if the node is a leaf whose disk is read-only. `isDiskLow` is then true too. */
   readonly isDiskReadOnly?: true;
+  /** True if the node has a bucket or a directory in which it can archive topics. */
+  readonly hasArchive?: true;
   /** True if the node admits guests from linked meshes. In a closed mesh, earlier versions admit no guests. */
   readonly admitsGuests?: true;
   /** True if the node itself runs the relay in `relayUrl`. */
@@ -170,6 +172,7 @@ const RECORD = new Message({
   takesLeaves: optional(flag(30)),
   isDiskLow: optional(flag(31)),
   isDiskReadOnly: optional(flag(32)),
+  hasArchive: optional(flag(33)),
 });
 
 /**
@@ -232,6 +235,7 @@ function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
     ...(fields.takesLeaves ? { takesLeaves: true } : {}),
     ...(fields.isDiskLow ? { isDiskLow: true } : {}),
     ...(fields.isDiskReadOnly ? { isDiskReadOnly: true } : {}),
+    ...(fields.hasArchive ? { hasArchive: true } : {}),
     ...(admitsGuests ? { admitsGuests } : {}),
     ...(servesRelay ? { servesRelay } : {}),
   };
