@@ -103,10 +103,13 @@ export function decodeBound(file: Buffer): EndBound | undefined {
 
 const hashOfRest = (bytes: Buffer): Buffer => hashOf(bytes.subarray(HASH_BYTES));
 
+const readWhole = ({ disk, name }: BoundFile): Promise<Buffer> =>
+  withFile(disk, name, async (file) => file.read(0, await file.size()));
+
 /** Resolves with undefined if the bound is absent or damaged. Rejects if the disk cannot read it. */
-export async function readBound({ disk, name }: BoundFile): Promise<EndBound | undefined> {
+export async function readBound(file: BoundFile): Promise<EndBound | undefined> {
   try {
-    return decodeBound(await withFile(disk, name, async (file) => file.read(0, await file.size())));
+    return decodeBound(await readWhole(file));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
     throw error;
@@ -257,6 +260,9 @@ export class BoundWriter {
     this.#isClosed = true;
     this.#timer?.cancel();
     await this.#writing;
+    // The file may have been damaged since its last write.
+    const bytes = await readWhole(this.#options).catch(() => undefined);
+    if (bytes !== undefined && decodeBound(bytes) === undefined) this.#stored = undefined;
     await this.#write();
   }
 }

@@ -24,6 +24,10 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
   },
 );
 
+test("a clean stop renews a bound that was damaged while the node ran, as in schedule 1032", async () => {
+  expect((await runTopics({ seed: 1032 })).failure).toBeUndefined();
+});
+
 /**
  * The test below turns off each invariant of `topic-core.ts` and docs/topic-logs.md in turn, and expects a simulation
  * to fail. For each invariant, this list has a random seed that produces such a failure. A change of the code can alter
