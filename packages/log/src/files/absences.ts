@@ -27,7 +27,7 @@ import { inAllHeads } from "./losses.js";
 import { beforeOldest, checkFile } from "./recovery.js";
 
 const LOST = "lost";
-const DELETED = "deleted";
+export const DELETED = "deleted";
 const ELSEWHERE = "elsewhere";
 const FORGONE = "forgone";
 

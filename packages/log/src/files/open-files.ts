@@ -9,7 +9,7 @@
 import { isDiskFault } from "../disk/bad-sectors.js";
 import { type DiskFile, withFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
-import { Absences } from "./absences.js";
+import { Absences, DELETED } from "./absences.js";
 import type { DamageScans } from "./damage-scans.js";
 import { deleteEvents } from "./deletion-gate.js";
 import type { Deletions } from "./deletions.js";
@@ -160,7 +160,7 @@ async function cutAside({ disk, sectors }: LogFilesOptions, last: LogFile, end: 
 
 /** Marks the events as lost that the bound lists and the files lack, and makes sure that no number is used again. */
 async function recordEnd(
-  { sectors, keeps, writer }: LogFilesOptions,
+  { disk, sectors, keeps, writer }: LogFilesOptions,
   log: OpeningLog,
   absences: Absences,
   state: EndState,
@@ -169,7 +169,9 @@ async function recordEnd(
   const { seen, all } = log.files;
   const { deleted = new Position(), events = new Position() } = bound ?? {};
   // An operator removes the folder of a topic that the node no longer keeps. Only its own events still concern it.
-  const isGivenUp = all.length === 0 && keeps === undefined && events.writerCount > 0;
+  // If the folder still has its list of deleted events, the log files have vanished in another way.
+  const isGivenUp =
+    all.length === 0 && keeps === undefined && events.writerCount > 0 && !(await disk.list()).includes(DELETED);
   const relevant = (position: Position) => (isGivenUp ? position.onlyWriter(writer) : position);
   // The bound also repairs the log's record of its deleted events.
   const isRecordUnknown = sectors.names.some((name) => !name.endsWith(".log"));
