@@ -238,25 +238,21 @@ export class Absences {
     this.deleted.merge(this.forgone);
   }
 
-  /** Deletes the oldest file. `left` holds the files that remain. */
-  async deleteOldest(file: LogFile, left: readonly LogFile[]): Promise<void> {
+  /**
+   * Deletes the oldest file. `left` holds the files that remain. If a read error keeps the file's events from counting
+   * as deleted, `onKept` is called and the file stays.
+   */
+  async deleteOldest(file: LogFile, left: readonly LogFile[], onKept: () => void): Promise<void> {
     let isLostStored = true;
-    if (this.#lost.count > 0) {
-      // This file may hold events that were once lost and then pulled again. These events are now deleted on purpose,
-      // so remove them from the list of lost events.
-      const found = new Position();
-      await checkFile(this.#disk, file, new Position(), ({ writer, incarnation, origin, first, last }) => {
-        found.incarnations.learn(writer, incarnation, origin);
-        found.add(writer, incarnation, first, last);
-      });
-      this.#lost = this.#lost.without(found);
-      // On a full disk, storing the list of lost events can fail. In that case, the code below retries after it has
-      // removed the log file.
-      await this.#store(LOST, this.#lost).catch(() => (isLostStored = false));
+    try {
+      if (this.#lost.count > 0) isLostStored = await this.#forgetLostIn(file);
+      // Add the file's events to `this.deleted` before the file is removed, because other nodes may ask at any time
+      // which events the log still has.
+      await this.#update(left);
+    } catch (error) {
+      onKept();
+      throw error;
     }
-    // Add the file's events to `this.deleted` before the file is removed, because other nodes may ask at any time which
-    // events the log still has.
-    await this.#update(left);
     // Store the list before the file is removed, or a crash in between would look like the loss of that file.
     const isStored = await this.#store(DELETED, this.deleted).then(
       () => true,
@@ -266,5 +262,22 @@ export class Absences {
     if (!isLostStored) await this.#store(LOST, this.#lost);
     // A full disk has no room for the list until the log file is gone.
     if (!isStored) await this.#store(DELETED, this.deleted);
+  }
+
+  /**
+   * The file may hold events that were once lost and then pulled again. They are now deleted on purpose, so they leave
+   * the list of lost events. Resolves with false if that list could not be stored, as on a full disk.
+   */
+  async #forgetLostIn(file: LogFile): Promise<boolean> {
+    const found = new Position();
+    await checkFile(this.#disk, file, new Position(), ({ writer, incarnation, origin, first, last }) => {
+      found.incarnations.learn(writer, incarnation, origin);
+      found.add(writer, incarnation, first, last);
+    });
+    this.#lost = this.#lost.without(found);
+    return this.#store(LOST, this.#lost).then(
+      () => true,
+      () => false,
+    );
   }
 }

@@ -323,7 +323,8 @@ export class Deletions {
     const [file, ...left] = this.#log.files();
     this.#log.setFiles(left);
     void this.#log.indexes.remove(file!.name);
-    const removing = this.#log.absences().deleteOldest(file!, left);
+    const absences = this.#log.absences();
+    const removing = absences.deleteOldest(file!, left, () => this.#log.setFiles([file!, ...this.#log.files()]));
     this.interruptions++;
     this.removed = removing.catch(() => {});
     await removing;

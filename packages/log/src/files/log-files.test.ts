@@ -266,3 +266,11 @@ test("a full file grows while the disk has no inode for the next file, and the l
   expect([await log.check(), await textsOf(log)]).toEqual([[], texts]);
   expect([await log.trim(700), await textsOf(log)]).toEqual([1, ["event 39"]]);
 });
+
+test("a deletion that meets a read error leaves its events readable", async () => {
+  const { office, disk, all } = await writerAndKeeper(20);
+  disk.failsReads = true;
+  await expect(office.trim(0)).rejects.toMatchObject({ code: "EIO" });
+  disk.failsReads = false;
+  expect([office.held.count, await textsOf(office)]).toEqual([20, all]);
+});
