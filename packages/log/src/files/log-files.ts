@@ -97,7 +97,7 @@ export class LogFiles {
     this.rescue = new Rescue(options, {
       betweenScans: (work) => this.scans.between(work),
       restoreFrom: (name) => this.#restoreFrom(name),
-      skipNumbers: (count, name) => this.#skipNumbers(count, name),
+      skipNumbers: (count, name, isWriting) => this.#skipNumbers(count, name, isWriting),
     });
   }
 
@@ -380,11 +380,11 @@ export class LogFiles {
   }
 
   /** Counts the next numbers of this node as lost events, because an unreadable end of the log may hold them. */
-  async #skipNumbers(count: number, file: string): Promise<void> {
+  async #skipNumbers(count: number, file: string, isWriting = false): Promise<void> {
     const { writer, keeps, randomIncarnation } = this.#options;
     const [end] = this.seen.endsOf(writer).toSorted((one, other) => other.n - one.n);
     // Most keepers never write events of their own.
-    if (end === undefined && keeps !== undefined) return;
+    if (end === undefined && keeps !== undefined && !isWriting) return;
     const { incarnation, n } = end ?? { incarnation: randomIncarnation(), n: 0 };
     if (end === undefined) this.seen.incarnations.learn(writer, incarnation, { from: 1, previous: undefined });
     const events = new Position(this.seen.incarnations);

@@ -25,8 +25,8 @@ export interface RescuedLog {
   betweenScans(work: () => Promise<void>): Promise<void>;
   /** Appends the batches of this file that the log lacks. */
   restoreFrom(name: string): Promise<void>;
-  /** Counts this many further events of this node as lost. */
-  skipNumbers(count: number, name: string): Promise<void>;
+  /** Counts this many further events of this node as lost. `isWriting` means that the node is about to append. */
+  skipNumbers(count: number, name: string, isWriting: boolean): Promise<void>;
 }
 
 interface Entry {
@@ -139,7 +139,7 @@ export class Rescue {
         await this.#rescue(name, entry).catch(() => {});
         if (this.#isClosed || entry.hidden === 0 || !(needsNumbers || this.errorsOf(name) === "permanent")) continue;
         const { hidden } = entry;
-        await this.#log.skipNumbers(hidden, name);
+        await this.#log.skipNumbers(hidden, name, needsNumbers);
         Object.assign(entry, { hidden: 0, isMarked: false });
       }
       if (!this.#isClosed) await this.mark().catch(() => {});

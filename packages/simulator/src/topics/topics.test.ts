@@ -24,8 +24,12 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
   },
 );
 
-test("a clean stop renews a bound that was damaged while the node ran, as in schedule 1032", async () => {
-  expect((await runTopics({ seed: 1032 })).failure).toBeUndefined();
+test.each([
+  [1032, "a bound is damaged while its node runs"],
+  [1214, "a former keeper loses all its log files"],
+  [1573, "read errors hide a keeper's first own events"],
+])("nothing is lost in schedule %i, in which %s", async (seed) => {
+  expect((await runTopics({ seed })).failure).toBeUndefined();
 });
 
 /**
