@@ -6,6 +6,7 @@ import type { VirtualMachine } from "@meshwork/events/testing";
 import { BATCH_MARKER, type Batch, batchLength, decodeBatch } from "@meshwork/log";
 import { END_DAMAGES, type SimulatedDisk } from "@meshwork/log/testing";
 import { Random } from "@meshwork/protocol/testing";
+import { STEP_BACK_MS } from "./history.js";
 import type { Damage } from "./plan.js";
 import { isUsable, TOPICS, type World } from "./world.js";
 
@@ -79,7 +80,9 @@ export class Damages {
     if (node !== undefined && isUsable(node) && this.#random.chance(0.5)) node.crash();
     mesh.clock.after(this.#random.pick([300, 3_000, 12_000]), () => {
       drive.setFailingReads(false);
-      recovered();
+      const hasSteppedBack = mesh.machine(name).node?.notices.some(({ kind }) => kind === "leader-failed");
+      if (hasSteppedBack) mesh.clock.after(STEP_BACK_MS, recovered);
+      else recovered();
     });
   }
 

@@ -3,11 +3,9 @@ import type { VirtualNode } from "@meshwork/events/testing";
 import type { Position } from "@meshwork/log";
 import { openLog, type SimulatedDisk } from "@meshwork/log/testing";
 import type { Damages } from "./damages.js";
+import { STEP_BACK_MS } from "./history.js";
 import type { Fault } from "./plan.js";
 import { isUsable, TOPICS, type World } from "./world.js";
-
-/** After its disk was full, a keeper refuses to lead groups for this long. */
-const STEP_BACK_MS = 60_000;
 
 export class Faults {
   readonly counts: Record<string, number> = {};

@@ -6,6 +6,8 @@ import type { VirtualClock } from "@meshwork/log/testing";
 
 /** The checks assume that the mesh has recovered this long after a disturbance has ended. */
 export const RECOVERY_MS = 20_000;
+/** After its disk was full, a keeper refuses to lead groups for this long. */
+export const STEP_BACK_MS = 60_000;
 
 export interface Disturbance {
   /**

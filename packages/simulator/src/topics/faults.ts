@@ -225,5 +225,6 @@ async function breakSector({ world: { random } }: Simulation, machine: TopicMach
   const names = (await copy.list()).filter((name) => copy.bytesOf(name).length > 0).sort();
   if (names.length === 0) return;
   const name = random.pick(names);
+  if (name === "bound") machine.promises.end();
   disk.breakSector(name, random.int(copy.bytesOf(name).length));
 }
