@@ -124,7 +124,8 @@ export class OpenLogFile {
     // The hash of a batch does not cover the batch's signature. The log therefore stores a separate checksum of each
     // signature, which is checked here.
     const validate = (offset: number, batch: Batch) =>
-      sums?.isDamaged(offset, batch) === true && this.#disk.isSigned?.(batch) !== true
+      sums?.isDamaged(offset, batch, this.#disk.isSigned !== undefined) === true &&
+      this.#disk.isSigned?.(batch) !== true
         ? this.#disk.resign?.(batch)
         : batch;
     return readBatches(this.#file, at, end, validate, pace, decode);

@@ -74,18 +74,20 @@ export class SignatureSums {
     return new SignatureSums(this.#bytes.subarray(0, lastEntry(this.#bytes)));
   }
 
-  /** Whether the signature of this batch has changed on the disk. This is fastest if batches are checked in order. */
-  isDamaged(at: number, { bytes }: Batch): boolean {
+  /**
+   * Whether the signature of this batch may have changed on the disk. With `doubtsOthers`, a checksum that names another
+   * batch counts too. This is fastest if batches are checked in order.
+   */
+  isDamaged(at: number, { bytes }: Batch, doubtsOthers = false): boolean {
     // The search resumes where the previous search ended. Searching all entries for each batch would take longer than
     // all other work of a reader.
     while (this.#next > 0 && this.#batchOffsetOf(this.#next - ENTRY_BYTES) >= at) this.#next -= ENTRY_BYTES;
     while (this.#batchOffsetOf(this.#next) < at) this.#next += ENTRY_BYTES;
     if (this.#batchOffsetOf(this.#next) !== at) return false;
-    // Each checksum is stored with the first bytes of its batch's hash. If these bytes do not match this batch, ignore
-    // the checksum, because it belongs to another batch. After a backup was restored, a different batch can be at the
-    // same offset of the log file.
+    // Each checksum is stored with the first bytes of its batch's hash. If these bytes do not match this batch, they are
+    // damaged, or a restored backup has put a different batch at the same offset of the log file.
     const isSame = this.#bytes.compare(bytes, SIGNATURE.to, SIGNATURE.to + 4, this.#next + 4, this.#next + 8) === 0;
-    return isSame && this.#bytes.readInt32BE(this.#next + 8) !== sumOf(bytes);
+    return isSame ? this.#bytes.readInt32BE(this.#next + 8) !== sumOf(bytes) : doubtsOthers;
   }
 
   #batchOffsetOf(entry: number): number {

@@ -28,6 +28,7 @@ test.each([
   [1032, "a bound is damaged while its node runs"],
   [1214, "a former keeper loses all its log files"],
   [1573, "read errors hide a keeper's first own events"],
+  [2744, "a signature and its checksum are both damaged"],
 ])("nothing is lost in schedule %i, in which %s", async (seed) => {
   expect((await runTopics({ seed })).failure).toBeUndefined();
 });
