@@ -27,7 +27,7 @@ const tagsIn = (files: Files): string[] =>
 export class Faults {
   readonly counts: Record<string, number> = {};
   readonly #world: World;
-  readonly #backups = new Map<VirtualMachine, Files>();
+  readonly #backups = new Map<VirtualMachine, { readonly files: Files; readonly passes: string | undefined }>();
   /** By this time, all requests that a fault has delayed have completed or failed. */
   #quietAtMs = 0;
   #isSplit = false;
@@ -163,9 +163,15 @@ export class Faults {
 
   async #backUpOrRestore(machine: VirtualMachine): Promise<void> {
     const backup = this.#backups.get(machine);
-    if (backup !== undefined) return this.#setDisk(machine, backup);
-    machine.node!.crash();
-    this.#backups.set(machine, await this.#filesOf(machine));
+    const texts = machine.drive.textsAt("topics/shop");
+    if (backup === undefined) {
+      machine.node!.crash();
+      this.#backups.set(machine, { files: await this.#filesOf(machine), passes: texts.get(".passes") });
+      return;
+    }
+    await this.#setDisk(machine, backup.files);
+    // A backup also has the passes of its writers.
+    if (backup.passes !== undefined) texts.set(".passes", `${backup.passes}\n${texts.get(".passes") ?? ""}`);
   }
 
   #filesOf({ name }: VirtualMachine): Promise<Files> {
