@@ -6,7 +6,7 @@
  * Earlier versions accept no further characters in the file, so a new key carries its checksum in the case of its hex
  * letters. A key in only one case, or in base64, has no checksum.
  */
-import { createPrivateKey, createPublicKey, generateKeyPairSync, hash, type KeyObject } from "node:crypto";
+import { createPrivateKey, createPublicKey, hash, type KeyObject, randomBytes } from "node:crypto";
 import { createFile } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
@@ -16,9 +16,9 @@ import { readTextFile } from "../values/text-file.js";
 const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
 
 export function mintSecret(): Uint8Array {
-  const { privateKey } = generateKeyPairSync("ed25519");
-  const { d } = privateKey.export({ format: "jwk" });
-  return Buffer.from(d as string, "base64url");
+  // Any 32 bytes are an Ed25519 key. Exporting a key from `generateKeyPairSync` as JWK can deadlock Node.js 20, if the
+  // garbage collector runs during the export.
+  return randomBytes(32);
 }
 
 export function privateKeyOf(secretKey: Uint8Array): KeyObject {

@@ -1,13 +1,13 @@
-import { generateKeyPairSync, sign } from "node:crypto";
+import { sign } from "node:crypto";
 import { expect, test } from "vitest";
+import { mintSecret, privateKeyOf, publicIdOf } from "./secret-key.js";
 import { Verifier } from "./verifier.js";
 
 const MESSAGE = Buffer.from("message");
 
 function signer() {
-  const { privateKey, publicKey } = generateKeyPairSync("ed25519");
-  const id = Buffer.from(publicKey.export({ format: "jwk" }).x as string, "base64url").toString("hex");
-  return { id, signature: sign(null, MESSAGE, privateKey) };
+  const privateKey = privateKeyOf(mintSecret());
+  return { id: publicIdOf(privateKey), signature: sign(null, MESSAGE, privateKey) };
 }
 
 test("keys are cached up to the limit and until they are forgotten, and are imported again when needed", () => {
