@@ -20,6 +20,8 @@ import { isReplacement, replacementsIn } from "./replacements.js";
 import { isOutdated, isRulesMarker, rulesMarkerOf } from "./rules-marker.js";
 
 const FIRST_RETRY_MS = 1_000;
+/** A repeated upload can land this long after the next object. The next object then counts as stored at that time too. */
+const LATE_UPLOAD_MS = 600_000;
 
 export class Expiry {
   /**
@@ -96,17 +98,18 @@ export class Expiry {
     const { chain, downloads, own } = this.#catalog;
     const objects = chain.objects.filter(({ number }) => number <= chain.settled);
     const latestMs = Math.max(nowMs, retentionClock.now().wallMs ?? 0);
-    const agesOf = ({ storedAtMs, newestMs }: ArchiveObject) => ({
-      ageMs: nowMs - storedAtMs,
-      passedMs: retentionClock.sinceTime(storedAtMs, Math.max(storedAtMs, newestMs)),
-    });
+    const agesOf = ({ storedAtMs, newestMs }: ArchiveObject) => {
+      // An object was not stored before its newest event, whatever the bucket's clock said.
+      const atMs = newestMs <= latestMs ? Math.max(storedAtMs, newestMs) : storedAtMs;
+      return { ageMs: nowMs - storedAtMs, passedMs: retentionClock.sinceTime(atMs, Math.max(storedAtMs, newestMs)) };
+    };
     const old = wellDatedOf(chain.objects, latestMs).filter(
       (object) => object.number <= chain.settled && Math.min(...Object.values(agesOf(object))) > maxAgeMs,
     );
     for (const object of old.toReversed()) {
       // The oldest object that stays in the bucket must be settled and readable, because its header records which
       // events have expired.
-      const staying = objects[objects.indexOf(object) + 1];
+      const staying = objects.find(({ number }) => number > object.number);
       if (staying === undefined || (await downloads.head(staying, own)) === undefined) continue;
       const last = staying.number - 1;
       const put = () => bucket.put(key, markerName("expired", last), new Uint8Array(0), signal);
@@ -124,9 +127,13 @@ export class Expiry {
  * that step would no longer show. The replacement of a damaged object has only the time of its repair.
  */
 function wellDatedOf(objects: readonly ArchiveObject[], latestMs: number): ArchiveObject[] {
-  const dated = objects.filter(
-    (each) => !isReplacement(each) && isPlausible(each.storedAtMs) && each.storedAtMs <= latestMs,
-  );
+  let latestSoFarMs = 0;
+  const dated = objects
+    .filter((each) => !isReplacement(each) && isPlausible(each.storedAtMs) && each.storedAtMs <= latestMs)
+    .map((each) => {
+      latestSoFarMs = Math.max(latestSoFarMs, each.storedAtMs);
+      return latestSoFarMs - each.storedAtMs <= LATE_UPLOAD_MS ? { ...each, storedAtMs: latestSoFarMs } : each;
+    });
   let highestMs = 0;
   return dated.filter(({ storedAtMs }, at) => {
     highestMs = Math.max(highestMs, storedAtMs);

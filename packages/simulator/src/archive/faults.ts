@@ -83,11 +83,13 @@ export class Faults {
 
   /**
    * Sets the bucket's clock right or wrong. The keepers may jump with it, as they do if the bucket is a directory.
-   * Nothing shows that the very first object has too early a time, so clocks go back only once that object exists.
+   * Nothing shows that the very first object has too early a time, so clocks go back only once a second object follows it.
    */
   #jumpClocks(): void {
     const { mesh, plan, objects } = this.#world;
-    const isWrong = mesh.bucket.clockErrorMs === 0 && (plan.clockErrorMs > 0 || objects.length > 0);
+    const isWrong =
+      mesh.bucket.clockErrorMs === 0 &&
+      (plan.clockErrorMs > 0 || objects.some((name) => Number.parseInt(name, 10) > 1));
     const errorMs = isWrong ? plan.clockErrorMs : 0;
     this.#count("clock", `${errorMs}`);
     this.#setClocks(errorMs, mesh.random.pick([0, errorMs]));
