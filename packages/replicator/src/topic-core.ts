@@ -402,7 +402,11 @@ export class TopicCore {
   }
 
   #changed(nowMs: number): void {
-    for (const view of this.#views.values()) compareAt(view, nowMs + COMPARE_MS);
+    for (const view of this.#views.values()) {
+      // The next pull must send a digest again, because only that tells the other keeper of the new events.
+      view.isMismatchKnown = false;
+      compareAt(view, nowMs + COMPARE_MS);
+    }
     // If the keepers are in a linked mesh, search for them again, because other nodes of that mesh may keep the topic
     // by now.
     if (this.#options.isRemote) this.#searchAtMs = Math.min(this.#searchAtMs, this.#searchedAtMs + SEARCH_AGAIN_MS);

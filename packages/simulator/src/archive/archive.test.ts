@@ -57,6 +57,13 @@ test.each(Object.keys(ARCHIVE_FAULTS) as ArchiveFault[])(
   300_000,
 );
 
+test.each([
+  [3440, "a keeper gets events while its pull is running"],
+  [4216, "a repeated upload lands after the next object"],
+])("the archive keeps its promises in schedule %i, in which %s", async (seed) => {
+  expect((await runArchive({ seed })).failure).toBeUndefined();
+});
+
 test("a seed always gives the same schedule", async () => {
   const traceOf = async () => (await runArchive({ seed: 6, traced: "" })).trace;
   expect(await traceOf()).toEqual(await traceOf());
