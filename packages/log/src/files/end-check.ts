@@ -14,6 +14,7 @@ import type { EndBound } from "./end-bound.js";
 import { nextName } from "./file-names.js";
 import type { Damage, LogDisk, LogFile } from "./log-file.js";
 import { recordBatch } from "./recovery.js";
+import { SignatureSums, sumsOf } from "./signature-sums.js";
 
 /** A disk writes this many bytes either whole or not at all. */
 const SECTOR_BYTES = 512;
@@ -74,6 +75,26 @@ export async function boundWithLastBatch(
     recordBatch(events, batch);
   const [sequence, size] = [Number.parseInt(last.name, 10), end + batch.bytes.length];
   return { events, deleted: bound?.deleted ?? new Position(), sequence, size };
+}
+
+/**
+ * Returns the place of the newest batch that has a checksum, if the log's files end before it. `names` lists the log's
+ * folder, and `last` is its newest log file. Resolves with undefined if the files cannot be read.
+ */
+export async function endBeyondFiles(
+  disk: LogDisk,
+  names: readonly string[],
+  last: string | undefined,
+): Promise<Damage | undefined> {
+  const file = [nextName(last), last].find((name) => name !== undefined && names.includes(sumsOf(name)));
+  if (file === undefined) return undefined;
+  try {
+    const at = (await SignatureSums.read(disk, file))?.lastAt ?? -1;
+    const size = file === last ? await withFile(disk, file, (open) => open.size()) : 0;
+    return at >= size ? { file, at, bytes: 0 } : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** `tail` begins at the offset `at` of its file. The header of the returned batch may be damaged. */

@@ -274,3 +274,18 @@ test("a deletion that meets a read error leaves its events readable", async () =
   disk.failsReads = false;
   expect([office.held.count, await textsOf(office)]).toEqual([20, all]);
 });
+
+test.each<[string, (disk: SimulatedDisk, name: string) => unknown, number]>([
+  ["intact", () => {}, 0],
+  ["cut", (disk, name) => disk.cut(name, 0.2), 1],
+  ["missing", (disk, name) => disk.remove(name), 1],
+])("a log without a bound reports damage only if its newest file is not whole: %s", async (_, harm, count) => {
+  const disk = newDisk();
+  const old = await openLog(disk);
+  for (let n = 0; n < 10; n++) await old.append(Buffer.from(`event ${n}`));
+  await old.close();
+  await harm(disk, "0000000001.log");
+  const onDamage = vi.fn();
+  await (await openLog(disk, { onDamage, bound: { disk: newDisk(), name: "bound" } })).close();
+  expect(onDamage).toHaveBeenCalledTimes(count);
+});

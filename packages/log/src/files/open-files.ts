@@ -14,7 +14,7 @@ import type { DamageScans } from "./damage-scans.js";
 import { deleteEvents } from "./deletion-gate.js";
 import type { Deletions } from "./deletions.js";
 import { type BoundOptions, type EndBound, isForeign, readBound } from "./end-bound.js";
-import { boundWithLastBatch, type EndState, endStateOf, mostEventsIn } from "./end-check.js";
+import { boundWithLastBatch, type EndState, endBeyondFiles, endStateOf, mostEventsIn } from "./end-check.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
 import type { Indexes } from "./indexes.js";
 import { completeSums, type Damage, type LogDisk, type LogFile } from "./log-file.js";
@@ -72,12 +72,16 @@ export async function openFiles(options: LogFilesOptions, log: OpeningLog): Prom
 async function load(options: LogFilesOptions, log: OpeningLog) {
   const { disk, sectors, keeps, writer, now } = options;
   const { seen, indexes, rescue } = log.files;
-  const { current, stale } = await logNames(disk);
+  const names = await disk.list();
+  const { current, stale } = await logNames({ list: async () => names });
   // Without a bound, a log with files can still open. Without both, nothing says which numbers were used.
   let bound = await (options.bound && readBound(options.bound))?.catch((error) => {
     if (current.length === 0 || !isDiskFault(error)) throw error;
     return undefined;
   });
+  // A log of an earlier version has no bound yet, so only its checksums can show that its end is gone.
+  const vanishedEnd = options.bound && !bound ? await endBeyondFiles(disk, names, current.at(-1)) : undefined;
+  if (vanishedEnd !== undefined) options.onDamage(vanishedEnd, new Position());
   // The log works without checksums of signatures.
   if (current.length > 0) await completeSums(disk, current.at(-1)!).catch(() => {});
   const { files, canContinue, hasHead, end, damage, incomplete, ...found } = await recover(disk, seen, indexes, {
