@@ -9,20 +9,12 @@ import { attachTo, eventsOf, log } from "@meshwork/node/parts";
 import { KnownClients } from "./access/clients-file.js";
 import { callRoute } from "./calls/call.js";
 import { LocalPrograms } from "./calls/local-programs.js";
-import { ClientGroups } from "./groups/client-groups.js";
 import { Router } from "./http/route.js";
 import { ClientServer } from "./http/server.js";
 import type { WebSocketPath } from "./http/web-sockets.js";
+import { HttpService } from "./http-service.js";
 import { openapiRoute } from "./openapi.js";
 import { type ClientOptions, httpAddress, localPrograms } from "./options.js";
-import { ClientTables } from "./tables/tables.js";
-import { appendRoute } from "./topics/append.js";
-import { Appended } from "./topics/appended.js";
-import { EventStreams } from "./topics/event-streams.js";
-import { readRoutes } from "./topics/read.js";
-import { readerRecords } from "./topics/reader-records.js";
-import { Readers } from "./topics/readers.js";
-import { Repeats } from "./topics/repeats.js";
 
 export {
   addClient,
@@ -74,26 +66,13 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
     });
   const tell = (text: string) => process.emitWarning(`clients of ${node.name}: ${text}`, "MeshworkWarning");
   const clients = new KnownClients(node.dataDir, warn, tell);
-  const streams = new EventStreams();
-  const readers = new Readers({
-    dataDir: node.dataDir,
-    shares,
-    isClient: (name) => clients.has(name),
-    removals: eventsOf(node).removals,
-    loadRecord: readerRecords(eventsOf(node), node.mesh),
-    warn: (what) => warn(new Error(what)),
-  });
-  const groups = new ClientGroups({ node, clients, streams });
-  const tables = new ClientTables(node);
-  const repeats = new Repeats(shares, eventsOf(node).removals);
-  const appended = new Appended();
-  const routes = [
-    appendRoute(node, repeats, appended),
-    ...readRoutes({ node, clients, streams, readers, groups }),
-    ...groups.routes,
-    ...tables.routes,
-    callRoute(node),
-  ];
+  const { host } = eventsOf(node);
+  const service = new HttpService(
+    { ...host, events: eventsOf(node), request: (...call) => node.request(...call) },
+    clients,
+    (what) => warn(new Error(what)),
+  );
+  const routes = [...service.routes, callRoute(node)];
   const router = new Router([...routes, openapiRoute(routes)]);
   const server = new ClientServer({
     address,
@@ -103,28 +82,15 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
     onInternal: warn,
     onRefused: (why) => log("warn", node.name, () => why),
   });
-  eventsOf(node).addStatus((key) => ({ clients: appended.to(key) }));
   attachTo(node, {
-    sizes: () => ({
-      ...server.sizes(),
-      httpClients: clients.size,
-      httpStreams: streams.size,
-      httpReaders: readers.size,
-      ...groups.sizes(),
-      httpTables: tables.size,
-      httpRepeatedTopics: repeats.size,
-      httpAppended: appended.size,
-    }),
-    drain: (drainMs) => streams.drain(drainMs),
+    sizes: () => ({ ...server.sizes(), httpClients: clients.size, ...service.sizes() }),
+    drain: (drainMs) => service.drain(drainMs),
     close: async () => {
-      streams.close();
+      service.endStreams();
       await server.close();
-      tables.close();
-      repeats.close();
-      await readers.close();
+      await service.close();
     },
   });
   servers.set(node, server);
-  readers.carryOver().catch(() => {});
   return server.listen();
 }

@@ -52,6 +52,7 @@ const mapValues = <T, U>(record: Readonly<Record<string, T>>, map: (value: T) =>
   Object.fromEntries(Object.entries(record).map(([name, value]) => [name, map(value)]));
 
 export class Events {
+  readonly host: EventsHost;
   readonly clock: HostClock;
   /** Whether this node may currently store only the changes to a cursor, instead of the whole cursor. */
   readonly mayIncrement: () => boolean;
@@ -71,6 +72,7 @@ export class Events {
   constructor(host: EventsHost, options: EventsOptions) {
     const topics = new Topics(host, options);
     const groups = new Groups(topics);
+    this.host = host;
     this.clock = host.clock;
     this.mayIncrement = () => othersReadIncrements(host);
     this.shares = host.shares;

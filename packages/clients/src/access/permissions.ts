@@ -1,7 +1,6 @@
 /** Checks whether an HTTP client has the right to use a topic or to call an operation. */
 
 import type { MeshNode, Target } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
 import {
   FAILED_HEADER,
   groupOfFailed,
@@ -11,7 +10,10 @@ import {
   parseTopicKey,
 } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
+import type { HttpHost } from "../host.js";
 import type { Client, KnownClients } from "./clients-file.js";
+
+export type ClientList = Pick<KnownClients, "has" | "now">;
 
 /**
  * Whether a pattern matches the name. A trailing `*` does not match a slash, so `*` does not cover another mesh's topic
@@ -27,20 +29,20 @@ const isMeant = (patterns: readonly string[], name: string): boolean =>
 const VERBS = { append: "append to", read: "read", work: "work in groups of" } as const;
 export type TopicRight = keyof typeof VERBS;
 
-const nameIn = (node: MeshNode, topic: string, mesh: string | undefined): string =>
-  mesh === undefined || mesh === node.mesh ? topic : `${mesh}/${topic}`;
+const nameIn = (host: HttpHost, topic: string, mesh: string | undefined): string =>
+  mesh === undefined || mesh === host.self.mesh ? topic : `${mesh}/${topic}`;
 
 /**
  * Returns true if `topic` is a companion topic, and none of the client's `patterns` matches its owner, the topic to
  * which it belongs. For example, `sales.*` matches `sales.fraud.failed`, but not its owner `sales`. As an exception,
  * the result is false if a pattern is the companion topic's exact name.
  */
-function lacksOwner(node: MeshNode, patterns: readonly string[], topic: string, mesh: string | undefined): boolean {
-  if (ownerOfTopic(topic, () => true) === undefined || patterns.includes(nameIn(node, topic, mesh))) return false;
-  const { owner } = eventsOf(node).topic(topic, mesh);
+function lacksOwner(host: HttpHost, patterns: readonly string[], topic: string, mesh: string | undefined): boolean {
+  if (ownerOfTopic(topic, () => true) === undefined || patterns.includes(nameIn(host, topic, mesh))) return false;
+  const { owner } = host.events.topic(topic, mesh);
   if (owner === undefined) return false;
   const { name } = parseTopicKey(owner);
-  return !isMeant(patterns, nameIn(node, name, mesh)) || lacksOwner(node, patterns, name, mesh);
+  return !isMeant(patterns, nameIn(host, name, mesh)) || lacksOwner(host, patterns, name, mesh);
 }
 
 /**
@@ -51,17 +53,17 @@ function lacksOwner(node: MeshNode, patterns: readonly string[], topic: string, 
  * names, the caller must check each event with `checkOfEvents`.
  */
 export function checkTopic(
-  node: MeshNode,
+  host: HttpHost,
   client: Client,
   right: TopicRight,
   topic: string,
   mesh: string | undefined,
 ): void {
-  const name = nameIn(node, topic, mesh);
+  const name = nameIn(host, topic, mesh);
   // Topics such as `mesh.groups.orders` are internal, so a wildcard does not grant the right to append to them.
   const isNamed = right === "append" && isGroupsTopic(topic);
   if (!(isNamed ? client.append.includes(name) : isMeant(client[right], name))) throw forbidden(client, right, name);
-  if (groupOfFailed(topic) === undefined && lacksOwner(node, client[right], topic, mesh))
+  if (groupOfFailed(topic) === undefined && lacksOwner(host, client[right], topic, mesh))
     throw forbidden(client, right, name);
 }
 
@@ -72,15 +74,15 @@ export type EventCheck = (headers: Readonly<Record<string, string>>) => void;
  * not see. Returns undefined instead of a function if the client may see all events of the topic.
  */
 export function checkOfEvents(
-  node: MeshNode,
+  host: HttpHost,
   client: Client,
   right: TopicRight,
   topic: string,
   mesh: string | undefined,
 ): EventCheck | undefined {
-  if (!lacksOwner(node, client[right], topic, mesh)) return undefined;
+  if (!lacksOwner(host, client[right], topic, mesh)) return undefined;
   return (headers) => {
-    if (FAILED_HEADER.id in headers) throw forbidden(client, right, nameIn(node, topic, mesh));
+    if (FAILED_HEADER.id in headers) throw forbidden(client, right, nameIn(host, topic, mesh));
   };
 }
 
@@ -92,8 +94,8 @@ export const forbidden = (client: Client, right: TopicRight, name: string): Clie
  * right while they run.
  */
 export function mayStill(
-  node: MeshNode,
-  clients: KnownClients,
+  host: HttpHost,
+  clients: ClientList,
   client: Client,
   right: TopicRight,
   topic: string,
@@ -102,7 +104,7 @@ export function mayStill(
   const now = clients.now(client);
   if (now === undefined) return false;
   try {
-    checkTopic(node, now, right, topic, mesh);
+    checkTopic(host, now, right, topic, mesh);
     return true;
   } catch {
     return false;

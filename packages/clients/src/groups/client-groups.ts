@@ -2,15 +2,14 @@
  * Lets HTTP clients work in groups. `GET /topics/{topic}?group=fraud` streams jobs to a program, and the program
  * reports each result with `PUT /topics/{topic}/groups/{group}`.
  *
- * `serveClients` owns this object. The pool `httpGroups` limits the number of groups, and `httpPrograms` limits the
+ * `HttpService` owns this object. The pool `httpGroups` limits the number of groups, and `httpPrograms` limits the
  * number of connected workers.
  */
-import type { MeshNode } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
+
 import { isEventId, isGroupName, MAX_BODY_BYTES, type Share } from "@meshwork/protocol";
-import type { KnownClients } from "../access/clients-file.js";
-import { checkOfEvents, checkTopic, mayStill } from "../access/permissions.js";
+import { type ClientList, checkOfEvents, checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
+import type { HttpHost } from "../host.js";
 import { answer } from "../http/answer.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
 import { quantityIn, switchIn, textIn } from "../query.js";
@@ -49,8 +48,8 @@ const QUERY = {
 const ALLOWED = [...Object.keys(QUERY), "last", "mesh", "access_token"];
 
 export interface ClientGroupsOptions {
-  readonly node: MeshNode;
-  readonly clients: KnownClients;
+  readonly host: HttpHost;
+  readonly clients: ClientList;
   readonly streams: EventStreams;
 }
 
@@ -67,7 +66,7 @@ export class ClientGroups {
 
   constructor(options: ClientGroupsOptions) {
     this.#options = options;
-    this.#late = new LateResults(eventsOf(options.node));
+    this.#late = new LateResults(options.host.events);
   }
 
   sizes(): Record<string, number> {
@@ -76,7 +75,7 @@ export class ClientGroups {
       httpGroupBytes: this.#held.bytes,
       httpGroupsOfClients: [...this.#begun.values()].reduce((sum, { size }) => sum + size, 0),
       httpLateResults: this.#late.size,
-      httpPrograms: eventsOf(this.#options.node).shares.pool("httpPrograms").taken,
+      httpPrograms: this.#options.host.events.shares.pool("httpPrograms").taken,
     };
   }
 
@@ -85,11 +84,11 @@ export class ClientGroups {
    * Throws MESH_E_INVALID_INPUT or MESH_E_FORBIDDEN.
    */
   #groupIn({ client, params, query }: Exchange, given: string) {
-    const { node } = this.#options;
+    const { host } = this.#options;
     const [topic, mesh, group] = [params.topic!, textIn(query, "mesh"), given.trim().toLowerCase()];
-    checkTopic(node, client, "work", topic, mesh);
+    checkTopic(host, client, "work", topic, mesh);
     if (!isGroupName(group)) throw invalid("the name of a group has 1 to 32 letters, digits, '-' and '_'");
-    return { topic, mesh, group, name: `${eventsOf(node).topic(topic, mesh).key} ${group}` };
+    return { topic, mesh, group, name: `${host.events.topic(topic, mesh).key} ${group}` };
   }
 
   /**
@@ -105,7 +104,7 @@ export class ClientGroups {
 
   /** Joins the group on behalf of an HTTP client, and sends the client jobs until its stream ends. */
   readonly work = async (exchange: Exchange): Promise<void> => {
-    const { node, clients, streams } = this.#options;
+    const { host, clients, streams } = this.#options;
     const { request, response, client, query, share } = exchange;
     const { topic, mesh, group, name } = this.#groupIn(exchange, query.get("group") ?? "");
     for (const other of query.keys())
@@ -118,12 +117,13 @@ export class ClientGroups {
     if (response.destroyed) return;
     if (!share.hasRoom("memory", MAX_BODY_BYTES)) throw share.refusal("memory", MAX_BODY_BYTES);
     this.#begin(client.name, name, share);
-    const mayGoOn = () => mayStill(node, clients, client, "work", topic, mesh);
-    const events = eventsOf(node);
+    const mayGoOn = () => mayStill(host, clients, client, "work", topic, mesh);
+    const { events, clock } = host;
     const info = { kind: "group" as const, topic: events.topic(topic, mesh).key, reader: undefined, mayGoOn };
     const stream = streams.open(info, exchange, formatFor(request));
     const ended = new Promise((resolve) => stream.signal.addEventListener("abort", resolve));
     const program = new Program({
+      clock,
       groups: events.groups,
       topic: events.topic(topic, mesh),
       joining: { group, parallel, retries, fromNow, user: share.user },
@@ -133,7 +133,7 @@ export class ClientGroups {
       nameOf: (id) => `${name} ${id}`,
       client: client.name,
       limitMs,
-      check: checkOfEvents(node, client, "work", topic, mesh),
+      check: checkOfEvents(host, client, "work", topic, mesh),
     });
     await program.joined;
     if (!stream.signal.aborted) stream.begin();

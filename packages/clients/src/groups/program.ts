@@ -9,7 +9,7 @@
  * A `Program` lives as long as its stream, and holds at most `parallel` events.
  */
 
-import type { Groups, Joining, Topic } from "@meshwork/events";
+import type { Groups, HostClock, Joining, Topic } from "@meshwork/events";
 import type { GroupJob, GroupResult, Share } from "@meshwork/protocol";
 import type { EventCheck } from "../access/permissions.js";
 import { framed, lineOf } from "../topics/event-lines.js";
@@ -26,6 +26,7 @@ const JOB_BYTES = 2 * 1024;
 const PORTION_CHARS = 64 * 1024;
 
 export interface ProgramOptions {
+  readonly clock: HostClock;
   readonly groups: Groups;
   readonly topic: Topic;
   readonly joining: Omit<Joining, "onJob">;
@@ -95,7 +96,7 @@ export class Program {
   }
 
   #take(job: GroupJob, answer: (result: Omit<GroupResult, "id">) => void): void {
-    const { stream, share, held, nameOf, client, limitMs } = this.#options;
+    const { clock, stream, share, held, nameOf, client, limitMs } = this.#options;
     const { id, attempt, body } = job;
     if (stream.signal.aborted) return void answer({ isBack: true });
     const memory = this.#mayHave(job) ? share.tryHold("memory", JOB_BYTES + body.length) : undefined;
@@ -104,7 +105,7 @@ export class Program {
       return void this.#takeNoMore();
     }
     const name = nameOf(id);
-    let timer: NodeJS.Timeout | undefined;
+    let cancelLimit: (() => void) | undefined;
     const event: HeldEvent = {
       client,
       bytes: body.length,
@@ -112,7 +113,7 @@ export class Program {
       hasLeader: () => this.#hasLeader,
       end: (result) => {
         if (!this.#own.delete(event)) return;
-        clearTimeout(timer);
+        cancelLimit?.();
         memory.release();
         held.delete(name, event);
         if (result !== undefined) answer(result);
@@ -122,10 +123,10 @@ export class Program {
     this.#own.add(event);
     held.add(name, event);
     if (limitMs !== undefined)
-      timer = setTimeout(() => {
+      cancelLimit = clock.inBackground(limitMs, () => {
         this.#takeNoMore();
         event.end({ error: `not confirmed within ${limitMs / 1_000} s` });
-      }, limitMs).unref();
+      });
     void this.#send(job);
   }
 

@@ -5,7 +5,7 @@
  * `ClientTables` owns this cache and closes it. The pools `httpTables` and `stored` limit the number of tables and
  * their memory. A table is also closed after `IDLE_MS` without use.
  */
-import type { Events } from "@meshwork/events";
+import { type Events, every } from "@meshwork/events";
 import type { TopicTable } from "@meshwork/node";
 import type { MeshError, Share, User } from "@meshwork/protocol";
 
@@ -25,11 +25,11 @@ export class OpenTables {
   readonly #events: Events;
   /** The open tables, from the least to the most recently used. */
   readonly #open = new Map<string, OpenTable>();
-  readonly #timer: NodeJS.Timeout;
+  readonly #stopTimer: () => void;
 
   constructor(events: Events) {
     this.#events = events;
-    this.#timer = setInterval(() => this.#closeIdle(), IDLE_MS / 10).unref();
+    this.#stopTimer = every(events.clock, IDLE_MS / 10, () => this.#closeIdle());
   }
 
   get size(): number {
@@ -52,7 +52,7 @@ export class OpenTables {
     const open = this.#open.get(key) ?? this.#begin(user, key, topic, mesh);
     this.#open.delete(key);
     this.#open.set(key, open);
-    open.usedAtMs = performance.now();
+    open.usedAtMs = this.#events.clock.nowMs();
     open.users++;
     let table: TopicTable;
     try {
@@ -102,12 +102,12 @@ export class OpenTables {
   }
 
   #closeIdle(): void {
-    const beforeMs = performance.now() - IDLE_MS;
+    const beforeMs = this.#events.clock.nowMs() - IDLE_MS;
     for (const open of [...this.#open.values()]) if (open.usedAtMs < beforeMs) void this.#close(open);
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stopTimer();
     for (const open of [...this.#open.values()]) void this.#close(open);
   }
 }

@@ -1,16 +1,16 @@
 /**
  * Implements `/tables/{topic}` and `/tables/{topic}/{key}`, which read and change the newest value of each key.
  *
- * `serveClients` owns this object and closes it. `OpenTables` limits the number and size of the open tables.
+ * `HttpService` owns this object and closes it. `OpenTables` limits the number and size of the open tables.
  */
 
 import type { ServerResponse } from "node:http";
-import { isJson, textsOf, withoutSpaces } from "@meshwork/events";
-import type { MeshNode, TopicTable } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
+import { type HostClock, isJson, textsOf, withoutSpaces } from "@meshwork/events";
+import type { TopicTable } from "@meshwork/node";
 import { isKeyFilter, keyMatcher, MeshError } from "@meshwork/protocol";
 import { checkOfEvents, checkTopic, forbidden } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
+import type { HttpHost } from "../host.js";
 import { answer, COMMON_HEADERS, JSON_TYPE } from "../http/answer.js";
 import { holdText, noRoom, textOf } from "../http/body.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
@@ -38,7 +38,7 @@ const STATE =
   "The header Mesh-Current is false if the node has not caught up with a keeper. Mesh-Missed-Events is true if the keepers have lost or deleted events that the table never got.";
 
 export class ClientTables {
-  readonly #node: MeshNode;
+  readonly #host: HttpHost;
   readonly #open: OpenTables;
   /**
    * The most recently queued conditional write (If-Match or If-None-Match) of each key. These writes run one at a time,
@@ -46,9 +46,9 @@ export class ClientTables {
    */
   readonly #changing = new Map<string, Promise<unknown>>();
 
-  constructor(node: MeshNode) {
-    this.#node = node;
-    this.#open = new OpenTables(eventsOf(node));
+  constructor(host: HttpHost) {
+    this.#host = host;
+    this.#open = new OpenTables(host.events);
   }
 
   get size(): number {
@@ -66,7 +66,7 @@ export class ClientTables {
     about: `All values by their keys, as one JSON object. ${STATE}`,
     query: { key: { about: "Only these keys, such as berlin/#." }, mesh: MESH },
     answers: { 200: ["The values.", JSON_TYPE, { type: "object", additionalProperties: VALUE }] },
-    run: (exchange) => this.#with(exchange, "read", (table) => sendAll(table, exchange)),
+    run: (exchange) => this.#with(exchange, "read", (table) => sendAll(this.#host.clock, table, exchange)),
   };
 
   readonly #get: Route = {
@@ -143,7 +143,7 @@ export class ClientTables {
     };
     const share = exchange.untilDone();
     share.hold("memory", CHANGE_BYTES + VALUE_COPIES * (text?.length ?? 0));
-    const topic = eventsOf(this.#node).topic(params.topic!, textIn(query, "mesh"));
+    const topic = this.#host.events.topic(params.topic!, textIn(query, "mesh"));
     await topic.claim(share);
     let hasCopies = true;
     const apply = async (whenStored?: () => void) => {
@@ -194,10 +194,10 @@ export class ClientTables {
 
   #checkRight({ client, params, query }: Exchange, right: "read" | "append"): void {
     const [topic, mesh] = [params.topic!, textIn(query, "mesh")];
-    checkTopic(this.#node, client, right, topic, mesh);
+    checkTopic(this.#host, client, right, topic, mesh);
     // Refuse the read if the topic can hold failed events that this client may not see. A table cannot hide single
     // events from a client.
-    if (right === "read" && checkOfEvents(this.#node, client, right, topic, mesh))
+    if (right === "read" && checkOfEvents(this.#host, client, right, topic, mesh))
       throw forbidden(client, right, topic);
   }
 
@@ -223,7 +223,11 @@ export class ClientTables {
 }
 
 /** Writes the table's values in chunks, as fast as the client reads them. */
-async function sendAll(table: TopicTable, { response, query, share, onWritten }: Exchange): Promise<void> {
+async function sendAll(
+  clock: HostClock,
+  table: TopicTable,
+  { response, query, share, onWritten }: Exchange,
+): Promise<void> {
   const filter = textIn(query, "key");
   if (filter !== undefined && !isKeyFilter(filter))
     throw new ClientError("MESH_E_INVALID_INPUT", `${JSON.stringify(filter.slice(0, 200))} is not a valid key filter`);
@@ -243,7 +247,7 @@ async function sendAll(table: TopicTable, { response, query, share, onWritten }:
     const hasRoom = response.write(text);
     text = "";
     onWritten();
-    if (!hasRoom) await untilTaken(response);
+    if (!hasRoom) await untilTaken(clock, response);
     await share.turn();
     if (response.destroyed) return;
   }
@@ -253,11 +257,11 @@ async function sendAll(table: TopicTable, { response, query, share, onWritten }:
 /**
  * Resolves when the response has drained or closed. A client that reads nothing for `STUCK_MS` loses its connection.
  */
-function untilTaken(response: ServerResponse): Promise<void> {
+function untilTaken(clock: HostClock, response: ServerResponse): Promise<void> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => response.destroy(), STUCK_MS).unref();
+    const cancelTimer = clock.inBackground(STUCK_MS, () => response.destroy());
     const end = () => {
-      clearTimeout(timer);
+      cancelTimer();
       response.off("drain", end).off("close", end);
       resolve();
     };

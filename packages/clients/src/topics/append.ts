@@ -2,11 +2,10 @@
 
 import { checkWritable, HAS_OWN_REQUEST_NAME } from "@meshwork/events";
 import { type EventName, MAX_EVENT_BYTES } from "@meshwork/log";
-import type { MeshNode } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
 import { allSettled, type Hold, isThenable, MeshError, type Share } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
+import type { HttpHost } from "../host.js";
 import { answer } from "../http/answer.js";
 import { isTextType, mediaTypeIn, noRoom } from "../http/body.js";
 import { memoryOf } from "../http/connections.js";
@@ -54,8 +53,8 @@ interface Wanted {
   readonly memory: Hold;
 }
 
-export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended): Route {
-  const events = eventsOf(node);
+export function appendRoute(host: HttpHost, repeats: Repeats, appended: Appended): Route {
+  const { events } = host;
 
   /**
    * Appends one event. Resolves with the event's incarnation and number, and with the number of keepers that have
@@ -147,12 +146,12 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     throw explained(new MeshError("MESH_E_BODY_TOO_LARGE", why), stored, lines.length);
   };
 
-  const idOf = ({ incarnation, n }: EventName) => `${node.id}/${incarnation}/${n}`;
+  const idOf = ({ incarnation, n }: EventName) => `${host.self.id}/${incarnation}/${n}`;
 
   const run = async (exchange: Exchange): Promise<void> => {
     const { request, response, client } = exchange;
     const wanted = wantedBy(exchange);
-    checkTopic(node, client, "append", wanted.topic, wanted.mesh);
+    checkTopic(host, client, "append", wanted.topic, wanted.mesh);
     const topic = events.topic(wanted.topic, wanted.mesh);
     checkWritable(topic);
     // Charge the request's memory to the client a second time, because the event holds copies of the request's headers.

@@ -1,9 +1,10 @@
 /**
  * Counts the events that each client has appended to each topic since the node started. The console shows these counts.
  *
- * `serveClients` owns this object. It holds at most `MAX_PAIRS` pairs of client and topic, and evicts the least
+ * `HttpService` owns this object. It holds at most `MAX_PAIRS` pairs of client and topic, and evicts the least
  * recently used pair first.
  */
+import type { Clock } from "@meshwork/log";
 import { setNewest, type TopicClientFigures } from "@meshwork/protocol";
 
 const MAX_PAIRS = 2_000;
@@ -18,6 +19,11 @@ interface Pair {
 
 export class Appended {
   readonly #pairs = new Map<string, Pair>();
+  readonly #clock: Clock;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
 
   get size(): number {
     return this.#pairs.size;
@@ -27,13 +33,13 @@ export class Appended {
     const name = `${client} ${topic}`;
     const pair = this.#pairs.get(name) ?? { client, topic, events: 0, atMs: 0 };
     pair.events += events;
-    pair.atMs = performance.now();
+    pair.atMs = this.#clock.nowMs();
     setNewest(this.#pairs, name, pair, MAX_PAIRS);
   }
 
   /** Returns the clients that have appended to the topic, the most recent first. */
   to(topic: string): readonly TopicClientFigures[] {
-    const nowMs = performance.now();
+    const nowMs = this.#clock.nowMs();
     return [...this.#pairs.values()]
       .filter((pair) => pair.topic === topic)
       .map(({ client: name, events, atMs }) => ({ name, events, idleMs: Math.round(nowMs - atMs) }))

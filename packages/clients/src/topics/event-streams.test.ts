@@ -1,11 +1,14 @@
 import type { ServerResponse } from "node:http";
 import { Writable } from "node:stream";
+import { VirtualMesh } from "@meshwork/events/testing";
+import { Shares } from "@meshwork/protocol";
 import { expect, test } from "vitest";
-import { EventStream } from "./event-streams.js";
+import { EventStreams } from "./event-streams.js";
 
 /** A response whose client reads nothing. */
 class StuckResponse extends Writable {
   headersSent = false;
+  readonly req = { socket: new Writable() };
   constructor() {
     super({ highWaterMark: 1 });
   }
@@ -16,20 +19,17 @@ class StuckResponse extends Writable {
   override _write() {}
 }
 
-test("a client that hangs is left after two minutes, also when another one reads for it", () => {
-  const response = new StuckResponse();
-  const info = { topic: "m/sales", reader: "billing/1", mayGoOn: () => true };
-  const stream = new EventStream(
-    info,
-    { response: response as unknown as ServerResponse, onWritten: () => {} },
-    "lines",
-  );
-  void stream.write("event");
-  stream.end();
-  stream.finish();
-  const nowMs = performance.now();
-  for (const afterMs of [15_000, 30_000, 60_000]) stream.beat(nowMs + afterMs);
-  expect([response.errored, response.destroyed]).toEqual([null, false]);
-  stream.beat(nowMs + 180_000);
-  expect(response.destroyed).toBe(true);
-});
+test("a client that hangs is left after two minutes, also when another one reads for it", () =>
+  VirtualMesh.test(async (mesh) => {
+    const response = new StuckResponse();
+    const info = { kind: "live" as const, topic: "m/sales", reader: "billing/1", mayGoOn: () => true };
+    const exchange = { response: response as unknown as ServerResponse, share: new Shares().own, onWritten: () => {} };
+    const stream = new EventStreams(mesh.start("web").host.clock).open(info, exchange, "lines");
+    void stream.write("event");
+    stream.end();
+    stream.finish();
+    await mesh.sleep(119_000);
+    expect([response.errored, response.destroyed]).toEqual([null, false]);
+    await mesh.sleep(17_000);
+    expect(response.destroyed).toBe(true);
+  }));

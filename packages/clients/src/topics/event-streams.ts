@@ -2,12 +2,13 @@
  * The open event streams of HTTP clients. One timer sends heartbeats on all streams. The same timer ends a stream if
  * its client has stopped reading or has lost its right to read.
  *
- * `serveClients` owns this collection, and the pool `httpStreams` limits its size. Each stream holds at most its
+ * `HttpService` owns this collection, and the pool `httpStreams` limits its size. Each stream holds at most its
  * connection's buffer plus the events of one write.
  */
 
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
+import { every, type HostClock, within } from "@meshwork/events";
 import { MeshError } from "@meshwork/protocol";
 import { CLIENT_LEFT } from "../errors.js";
 import { COMMON_HEADERS } from "../http/answer.js";
@@ -40,6 +41,7 @@ type StreamExchange = Pick<Exchange, "response" | "share" | "onWritten">;
 
 export class EventStream {
   readonly info: StreamInfo;
+  readonly #clock: HostClock;
   readonly #response: ServerResponse;
   readonly #onWritten: () => void;
   readonly format: Format;
@@ -51,7 +53,8 @@ export class EventStream {
   /** Resolves when the response's write buffer has drained, or the client has disconnected. */
   taken: Promise<void> = Promise.resolve();
 
-  constructor(info: StreamInfo, { response, onWritten }: StreamExchange, format: Format) {
+  constructor(clock: HostClock, info: StreamInfo, { response, onWritten }: StreamExchange, format: Format) {
+    this.#clock = clock;
     this.#onWritten = onWritten;
     this.info = info;
     this.#response = response;
@@ -86,18 +89,18 @@ export class EventStream {
     const hasRoom = this.#response.write(Buffer.from(text));
     this.#onWritten();
     if (hasRoom) return true;
-    this.#stuckSinceMs = performance.now();
+    this.#stuckSinceMs = this.#clock.nowMs();
     this.taken = once(this.#response, "drain", { signal: this.signal }).then(
       () => {
         this.#stuckSinceMs = undefined;
       },
       () => {},
     );
-    let timer: NodeJS.Timeout | undefined;
+    let cancelTimer = () => {};
     const late = new Promise<boolean>((resolve) => {
-      timer = setTimeout(() => resolve(false), PATIENCE_MS).unref();
+      cancelTimer = this.#clock.inBackground(PATIENCE_MS, () => resolve(false));
     });
-    return Promise.race([this.taken.then(() => true), late]).finally(() => clearTimeout(timer));
+    return Promise.race([this.taken.then(() => true), late]).finally(cancelTimer);
   }
 
   /** Stops the stream, because another program has taken over its named reader or the node is closing. */
@@ -131,10 +134,15 @@ export class EventStream {
 }
 
 export class EventStreams {
+  readonly #clock: HostClock;
   readonly #streams = new Set<EventStream>();
   #isDraining = false;
   #onEmpty = () => {};
-  #timer: NodeJS.Timeout | undefined;
+  #stopBeating: (() => void) | undefined;
+
+  constructor(clock: HostClock) {
+    this.#clock = clock;
+  }
 
   get size(): number {
     return this.#streams.size;
@@ -154,20 +162,20 @@ export class EventStreams {
     if (info.reader !== undefined)
       for (const stream of this.#streams)
         if (stream.info.reader === info.reader && stream.info.topic === info.topic) stream.end();
-    const stream = new EventStream(info, exchange, format);
+    const stream = new EventStream(this.#clock, info, exchange, format);
     this.#streams.add(stream);
     if (this.#isDraining) stream.end();
     response.once("close", () => {
       this.#streams.delete(stream);
       if (this.#isDraining && !this.#hasExports) this.#onEmpty();
       if (this.#streams.size > 0) return;
-      clearInterval(this.#timer);
-      this.#timer = undefined;
+      this.#stopBeating?.();
+      this.#stopBeating = undefined;
     });
-    this.#timer ??= setInterval(() => {
-      const nowMs = performance.now();
+    this.#stopBeating ??= every(this.#clock, HEARTBEAT_MS, () => {
+      const nowMs = this.#clock.nowMs();
       for (const each of this.#streams) each.beat(nowMs);
-    }, HEARTBEAT_MS).unref();
+    });
     return stream;
   }
 
@@ -180,16 +188,14 @@ export class EventStreams {
     this.#isDraining = true;
     for (const stream of this.#streams) if (stream.info.kind === "live") stream.end();
     if (!this.#hasExports) return;
-    let timer: NodeJS.Timeout | undefined;
-    await new Promise<void>((resolve) => {
+    const empty = new Promise<void>((resolve) => {
       this.#onEmpty = resolve;
-      timer = setTimeout(resolve, drainMs);
     });
-    clearTimeout(timer);
+    await within(this.#clock, drainMs, empty);
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stopBeating?.();
     for (const stream of this.#streams) {
       stream.end();
       // End a live response without waiting for its read. On a slow disk, the read can outlast the time after which the

@@ -6,9 +6,9 @@
  */
 
 import { positionToText } from "@meshwork/log";
-import type { MeshNode, ReadTopicOptions } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
+import type { ReadTopicOptions } from "@meshwork/node";
 import type { Share } from "@meshwork/protocol";
+import type { HttpHost } from "../host.js";
 import { keptSoFar } from "./kept-so-far.js";
 
 const SINCE = /^since:(\d{1,15})$/;
@@ -30,16 +30,16 @@ export function beginningOf(id: string): Beginning {
  * their own ids, follow at once, or if the request uses neither `last` nor `since`.
  */
 export async function firstIdOf(
-  node: MeshNode,
+  host: HttpHost,
   topic: string,
   options: ReadTopicOptions,
   share: Share,
 ): Promise<string | undefined> {
-  const { mesh = node.mesh, last, since } = options;
+  const { mesh = host.self.mesh, last, since } = options;
   if (last === undefined) return since === undefined ? undefined : `since:${since}`;
-  const nowMs = Date.now();
-  const events = eventsOf(node);
-  const kept = await keptSoFar(node, mesh, topic, share).catch(() => undefined);
+  const nowMs = host.clock.wallMs();
+  const { events } = host;
+  const kept = await keptSoFar(host, mesh, topic, share).catch(() => undefined);
   if (kept === undefined) return last === 0 ? `since:${nowMs}` : undefined;
   kept.merge(await events.topic(topic, mesh).position(share));
   const hasEvents = async () => {

@@ -5,17 +5,17 @@
 
 import { askForStatus } from "@meshwork/events";
 import { Position } from "@meshwork/log";
-import type { MeshNode } from "@meshwork/node";
 import { keepsTopic, MeshError, type Share } from "@meshwork/protocol";
+import type { HttpHost } from "../host.js";
 
 /** Throws MESH_E_TIMEOUT if no keeper answers. */
-export async function keptSoFar(node: MeshNode, mesh: string, topic: string, share: Share): Promise<Position> {
-  const keepers = node.directory.entries({ mesh }).filter(({ record }) => keepsTopic(record.keeps, topic));
+export async function keptSoFar(host: HttpHost, mesh: string, topic: string, share: Share): Promise<Position> {
+  const keepers = host.members.entries(mesh).filter(({ record }) => keepsTopic(record.keeps, topic));
   // Limit the concurrent queries of each client. A keeper has one queue for all queries from this node, so one client
   // could otherwise fill that queue and block the other clients.
   const slot = await share.queue("topicFigures", 1);
   share.checkOpen();
-  const { answers } = await askForStatus(node, keepers, topic).finally(() => slot.release());
+  const { answers } = await askForStatus(host, keepers, topic).finally(() => slot.release());
   if (answers.length === 0) throw new MeshError("MESH_E_TIMEOUT", `no keeper of ${topic} in ${mesh} answers`);
   const all = new Position();
   for (const { position } of answers) all.merge(position);

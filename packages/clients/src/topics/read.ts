@@ -4,12 +4,10 @@
  */
 
 import { KEEPERS_WORD, memoryOf, Position, type PositionGate } from "@meshwork/log";
-import type { MeshNode } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
 import { DecodeError, type Hold, MeshError, type Share } from "@meshwork/protocol";
-import type { KnownClients } from "../access/clients-file.js";
-import { checkOfEvents, checkTopic, mayStill } from "../access/permissions.js";
+import { type ClientList, checkOfEvents, checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
+import type { HttpHost } from "../host.js";
 import { answer, COMMON_HEADERS } from "../http/answer.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
 import { quantityIn, switchIn, textIn, timeIn } from "../query.js";
@@ -56,16 +54,16 @@ const EVENT = {
 } as const;
 
 export interface ReadRoutesOptions {
-  readonly node: MeshNode;
-  readonly clients: KnownClients;
+  readonly host: HttpHost;
+  readonly clients: ClientList;
   readonly streams: EventStreams;
   readonly readers: Readers;
   /** The query parameters and the handler for requests with `?group=`. */
   readonly groups: { readonly query: Readonly<Record<string, Parameter>>; readonly work: Route["run"] };
 }
 
-export function readRoutes({ node, clients, streams, readers, groups }: ReadRoutesOptions): readonly Route[] {
-  const topics = eventsOf(node);
+export function readRoutes({ host, clients, streams, readers, groups }: ReadRoutesOptions): readonly Route[] {
+  const topics = host.events;
 
   const readerOf = ({ client, params, query }: Exchange, name: string): ReaderName => {
     if (!READER.test(name))
@@ -90,7 +88,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       );
     // Store the new reader's starting position now. Otherwise, if the client were killed before it confirmed an event,
     // it would start again at the topic's new end, and miss the events in between.
-    const now = await keptSoFar(node, textIn(query, "mesh") ?? node.mesh, params.topic!, share);
+    const now = await keptSoFar(host, textIn(query, "mesh") ?? host.self.mesh, params.topic!, share);
     await readers.confirm(reader, now, KEEPERS_WORD);
     return now;
   };
@@ -103,7 +101,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const { request, response, client, params, query, share } = exchange;
     const topic = params.topic!;
     const mesh = textIn(query, "mesh");
-    checkTopic(node, client, "read", topic, mesh);
+    checkTopic(host, client, "read", topic, mesh);
     const handle = topics.topic(topic, mesh);
     // Check the read permission now. A live stream sends status 200 before it starts reading, and could not report a
     // refusal afterwards.
@@ -113,7 +111,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const hasOnlyMarks = switchIn(query, "marks") ?? false;
     if (hasOnlyMarks && reader === undefined) throw new ClientError("MESH_E_INVALID_INPUT", "marks needs a reader");
     const live = switchIn(query, "live") ?? true;
-    const sinceMs = timeIn(query, "since", Date.now());
+    const sinceMs = timeIn(query, "since", host.clock.wallMs());
     const last = quantityIn(query, "last", "whole");
     const key = textIn(query, "key");
     const format = formatFor(request);
@@ -121,7 +119,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const given = reader === undefined && !goesOn ? { last, since: sinceMs } : {};
     if (!handle.isKept) share.hold("keeperStreams");
     const needsId = format === "sse" && live && reader === undefined && after === undefined;
-    const firstId = needsId ? await firstIdOf(node, topic, { ...given, mesh, key }, share) : undefined;
+    const firstId = needsId ? await firstIdOf(host, topic, { ...given, mesh, key }, share) : undefined;
     const { after: text, ...since } = beginningOf(firstId ?? after ?? "");
     // Only a position that the client has sent needs checking. If `firstId` is set, this node has computed the starting
     // position itself.
@@ -138,7 +136,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       kind: live ? ("live" as const) : ("export" as const),
       topic: handle.key,
       reader: reader && `${client.name}/${name}`,
-      mayGoOn: () => mayStill(node, clients, client, "read", topic, mesh),
+      mayGoOn: () => mayStill(host, clients, client, "read", topic, mesh),
     };
     if (response.destroyed) return;
     const stream = streams.open(info, exchange, format);
@@ -156,9 +154,9 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     // headers, so that an early error can still set the HTTP status.
     if (live) stream.begin();
     if (firstId !== undefined) await stream.write(`id: ${firstId}\n\n`);
-    await sendEvents(stream, {
+    await sendEvents(host, stream, {
       marks: hasOnlyMarks ? "only" : reader === undefined ? "none" : "between",
-      check: checkOfEvents(node, client, "read", topic, mesh),
+      check: checkOfEvents(host, client, "read", topic, mesh),
       isRelative: "last" in beginning && beginning.last !== undefined,
       openShare: () => topics.shares.open(share.user),
       read: (reached, signal, own) =>
@@ -176,7 +174,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
    * that a reader already has open.
    */
   const describe = async ({ request, response, client, params, query }: Exchange): Promise<void> => {
-    checkTopic(node, client, query.has("group") ? "work" : "read", params.topic!, textIn(query, "mesh"));
+    checkTopic(host, client, query.has("group") ? "work" : "read", params.topic!, textIn(query, "mesh"));
     response.writeHead(200, { ...COMMON_HEADERS, "content-type": MEDIA_TYPES[formatFor(request)] }).end();
   };
 
@@ -237,7 +235,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       },
       otherTypes: ["text/event-stream"],
       run: async (exchange) => {
-        checkTopic(node, exchange.client, "read", exchange.params.topic!, textIn(exchange.query, "mesh"));
+        checkTopic(host, exchange.client, "read", exchange.params.topic!, textIn(exchange.query, "mesh"));
         await read(exchange, await positionIn(exchange));
       },
     },
@@ -251,7 +249,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       answers: { 204: ["The node remembers it."] },
       run: async (exchange) => {
         const { client, params, query, response } = exchange;
-        checkTopic(node, client, "read", params.topic!, textIn(query, "mesh"));
+        checkTopic(host, client, "read", params.topic!, textIn(query, "mesh"));
         const reader = readerOf(exchange, params.reader!);
         const text = await positionIn(exchange);
         const share = exchange.untilDone();
@@ -269,7 +267,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       answers: { 204: ["The reader is forgotten."] },
       run: async (exchange) => {
         const { client, params, query, response } = exchange;
-        checkTopic(node, client, "read", params.topic!, textIn(query, "mesh"));
+        checkTopic(host, client, "read", params.topic!, textIn(query, "mesh"));
         await readers.forget(readerOf(exchange, params.reader!));
         answer(response, 204);
       },

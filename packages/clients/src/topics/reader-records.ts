@@ -68,13 +68,13 @@ export function readerRecords(events: Pick<Events, "topic" | "clock" | "mayIncre
         mayIncrement: events.mayIncrement,
       },
       get copies() {
-        return performance.now() >= waitsAfterMs ? 1 : 0;
+        return events.clock.nowMs() >= waitsAfterMs ? 1 : 0;
       },
     });
     // Ignore a timeout: the cursor record is already on this node's disk, and reaches a keeper later.
     const goOn = (error: unknown) => {
       if ((error as MeshError).code !== "MESH_E_TIMEOUT") throw error;
-      waitsAfterMs = performance.now() + WITHOUT_COPIES_MS;
+      waitsAfterMs = events.clock.nowMs() + WITHOUT_COPIES_MS;
     };
     let isCurrent = true;
     const known = await store.load({ timeoutMs, signal, share }).catch(() => {

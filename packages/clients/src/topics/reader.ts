@@ -5,7 +5,7 @@
  *
  * `Readers` owns each `Reader`. A `Reader` holds only one position in memory.
  */
-import { Cursor, type CursorFiles, type Epoch, type RecordStore } from "@meshwork/events";
+import { Cursor, type CursorFiles, type Epoch, type HostClock, type RecordStore } from "@meshwork/events";
 import { memoryOf, Position } from "@meshwork/log";
 import { type Hold, MeshError, type Share } from "@meshwork/protocol";
 import type { LoadRecord, ReaderRecord } from "./reader-records.js";
@@ -25,6 +25,7 @@ const AGAIN_MS = 10_000;
 const HEAVY_BYTES = 4 * 1024 ** 2;
 
 export interface ReaderOptions {
+  readonly clock: HostClock;
   readonly loadRecord: LoadRecord;
   readonly signal: AbortSignal;
   readonly warn: (what: string) => void;
@@ -50,7 +51,7 @@ export class Reader {
   #isOfThisNode = false;
   /** Whether the mesh may have stored a cursor for this reader. */
   #isInMesh = false;
-  #timer: NodeJS.Timeout | undefined;
+  #cancelLoad = () => {};
   #isClosed = false;
 
   /** The reader closes `share` when it ends. */
@@ -132,14 +133,15 @@ export class Reader {
   }
 
   #loadLater(): void {
-    clearTimeout(this.#timer);
-    if (!this.#isClosed) this.#timer = setTimeout(() => this.load().catch(() => {}), AGAIN_MS).unref();
+    this.#cancelLoad();
+    if (!this.#isClosed)
+      this.#cancelLoad = this.#options.clock.inBackground(AGAIN_MS, () => this.load().catch(() => {}));
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     this.share.close();
-    clearTimeout(this.#timer);
+    this.#cancelLoad();
     await this.cursor.idle();
   }
 

@@ -1,12 +1,11 @@
 /**
  * Manages the named readers of HTTP clients. Their cursor files are in `readers/` of the node's data directory.
  *
- * `serveClients` owns this object and closes it. The pool `httpReaders` limits the number of readers, and the pool
+ * `HttpService` owns this object and closes it. The pool `httpReaders` limits the number of readers, and the pool
  * `stored` limits their memory.
  */
-import { join } from "node:path";
 import { CursorFiles, type CursorName, type Events, MAX_POSITION_CHARS } from "@meshwork/events";
-import { memoryOf, NodeDisk, type Position, type PositionGate, positionToText } from "@meshwork/log";
+import { type Disk, memoryOf, type Position, type PositionGate, positionToText } from "@meshwork/log";
 import { clientUser, DecodeError, MeshError, type Shares } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 import { Reader, type ReaderOptions } from "./reader.js";
@@ -14,7 +13,8 @@ import { Reader, type ReaderOptions } from "./reader.js";
 export type ReaderName = CursorName;
 
 export interface ReadersOptions extends Omit<ReaderOptions, "signal"> {
-  readonly dataDir: string;
+  /** The folder of the cursor files. */
+  readonly disk: Disk;
   readonly shares: Shares;
   /** Whether a client of this name still exists. */
   readonly isClient: (name: string) => boolean;
@@ -24,7 +24,6 @@ export interface ReadersOptions extends Omit<ReaderOptions, "signal"> {
 
 export class Readers {
   readonly #options: ReadersOptions & ReaderOptions;
-  readonly #disk: NodeDisk;
   readonly #readers = new Map<string, Reader>();
   readonly #end = new AbortController();
   readonly #stopWatching: (() => void) | undefined;
@@ -32,7 +31,6 @@ export class Readers {
 
   constructor(options: ReadersOptions) {
     this.#options = { ...options, signal: this.#end.signal };
-    this.#disk = new NodeDisk(join(options.dataDir, "readers"));
     this.#stopWatching = options.removals?.addUser(() =>
       this.#load()
         .then(() => this.#removeDeleted())
@@ -124,7 +122,7 @@ export class Readers {
       if (other.hasPosition) other.cursor.reset().catch(() => {});
     }
     share.hold("httpReaders");
-    const reader = new Reader(this.#options, share, new CursorFiles(this.#disk, name));
+    const reader = new Reader(this.#options, share, new CursorFiles(this.#options.disk, name));
     this.#readers.set(idOf(name), reader);
     return reader;
   }
@@ -138,7 +136,7 @@ export class Readers {
   }
 
   async #read(): Promise<void> {
-    const { cursors, lost } = await CursorFiles.loadAll(this.#disk);
+    const { cursors, lost } = await CursorFiles.loadAll(this.#options.disk);
     for (const { files, position } of cursors) {
       const share = this.#options.shares.open(clientUser(files.name.client));
       share.count("httpReaders", 1);

@@ -1,3 +1,4 @@
+import { VirtualClock } from "@meshwork/log/testing";
 import { encodeEvent, Shares } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { headerOf, type Progress, Repeats } from "./repeats.js";
@@ -37,5 +38,6 @@ test("one client's names do not push out those of another, in the same topic or 
   expect(await progressOf("m/sales")).toBe(first);
   expect(repeats.size).toBe(1_001);
   repeats.close();
-  await expect.poll(() => shares.sizes()["pool.stored"]).toBe(0);
+  await new VirtualClock().run(0);
+  expect(shares.sizes()["pool.stored"]).toBe(0);
 });

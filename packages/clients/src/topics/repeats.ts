@@ -3,7 +3,7 @@
  * and each event carries that name in a header. The node's own log therefore shows which events of each request are
  * stored, even after a crash.
  *
- * `serveClients` owns this object and closes it. For each client, the object remembers up to `MAX_REQUESTS` requests
+ * `HttpService` owns this object and closes it. For each client, the object remembers up to `MAX_REQUESTS` requests
  * per topic, in up to `MAX_TOPICS` topics. The memory for these requests counts against the client's own share of the
  * pool `stored`, so one client cannot evict another client's requests.
  */

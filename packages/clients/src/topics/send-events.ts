@@ -1,11 +1,11 @@
 /** Writes the events of a read to a client's stream, as fast as the client takes them. */
 
-import { setTimeout as sleep } from "node:timers/promises";
-import type { ReadEvent } from "@meshwork/events";
+import { type ReadEvent, sleep } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import type { TopicEvent } from "@meshwork/node";
 import type { Share } from "@meshwork/protocol";
 import type { EventCheck } from "../access/permissions.js";
+import type { HttpHost } from "../host.js";
 import { framed, lineOf } from "./event-lines.js";
 import type { EventStream } from "./event-streams.js";
 
@@ -45,6 +45,7 @@ export interface Sending {
  * client's other requests need the memory. A new read then continues after the last event that was sent.
  */
 export async function sendEvents(
+  { clock, random }: Pick<HttpHost, "clock" | "random">,
   stream: EventStream,
   { marks, isRelative, check, openShare, read }: Sending,
 ): Promise<void> {
@@ -70,8 +71,7 @@ export async function sendEvents(
       stream.signal.removeEventListener("abort", stop);
       share.close();
     }
-    if (end.signal.aborted && !stream.signal.aborted)
-      await sleep(PAUSE_MS * (1 + Math.random()), undefined, { ref: false });
+    if (end.signal.aborted && !stream.signal.aborted) await sleep(clock, PAUSE_MS * (1 + random.next()), stream.signal);
     await stream.taken;
   }
 }

@@ -20,7 +20,7 @@ export class VirtualDrive {
   /**
    * If positive, writes are synced only at this interval, which simulates a leaf that is configured to delay its syncs.
    * A new value applies only to topics that are opened after it was set. On a virtual drive, the delay also applies to
-   * the logs of tables.
+   * the logs of tables. As on a real node, it does not apply to the cursors of HTTP readers.
    */
   syncEveryMs = 0;
   readonly #clock: VirtualClock;
@@ -115,7 +115,7 @@ export class VirtualDrive {
   folderAt(given: string, life: VirtualProcess): Folder {
     const path = given.replace(/\/$/, "");
     const found = () => this.#directories.get(path);
-    const syncs = { everyMs: this.syncEveryMs, clock: life.clock, onFailed: () => {} };
+    const syncs = { everyMs: path === "readers" ? 0 : this.syncEveryMs, clock: life.clock, onFailed: () => {} };
     let deferred: DeferredSyncs | undefined;
     const disk = () => {
       const simulated = this.#make(path).disk;

@@ -1,4 +1,4 @@
-/** Opens a folder inside the node's data directory, in which the node stores events or tables. */
+/** Opens a folder inside the node's data directory, in which the node stores events, tables or cursors. */
 import { basename, join, relative } from "node:path";
 import { textOf } from "@meshwork/events/values";
 import { DeferredFolder, type Folder, NodeFolder, syncLog, type Text } from "@meshwork/log";
@@ -8,7 +8,8 @@ import { HOST_CLOCK } from "./clock.js";
 
 export function dataFolder(dataDir: string, directory: string, syncEveryMs: number): Folder {
   const path = join(dataDir, directory);
-  if (syncEveryMs === 0) return new NodeFolder(path);
+  // The cursors of HTTP readers are always synced, because the node answers a confirmation only when it is durable.
+  if (syncEveryMs === 0 || directory === "readers") return new NodeFolder(path);
   if (directory.startsWith("tables/"))
     return new TablesFolder(path, join(dataDir, "topics", relative("tables", directory)));
   const onFailed = (cause: unknown) => {

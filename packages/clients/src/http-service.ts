@@ -1,0 +1,82 @@
+/**
+ * Combines the routes for topics, groups and tables with the state that these routes share. The service opens no
+ * socket, and takes its clock and its disk from the host. The simulator therefore runs the same code as a node.
+ *
+ * Whoever serves the routes owns the service, and shuts it down in three steps: `drain`, `endStreams` and `close`.
+ */
+import type { ClientList } from "./access/permissions.js";
+import { ClientGroups } from "./groups/client-groups.js";
+import type { HttpHost } from "./host.js";
+import type { Route } from "./http/route.js";
+import { ClientTables } from "./tables/tables.js";
+import { appendRoute } from "./topics/append.js";
+import { Appended } from "./topics/appended.js";
+import { EventStreams } from "./topics/event-streams.js";
+import { readRoutes } from "./topics/read.js";
+import { readerRecords } from "./topics/reader-records.js";
+import { Readers } from "./topics/readers.js";
+import { Repeats } from "./topics/repeats.js";
+
+export class HttpService {
+  readonly routes: readonly Route[];
+  readonly #streams: EventStreams;
+  readonly #readers: Readers;
+  readonly #groups: ClientGroups;
+  readonly #tables: ClientTables;
+  readonly #repeats: Repeats;
+  readonly #appended: Appended;
+
+  constructor(host: HttpHost, clients: ClientList, warn: (what: string) => void) {
+    const { clock, events } = host;
+    const { shares, removals } = events;
+    const streams = new EventStreams(clock);
+    const readers = new Readers({
+      ...{ clock, shares, removals, warn },
+      disk: host.diskAt("readers"),
+      isClient: (name) => clients.has(name),
+      loadRecord: readerRecords(events, host.self.mesh),
+    });
+    const groups = new ClientGroups({ host, clients, streams });
+    this.#streams = streams;
+    this.#readers = readers;
+    this.#groups = groups;
+    this.#tables = new ClientTables(host);
+    this.#repeats = new Repeats(shares, removals);
+    this.#appended = new Appended(clock);
+    this.routes = [
+      appendRoute(host, this.#repeats, this.#appended),
+      ...readRoutes({ host, clients, streams, readers, groups }),
+      ...groups.routes,
+      ...this.#tables.routes,
+    ];
+    events.addStatus((key) => ({ clients: this.#appended.to(key) }));
+    readers.carryOver().catch(() => {});
+  }
+
+  sizes(): Record<string, number> {
+    return {
+      httpStreams: this.#streams.size,
+      httpReaders: this.#readers.size,
+      ...this.#groups.sizes(),
+      httpTables: this.#tables.size,
+      httpRepeatedTopics: this.#repeats.size,
+      httpAppended: this.#appended.size,
+    };
+  }
+
+  /** Ends the live streams, and waits up to `drainMs` for the reads that are not live. */
+  drain(drainMs: number): Promise<void> {
+    return this.#streams.drain(drainMs);
+  }
+
+  endStreams(): void {
+    this.#streams.close();
+  }
+
+  /** Call this when no request runs any more. Resolves when the readers' cursors are stored. */
+  close(): Promise<void> {
+    this.#tables.close();
+    this.#repeats.close();
+    return this.#readers.close();
+  }
+}
