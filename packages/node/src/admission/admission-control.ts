@@ -13,7 +13,7 @@ export function admissionControl(
   parts: AdmissionParts,
   publishRules: (mesh: Swarm, document: Uint8Array) => void,
 ): AdmissionControl {
-  const { identity, options, admissions, directories, seeds, topics } = parts;
+  const { identity, options, admissions, directories, seeds, swarms } = parts;
   return {
     passOf: (id) => {
       if (id === identity.id) return passOf(admissions, { ...options, id }, admissions.passOf(options.mesh));
@@ -29,7 +29,7 @@ export function admissionControl(
     admittedWith: (id) => admittedWith(options.dataDir, id),
     canInvite: (mesh = options.mesh) => admissions.canIssue(mesh),
     publish: (document) => {
-      if (document[0] === RULES_LEAD) for (const topic of topics) publishRules(topic, document);
+      if (document[0] === RULES_LEAD) for (const topic of swarms) publishRules(topic, document);
       else admissions.learnCharter(document);
     },
     invite: (given: InviteOptions = {}) => {

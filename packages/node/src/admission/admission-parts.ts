@@ -14,7 +14,7 @@ export interface AdmissionParts {
   readonly options: ResolvedOptions;
   readonly identity: Identity;
   /** The meshes that this node takes part in, starting with its own mesh. */
-  readonly topics: readonly Swarm[];
+  readonly swarms: readonly Swarm[];
   readonly followed: ReadonlyMap<string, StoredMesh>;
   readonly admissions: MeshAdmissions;
   readonly transport: Transport;

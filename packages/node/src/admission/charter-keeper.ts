@@ -47,7 +47,7 @@ export class CharterKeeper {
 
   /** `onCharter` is called when a new charter of a mesh takes effect. */
   constructor(parts: AdmissionParts, onCharter: (mesh: Swarm) => void) {
-    const { admissions, directories, topics } = parts;
+    const { admissions, directories, swarms } = parts;
     this.#parts = parts;
     this.#onCharter = onCharter;
     this.#documents = new DocumentExchange(parts);
@@ -63,7 +63,7 @@ export class CharterKeeper {
       () => this.#write(),
       (error) => warnOfDisk(error, lasting),
     );
-    for (const { mesh } of topics) {
+    for (const { mesh } of swarms) {
       const admission = admissions.of(mesh);
       if (admission !== undefined) this.#repeats.set(mesh, new CharterRepeats(admission));
     }
@@ -94,8 +94,8 @@ export class CharterKeeper {
    * first member at once, in case it is killed before the next regular save.
    */
   #saveFirstMember(): void {
-    const { topics, followed, directories } = this.#parts;
-    const { mesh } = topics[0]!;
+    const { swarms, followed, directories } = this.#parts;
+    const { mesh } = swarms[0]!;
     if (followed.get(mesh)?.seeds.length !== 0) return;
     this.#stopWatching = directories.onChange(() => {
       if (this.seedsOf(mesh).length === 0) return;
@@ -146,7 +146,7 @@ export class CharterKeeper {
    * missed the newest charter, this node broadcasts the charter again.
    */
   peerHas(mesh: string, serial: number): void {
-    const topic = this.#parts.topics.find((candidate) => candidate.mesh === mesh);
+    const topic = this.#parts.swarms.find((candidate) => candidate.mesh === mesh);
     const charter = this.#repeats.get(mesh)?.peerHas(serial, performance.now());
     if (topic !== undefined && charter !== undefined) this.#parts.broadcast(topic, charter);
   }
@@ -156,11 +156,11 @@ export class CharterKeeper {
    * the list of links. If this node lacks any of these versions, it fetches the documents from that member.
    */
   async peerHasLinks(mesh: string, serials: readonly number[], peerId: string): Promise<void> {
-    const { topics, admissions } = this.#parts;
+    const { swarms, admissions } = this.#parts;
     const isLacking = admissions.links.of(mesh)?.lacks(serials) === true;
     const news = isLacking ? await this.#documents.takeFrom(peerId, mesh) : 0;
     if (news !== undefined && news > 0) this.#changed();
-    if (news !== undefined && mesh === topics[0]?.mesh) admissions.links.memberHas(serials);
+    if (news !== undefined && mesh === swarms[0]?.mesh) admissions.links.memberHas(serials);
   }
 
   #apply(mesh: Swarm, content: Uint8Array): void {
@@ -188,7 +188,7 @@ export class CharterKeeper {
   }
 
   #write(): void {
-    const { options, identity, topics, followed, admissions } = this.#parts;
+    const { options, identity, swarms, followed, admissions } = this.#parts;
     // Check that no other node has taken over the data directory, so that this node does not overwrite that node's
     // pass.
     identity.holdDirectory();
@@ -204,7 +204,7 @@ export class CharterKeeper {
       return [mesh, { ...stored, ...current, seeds: seeds.length > 0 ? [...named, ...seeds] : stored.seeds }];
     });
     writeMembership(options.dataDir, {
-      mesh: topics[0]!.mesh,
+      mesh: swarms[0]!.mesh,
       type: options.type,
       addresses: ownSeeds.map(({ address }) => address),
       relay: ownSeeds[0]?.relay,

@@ -27,7 +27,7 @@ import { RulesFile } from "./rules-file.js";
 export async function followAuthorities(
   options: ResolvedOptions,
   self: string,
-  topics: readonly Swarm[],
+  swarms: readonly Swarm[],
   ask: AskIssuer,
 ): Promise<ReadonlyMap<string, StoredMesh>> {
   const { mesh: ownMesh, type, dataDir, tickets, authorities } = options;
@@ -36,7 +36,7 @@ export async function followAuthorities(
   const files = authorities.filter((authority) => !isNodeId(authority)).map((path) => Authority.open(path));
   const ownRoot = authorities.find(isNodeId);
   const followed = new Map<string, StoredMesh>();
-  for (const { mesh, role } of topics) {
+  for (const { mesh, role } of swarms) {
     const file = files.find((authority) => authority.mesh === mesh);
     const ticket = tickets.find((candidate) => candidate.mesh === mesh);
     const before = stored.get(mesh);

@@ -140,7 +140,7 @@ test("a node without an answer admits guests after a while", () => {
 function admissionsAtStart(): MeshAdmissions {
   const { mesh: name, root, charter } = mesh.authority;
   const stored = { root, charter: charter.bytes, links: [new LinksFile(mesh.authority).signed!.bytes], seeds: [] };
-  const topics = [{ mesh: name, role: "member", topic: TOPIC, topicBytes: new Uint8Array(32) } as const];
+  const swarms = [{ mesh: name, role: "member", topic: TOPIC, topicBytes: new Uint8Array(32) } as const];
   const { verify } = new Verifier();
-  return new MeshAdmissions({ self: randomId(), type: "broker", topics, followed: new Map([[name, stored]]), verify });
+  return new MeshAdmissions({ self: randomId(), type: "broker", swarms, followed: new Map([[name, stored]]), verify });
 }

@@ -14,19 +14,19 @@ afterAll(() => mesh.close());
 const [M, OPEN] = swarmsOfMeshes("m", ["open"], await createHash()) as [Swarm, Swarm];
 
 /** Creates the `MeshAdmissions` of a node in the closed mesh `m`. */
-function admissionsOf(topics: readonly Swarm[], charter = mesh.authority.charter) {
+function admissionsOf(swarms: readonly Swarm[], charter = mesh.authority.charter) {
   const verifier = new Verifier();
   const followed = new Map([["m", { root: charter.root, charter: charter.bytes, pass: mesh.pass(SELF), seeds: [] }]]);
   return new MeshAdmissions({
     self: SELF,
     type: "node",
-    topics,
+    swarms,
     followed,
     verify: (...signed) => verifier.verify(...signed),
   });
 }
 
-function helloOf(topics: readonly Swarm[], more: Partial<Hello> = {}): Hello {
+function helloOf(swarms: readonly Swarm[], more: Partial<Hello> = {}): Hello {
   const hello = {
     protocolVersion: 1,
     bootNonce: "00".repeat(8),
@@ -34,7 +34,7 @@ function helloOf(topics: readonly Swarm[], more: Partial<Hello> = {}): Hello {
     role: "member",
     name: "m.broker.000000",
   } as const;
-  return { ...hello, topics: topics.map(({ topic }) => topic), ...more };
+  return { ...hello, topics: swarms.map(({ topic }) => topic), ...more };
 }
 
 const showing = (pass: Uint8Array) => ({ credentials: [{ mesh: "m", pass, charterSerial: 0 }] });
@@ -59,8 +59,8 @@ test("a peer may connect if it may take part in a topic that both share, and onl
 
 test("a type is proven by a pass that names it, in the node's own mesh", () => {
   const id = randomId();
-  const typeOf = (topics: readonly Swarm[], types: string[]) =>
-    admissionsOf(topics).judge(id, helloOf([M], showing(mesh.pass(id, "member", types)))).provenType;
+  const typeOf = (swarms: readonly Swarm[], types: string[]) =>
+    admissionsOf(swarms).judge(id, helloOf([M], showing(mesh.pass(id, "member", types)))).provenType;
   expect([typeOf([M], ["broker"]), typeOf([M], [])]).toEqual(["broker", undefined]);
   expect(
     typeOf(

@@ -53,7 +53,7 @@ export interface MeshAdmissionsOptions {
   readonly type: string;
   /** Whether this node is a leaf, which accepts no incoming connections. */
   readonly isLeaf?: boolean;
-  readonly topics: readonly Swarm[];
+  readonly swarms: readonly Swarm[];
   /** The stored authority and pass of each mesh. A mesh without an entry has no authority. */
   readonly followed: ReadonlyMap<string, StoredMesh>;
   readonly verify: Verify;
@@ -68,7 +68,7 @@ interface Followed {
 export class MeshAdmissions implements Gatekeeper {
   readonly links: LinkedMeshes;
   readonly #options: MeshAdmissionsOptions;
-  readonly #topics: readonly Swarm[];
+  readonly #swarms: readonly Swarm[];
   /** The meshes that have an authority, by name. The node's own mesh comes first. */
   readonly #followed = new Map<string, Followed>();
   /** The meshes whose stored rules had an invalid signature. */
@@ -79,17 +79,17 @@ export class MeshAdmissions implements Gatekeeper {
   readonly #rulesListeners = new Set<() => void>();
 
   constructor(options: MeshAdmissionsOptions) {
-    const { topics, followed, verify } = options;
+    const { swarms, followed, verify } = options;
     this.#options = options;
-    this.#topics = topics;
-    for (const mesh of topics) {
+    this.#swarms = swarms;
+    for (const mesh of swarms) {
       const stored = followed.get(mesh.mesh);
       if (stored === undefined) continue;
       const admission = new Admission({ mesh: mesh.mesh, root: stored.root, verify });
       if (stored.charter !== undefined) admission.offer(stored.charter);
       this.#followed.set(mesh.mesh, { mesh, admission, pass: stored.pass });
     }
-    this.links = new LinkedMeshes(topics[0]?.mesh ?? "", followed, verify, (mesh) => this.of(mesh));
+    this.links = new LinkedMeshes(swarms[0]?.mesh ?? "", followed, verify, (mesh) => this.of(mesh));
     for (const [mesh, { rules = [] }] of followed) for (const document of rules) this.#restore(mesh, document);
     for (const mesh of followed.keys()) if (this.awaitsRules(mesh)) warnOfLostRules(mesh);
   }
@@ -142,7 +142,7 @@ export class MeshAdmissions implements Gatekeeper {
   sizes(): Record<string, number> {
     let provenPasses = 0;
     for (const { admission } of this.#followed.values()) provenPasses += admission.provenPasses;
-    const rulesDocuments = this.#topics.reduce((sum, { mesh }) => sum + this.rulesDocuments(mesh).length, 0);
+    const rulesDocuments = this.#swarms.reduce((sum, { mesh }) => sum + this.rulesDocuments(mesh).length, 0);
     return { provenPasses, vouchedMeshes: this.links.vouchedMeshes, rulesDocuments };
   }
 
@@ -202,7 +202,7 @@ export class MeshAdmissions implements Gatekeeper {
   }
 
   #ownLinks(): MeshLinks | undefined {
-    return this.links.of(this.#topics[0]?.mesh ?? "");
+    return this.links.of(this.#swarms[0]?.mesh ?? "");
   }
 
   /**
@@ -211,7 +211,7 @@ export class MeshAdmissions implements Gatekeeper {
    */
   alpns(): readonly string[] {
     if (this.#options.isLeaf) return [];
-    const isOpen = this.#topics.some(({ mesh }) => this.modeOf(mesh) !== "closed");
+    const isOpen = this.#swarms.some(({ mesh }) => this.modeOf(mesh) !== "closed");
     return [
       ALPN_MESHWORK,
       ...(isOpen ? [ALPN_GOSSIP] : []),
@@ -275,7 +275,7 @@ export class MeshAdmissions implements Gatekeeper {
 
   mayBeNewer({ mesh, charterSerial }: HelloCredential): boolean {
     if (this.of(mesh)?.mayReplace(charterSerial) === true) return true;
-    return this.#topics.some((topic) => this.links.of(topic.mesh)?.mayReplace(mesh, charterSerial) === true);
+    return this.#swarms.some((topic) => this.links.of(topic.mesh)?.mayReplace(mesh, charterSerial) === true);
   }
 
   learnCharter(content: Uint8Array): void {
@@ -290,7 +290,7 @@ export class MeshAdmissions implements Gatekeeper {
   /** True only if all meshes of this node have revoked the peer. Use `of(mesh)` to check a single mesh. */
   isRevoked(peerId: string): boolean {
     if (this.#followed.size === 0) return false;
-    return this.#topics.every(({ mesh }) => this.of(mesh)?.isRevoked(peerId) === true);
+    return this.#swarms.every(({ mesh }) => this.of(mesh)?.isRevoked(peerId) === true);
   }
 
   judge(peerId: string, hello: Hello | undefined): Judgement {
@@ -310,9 +310,9 @@ export class MeshAdmissions implements Gatekeeper {
         provenType = typeOf(hello);
       }
     }
-    const shared = this.#topics.filter(({ topic }) => hello === undefined || hello.topics.includes(topic));
+    const shared = this.#swarms.filter(({ topic }) => hello === undefined || hello.topics.includes(topic));
     const isAdmitted = deniedTopics.size === 0 || shared.some(({ topic }) => !deniedTopics.has(topic));
-    const linked = deniedTopics.has(this.#topics[0]?.topic ?? "") ? this.links.peerOf(peerId, hello) : undefined;
+    const linked = deniedTopics.has(this.#swarms[0]?.topic ?? "") ? this.links.peerOf(peerId, hello) : undefined;
     invariant(linked === undefined || provenType === undefined, "handlers trust the type of a guest");
     const isOffered = linked !== undefined && this.links.typesFor(linked).includes(this.#options.type);
     const mayAsk = linked !== undefined && this.links.mayAsk(linked);

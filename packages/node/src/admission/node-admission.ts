@@ -67,7 +67,7 @@ export class NodeAdmission {
     this.charters.start();
     this.#alone = setTimeout(() => {
       this.#parts.admissions.links.open();
-      for (const { mesh } of this.#parts.topics) this.#issuer.joined(mesh, true);
+      for (const { mesh } of this.#parts.swarms) this.#issuer.joined(mesh, true);
     }, ALONE_MS).unref();
   }
 
@@ -112,7 +112,7 @@ export class NodeAdmission {
    * calls.
    */
   #isOfMesh(peerId: string): boolean {
-    const [own] = this.#parts.topics as [Swarm];
+    const [own] = this.#parts.swarms as [Swarm];
     return this.#parts.transport.mayUse(peerId, own.topic);
   }
 

@@ -21,7 +21,7 @@ const ADMITTED_WITH_OPERATION = "mesh.admitted-with";
 const ANSWER_MS = 2_000;
 
 export function admissionHandlers(parts: AdmissionParts): Readonly<Record<string, Handler>> {
-  const { options, topics, admissions, transport } = parts;
+  const { options, swarms, admissions, transport } = parts;
   return {
     [LINKS_OPERATION]: ({ body }) => {
       if (body.length > 0) admissions.learnCharter(body);
@@ -31,7 +31,7 @@ export function admissionHandlers(parts: AdmissionParts): Readonly<Record<string
     [CHARTER_OPERATION]: ({ body }) => admissions.learnCharter(body),
     [ADMITTED_WITH_OPERATION]: ({ from, text }) => {
       const hello = transport.peer(from.id)?.hello;
-      const meshes = topics.map(({ mesh }) => mesh).filter((mesh) => admissions.isFromAuthority(mesh, from.id, hello));
+      const meshes = swarms.map(({ mesh }) => mesh).filter((mesh) => admissions.isFromAuthority(mesh, from.id, hello));
       if (meshes.length === 0) throw new MeshError("MESH_E_REFUSED", "only the mesh's authority may ask for this");
       return {
         body: JSON.stringify(admittedWith(options.dataDir, text()).filter(({ mesh }) => meshes.includes(mesh))),

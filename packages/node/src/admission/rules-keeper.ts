@@ -77,8 +77,8 @@ export class RulesKeeper {
    * Saves the rules and revocations that the node received at startup, from its issuer or from the authority's files.
    */
   start(): void {
-    const { topics, admissions } = this.#parts;
-    if (topics.some(({ mesh }) => admissions.rulesDocuments(mesh).length > 0)) this.#save.run();
+    const { swarms, admissions } = this.#parts;
+    if (swarms.some(({ mesh }) => admissions.rulesDocuments(mesh).length > 0)) this.#save.run();
   }
 
   stop(): void {
@@ -132,8 +132,8 @@ export class RulesKeeper {
    * revocations this node has.
    */
   readonly answer: Handler = ({ from, body }) => {
-    const { topics, admissions, transport } = this.#parts;
-    const [own] = topics as [Swarm];
+    const { swarms, admissions, transport } = this.#parts;
+    const [own] = swarms as [Swarm];
     const asked = decodeRulesExchange(body);
     this.publish(own, asked.documents);
     if (!transport.mayUse(from.id, own.topic)) {
@@ -152,8 +152,8 @@ export class RulesKeeper {
    * are ignored. Never rejects.
    */
   async peerHas(mesh: string, theirs: RulesVersion, peerId: string): Promise<void> {
-    const { topics, admissions, transport } = this.#parts;
-    const swarm = topics.find((topic) => topic.mesh === mesh);
+    const { swarms, admissions, transport } = this.#parts;
+    const swarm = swarms.find((topic) => topic.mesh === mesh);
     const own = admissions.rulesVersionOf(mesh);
     const hello = transport.peer(peerId)?.hello;
     if (swarm === undefined || own === undefined || hello?.mesh !== mesh) return;

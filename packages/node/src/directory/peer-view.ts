@@ -11,24 +11,24 @@ import type { Swarm } from "../config/meshes.js";
 import type { Directories } from "./directories.js";
 
 export class PeerViews {
-  readonly #topics: readonly Swarm[];
+  readonly #swarms: readonly Swarm[];
   readonly #transport: Transport;
   readonly #directories: Directories;
 
   /** `topics` has the gossip swarm of each mesh that this node has joined or observes. */
-  constructor(topics: readonly Swarm[], transport: Transport, directories: Directories) {
-    this.#topics = topics;
+  constructor(swarms: readonly Swarm[], transport: Transport, directories: Directories) {
+    this.#swarms = swarms;
     this.#transport = transport;
     this.#directories = directories;
   }
 
   /** Returns what the peer may see now. Do not cache the result, because a mesh's rules can change. */
   of(peerId: string) {
-    const [topics, transport, directories] = [this.#topics, this.#transport, this.#directories];
-    const visible = topics.filter(({ topic }) => transport.mayUse(peerId, topic));
+    const [swarms, transport, directories] = [this.#swarms, this.#transport, this.#directories];
+    const visible = swarms.filter(({ topic }) => transport.mayUse(peerId, topic));
     return {
       /** True if the peer may use all meshes of this node, so that nothing must be hidden from it. */
-      isWhole: visible.length === topics.length,
+      isWhole: visible.length === swarms.length,
       hasMesh: (name: string) => visible.some(({ mesh }) => mesh === name),
       /**
        * Whether the asking peer may see the node `id`. It may see itself, and the members and observers of the meshes

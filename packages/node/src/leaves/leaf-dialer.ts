@@ -49,14 +49,14 @@ export class LeafDialer {
 
   /** Resolves when the leaf is connected to `node`, and `node` has proved that it belongs to the mesh. */
   async connect(node: Reachable): Promise<void> {
-    const { transport, topics, options } = this.#parts;
+    const { transport, swarms, options } = this.#parts;
     const { id } = node;
     if (!transport.isConnected(id)) {
       const dial = this.#dials.get(id) ?? this.#dial(node).finally(() => this.#dials.delete(id));
       this.#dials.set(id, dial);
       await dial;
     }
-    if (transport.mayUse(id, topics[0]!.topic)) return;
+    if (transport.mayUse(id, swarms[0]!.topic)) return;
     transport.disconnect(id, CloseCode.meshMismatch);
     this.#onFailed(id, 0);
     throw new MeshError("MESH_E_REFUSED", `${id} has no valid pass for ${options.mesh}`);

@@ -23,7 +23,7 @@ export interface LeafParts {
   readonly transport: Transport;
   readonly liveness: PeerLiveness;
   readonly admissions: MeshAdmissions;
-  readonly topics: readonly Swarm[];
+  readonly swarms: readonly Swarm[];
   readonly directories: Directories;
   readonly labels: OwnLabels;
   readonly calls: Calls;

@@ -37,7 +37,7 @@ export interface GossipDriverOptions {
   readonly transport: Transport;
   /** This node's current addresses and relay. */
   readonly reach: { readonly addresses: readonly string[]; readonly relayUrl: string | undefined };
-  readonly topics: readonly Swarm[];
+  readonly swarms: readonly Swarm[];
   readonly hash: Hash;
   readonly events: GossipEvents;
   readonly config: Partial<GossipConfig>;
@@ -67,9 +67,9 @@ export class GossipDriver {
   #malformed = 0;
 
   constructor(options: GossipDriverOptions) {
-    const { transport, topics, config, hash } = options;
+    const { transport, swarms, config, hash } = options;
     this.#options = options;
-    this.#swarms = new Map(topics.map((swarm) => [swarm.topic, swarm]));
+    this.#swarms = new Map(swarms.map((swarm) => [swarm.topic, swarm]));
     this.#router = new GossipRouter({
       self: transport.id,
       config,
@@ -130,7 +130,7 @@ export class GossipDriver {
   }
 
   neighbors(mesh: string): readonly string[] {
-    const swarm = this.#options.topics.find((known) => known.mesh === mesh);
+    const swarm = this.#options.swarms.find((known) => known.mesh === mesh);
     return swarm === undefined ? [] : this.neighborsIn(swarm);
   }
 

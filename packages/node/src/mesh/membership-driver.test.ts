@@ -17,7 +17,7 @@ const topic = (mesh: string, role: Swarm["role"]): Swarm => ({
   topic: mesh.padEnd(64, "0"),
   topicBytes: new Uint8Array(32),
 });
-const topics = [topic("mesh1", "member"), topic("mesh2", "observer")];
+const swarms = [topic("mesh1", "member"), topic("mesh2", "observer")];
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
@@ -43,7 +43,7 @@ async function healed(mesh: string, prepare: (directory: Directory) => void = ()
   const handle = vi.fn<GossipDriver["handle"]>();
   const mismatch = vi.fn<NodeReports["contactMismatch"]>();
   const driver = new MembershipDriver({
-    topics,
+    swarms,
     membershipOf: (of) => ({
       mesh: of.mesh,
       self: idOf(0),
@@ -68,7 +68,7 @@ async function healed(mesh: string, prepare: (directory: Directory) => void = ()
     events: { rtt: () => {}, duplicate: () => {} },
   });
   prepare(driver.directories().get("mesh1") as Directory);
-  for (const of of topics) driver.remember(of, SEED);
+  for (const of of swarms) driver.remember(of, SEED);
   await vi.advanceTimersByTimeAsync(20_000);
   driver.stop();
   return {

@@ -34,7 +34,7 @@ import { TransportPort } from "./transport-port.js";
 const RECORDS_AT_ONCE = 64;
 
 export interface MembershipDriverOptions {
-  readonly topics: readonly Swarm[];
+  readonly swarms: readonly Swarm[];
   readonly membershipOf: (topic: Swarm) => MembershipOptions;
   readonly transport: Transport;
   readonly addresses: SeedAddresses;
@@ -71,7 +71,7 @@ export class MembershipDriver {
   #loadClass: LoadClass | undefined;
 
   constructor(options: MembershipDriverOptions) {
-    const { transport, topics } = options;
+    const { transport, swarms } = options;
     this.#options = options;
     this.#pings = new PingLimit(transport);
     this.#streams = new PeerStreams({
@@ -79,7 +79,7 @@ export class MembershipDriver {
       peerOf: (mesh) => this.#running.get(mesh)?.peer,
       mayUse: (peerId, mesh) => transport.mayUse(peerId, this.#running.get(mesh)?.topic.topic ?? ""),
     });
-    for (const topic of topics) this.#running.set(topic.mesh, this.#run(topic));
+    for (const topic of swarms) this.#running.set(topic.mesh, this.#run(topic));
   }
 
   #run(topic: Swarm): Running {
@@ -251,9 +251,9 @@ export class MembershipDriver {
    * meshes.
    */
   #isSeedOfAnother({ mesh }: Swarm, peer: string): boolean {
-    const { topics, transport } = this.#options;
+    const { swarms, transport } = this.#options;
     const wasMember = this.#running.get(mesh)?.peer.directory.tombstoneOf(peer) !== undefined;
     const theirs = transport.peer(peer)?.hello?.topics ?? [];
-    return !wasMember && topics.some(({ topic }) => theirs.includes(topic));
+    return !wasMember && swarms.some(({ topic }) => theirs.includes(topic));
   }
 }

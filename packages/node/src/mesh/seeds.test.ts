@@ -25,12 +25,12 @@ function dial(connect: () => Promise<PeerInfo>, isRevoked = () => false) {
   const membership = { remember: vi.fn() };
   const gossip = { handle: vi.fn() };
   const addresses = { add: vi.fn(), connect: vi.fn(connect) };
-  const topics = [topic("mesh1", "member"), topic("mesh2", "observer")];
+  const swarms = [topic("mesh1", "member"), topic("mesh2", "observer")];
   vi.spyOn(Math, "random").mockReturnValue(0.5);
   const dialer = new SeedDialer({
     self: "00".repeat(32),
     addresses,
-    topics,
+    swarms,
     isRevoked,
     reports,
     membership,

@@ -31,7 +31,7 @@ export interface SeedDialerOptions {
   /** The node's own id. It is never dialled. */
   readonly self: string;
   readonly addresses: SeedAddresses;
-  readonly topics: readonly Swarm[];
+  readonly swarms: readonly Swarm[];
   /**
    * Whether the node with this id was revoked. A revoked seed is skipped without a warning, because users may leave it
    * in their settings for ever.
@@ -79,16 +79,16 @@ export class SeedDialer {
 
   async #attempt(seed: Seed, attempt: number): Promise<void> {
     if (this.#stopped || this.#isForgotten(seed.id)) return;
-    const { addresses, topics, reports, membership } = this.#options;
+    const { addresses, swarms, reports, membership } = this.#options;
     try {
       const peer = await addresses.connect(seed.id);
       if (this.#stopped) return;
       this.#dialling.delete(seed.id);
-      const shared = sharedTopics(topics, peer);
+      const shared = sharedTopics(swarms, peer);
       if (shared.length > 0) this.#found(seed, peer, shared);
       else {
         // The seed belongs to a different mesh, so report that and do not retry.
-        const ours = topics.map((topic) => topic.mesh).join(", ");
+        const ours = swarms.map((topic) => topic.mesh).join(", ");
         const detail = `seed ${formatSeed(seed)} belongs to mesh "${peer.hello?.mesh}", but this node takes part in "${ours}"`;
         reports.seedMismatch(seed, new MeshError("MESH_E_MESH_MISMATCH", detail));
       }
@@ -100,7 +100,7 @@ export class SeedDialer {
         reports.seedGivenUp(seed, attempt, reason);
         // This class gives up on the seed. Hand it to the membership protocol, which will dial it from time to time. Do
         // so for each of this node's meshes, because the seed's mesh is unknown until the seed answers.
-        for (const topic of topics) membership.remember(topic, seed);
+        for (const topic of swarms) membership.remember(topic, seed);
         return;
       }
       const delayMs = seedDelayMs(attempt, Math.random());
@@ -126,8 +126,8 @@ export class SeedDialer {
  * Returns the meshes that this node shares with a peer. A peer normally lists its meshes in its hello message. A peer
  * that uses the protocol `/iroh-gossip/1` sends no hello, and is assumed to be a member of this node's own mesh.
  */
-function sharedTopics(topics: readonly Swarm[], peer: PeerInfo): Swarm[] {
+function sharedTopics(swarms: readonly Swarm[], peer: PeerInfo): Swarm[] {
   const hello = peer.hello;
-  if (hello === undefined) return topics.filter((topic) => topic.role === "member");
-  return topics.filter((topic) => hello.topics.includes(topic.topic));
+  if (hello === undefined) return swarms.filter((topic) => topic.role === "member");
+  return swarms.filter((topic) => hello.topics.includes(topic.topic));
 }

@@ -27,7 +27,7 @@ const JOIN_MS = 5_000;
 
 export interface TopicGossipOptions {
   /** The node's own mesh, and those that it observes. */
-  readonly topics: readonly Swarm[];
+  readonly swarms: readonly Swarm[];
   readonly hash: Hash;
   readonly transport: Transport;
   readonly directories: Directories;
@@ -147,11 +147,11 @@ export class TopicGossip {
   }
 
   #mayTakePart(peerId: string, topic: Uint8Array): boolean {
-    const { transport, topics } = this.#options;
+    const { transport, swarms } = this.#options;
     const id = Buffer.from(topic).toString("hex");
     for (const swarm of this.#joined.values())
       if (swarm.topic === id)
-        return transport.mayUse(peerId, topics.find(({ mesh }) => mesh === swarm.mesh)?.topic ?? "");
+        return transport.mayUse(peerId, swarms.find(({ mesh }) => mesh === swarm.mesh)?.topic ?? "");
     return false;
   }
 }

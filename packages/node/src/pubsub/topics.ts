@@ -165,14 +165,14 @@ export class Topics {
    * of the node's own mesh are listed, because the node has no record in a mesh that it only observes.
    */
   #declare(keys: readonly string[]): void {
-    const { topics, labels } = this.#options;
-    const own = keys.map(parseTopicKey).filter(({ mesh }) => mesh === topics[0]?.mesh);
+    const { swarms, labels } = this.#options;
+    const own = keys.map(parseTopicKey).filter(({ mesh }) => mesh === swarms[0]?.mesh);
     labels.set({ topics: own.map(({ topic }) => topic) });
   }
 
   #keyOf(topic: string, options?: TopicOptions): string {
     warnOfUnknown("publish or subscribe", Object.keys(options ?? {}), ["mesh"]);
-    return checkedKey(this.#options.topics, topic, options?.mesh);
+    return checkedKey(this.#options.swarms, topic, options?.mesh);
   }
 
   async publish(topic: string, body: unknown, options?: TopicOptions): Promise<void> {

@@ -172,8 +172,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
     const { runtime, transport } = await boot.step(SPAN.bootGossipStarted, {}, async (span) => {
       await step("gossip_started");
       const hash = await createHash();
-      const topics = swarmsOfMeshes(resolved.mesh, resolved.observe, hash);
-      span.setAttributes({ [ATTR.topic]: topics.map((topic) => topic.topic).join(",") });
+      const swarms = swarmsOfMeshes(resolved.mesh, resolved.observe, hash);
+      span.setAttributes({ [ATTR.topic]: swarms.map(({ topic }) => topic).join(",") });
       const verifier = new Verifier();
       // Enable the relays that this node's tickets name. If the node's network blocks UDP, the node can reach a
       // ticket's issuer only through these relays.
@@ -183,12 +183,12 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
         askAsGuest(endpoint, systemClock, { id, addresses }, request, timeoutMs);
       const followed =
         hooks.follow?.(identity.id) ??
-        (await followAuthorities(resolved, identity.id, topics, isLeaf ? directFirst(ask) : ask));
+        (await followAuthorities(resolved, identity.id, swarms, isLeaf ? directFirst(ask) : ask));
       const admissions = new MeshAdmissions({
         self: identity.id,
         type: resolved.type,
         isLeaf,
-        topics,
+        swarms,
         followed,
         verify: verifier.verify,
       });
@@ -205,7 +205,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
         settings: resolved.network.discovery,
         certificates: resolved.network.relayCertificates,
         bind: resolved.bind,
-        meshes: topics.map(({ mesh }) => ({ mesh, root: followed.get(mesh)?.root })),
+        meshes: swarms.map(({ mesh }) => ({ mesh, root: followed.get(mesh)?.root })),
         isAllowed: () => resolved.network.allowOpen || isClosed(),
         sign: (message) => identity.sign(message),
         verify: verifier.verify,
@@ -214,7 +214,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
         protocolVersion: PROTOCOL_VERSION,
         bootNonce: randomBytes(8).toString("hex"),
         mesh: resolved.mesh,
-        topics: topics.map((topic) => topic.topic),
+        topics: swarms.map(({ topic }) => topic),
         role: "member",
         name,
         credentials: admissions.credentials(),
@@ -239,7 +239,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
           liveness: new PeerLiveness(transport),
           telemetry,
           spool,
-          topics,
+          swarms,
           hello,
           verifier,
           followed,

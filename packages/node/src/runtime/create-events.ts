@@ -150,9 +150,9 @@ function membersOf({ member, labels, remote }: EventsLinks): EventsHost["members
   };
 }
 
-function accessOf({ identity, admissions, transport, topics }: NodeParts, links: EventsLinks): EventsHost["access"] {
+function accessOf({ identity, admissions, transport, swarms }: NodeParts, links: EventsLinks): EventsHost["access"] {
   return {
-    meshes: topics.map(({ mesh }) => mesh),
+    meshes: swarms.map(({ mesh }) => mesh),
     admissionOf: (mesh) => admissions.of(mesh),
     linksOf: (mesh) => admissions.links.of(mesh),
     rulesOf: (mesh) => admissions.of(mesh)?.rules,

@@ -76,14 +76,14 @@ export class MeshMember {
   #startedAtMs = Number.POSITIVE_INFINITY;
 
   constructor(parts: NodeParts, labels: OwnLabels, calls: Calls, events: MembershipDriverEvents) {
-    const { options, transport, topics, admissions, followed } = parts;
+    const { options, transport, swarms, admissions, followed } = parts;
     const { seeds, tickets } = options;
     const stored = [...followed.values()].flatMap((mesh) => mesh.seeds);
     this.#parts = parts;
     this.joinSeeds = [...seeds, ...tickets.flatMap((ticket) => ticket.seeds), ...parseSeedList(stored.join(","))];
     this.#seedAddresses = new SeedAddresses(transport, parts.answersAt);
     this.#membership = new MembershipDriver({
-      topics,
+      swarms,
       transport,
       membershipOf: membershipOptions(parts, labels, this),
       addresses: this.#seedAddresses,
@@ -107,12 +107,12 @@ export class MeshMember {
         this.onMoved();
       },
     });
-    this.#gossip = this.#createGossip(topics, {
+    this.#gossip = this.#createGossip(swarms, {
       neighborUp: (topic, peerId) => this.#neighborUp(topic, peerId),
       neighborDown: ({ mesh }, peer) => this.#membership.tell(mesh, { kind: "neighbor-down", peer }),
       restarted: (peerId) => this.#membership.restarted(peerId),
       received: (topic, content, deliveredBy) => {
-        if (content[0] === CALLER_LEAD && topic === topics[0]) this.onCaller(content);
+        if (content[0] === CALLER_LEAD && topic === swarms[0]) this.onCaller(content);
         else if (!this.admission.charters.received(topic, content))
           this.#membership.tell(topic.mesh, { kind: "broadcast", content, deliveredBy });
       },
@@ -129,7 +129,7 @@ export class MeshMember {
     this.#seeds = new SeedDialer({
       self: transport.id,
       addresses: this.#seedAddresses,
-      topics,
+      swarms,
       isRevoked: (id) => admissions.isRevoked(id),
       reports: this.#reports,
       membership: this.#membership,
@@ -137,10 +137,10 @@ export class MeshMember {
     });
   }
 
-  #createGossip(topics: readonly Swarm[], events: GossipEvents, config = {}): GossipDriver {
+  #createGossip(swarms: readonly Swarm[], events: GossipEvents, config = {}): GossipDriver {
     const { transport, hash } = this.#parts;
     const isDeparted = (peerId: string) => this.#membership.isDeparted(peerId);
-    return new GossipDriver({ transport, hash, topics, reach: this.network, events, config, isDeparted });
+    return new GossipDriver({ transport, hash, swarms, reach: this.network, events, config, isDeparted });
   }
 
   /** Creates a separate gossip driver for the topics that the program uses with `publish` and `subscribe`. */
@@ -216,7 +216,7 @@ export class MeshMember {
 
   /** Broadcasts to all members of this node's own mesh. */
   broadcast(content: Uint8Array): void {
-    this.#gossip.broadcast(this.#parts.topics[0]!, content);
+    this.#gossip.broadcast(this.#parts.swarms[0]!, content);
   }
 
   /**

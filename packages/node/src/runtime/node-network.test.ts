@@ -17,7 +17,7 @@ test("a node of a closed mesh uses no relays that members of an open mesh name",
   const parts = {
     name: "shop.gateway.1",
     options: { mesh: "shop", advertise: [], network: settings },
-    topics: [{ mesh: "shop", topic: "11" }],
+    swarms: [{ mesh: "shop", topic: "11" }],
     transport: { id: "ab", network, peers: () => [], peer: () => undefined, boundAddresses: () => [] },
     admissions: { modeOf: (mesh: string) => (mesh === "cafe" ? "open" : "closed") },
     discovery: { start: () => {}, stop: async () => {}, sizes: () => ({}) },

@@ -76,7 +76,7 @@ export class NodeNetwork {
   #timer: NodeJS.Timeout | undefined;
 
   constructor(parts: NodeParts, member: KnownPeers, calls: Calls, events: NetworkEvents) {
-    const { options, transport, topics } = parts;
+    const { options, transport, swarms } = parts;
     const seedIds = new Set(member.joinSeeds.map(({ id }) => id));
     this.#parts = parts;
     this.#member = member;
@@ -97,7 +97,7 @@ export class NodeNetwork {
         events.changed();
       },
     });
-    const neighbors = () => topics.flatMap(({ mesh }) => member.neighbors(mesh));
+    const neighbors = () => swarms.flatMap(({ mesh }) => member.neighbors(mesh));
     this.#paths = new PathWatch(transport, neighbors, events.pathChanged);
   }
 
@@ -161,13 +161,13 @@ export class NodeNetwork {
   }
 
   async start(): Promise<void> {
-    const { options, transport, admissions, discovery, topics, name } = this.#parts;
+    const { options, transport, admissions, discovery, swarms, name } = this.#parts;
     const { mesh, network: settings } = options;
     const { directories, joinSeeds } = this.#member;
     const { member: onMember, changed: onHomeChanged } = this.#events;
     const isKnown = (id: string) =>
       directories.of(mesh)?.get(id) !== undefined ||
-      transport.mayUse(id, topics[0]!.topic) ||
+      transport.mayUse(id, swarms[0]!.topic) ||
       admissions.links.of(mesh)?.hasProven(id) === true;
     this.#ownRelay = await startOwnRelay(options, admissions, isKnown, () => this.#own.list());
     discovery.start(() => ({ addresses: this.addresses, relayUrl: this.relayUrl }), onMember);

@@ -22,7 +22,7 @@ export interface NodeParts {
   readonly telemetry: Telemetry;
   readonly spool: TelemetrySpool;
   /** The meshes that the node takes part in, starting with its own mesh. */
-  readonly topics: readonly Swarm[];
+  readonly swarms: readonly Swarm[];
   readonly hello: Hello;
   readonly verifier: Verifier;
   /** The stored authority, pass and charter of each of the node's meshes that has an authority. */

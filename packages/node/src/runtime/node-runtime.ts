@@ -134,7 +134,7 @@ export class NodeRuntime implements MeshNode {
   readonly #requestServer: RequestServer;
   readonly #messageServer: MessageServer;
   readonly #streams: ByteStreams;
-  readonly #topics: Topics;
+  readonly #pubsub: Topics;
   readonly #directoryAnswers: DirectoryAnswers;
   readonly #telemetryForwarder: TelemetryForwarder;
   readonly #stats: NodeStatsSource;
@@ -153,7 +153,7 @@ export class NodeRuntime implements MeshNode {
 
   /** Creates the node's components. Each component depends only on those that are created before it. */
   constructor(parts: NodeParts) {
-    const { options, identity, transport, telemetry, topics, admissions, liveness, name } = parts;
+    const { options, identity, transport, telemetry, swarms, admissions, liveness, name } = parts;
     this.#parts = parts;
     this.id = identity.id;
     this.name = name;
@@ -215,7 +215,7 @@ export class NodeRuntime implements MeshNode {
 
     // Create the components for publish/subscribe and for stored events.
     const onFailed = (topic: string, error: unknown) => this.#onListenerFailed(topic, error);
-    this.#topics = new Topics(
+    this.#pubsub = new Topics(
       { ...parts, directories, labels: this.#labels, calls: this.#calls, onFailed },
       (received) => this.#member.topicGossip(received),
     );
@@ -237,15 +237,15 @@ export class NodeRuntime implements MeshNode {
         this.#handlers.register(operation, handler);
 
     // Create the parts that answer peers' queries about this node.
-    const views = new PeerViews(topics, transport, directories);
+    const views = new PeerViews(swarms, transport, directories);
     this.#directoryAnswers = new DirectoryAnswers({ mesh: this.mesh, directories, links: admissions.links, views });
-    this.#telemetryForwarder = new TelemetryForwarder(transport, topics, directories, views);
+    this.#telemetryForwarder = new TelemetryForwarder(transport, swarms, directories, views);
     this.#stats = new NodeStatsSource({ node: this, options, transport, telemetry, figures: () => this.#figures() });
     this.#statsServer = new StatsServer(
       (peerId) => views.visible(peerId, this.#stats.read()),
       (watched) => this.#stats.watched(watched),
     );
-    observeNode(telemetry, transport, topics, directories, this.#stats);
+    observeNode(telemetry, transport, swarms, directories, this.#stats);
     this.#unsubscribe = transport.onEvent((event) => this.#onTransportEvent(event));
   }
 
@@ -254,7 +254,7 @@ export class NodeRuntime implements MeshNode {
    * of incoming streams, so that no stream arrives without a handler.
    */
   startGossip(): void {
-    const { transport, options, topics } = this.#parts;
+    const { transport, options, swarms } = this.#parts;
     const { admission } = this.#member;
     const calls = [
       [StreamTag.request, this.#requestServer],
@@ -268,9 +268,9 @@ export class NodeRuntime implements MeshNode {
     const watch = admission.guard((stream) => this.#statsServer.accept(stream));
     transport.handleStreams(StreamTag.stats, watch);
     this.#telemetryForwarder.open();
-    this.#handlers.register(PUBLISH_OPERATION, ({ body }) => this.#topics.handedOver(body));
+    this.#handlers.register(PUBLISH_OPERATION, ({ body }) => this.#pubsub.handedOver(body));
     this.#handlers.register(DIRECTORY_OPERATION, this.#directoryAnswers.answer);
-    this.#handlers.register(PROFILE_OPERATION, profileHandler(this, topics[0]!.topic, transport, options.profiling));
+    this.#handlers.register(PROFILE_OPERATION, profileHandler(this, swarms[0]!.topic, transport, options.profiling));
     this.#member.open(this.#handlers);
   }
 
@@ -332,13 +332,13 @@ export class NodeRuntime implements MeshNode {
   async publish(topic: string, body?: unknown, options?: TopicOptions): Promise<void> {
     this.#guardCalls();
     this.#guardMember("publish needs gossip; use append");
-    return this.#topics.publish(topic, body, options);
+    return this.#pubsub.publish(topic, body, options);
   }
 
   subscribe(topic: string, listener: TopicListener, options?: TopicOptions): Subscription {
     this.#guardOpen();
     this.#guardMember("subscribe needs gossip; use a live read");
-    return this.#topics.subscribe(topic, listener, options);
+    return this.#pubsub.subscribe(topic, listener, options);
   }
 
   append(topic: string, body?: unknown, options?: AppendOptions): Promise<number> {
@@ -525,7 +525,7 @@ export class NodeRuntime implements MeshNode {
       await this.#streams.drain(Math.max(0, drainedAtMs - performance.now()));
       this.#isDrained = true;
       this.#remote.stop();
-      this.#topics.stop();
+      this.#pubsub.stop();
       await this.events.close();
       this.#parts.bucket?.close();
       // If this node is a leaf, disconnect it only now. `events.close()` above needs a connection to tell a keeper of
@@ -563,7 +563,7 @@ export class NodeRuntime implements MeshNode {
   #onTransportEvent(event: TransportEvent): void {
     if (event.kind === "peer-connected") this.#parts.spool.retryNow();
     this.#member.onTransportEvent(event);
-    this.#topics.onTransportEvent(event);
+    this.#pubsub.onTransportEvent(event);
     (this.#leaf ?? this.#leaves.home).onTransportEvent(event);
     if (event.kind === "guest-called") this.#greetings.called(event);
     if (event.kind !== "peer-lost") return;
@@ -597,11 +597,11 @@ export class NodeRuntime implements MeshNode {
   }
 
   #figures(): PartFigures {
-    const { transport, topics, spool, telemetry } = this.#parts;
+    const { transport, swarms, spool, telemetry } = this.#parts;
     return {
-      activeViews: Object.fromEntries(topics.map(({ mesh }) => [mesh, this.neighbors(mesh)])),
+      activeViews: Object.fromEntries(swarms.map(({ mesh }) => [mesh, this.neighbors(mesh)])),
       ...this.#member.network.relayFigures(),
-      topics: this.#topics.stats(),
+      topics: this.#pubsub.stats(),
       streams: this.#streams.stats(),
       directorySize: this.directory.size,
       ...(this.#leaf && { leaf: this.#leaf.stats() }),
@@ -609,7 +609,7 @@ export class NodeRuntime implements MeshNode {
         calls: this.#calls.refused,
         ...transport.shares.overflows(),
         ...this.#requestServer.overflows,
-        topics: this.#topics.missed,
+        topics: this.#pubsub.missed,
         ...Object.assign({}, ...this.#attached.map((part) => part.overflows?.())),
       },
       sizes: {
@@ -620,7 +620,7 @@ export class NodeRuntime implements MeshNode {
         ...this.#requestServer.sizes(),
         ...this.#messageServer.sizes(),
         ...this.#streams.sizes(),
-        ...this.#topics.sizes(),
+        ...this.#pubsub.sizes(),
         ...this.events.sizes(),
         ...this.#parts.bucket?.sizes?.(),
         ...this.#remote.sizes(),

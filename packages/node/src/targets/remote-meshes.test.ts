@@ -78,7 +78,7 @@ function shop(members: readonly RemoteDirectoryEntry[], contacts: readonly numbe
   const links = { contacts: () => new Map(), of: () => ({ links: [], backbone: backbone && { name: backbone } }) };
   const remote = new RemoteMeshes({
     options: { mesh: "office", contacts: meshes },
-    topics: [{ mesh: "office", role: "member" }],
+    swarms: [{ mesh: "office", role: "member" }],
     admissions: { links },
     transport,
     liveness,

@@ -66,7 +66,7 @@ const LIVE: readonly string[] = ["alive", "suspected"];
 export interface RemoteMeshesOptions {
   readonly options: ResolvedOptions;
   /** The meshes that this node takes part in, its own first. */
-  readonly topics: readonly Swarm[];
+  readonly swarms: readonly Swarm[];
   readonly admissions: MeshAdmissions;
   readonly transport: Transport;
   readonly liveness: PeerLiveness;
@@ -132,7 +132,7 @@ export class RemoteMeshes {
    * mesh's nodes.
    */
   callable(): readonly CallableMesh[] {
-    const { topics, admissions } = this.#options;
+    const { swarms, admissions } = this.#options;
     const contacts = this.#contacts();
     // List the meshes that this node has found through the backbone and has called. Only for such meshes has the
     // backbone supplied seeds (`homes`). Checking `homes` leaves out formerly linked meshes, which may still be in
@@ -141,10 +141,10 @@ export class RemoteMeshes {
       ([mesh, { calledAtMs, homes }]) => calledAtMs !== undefined && homes.length > 0 && !contacts.has(mesh),
     );
     const found = this.#backbone === undefined ? [] : called.map(([mesh]) => mesh);
-    const others = [...contacts.keys(), ...found].filter((mesh) => !topics.some((own) => own.mesh === mesh));
+    const others = [...contacts.keys(), ...found].filter((mesh) => !swarms.some((own) => own.mesh === mesh));
     const ageOf = (atMs: number) => Math.round(performance.now() - atMs);
     return [
-      ...topics.map(({ mesh, role }) => ({ mesh, as: role })),
+      ...swarms.map(({ mesh, role }) => ({ mesh, as: role })),
       ...others.map((mesh) => {
         const seeds = contacts.get(mesh);
         const calledAtMs = this.#known.get(mesh)?.calledAtMs;
@@ -439,7 +439,7 @@ export class RemoteMeshes {
   }
 
   #unknownMesh(mesh: string): MeshError {
-    const names = [...this.#options.topics.map((own) => own.mesh), ...this.#contacts().keys()];
+    const names = [...this.#options.swarms.map((own) => own.mesh), ...this.#contacts().keys()];
     const nearest = nearestWord(names, mesh);
     const hint = nearest === undefined ? `known are ${names.join(", ")}` : `did you mean ${nearest}?`;
     return new MeshError("MESH_E_UNKNOWN_MESH", `${describe(mesh)} (${hint})`);

@@ -72,7 +72,7 @@ export function callMetrics({ meter }: Telemetry) {
 export function observeNode(
   { meter }: Telemetry,
   transport: Transport,
-  topics: readonly Swarm[],
+  swarms: readonly Swarm[],
   directories: Directories,
   stats: NodeStatsSource,
 ): void {
@@ -124,7 +124,7 @@ export function observeNode(
     const paths = transport.peers().map(({ path }) => path?.kind);
     for (const kind of ["direct", "relay"])
       observe(instruments.connections, paths.filter((path) => path === kind).length, { [ATTR.path]: kind });
-    for (const { mesh } of topics)
+    for (const { mesh } of swarms)
       observe(instruments.directory, directories.of(mesh)?.size ?? 0, {
         [ATTR.meshId]: mesh,
         [ATTR.nodeState]: "alive",

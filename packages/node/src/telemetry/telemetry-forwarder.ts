@@ -53,9 +53,9 @@ export class TelemetryForwarder {
   #refused = 0;
   #passedOn = 0;
 
-  constructor(transport: Transport, topics: readonly Swarm[], directories: Directories, views: PeerViews) {
+  constructor(transport: Transport, swarms: readonly Swarm[], directories: Directories, views: PeerViews) {
     this.#transport = transport;
-    this.#topics = new Set(topics.map(({ topic }) => topic));
+    this.#topics = new Set(swarms.map(({ topic }) => topic));
     this.#directories = directories;
     this.#views = views;
   }
