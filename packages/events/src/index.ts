@@ -13,7 +13,7 @@
  *
  * A job on its way through a group:
  *
- * 1. `programs/work.ts` calls `Groups.join` (`groups/groups.ts`). The new `GroupMember` opens a stream to the keeper
+ * 1. `programs/work.ts` calls `Groups.join` (`groups/groups.ts`). The new `GroupWorker` opens a stream to the keeper
  *    that `groups/election.ts` chooses as the leader.
  * 2. There, `groups/group-leaders.ts` starts a `GroupLeader`. Its `TopicSource` loads the group's position, and its
  *    `Backlog` reads the events that are not done.

@@ -67,7 +67,7 @@ export class Program {
   constructor(options: ProgramOptions) {
     this.#options = options;
     const { groups, topic, joining, stream } = options;
-    const { member, joined, leave } = groups.join(topic, {
+    const { worker, joined, leave } = groups.join(topic, {
       ...joining,
       onJob: (job, answer) => this.#take(job, answer),
       onJoined: () => {
@@ -90,7 +90,7 @@ export class Program {
     stream.signal.addEventListener("abort", () => {
       const hasEvents = this.#own.size > 0;
       for (const event of this.#own) event.end(undefined);
-      if (hasEvents) member.abandon();
+      if (hasEvents) worker.abandon();
       void this.#leave(LEAVE_MS);
     });
   }

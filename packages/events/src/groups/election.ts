@@ -3,7 +3,7 @@
  * directory.
  */
 import type { EventsHost, Members } from "../host.js";
-import type { MemberRef } from "../state/record-format.js";
+import type { WorkerRef } from "../state/record-format.js";
 import type { Topics } from "../topics/topics.js";
 
 /**
@@ -24,7 +24,7 @@ export function leaderOf({ host, rights, keepers }: Topics, key: string): string
  * Returns a name for a new worker. The name begins with this node's generation, so that other nodes can detect that the
  * worker's node has restarted.
  */
-export function newMemberName({ self, members, random }: EventsHost): string {
+export function newWorkerName({ self, members, random }: EventsHost): string {
   return `${members.byId(self.id)?.record.generation ?? 0}-${Buffer.from(random.bytes(8)).toString("hex")}`;
 }
 
@@ -35,8 +35,8 @@ export function newMemberName({ self, members, random }: EventsHost): string {
 export type Fate = "alive" | "restarted" | "departed" | "unknown";
 
 /** Returns whether the worker's node is alive, has restarted, has departed or is unknown. */
-export function fateOf(members: Members, { member, node }: MemberRef): Fate {
+export function fateOf(members: Members, { name, node }: WorkerRef): Fate {
   const entry = members.byId(node);
   if (entry === undefined) return members.hasDeparted(node) ? "departed" : "unknown";
-  return entry.record.generation > Number.parseInt(member, 10) ? "restarted" : "alive";
+  return entry.record.generation > Number.parseInt(name, 10) ? "restarted" : "alive";
 }

@@ -4,7 +4,7 @@ import { type CoreJob, GroupCore, type GroupEvent } from "./group-core.js";
 const job = (id: string, key?: string): CoreJob => ({ id, key, bytes: 1 });
 const joins = (id: string, parallel = 1, running: string[] = [], finished: string[] = []): GroupEvent<CoreJob> => ({
   kind: "joined",
-  member: { id, parallel, retries: 1 },
+  worker: { id, parallel, retries: 1 },
   running,
   finished,
 });
@@ -16,33 +16,33 @@ const joins = (id: string, parallel = 1, running: string[] = [], finished: strin
 function wordsOf(core: GroupCore<CoreJob>) {
   return (event: GroupEvent<CoreJob>) =>
     core.handle(event).map((decision) => {
-      if (decision.kind === "run") return `${decision.member} runs ${decision.job.id}, attempt ${decision.attempt}`;
+      if (decision.kind === "run") return `${decision.worker} runs ${decision.job.id}, attempt ${decision.attempt}`;
       return decision.kind === "pause" ? `${decision.id} pauses` : `${decision.kind} ${decision.job.id}`;
     });
 }
 
-test("jobs with the same key run in order, even if one fails, and free members share the other jobs", () => {
+test("jobs with the same key run in order, even if one fails, and free workers share the other jobs", () => {
   const happens = wordsOf(new GroupCore());
   for (const found of [job("1", "a"), job("2", "a"), job("3")])
     expect(happens({ kind: "found", job: found })).toEqual([]);
   expect(happens(joins("x"))).toEqual(["x runs 1, attempt 1"]);
   expect(happens(joins("y"))).toEqual(["y runs 3, attempt 1"]);
-  expect(happens({ kind: "failed", member: "x", id: "1", error: "no tea" })).toEqual(["1 pauses"]);
+  expect(happens({ kind: "failed", worker: "x", id: "1", error: "no tea" })).toEqual(["1 pauses"]);
   expect(happens({ kind: "due", id: "1" })).toEqual(["x runs 1, attempt 2"]);
-  expect(happens({ kind: "failed", member: "x", id: "1", error: "no tea" })).toEqual(["dead-letter 1"]);
+  expect(happens({ kind: "failed", worker: "x", id: "1", error: "no tea" })).toEqual(["dead-letter 1"]);
   expect(happens({ kind: "stored", id: "1" })).toEqual(["x runs 2, attempt 1"]);
 });
 
-test("a job stays with a disconnected member, and moves to another member once the first is gone", () => {
+test("a job stays with a disconnected worker, and moves to another worker once the first is gone", () => {
   const happens = wordsOf(new GroupCore());
   happens({ kind: "found", job: job("1") });
   expect(happens(joins("x"))).toEqual(["x runs 1, attempt 1"]);
-  expect([...happens(joins("y")), ...happens({ kind: "lost", member: "x" })]).toEqual([]);
+  expect([...happens(joins("y")), ...happens({ kind: "lost", worker: "x" })]).toEqual([]);
   expect(happens(joins("x", 1, ["1"]))).toEqual([]);
-  expect(happens({ kind: "gone", member: "x" })).toEqual(["y runs 1, attempt 2"]);
+  expect(happens({ kind: "gone", worker: "x" })).toEqual(["y runs 1, attempt 2"]);
 });
 
-test("a job that crashes every member is dead-lettered, and a job that ran beside it gets done", () => {
+test("a job that crashes every worker is dead-lettered, and a job that ran beside it gets done", () => {
   const core = new GroupCore();
   const happens = wordsOf(core);
   happens({ kind: "found", job: job("bad") });
@@ -51,19 +51,19 @@ test("a job that crashes every member is dead-lettered, and a job that ran besid
   for (let life = 0; life < 8; life++) {
     const now = [...happens({ kind: "due", id: "bad" }), ...happens(joins(`${life}`, 2))];
     const hasBad = () => now.some((line) => line.includes("runs bad"));
-    if (!hasBad()) now.push(...happens({ kind: "done", member: `${life}`, id: "good" }));
-    if (hasBad()) now.push(...happens({ kind: "gone", member: `${life}` }));
+    if (!hasBad()) now.push(...happens({ kind: "done", worker: `${life}`, id: "good" }));
+    if (hasBad()) now.push(...happens({ kind: "gone", worker: `${life}` }));
     decisions.push(...now);
   }
   expect(decisions).toContain("dead-letter bad");
   expect(decisions.join("; ")).toContain("done good");
 });
 
-test("a new leader waits for the previous leader's members, which report their running and finished jobs", () => {
+test("a new leader waits for the previous leader's workers, which report their running and finished jobs", () => {
   const core = new GroupCore({ awaited: ["x", "y"] });
   const happens = wordsOf(core);
   expect([1, 2, 3, 4].flatMap((id) => happens({ kind: "found", job: job(`${id}`) }))).toEqual([]);
   expect(happens(joins("x", 2, ["1"], ["2"]))).toEqual(["done 2"]);
-  expect(happens({ kind: "gone", member: "y" })).toEqual(["x runs 3, attempt 1"]);
+  expect(happens({ kind: "gone", worker: "y" })).toEqual(["x runs 3, attempt 1"]);
   expect([core.size, core.running]).toEqual([3, 2]);
 });

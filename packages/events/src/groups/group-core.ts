@@ -1,7 +1,7 @@
 /**
- * GroupCore decides which worker (`member` in the code) of a group runs which job. A job is an event of the topic that
- * is handed to a worker. The group's leader, the keeper that hands out the work, passes in what has happened and
- * carries out the decisions that come back. The core does no I/O, so the simulator runs the same code.
+ * GroupCore decides which worker of a group runs which job. A job is an event of the topic that is handed to a
+ * worker. The group's leader, the keeper that hands out the work, passes in what has happened and carries out the
+ * decisions that come back. The core does no I/O, so the simulator runs the same code.
  *
  * 1. A job runs at one worker at a time. Of the jobs with the same key, only the first unfinished job is handed out. An
  *    unordered group ignores keys.
@@ -29,7 +29,7 @@ export interface CoreJob {
   readonly bytes: number;
 }
 
-export interface CoreMember {
+export interface CoreWorker {
   readonly id: string;
   /** The worker runs at most this many jobs at the same time. */
   readonly parallel: number;
@@ -46,20 +46,20 @@ export type GroupEvent<J extends CoreJob> =
    */
   | {
       readonly kind: "joined";
-      readonly member: CoreMember;
+      readonly worker: CoreWorker;
       readonly running: readonly string[];
       readonly finished: readonly string[];
     }
   /** The worker is shutting down: it finishes its running jobs and accepts no new jobs. */
-  | { readonly kind: "leaving"; readonly member: string }
+  | { readonly kind: "leaving"; readonly worker: string }
   /** The connection to the worker is lost, but the worker may still be running its jobs. */
-  | { readonly kind: "lost"; readonly member: string }
+  | { readonly kind: "lost"; readonly worker: string }
   /** The worker has exited or is dead. */
-  | { readonly kind: "gone"; readonly member: string }
-  | { readonly kind: "done"; readonly member: string; readonly id: string }
+  | { readonly kind: "gone"; readonly worker: string }
+  | { readonly kind: "done"; readonly worker: string; readonly id: string }
   /** The worker returns the job without having tried it. */
-  | { readonly kind: "back"; readonly member: string; readonly id: string }
-  | { readonly kind: "failed"; readonly member: string; readonly id: string; readonly error: string }
+  | { readonly kind: "back"; readonly worker: string; readonly id: string }
+  | { readonly kind: "failed"; readonly worker: string; readonly id: string; readonly error: string }
   /** Another keeper has reported which jobs are done. */
   | { readonly kind: "done-elsewhere"; readonly isDone: (job: J) => boolean }
   /** The back-off after a failure is over, so the job can be retried. */
@@ -74,7 +74,7 @@ export type GroupDecision<J extends CoreJob> =
    */
   | {
       readonly kind: "run";
-      readonly member: string;
+      readonly worker: string;
       readonly job: J;
       readonly attempt: number;
       readonly isWatched: boolean;
@@ -96,10 +96,10 @@ interface Entry<J> {
   /** Whether the job is queued in `#ready`, `#returned` or `#suspects`, where it waits for a free worker. */
   isReady: boolean;
   /** The worker that is running the job, or undefined if the job is not running. */
-  member: Member<J> | undefined;
+  worker: Worker<J> | undefined;
 }
 
-interface Member<J> extends CoreMember {
+interface Worker<J> extends CoreWorker {
   readonly running: Set<Entry<J>>;
   /** Whether the worker is connected and is not leaving. */
   takesMore: boolean;
@@ -154,11 +154,11 @@ export class GroupCore<J extends CoreJob> {
    * time, so that the next crash can be blamed on one job.
    */
   readonly #suspects = new Queue<Entry<J>>();
-  readonly #members = new Map<string, Member<J>>();
+  readonly #workers = new Map<string, Worker<J>>();
   /** The workers that are connected and have a free slot. The first worker in the set receives the next job. */
-  readonly #free = new Set<Member<J>>();
+  readonly #free = new Set<Worker<J>>();
   /** Workers have reported these jobs as running, but the leader has not read them from the topic yet. */
-  readonly #runningAt = new Map<string, Member<J>>();
+  readonly #runningAt = new Map<string, Worker<J>>();
   /**
    * The ids of jobs that workers have reported as finished, but that the leader does not hold in memory. The leader may
    * still read those jobs from the topic later.
@@ -212,7 +212,7 @@ export class GroupCore<J extends CoreJob> {
   /** Removes these jobs from the key's queue. The key's first job and running jobs are kept. */
   drop(key: string, jobs: ReadonlySet<J>): void {
     const staying = this.#keyQueues.get(key)!.filter((entry, at) => {
-      if (at === 0 || entry.member !== undefined || !jobs.has(entry.job)) return true;
+      if (at === 0 || entry.worker !== undefined || !jobs.has(entry.job)) return true;
       this.#entries.delete(entry.job.id);
       this.#watched.delete(entry);
       this.#bytes -= entry.job.bytes;
@@ -227,10 +227,10 @@ export class GroupCore<J extends CoreJob> {
    */
   attempts(ifCrashed: boolean): JobAttempts[] {
     return [...this.#watched].map((entry) => {
-      const { job, crashes, failures, member } = entry;
-      const blamed = ifCrashed && member !== undefined ? 1 : 0;
+      const { job, crashes, failures, worker } = entry;
+      const blamed = ifCrashed && worker !== undefined ? 1 : 0;
       const id = job.letterId ?? job.id;
-      if (member?.suspect === entry) return { id, crashes, failures: failures + blamed };
+      if (worker?.suspect === entry) return { id, crashes, failures: failures + blamed };
       return { id, crashes: crashes + blamed, failures };
     });
   }
@@ -245,14 +245,14 @@ export class GroupCore<J extends CoreJob> {
 
   get running(): number {
     let running = 0;
-    for (const { running: own } of this.#members.values()) running += own.size;
+    for (const { running: own } of this.#workers.values()) running += own.size;
     return running;
   }
 
   /** Whether the worker is running no job, as far as the leader knows. */
   isIdle(id: string): boolean {
-    const member = this.#members.get(id);
-    return member?.running.size === 0 && ![...this.#runningAt.values()].includes(member);
+    const worker = this.#workers.get(id);
+    return worker?.running.size === 0 && ![...this.#runningAt.values()].includes(worker);
   }
 
   get awaited(): ReadonlySet<string> {
@@ -261,10 +261,10 @@ export class GroupCore<J extends CoreJob> {
 
   handle(event: GroupEvent<J>): readonly GroupDecision<J>[] {
     if (event.kind === "found") this.#found(event.job);
-    else if (event.kind === "joined") this.#joined(event.member, event.running, event.finished);
+    else if (event.kind === "joined") this.#joined(event.worker, event.running, event.finished);
     else if (event.kind === "lost" || event.kind === "leaving")
-      this.#takesNoMore(event.member, event.kind === "leaving");
-    else if (event.kind === "gone") this.#gone(event.member);
+      this.#takesNoMore(event.worker, event.kind === "leaving");
+    else if (event.kind === "gone") this.#gone(event.worker);
     else if (event.kind === "due") this.#due(event.id);
     else if (event.kind === "stored") this.#remove(event.id);
     else if (event.kind === "done-elsewhere") this.#doneElsewhere(event.isDone);
@@ -281,14 +281,14 @@ export class GroupCore<J extends CoreJob> {
     const attemptsId = job.letterId ?? job.id;
     const { failures = 0, crashes = 0 } = this.#earlierAttempts.get(attemptsId) ?? {};
     const key = this.#isUnordered ? undefined : job.key;
-    const entry: Entry<J> = { job, key, failures, crashes, isReady: false, member: undefined };
+    const entry: Entry<J> = { job, key, failures, crashes, isReady: false, worker: undefined };
     if (this.#earlierAttempts.delete(attemptsId)) this.#watched.add(entry);
     this.#entries.set(job.id, entry);
     this.#bytes += job.bytes;
     const isFirst = this.#appendToKeyQueue(entry);
-    const member = this.#runningAt.get(job.id);
+    const worker = this.#runningAt.get(job.id);
     this.#runningAt.delete(job.id);
-    if (member !== undefined) this.#assign(entry, member);
+    if (worker !== undefined) this.#assign(entry, worker);
     else if (isFirst) this.#enqueue(this.#ready, entry);
   }
 
@@ -302,27 +302,27 @@ export class GroupCore<J extends CoreJob> {
     return queue === undefined;
   }
 
-  #joined(given: CoreMember, running: readonly string[], finished: readonly string[]): void {
+  #joined(given: CoreWorker, running: readonly string[], finished: readonly string[]): void {
     this.#awaited.delete(given.id);
-    const previous = this.#members.get(given.id);
-    const member: Member<J> = { ...given, running: new Set(), takesMore: true, isLeaving: false, suspect: undefined };
-    this.#members.set(given.id, member);
+    const previous = this.#workers.get(given.id);
+    const worker: Worker<J> = { ...given, running: new Set(), takesMore: true, isLeaving: false, suspect: undefined };
+    this.#workers.set(given.id, worker);
     if (previous !== undefined) this.#free.delete(previous);
     for (const id of finished) this.#finish(id);
     for (const id of running) {
       const entry = this.#entries.get(id);
-      if (entry === undefined) this.#runningAt.set(id, member);
-      else if (entry.member === undefined || entry.member === previous) this.#assign(entry, member);
+      if (entry === undefined) this.#runningAt.set(id, worker);
+      else if (entry.worker === undefined || entry.worker === previous) this.#assign(entry, worker);
     }
     // Requeue the assigned jobs that the rejoining worker did not report. The worker either never received those jobs,
     // or has failed or returned them.
-    for (const entry of previous?.running ?? []) if (entry.member === previous) this.#giveBack(entry);
-    this.#updateFree(member);
+    for (const entry of previous?.running ?? []) if (entry.worker === previous) this.#giveBack(entry);
+    this.#updateFree(worker);
   }
 
   /** Marks the jobs that another keeper reports as done. A job that is running at a worker is left to finish. */
   #doneElsewhere(isDone: (job: J) => boolean): void {
-    for (const [id, { job, member }] of this.#entries) if (member === undefined && isDone(job)) this.#done(id);
+    for (const [id, { job, worker }] of this.#entries) if (worker === undefined && isDone(job)) this.#done(id);
   }
 
   #finish(id: string): void {
@@ -331,48 +331,48 @@ export class GroupCore<J extends CoreJob> {
     if (this.#finished.size > MAX_FINISHED_IDS) this.#finished.delete(this.#finished.values().next().value!);
   }
 
-  #assign(entry: Entry<J>, member: Member<J>): void {
+  #assign(entry: Entry<J>, worker: Worker<J>): void {
     entry.isReady = false;
-    entry.member?.running.delete(entry);
-    entry.member = member;
-    member.running.add(entry);
+    entry.worker?.running.delete(entry);
+    entry.worker = worker;
+    worker.running.add(entry);
   }
 
   /**
    * `#free` is the queue of workers that wait for a job. This method moves the worker to the end of that queue if the
    * worker can accept another job, and otherwise removes the worker from the queue.
    */
-  #updateFree(member: Member<J>): void {
-    const isFree = member.takesMore && member.running.size < member.parallel;
-    this.#free.delete(member);
-    if (isFree && this.#members.get(member.id) === member) this.#free.add(member);
+  #updateFree(worker: Worker<J>): void {
+    const isFree = worker.takesMore && worker.running.size < worker.parallel;
+    this.#free.delete(worker);
+    if (isFree && this.#workers.get(worker.id) === worker) this.#free.add(worker);
   }
 
   #takesNoMore(id: string, isLeaving: boolean): void {
-    const member = this.#members.get(id);
-    if (member === undefined) return;
-    member.takesMore = false;
-    member.isLeaving ||= isLeaving;
-    this.#updateFree(member);
+    const worker = this.#workers.get(id);
+    if (worker === undefined) return;
+    worker.takesMore = false;
+    worker.isLeaving ||= isLeaving;
+    this.#updateFree(worker);
   }
 
   #gone(id: string): void {
     this.#awaited.delete(id);
-    const member = this.#members.get(id);
-    if (member === undefined) return;
-    this.#members.delete(id);
-    this.#free.delete(member);
-    for (const entry of [...member.running]) {
+    const worker = this.#workers.get(id);
+    if (worker === undefined) return;
+    this.#workers.delete(id);
+    this.#free.delete(worker);
+    for (const entry of [...worker.running]) {
       // If the job is already suspected of crashing workers, count this worker's death as a failure of the job.
       // Otherwise a job that crashes every worker would be retried forever.
-      if (entry === member.suspect && !member.isLeaving) {
-        this.#failed(entry, member, CRASH_ERROR);
+      if (entry === worker.suspect && !worker.isLeaving) {
+        this.#failed(entry, worker, CRASH_ERROR);
         continue;
       }
-      if (!member.isLeaving) entry.crashes++;
+      if (!worker.isLeaving) entry.crashes++;
       this.#giveBack(entry);
     }
-    for (const [event, at] of this.#runningAt) if (at === member) this.#runningAt.delete(event);
+    for (const [event, at] of this.#runningAt) if (at === worker) this.#runningAt.delete(event);
   }
 
   /**
@@ -380,41 +380,41 @@ export class GroupCore<J extends CoreJob> {
    * same key is unfinished.
    */
   #giveBack(entry: Entry<J>): void {
-    const { member } = entry;
-    entry.member = undefined;
+    const { worker } = entry;
+    entry.worker = undefined;
     if (this.#isFirst(entry)) this.#enqueue(this.#returned, entry);
-    if (member === undefined) return;
-    member.running.delete(entry);
-    this.#updateFree(member);
+    if (worker === undefined) return;
+    worker.running.delete(entry);
+    this.#updateFree(worker);
   }
 
   #answered(event: Extract<GroupEvent<J>, { readonly kind: "done" | "back" | "failed" }>): void {
     const entry = this.#entries.get(event.id);
-    const member = this.#members.get(event.member);
+    const worker = this.#workers.get(event.worker);
     // A job has no entry if the leader has not read it yet, or if it has already ended. Remember a success anyway, so
     // that the job does not run again when the leader reads it.
     if (entry === undefined && event.kind === "done") return void this.#finish(event.id);
     if (entry === undefined) return void this.#runningAt.delete(event.id);
     if (event.kind === "done") return void this.#done(event.id);
-    if (member === undefined || entry.member !== member) return;
+    if (worker === undefined || entry.worker !== worker) return;
     if (event.kind === "back") return void this.#giveBack(entry);
-    this.#failed(entry, member, event.error);
+    this.#failed(entry, worker, event.error);
   }
 
   /** Decides between a retry and a dead letter. The job stays in the queue of its key, so the key's next job waits. */
-  #failed(entry: Entry<J>, member: Member<J>, error: string): void {
+  #failed(entry: Entry<J>, worker: Worker<J>, error: string): void {
     const { job } = entry;
-    member.running.delete(entry);
-    this.#updateFree(member);
-    entry.member = undefined;
+    worker.running.delete(entry);
+    this.#updateFree(worker);
+    entry.worker = undefined;
     const attempts = ++entry.failures;
-    if (attempts > member.retries) this.#decisions.push({ kind: "dead-letter", job, error, attempts });
+    if (attempts > worker.retries) this.#decisions.push({ kind: "dead-letter", job, error, attempts });
     else this.#decisions.push({ kind: "pause", id: job.id, ms: pauseAfter(attempts) });
   }
 
   #due(id: string): void {
     const entry = this.#entries.get(id);
-    if (entry !== undefined && entry.member === undefined) this.#giveBack(entry);
+    if (entry !== undefined && entry.worker === undefined) this.#giveBack(entry);
   }
 
   #isFirst(entry: Entry<J>): boolean {
@@ -436,10 +436,10 @@ export class GroupCore<J extends CoreJob> {
     this.#bytes -= entry.job.bytes;
     this.#watched.delete(entry);
     entry.isReady = false;
-    const { member } = entry;
-    if (member !== undefined) {
-      member.running.delete(entry);
-      this.#updateFree(member);
+    const { worker } = entry;
+    if (worker !== undefined) {
+      worker.running.delete(entry);
+      this.#updateFree(worker);
     }
     this.#advanceKeyQueue(entry);
   }
@@ -453,7 +453,7 @@ export class GroupCore<J extends CoreJob> {
     queue.splice(queue.indexOf(entry), 1);
     const [next] = queue;
     if (next === undefined) this.#keyQueues.delete(key);
-    else if (isFirst && next.member === undefined) this.#enqueue(this.#ready, next);
+    else if (isFirst && next.worker === undefined) this.#enqueue(this.#ready, next);
   }
 
   #enqueue(queue: Queue<Entry<J>>, entry: Entry<J>): void {
@@ -466,35 +466,35 @@ export class GroupCore<J extends CoreJob> {
     for (const queue of [this.#suspects, this.#returned, this.#ready]) {
       for (let entry = queue.first; entry !== undefined; entry = queue.first) {
         const isSuspect = queue === this.#suspects;
-        const member = isSuspect ? this.#freeMemberWithoutSuspect() : this.#free.values().next().value;
-        if (entry.isReady && member === undefined) break;
+        const worker = isSuspect ? this.#freeWorkerWithoutSuspect() : this.#free.values().next().value;
+        if (entry.isReady && worker === undefined) break;
         queue.shift();
         // Skip a queued job if it has ended meanwhile, or if a joining worker has reported it as running.
-        if (!entry.isReady || member === undefined) continue;
-        invariant(entry.member === undefined, "a job runs at one member at a time");
-        if (isSuspect) member.suspect = entry;
-        this.#start(entry, member);
+        if (!entry.isReady || worker === undefined) continue;
+        invariant(entry.worker === undefined, "a job runs at one worker at a time");
+        if (isSuspect) worker.suspect = entry;
+        this.#start(entry, worker);
       }
     }
   }
 
-  #start(entry: Entry<J>, member: Member<J>): void {
+  #start(entry: Entry<J>, worker: Worker<J>): void {
     const { job, failures, crashes } = entry;
     // Dead-letter the job without running it, because it has used up its retries by crashing earlier leaders.
-    if (entry === member.suspect && failures > member.retries) {
+    if (entry === worker.suspect && failures > worker.retries) {
       entry.isReady = false;
       return void this.#decisions.push({ kind: "dead-letter", job, error: CRASH_ERROR, attempts: failures });
     }
     if ((this.#probation-- > 0 || crashes > 0) && this.#watched.size < MAX_WATCHED) this.#watched.add(entry);
-    this.#assign(entry, member);
-    this.#updateFree(member);
+    this.#assign(entry, worker);
+    this.#updateFree(worker);
     const isWatched = this.#watched.has(entry);
-    this.#decisions.push({ kind: "run", member: member.id, job, attempt: failures + crashes + 1, isWatched });
+    this.#decisions.push({ kind: "run", worker: worker.id, job, attempt: failures + crashes + 1, isWatched });
   }
 
-  #freeMemberWithoutSuspect(): Member<J> | undefined {
-    for (const member of this.#free)
-      if (member.suspect === undefined || !member.running.has(member.suspect)) return member;
+  #freeWorkerWithoutSuspect(): Worker<J> | undefined {
+    for (const worker of this.#free)
+      if (worker.suspect === undefined || !worker.running.has(worker.suspect)) return worker;
     return undefined;
   }
 }

@@ -25,10 +25,10 @@ const lead = (mesh: VirtualMesh, source: Partial<GroupSource>, share = new Share
     onFailed: (error) => expect.fail(String(error)),
   });
 
-test("a leader removes a member that does not come back after a restart of all nodes", () =>
+test("a leader removes a worker that does not come back after a restart of all nodes", () =>
   VirtualMesh.test(async (mesh) => {
     const saved: GroupState[] = [];
-    const members = [{ member: "old", node: "worker" }];
+    const members = [{ name: "old", node: "worker" }];
     const leader = lead(mesh, {
       load: async () => ({ ...fresh(), members }),
       save: async (state) => saved.push(state),
@@ -40,7 +40,7 @@ test("a leader removes a member that does not come back after a restart of all n
     await leader.stop();
   }));
 
-test("groups with slow members share a limited memory, and a new group still gets events", () =>
+test("groups with slow workers share a limited memory, and a new group still gets events", () =>
   VirtualMesh.test(async (mesh) => {
     const MIB = 1024 * 1024;
     const body = new Uint8Array(0);
@@ -50,7 +50,7 @@ test("groups with slow members share a limited memory, and a new group still get
     }
     const shares = new Shares();
     // Give the group a worker, because a leader reads ahead only while it has workers.
-    const load = async () => ({ ...fresh(), members: [{ member: "slow", node: "worker" }] });
+    const load = async () => ({ ...fresh(), members: [{ name: "slow", node: "worker" }] });
     const begin = () => lead(mesh, { read: endless, load }, shares.open(peerUser("worker")));
     const memory = shares.pool("groupJobs");
     const leaders = Array.from({ length: 20 }, begin);

@@ -1,6 +1,6 @@
 /**
- * Leads one group: sends jobs to the workers (`member` in the code), receives their results, and stores the group's
- * state. `Backlog` reads the jobs, and `GroupCore` decides which worker runs which job.
+ * Leads one group: sends jobs to the workers, receives their results, and stores the group's state. `Backlog`
+ * reads the jobs, and `GroupCore` decides which worker runs which job.
  *
  * When a leader dies, the next leader loads a state that may be out of date. It therefore waits for the workers listed
  * in that state. Each worker reports its running and recently finished jobs, so that no job runs twice.
@@ -23,7 +23,7 @@ import {
 } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 import type { HostClock } from "../host.js";
-import type { MemberRef } from "../state/record-format.js";
+import type { WorkerRef } from "../state/record-format.js";
 import { SharedWrite } from "../state/shared-write.js";
 import { sleep } from "../timers.js";
 import { Backlog } from "./backlog.js";
@@ -94,7 +94,7 @@ export class GroupLeader {
   readonly #options: GroupLeaderOptions;
   readonly #end = new AbortController();
   /** All workers by name. Once it has joined, each worker is in either `#sessions` or `#absences`. */
-  readonly #members = new Map<string, MemberRef>();
+  readonly #workers = new Map<string, WorkerRef>();
   readonly #sessions = new Map<string, Session>();
   readonly #absences = new Map<string, Absence>();
   readonly #timers = new Set<() => void>();
@@ -140,10 +140,6 @@ export class GroupLeader {
     return this.#core.size + this.#sessions.size;
   }
 
-  get members(): number {
-    return this.#sessions.size;
-  }
-
   async #begin(): Promise<void> {
     const { source, clock } = this.#options;
     const { signal } = this.#end;
@@ -154,14 +150,14 @@ export class GroupLeader {
     const step = this.#options.share.step();
     if (step !== undefined) await step;
     signal.throwIfAborted();
-    const { position, members, attempts } = this.#state;
-    const probation = members.length > 0 ? PROBATION_JOBS : 0;
-    const awaited = members.map(({ member }) => member);
+    const { position, members: workers, attempts } = this.#state;
+    const probation = workers.length > 0 ? PROBATION_JOBS : 0;
+    const awaited = workers.map(({ name }) => name);
     const core = new GroupCore<LeaderJob>({ awaited, attempts, probation }, this.#options.isUnordered);
     this.#core = core;
-    for (const member of members) {
-      this.#members.set(member.member, member);
-      this.#absences.set(member.member, { sinceMs: clock.nowMs(), limitMs: AWAITED_MS });
+    for (const worker of workers) {
+      this.#workers.set(worker.name, worker);
+      this.#absences.set(worker.name, { sinceMs: clock.nowMs(), limitMs: AWAITED_MS });
     }
     this.checkAbsent();
     this.#after(INHERITED_MS, () => core.forgetEarlierAttempts());
@@ -180,7 +176,7 @@ export class GroupLeader {
 
   /** Whether the leader should read more events. A group without workers does not read ahead, which saves memory. */
   get #wantsEvents(): boolean {
-    return this.#hasRoom && (this.#members.size > 0 || this.#core.size === 0);
+    return this.#hasRoom && (this.#workers.size > 0 || this.#core.size === 0);
   }
 
   #offer(job: LeaderJob): void {
@@ -236,25 +232,25 @@ export class GroupLeader {
    * Serves a worker until it leaves. Rejects if the stream fails, or if a message exceeds the memory left in `share`.
    */
   async accept(channel: Channel, join: JoinGroup, node: string, share: Share): Promise<void> {
-    const { member, parallel, retries, running, finished } = join;
+    const { member: worker, parallel, retries, running, finished } = join;
     const graceMs = Math.min(join.graceMs ?? 0, WORK_LIMITS.graceMs);
     const { signal } = this.#end;
     await this.#ready;
     await share.turn();
     // Store the group's state before sending jobs, because the next leader must know every worker that may be running
     // jobs. If the group is new, the next leader must also know the position at which the group started.
-    if (this.#members.get(member)?.graceMs !== graceMs) {
-      this.#members.set(member, { member, node, graceMs });
+    if (this.#workers.get(worker)?.graceMs !== graceMs) {
+      this.#workers.set(worker, { name: worker, node, graceMs });
       await this.#save();
     }
     signal.throwIfAborted();
-    this.#sessions.get(member)?.channel.destroy();
+    this.#sessions.get(worker)?.channel.destroy();
     const session: Session = { channel, jobs: [], bytes: 0 };
     const stop = () => channel.destroy();
     signal.addEventListener("abort", stop);
-    this.#sessions.set(member, session);
-    this.#absences.delete(member);
-    this.#handle({ kind: "joined", member: { id: member, parallel, retries }, running, finished });
+    this.#sessions.set(worker, session);
+    this.#absences.delete(worker);
+    this.#handle({ kind: "joined", worker: { id: worker, parallel, retries }, running, finished });
     const splitter = new FrameSplitter();
     const unfinished = share.count("memory");
     try {
@@ -263,13 +259,13 @@ export class GroupLeader {
       await channel.read((chunk) => {
         const frames = splitter.push(chunk);
         unfinished.resize(splitter.bufferedBytes);
-        for (const frame of frames) this.#takeResults(member, frame);
+        for (const frame of frames) this.#takeResults(worker, frame);
         return undefined;
       });
-      if (this.#sessions.get(member) === session) this.#gone(member);
+      if (this.#sessions.get(worker) === session) this.#gone(worker);
       channel.end();
     } catch (error) {
-      if (this.#sessions.get(member) === session && !this.isOver) this.#lost(member);
+      if (this.#sessions.get(worker) === session && !this.isOver) this.#lost(worker);
       throw error;
     } finally {
       splitter.discard();
@@ -277,19 +273,19 @@ export class GroupLeader {
     }
   }
 
-  #takeResults(member: string, frame: Uint8Array): void {
+  #takeResults(worker: string, frame: Uint8Array): void {
     const { results, isLeaving } = decodeResults(frame);
-    if (isLeaving) this.#handle({ kind: "leaving", member });
+    if (isLeaving) this.#handle({ kind: "leaving", worker });
     for (const { id, error, isBack } of results)
-      if (isBack) this.#handle({ kind: "back", member, id });
-      else if (error !== undefined) this.#handle({ kind: "failed", member, id, error });
-      else this.#handle({ kind: "done", member, id });
+      if (isBack) this.#handle({ kind: "back", worker, id });
+      else if (error !== undefined) this.#handle({ kind: "failed", worker, id, error });
+      else this.#handle({ kind: "done", worker, id });
   }
 
-  #lost(member: string): void {
-    this.#sessions.delete(member);
-    this.#absences.set(member, { sinceMs: this.#options.clock.nowMs(), limitMs: LOST_MS });
-    this.#handle({ kind: "lost", member });
+  #lost(worker: string): void {
+    this.#sessions.delete(worker);
+    this.#absences.set(worker, { sinceMs: this.#options.clock.nowMs(), limitMs: LOST_MS });
+    this.#handle({ kind: "lost", worker });
     this.checkAbsent();
   }
 
@@ -301,23 +297,23 @@ export class GroupLeader {
     const { source, clock } = this.#options;
     const nowMs = clock.nowMs();
     for (const [name, absence] of this.#absences) {
-      const member = this.#members.get(name)!;
-      const fate = source.fateOf(member);
+      const worker = this.#workers.get(name)!;
+      const fate = source.fateOf(worker);
       if (fate !== "alive") absence.unlistedAtMs = nowMs;
       const { sinceMs, limitMs, unlistedAtMs = sinceMs } = absence;
       // During its grace period (`graceMs`), a disconnected worker keeps its jobs even if its node is declared dead.
       // This protects a worker whose process is blocked but has not crashed. The grace period stops applying once the
       // directory has listed the worker's node as alive for `LOST_MS`, because a healthy worker would have reconnected
       // by then.
-      const graceMs = nowMs - unlistedAtMs < LOST_MS ? (member.graceMs ?? 0) : 0;
+      const graceMs = nowMs - unlistedAtMs < LOST_MS ? (worker.graceMs ?? 0) : 0;
       const waitMs = Math.max(fate === "departed" ? 0 : limitMs, graceMs);
       if (fate === "restarted" || nowMs - sinceMs >= waitMs) this.#gone(name);
     }
   }
 
-  #gone(member: string): void {
-    for (const members of [this.#members, this.#sessions, this.#absences]) members.delete(member);
-    this.#handle({ kind: "gone", member });
+  #gone(worker: string): void {
+    for (const workers of [this.#workers, this.#sessions, this.#absences]) workers.delete(worker);
+    this.#handle({ kind: "gone", worker });
     void this.#save();
   }
 
@@ -373,14 +369,14 @@ export class GroupLeader {
     void storing.then(() => this.#deadLetters.delete(storing));
   }
 
-  #run({ member, job, attempt, isWatched }: Decision<"run">): void {
-    const session = this.#sessions.get(member);
+  #run({ worker, job, attempt, isWatched }: Decision<"run">): void {
+    const session = this.#sessions.get(worker);
     // Send nothing if the worker has just disconnected. The job is requeued when the worker rejoins and does not list
     // the job as running, or when the leader considers the worker gone.
     if (session === undefined) return;
-    if (this.#isExpired(job)) this.#handle({ kind: "done", member, id: job.id });
+    if (this.#isExpired(job)) this.#handle({ kind: "done", worker, id: job.id });
     else if (!isWatched) this.#send(session, job, attempt);
-    else void this.#save().then(() => this.#sessions.get(member) === session && this.#send(session, job, attempt));
+    else void this.#save().then(() => this.#sessions.get(worker) === session && this.#send(session, job, attempt));
   }
 
   #send(session: Session, job: LeaderJob, attempt: number): void {
@@ -434,10 +430,10 @@ export class GroupLeader {
   #stateNow(mayCrash: boolean): GroupState {
     // If the leader stops cleanly, set the grace period of idle workers to 0. The grace period would make the next
     // leader wait for a worker before reassigning its jobs, but an idle worker has no jobs.
-    const members = [...this.#members.values()].map((ref) =>
-      !mayCrash && this.#sessions.has(ref.member) && this.#core.isIdle(ref.member) ? { ...ref, graceMs: 0 } : ref,
+    const workers = [...this.#workers.values()].map((ref) =>
+      !mayCrash && this.#sessions.has(ref.name) && this.#core.isIdle(ref.name) ? { ...ref, graceMs: 0 } : ref,
     );
-    return { ...this.#state, members, attempts: this.#core.attempts(mayCrash) };
+    return { ...this.#state, members: workers, attempts: this.#core.attempts(mayCrash) };
   }
 
   // The following methods handle timers and shutdown.
@@ -501,7 +497,7 @@ export class GroupLeader {
     // jobs again, and store these events there a second time.
     await Promise.all(this.#deadLetters);
     await this.#write.idle();
-    const hasGrace = [...this.#members.values()].some(({ graceMs }) => graceMs);
+    const hasGrace = [...this.#workers.values()].some(({ graceMs }) => graceMs);
     if (this.#backlog !== undefined && (this.#hasChanged || this.#runningStored > 0 || hasGrace))
       await this.#options.source.save(this.#stateNow(false), 0).catch(() => {});
     await this.#options.source.finish?.();

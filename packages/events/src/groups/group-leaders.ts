@@ -36,7 +36,7 @@ interface Led {
   /** The name of the peer or client that started the group. */
   readonly user: string;
   /** The number of workers that are connected or joining. */
-  members: number;
+  workers: number;
   /** Cancels the timer that ends an idle leader. Undefined while the group has workers. */
   cancelIdleEnd: (() => void) | undefined;
 }
@@ -98,16 +98,16 @@ export class GroupLeaders {
     const led = this.#ledFor(this.#topics.realms.keyOf(join.topic), join, share);
     led.cancelIdleEnd?.();
     led.cancelIdleEnd = undefined;
-    led.members++;
+    led.workers++;
     try {
       await led.leader.accept(channel, join, node, share);
     } finally {
-      if (--led.members === 0 && !led.leader.isOver) this.#becomeIdle(led);
+      if (--led.workers === 0 && !led.leader.isOver) this.#becomeIdle(led);
     }
   }
 
   #becomeIdle(led: Led): void {
-    const idle = [...this.#led.values()].filter(({ user, members }) => user === led.user && members === 0);
+    const idle = [...this.#led.values()].filter(({ user, workers }) => user === led.user && workers === 0);
     led.cancelIdleEnd = this.#topics.host.clock.inBackground(IDLE_MS, () => void this.#end(led));
     if (idle.length > MAX_IDLE) void this.#end(idle[0]!);
   }
@@ -145,7 +145,7 @@ export class GroupLeaders {
       this.#leaderFailed(key, group, error);
     };
     const leader = new GroupLeader({ clock, share, source, isUnordered, onFailed });
-    const led: Led = { key, leader, user: user.name, members: 0, cancelIdleEnd: undefined };
+    const led: Led = { key, leader, user: user.name, workers: 0, cancelIdleEnd: undefined };
     this.#led.set(name, led);
     return led;
   }

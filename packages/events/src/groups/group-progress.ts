@@ -109,9 +109,9 @@ export class GroupProgress {
    * Returns the group's workers whose nodes are alive. The group's stored list can include dead workers, because they
    * are removed from it only while the group has a running leader.
    */
-  #membersOf({ members: recorded }: Pick<GroupRecord, "members">): GroupRecord["members"] {
+  #workersOf({ members: recorded }: Pick<GroupRecord, "members">): GroupRecord["members"] {
     const { members } = this.#topics.host;
-    return recorded.filter((member) => fateOf(members, member) === "alive");
+    return recorded.filter((worker) => fateOf(members, worker) === "alive");
   }
 
   #msSince(timeMs: number): number {
@@ -124,7 +124,7 @@ export class GroupProgress {
     if (known === undefined) return [];
     return known.records.flatMap((record, stored) => {
       const [kind, name = ""] = record.split("/");
-      if (kind !== "group" || this.#membersOf(stored).length > 0) return [];
+      if (kind !== "group" || this.#workersOf(stored).length > 0) return [];
       return [{ name, idleMs: Math.max(0, this.#topics.retentionClock.timeFor(stored.atMs) - stored.atMs) }];
     });
   }
@@ -188,13 +188,13 @@ export class GroupProgress {
   ): Promise<GroupFigures> {
     const failed = kind === "group" ? await this.#logOf(failedTopicOf(key, name)) : undefined;
     await share.turn();
-    const members = this.#membersOf(stored);
+    const workers = this.#workersOf(stored);
     const lost = position.rest.countDistinctLacking(log.gone);
     // Count the events that the group has processed. If a writer's log has forked, the events before the fork must
     // count only once, and not once for each branch. The group's stored position does not show where branches fork,
     // because it lists only each writer's latest incarnations. So use the log's list of all incarnations.
     const done = position.rest.rebasedOn(new Incarnations(log.seen.incarnations)).distinctCount;
-    const running = members.length === 0 ? 0 : Math.min(stored.running, open);
+    const running = workers.length === 0 ? 0 : Math.min(stored.running, open);
     return {
       name,
       kind,
@@ -204,7 +204,7 @@ export class GroupProgress {
       running,
       waiting: open - running,
       failed: failed === undefined ? 0 : again.countDistinctLacking(failed.readable),
-      members: members.length,
+      members: workers.length,
       ...(lost > 0 && { lost }),
       idleMs: this.#msSince(atMs),
     };

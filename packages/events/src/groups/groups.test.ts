@@ -8,7 +8,7 @@ async function append(node: VirtualNode, count: number, key?: string): Promise<v
   for (let number = 0; number < count; number++) await node.append("sales", { number }, { key });
 }
 
-test("each event runs at one member of a group, and another group also gets all events", () =>
+test("each event runs at one worker of a group, and another group also gets all events", () =>
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", { keep });
     const workers = [mesh.start("one"), mesh.start("other"), office];

@@ -21,10 +21,10 @@ import { tenantOf } from "../topic-keys.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { readersOf } from "../values/user-values.js";
-import { leaderOf, newMemberName } from "./election.js";
+import { leaderOf, newWorkerName } from "./election.js";
 import { GroupLeaders } from "./group-leaders.js";
-import { GroupMember } from "./group-member.js";
 import { GroupProgress } from "./group-progress.js";
+import { GroupWorker } from "./group-worker.js";
 import { LocalChannel } from "./local-channel.js";
 
 /** If no leader has accepted a new worker within this time, the worker's promise `joined` resolves with false. */
@@ -65,7 +65,7 @@ export interface Joining {
 }
 
 export interface Membership {
-  readonly member: GroupMember;
+  readonly worker: GroupWorker;
   /**
    * Resolves with true when a leader has accepted the worker, and with false if no leader answers for a while. Rejects
    * if this node may not join.
@@ -148,10 +148,10 @@ export class Groups {
       if (join.fromNow) fromMs ??= calledAtMs;
       settle(hasJoined);
     };
-    const name = newMemberName(host);
+    const name = newWorkerName(host);
     const stopWaiting = clock.inBackground(JOINING_MS, () => resolve(false));
     let leaderlessSinceMs: number | undefined;
-    const member = new GroupMember({
+    const worker = new GroupWorker({
       clock,
       soon: clock.soon,
       join: () => ({ ...join, fromMs, topic: topic.name, member: name }),
@@ -176,18 +176,18 @@ export class Groups {
       },
     });
     const leave = async (timeoutMs: number) => {
-      await member.close(Math.min(timeoutMs, LONGEST_TIMER_MS));
+      await worker.close(Math.min(timeoutMs, LONGEST_TIMER_MS));
       this.#memberships.delete(membership);
       share.close();
       stopWaiting();
       resolve(false);
       onLeft?.();
     };
-    const membership = { member, joined, leave };
+    const membership = { worker, joined, leave };
     const fail = (error: MeshError) => {
       this.#memberships.delete(membership);
       reject(error);
-      member.stop();
+      worker.stop();
       onLost?.();
       if (!join.isAlone)
         host.report({ kind: "ended-by-deletion", topic: topic.key, what: `the group ${join.group}`, error });

@@ -173,7 +173,7 @@ function bytesOf(record: RecordContent): number {
   for (const each of [position.rest, skipped, again]) bytes += BYTES.position + Math.ceil(memoryOf(each) / 2);
   for (const [key, { done }] of position.parked)
     bytes += BYTES.position + 2 * key.length + Math.ceil(memoryOf(done) / 2);
-  for (const { member, node } of members) bytes += BYTES.row + 2 * (member.length + node.length);
+  for (const { name, node } of members) bytes += BYTES.row + 2 * (name.length + node.length);
   for (const { id } of attempts) bytes += BYTES.row + 2 * id.length;
   sizes.set(record, bytes);
   return bytes;

@@ -4,7 +4,7 @@
  */
 import type { Position, ReadOffset } from "@meshwork/log";
 import type { GroupJob } from "@meshwork/protocol";
-import type { MemberRef, RecordContent } from "../state/record-format.js";
+import type { RecordContent, WorkerRef } from "../state/record-format.js";
 import type { Fate } from "./election.js";
 import type { CoreJob } from "./group-core.js";
 
@@ -63,5 +63,5 @@ export interface GroupSource {
   /** Appends the job to the dead-letter topic, and resolves when it is on the local disk. */
   deadLetter(job: LeaderJob, error: string, attempts: number): Promise<void>;
   /** Returns whether the worker's node is alive, has restarted, has departed or is unknown. */
-  fateOf(member: MemberRef): Fate;
+  fateOf(worker: WorkerRef): Fate;
 }

@@ -3,7 +3,7 @@ import { Incarnations, Position, type ReadOffset, writerOf } from "@meshwork/log
 import { failedTopicOf, groupsTopicOf, MeshError, type Share } from "@meshwork/protocol";
 import { GroupPosition } from "../state/group-position.js";
 import { othersReadIncrements } from "../state/increments.js";
-import type { MemberRef } from "../state/record-format.js";
+import type { WorkerRef } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
 import { GroupRecords, recordKey } from "../state/records.js";
 import type { ReadQuery } from "../topics/reading/query.js";
@@ -230,8 +230,8 @@ export class TopicSource implements GroupSource {
     }
   }
 
-  fateOf(member: MemberRef): ReturnType<GroupSource["fateOf"]> {
-    return fateOf(this.#options.topics.host.members, member);
+  fateOf(worker: WorkerRef): ReturnType<GroupSource["fateOf"]> {
+    return fateOf(this.#options.topics.host.members, worker);
   }
 }
 

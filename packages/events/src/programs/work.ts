@@ -47,9 +47,9 @@ export async function work<T>(
       return { error: textOf(error).slice(0, MAX_ERROR_CHARS) || "no message" };
     }
   };
-  const { timeoutMs: _, ...member } = joining;
+  const { timeoutMs: _, ...worker } = joining;
   const membership = groups.join(topic, {
-    ...member,
+    ...worker,
     onJob: (job, answer) => void run(job).then(answer),
     onLeft: () => abandoned.abort(new MeshError("MESH_E_CLOSED", "the program has left its group")),
   });
@@ -58,7 +58,7 @@ export async function work<T>(
     topic: name,
     group,
     get running() {
-      return membership.member.running;
+      return membership.worker.running;
     },
     close: () => membership.leave(Number.POSITIVE_INFINITY),
   };

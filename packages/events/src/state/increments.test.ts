@@ -114,7 +114,7 @@ test("the increments of a group carry its parked keys, its retries and its runni
     const { store } = await open(office, "group/ship");
     const slow = { done: positionOf(300), behind: 1 };
     const position = new GroupPosition(advance(positionOf(300), 7), [["slow", slow]]);
-    const state = { position, skipped: positionOf(300), again: new Position(), members: [{ member: "a", node: "b" }] };
+    const state = { position, skipped: positionOf(300), again: new Position(), members: [{ name: "a", node: "b" }] };
     await store.saveGroup(state);
     advance(position.rest, 8);
     advance(slow.done, 9);

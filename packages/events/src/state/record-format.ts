@@ -15,8 +15,8 @@ import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-posit
 const MAX_PARKED_CHARS = 512 * 1024;
 
 /** Identifies a worker of a group by its name and the id of its node. */
-export interface MemberRef {
-  readonly member: string;
+export interface WorkerRef {
+  readonly name: string;
   readonly node: string;
   /** The worker's jobs are not reassigned for this long, even if the mesh declares its node dead. */
   readonly graceMs?: number | undefined;
@@ -52,7 +52,7 @@ export interface RecordContent {
   readonly skipped: Position;
   /** The events in the group's dead-letter topic that have been retried or discarded. */
   readonly again: Position;
-  readonly members: readonly MemberRef[];
+  readonly members: readonly WorkerRef[];
   /** The number of running jobs. */
   readonly running: number;
   readonly attempts: readonly JobAttempts[];
@@ -85,13 +85,13 @@ export function recordToJson(content: RecordDraft): object {
     ...(parked.length > 0 && fits && { ahead: positionToText(position.rest), parked }),
     ...(skipped !== undefined && skipped.writerCount > 0 && { skipped: positionToText(skipped) }),
     ...(again !== undefined && again.writerCount > 0 && { again: positionToText(again) }),
-    ...(members.length > 0 && { members: members.map(memberToJson) }),
+    ...(members.length > 0 && { members: members.map(workerToJson) }),
     ...(running > 0 && { running }),
     ...(attempts.length > 0 && { attempts: attempts.map(({ id, crashes, failures }) => [id, crashes, failures]) }),
   };
 }
 
-const memberToJson = ({ member, node, graceMs }: MemberRef) => (graceMs ? [member, node, graceMs] : [member, node]);
+const workerToJson = ({ name, node, graceMs }: WorkerRef) => (graceMs ? [name, node, graceMs] : [name, node]);
 
 /**
  * Decodes the state record of a group or named reader. Returns undefined if the JSON is not such a record, or if `gate`
@@ -128,8 +128,8 @@ export function recordFromJson(
       position: withParked ?? new GroupPosition(positionIn(done)),
       skipped: leftOut,
       again: positionIn(again),
-      members: rowsIn(more.members).map(([member, node, graceMs = 0]) => ({
-        member: stringIn(member),
+      members: rowsIn(more.members).map(([name, node, graceMs = 0]) => ({
+        name: stringIn(name),
         node: stringIn(node),
         graceMs: countIn(graceMs),
       })),

@@ -269,9 +269,9 @@ function addProgress(found: RecordContent, earlier: RecordContent): void {
  * not progress.
  */
 function showsProgress(found: RecordContent, known: RecordContent): boolean {
-  const membersOf = ({ members }: RecordContent) => members.map(({ member }) => member).join();
+  const workersOf = ({ members }: RecordContent) => members.map(({ name }) => name).join();
   const hasAll = known.position.contains(found.position) && known.again.contains(found.again);
-  return !hasAll || membersOf(found) !== membersOf(known);
+  return !hasAll || workersOf(found) !== workersOf(known);
 }
 
 function jsonIn(event: ReadEvent): unknown {

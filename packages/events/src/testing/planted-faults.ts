@@ -87,8 +87,8 @@ export const PLANTED_FAULTS = {
       GroupLeader,
       "accept",
       (accept) =>
-        (channel, join, ...member) =>
-          accept(channel, { ...join, finished: [] }, ...member),
+        (channel, join, ...rest) =>
+          accept(channel, { ...join, finished: [] }, ...rest),
     ),
   "wait-for-lost-member": () => replace(TopicSource, "fateOf", () => () => "restarted"),
   "read-ahead": () => replace(GroupMemory, "hasRoomFor", () => (group) => group.size < 2),

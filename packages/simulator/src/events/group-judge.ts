@@ -14,7 +14,7 @@ import type { Offered } from "./writers.js";
 const FREE_KEY_MS = 15_000;
 
 /** A worker of the group. Each call of `node.work` creates one worker. */
-export interface Member {
+export interface Worker {
   readonly node: VirtualNode;
   readonly parallel: number;
   readonly sinceMs: number;
@@ -27,7 +27,7 @@ export interface Member {
 export interface Run {
   readonly id: string;
   readonly key: string | undefined;
-  readonly member: Member;
+  readonly worker: Worker;
   readonly fromMs: number;
   outcome: "running" | "done" | "failed";
 }
@@ -45,7 +45,7 @@ interface KeyState {
 }
 
 export class GroupJudge {
-  readonly members = new Set<Member>();
+  readonly workers = new Set<Worker>();
   readonly done = new Set<string>();
   /**
    * The serial number of the first event that the group must process. For a group with `from: "now"`, it is Infinity
@@ -80,8 +80,8 @@ export class GroupJudge {
     if (!this.#begun.has(offered)) this.#stateOf(offered.key).waiting.add(offered);
   }
 
-  begin(member: Member, id: string, key: string | undefined, offered: Offered | undefined): Run {
-    const run: Run = { id, key, member, fromMs: this.#world.nowMs, outcome: "running" };
+  begin(worker: Worker, id: string, key: string | undefined, offered: Offered | undefined): Run {
+    const run: Run = { id, key, worker, fromMs: this.#world.nowMs, outcome: "running" };
     const state = this.#stateOf(key);
     this.#judgeRepeat(run, this.#last.get(id));
     if (key !== undefined) this.#judgeOrder(run, state, offered);
@@ -89,7 +89,7 @@ export class GroupJudge {
       state.waiting.delete(offered);
       this.#begun.add(offered);
     }
-    if (++member.running >= member.parallel) member.fullAtMs = Number.POSITIVE_INFINITY;
+    if (++worker.running >= worker.parallel) worker.fullAtMs = Number.POSITIVE_INFINITY;
     if (!this.done.has(id)) state.open.add(id);
     state.last = run;
     this.#last.set(id, run);
@@ -97,12 +97,12 @@ export class GroupJudge {
   }
 
   end(run: Run, outcome: "done" | "failed"): void {
-    const { id, key, member } = run;
+    const { id, key, worker } = run;
     const { nowMs } = this.#world;
     const state = this.#stateOf(key);
     run.outcome = outcome;
-    member.running--;
-    member.fullAtMs = Math.min(member.fullAtMs, nowMs);
+    worker.running--;
+    worker.fullAtMs = Math.min(worker.fullAtMs, nowMs);
     if (outcome === "failed") return;
     this.done.add(id);
     state.open.delete(id);
@@ -116,7 +116,7 @@ export class GroupJudge {
 
   #judgeRepeat(run: Run, before: Run | undefined): void {
     if (before === undefined || before.outcome === "failed" || this.#mayBeRepeated(before)) return;
-    const where = `runs at ${run.member.node.name}, and is ${before.outcome} at ${before.member.node.name}`;
+    const where = `runs at ${run.worker.node.name}, and is ${before.outcome} at ${before.worker.node.name}`;
     this.#world.find("repeats/ran-twice", `${short(run.id)} of ${this.#name} ${where} since ${before.fromMs}`);
   }
 
@@ -140,8 +140,8 @@ export class GroupJudge {
    * - A connection breaks.
    * - The worker stops gracefully.
    */
-  #mayBeRepeated({ member, fromMs, outcome }: Run): boolean {
-    const { node, sinceMs, isClosing } = member;
+  #mayBeRepeated({ worker, fromMs, outcome }: Run): boolean {
+    const { node, sinceMs, isClosing } = worker;
     // A job may run again if its node ended before the job did. That can happen even in a graceful stop, which waits
     // for jobs only for a limited time.
     if (outcome === "running" && (node.hasLeft || !node.life.isAlive)) return true;
@@ -166,12 +166,12 @@ export class GroupJudge {
   judgeWaiting(): void {
     const { history, nowMs } = this.#world;
     const sinceMs = nowMs - FREE_KEY_MS;
-    const hasRoom = (member: Member) =>
-      !member.isClosing && member.node.life.isAlive && Math.max(member.sinceMs, member.fullAtMs) < sinceMs;
+    const hasRoom = (worker: Worker) =>
+      !worker.isClosing && worker.node.life.isAlive && Math.max(worker.sinceMs, worker.fullAtMs) < sinceMs;
     // Look for needlessly waiting events only if a worker has spare capacity and there was no recent fault. After a
     // fault, a new leader may wait `graceMs` for the previous leader's workers. The time without faults must therefore
     // begin `graceMs` before `sinceMs`.
-    if (!history.isCalmSince(sinceMs - this.#graceMs) || ![...this.members].some(hasRoom)) return;
+    if (!history.isCalmSince(sinceMs - this.#graceMs) || ![...this.workers].some(hasRoom)) return;
     // Do not report waiting events while the group is working through a backlog of events without a key. The leader may
     // then have sent a worker as many jobs as the worker can take. While these jobs are in transit, the worker wrongly
     // seems to have spare capacity.

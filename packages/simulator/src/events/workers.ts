@@ -3,12 +3,12 @@ import type { GroupWork, TopicEvent, WorkEvent, WorkOptions } from "@meshwork/ev
 import type { VirtualNode } from "@meshwork/events/testing";
 import { FAILED_HEADER, failedTopicOf } from "@meshwork/protocol";
 import { hashedUnit } from "@meshwork/protocol/testing";
-import { GroupJudge, type Member, short } from "./group-judge.js";
+import { GroupJudge, short, type Worker } from "./group-judge.js";
 import { forget, retry, statusOf } from "./operator.js";
 import { isUsable, TOPICS, type Workload, type World } from "./world.js";
 import type { Offered, Sale, Writers } from "./writers.js";
 
-const MAX_MEMBERS = 4;
+const MAX_WORKERS = 4;
 
 /** The workers of one group. */
 export class Workers implements Workload {
@@ -22,7 +22,7 @@ export class Workers implements Workload {
   readonly #salt: number;
   /** The machines that start a worker whenever their process starts. */
   readonly #homes: readonly string[];
-  readonly #works = new Map<Member, GroupWork>();
+  readonly #works = new Map<Worker, GroupWork>();
   #judge: GroupJudge;
   #isRepaired = false;
   #isForgetting = false;
@@ -61,12 +61,12 @@ export class Workers implements Workload {
   step(): void {
     const world = this.#world;
     const node = world.anyNode();
-    const members = [...this.#works.keys()].filter((member) => isUsable(member.node));
+    const workers = [...this.#works.keys()].filter((worker) => isUsable(worker.node));
     const action = world.random.weighted({ nothing: 30, join: 6, leave: 6, retry: 6, forget: 1 });
     this.#judge.judgeWaiting();
     if (node === undefined) return;
-    if (action === "join" && members.length < MAX_MEMBERS) this.#join(node);
-    else if (action === "leave" && members.length > 0) void this.#leave(world.random.pick(members));
+    if (action === "join" && workers.length < MAX_WORKERS) this.#join(node);
+    else if (action === "leave" && workers.length > 0) void this.#leave(world.random.pick(workers));
     else if (action === "retry") void world.run(node, () => retry(world, node, this.#topic, this.#options.group));
     else if (action === "forget" && world.history.isCalmSince(world.nowMs)) void this.#forget(node);
   }
@@ -76,13 +76,13 @@ export class Workers implements Workload {
     const judge = this.#judge;
     if (this.#isForgetting) return;
     const parallel = world.random.pick([1, 4, 16]);
-    const member: Member = { node, parallel, sinceMs: world.nowMs, running: 0, fullAtMs: 0, isClosing: false };
+    const worker: Worker = { node, parallel, sinceMs: world.nowMs, running: 0, fullAtMs: 0, isClosing: false };
     world.log(`${node.name} joins ${this.#options.group} with ${JSON.stringify({ ...this.#options, parallel })}`);
-    judge.members.add(member);
+    judge.workers.add(worker);
     void world.run(node, async () => {
-      const handler = (event: WorkEvent<Sale>) => this.#handle(judge, member, event);
+      const handler = (event: WorkEvent<Sale>) => this.#handle(judge, worker, event);
       this.#works.set(
-        member,
+        worker,
         await world.call(node, "work", node.work(this.#topic, { ...this.#options, parallel }, handler)),
       );
       // With `from: "now"`, the group begins when its first worker reaches a keeper. This worker has now reached one,
@@ -92,21 +92,21 @@ export class Workers implements Workload {
     });
   }
 
-  #leave(member: Member): Promise<void> {
+  #leave(worker: Worker): Promise<void> {
     const world = this.#world;
-    const { node } = member;
-    const work = this.#works.get(member)!;
+    const { node } = worker;
+    const work = this.#works.get(worker)!;
     world.log(`${node.name} leaves ${work.group}`);
-    member.isClosing = true;
-    this.#works.delete(member);
+    worker.isClosing = true;
+    this.#works.delete(worker);
     const close = () => world.run(node, () => world.call(node, "the close of a worker", work.close()));
     if (world.random.chance(0.3)) node.life.after(world.random.int(100), () => void close());
     return Promise.race([close(), node.ended]);
   }
 
-  async #handle(judge: GroupJudge, member: Member, { id, key, json, attempt }: WorkEvent<Sale>): Promise<void> {
+  async #handle(judge: GroupJudge, worker: Worker, { id, key, json, attempt }: WorkEvent<Sale>): Promise<void> {
     const { plan, random } = this.#world;
-    const { node } = member;
+    const { node } = worker;
     const { serial } = json();
     const is = (trait: number, share: number) => !this.#isRepaired && hashedUnit(this.#salt, serial, trait) < share;
     // If this simulation includes a burst of events, make a much smaller fraction of the jobs slow or faulty.
@@ -114,7 +114,7 @@ export class Workers implements Workload {
     if (!node.life.isAlive) return;
     this.runs++;
     const offered = this.#topic === TOPICS.events ? this.#writers.offered[serial] : undefined;
-    const run = judge.begin(member, id, offered?.key ?? key, offered);
+    const run = judge.begin(worker, id, offered?.key ?? key, offered);
     this.#world.log(`${node.name} runs ${serial} (${short(id)}) in ${this.#options.group}, attempt ${attempt}`);
     if (is(1, scale * plan.computingShare)) this.#compute(node, random.pick([2_000, 20_000]));
     await node.life.sleep(is(2, scale * plan.slowShare) ? random.int(8_000) : random.int(40));
@@ -133,10 +133,10 @@ export class Workers implements Workload {
   /** Simulates an operator who stops all workers and deletes the group's progress, so that the group starts over. */
   async #forget(node: VirtualNode): Promise<void> {
     const world = this.#world;
-    const isJoining = (member: Member) => !member.isClosing && member.node.life.isAlive && !this.#works.has(member);
-    if (this.#isForgetting || [...this.#judge.members].some(isJoining)) return;
+    const isJoining = (worker: Worker) => !worker.isClosing && worker.node.life.isAlive && !this.#works.has(worker);
+    if (this.#isForgetting || [...this.#judge.workers].some(isJoining)) return;
     this.#isForgetting = true;
-    await Promise.all([...this.#works.keys()].map((member) => this.#leave(member)));
+    await Promise.all([...this.#works.keys()].map((worker) => this.#leave(worker)));
     await world.mesh.sleep(1_000);
     let outcome = "unknown";
     const forgetting = async () => {

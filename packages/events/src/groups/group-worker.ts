@@ -1,5 +1,5 @@
 /**
- * A GroupMember is one worker of a group. It stays connected to the group's leader, the keeper that hands out the jobs,
+ * A GroupWorker is one worker of a group. It stays connected to the group's leader, the keeper that hands out the jobs,
  * and reconnects to the next leader when the stream ends. Running jobs continue meanwhile, and the worker reports them
  * when it rejoins.
  *
@@ -20,7 +20,7 @@ import {
 } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 
-export interface GroupMemberOptions {
+export interface GroupWorkerOptions {
   readonly clock: Clock;
   /** Returns the worker's name and settings for the message with which it joins a leader. */
   readonly join: () => Omit<JoinGroup, "running" | "finished">;
@@ -52,8 +52,8 @@ const MAX_PAUSE_MS = 2_000;
  */
 const REPORT_TIMEOUT_MS = { connected: 10_000, disconnected: 3_000 } as const;
 
-export class GroupMember {
-  readonly #options: GroupMemberOptions;
+export class GroupWorker {
+  readonly #options: GroupWorkerOptions;
   readonly #running = new Map<string, GroupJob>();
   readonly #finished = new Set<string>();
   #results: GroupResult[] = [];
@@ -69,7 +69,7 @@ export class GroupMember {
   readonly #idleWaiters = new Set<() => void>();
   readonly #ended: Promise<void>;
 
-  constructor(options: GroupMemberOptions) {
+  constructor(options: GroupWorkerOptions) {
     this.#options = options;
     for (const id of options.finished ?? []) this.#finished.add(id);
     this.#ended = this.#run();
