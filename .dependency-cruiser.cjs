@@ -2,56 +2,65 @@
  * Which package may import which others (docs/architecture.md). scripts/import-rules.mjs runs these rules. It also checks how
  * many modules they covered, so that a broken set-up cannot pass.
  */
-const ALLOWED_IMPORTS = {
-  protocol: [],
-  simulator: ["protocol", "log", "replicator", "events"],
-  transport: ["protocol"],
-  telemetry: [],
-  log: ["protocol"],
-  replicator: ["protocol", "log"],
-  events: ["protocol", "log", "replicator"],
-  node: ["protocol", "transport", "telemetry", "log", "replicator", "events"],
-  clients: ["protocol", "log", "events", "node", "telemetry"],
-  mqtt: ["protocol", "log", "events", "node", "clients"],
-  // The variables that nodes inherit.
-  supervisor: ["node", "telemetry"],
-  console: ["protocol", "log", "replicator", "node", "telemetry", "supervisor"],
-  chaos: ["protocol", "simulator", "transport", "telemetry", "log", "node", "supervisor"],
-  // Only types of the console's API and the part of `node` that runs in a browser; see the rules below.
-  dashboard: ["console", "node"],
-  meshwork: [
-    "protocol",
-    "simulator",
-    "transport",
-    "telemetry",
-    "log",
-    "events",
-    "node",
-    "clients",
-    "mqtt",
-    "supervisor",
-    "console",
-    "chaos",
-  ],
-};
+/** A package may import only packages of lower rows, and only those that its package.json names. */
+const ROWS = [
+  ["meshwork"],
+  ["testbed"],
+  ["chaos"],
+  ["cli", "dashboard", "simulator"],
+  ["mqtt", "console"],
+  ["clients", "postgres", "supervisor"],
+  ["node"],
+  ["buckets"],
+  ["events"],
+  ["replicator"],
+  ["log", "transport"],
+  ["protocol", "telemetry"],
+  ["base"],
+];
 
-const packageRules = Object.entries(ALLOWED_IMPORTS).map(([packageName, allowed]) => ({
-  name: `package-${packageName}`,
-  comment: `packages/${packageName} may import ${allowed.length === 0 ? "no other package" : `only ${allowed.join(", ")}`}`,
-  severity: "error",
-  from: { path: `^packages/${packageName}/(src|test)/` },
-  to: { path: "^packages/", pathNot: [packageName, ...allowed].map((name) => `^packages/${name}/`) },
-}));
+const packageRules = ROWS.flatMap((row, at) =>
+  row.map((packageName) => {
+    const { dependencies, devDependencies } = require(`./packages/${packageName}/package.json`);
+    const named = { ...dependencies, ...devDependencies };
+    const allowed = ROWS.slice(at + 1).flatMap((lower) => lower.filter((name) => `@meshwork/${name}` in named));
+    return {
+      name: `package-${packageName}`,
+      comment: `packages/${packageName} may import ${allowed.length === 0 ? "no other package" : `only ${allowed.join(", ")}`}`,
+      severity: "error",
+      from: { path: `^packages/${packageName}/(src|test)/` },
+      to: { path: "^packages/", pathNot: [packageName, ...allowed].map((name) => `^packages/${name}/`) },
+    };
+  }),
+);
 
 module.exports = {
   forbidden: [
     ...packageRules,
     {
+      name: "no-testbed-in-nodes",
+      comment:
+        "the code that runs at a user's site must not import the code that launches, harms or simulates clusters",
+      severity: "error",
+      from: { path: "^packages/(cli|node|clients|mqtt|postgres)/" },
+      to: { path: "^packages/(chaos|simulator|supervisor|testbed)/" },
+    },
+    {
       name: "protocol-is-pure",
       comment: "the core must not use Node APIs: it gets clock, randomness and sockets as inputs",
       severity: "error",
-      from: { path: "^packages/protocol/src/", pathNot: "\\.test\\.ts$" },
+      from: { path: "^packages/(protocol|base)/src/", pathNot: "\\.test\\.ts$|^packages/base/src/system/" },
       to: { dependencyTypes: ["core"] },
+    },
+    {
+      name: "pure-code-takes-no-system",
+      comment: "the helpers in base/system use the APIs of Node.js",
+      severity: "error",
+      from: {
+        path: "^packages/(protocol|base|replicator|events|dashboard)/src/",
+        pathNot: "^packages/base/src/system/",
+      },
+      to: { path: "^packages/base/(src|dist)/system/" },
     },
     {
       name: "events-use-their-host",

@@ -25,22 +25,23 @@ const stamps = join(root, "out", "build");
 const force = process.argv.includes("--force");
 const bundleDir = join(root, "packages", "meshwork", "dist");
 const TSC = join(root, "node_modules/typescript-native/bin/tsc");
-const ENTRIES = [
-  "index",
-  "demo",
-  "cli",
-  "commands",
-  "node-process",
-  "inline-process",
-  "console-process",
-  "watchdog-process",
-  "chaos",
-  "chaos-node",
-  "chaos-agent",
-  "chaos-services",
-  "chaos-switch",
-  "test-process",
-];
+/** The programs in the bundle, each with its source file. */
+const ENTRIES = {
+  index: "meshwork/src/index.ts",
+  demo: "meshwork/src/demo.ts",
+  chaos: "meshwork/src/chaos.ts",
+  cli: "meshwork/src/main.ts",
+  commands: "meshwork/src/commands.ts",
+  "node-process": "testbed/src/node-process.ts",
+  "inline-process": "testbed/src/inline-process.ts",
+  "console-process": "testbed/src/console-process.ts",
+  "test-process": "testbed/src/test-process.ts",
+  "chaos-node": "testbed/src/chaos-node.ts",
+  "watchdog-process": "supervisor/src/watchdog-process.ts",
+  "chaos-agent": "chaos/src/cluster/agent-process.ts",
+  "chaos-services": "chaos/src/cluster/services-process.ts",
+  "chaos-switch": "chaos/src/lab/switch-process.ts",
+};
 
 /**
  * An expected failure of the build, for which only the error's message is printed. Any other error is a bug in this
@@ -52,7 +53,7 @@ const startedAt = performance.now();
 try {
   mkdirSync(stamps, { recursive: true });
   await Promise.all([
-    stage("bundle", bundleInputs, () => ENTRIES.map((name) => join(bundleDir, `${name}.js`)), bundle),
+    stage("bundle", bundleInputs, () => Object.keys(ENTRIES).map((name) => join(bundleDir, `${name}.js`)), bundle),
     stage("page", pageInputs, () => [join(root, "packages/dashboard/dist/index.html")], page),
   ]);
   if (!process.argv.includes("--programs")) {
@@ -125,19 +126,8 @@ function bundleInputs() {
 async function bundle() {
   const { build } = await import("esbuild");
   for (const file of filesIn(bundleDir, (path) => path.endsWith(".js"))) rmSync(file);
-  const source = join(root, "packages/meshwork/src");
-  const otherSources = {
-    demo: join(source, "demo/index.ts"),
-    cli: join(source, "cli/main.ts"),
-    commands: join(source, "cli/program.ts"),
-    "watchdog-process": join(root, "packages/supervisor/src/watchdog-process.ts"),
-    chaos: join(source, "chaos/index.ts"),
-    "chaos-agent": join(root, "packages/chaos/src/cluster/agent-process.ts"),
-    "chaos-services": join(root, "packages/chaos/src/cluster/services-process.ts"),
-    "chaos-switch": join(root, "packages/chaos/src/lab/switch-process.ts"),
-  };
   const entryPoints = Object.fromEntries(
-    ENTRIES.map((name) => [name, otherSources[name] ?? join(source, `${name}.ts`)]),
+    Object.entries(ENTRIES).map(([name, path]) => [name, join(root, "packages", path)]),
   );
   const { metafile, errors } = await build({
     absWorkingDir: root,
@@ -213,7 +203,7 @@ function examplesInputs() {
         ...mains,
         join(root, "examples/tsconfig.json"),
         join(bundleDir, "index.d.ts"),
-        join(bundleDir, "demo/index.d.ts"),
+        join(root, "packages/cli/dist/demo/index.d.ts"),
       ];
 }
 

@@ -16,7 +16,7 @@ import { metricsPage } from "./lib/metrics-page.mjs";
 import { networksSection } from "./lib/networks-section.mjs";
 import { nodeOptionsSource } from "./lib/node-options.mjs";
 
-const commands = commandReference();
+const commands = await commandReference();
 const nodeOptions = nodeOptionsSource();
 
 const report = JSON.parse(readFileSync("docs/measurements.json", "utf8"));

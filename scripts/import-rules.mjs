@@ -31,6 +31,14 @@ const results = { passed: 0, failed: 0 };
 
 /** Forbidden imports that the check must find: description, file, imported module, and the violated rule. */
 const PLANTED = [
+  ...["cli", "node", "clients", "mqtt", "postgres"].flatMap((from) =>
+    ["chaos", "simulator", "supervisor", "testbed"].map((to) => [
+      `${to} in ${from}`,
+      `packages/${from}/src/planted-${to}.ts`,
+      `@meshwork/${to}`,
+      "no-testbed-in-nodes",
+    ]),
+  ),
   ["a forbidden import between packages", "packages/telemetry/src/planted.ts", "@meshwork/node", "package-telemetry"],
   ["a Node API in the core", "packages/protocol/src/planted.ts", "node:fs", "protocol-is-pure"],
   ["a file system call in events", "packages/events/src/planted.ts", "node:fs", "events-use-their-host"],

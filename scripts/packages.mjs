@@ -12,16 +12,21 @@ import { PREBUILT, readManifest } from "./lib/native-library.mjs";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 
 const PACKAGES = [
+  "base",
   "protocol",
   "transport",
   "telemetry",
   "log",
   "replicator",
   "events",
+  "buckets",
   "node",
+  "postgres",
   "supervisor",
   "console",
+  "cli",
   "chaos",
+  "testbed",
   "meshwork",
 ];
 const NEEDED = [

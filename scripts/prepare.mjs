@@ -40,8 +40,8 @@ async function bundleTypes() {
   const bundle = await rollup({
     input: {
       index: join(source, "dist/index.d.ts"),
-      demo: join(source, "dist/demo/index.d.ts"),
-      chaos: join(source, "dist/chaos/index.d.ts"),
+      demo: join(source, "dist/demo.d.ts"),
+      chaos: join(source, "dist/chaos.d.ts"),
     },
     external: /^node:/,
     plugins: [dts({ respectExternal: true, tsconfig: join(source, "tsconfig.json") }), valuesThatExist()],

@@ -14,7 +14,7 @@ const FILES = [
   ),
 ];
 const FUNCTIONS = {
-  startNode: "packages/meshwork/src/control/start-node.ts",
+  startNode: "packages/cli/src/control/start-node.ts",
   stopOnSignals: "packages/node/src/runtime/start-node.ts",
 };
 /** The types under each heading, in the order of the page. */

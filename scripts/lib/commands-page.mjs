@@ -11,7 +11,7 @@ const HEADINGS = {
   Help: /^mesh (manual|completion)\b/,
 };
 
-/** @param {import("../../packages/meshwork/src/cli/reference.js").CommandReference[]} reference */
+/** @param {import("../../packages/cli/src/reference.js").CommandReference[]} reference */
 export function commandsPage([, ...commands]) {
   const byName = new Map(commands.map((command) => [command.name, command]));
   const sections = underHeadings(HEADINGS, byName.keys());

@@ -39,7 +39,7 @@ const NESTED_OPTIONS = {
   MESH_TELEMETRY_TOKEN: "telemetry.token",
 };
 
-/** @param {import("../../packages/meshwork/src/cli/reference.js").CommandReference[]} commands */
+/** @param {import("../../packages/cli/src/reference.js").CommandReference[]} commands */
 export function configurationPage(commands) {
   const flags = commands.flatMap(({ parameters }) => parameters);
   const sections = (headings, variables) =>

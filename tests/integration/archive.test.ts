@@ -7,7 +7,7 @@ import { Authority } from "@meshwork/node";
 import { type ArchiveFigures, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import type { MeshNode, NodeOptions } from "meshwork";
 import { beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { type CommandRun, mesh } from "../../packages/meshwork/src/testing/command.js";
+import { type CommandRun, mesh } from "../../packages/cli/src/testing/command.js";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
 import { mesh as meshProcess } from "../kit/mesh-command.mjs";
 import { runningCommand } from "../kit/running-command.mjs";

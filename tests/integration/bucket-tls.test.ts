@@ -17,7 +17,7 @@ const execute = promisify(execFile);
 const NEW_CERTIFICATE = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost
   -addext subjectAltName=DNS:localhost -keyout tls.key -out tls.crt`;
 const CLIENT = `
-  import { openBucket } from "${new URL("../../packages/node/dist/archive/open-bucket.js", import.meta.url)}";
+  import { openBucket } from "${new URL("../../packages/buckets/dist/open-bucket.js", import.meta.url)}";
   const [{ signal }, body] = [new AbortController(), Buffer.alloc(300_000, "tea")];
   for (const host of process.argv.slice(1)) {
     const bucket = openBucket({ url: "https://" + host + "/events", keyFile: "bucket.key" });

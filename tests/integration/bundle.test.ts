@@ -1,7 +1,10 @@
 /** Checks which files a program loads when it imports meshwork. */
-import { readdirSync, readFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { MESH_BIN } from "../kit/mesh-command.mjs";
 
 const DIST = join(import.meta.dirname, "..", "..", "packages", "meshwork", "dist");
 
@@ -26,7 +29,30 @@ test.each(["index.js", "node-process.js"])("%s loads the code for HTTP clients o
 });
 
 test.each(["index.js", "node-process.js", "cli.js", "commands.js"])("%s loads neither sinks nor pg", (name) => {
-  const isOfSinks = (file: string) => /node_modules\/pg\/|\/src\/sinks?\//.test(readFileSync(file, "utf8"));
+  const isOfSinks = (file: string) =>
+    /node_modules\/pg\/|\/src\/sinks?\/|packages\/postgres\//.test(readFileSync(file, "utf8"));
   expect([...loadedWith(join(DIST, name))].filter(isOfSinks)).toEqual([]);
   expect(readdirSync(join(DIST, "chunks")).some((file) => isOfSinks(join(DIST, "chunks", file)))).toBe(true);
+});
+
+test("`mesh node` loads nothing of the packages that launch, harm or simulate clusters", () => {
+  const directory = mkdtempSync(join(tmpdir(), "meshwork-bundle-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  // V8's coverage names every file that the process has loaded, also on demand.
+  const loadedBy = (...args: string[]) => {
+    const coverage = mkdtempSync(join(directory, "coverage-"));
+    execFileSync(process.execPath, [MESH_BIN, ...args], {
+      cwd: directory,
+      env: { NODE_V8_COVERAGE: coverage },
+      stdio: "pipe",
+    });
+    const { result } = JSON.parse(readFileSync(join(coverage, readdirSync(coverage)[0]!), "utf8"));
+    const files: URL[] = result.flatMap(({ url }: { url: string }) => (url.startsWith("file:") ? new URL(url) : []));
+    const packages = files.flatMap((file) => [...readFileSync(file, "utf8").matchAll(/^\/\/ packages\/(\w+)\//gm)]);
+    return [...new Set(packages.map(([, name]) => name))];
+  };
+  const ofNode = loadedBy("node", "--mesh", "shop", "--type", "till", "--http", "0", "--mqtt", "0", "--check");
+  expect(ofNode).toEqual(expect.arrayContaining(["cli", "node", "clients", "mqtt"]));
+  expect(ofNode.filter((name) => /chaos|simulator|supervisor|testbed/.test(name!))).toEqual([]);
+  expect(loadedBy("chaos", "--help")).toContain("chaos");
 });

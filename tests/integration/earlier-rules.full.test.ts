@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import { dirname, join } from "node:path";
 import { Authority, RulesFile } from "@meshwork/node";
 import { afterEach, expect, test } from "vitest";
-import { mesh } from "../../packages/meshwork/src/testing/command.js";
+import { mesh } from "../../packages/cli/src/testing/command.js";
 import { hasCommit, hostOfCommit } from "../kit/earlier-version.mjs";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
 import { listEachOther } from "../kit/listing.mjs";

@@ -2,10 +2,10 @@
 import type { ReadEvent } from "@meshwork/events";
 import { VirtualMesh } from "@meshwork/events/testing";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { parseDatabase } from "../../packages/meshwork/src/sink/database.js";
-import { postgresTarget } from "../../packages/meshwork/src/sink/postgres-target.js";
-import { SetupError } from "../../packages/meshwork/src/sink/session.js";
-import { sinkSettings } from "../../packages/meshwork/src/sink/settings.js";
+import { parseDatabase } from "../../packages/postgres/src/database.js";
+import { postgresTarget } from "../../packages/postgres/src/postgres-target.js";
+import { SetupError } from "../../packages/postgres/src/session.js";
+import { sinkSettings } from "../../packages/postgres/src/settings.js";
 import { PASSWORD, startPostgres } from "../kit/postgres.mjs";
 import { HANG_LIMIT_MS } from "../kit/wait.mjs";
 

@@ -3,13 +3,13 @@
  * has its own share.
  */
 import { limitsFor, POOLS, type PoolLimits, SMALL_MACHINE_BYTES, shareOf } from "@meshwork/protocol";
+import { INBOX_FILES } from "../../packages/cli/src/inbox/stored-files.js";
+import { MAX_CONNECTIONS as MAX_PROBES } from "../../packages/cli/src/process/health-server.js";
 import { MAX_STRANGERS } from "../../packages/clients/src/http/connections.js";
 import { MAX_CONNECTIONS } from "../../packages/console/src/http/server.js";
 import { GROUP_BYTES } from "../../packages/events/src/groups/group-memory.js";
 import { MAX_WRITERS } from "../../packages/log/src/files/intake.js";
 import { POSITION_LIMITS } from "../../packages/log/src/positions/position-text.js";
-import { INBOX_FILES } from "../../packages/meshwork/src/inbox/stored-files.js";
-import { MAX_CONNECTIONS as MAX_PROBES } from "../../packages/meshwork/src/process/health-server.js";
 import { DEFAULT_RELAY_LIMITS as RELAY } from "../../packages/node/src/relay/relay-limits.js";
 import { NEWCOMER_BURST, NEWCOMERS_PER_SECOND } from "../../packages/protocol/src/membership/directory.js";
 import { MAX_EXAMINATIONS } from "../../packages/protocol/src/membership/examinations.js";

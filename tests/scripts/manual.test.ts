@@ -1,11 +1,14 @@
 /** Tests that the commands in the manual exist. `tests/integration/manual.full.test.ts` runs them. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { meshWith } from "@meshwork/cli/testing";
+import { TESTBED_COMMANDS } from "@meshwork/testbed";
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { mesh } from "../../packages/meshwork/src/testing/command.js";
 import { NOTES } from "../integration/manual-notes.js";
 import { blocksOf, commandsOf, PAGES, ROOT, textOf } from "../kit/manual.js";
+
+const mesh = meshWith(TESTBED_COMMANDS);
 
 const LANGUAGES = ["sh", "console", "text", "js", "ts", "json", "rust", "bash", "python", "go", "html"];
 /**

@@ -171,11 +171,8 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
   ],
   "false deaths": [["packages/protocol/src/membership/obituary-rules.test.ts", "One signature is enough"]],
   "other users of the machine": [
-    ["packages/meshwork/src/console-client/file-owner.test.ts", "a file of another user is found"],
-    [
-      "packages/meshwork/src/control/other-users.test.ts",
-      "a socket that another user has put below ./.mesh gets nothing",
-    ],
+    ["packages/cli/src/console-client/file-owner.test.ts", "a file of another user is found"],
+    ["packages/cli/src/control/other-users.test.ts", "a socket that another user has put below ./.mesh gets nothing"],
     ["tests/integration/output.test.ts", "a log file does not get the console's token"],
   ],
   floods: [
@@ -193,7 +190,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
   ],
   "forged lines": [
     [
-      "packages/meshwork/src/terminal/clean-output.test.ts",
+      "packages/cli/src/terminal/clean-output.test.ts",
       "nothing outside this directory prints by itself, or makes its own colours",
     ],
   ],

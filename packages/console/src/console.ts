@@ -41,7 +41,7 @@ export interface ConsoleOptions extends ConsoleTokens, Omit<ModelOptions, "clock
    * or `maxBytes` is 0, they are kept only in memory.
    */
   readonly journal?: { readonly directory: string; readonly maxBytes?: number };
-  /** Finds the process that is already listening on a port. The supervisor's `findPortOwner` is an example. */
+  /** Finds the process that is already listening on a port. `findPortOwner` is an example. */
   readonly portOwner?: (port: number) => { readonly pid: number; readonly command: string } | undefined;
   readonly limits?: HttpLimits & {
     /**

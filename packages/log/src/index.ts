@@ -49,6 +49,7 @@ export * from "./positions/position-weight.js";
 export * from "./positions/range-set.js";
 export * from "./positions/ranges.js";
 export { decodeChecked, withChecksum } from "./stored/checksum.js";
+export { smallFileAt } from "./stored/editable-file.js";
 export * from "./stored/kinds.js";
 export * from "./stored/small-file.js";
 export * from "./time/clock.js";

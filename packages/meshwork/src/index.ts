@@ -3,8 +3,8 @@
  *
  * @module meshwork
  */
+
+export { COMMAND_VARIABLES, startNode } from "@meshwork/cli/library";
 export type * from "@meshwork/node";
 export { DELETION, NODE_VARIABLES, stopOnSignals, VERSION } from "@meshwork/node";
 export { MESH_ERRORS, MeshError, type MeshErrorCode } from "@meshwork/protocol";
-export { startNode } from "./control/start-node.js";
-export { COMMAND_VARIABLES } from "./terminal/variables.js";

@@ -2,6 +2,7 @@
  * @module @meshwork/node: a node of a mesh. Users import it from `meshwork`, which re-exports this module.
  */
 
+export { authorityList, decoderFor, decodeText, pathList, readTextFile, userPath } from "@meshwork/base/system";
 export { DELETION } from "@meshwork/events";
 export { makeDirectory } from "@meshwork/log";
 export { readSwitch } from "@meshwork/protocol";
@@ -23,7 +24,6 @@ export { type TicketOptions, ticketOptions } from "./config/ticket-options.js";
 export { NODE_VARIABLES, type NodeVariable, readEnvironment } from "./config/variables.js";
 export { lockOwner } from "./identity/directory-lock.js";
 export { awaitHandover } from "./identity/handover.js";
-export { smallFileAt } from "./identity/private-json.js";
 export { createSecretKeyFile, secretKeyFileId } from "./identity/secret-key.js";
 export { hasStaleBounds, storedNodeId } from "./identity/stored-identity.js";
 export {
@@ -38,6 +38,4 @@ export { type AddressTranslation, checkNetwork, type MemberCheck, type NetworkRe
 export { type BootHooks, type BootStepName, bootNode } from "./runtime/boot.js";
 export { startNode, stopOnSignals } from "./runtime/start-node.js";
 export { CLOSE_MS, STOP_GRACE_MS } from "./timers/stop-time.js";
-export { decoderFor, decodeText, readTextFile } from "./values/text-file.js";
 export { TextLines } from "./values/text-lines.js";
-export { authorityList, pathList, userPath } from "./values/user-paths.js";

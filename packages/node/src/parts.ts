@@ -3,10 +3,11 @@
  * --synthetic` builds its synthetic members from them. The module is not part of the public API.
  */
 
+export { allowSlowHandshakes } from "@meshwork/base/system";
+export { openBucket } from "@meshwork/buckets";
 export { isRedeemed } from "./admission/follow-authorities.js";
 export { REMOVED_NODE } from "./admission/redeem-server.js";
 export { replacePass } from "./admission/replace-pass.js";
-export { openBucket } from "./archive/open-bucket.js";
 export { keptTopics } from "./config/kept-topics.js";
 export { checkLeafOptions } from "./config/leaf-options.js";
 export { createHash, type Hash, type Swarm, swarmsOfMeshes } from "./config/meshes.js";
@@ -25,4 +26,3 @@ export { forgetWarnings } from "./logging/warn.js";
 export type { AttachedPart } from "./runtime/node-runtime.js";
 export { addBootTime, attachTo, eventsOf } from "./runtime/of-node.js";
 export { StatsServer } from "./stats/stats-server.js";
-export { allowSlowHandshakes } from "./timers/slow-handshakes.js";

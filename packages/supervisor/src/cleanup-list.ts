@@ -5,8 +5,8 @@
  */
 import { lstatSync, rmSync } from "node:fs";
 import { isAbsolute } from "node:path";
+import { attempt } from "@meshwork/base";
 import { signalExactly } from "@meshwork/telemetry/process";
-import { attempt } from "./attempt.js";
 import { hasEvents } from "./stored-events.js";
 
 const MAX_ENTRIES = 8_192;

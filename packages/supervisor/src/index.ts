@@ -6,7 +6,6 @@ export { SUPERVISOR_ERRORS } from "./errors.js";
 export { baseEnvironment, nodeEnvironment } from "./node-environment.js";
 export { NodeProcess } from "./node-process.js";
 export { connectParent } from "./parent-link.js";
-export { findPortOwner } from "./port-owner.js";
 export { onStopSignals } from "./stop-signals.js";
 export { Supervisor } from "./supervisor.js";
 export type * from "./types.js";

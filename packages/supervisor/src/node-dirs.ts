@@ -12,8 +12,8 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { attempt } from "@meshwork/base";
 import { isRunning, ownMark, type ProcessMark, parseMark } from "@meshwork/telemetry/process";
-import { attempt } from "./attempt.js";
 import { SupervisorError } from "./errors.js";
 import { hasEvents } from "./stored-events.js";
 import { isSlot } from "./validate.js";

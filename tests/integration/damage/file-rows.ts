@@ -3,9 +3,9 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { Authority, bootNode, createSecretKeyFile, LinksFile, RulesFile } from "@meshwork/node";
 import { MemoryNetwork } from "@meshwork/transport";
+import { readAccess, saveAccess } from "../../../packages/cli/src/console-server/saved-access.js";
+import { readLastStart, saveLastStart } from "../../../packages/cli/src/settings/last-start.js";
 import { Journal } from "../../../packages/console/src/journal/journal.js";
-import { readAccess, saveAccess } from "../../../packages/meshwork/src/console-server/saved-access.js";
-import { readLastStart, saveLastStart } from "../../../packages/meshwork/src/settings/last-start.js";
 import type { Row } from "./row.js";
 
 type Write = (folder: string, version: number) => unknown;

@@ -13,7 +13,7 @@
 import { hash, randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { smallFileAt } from "@meshwork/node";
+import { smallFileAt } from "@meshwork/log";
 import { listField, readPrivateJson } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import { hashPassword } from "./passwords.js";

@@ -4,6 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { smallFileAt } from "@meshwork/log";
 import {
   type Charter,
   decodeCharter,
@@ -22,7 +23,7 @@ import {
   signPass,
   verifyCharter,
 } from "@meshwork/protocol";
-import { bytesField, hexField, smallFileAt } from "../identity/private-json.js";
+import { bytesField, hexField } from "../identity/private-json.js";
 import { mintSecret, privateKeyOf, publicIdOf } from "../identity/secret-key.js";
 import { signerOf } from "../identity/signatures.js";
 import { Verifier } from "../identity/verifier.js";

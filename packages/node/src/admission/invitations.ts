@@ -9,9 +9,8 @@
 import { createHash, randomBytes } from "node:crypto";
 import { chownSync, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { COPY_SUFFIX, giveTo, makeDirectory } from "@meshwork/log";
+import { COPY_SUFFIX, giveTo, makeDirectory, smallFileAt } from "@meshwork/log";
 import { isSiteLabel, MeshError, type PassRole, SITE_LABEL_RULE, TICKET_SECRET_BYTES } from "@meshwork/protocol";
-import { smallFileAt } from "../identity/private-json.js";
 import { readAuthorityFile } from "./authority-files.js";
 
 export interface InvitationTerms {

@@ -4,6 +4,7 @@
  * when they rewrite the authority's file.
  */
 import type { SmallFile } from "@meshwork/log";
+import { smallFileAt } from "@meshwork/log";
 import {
   decodeLinks,
   LINKS_LEAD,
@@ -13,7 +14,7 @@ import {
   signLinks,
   verifyLinks,
 } from "@meshwork/protocol";
-import { bytesField, smallFileAt } from "../identity/private-json.js";
+import { bytesField } from "../identity/private-json.js";
 import { Verifier } from "../identity/verifier.js";
 import type { Authority } from "./authority.js";
 import { checkNotLost, pathBeside, readAuthorityFile, writeAuthorityFile } from "./authority-files.js";

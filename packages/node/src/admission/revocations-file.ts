@@ -5,6 +5,7 @@
  * `Authority` owns this object. The class `Revocations` limits the number of entries.
  */
 import type { SmallFile } from "@meshwork/log";
+import { smallFileAt } from "@meshwork/log";
 import {
   MeshError,
   REVOCATIONS_PER_PAGE,
@@ -14,7 +15,7 @@ import {
   type SignedRevocationPage,
   signRevocationPage,
 } from "@meshwork/protocol";
-import { listField, smallFileAt } from "../identity/private-json.js";
+import { listField } from "../identity/private-json.js";
 import { Verifier } from "../identity/verifier.js";
 import { checkNotLost, pathBeside, readAuthorityFile, writeAuthorityFile } from "./authority-files.js";
 

@@ -4,6 +4,7 @@
  * rewrite the authority's file.
  */
 import type { SmallFile } from "@meshwork/log";
+import { smallFileAt } from "@meshwork/log";
 import {
   Admission,
   areRules,
@@ -13,7 +14,7 @@ import {
   type SignedRules,
   signRules,
 } from "@meshwork/protocol";
-import { bytesField, smallFileAt } from "../identity/private-json.js";
+import { bytesField } from "../identity/private-json.js";
 import { Verifier } from "../identity/verifier.js";
 import type { Authority } from "./authority.js";
 import { checkNotLost, pathBeside, readAuthorityFile, writeAuthorityFile } from "./authority-files.js";

@@ -2,9 +2,10 @@
  * Reads the option `archive` and the environment variables MESH_ARCHIVE and MESH_ARCHIVE_KEY_FILE. The archive's URL
  * and key file are validated later, by `openBucket`.
  */
+
+import type { BucketOptions } from "@meshwork/buckets";
 import { MeshError } from "@meshwork/protocol";
 import type { NodeOptions } from "../api/types.js";
-import type { BucketOptions } from "../archive/open-bucket.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 import { textOption } from "./known-options.js";
 import { type Environment, readVariable } from "./variables.js";

@@ -3,11 +3,10 @@ import { X509Certificate } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathList, readTextFile } from "@meshwork/base/system";
 import { afterAll, expect, test } from "vitest";
 import { Authority } from "../admission/authority.js";
 import { createSecretKeyFile, secretKeyFileId } from "../identity/secret-key.js";
-import { readTextFile } from "../values/text-file.js";
-import { pathList } from "../values/user-paths.js";
 import { resolveOptions } from "./options.js";
 
 const root = mkdtempSync(join(tmpdir(), "as-typed-"));

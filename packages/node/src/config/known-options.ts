@@ -3,11 +3,11 @@
  * name would otherwise be silently ignored.
  */
 import { fileURLToPath } from "node:url";
+import { pathList, userPath } from "@meshwork/base/system";
 import { describe } from "@meshwork/events/values";
 import { listItems, MeshError, type Quantity, readQuantity, toName } from "@meshwork/protocol";
 import type { NodeOptions } from "../api/types.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
-import { pathList, userPath } from "../values/user-paths.js";
 import { OPTIONS, type OptionEntry, type OptionKind } from "./option-table.js";
 
 /**

@@ -4,6 +4,7 @@
  */
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { decodeText } from "@meshwork/base/system";
 import { textOf } from "@meshwork/events/values";
 import {
   isRelayUrl,
@@ -19,7 +20,6 @@ import {
 import { isLoopback } from "../addresses/advertised-addresses.js";
 import type { NodeOptions } from "../api/types.js";
 import { readMembership } from "../identity/stored-membership.js";
-import { decodeText } from "../values/text-file.js";
 import { DISCOVERY_FORMS, type DiscoverySetting, parseDiscovery } from "./discovery-settings.js";
 import { type Environment, type NodeVariable, readVariable } from "./variables.js";
 

@@ -4,6 +4,7 @@
  * every setting, so no other code needs to read the environment.
  */
 import { join, resolve } from "node:path";
+import { authorityList } from "@meshwork/base/system";
 import { describe } from "@meshwork/events/values";
 import {
   checkedToken,
@@ -23,7 +24,6 @@ import { publicUrl, type TelemetrySink } from "@meshwork/telemetry";
 import { MAX_ADDRESSES } from "../addresses/advertised-addresses.js";
 import { BOUND } from "../addresses/own-addresses.js";
 import type { Logger, NodeOptions } from "../api/types.js";
-import { authorityList } from "../values/user-paths.js";
 import { archiveOptions } from "./archive-options.js";
 import { contactsOf } from "./contacts.js";
 import { checkArchived, keeperTypes, keptTopics } from "./kept-topics.js";

@@ -2,8 +2,9 @@
  * Reads the environment variables of a node. Always use `readVariable` for this, because its type accepts only the
  * names that `option-table.ts` lists.
  */
+
+import { userPath } from "@meshwork/base/system";
 import { toName } from "@meshwork/protocol";
-import { userPath } from "../values/user-paths.js";
 import { type NodeVariable, OPTIONS, OTHER_VARIABLES, type VariableEntry, variablesOf } from "./option-table.js";
 
 /** All variables of a node, in the order in which the documentation lists them. */

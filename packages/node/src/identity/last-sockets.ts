@@ -4,7 +4,8 @@
  * written, the node picks free ports.
  */
 import { join } from "node:path";
-import { listField, smallFileAt } from "./private-json.js";
+import { smallFileAt } from "@meshwork/log";
+import { listField } from "./private-json.js";
 
 export const SOCKETS_FILE = "sockets.json";
 

@@ -1,20 +1,8 @@
 /**
- * Opens the small files of nodes and authorities. Each file's format is described in the module that writes the file.
+ * Reads the small files of nodes and authorities. Each file's format is described in the module that writes the file.
  */
-import { basename, dirname, join } from "node:path";
-import { DamagedFile, NodeFolder, type ParseContent, SmallFile, type StoredKind } from "@meshwork/log";
+import { DamagedFile, type ParseContent, type SmallFile } from "@meshwork/log";
 import { MeshError, type MeshErrorCode } from "@meshwork/protocol";
-import { readTextFile } from "../values/text-file.js";
-
-/** A folder whose files an editor may have saved as UTF-16, or with a byte order mark. */
-class EditableFolder extends NodeFolder {
-  override readTextSync(name: string): string {
-    return readTextFile(join(this.path, name));
-  }
-}
-
-export const smallFileAt = (path: string, kind: StoredKind): SmallFile =>
-  new SmallFile(new EditableFolder(dirname(path)), kind, basename(path));
 
 export interface ReadOptions {
   /** The code of the error for a damaged file. Default: MESH_E_DATA_DIR. */

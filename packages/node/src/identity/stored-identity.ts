@@ -15,11 +15,11 @@
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { decodeChecked, type SmallFile } from "@meshwork/log";
+import { decodeChecked, type SmallFile, smallFileAt } from "@meshwork/log";
 import { isNodeId, MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import { SOCKETS_FILE } from "./last-sockets.js";
-import { hexField, readPrivateJson, smallFileAt } from "./private-json.js";
+import { hexField, readPrivateJson } from "./private-json.js";
 import { idOfKey, mintSecret, readSecretKey } from "./secret-key.js";
 import { MEMBERSHIP_FILE } from "./stored-membership.js";
 

@@ -7,8 +7,9 @@
  * machine.
  */
 import { join } from "node:path";
+import { smallFileAt } from "@meshwork/log";
 import { isMeshName, isNodeType, relayUrl } from "@meshwork/protocol";
-import { bytesField, hexField, listField, readPrivateJson, smallFileAt } from "./private-json.js";
+import { bytesField, hexField, listField, readPrivateJson } from "./private-json.js";
 
 export interface RulesSeen {
   /** The serial of the mesh's rules, or 0 if it has none. */

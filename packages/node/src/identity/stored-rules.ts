@@ -3,7 +3,8 @@
  * `membership.json`, because an earlier version of meshwork drops unknown fields when it rewrites that file.
  */
 import { join } from "node:path";
-import { listField, readPrivateJson, smallFileAt } from "./private-json.js";
+import { smallFileAt } from "@meshwork/log";
+import { listField, readPrivateJson } from "./private-json.js";
 
 const fileIn = (dataDir: string) => smallFileAt(join(dataDir, "rules.json"), "rules");
 

@@ -4,8 +4,9 @@
  */
 import { join } from "node:path";
 import type { SmallFile } from "@meshwork/log";
+import { smallFileAt } from "@meshwork/log";
 import { decodeRecord, encodeRecord, type HomeChoice } from "@meshwork/protocol";
-import { listField, readPrivateJson, smallFileAt } from "../identity/private-json.js";
+import { listField, readPrivateJson } from "../identity/private-json.js";
 
 export class HomesFile {
   /** The Unix time at which the leaf last fetched the charter from a member other than its home. */

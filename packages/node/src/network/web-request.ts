@@ -6,7 +6,7 @@
  * Each request opens and closes its own connection.
  */
 import type { IncomingMessage } from "node:http";
-import { slowHandshakes } from "../timers/slow-handshakes.js";
+import { slowHandshakes } from "@meshwork/base/system";
 
 export interface WebRequest {
   readonly signal: AbortSignal;

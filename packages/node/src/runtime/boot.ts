@@ -6,6 +6,7 @@
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
+import { openBucket } from "@meshwork/buckets";
 import { COPY_SUFFIX } from "@meshwork/log";
 import { type Hello, MeshError, nodeName, PROTOCOL_VERSION } from "@meshwork/protocol";
 import { ATTR, BootTrace, createTelemetry, SPAN } from "@meshwork/telemetry";
@@ -26,7 +27,6 @@ import { MeshAdmissions } from "../admission/mesh-admissions.js";
 import type { AskIssuer } from "../admission/redeem-client.js";
 import type { MeshNode, NodeOptions } from "../api/types.js";
 import { VERSION } from "../api/version.js";
-import { openBucket } from "../archive/open-bucket.js";
 import { Speaker } from "../backbone/speaker.js";
 import { warnOfUnknownVariables } from "../config/known-variables.js";
 import { checkLeafOptions } from "../config/leaf-options.js";

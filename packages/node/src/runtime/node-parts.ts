@@ -1,9 +1,10 @@
 /** The components that `boot.ts` creates, and from which `NodeRuntime` builds a running node. */
+
+import type { OpenedBucket } from "@meshwork/buckets";
 import type { Hello } from "@meshwork/protocol";
 import type { Telemetry } from "@meshwork/telemetry";
 import type { Transport } from "@meshwork/transport";
 import type { MeshAdmissions } from "../admission/mesh-admissions.js";
-import type { OpenedBucket } from "../archive/opened-bucket.js";
 import type { Hash, Swarm } from "../config/meshes.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { NodeDiscovery } from "../discovery/node-discovery.js";

@@ -2,8 +2,9 @@
  * Reads text in which each line is an event, for `mesh append --lines` and for HTTP. Text that cannot be decoded
  * without loss is refused, because stored events cannot be corrected.
  */
+
+import { decoderFor } from "@meshwork/base/system";
 import { MeshError } from "@meshwork/protocol";
-import { decoderFor } from "./text-file.js";
 
 /** How many bytes are needed to detect the encoding. */
 const MARK_BYTES = 2;

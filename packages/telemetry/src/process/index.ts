@@ -17,4 +17,5 @@ export {
   readStartTime,
   signalExactly,
 } from "./identity.js";
+export { findPortOwner } from "./port-owner.js";
 export { isFile, restoreDefaultSignals, stopSignals } from "./stop-signals.js";

@@ -1,0 +1,214 @@
+/** Runs `mesh backup`, `mesh backup --check` and `mesh restore`, and prints their results. */
+import { createReadStream, statSync } from "node:fs";
+import { resolve } from "node:path";
+import { attempt } from "@meshwork/base";
+import { isNoSpace } from "@meshwork/log";
+import { MeshError } from "@meshwork/protocol";
+import { withConfiguredNode } from "../settings/configured-node.js";
+import { type CommandContext, printJson } from "../terminal/command.js";
+import { EXIT, ReportedError, undecided } from "../terminal/failure.js";
+import { bytes, minuteOf } from "../terminal/format.js";
+import type { Io } from "../terminal/io.js";
+import { Progress } from "../terminal/progress.js";
+import { pairs } from "../terminal/table.js";
+import { BackupFile } from "./backup-file.js";
+import type { Summary } from "./contents.js";
+import { findDataDir } from "./find-data.js";
+import { findSettings, isOfAuthority } from "./find-settings.js";
+import { nextSteps } from "./next-steps.js";
+import { type Receiver, readBackup } from "./read-backup.js";
+import { RestoredDirectory } from "./restored-directory.js";
+import { BadBackup } from "./tar.js";
+import { BackupWriter } from "./write-backup.js";
+
+const PROGRESS_MS = 200;
+const MAX_PRINTED_DAMAGE = 20;
+
+export interface BackupFlags {
+  readonly node?: string | undefined;
+  readonly config?: string;
+  readonly authority?: boolean;
+  readonly json?: boolean;
+}
+
+export async function makeBackup(context: CommandContext, file: string, flags: BackupFlags): Promise<void> {
+  const { config, json } = flags;
+  const place = { cwd: context.io.cwd, env: { ...context.io.env, ...(config && { MESH_CONFIG: config }) } };
+  const io = { ...context.io, env: withConfiguredNode(place) };
+  const { writeBytes } = io;
+  const isPiped = file === "-" || file === "/dev/stdout";
+  if (isPiped && (io.columns !== undefined || writeBytes === undefined))
+    throw undecided("a backup cannot be written to a terminal", "name a file, or redirect the output");
+  const dataDir = findDataDir(io, flags.node);
+  const target = isPiped ? undefined : new BackupFile(resolve(io.cwd, file), dataDir);
+  await target?.check();
+  const withAuthority = flags.authority !== false;
+  const isWanted = (path: string) => withAuthority || !isOfAuthority(path);
+  const about = findSettings(io, dataDir, { config, withAuthority, warn: (text) => io.err(`warning: ${text}\n`) });
+  const meter = new Meter(io, "saved");
+  const writer = new BackupWriter(about, isWanted, (count) => meter.show(count));
+  try {
+    meter.total = await writer.capture().catch((error) => Promise.reject(unreadable(error)));
+    const chunks = (async function* () {
+      try {
+        yield* writer.bytes();
+      } catch (error) {
+        throw unreadable(error);
+      }
+    })();
+    if (target !== undefined)
+      await target.write(chunks, async () => (await writer.summary()).damage.length > 0, io.untilInterrupted());
+    else {
+      io.keepPrivate?.();
+      await writeBytes?.(chunks);
+    }
+  } catch (error) {
+    throw unwritable("MESH_E_OUTPUT", "the backup", error);
+  } finally {
+    meter.clear();
+    await writer.close();
+  }
+  const summary = await writer.summary();
+  // Standard output may carry the backup itself.
+  const print = isPiped ? io.err : io.out;
+  const hasAuthority = about.settings.some(({ path }) => path.endsWith(".authority"));
+  const secrets = hasAuthority ? "the key that controls the mesh" : "secret keys";
+  if (json) print(`${JSON.stringify(summary)}\n`);
+  else {
+    print(describe(summary));
+    print(`wrote ${isPiped ? "the backup" : file}. It contains ${secrets}, so keep it private\n`);
+  }
+  if (!reportDamage(io, summary)) return;
+  if (target?.keptAs !== undefined) io.err(`an older backup is kept as ${target.keptAs}\n`);
+  context.setExitCode(EXIT.failed);
+}
+
+export async function checkBackup(context: CommandContext, file: string, { json }: BackupFlags): Promise<void> {
+  const { io } = context;
+  const summary = await read(io, file, "checked", new AbortController().signal);
+  if (json) printJson(context, summary);
+  else {
+    io.out(describe(summary));
+    if (summary.damage.length === 0) io.out(`${nameOf(file)} is intact\n`);
+  }
+  if (reportDamage(io, summary)) context.setExitCode(EXIT.failed);
+}
+
+export async function restoreBackup(context: CommandContext, file: string, dir: string, { json }: BackupFlags) {
+  const { io } = context;
+  const directory = resolve(io.cwd, dir);
+  let restored: RestoredDirectory | undefined;
+  let summary: Summary;
+  try {
+    restored = new RestoredDirectory(directory);
+    summary = await read(io, file, "restored", io.untilInterrupted(), restored);
+    await restored.finish();
+  } catch (error) {
+    throw unwritable("MESH_E_DATA_DIR", directory, error);
+  } finally {
+    await restored?.close();
+  }
+  reportDamage(io, summary);
+  const { notes, commands } = nextSteps(summary, directory);
+  if (json) return printJson(context, { ...summary, directory, notes, commands });
+  const made = minuteOf(Date.parse(summary.createdAt));
+  const lines = [`restored ${eventsOf(summary)} into ${directory}, from a backup of ${made}`, ...notes];
+  if (commands.length > 0)
+    lines.push("", "Next, if the original node is stopped:", ...commands.map((one) => `  ${one}`));
+  for (const line of lines) io.out(`${line}\n`);
+}
+
+async function read(io: Io, file: string, verb: string, signal: AbortSignal, receiver?: Receiver): Promise<Summary> {
+  const path = resolve(io.cwd, file);
+  if (file === "-" && (io.readsTerminal || io.readInputParts === undefined))
+    throw undecided("a backup cannot be read from a terminal", "name a file, or redirect the input");
+  const meter = new Meter(io, verb);
+  meter.total = file === "-" ? 0 : (attempt(() => statSync(path))?.size ?? 0);
+  const ended = new AbortController();
+  const stop = AbortSignal.any([signal, ended.signal]);
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    let count = 0;
+    try {
+      const source = file === "-" ? io.readInputParts!(stop) : createReadStream(path, { highWaterMark: 1024 * 1024 });
+      for await (const chunk of source) {
+        if (stop.aborted) return;
+        count += chunk.length;
+        meter.show(count);
+        yield chunk;
+      }
+    } catch (error) {
+      const why = `${nameOf(file)} cannot be read: ${(error as Error).message}`;
+      throw new ReportedError("MESH_E_BACKUP", why, "check the file's name and permissions");
+    }
+  }
+  try {
+    return await readBackup(chunks(), receiver);
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!(error instanceof BadBackup)) throw error;
+    throw new MeshError("MESH_E_BACKUP", file === "-" ? error.message : `${file}: ${error.message}`);
+  } finally {
+    ended.abort();
+    meter.clear();
+  }
+}
+
+const nameOf = (file: string): string => (file === "-" ? "the input" : file);
+
+const eventsOf = ({ events }: Summary): string => `${events.toLocaleString("en")} ${events === 1 ? "event" : "events"}`;
+
+function describe(summary: Summary): string {
+  const settings = [...summary.settings.map(({ path }) => path), ...(summary.consoleDir ? [summary.consoleDir] : [])];
+  return pairs([
+    ["made", minuteOf(Date.parse(summary.createdAt))],
+    ["data", summary.dataDir],
+    ["logs", `${summary.logs}, with ${eventsOf(summary)}`],
+    ["files", `${summary.files} (${bytes(summary.bytes)})`],
+    ...(settings.length > 0 ? settings : ["none"]).map((path, index) => [index === 0 ? "settings" : "", path] as const),
+  ]);
+}
+
+/** Returns whether there is any damage. */
+function reportDamage(io: Io, { damage }: Summary): boolean {
+  if (damage.length === 0) return false;
+  io.err("warning: the backup is complete, but these files of the node were already damaged or unreadable:\n");
+  for (const line of damage.slice(0, MAX_PRINTED_DAMAGE)) io.err(`  ${line}\n`);
+  if (damage.length > MAX_PRINTED_DAMAGE) io.err(`  and ${damage.length - MAX_PRINTED_DAMAGE} more\n`);
+  return true;
+}
+
+const unreadable = (error: unknown): ReportedError =>
+  new ReportedError(
+    "MESH_E_DATA_DIR",
+    `the node's files cannot be copied: ${(error as Error).message}`,
+    "try again with a higher `ulimit -n` and a faster target, or stop the node first",
+  );
+
+/** Converts an error of the operating system or an interruption. Returns other errors unchanged. */
+function unwritable(code: "MESH_E_OUTPUT" | "MESH_E_DATA_DIR", what: string, error: unknown): unknown {
+  const { name, syscall, message } = error as NodeJS.ErrnoException;
+  if (name === "AbortError")
+    return new ReportedError(code, `${what} was not written, because the command was stopped`, "");
+  if (syscall === undefined) return error;
+  const hint = isNoSpace(error) ? "free some space, or use another disk" : "check the target and its permissions";
+  return new ReportedError(code, `${what} was not written: ${message}`, hint);
+}
+
+/** Shows on a terminal how many bytes are done. */
+class Meter extends Progress {
+  readonly #verb: string;
+  #shownAtMs = Number.NEGATIVE_INFINITY;
+  /** The expected number of bytes, or 0 if it is unknown. */
+  total = 0;
+
+  constructor(io: Io, verb: string) {
+    super(io);
+    this.#verb = verb;
+  }
+
+  show(count: number): void {
+    if (performance.now() - this.#shownAtMs < PROGRESS_MS) return;
+    this.#shownAtMs = performance.now();
+    this.update(`${this.#verb} ${bytes(count)}${this.total >= count ? ` of ${bytes(this.total)}` : ""}`);
+  }
+}

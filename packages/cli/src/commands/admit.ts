@@ -1,0 +1,103 @@
+/**
+ * `mesh admit` prints a ticket for the node with a given id, or admits another mesh to a backbone. The command needs no
+ * running node.
+ */
+import {
+  formatLinkLine,
+  formatTicket,
+  isNodeId,
+  isNodeType,
+  MeshError,
+  parseLinkLine,
+  parseSeedList,
+} from "@meshwork/protocol";
+import type { Command } from "commander";
+import { openAuthority } from "../authority/find-authority.js";
+import { findSeeds } from "../authority/find-seeds.js";
+import { type CommandContext, collect, examples, jsonOption, printJson } from "../terminal/command.js";
+import { usage } from "../terminal/failure.js";
+import type { NodeFlags } from "./support/node-access.js";
+
+interface AdmitFlags extends Omit<NodeFlags, "ticket"> {
+  readonly type?: string;
+  readonly observer?: boolean;
+}
+
+export function addAdmit(program: Command, context: CommandContext): void {
+  program
+    .command("admit")
+    .description("print a ticket for one node whose id you know; needs the authority's file, but no running node")
+    .argument(
+      "<node id>",
+      "64 hex digits, as `mesh key new` prints them; or the link code that `mesh link` prints in another mesh",
+    )
+    .option("--mesh <mesh>", "mesh to join (default: the mesh whose authority file is found)")
+    .option("--type <type>", "type of the node, e.g. broker (required for a node)")
+    .option("--observer", "the node belongs to another mesh, and only observes this mesh and calls its nodes")
+    .option(
+      "--seed <seed>",
+      "member to join through: <node id>@<host:port>; repeat it for several (default: the nodes that run here)",
+      collect,
+    )
+    .option(
+      "--authority <file>",
+      "file of the authority (default: MESH_AUTHORITY, then <mesh>.authority here or in ./.mesh)",
+    )
+    .addOption(jsonOption())
+    .addHelpText(
+      "after",
+      `
+The ticket does not expire and is worthless to any other node.
+
+With the link code of another mesh, your mesh becomes its backbone: it vouches for that mesh's name and key. The command then prints a code for
+\`mesh link\` in the other mesh. This code is not a secret.
+${examples([
+  "mesh key new broker.key",
+  'mesh admit "$(mesh key id broker.key)" --mesh mesh1 --type broker --seed ID@192.0.2.7:4711',
+  "mesh node --secret-key-file broker.key --ticket-file ticket.txt",
+  "mesh admit 'berlin:…' --mesh backbone",
+])}`,
+    )
+    .action(async (text: string, flags: AdmitFlags) => {
+      const { io } = context;
+      if (text.includes(":")) return admitMesh(context, text, flags);
+      const id = text.trim().toLowerCase();
+      if (!isNodeId(id)) throw usage(`${JSON.stringify(text)} is not a node id, which has 64 hex digits`);
+      if (flags.type === undefined) throw usage("a node needs --type");
+      const type = flags.type.toLowerCase();
+      if (!isNodeType(type)) throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(flags.type));
+      const authority = openAuthority(io, flags);
+      const { mesh, root } = authority;
+      if (authority.isRevoked(id)) throw new MeshError("MESH_E_PASS_REVOKED", `${id} in ${mesh}`);
+      const seeds = parseSeedList((await findSeeds(io, mesh, flags.seed)).join(","));
+      const role = flags.observer ? "observer" : "member";
+      const pass = authority.issuePass(id, role, [type]);
+      const ticket = formatTicket({ mesh, root, role, type, seeds, grant: { kind: "pass", pass } });
+      if (flags.json) {
+        printJson(context, { ticket, mesh, id, type, role, seeds: seeds.map((seed) => `${seed.id}@${seed.address}`) });
+        return;
+      }
+      io.out(`${ticket}\n`);
+      if (seeds.length === 0) io.err("it names no member to join through: start the node with --seed, too\n");
+      if (role === "member")
+        io.err(`to list it as a site before its first contact: mesh sites add ${id} --type ${type}\n`);
+    });
+}
+
+/** Admits another mesh to this backbone, and prints the link code that the other mesh needs in order to connect. */
+async function admitMesh(context: CommandContext, text: string, flags: AdmitFlags): Promise<void> {
+  const { io } = context;
+  const other = parseLinkLine(text);
+  if (flags.observer === true || (flags.type !== undefined && flags.type.toLowerCase() !== other.mesh))
+    throw usage(`a mesh is always admitted under its own name, ${other.mesh}`);
+  const authority = openAuthority(io, flags);
+  const { mesh, root } = authority;
+  if (other.root === root) throw new MeshError("MESH_E_BAD_LINK", `it is the line of ${mesh} itself`);
+  if (!isNodeType(other.mesh)) throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(other.mesh));
+  if (authority.isRevoked(other.root)) throw new MeshError("MESH_E_PASS_REVOKED", `${other.mesh} in ${mesh}`);
+  const seeds = parseSeedList((await findSeeds(io, mesh, flags.seed)).join(","));
+  const line = formatLinkLine({ mesh, root, seeds, pass: authority.vouchFor(other.mesh, other.root) });
+  if (flags.json) printJson(context, { line, mesh, admitted: { mesh: other.mesh, publicKey: other.root } });
+  else io.out(`${line}\n`);
+  if (seeds.length === 0) io.err("it names no member to ask: add --seed ID@HOST:PORT\n");
+}

@@ -1,0 +1,127 @@
+/**
+ * `mesh events`: prints what has happened to members and processes, for example that a member joined or died. With
+ * `--follow`, it keeps printing new events.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { EventView } from "@meshwork/console/api-types";
+import type { Command } from "commander";
+import { type ClientOptions, clientOf, withConsoleFlags } from "../console-client/console-client.js";
+import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
+import { describeFailure, ReportedError } from "../terminal/failure.js";
+import { text, timeOf } from "../terminal/format.js";
+import { EventFollower, type EventQuery, fetchEvents } from "./support/event-follower.js";
+
+interface EventsOptions extends ClientOptions {
+  readonly follow?: boolean;
+  readonly since?: number;
+  readonly mesh?: string;
+  readonly node?: string;
+}
+
+/**
+ * How many events are printed by default. With `--since`, the command prints up to `MAX_COUNT` of the events that the
+ * console has stored.
+ */
+const DEFAULT_COUNT = 100;
+const MAX_COUNT = 5_000;
+const DAY_MS = 86_400_000;
+const RETRY_MS = [500, 1_000, 2_000, 4_000, 5_000] as const;
+/** The errors after which `--follow` reconnects. Retrying would not fix other errors, such as a wrong token. */
+const TRANSIENT_CODES = new Set(["MESH_E_NO_CONSOLE", "MESH_E_TIMEOUT", "MESH_E_TOO_MANY_STREAMS"]);
+
+export function addEvents(program: Command, context: CommandContext): void {
+  withConsoleFlags(
+    program.command("events").description("show events of members and processes: joined, suspected, dead…"),
+  )
+    .option("--follow", "keep printing new events until Ctrl+C; reconnect if the console restarts")
+    .option(
+      "--since <time>",
+      "only events that are at most this old, e.g. 90s, 10m, 2h (default: the last 100 events)",
+      quantity("time"),
+    )
+    .option("--mesh <mesh>", "only events of this mesh")
+    .option("--node <name>", "only events about this node or reported by it")
+    .addHelpText(
+      "after",
+      `
+A suspicion is the view of a single node, which the event names. A death applies to the whole mesh and names the nodes that signed it.
+Times come from the console's clock. With --json, each event is one line of JSON.
+${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --mesh mesh2 --json | jq -r 'select(.kind == \"node.dead\").node'"])}`,
+    )
+    .action(async (options: EventsOptions) => {
+      const { since, mesh } = options;
+      const node = await nameOf(context, options);
+      const limit = since === undefined ? DEFAULT_COUNT : MAX_COUNT;
+      // The console includes events from before its last restart only if the query has a maximum age. With `--node`,
+      // those events are wanted too, so the maximum age defaults to a day.
+      const maxAgeMs = since ?? (node === undefined ? undefined : DAY_MS);
+      const past: EventQuery = { limit, maxAgeMs, mesh, node };
+      const print = (event: EventView) => {
+        if (options.json) printJson(context, event);
+        else context.io.out(`${lineOf(event, context)}\n`);
+      };
+      if (options.follow) return follow(context, options, past, print);
+      const events = await fetchEvents(clientOf(context, options), past);
+      for (const event of events) print(event);
+      if (events.length === 0 && !options.json) context.io.out("no events\n");
+    });
+}
+
+/**
+ * Resolves the prefix or id in `--node` to a full name, because events contain only full names. An unknown name is
+ * returned unchanged, because the console may have events of a node that it no longer lists.
+ */
+async function nameOf(context: CommandContext, options: EventsOptions): Promise<string | undefined> {
+  if (options.node === undefined) return undefined;
+  try {
+    const { name } = await clientOf(context, options).call("GET /api/nodes/{name}", { path: { name: options.node } });
+    return name ?? options.node;
+  } catch (error) {
+    if (error instanceof ReportedError && error.code === "MESH_E_UNKNOWN_NAME") return options.node;
+    throw error;
+  }
+}
+
+async function follow(
+  context: CommandContext,
+  options: EventsOptions,
+  past: EventQuery,
+  print: (event: EventView) => void,
+): Promise<void> {
+  const interrupted = context.io.untilInterrupted();
+  const note = (message: string) => context.io.err(`${message}\n`);
+  const { mesh, node } = past;
+  const onEvent = (event: EventView) => {
+    const ofNode = node === undefined || event.node === node || event.by.includes(node);
+    if (ofNode && (mesh === undefined || event.mesh === mesh)) print(event);
+  };
+  const follower = new EventFollower({ past, onEvent, onNote: note });
+  let ever = false;
+  let lost = 0;
+  const connected = () => {
+    if (lost > 0) note("reconnected to the console");
+    lost = 0;
+    ever = true;
+  };
+  while (!interrupted.aborted) {
+    let reason = "it closed the stream";
+    try {
+      // Look up the console's address for each attempt, because a restarted `mesh up` may use another port.
+      await follower.follow(clientOf(context, options), interrupted, connected);
+    } catch (error) {
+      const { code, message } = describeFailure(error);
+      if (!interrupted.aborted && (!ever || !TRANSIENT_CODES.has(code))) throw error;
+      reason = message;
+    }
+    if (interrupted.aborted) return;
+    if (lost === 0) note(`lost the connection to the console (${reason}); reconnecting`);
+    await sleep(RETRY_MS[Math.min(lost, RETRY_MS.length - 1)], undefined, { signal: interrupted }).catch(() => {});
+    lost += 1;
+  }
+}
+
+function lineOf({ atMs, kind, mesh, severity, message }: EventView, { colours }: CommandContext): string {
+  const paint = { info: (word: string) => word, warn: colours.yellow, error: colours.red }[severity];
+  const word = kind.replace(/^node\./, "").padEnd(9);
+  return `${timeOf(atMs)}  ${paint(word)}  ${text(mesh)}  ${message}`;
+}

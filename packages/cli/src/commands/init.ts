@@ -1,0 +1,102 @@
+/** `mesh init`: sets up a node of a closed mesh on this machine. The command is implemented in ../../init. */
+import { relative } from "node:path";
+import { AUTHORITY_SUFFIX } from "@meshwork/node";
+import { type Command, Option } from "commander";
+import { DEFAULT_PORT } from "../console-server/listen-address.js";
+import type { InitFlags, InitResult } from "../init/init.js";
+import type { FileOutcome } from "../init/new-file.js";
+import { shellWord } from "../settings/flag-table.js";
+import { type CommandContext, collect, examples, jsonOption, printJson, quantity } from "../terminal/command.js";
+import { ownLines } from "../terminal/plain-text.js";
+import { pairs } from "../terminal/table.js";
+import { givenFlags, withUplinkFlags } from "./support/node-flags.js";
+
+const OUTCOME_TEXT: Readonly<Record<FileOutcome, string>> = {
+  created: "",
+  unchanged: "",
+  differs: " (it differs from what this command would write; edit it to change a setting)",
+};
+
+const REPLACED = `The mesh had an office before, whose data is not here. This node has a new identity, which the other sites do not know.
+Give each site a new ticket, as docs/how-to/close-a-mesh.md#a-lost-data-directory describes.`;
+
+export function addInit(program: Command, context: CommandContext): void {
+  const command = program
+    .command("init")
+    .description("set up this machine: as the first node of a new closed mesh, or as a further node with a ticket")
+    .argument("[mesh]", "name of the new mesh")
+    .option("--ticket-file <path>", "join a mesh with the ticket in this file, from `mesh invite`")
+    .addOption(new Option("--ticket <ticket>", "the ticket itself; - reads standard input").conflicts("ticketFile"))
+    .option("--service", "install and start systemd services (needs root)")
+    .option("--type <type>", "type of the node (default: office, or the ticket's type)")
+    .option("--label <text>", 'what people call the node, e.g. "Berlin, till 2"')
+    .option("--bind <ip:port>", "address to listen on (default for a new mesh: UDP port 4711 on all addresses)")
+    .option("--advertise <host:port>", "address at which other sites reach the node; repeat it for several", collect)
+    .option(
+      "--console-port <port>",
+      `port of a new mesh's console (default: ${DEFAULT_PORT})`,
+      quantity("whole", 0, 65_535),
+    );
+  withUplinkFlags(command)
+    // With this option, the command writes the files of the systemd services below `dir`, and does not call systemd.
+    // Tests use it.
+    .addOption(new Option("--root <dir>").implies({ service: true }).hideHelp())
+    .addOption(jsonOption())
+    .addHelpText(
+      "after",
+      `
+For a new mesh, the command creates the authority and a node that keeps all topics and can invite other nodes. It writes the settings to mesh.env.
+It never replaces a file, and it can be repeated if it was interrupted.
+${examples(["mesh init shop --service", "mesh invite --type till > ticket.txt", "mesh init --ticket-file ticket.txt --service"])}`,
+    )
+    .action(async (name: string | undefined, flags: InitFlags & { readonly json?: boolean }) => {
+      // Import this module on demand, because no other command needs it.
+      const { init } = await import("../init/init.js");
+      const result = await init(context.io, name, flags, givenFlags(command));
+      if (flags.json) printJson(context, { ...result, console: result.console ?? null });
+      else printResult(context, result, flags.root === undefined);
+    });
+}
+
+function printResult({ io, colours }: CommandContext, result: InitResult, isStarted: boolean): void {
+  const { mesh, type, keep, files, units, console } = result;
+  const shown = (path: string) => (relative(io.cwd, path).startsWith("..") ? path : relative(io.cwd, path));
+  const token = console?.tokenFile;
+  io.out(
+    pairs([
+      ["node", `${mesh}.${type} in ${shown(result.dataDir)}`],
+      ...(keep.length === 0 ? [] : [["keeps", keep.includes("*") ? "all topics" : keep.join(", ")] as const]),
+      ...files.map(
+        ({ path, outcome }) =>
+          [outcome === "created" ? "created" : "kept", shown(path) + OUTCOME_TEXT[outcome]] as const,
+      ),
+      ...units.map((unit) => [isStarted ? "started" : "not started", unit] as const),
+      ...(token === undefined ? [] : [["console", `http://127.0.0.1:${console?.port}/ (token in ${token})`] as const]),
+    ]),
+  );
+  const warning =
+    console === undefined
+      ? "The node has its pass, so you can delete the ticket."
+      : `${colours.bold(`Back up ${mesh}${AUTHORITY_SUFFIX}.`)} It cannot be restored, and anyone who has it controls the mesh.`;
+  if (result.isReplacement) io.err(ownLines(`\n${REPLACED}\n`));
+  io.err(ownLines(`\n${warning}\n\nNext:\n`));
+  io.err(pairs(nextSteps(result).map(([command, what]) => [`  ${command}`, `# ${what}`])));
+}
+
+function nextSteps({ mesh, units, console, isLeaf }: InitResult): (readonly [command: string, what: string])[] {
+  const isService = units.length > 0;
+  const start = isService ? [] : [["mesh node", "start the node, in this directory"] as const];
+  if (isLeaf) return [...start, ["mesh status", "show the home of this leaf, and its bytes"]];
+  if (console === undefined) return [...start, ["mesh members", "list the nodes of the mesh"]];
+  const port = console.port === DEFAULT_PORT ? "" : ` --port ${console.port}`;
+  const page = [
+    `mesh console --mesh ${mesh} --bind ${shellWord(console.bind)}${port}`,
+    "then start its console",
+  ] as const;
+  return [
+    ...start,
+    ...(isService ? [] : [page]),
+    ["mesh invite --type till > ticket.txt", "print a ticket for another machine"],
+    [`mesh init --ticket-file ticket.txt${isService ? " --service" : ""}`, "on that machine"],
+  ];
+}

@@ -1,0 +1,108 @@
+/** `mesh invite`: prints a ticket with which another node can join. */
+import { MAX_USES } from "@meshwork/node";
+import { isNodeType, MeshError } from "@meshwork/protocol";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { checkedMesh } from "../authority/find-authority.js";
+import { inviteNode } from "../authority/invitation.js";
+import { isConsole, isLocalAddress } from "../authority/local-nodes.js";
+import { type CommandContext, examples, jsonOption, printJson, quantity } from "../terminal/command.js";
+import { minuteOf } from "../terminal/format.js";
+
+const DAY_MS = 86_400_000;
+const MAX_DAYS = 366;
+
+interface InviteFlags {
+  readonly mesh?: string;
+  readonly type?: string;
+  readonly label?: string;
+  readonly uses: number;
+  readonly for: number;
+  readonly observer?: boolean;
+  readonly dataDir?: string;
+  readonly node?: string;
+  readonly json?: boolean;
+}
+
+export function addInvite(program: Command, context: CommandContext): void {
+  program
+    .command("invite")
+    .description("print a ticket: one line with which another node can join the mesh")
+    .option("--mesh <mesh>", "mesh to join (default: the mesh for which a local node has the authority's file)")
+    .option("--type <type>", "the only node type that the ticket admits, e.g. broker (default: the new node chooses)")
+    .option("--label <text>", 'label under which `mesh sites` and the console show the new node, e.g. "Berlin, till 2"')
+    .option("--uses <n>", "how many nodes may use the ticket", quantity("whole", 1, MAX_USES), 1)
+    .addOption(
+      new Option("--for <time>", "how long the ticket is valid, e.g. 90m, 24h or 7d")
+        .argParser(validity)
+        .default(DAY_MS, "24h"),
+    )
+    .option("--observer", "admit members of other meshes, which only observe this mesh and call its nodes")
+    .option("--data-dir <path>", "data directory of the node that invites (default: search below ./.mesh)")
+    .option("--node <dir>", "the same as --data-dir")
+    .addOption(jsonOption())
+    .addHelpText(
+      "after",
+      `
+An issuer must run on this machine: the first node of a new mesh, or a node with the authority's file. It must also run when the new node joins.
+The ticket is the only text on standard output. Anyone who has it can use it, so send it over a private channel. If you redirect it to a file
+(mesh invite > FILE), the command makes the file readable only by you.
+${examples(['mesh invite --type till --label "Berlin, till 2"', "mesh invite --mesh mesh1 --uses 20 --for 7d", "mesh invite --type broker | mesh node --ticket -"])}`,
+    )
+    .action((flags: InviteFlags) => {
+      const { io } = context;
+      const type = flags.type?.toLowerCase();
+      if (type !== undefined && !isNodeType(type)) throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(flags.type));
+      const mesh = flags.mesh === undefined ? undefined : checkedMesh(flags.mesh);
+      const dataDir = flags.node ?? flags.dataDir ?? io.env.MESH_DATA_DIR;
+      const role = flags.observer ? "observer" : "member";
+      const request = {
+        mesh,
+        dataDir,
+        type,
+        role,
+        label: flags.label?.trim(),
+        uses: flags.uses,
+        forMs: flags.for,
+      } as const;
+      const { ticket, issuer, ...invited } = inviteNode(io, request, Date.now());
+      const { addresses } = issuer.membership;
+      io.keepPrivate?.();
+      if (flags.json) {
+        const expiresAt = new Date(invited.expiresAtMs).toISOString();
+        const by = { id: issuer.id, name: issuer.name, addresses };
+        printJson(context, {
+          ticket,
+          mesh: invited.mesh,
+          type: type ?? null,
+          role,
+          uses: flags.uses,
+          expiresAt,
+          issuer: by,
+        });
+        return;
+      }
+      io.out(`${ticket}\n`);
+      const who = `${flags.uses === 1 ? "one node" : `${flags.uses} nodes`}${type === undefined ? "" : ` of type ${type}`}`;
+      io.err(
+        `for ${who}, until ${minuteOf(invited.expiresAtMs)}; ${issuer.name} admits it at ${addresses.join(", ")}\n`,
+      );
+      if (isConsole(issuer))
+        io.err("it ends with this console; start a node with the authority's file to invite for longer\n");
+      if (flags.observer) io.err(`start the observer with: mesh node --mesh ITS_MESH --type TYPE --ticket -\n`);
+      else {
+        const typeFlag = type === undefined ? " --type TYPE" : "";
+        io.err(`set up its machine with: mesh init --ticket-file FILE${typeFlag}\n`);
+        io.err(`or only start the node with: mesh node --ticket -${typeFlag}\n`);
+      }
+      if (addresses.every(isLocalAddress))
+        io.err(
+          `only nodes on this machine can use it, because ${issuer.name} listens only here (see \`mesh node --bind\`)\n`,
+        );
+    });
+}
+
+function validity(value: string): number {
+  const ms = quantity("time")(value);
+  if (ms >= 1_000 && ms <= MAX_DAYS * DAY_MS) return ms;
+  throw new InvalidArgumentError(`It must be from 1s to ${MAX_DAYS}d.`);
+}

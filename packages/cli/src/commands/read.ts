@@ -1,0 +1,114 @@
+/** `mesh read TOPIC`: prints the stored events of a topic. */
+
+import type { TopicEvent } from "@meshwork/node";
+import { FAILED_HEADER } from "@meshwork/protocol";
+import type { Command } from "commander";
+import { type CommandContext, examples, quantity } from "../terminal/command.js";
+import { plainColumn } from "../terminal/plain-text.js";
+import { EventPrinter } from "./support/event-printer.js";
+import { GapNotices, nameOf } from "./support/gap-notices.js";
+import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { untilKept } from "./support/topic-keepers.js";
+
+/**
+ * The command prints a hint if no event has arrived after this time. A keeper normally sends its first events sooner.
+ */
+const QUIET_MS = 6_000;
+
+interface ReadFlags extends NodeFlags {
+  readonly last?: number;
+  readonly since?: number;
+  readonly after?: readonly string[];
+  readonly positions?: boolean;
+  readonly follow?: boolean;
+  readonly key?: string;
+}
+
+export function addRead(program: Command, context: CommandContext): void {
+  withNode(program.command("read").description("print the stored events of a topic"))
+    .argument("<topic>", "name of the topic")
+    .option(
+      "-n, --last <events>",
+      "print only this many of the newest events",
+      quantity("whole", 0, Number.MAX_SAFE_INTEGER),
+    )
+    .option("--since <time>", "only events that are at most this old, such as 10m", quantity("time"))
+    .option(
+      "--after <position>",
+      "only events after this position, which --json prints; repeat it to add marks",
+      collect,
+    )
+    .option("--positions", "with --json: print the position with each event, even if many writers make it long")
+    .option("-f, --follow", "keep printing new events until Ctrl+C")
+    .option(
+      "--key <filter>",
+      "only events with these keys: + stands for one level, # at the end for all further levels",
+    )
+    .addHelpText(
+      "after",
+      examples([
+        "mesh read sales --last 10 --follow",
+        "mesh read sales --since 1h --json",
+        "mesh read sales --key 'berlin/#'",
+      ]),
+    )
+    .action(async (topic: string, flags: ReadFlags) => {
+      const { io } = context;
+      const signal = io.untilInterrupted();
+      await useNode(context, flags, async (node, mesh) => {
+        await untilKept(node, mesh, topic);
+        const { last, since, after, follow = false, key } = flags;
+        const events = node.read(topic, {
+          mesh,
+          live: follow,
+          looks: true,
+          signal,
+          key,
+          ...(last !== undefined && { last }),
+          ...(since !== undefined && { since: Date.now() - since }),
+          ...(after !== undefined && { after: after.length === 1 ? after[0]! : after }),
+        });
+        // Print a hint if the first event takes long to arrive. A read starts only after a keeper has stored the events
+        // that this node has appended, and that can take a long time if disks are full.
+        const quiet = setTimeout(
+          () =>
+            io.err(
+              `still waiting; \`mesh topics ${topic}\` shows whether events wait for a keeper, or an archive fails\n`,
+            ),
+          QUIET_MS,
+        );
+        const printer = new EventPrinter((text) => io.out(text), flags.positions === true);
+        const gaps = new GapNotices((line) => io.err(line));
+        const print = (event: TopicEvent) => {
+          gaps.add(event);
+          if (flags.json) printer.add(event);
+          else
+            io.out(
+              `${new Date(event.time).toISOString()}  ${nameOf(event)}  ${keyOf(event)}${event.text()}${errorOf(event)}\n`,
+            );
+        };
+        try {
+          for await (const event of events) {
+            clearTimeout(quiet);
+            print(event);
+            await io.flushed();
+          }
+        } catch (error) {
+          if (!signal.aborted) throw error;
+        } finally {
+          printer.end();
+          clearTimeout(quiet);
+        }
+      });
+    });
+}
+
+const collect = (value: string, earlier: readonly string[] = []) => [...earlier, value];
+
+const keyOf = ({ key }: TopicEvent) => (key === undefined ? "" : `${plainColumn(key)}  `);
+
+/** For a dead-lettered event, returns the error that made it fail. For any other event, returns an empty string. */
+function errorOf({ headers }: TopicEvent): string {
+  const error = headers[FAILED_HEADER.error];
+  return error === undefined ? "" : `  (${error})`;
+}

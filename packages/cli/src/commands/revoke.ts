@@ -1,0 +1,146 @@
+/** `mesh revoke`: removes a node from its mesh for good. */
+import { isNodeId, isSiteLabel, MeshError, parseLinkLine, parseName } from "@meshwork/protocol";
+import type { Command } from "commander";
+import { openAuthority } from "../authority/find-authority.js";
+import { findSeeds } from "../authority/find-seeds.js";
+import type { Member } from "../authority/members.js";
+import { type Drop, findNode, sameTicket, tellLinkedMeshes, watchDrop } from "../authority/removal.js";
+import { bringRules } from "../authority/rules-delivery.js";
+import { deliver, survey } from "../authority/survey.js";
+import { agreed } from "../terminal/agreement.js";
+import { type CommandContext, examples, printJson } from "../terminal/command.js";
+import { EXIT } from "../terminal/failure.js";
+import { duration } from "../terminal/format.js";
+import { type AuthorityFlags, undelivered, withAuthority } from "./support/authority-options.js";
+
+interface RevokeFlags extends AuthorityFlags {
+  readonly mesh?: string;
+  readonly yes?: boolean;
+}
+
+export function addRevoke(program: Command, context: CommandContext): void {
+  withAuthority(program.command("revoke").description("remove a node from its mesh for good"))
+    .argument(
+      "<name>",
+      "node to remove: its name, its label, or its id; in a backbone, also the link code of an admitted mesh",
+    )
+    .option(
+      "--mesh <mesh>",
+      "the node's mesh (default: the mesh in its name, or the mesh whose authority file is found)",
+    )
+    .option("-y, --yes", "do not ask for confirmation")
+    .addHelpText(
+      "after",
+      `
+The members close their connections to the node and drop it from their directories. Its pass is void. To come back, it needs a new identity
+and a new ticket. Other nodes that used its ticket stay in the mesh, and the command names them. Linked meshes learn of the removal, too. If no member can be reached, the full id is needed; the change is then saved in the authority's file (exit code 3).
+${examples(["mesh revoke mesh1.broker.239dc9", "mesh revoke Berlin", "mesh revoke mesh1.broker.239dc9 --yes --json"])}`,
+    )
+    .action((name: string, flags: RevokeFlags) => revoke(context, name.trim().toLowerCase(), flags));
+}
+
+async function revoke(context: CommandContext, given: string, flags: RevokeFlags): Promise<void> {
+  const { io } = context;
+  // Treat an argument with a colon as a link code, unless it is a valid site label. Labels may contain colons too, but
+  // a link code is too long to be a label.
+  const line = given.includes(":") && !isSiteLabel(given) ? parseLinkLine(given) : undefined;
+  const text = line?.root ?? given;
+  const authority = openAuthority(io, { mesh: flags.mesh ?? parseName(text)?.mesh, authority: flags.authority });
+  const { mesh } = authority;
+  const seen = await survey(authority, await findSeeds(io, mesh, flags.seed), async (node) => {
+    const found = await findNode(node, authority, text);
+    const speakers = line === undefined ? [] : node.directory.entries({ mesh, type: line.mesh });
+    const companions = await sameTicket(node, authority, found.id);
+    return { ...found, ...companions, speakers: speakers.map((speaker) => speaker.name) };
+  });
+  if (seen === undefined && !isNodeId(text)) {
+    const why = `no member of ${mesh} can be reached to look up ${JSON.stringify(text)}; name one with --seed, or give the full node id`;
+    throw new MeshError("MESH_E_UNREACHABLE", why);
+  }
+  const {
+    id,
+    name = line?.mesh ?? id,
+    nodes: companions = [],
+    silentIssuers = 0,
+    speakers = [],
+  } = seen?.found ?? {
+    id: text,
+  };
+  const others = seen?.members.filter((member) => member.id !== id) ?? [];
+  const isNew = !authority.isRevoked(id);
+  if (isNew && !flags.yes && !(await mayRevoke(context, name, mesh, others.filter(admittedBy(id))))) return;
+  authority.refresh();
+  const startedAtMs = performance.now();
+  const { serial } = authority.revoke(id);
+  // The command later waits until these members have dropped the revoked node from their directories. Leave out members
+  // without a pass, because they may not trust the authority, and would then never drop the node.
+  const followers = others.filter((member) => member.pass !== undefined && !admittedBy(id)(member));
+  let drop: Drop = { members: 0, keptBy: [] };
+  const isBeyondCharter = authority.revocations.has(id);
+  let delivered = false;
+  await deliver(authority, { members: others }, async (node) => {
+    delivered = !isBeyondCharter || (await bringRules(node, authority));
+    if (!delivered) return;
+    const ids = followers.map((member) => member.id);
+    if (ids.length > 0) drop = await watchDrop(node, mesh, id, ids);
+  });
+  const elapsedMs = Math.round(performance.now() - startedAtMs);
+  const untoldMeshes = await tellLinkedMeshes(authority, id);
+  if (!delivered) context.setExitCode(EXIT.unreachable);
+  else if (drop.keptBy.length > 0) context.setExitCode(EXIT.timeout);
+  if (flags.json) {
+    printJson(context, {
+      mesh,
+      id,
+      name: name === id ? null : name,
+      serial,
+      delivered,
+      ...drop,
+      elapsedMs,
+      sameTicket: companions,
+      untoldMeshes,
+      ...(line !== undefined && { speakers }),
+    });
+    return;
+  }
+  io.out(`${name} ${isNew ? "is" : "was already"} revoked in ${mesh}\n`);
+  if (!delivered) io.err(undelivered(mesh, "other member"));
+  else if (drop.keptBy.length > 0) io.err(`still listed after ${duration(elapsedMs)} by ${drop.keptBy.join(", ")}\n`);
+  else if (drop.members > 0) io.out(`${countOf(drop.members, "member")} dropped it within ${duration(elapsedMs)}\n`);
+  if (isBeyondCharter && (!delivered || drop.keptBy.length > 0 || untoldMeshes.length > 0))
+    io.err(`the charter of ${mesh} is full, so nodes of earlier versions do not learn of this removal; upgrade them\n`);
+  if (speakers.length > 0)
+    io.err(`its speakers are still members of ${mesh}; revoke them, too: ${speakers.join(", ")}\n`);
+  if (companions.length > 0) {
+    const names = companions.map((companion) => companion.name).join(", ");
+    io.err(`the same ticket also admitted ${names}; revoke them too if they belong to the same owner\n`);
+  }
+  if (silentIssuers > 0)
+    io.err(`${countOf(silentIssuers, "issuer")} did not say which other nodes used the same ticket\n`);
+  if (untoldMeshes.length > 0)
+    io.err(
+      `no known node of the linked ${untoldMeshes.length === 1 ? "mesh" : "meshes"} ${untoldMeshes.join(", ")} could be reached, so ${name} may still get in there; revoke it again later\n`,
+    );
+  const unsure = authority.charter.admission === "closed" ? 0 : others.length - followers.length;
+  if (delivered && unsure > 0) io.err(`${countOf(unsure, "member")} without a valid pass may still list it\n`);
+}
+
+const admittedBy = (id: string) => (member: Member) => member.pass?.issuer === id;
+const countOf = (count: number, noun: string) => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+/**
+ * Asks for confirmation on a terminal. Without a terminal, --yes is needed only if the removal invalidates the passes
+ * of other nodes.
+ */
+async function mayRevoke(
+  context: CommandContext,
+  name: string,
+  mesh: string,
+  guests: readonly Member[],
+): Promise<boolean> {
+  if (guests.length === 0 && context.io.confirm === undefined) return true;
+  const names = guests.map((guest) => guest.name).join(", ");
+  const loss = guests.length === 0 ? "" : ` It issued the passes of ${names}, which become void, too.`;
+  const consequence = `${name} will be removed from ${mesh} for good.${loss}`;
+  return agreed(context, consequence, `Revoke ${name}?`, "add --yes to revoke it");
+}

@@ -1,0 +1,74 @@
+/** Prints the list of sites for the command `mesh sites`. */
+import type { Site, SiteList } from "@meshwork/node";
+import { type CommandContext, printJson } from "../terminal/command.js";
+import { text } from "../terminal/format.js";
+import { exactly, Moments, roughly } from "../terminal/moments.js";
+import { type Column, table } from "../terminal/table.js";
+
+export interface ListFlags {
+  readonly type?: string;
+  readonly missing?: boolean;
+  readonly all?: boolean;
+  readonly json?: boolean;
+}
+
+const titleOf = ({ label, name }: Site): string => label ?? name;
+
+const HOME: Column<Site> = {
+  title: "leaf at",
+  cell: ({ isLeaf, home, state }) => (isLeaf ? (state === "present" && home) || "no home" : text(undefined)),
+};
+
+/**
+ * Returns a site's sort rank. Sites that have been out of contact for longer than allowed come first, then the other
+ * offline sites.
+ */
+const rankOf = ({ isOverdue, state }: Site): number =>
+  isOverdue ? 0 : state === "retired" ? 3 : state === "present" ? 2 : 1;
+
+const DISK: Column<Site> = {
+  title: "disk",
+  cell: ({ isDiskLow, isDiskReadOnly }) => text(isDiskReadOnly ? "read-only" : isDiskLow ? "nearly full" : undefined),
+};
+
+export function showSites(context: CommandContext, list: SiteList, flags: ListFlags): void {
+  const { io, colours } = context;
+  const { compare } = new Intl.Collator("en", { numeric: true });
+  const ofType = list.sites.filter(({ type }) => type === (flags.type?.toLowerCase() ?? type));
+  const sites = ofType
+    .filter(({ state }) => (state !== "retired" || flags.all) && (state !== "present" || !flags.missing))
+    .sort((one, other) => rankOf(one) - rankOf(other) || compare(titleOf(one), titleOf(other)));
+  if (flags.json) return void printJson(context, { ...list, sites });
+  const moments = new Moments(io.env, list.atMs);
+  const lastContact = ({ state, lastContactMs }: Site) =>
+    state === "present"
+      ? "now"
+      : `${moments.minute(lastContactMs)} (${roughly(Math.max(0, list.atMs - lastContactMs))} ago)`;
+  const columns: Column<Site>[] = [
+    { title: "label", cell: ({ label }) => text(label) },
+    { title: "node", cell: ({ name }) => name },
+    { title: "state", cell: ({ state, isOverdue }) => (isOverdue ? colours.red("silent") : state) },
+    ...(sites.some(({ isLeaf }) => isLeaf) ? [HOME] : []),
+    ...(sites.some(({ isDiskLow }) => isDiskLow) ? [DISK] : []),
+    { title: "last contact", cell: lastContact },
+    { title: "may be silent", cell: ({ expectMs }) => (expectMs === undefined ? text(undefined) : exactly(expectMs)) },
+    { title: "type", cell: ({ type }) => type },
+    { title: "version", cell: ({ version }) => text(version) },
+    { title: "first contact", cell: ({ firstContactMs }) => moments.minute(firstContactMs) },
+  ];
+  if (sites.length > 0) io.out(table(columns, sites, io.columns));
+  io.err(`${summaryOf(ofType, flags)}\n`);
+  if (!list.isCurrent) io.err("another keeper of the list has not answered, so its latest changes may be missing\n");
+  if (list.isFull) io.err(`the list is full and takes no new sites; docs/how-to/sites.md says what to do\n`);
+}
+
+function summaryOf(sites: readonly Site[], { all }: ListFlags): string {
+  const listed = sites.filter(({ state }) => state !== "retired");
+  const present = listed.filter(({ state }) => state === "present").length;
+  const [overdue, retired] = [listed.filter(({ isOverdue }) => isOverdue).length, sites.length - listed.length];
+  return [
+    `${present} of ${listed.length} ${listed.length === 1 ? "site" : "sites"} present`,
+    ...(overdue > 0 ? [`${overdue} silent for too long`] : []),
+    ...(retired > 0 ? [`${retired} retired${all ? "" : " (--all lists them)"}`] : []),
+  ].join("; ");
+}

@@ -1,0 +1,23 @@
+/** Sends the requests of `mesh send` and `mesh ping`: through a console, or from the leaf in which the command runs. */
+import type { SendRequest, SendResult } from "@meshwork/console/api-types";
+import { type ClientOptions, clientOf } from "../../console-client/console-client.js";
+import { isLeaf } from "../../control/leaf-commands.js";
+import type { CommandContext } from "../../terminal/command.js";
+
+/**
+ * A command waits for the console's answer this much longer than the console waits for the target node. If the node
+ * does not answer, the user then sees that the node has timed out, and not that the console has.
+ */
+const MARGIN_MS = 5_000;
+
+type Sender = (request: SendRequest & { timeoutMs: number; oneWay: boolean }) => Promise<SendResult>;
+
+export function senderOf(context: CommandContext, options: ClientOptions): Sender {
+  const { node } = context;
+  if (node !== undefined && isLeaf(node)) {
+    const signal = context.io.untilInterrupted();
+    return async (request) => (await import("@meshwork/console")).sendMessage(node, request, signal);
+  }
+  const client = clientOf(context, options);
+  return (body) => client.call("POST /api/send", { body }, { timeoutMs: body.timeoutMs + MARGIN_MS });
+}

@@ -1,0 +1,96 @@
+/** `mesh table TOPIC`: prints the newest value of each key, or sets or deletes a key. */
+import { textsOf } from "@meshwork/events";
+import type { MeshNode } from "@meshwork/node";
+import type { Command } from "commander";
+import { type CommandContext, examples } from "../terminal/command.js";
+import { usage } from "../terminal/failure.js";
+import { type Column, table } from "../terminal/table.js";
+import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { hasKeeper, untilKept } from "./support/topic-keepers.js";
+
+/** A key, and its value as JSON. */
+type Row = readonly [key: string, text: string];
+
+interface TableFlags extends NodeFlags {
+  readonly set?: string;
+  readonly delete?: boolean;
+}
+
+export function addTable(program: Command, context: CommandContext): void {
+  withNode(program.command("table").description("print the newest value of each key of a topic, or change one"))
+    .argument("<topic>", "name of the topic")
+    .argument("[key]", "only the value of this key")
+    .option("--set <json>", "give the key this value")
+    .option("--delete", "delete the key")
+    .addHelpText(
+      "after",
+      examples(["mesh table prices", "mesh table prices tea --set 3.2", "mesh table prices tea --delete"]),
+    )
+    .action(async (topic: string, key: string | undefined, flags: TableFlags) => {
+      const change = changeIn(key, flags);
+      const rows = await useNode(context, flags, async (node, mesh) => {
+        const values = await openTable(node, mesh, topic);
+        try {
+          if (change !== undefined) await change(values);
+          if (!values.isCurrent) context.io.err(`${topic} may have old values: ${NOT_CURRENT}\n`);
+          if (values.hasMissedEvents) context.io.err(`${topic} may lack keys or have old values: ${missed(topic)}\n`);
+          return [...textsOf(values).entries()].filter(([each]) => key === undefined || each === key).sort(byKey);
+        } finally {
+          await values.close();
+        }
+      });
+      if (flags.json) context.io.out(`{${rows.map(([each, text]) => `${JSON.stringify(each)}:${text}`).join()}}\n`);
+      else if (rows.length === 0) context.io.err(`${topic} has no value${key === undefined ? "s" : ` of ${key}`}\n`);
+      else context.io.out(table(COLUMNS, rows, context.io.columns));
+    });
+}
+
+type Values = Awaited<ReturnType<MeshNode["table"]>>;
+
+/** Opens the table. If no keeper can be reached, it falls back to the values on the node's own disk. */
+async function openTable(node: MeshNode, mesh: string, topic: string): Promise<Values> {
+  if (await hasKeeper(node, mesh, topic)) return node.table(topic, { mesh });
+  const stored = await node.table(topic, { mesh, from: "disk" });
+  try {
+    // `stored` was opened from disk, without waiting for a keeper. Open the table again in the normal way, which waits
+    // briefly for a keeper if the node is still joining its mesh. The second call succeeds even without a keeper,
+    // because the table is already open.
+    if (stored.size > 0) return await node.table(topic, { mesh });
+  } finally {
+    await stored.close();
+  }
+  await untilKept(node, mesh, topic);
+  return node.table(topic, { mesh });
+}
+
+const NOT_CURRENT = "this node has not caught up with a keeper, and answers from its disk";
+
+const missed = (topic: string): string =>
+  `a keeper has lost events, or a keeper's limit has deleted events that this node never got; use \`--keep ${topic}=compact\`, and set the lost keys again`;
+
+function changeIn(
+  key: string | undefined,
+  { set, delete: deletes }: TableFlags,
+): ((values: Values) => Promise<void>) | undefined {
+  if (set === undefined && deletes !== true) return undefined;
+  if (key === undefined) throw usage("name the key to change: mesh table prices tea --set 3.2");
+  if (set === undefined) return (values) => values.delete(key);
+  if (deletes === true) throw usage("choose --set or --delete");
+  checkJson(set);
+  return (values) => textsOf(values).set(key, set.trim());
+}
+
+function checkJson(text: string): void {
+  try {
+    JSON.parse(text);
+  } catch {
+    throw usage(`--set ${text.slice(0, 100)}: this is not JSON; a string needs quotes: --set '"${text.slice(0, 20)}"'`);
+  }
+}
+
+const COLUMNS: readonly Column<Row>[] = [
+  { title: "key", cell: ([key]) => key },
+  { title: "value", cell: ([, text]) => (text.startsWith('"') ? JSON.parse(text) : text) },
+];
+
+const byKey = ([one]: Row, [other]: Row): number => (one < other ? -1 : 1);

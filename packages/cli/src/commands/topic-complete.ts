@@ -1,0 +1,145 @@
+/** `mesh topics NAME --until TIME`: shows whether every writer has delivered its events up to that time. */
+import type { Completeness, MeshNode, MissingWriter } from "@meshwork/node";
+import { type CommandContext, printJson } from "../terminal/command.js";
+import { EXIT, usage } from "../terminal/failure.js";
+import type { Io } from "../terminal/io.js";
+import { Moments, roughly } from "../terminal/moments.js";
+import { untilKept } from "./support/topic-keepers.js";
+import { eventsText, lossInWords } from "./topic-losses.js";
+
+/**
+ * The command's summary line names up to this many writers whose events are missing. If there are more, each writer
+ * gets its own line.
+ */
+const IN_ONE_LINE = 3;
+
+export interface CompleteFlags {
+  readonly until?: string;
+  readonly wait?: boolean;
+  readonly acceptStopped?: boolean;
+  readonly json?: boolean;
+}
+
+export interface CompleteCommand extends Omit<CompleteFlags, "until"> {
+  readonly topic: string;
+  readonly untilMs: number;
+}
+
+/**
+ * Parses `--until` and its related flags. Returns undefined if `--until` is not given, and throws if the combination of
+ * flags is invalid.
+ */
+export function completeCommandIn(
+  io: Io,
+  topic: string | undefined,
+  flags: CompleteFlags,
+): CompleteCommand | undefined {
+  const { until, wait = false, acceptStopped = false, json = false } = flags;
+  if (until === undefined && (wait || acceptStopped))
+    throw usage("--wait and --accept-stopped go with --until: mesh topics sales --until 18:00 --wait");
+  if (until === undefined) return undefined;
+  if (topic === undefined) throw usage("name the topic: mesh topics sales --until 18:00");
+  // Subtract a millisecond, because a topic can be complete only up to a time that has passed.
+  const untilMs = new Moments(io.env, Date.now() - 1).read(until);
+  const forms = '18:00, yesterday, "yesterday 18:00", 2026-12-22, "2026-12-22 18:00", 2h or now';
+  if (untilMs === undefined) throw usage(`--until is ${JSON.stringify(until)}; it must be a time such as ${forms}`);
+  return { topic, untilMs, wait, acceptStopped, json };
+}
+
+export async function showComplete(context: CommandContext, node: MeshNode, mesh: string, command: CompleteCommand) {
+  const { io } = context;
+  const { topic, untilMs, wait, acceptStopped, json } = command;
+  const options = { mesh, until: untilMs, acceptStopped, signal: io.untilInterrupted() };
+  if (!json) io.err(`${wait ? "waiting for " : ""}${topic} until ${new Moments(io.env, Date.now()).exact(untilMs)}\n`);
+  let shown = "";
+  let lost: Completeness | undefined;
+  const onProgress = (progress: Completeness) => {
+    if (progress.isLost) {
+      lost = progress;
+      return;
+    }
+    const [line = ""] = inWords(progress, new Moments(io.env, progress.atMs));
+    // Print a progress line only when `gist` changes. The full line includes counts of events and seconds, so printing
+    // each change of that line would flood the terminal.
+    const gist = `${progress.complete} ${progress.writers} ${progress.missing.slice(0, IN_ONE_LINE).map(({ reason }) => reason)}`;
+    if (gist !== shown && !json) io.err(`${line}\n`);
+    shown = gist;
+  };
+  if (!wait) await untilKept(node, mesh, topic);
+  const answer = await (wait
+    ? node.complete(topic, { ...options, onProgress }).catch((error: unknown) => lost ?? Promise.reject(error))
+    : node.sites.completeness(topic, options));
+  if (!answer.isComplete) context.setExitCode(answer.isLost ? EXIT.lost : EXIT.failed);
+  if (json) return printJson(context, answer);
+  for (const line of inWords(answer, new Moments(io.env, answer.atMs))) io.out(`${line}\n`);
+  for (const hint of hintsFor(answer)) io.err(`${hint}\n`);
+}
+
+function inWords(answer: Completeness, moments: Moments): string[] {
+  const { topic, writers, complete, missing, missingKeepers, untilMs, atMs } = answer;
+  // The command can run inside a node of an earlier version, whose answers have no losses.
+  const { losses = [] } = answer;
+  if (isUnused(answer)) return [`no site has written to ${topic}, and none is expected to`];
+  const count = `${complete} of ${writers} ${writers === 1 ? "writer" : "writers"} complete`;
+  if (untilMs >= atMs && !answer.isComplete && !answer.isLost)
+    return [`${count}; ${moments.short(untilMs)} has not come yet`];
+  const withLoss = new Set(losses.filter(({ state }) => state !== "accepted").map(({ writer }) => writer?.id));
+  const lines = missing
+    .filter(({ id }) => !withLoss.has(id))
+    .sort((one, other) => (one.lastContactMs ?? 0) - (other.lastContactMs ?? 0))
+    .map((writer) => `${writer.label ?? writer.name} ${reasonOf(writer, moments)}`);
+  lines.unshift(...losses.map((loss) => lossInWords(loss, moments)));
+  lines.push(...missingKeepers.map(({ label, name }) => `the keeper ${label ?? name} has not answered`));
+  if (lines.length <= IN_ONE_LINE) return [[count, ...lines].join("; ")];
+  const unnamed = writers - complete - missing.length;
+  return [count, ...lines.map((line) => `  ${line}`), ...(unnamed > 0 ? [`  and ${unnamed} more`] : [])];
+}
+
+function reasonOf(writer: MissingWriter, moments: Moments): string {
+  const { reason, lastContactMs = 0, deliveredUntilMs = 0, events = 0, behindMs = 0 } = writer;
+  switch (reason) {
+    case "silent":
+      return `silent since ${moments.short(lastContactMs)}${events > 0 ? `, and may have ${eventsText(events)} that the keeper lacks` : ""}`;
+    case "stopped":
+      return `stopped, delivered until ${moments.short(deliveredUntilMs)}`;
+    case "sending":
+      return `still has ${eventsText(events)} to deliver`;
+    case "clock-behind":
+      return `has a clock that is ${roughly(behindMs)} behind`;
+    case "unknown":
+      return "unknown, because its version cannot tell";
+    case "unlisted":
+      return "has written, and is not among the sites";
+    default:
+      return "has not answered yet";
+  }
+}
+
+const isUnused = ({ writers, position }: Completeness): boolean => writers === 0 && position === "";
+
+function hintsFor(answer: Completeness): string[] {
+  const { topic, missing, missingKeepers, absentKeepers, untilMs, atMs, losses = [] } = answer;
+  if (isUnused(answer)) return [`declare its writers with: mesh sites expect --type TYPE --writes ${topic}`];
+  if (untilMs >= atMs && !answer.isLost)
+    return ['--wait waits for it; for the day before, write --until "yesterday 18:00"'];
+  const has = (reason: MissingWriter["reason"]) => missing.some((writer) => writer.reason === reason);
+  return [
+    ...(has("lost") ? [`restore a backup, or go on without the lost events: mesh topics ${topic} --accept-loss`] : []),
+    ...(losses.some(({ writer }) => writer === undefined)
+      ? [`mesh archive check ${topic} finds the damaged objects`]
+      : []),
+    ...(has("awaiting-copy")
+      ? [`start the node that may have the events. If it is gone for good: mesh topics ${topic} --accept-loss`]
+      : []),
+    ...(has("stopped")
+      ? ["a stopped site may have started again offline; --accept-stopped counts it as complete"]
+      : []),
+    ...(missingKeepers.length > 0
+      ? ["a keeper may have events of further writers; start it, or retire it if it is gone"]
+      : []),
+    ...absentKeepers
+      .slice(0, IN_ONE_LINE)
+      .map(({ label, name }) => `the keeper ${label ?? name} is off, so a writer that only it knows is not counted`),
+    ...(has("unlisted") || has("unknown") ? ["if a writer is gone for good, retire it: mesh sites retire NAME"] : []),
+  ];
+}

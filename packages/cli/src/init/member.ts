@@ -1,0 +1,81 @@
+/**
+ * `mesh init --ticket-file FILE`: sets up a node that joins an existing mesh. The command redeems the ticket at once,
+ * so the ticket does not have to be stored.
+ */
+import { realpathSync } from "node:fs";
+import { defined } from "@meshwork/base";
+import { readMembership, Verifier } from "@meshwork/node";
+import { isRedeemed, REMOVED_NODE, readStoredRules, replacePass, resolveOptions } from "@meshwork/node/parts";
+import { Admission, MeshError, parseTicket } from "@meshwork/protocol";
+import type { Values } from "../settings/flag-table.js";
+import { saysLeaf, wasLeaf } from "../settings/last-start.js";
+import { ReportedError, undecided } from "../terminal/failure.js";
+import { admitNode } from "./admit-node.js";
+import { keepsAll } from "./keeper-rule.js";
+import type { WrittenFile } from "./new-file.js";
+import { unitOf } from "./services.js";
+import { makeDataDirectory, pathsOf, readSettings, type Site, writeSettings } from "./site-files.js";
+
+export async function initMember(site: Site, text: string, values: Values): Promise<WrittenFile[]> {
+  const { mesh, type } = site;
+  const { dataDir } = pathsOf(site);
+  const ticket = parseTicket(text);
+  const known = readMembership(dataDir)?.meshes.get(mesh);
+  if (known !== undefined && known.root !== ticket.root)
+    throw undecided(
+      `the node in ${dataDir} already belongs to another mesh with the name ${mesh}`,
+      "move that directory away if the node and its events are no longer needed",
+    );
+  const earlier = readSettings(site);
+  if (saysLeaf(values) && earlier !== undefined && !saysLeaf(earlier))
+    throw undecided(
+      `${pathsOf(site).config} configures a full member, and \`mesh init\` replaces no file`,
+      "add the line MESH_LEAF=1 to that file",
+    );
+  const leaf = earlier === undefined ? saysLeaf(values) || wasLeaf(dataDir) : saysLeaf(earlier);
+  const given = defined({
+    bind: values.MESH_BIND_ADDR ?? earlier?.MESH_BIND_ADDR,
+    secretKeyFile: earlier?.MESH_SECRET_KEY_FILE,
+  });
+  const options = { mesh, type, dataDir, ticket: text, leaf, ...given };
+  try {
+    if (known?.pass === undefined) {
+      makeDataDirectory(site, dataDir);
+      await admitNode(options);
+    } else if (!isRedeemed(ticket, known)) await replacePass(resolveOptions(options, {}), ticket);
+  } catch (error) {
+    throw explained(error, site);
+  }
+  if (leaf) return writeSettings(site, { ...values, MESH_LEAF: "1" });
+  return writeSettings(site, { ...values, MESH_KEEP: isKeeper(site, ticket.root) ? "*" : undefined });
+}
+
+/**
+ * Returns whether the mesh's rules make this node's type a keeper of all topics. The issuer has sent the rules with the
+ * pass.
+ */
+function isKeeper(site: Site, root: string): boolean {
+  const admission = new Admission({ mesh: site.mesh, root, verify: new Verifier().verify });
+  for (const document of readStoredRules(pathsOf(site).dataDir)?.get(site.mesh) ?? []) admission.offer(document);
+  return keepsAll(admission.rules?.rules ?? [], site.type);
+}
+
+function explained(error: unknown, site: Site): unknown {
+  if (!(error instanceof MeshError)) return error;
+  const hint = hintFor(error, site);
+  return hint === undefined ? error : new ReportedError(error.code, error.message, hint);
+}
+
+function hintFor({ code, message }: MeshError, site: Site): string | undefined {
+  if (code === "MESH_E_UNREACHABLE")
+    return "run the same command again when the node that invited runs, and this machine can reach its UDP port";
+  if (code === "MESH_E_DUPLICATE_IDENTITY") {
+    const how = site.serviceRoot === undefined ? "" : ` with \`systemctl stop ${unitOf("meshwork", site.mesh)}\``;
+    return `the ticket was not used; stop the node${how}, then run the same command again`;
+  }
+  if (code !== "MESH_E_TICKET" || !message.includes(REMOVED_NODE)) return undefined;
+  // Name the real directory, which is the one that the user must rename. Under systemd, the path of a service's data
+  // directory is only a symbolic link.
+  const directory = realpathSync(pathsOf(site).dataDir);
+  return `the ticket was not used; rename ${directory}, then run the same command again. Keep the renamed directory, because events that have not reached a keeper are only there (docs/how-to/close-a-mesh.md#a-node-that-needs-a-new-ticket)`;
+}

@@ -1,0 +1,191 @@
+/**
+ * Builds the command tree and runs one command line. Every run returns an exit code, and all failures are printed in the same form.
+ * Nothing here uses `process`.
+ */
+
+import { readEnvironment, VERSION } from "@meshwork/node";
+import { MeshError } from "@meshwork/protocol";
+import { Command, CommanderError } from "commander";
+import { addAdmit } from "./commands/admit.js";
+import { addAppend } from "./commands/append.js";
+import { addArchive } from "./commands/archive.js";
+import { addAuthority } from "./commands/authority.js";
+import { addBackup } from "./commands/backup.js";
+import { addClient } from "./commands/client.js";
+import { addCompletion } from "./commands/completion.js";
+import { addConsole } from "./commands/console.js";
+import { addCp } from "./commands/cp.js";
+import { addDescribe } from "./commands/describe.js";
+import { addEvents } from "./commands/events.js";
+import { addInit } from "./commands/init.js";
+import { addInvite } from "./commands/invite.js";
+import { addKey } from "./commands/key.js";
+import { addLink, addUnlink } from "./commands/link.js";
+import { addManual } from "./commands/manual.js";
+import { addMembers } from "./commands/members.js";
+import { addMeshes } from "./commands/meshes.js";
+import { addNetcheck } from "./commands/netcheck.js";
+import { addNode } from "./commands/node.js";
+import { addPing } from "./commands/ping.js";
+import { addProfile } from "./commands/profile.js";
+import { addPublish } from "./commands/publish.js";
+import { addRead } from "./commands/read.js";
+import { addRevoke } from "./commands/revoke.js";
+import { addRules } from "./commands/rules.js";
+import { addSeed } from "./commands/seed.js";
+import { addSend } from "./commands/send.js";
+import { addSink } from "./commands/sink.js";
+import { addSites } from "./commands/sites.js";
+import { addStatus } from "./commands/status.js";
+import { addSubscribe } from "./commands/subscribe.js";
+import { addTable } from "./commands/table.js";
+import { addTopics } from "./commands/topics.js";
+import { addTrace } from "./commands/trace.js";
+import { AnsweredByNode, leaveToNode, prepareBeside } from "./control/route.js";
+import { type CommandReference, referenceOf } from "./reference.js";
+import { withConfiguredNode } from "./settings/configured-node.js";
+import { cleanIo, ownColours } from "./terminal/clean-output.js";
+import { type Beside, type CommandContext, examples } from "./terminal/command.js";
+import { asksForJson, describeFailure, EXIT, printFailure, usage } from "./terminal/failure.js";
+import type { Io } from "./terminal/io.js";
+import { ownLines } from "./terminal/plain-text.js";
+import { readAsTyped } from "./terminal/typed-values.js";
+
+/** These commands choose the data directories of their nodes by themselves. */
+const CHOOSES_NODES = ["init", "node", "archive", "backup", "up", "lab", "chaos", "soak", "test"];
+
+/** The functions that add commands, under the headings of `mesh --help`. */
+type CommandGroups = Readonly<Record<string, readonly ((program: Command, context: CommandContext) => void)[]>>;
+
+/** Loads the commands of other packages. It is called only if a command line can need them. */
+export type MoreCommands = () => Promise<CommandGroups>;
+
+const OWN_COMMANDS: CommandGroups = {
+  "Set up and run:": [addInit, addInvite, addStatus, addNode, addConsole, addSites, addBackup],
+  "Events and tables:": [addAppend, addRead, addTable, addTopics, addSink, addArchive],
+  "Messages and files:": [addSend, addPublish, addSubscribe, addCp],
+  "Access:": [addAuthority, addAdmit, addRevoke, addRules, addClient, addLink, addUnlink, addKey],
+  "Inspect a mesh:": [
+    addMembers,
+    addMeshes,
+    addDescribe,
+    addEvents,
+    addSeed,
+    addPing,
+    addNetcheck,
+    addTrace,
+    addProfile,
+  ],
+  "Help:": [addManual, addCompletion],
+};
+
+/** Builds the command tree for a command line that begins with `name`. */
+async function createProgram(context: CommandContext, moreCommands: MoreCommands, name?: string): Promise<Command> {
+  const program = new Command("mesh");
+  program
+    .description("meshwork: a peer-to-peer mesh that stores and streams events")
+    .version(VERSION, "-V, --version", "print the version")
+    .commandsGroup("Help:")
+    .helpCommand("help [command]", "show help for a command")
+    .configureOutput({
+      writeOut: (text) => context.io.out(ownLines(text)),
+      writeErr: (text) => context.io.err(ownLines(text)),
+      // Suppress commander's own error output, because `runCommand` prints the error with its code and hint.
+      outputError: () => {},
+      getOutHelpWidth: () => context.io.columns ?? 100,
+      getErrHelpWidth: () => context.io.columns ?? 100,
+      getOutHasColors: () => context.io.colour,
+      getErrHasColors: () => context.io.colour,
+    })
+    .exitOverride()
+    .addHelpText(
+      "after",
+      `${examples(["mesh up", "mesh members", "mesh send mesh2.broker produce --data hello", "mesh help send", "mesh manual"])}
+Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeout, 5 events lost
+`,
+    );
+  addCommands(program, context, OWN_COMMANDS);
+  // `mesh completion` lists all commands. So do the help and the error for an unknown command.
+  const isOwn = name !== "completion" && program.commands.some((command) => command.name() === name);
+  if (!isOwn) addCommands(program, context, await moreCommands());
+  readAsTyped(program);
+  return program;
+}
+
+function addCommands(program: Command, context: CommandContext, groups: CommandGroups): void {
+  for (const [heading, commands] of Object.entries(groups)) {
+    program.commandsGroup(heading);
+    for (const add of commands) add(program, context);
+  }
+}
+
+/** Describes all commands for the manual. No command runs, so the context needs no terminal. */
+export async function commandReference(moreCommands: MoreCommands): Promise<CommandReference[]> {
+  return referenceOf(await createProgram({ io: { env: {}, cwd: "." } } as CommandContext, moreCommands));
+}
+
+interface RunOptions extends Pick<CommandContext, "bundleUrl"> {
+  /** Holds the running node if the command runs inside that node's process. */
+  readonly beside: Beside | undefined;
+  readonly moreCommands: MoreCommands;
+}
+
+/**
+ * Runs one command line. It resolves with the exit code and never rejects. `args` excludes the interpreter and the
+ * script.
+ */
+export async function runCommand(
+  args: readonly string[],
+  terminal: Io,
+  { bundleUrl, beside, moreCommands }: RunOptions,
+): Promise<number> {
+  const json = asksForJson(args);
+  const io = cleanIo(terminal, json);
+  let exitCode: number = EXIT.ok;
+  const setExitCode = (code: number) => {
+    exitCode = code;
+  };
+  const usesRunningNode = beside === undefined && !CHOOSES_NODES.includes(args[0] ?? "");
+  const context: CommandContext = {
+    io: { ...io, env: readEnvironment(usesRunningNode ? withConfiguredNode(io) : io.env) },
+    node: beside?.node,
+    console: undefined,
+    colours: ownColours(io.colour),
+    bundleUrl,
+    setExitCode,
+  };
+  let release = () => {};
+  try {
+    const program = await createProgram(context, moreCommands, args[0]);
+    program.hook("preAction", async (_, command) => {
+      if (beside === undefined) await leaveToNode(context, command, args);
+      else release = await prepareBeside(context, command, beside);
+    });
+    await program.parseAsync(withHelp(args), { from: "user" });
+    return exitCode;
+  } catch (error) {
+    if (error instanceof AnsweredByNode) return error.exitCode;
+    if (!(error instanceof CommanderError))
+      return printFailure(io, beside?.isReplaced ? asReplaced(error) : error, json);
+    // Commander throws even after a successful `--help` or `--version`, with the exit code 0.
+    if (error.exitCode === 0) return EXIT.ok;
+    if (error.code === "commander.help") return EXIT.usage;
+    return printFailure(io, usage(ownLines(error.message.replace(/^error: /, ""))), json);
+  } finally {
+    release();
+  }
+}
+
+/** Rewrites `help client add` as `client add --help`, because commander's `help` ignores all names after the first. */
+const withHelp = (args: readonly string[]): string[] =>
+  args[0] === "help" && args.length > 2 ? [...args.slice(1), "--help"] : [...args];
+
+/**
+ * Converts an internal error to MESH_E_REPLACED. This is used if meshwork was upgraded while a node kept running.
+ * `mesh` commands can run inside a node's process. After such an upgrade, a command of the new version may therefore
+ * call a function that the old node lacks.
+ */
+function asReplaced(error: unknown): unknown {
+  const { code, message } = describeFailure(error);
+  return code === "MESH_E_INTERNAL" ? new MeshError("MESH_E_REPLACED", message, { cause: error }) : error;
+}

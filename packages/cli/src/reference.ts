@@ -1,0 +1,64 @@
+/** Describes the command tree as plain data, from which scripts/generate-docs.mjs writes docs/commands.md. */
+import type { EventEmitter } from "node:events";
+import type { Command } from "commander";
+import { VARIABLE_OF_FLAG } from "./settings/flag-table.js";
+
+/** An argument or a flag. */
+export interface ParameterReference {
+  /** The parameter as the help shows it, such as `--keep <topic>`. */
+  readonly term: string;
+  /**
+   * The parameter's help text, including the allowed values and the default. It is empty if the parameter has no help
+   * text.
+   */
+  readonly text: string;
+  /** The environment variable that has the same effect as this flag. Only flags of `mesh node` have this field. */
+  readonly variable?: string | undefined;
+}
+
+export interface CommandReference {
+  /** The whole name, such as `mesh client add`. */
+  readonly name: string;
+  readonly usage: string;
+  readonly text: string;
+  readonly parameters: readonly ParameterReference[];
+  /** The examples and remarks at the end of the help. */
+  readonly epilogue: string;
+}
+
+/** Returns the command, followed by all its subcommands. */
+export function referenceOf(command: Command, name: string = command.name()): CommandReference[] {
+  const help = command.createHelp();
+  const variables: Readonly<Record<string, string>> = name === "mesh node" ? VARIABLE_OF_FLAG : {};
+  const args = command.registeredArguments.map((argument) => ({
+    term: argument.name(),
+    text: argument.description && help.argumentDescription(argument),
+  }));
+  const flags = command.options
+    .filter(({ hidden }) => !hidden)
+    .map((option) => ({
+      term: option.flags,
+      text: option.description && help.optionDescription(option),
+      variable: variables[option.long ?? ""],
+    }));
+  return [
+    {
+      name,
+      usage: help.commandUsage(command),
+      text: command.description(),
+      parameters: [...args, ...flags],
+      epilogue: epilogueOf(command),
+    },
+    ...command.commands.flatMap((child) => referenceOf(child, `${name} ${child.name()}`)),
+  ];
+}
+
+/**
+ * Returns the text at the end of a command's help. It emits `afterHelp`, because commander stores the strings of
+ * `addHelpText` only in that event's listeners.
+ */
+function epilogueOf(command: Command): string {
+  const parts: string[] = [];
+  (command as Command & EventEmitter).emit("afterHelp", { command, write: (text: string) => parts.push(text) });
+  return parts.join("");
+}

@@ -1,0 +1,42 @@
+/**
+ * Removes secrets from this process's visible command line, which every user of the machine can read while the process
+ * runs.
+ *
+ * The other arguments stay as they were, so that tools still find the process by its command or its name.
+ */
+import { readFileSync, writeFileSync } from "node:fs";
+import { attempt } from "@meshwork/base";
+
+const SECRET_OPTIONS = ["--ticket", "--backbone", "--token"];
+const DATABASE_WITH_PASSWORD = /^\s*postgres(ql)?:\/\/.*(:.*@|password=)/is;
+const HIDDEN = "…";
+
+export function hideSecrets(): void {
+  // On Windows, `process.title` sets only the title of the window.
+  if (process.platform === "win32") return;
+  const shown = ownArguments();
+  const hidden = withoutSecrets(shown);
+  if (hidden.join(" ") === shown.join(" ")) return;
+  // Save the process name, which is available only on Linux.
+  const name = attempt(() => readFileSync("/proc/self/comm", "utf8").trimEnd());
+  process.title = hidden.join(" ");
+  // Setting `process.title` has also overwritten the process name, so restore the name.
+  if (name !== undefined) writeFileSync("/proc/self/comm", name);
+}
+
+/** Returns the arguments with all secrets masked. A `-` is kept, because it only stands for standard input. */
+export function withoutSecrets(args: readonly string[]): string[] {
+  return args.map((arg, at) => {
+    if (DATABASE_WITH_PASSWORD.test(arg)) return HIDDEN;
+    const [option = ""] = arg.split("=", 1);
+    if (SECRET_OPTIONS.includes(option) && arg !== option) return `${option}=${HIDDEN}`;
+    return at > 0 && SECRET_OPTIONS.includes(args[at - 1] as string) && arg !== "-" ? HIDDEN : arg;
+  });
+}
+
+const ownArguments = (): string[] =>
+  attempt(() => readFileSync("/proc/self/cmdline", "utf8").split("\0").slice(0, -1)) ?? [
+    process.argv0,
+    ...process.execArgv,
+    ...process.argv.slice(1),
+  ];

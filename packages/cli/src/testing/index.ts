@@ -1,0 +1,2 @@
+export { type FakeConsole, fakeConsole, meshWith } from "./command.js";
+export { FakeMesh } from "./fake-node.js";

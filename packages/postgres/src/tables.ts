@@ -1,0 +1,189 @@
+/**
+ * Creates a sink's tables, and detects whether the target table was emptied after the sink stored its position.
+ *
+ * With its position, the sink stores the id of its last event, and an identifier of the table's files on disk
+ * (`storage`). DROP and TRUNCATE replace these files, while DELETE does not. VACUUM FULL and restoring a dump also
+ * replace the files, but keep all rows. The sink therefore copies the topic from the beginning only if the files have
+ * changed and the last event's row is gone.
+ */
+
+import { attempt } from "@meshwork/base";
+import type { Checkpoint, SinkBatch } from "@meshwork/events/sink";
+import { positionFromText } from "@meshwork/log";
+import pg from "pg";
+import { COLUMNS } from "./rows.js";
+import { type Query, SetupError } from "./session.js";
+import { POSITIONS_TABLE, type TableName } from "./settings.js";
+
+/** Sinks take this advisory lock before they create or repair anything. The number is "mesh" in ASCII. */
+const SETUP_LOCK = 0x6d657368;
+/**
+ * An SQL expression that identifies the files in which PostgreSQL stores a table and its partitions. The query
+ * parameter `$2` is the table's name.
+ */
+const STORAGE = `concat_ws('/', to_regclass($2)::oid, pg_relation_filenode(to_regclass($2)),
+  (SELECT sum(pg_relation_filenode(relid)::bigint) FROM pg_partition_tree(to_regclass($2))))`;
+
+interface PositionRow {
+  readonly topic: string;
+  readonly position: string;
+  readonly events: string;
+  readonly last_id: string | null;
+  readonly is_current: boolean;
+}
+
+const quoted = (...names: readonly (string | undefined)[]): string =>
+  names.flatMap((name) => (name === undefined ? [] : pg.escapeIdentifier(name))).join(".");
+
+export class Tables {
+  /** The quoted name of the table of events. */
+  readonly rows: string;
+  readonly #positions: string;
+  readonly #name: string;
+  readonly #topic: string;
+
+  /** Finds the table's schema. If the table does not exist yet, uses the schema in which PostgreSQL would create it. */
+  static async locate(query: Query, { schema, name }: TableName, topic: string): Promise<Tables> {
+    if (schema !== undefined) return new Tables(schema, name, topic);
+    const { rows } = await query<{ schema: string }>(
+      `SELECT coalesce((SELECT nspname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+        WHERE c.oid = to_regclass($1)), current_schema(), 'public') AS schema`,
+      [quoted(name)],
+    );
+    return new Tables(rows[0]!.schema, name, topic);
+  }
+
+  private constructor(schema: string, name: string, topic: string) {
+    this.rows = quoted(schema, name);
+    this.#positions = quoted(schema, POSITIONS_TABLE);
+    this.#name = name;
+    this.#topic = topic;
+  }
+
+  /**
+   * Reads the sink's stored position without writing anything. Returns undefined if no position is stored, or if a
+   * command such as TRUNCATE has since replaced the files of the target table. In both cases, the caller must call
+   * `prepare`.
+   */
+  async checkpoint(query: Query): Promise<Checkpoint | undefined> {
+    const row = (await exists(query, this.#positions)) ? await this.#row(query) : undefined;
+    return row?.is_current ? this.#checked(row) : undefined;
+  }
+
+  async prepare(query: Query): Promise<Checkpoint> {
+    await query(`SELECT pg_advisory_xact_lock(${SETUP_LOCK})`);
+    await this.#create(query);
+    // This query fails if a column is missing. It also takes a lock that blocks TRUNCATE until the commit.
+    await query(`SELECT ${Object.keys(COLUMNS).join()} FROM ${this.rows} LIMIT 0`);
+    await this.#checkKind(query);
+    const row = await this.#row(query, "FOR UPDATE");
+    const isIntact =
+      row !== undefined && (row.is_current || (await finds(query, `${this.rows} WHERE id = $1`, [row.last_id])));
+    if (row !== undefined && !isIntact && (await finds(query, this.rows))) this.#checkTopic(row.topic);
+    if (!isIntact) await this.#checkRefill(query);
+    const { position, events } = isIntact ? this.#checked(row) : { position: "", events: 0 };
+    await query(
+      `INSERT INTO ${this.#positions} (table_name, storage, topic, position, events, last_id)
+       VALUES ($1, ${STORAGE}, $3, $4, $5, $6) ON CONFLICT (table_name) DO UPDATE
+       SET storage = excluded.storage, topic = $3, position = $4, events = $5, last_id = $6`,
+      [this.#name, this.rows, this.#topic, position, events, isIntact ? row.last_id : null],
+    );
+    return { position, events };
+  }
+
+  /**
+   * Advances the sink's position in PostgreSQL to `to`, if that position still equals `from`. Until this transaction
+   * ends, it then blocks other sinks of the target table, and any TRUNCATE of that table.
+   */
+  async move(query: Query, { from, to, events }: SinkBatch): Promise<boolean> {
+    // The condition on `storage` checks that nothing, such as TRUNCATE, has replaced the target table's files. The WITH
+    // clause locks the target table before that check.
+    const { rowCount } = await query(
+      `WITH locked AS (SELECT FROM ${this.rows} LIMIT 0)
+       UPDATE ${this.#positions} SET position = $5, events = $6, last_id = $7
+       WHERE table_name = $1 AND storage = ${STORAGE} AND topic = $3 AND position = $4`,
+      [this.#name, this.rows, this.#topic, from.position, to.position, to.events, events.at(-1)!.id],
+    );
+    if (rowCount === 1) return true;
+    const row = await this.#row(query);
+    if (!row?.is_current || row.topic !== this.#topic || row.position !== from.position) return false;
+    throw new SetupError(
+      `${this.#positions} has ignored the update of the position`,
+      "check that table's triggers, and its policies for row-level security",
+    );
+  }
+
+  /**
+   * Creates the missing tables. It checks first, because CREATE TABLE IF NOT EXISTS needs the right to create tables
+   * even if they exist.
+   */
+  async #create(query: Query): Promise<void> {
+    if (!(await exists(query, this.#positions)))
+      await query(`CREATE TABLE IF NOT EXISTS ${this.#positions} (table_name text PRIMARY KEY, topic text NOT NULL,
+        position text NOT NULL, events bigint NOT NULL, last_id text, storage text NOT NULL)`);
+    const columns = Object.entries(COLUMNS).map(([name, type]) => `${name} ${type}`);
+    if (!(await exists(query, this.rows))) await query(`CREATE TABLE IF NOT EXISTS ${this.rows} (${columns.join()})`);
+  }
+
+  async #row(query: Query, lock: "FOR UPDATE" | "" = ""): Promise<PositionRow | undefined> {
+    const { rows } = await query<PositionRow>(
+      `SELECT topic, position, events, last_id, storage = ${STORAGE} AS is_current
+       FROM ${this.#positions} WHERE table_name = $1 ${lock}`,
+      [this.#name, this.rows],
+    );
+    return rows[0];
+  }
+
+  #checkTopic(topic: string): void {
+    if (topic !== this.#topic)
+      throw new SetupError(`${this.rows} holds the topic ${topic}, not ${this.#topic}`, "name another table");
+  }
+
+  #checked({ topic, position, events }: PositionRow): Checkpoint {
+    this.#checkTopic(topic);
+    if (attempt(() => positionFromText(position)) === undefined)
+      throw new SetupError(`the position of ${this.rows} is damaged`, `delete its row in ${this.#positions}`);
+    return { position, events: Number(events) };
+  }
+
+  /**
+   * Refuses views, foreign tables and unlogged tables, because they can lose all their rows without the sink noticing.
+   */
+  async #checkKind(query: Query): Promise<void> {
+    if (await finds(query, "pg_class WHERE oid = to_regclass($1) AND relkind NOT IN ('r', 'p')", [this.rows]))
+      throw new SetupError(`${this.rows} is a view or a foreign table`, "name the table that holds the rows");
+    const { rows } = await query<{ name: string }>(
+      `SELECT oid::regclass AS name FROM pg_class WHERE relkind = 'r' AND relpersistence = 'u'
+       AND oid IN (SELECT to_regclass($1) UNION SELECT relid FROM pg_partition_tree(to_regclass($1)))`,
+      [this.rows],
+    );
+    const name = rows[0]?.name;
+    if (name !== undefined)
+      throw new SetupError(`${name} is unlogged, so a crash would empty it`, `run ALTER TABLE ${name} SET LOGGED`);
+  }
+
+  /**
+   * Refuses to copy the topic again into a table that has rows but no unique index on `id`. Without that index, the
+   * sink cannot detect which events the table already has.
+   */
+  async #checkRefill(query: Query): Promise<void> {
+    // Look for a unique index on `id` that detects an event that is inserted twice. Besides `id`, the index may cover
+    // only `writer`, `n` and `time`. Any other column could be null, or differ between the two inserts, and would then
+    // hide the duplicate.
+    const uniqueIds = `pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey)
+      WHERE indrelid = to_regclass($1) AND indisunique AND indisvalid AND indpred IS NULL AND attname = 'id'
+      AND indkey[0:indnkeyatts - 1] <@ ARRAY(SELECT attnum FROM pg_attribute
+        WHERE attrelid = indrelid AND attname IN ('id', 'writer', 'n', 'time'))`;
+    if ((await finds(query, uniqueIds, [this.rows])) || !(await finds(query, this.rows))) return;
+    throw new SetupError(
+      `${this.rows} has rows, but ${this.#positions} does not say which events they are`,
+      "add a primary key on the column id, or truncate the table",
+    );
+  }
+}
+
+const finds = async (query: Query, source: string, values: unknown[] = []): Promise<boolean> =>
+  (await query(`SELECT FROM ${source} LIMIT 1`, values)).rowCount === 1;
+
+const exists = (query: Query, table: string): Promise<boolean> =>
+  finds(query, "to_regclass($1) AS found WHERE found IS NOT NULL", [table]);
