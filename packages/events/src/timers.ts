@@ -36,6 +36,22 @@ export async function within(clock: Clock, ms: number, work: Promise<unknown>, s
   signal?.removeEventListener("abort", end);
 }
 
+/** Runs `work` with a signal that aborts after `ms`, like that of `AbortSignal.timeout`. */
+export async function withTimeout<T>(
+  clock: HostClock,
+  ms: number,
+  work: (signal: AbortSignal) => T | Promise<T>,
+): Promise<T> {
+  const timeout = new AbortController();
+  const abort = () => timeout.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
+  const cancel = clock.inBackground(ms, abort);
+  try {
+    return await work(timeout.signal);
+  } finally {
+    cancel();
+  }
+}
+
 /** Rejects when the signal aborts, although the work may go on. */
 export async function unlessAborted<T>(work: PromiseLike<T>, signal: AbortSignal): Promise<T> {
   let onAbort = () => {};

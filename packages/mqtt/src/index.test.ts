@@ -11,6 +11,7 @@ import { serveMqtt } from "./index.js";
 import { encodePacket } from "./packets/encode.js";
 import type { Connect } from "./packets/packet.js";
 import { tellIfSlow } from "./tell-if-slow.js";
+import { TestClock } from "./testing/test-clock.js";
 
 test("a broker whose port is taken ends", async () => {
   const dataDir = mkdtempSync(join(tmpdir(), "meshwork-mqtt-"));
@@ -45,10 +46,11 @@ test("the start of a node includes that of MQTT, and one line tells of a long on
     rmSync(dataDir, { recursive: true });
   }
   const tell = vi.fn();
-  await tellIfSlow(Promise.resolve(), tell, 1);
-  await new Promise((resolve) => setTimeout(resolve, 10));
+  const clock = new TestClock();
+  await tellIfSlow(clock, Promise.resolve(), tell);
+  await clock.run(10_000);
   expect(tell).not.toHaveBeenCalled();
-  await tellIfSlow(new Promise<void>((resolve) => tell.mockImplementation(resolve)), tell, 1);
+  await clock.runUntil(tellIfSlow(clock, clock.sleep(10_000), tell), 10_000);
   expect(tell).toHaveBeenCalledOnce();
 });
 

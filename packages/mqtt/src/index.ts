@@ -8,6 +8,7 @@
  *
  * @module @meshwork/mqtt
  */
+import { randomBytes } from "node:crypto";
 import { hasExpired, KnownClients, mayPublish } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
 import { addBootTime, attachTo, eventsOf, log } from "@meshwork/node/parts";
@@ -32,26 +33,28 @@ export { deleteRetained, listRetained } from "./retained/for-operators.js";
 export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<number | undefined> {
   const settings = mqttSettings(options);
   if (settings === undefined) return undefined;
-  const calledAtMs = performance.now();
+  const events = eventsOf(node);
+  const { clock } = events;
+  const calledAtMs = clock.nowMs();
   const { name, directory } = node;
   const tell = (text: string, detail?: string) =>
     process.emitWarning(`MQTT clients of ${name}: ${text}`, { type: "MeshworkWarning", ...(detail && { detail }) });
   // The message of a MeshError is enough. Any other error may be a bug, so the warning includes its stack trace.
-  const warn = warningOnce((error) => tell(error.message, error instanceof MeshError ? undefined : error.stack));
-  const events = eventsOf(node);
+  const warn = warningOnce(clock, (error) => tell(error.message, error instanceof MeshError ? undefined : error.stack));
   const clients = new KnownClients(node.dataDir, warn, tell);
   const starting = Broker.start({
-    ...{ ...settings, events, name, directory, warn, tell },
+    ...{ ...settings, events, clock, name, directory, warn, tell },
+    random: { next: Math.random, bytes: randomBytes },
     self: node.id,
     mayPublish: (user, topic, clientId) => {
       const client = clients.named(user);
       return user === "" || (client !== undefined && !hasExpired(client) && mayPublish(client, topic, clientId));
     },
   });
-  const broker = await tellIfSlow(starting, () =>
+  const broker = await tellIfSlow(clock, starting, () =>
     tell("they can connect when this hub has caught up with its messages"),
   );
-  const refusals = new RefusalLog((line) => log("warn", name, () => line), tell);
+  const refusals = new RefusalLog(clock, (line) => log("warn", name, () => line), tell);
   const server = new Server({ broker, logins: new Logins(clients, settings.needsLogin), refusals });
   const listeners = await openListeners(node, settings, {
     onIncoming: (incoming) => server.accept(incoming),
@@ -73,6 +76,6 @@ export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<n
     },
     flush: () => broker.end(),
   });
-  addBootTime(node, performance.now() - calledAtMs);
+  addBootTime(node, clock.nowMs() - calledAtMs);
   return listeners.port;
 }

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { RefusalLog } from "./connection/refusal-log.js";
 import { type HubLimits, LimitError, readLimits, USUAL_LIMITS } from "./limits.js";
+import { TestClock } from "./testing/test-clock.js";
 import { type TestClient, TestHub } from "./testing/test-hub.js";
 
 test("limits come from an object or a list, in the spelling of an option or a flag", () => {
@@ -45,6 +46,7 @@ test.each<[string, Partial<HubLimits>, Use]>([
 test("each refusal has a line, a repeated one has none, and each limit causes one warning", () => {
   const [lines, warnings] = [[] as string[], [] as string[]];
   const log = new RefusalLog(
+    new TestClock(),
     (line) => lines.push(line),
     (line) => warnings.push(line),
   );

@@ -14,12 +14,14 @@ const MAX_REMEMBERED = 2_000;
 export class LimitedLog {
   readonly #write: (line: string) => void;
   readonly #linesPerSecond: number;
+  readonly #nowMs: () => number;
   /** Maps the text of each log line to the time at which that line was last logged. */
   readonly #written = new Map<string, number>();
   #second = { sinceMs: Number.NEGATIVE_INFINITY, lines: 0 };
   #leftOut = 0;
 
-  constructor(write: (line: string) => void, linesPerSecond: number) {
+  constructor(write: (line: string) => void, linesPerSecond: number, nowMs = () => performance.now()) {
+    this.#nowMs = nowMs;
     this.#write = write;
     this.#linesPerSecond = linesPerSecond;
   }
@@ -30,7 +32,7 @@ export class LimitedLog {
 
   add(text: string): void {
     const line = withoutTokens(text);
-    const nowMs = performance.now();
+    const nowMs = this.#nowMs();
     if (nowMs - (this.#written.get(line) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS) return;
     if (nowMs - this.#second.sinceMs >= 1_000) this.#second = { sinceMs: nowMs, lines: 0 };
     if (++this.#second.lines > this.#linesPerSecond) return void this.#leftOut++;

@@ -9,7 +9,7 @@
  * `serveMqtt` owns the broker and stops it with `end`. Each of the modules above describes its own memory limits.
  */
 
-import type { Events } from "@meshwork/events";
+import type { Events, HostClock, Randomness } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { VERSION } from "@meshwork/node";
 import type { Share, Shares } from "@meshwork/protocol";
@@ -32,7 +32,9 @@ import { UnusedGroups } from "./unused-groups.js";
 import type { LastWill } from "./wills.js";
 
 export interface BrokerOptions extends Pick<SystemTopicsOptions, "name" | "directory"> {
-  readonly events: Pick<Events, "clock" | "groups" | "removals" | "retentionClock" | "shares" | "topic">;
+  readonly events: Pick<Events, "groups" | "removals" | "retentionClock" | "shares" | "topic">;
+  readonly clock: HostClock;
+  readonly random: Randomness;
   readonly topic: string;
   /** The id of this node. */
   readonly self: string;
@@ -47,6 +49,8 @@ export interface BrokerOptions extends Pick<SystemTopicsOptions, "name" | "direc
 }
 
 export class Broker {
+  readonly clock: HostClock;
+  readonly random: Randomness;
   readonly limits: HubLimits;
   readonly shares: Shares;
   readonly store: SessionStore;
@@ -70,11 +74,11 @@ export class Broker {
   readonly #options: BrokerOptions;
   readonly #history: History;
   readonly #stopWatching: () => void;
-  readonly #startedAtMs = performance.now();
+  readonly #startedAtMs: number;
 
   private constructor(options: BrokerOptions) {
-    const { events, self, limits, expire, warn: onError } = options;
-    const { clock, groups, removals, shares } = events;
+    const { events, clock, self, limits, expire, warn: onError } = options;
+    const { groups, removals, shares } = events;
     shares.configure("mqttSharedSubscriptions", { total: limits.sharedSubscriptions });
     shares.configure("mqttSessions", { perUser: limits.sessions });
     shares.configure("mqttRetained", { total: limits.retainedMessages });
@@ -88,12 +92,12 @@ export class Broker {
     const dispatcher = new Dispatcher({
       ...{ topic, clock, self, limits, shares, isDeleted, onError },
       retainedTopic: events.topic(retainedTopicOf(topic.name)),
-      lifetimes: new Lifetimes(expire),
+      lifetimes: new Lifetimes(clock, expire),
       history,
       systemTopics: (filter) => this.system.matching(filter),
     });
     const shared = new SharedSubscriptions({
-      ...{ groups, topic, signal: dispatcher.signal, onError },
+      ...{ groups, topic, clock, signal: dispatcher.signal, onError },
       checked: (message, { id, timeMs }) =>
         dispatcher.isReplaced(message, id, message.datedMs ?? timeMs)
           ? undefined
@@ -102,6 +106,9 @@ export class Broker {
     });
     const publishWill = (last: LastWill) => this.#publishWill(last);
     this.#options = options;
+    this.#startedAtMs = clock.nowMs();
+    this.clock = clock;
+    this.random = options.random;
     this.limits = limits;
     this.shares = shares;
     this.store = store;
@@ -111,6 +118,7 @@ export class Broker {
     this.#stopWatching = removals.addUser(() => isDeleted() && dispatcher.topicDeleted());
     this.intake = new Intake({ ...options, topic, dispatcher });
     this.sessions = new SessionRegistry({
+      clock,
       store,
       dispatcher,
       shared,
@@ -122,7 +130,7 @@ export class Broker {
     this.received = new ReceivedMessages({ topic, store, sessions: this.sessions.connected });
     this.unusedGroups = new UnusedGroups(options);
     this.system = new SystemTopics({
-      ...{ ...options, clock, onError, sessions: sessionsTopic },
+      ...{ ...options, onError, sessions: sessionsTopic },
       figures: () => this.#systemFigures(),
       // Retained messages are copied from the main topic to `<topic>.retained` with a delay. When another hub appears,
       // copy them at once. A new hub skips the earlier events of the main topic, so it can learn those messages only
@@ -192,7 +200,7 @@ export class Broker {
     );
     return {
       version: `meshwork version ${VERSION}`,
-      uptime: `${Math.floor((performance.now() - this.#startedAtMs) / 1_000)} seconds`,
+      uptime: `${Math.floor((this.clock.nowMs() - this.#startedAtMs) / 1_000)} seconds`,
       "clients/connected": connected,
       "clients/disconnected": away,
       "clients/total": connected + away,

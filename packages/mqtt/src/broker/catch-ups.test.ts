@@ -1,13 +1,15 @@
 /** Tests clients that acknowledge nothing while messages keep arriving. */
 
 import type { ReadEvent } from "@meshwork/events";
-import { Position, REAL_CLOCK } from "@meshwork/log";
+import { Position } from "@meshwork/log";
 import { expect, onTestFinished, test } from "vitest";
 import type { Delivery } from "../sessions/delivery.js";
 import type { Session } from "../sessions/session.js";
+import { TestClock } from "../testing/test-clock.js";
 import { CatchUps } from "./catch-ups.js";
 
-const turn = () => new Promise((resolve) => setTimeout(resolve, 5));
+const clock = new TestClock();
+const turn = () => clock.run(5);
 const followed = new Position();
 followed.add("0123456789abcdef", "0123456789ab", 1);
 const event = { isIn: (position) => position === followed, reached: new Position(), removeFrom: () => {} } as ReadEvent;
@@ -27,7 +29,7 @@ function catchUpsOf(session: Session, read: () => object) {
   onTestFinished(() => end.abort());
   return new CatchUps({
     topic: { read },
-    clock: REAL_CLOCK,
+    clock,
     signal: end.signal,
     followed: () => followed,
     prepare: () => undefined,
@@ -78,14 +80,17 @@ test("a session that has left a reading, and is in the next one, is read for onc
   const catchUps = catchUpsOf(session, read);
   catchUps.add(session);
   catchUps.add(slow);
-  await expect.poll(() => waits.length).toBe(1);
+  await turn();
+  expect(waits.length).toBe(1);
   outbox.hasRoom = true;
   room();
-  await expect.poll(() => waits.length).toBe(2);
+  await turn();
+  expect(waits.length).toBe(2);
   waits[0]!();
   await turn();
   expect([reads, catchUps.size]).toEqual([2, 1]);
   waits[1]!();
-  await expect.poll(() => catchUps.size).toBe(0);
+  await turn();
+  expect(catchUps.size).toBe(0);
   expect(reads).toBe(2);
 });

@@ -66,7 +66,7 @@ export class CatchUps {
     if (this.#readings >= MAX_READINGS) return;
     this.#readings++;
     // Wait one turn, so that clients that reconnect together share one read.
-    await new Promise((resolve) => setImmediate(resolve));
+    await new Promise<void>((resolve) => clock.soon(resolve));
     while (this.#behind.size > 0 && !signal.aborted) {
       const readers = new Set(this.#behind);
       this.#behind.clear();
@@ -85,7 +85,7 @@ export class CatchUps {
   }
 
   async #read(readers: Set<Session>, offset: ReadOffset): Promise<void> {
-    const { topic, signal, followed, prepare, match } = this.#options;
+    const { topic, clock, signal, followed, prepare, match } = this.#options;
     const atStart = followed();
     const offer = (session: Session, delivery: Delivery, event: ReadEvent) => {
       if (!readers.has(session) || event.isIn(session.behind!)) return;
@@ -105,7 +105,7 @@ export class CatchUps {
       };
       // Update the sessions' positions whenever the loop yields the CPU. A session can end during that pause, and its
       // position must be current when it is stored.
-      await inSlices(events, handle, (last) => {
+      await inSlices(clock, events, handle, (last) => {
         const reached = last.isIn(limit) ? last.reached : limit;
         for (const session of readers) session.behind!.merge(reached);
         return this.#letJoin(readers);

@@ -1,28 +1,28 @@
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
+import { TestClock } from "../testing/test-clock.js";
 import { CopyWatch } from "./copy-watch.js";
 
-beforeEach(() => void vi.useFakeTimers());
-afterEach(() => void vi.useRealTimers());
-
-test("one line says that messages wait for a copy, and one that it is over", () => {
+test("one line says that messages wait for a copy, and one that it is over", async () => {
+  const clock = new TestClock();
   const told: string[] = [];
-  const watch = new CopyWatch((text) => told.push(text));
+  const watch = new CopyWatch(clock, (text) => told.push(text));
   for (let number = 0; number < 12; number++) watch.begin();
-  vi.advanceTimersByTime(60_000);
+  await clock.run(60_000);
   expect(told).toEqual([expect.stringMatching(/^12 messages wait for a copy/)]);
   for (let number = 0; number < 12; number++) watch.end(true);
-  vi.advanceTimersByTime(60_000);
+  await clock.run(60_000);
   expect(told.slice(1)).toEqual(["other hubs confirm messages again"]);
-  expect(vi.getTimerCount()).toBe(0);
+  expect(clock.backgroundTimers).toBe(0);
 });
 
-test("nothing is said while copies come", () => {
+test("nothing is said while copies come", async () => {
+  const clock = new TestClock();
   const told: string[] = [];
-  const watch = new CopyWatch((text) => told.push(text));
+  const watch = new CopyWatch(clock, (text) => told.push(text));
   watch.begin();
   for (let second = 0; second < 60; second++) {
     watch.begin();
-    vi.advanceTimersByTime(1_000);
+    await clock.run(1_000);
     watch.end(true);
   }
   watch.close();

@@ -4,23 +4,27 @@
  *
  * `Broker` owns this object and calls `close`.
  */
+import { every, type HostClock } from "@meshwork/events";
+
 const PATIENCE_MS = 10_000;
 
 export class CopyWatch {
+  readonly #clock: HostClock;
   readonly #tell: (text: string) => void;
   #waiting = 0;
   #hasProgress = false;
   #hasTold = false;
-  #timer: NodeJS.Timeout | undefined;
+  #stopLooking: (() => void) | undefined;
 
-  constructor(tell: (text: string) => void) {
+  constructor(clock: HostClock, tell: (text: string) => void) {
+    this.#clock = clock;
     this.#tell = tell;
   }
 
   /** Call this when this hub has stored a message and begins to wait for other hubs to confirm it. */
   begin(): void {
     this.#waiting++;
-    this.#timer ??= setInterval(() => this.#look(), PATIENCE_MS).unref();
+    this.#stopLooking ??= every(this.#clock, PATIENCE_MS, () => this.#look());
   }
 
   /** Call this when other hubs have confirmed a message, or when the wait for them is abandoned. */
@@ -43,7 +47,7 @@ export class CopyWatch {
   }
 
   close(): void {
-    clearInterval(this.#timer);
-    this.#timer = undefined;
+    this.#stopLooking?.();
+    this.#stopLooking = undefined;
   }
 }

@@ -9,7 +9,7 @@
  *
  * `Broker` owns the intake and calls `close`. Each connection limits how many of its messages can wait here.
  */
-import { Queue, type Topic } from "@meshwork/events";
+import { type HostClock, Queue, type Topic } from "@meshwork/events";
 import type { Appended } from "@meshwork/log";
 import { decodeEvent, encodeEvent, headersForHub } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
@@ -46,6 +46,7 @@ const WRITE_RETAINED_EVERY = 2_000;
 
 export interface IntakeOptions {
   readonly topic: Topic;
+  readonly clock: HostClock;
   readonly self: string;
   readonly copies: number;
   readonly limits: HubLimits;
@@ -98,8 +99,8 @@ export class Intake {
 
   constructor(options: IntakeOptions) {
     this.#options = options;
-    this.#batches = new WriteBatches(options.limits.batchMs);
-    this.#copies = new CopyWatch(options.tell);
+    this.#batches = new WriteBatches(options.clock, options.limits.batchMs);
+    this.#copies = new CopyWatch(options.clock, options.tell);
   }
 
   get needsCopies(): boolean {
@@ -118,9 +119,9 @@ export class Intake {
   }
 
   #prepare(clientId: string, message: Published, heardAtMs: number | undefined): Prepared {
-    const { self, dispatcher } = this.#options;
+    const { clock, self, dispatcher } = this.#options;
     const { retained, lifetimes } = dispatcher;
-    const event = eventOf(clientId, message, lifetimes.msOf(message.topic));
+    const event = eventOf(clientId, message, lifetimes.msOf(message.topic), clock);
     if (!message.retain) return { event, value: undefined, bytes: encodeInParts(event) };
     retained.reserve(event.key, retainedValue(event, 0, `${self}/`));
     const changedAtMs = retained.begin(event.key, heardAtMs);

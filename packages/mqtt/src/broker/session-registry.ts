@@ -4,8 +4,7 @@
  * `Broker` owns the registry and calls `stop`. The registry holds one session for each connection.
  */
 
-import { setTimeout as sleep } from "node:timers/promises";
-import { SharedWrite } from "@meshwork/events";
+import { every, type HostClock, SharedWrite, sleep } from "@meshwork/events";
 import { positionToText } from "@meshwork/log";
 import type { Shares } from "@meshwork/protocol";
 import { type HubLimits, noRoom } from "../limits.js";
@@ -41,6 +40,7 @@ const RETURN_MS = 60_000;
 const DRAIN_CHECK_MS = 20;
 
 export interface SessionRegistryOptions {
+  readonly clock: HostClock;
   readonly store: SessionStore;
   readonly shares: Shares;
   readonly dispatcher: Dispatcher;
@@ -50,7 +50,7 @@ export interface SessionRegistryOptions {
   readonly onError: (error: unknown) => void;
 }
 
-export interface Opening extends Omit<SessionOptions, "record" | "feed" | "limits"> {
+export interface Opening extends Omit<SessionOptions, "record" | "feed" | "limits" | "clock"> {
   readonly cleanStart: boolean;
   /** Checks each stored subscription again, because the client may have lost rights. */
   readonly maySubscribe: (filter: string) => boolean;
@@ -61,7 +61,7 @@ export class SessionRegistry {
   readonly wills: Wills;
   readonly #options: SessionRegistryOptions;
   readonly #handover: Handover;
-  #timer: NodeJS.Timeout | undefined;
+  #stopCheckpoints = () => {};
   #checkpoints = 0;
   /**
    * The counts of messages, acknowledgements and events at the last checkpoint. The next checkpoint compares them to
@@ -72,7 +72,7 @@ export class SessionRegistry {
   constructor(options: SessionRegistryOptions) {
     this.#options = options;
     this.#handover = new Handover(options.dispatcher.subscriptions);
-    this.wills = new Wills(options.shares, (last) => this.#publishWill(last));
+    this.wills = new Wills(options.clock, options.shares, (last) => this.#publishWill(last));
   }
 
   /** Restores the sessions that were stored before the hub restarted, and starts the periodic checkpoint. */
@@ -84,7 +84,7 @@ export class SessionRegistry {
       if (store.isResumable(record))
         dispatcher.mailboxes.open(record.clientId, subscriptions, dispatcher.feed.position);
     }
-    this.#timer = setInterval(() => this.#checkpoint(), CHECKPOINT_MS).unref();
+    this.#stopCheckpoints = every(this.#options.clock, CHECKPOINT_MS, () => this.#checkpoint());
   }
 
   /**
@@ -114,7 +114,7 @@ export class SessionRegistry {
    * subscriptions do not fit into memory.
    */
   open({ cleanStart, maySubscribe, ...options }: Opening): { readonly session: Session; readonly isPresent: boolean } {
-    const { store, dispatcher, limits } = this.#options;
+    const { clock, store, dispatcher, limits } = this.#options;
     const { clientId } = options;
     const known = cleanStart ? undefined : store.get(clientId);
     const pages = known !== undefined && store.isResumable(known) ? this.#pagesOf(known) : undefined;
@@ -123,7 +123,7 @@ export class SessionRegistry {
     for (const page of pages ?? []) for (const { filter } of page) bytes += memoryOfFilter(filter);
     if (bytes > 0 && !options.share.hasRoom("overhead", bytes)) throw noRoom(options.share, "overhead", bytes);
     this.wills.returned(clientId, record !== undefined);
-    const session = new Session({ ...options, limits, record, feed: dispatcher.feed });
+    const session = new Session({ ...options, clock, limits, record, feed: dispatcher.feed });
     this.connected.add(session);
     this.#handover.accept(pages);
     for (const [page, subscriptions] of pages?.entries() ?? [])
@@ -180,11 +180,12 @@ export class SessionRegistry {
    * subscription is served by a group, and the group waits for the acknowledgements when it closes.
    */
   async drain(drainMs: number): Promise<void> {
+    const { clock } = this.#options;
     const lasting = [...this.connected].filter(({ isLasting, subscriptions }) => isLasting && !subscriptions.hasShared);
     const isBusy = ({ isClosed, outbox }: Session) => !isClosed && outbox.inFlight.length > 0;
     for (const { outbox } of lasting) outbox.close();
-    for (const endMs = performance.now() + drainMs; lasting.some(isBusy) && performance.now() < endMs; )
-      await sleep(DRAIN_CHECK_MS);
+    for (const endMs = clock.nowMs() + drainMs; lasting.some(isBusy) && clock.nowMs() < endMs; )
+      await sleep(clock, DRAIN_CHECK_MS);
   }
 
   /** Starts sending to the session. Call this after its CONNACK. */
@@ -199,10 +200,10 @@ export class SessionRegistry {
    * has joined the group. Throws a LimitError if a limit on subscriptions is exceeded.
    */
   subscribe(session: Session, wanted: Omit<Subscribed, "since" | "earlier">): Promise<unknown> | undefined {
-    const { dispatcher } = this.#options;
+    const { clock, dispatcher } = this.#options;
     const known = session.subscriptions.get(wanted.filter);
     const since = known === undefined && session.behind !== undefined ? dispatcher.feed.position : known?.since;
-    const ofShared = parseShared(wanted.filter) && { sinceMs: known?.sinceMs ?? Date.now() };
+    const ofShared = parseShared(wanted.filter) && { sinceMs: known?.sinceMs ?? clock.wallMs() };
     // A client may subscribe to the same filter again with another QoS. Messages that already wait for the client in
     // the log are still delivered with the old QoS, so that they are neither lost nor repeated (MQTT-3.8.4-4).
     const hasOtherQos = known !== undefined && known.qos !== wanted.qos;
@@ -318,7 +319,7 @@ export class SessionRegistry {
    */
   stop(): void {
     const { store, dispatcher } = this.#options;
-    clearInterval(this.#timer);
+    this.#stopCheckpoints();
     this.wills.close();
     for (const clientId of dispatcher.mailboxes.clientIds) {
       const record = store.get(clientId);

@@ -8,8 +8,7 @@
  * `Broker` owns this object, whose size is bounded by the hub's limit on shared subscriptions. The hub leaves a group
  * when the group's last subscriber at this hub has gone.
  */
-import { setTimeout as sleep } from "node:timers/promises";
-import type { Groups, Joining, Membership, Topic } from "@meshwork/events";
+import { type Groups, type HostClock, type Joining, type Membership, type Topic, withTimeout } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { type GroupJob, type GroupResult, type Hold, headersForHub, type Share, WORK_LIMITS } from "@meshwork/protocol";
 import { LimitError, noRoom } from "../limits.js";
@@ -56,6 +55,7 @@ type Answer = (result: Omit<GroupResult, "id">) => void;
 export interface SharedSubscriptionsOptions {
   readonly groups: Groups;
   readonly topic: Topic;
+  readonly clock: HostClock;
   readonly signal: AbortSignal;
   /**
    * Returns the message as clients get it. Returns undefined if the message is too old, or if a newer retained message
@@ -116,7 +116,7 @@ export class SharedSubscriptions {
   }
 
   #join(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Group {
-    const { groups, topic, unwanted } = this.#options;
+    const { groups, topic, clock, unwanted } = this.#options;
     const { account } = session.share;
     // Check the MQTT user's memory as well as its number of shared subscriptions. The number alone is not enough,
     // because a client can subscribe and unsubscribe in quick succession. The subscription then no longer counts,
@@ -141,7 +141,7 @@ export class SharedSubscriptions {
       ...{ fromNow: true, fromMs: isNew ? undefined : subscription.sinceMs },
       user: account.user,
       onJob: (job, answer) => this.#run(group, job, answer),
-      onLeft: () => void this.#joinAgain(subscription.filter, group, { ...joining, fromMs: Date.now() }),
+      onLeft: () => void this.#joinAgain(subscription.filter, group, { ...joining, fromMs: clock.wallMs() }),
     };
     this.#joined.set(subscription.filter, group);
     const begin = async () => {
@@ -165,7 +165,7 @@ export class SharedSubscriptions {
     const { groups, topic, signal } = this.#options;
     const isWanted = () => this.#joined.get(filter) === group && !signal.aborted;
     while (isWanted()) {
-      await sleep(JOIN_AGAIN_MS, undefined, { ref: false });
+      await this.#pause(JOIN_AGAIN_MS);
       try {
         if (isWanted()) group.membership = groups.join(topic, joining);
         return;
@@ -198,19 +198,26 @@ export class SharedSubscriptions {
    * refer to megabytes of data.
    */
   async #loadLarge({ account, members }: Group, id: string, headers: Record<string, string>, parts: number) {
-    const { topic, signal } = this.#options;
+    const { topic, clock, signal } = this.#options;
     const room = await account.queue("mqttLargeJobs", 2 * parts * PART_BYTES, signal);
     try {
       // While memory is short, delay loading this message, so that messages arriving from clients get the memory first.
       // This message can wait, because it is already on disk.
       for (let left = TIGHT_WAITS; left > 0 && !signal.aborted && account.isTight("memory"); left--)
-        await sleep(FULL_QUEUES_MS, undefined, { ref: false });
+        await this.#pause(FULL_QUEUES_MS);
       while (members.size > 0 && !signal.aborted && [...members.keys()].every(({ outbox }) => !outbox.queue.hasRoom))
-        await sleep(FULL_QUEUES_MS, undefined, { ref: false });
-      return await loadLarge(topic, { id, headers }, AbortSignal.any([signal, AbortSignal.timeout(PARTS_MS)]), true);
+        await this.#pause(FULL_QUEUES_MS);
+      const load = (timeout: AbortSignal) =>
+        loadLarge(topic, { id, headers }, AbortSignal.any([signal, timeout]), true);
+      return await withTimeout(clock, PARTS_MS, load);
     } finally {
       room.release();
     }
+  }
+
+  /** Waits without keeping the process alive. */
+  #pause(ms: number): Promise<void> {
+    return new Promise((resolve) => this.#options.clock.inBackground(ms, resolve));
   }
 
   #offer(group: Group, job: GroupJob, content: Omit<KeyedEvent, "expiresAtMs">, answer: Answer): void {

@@ -6,7 +6,7 @@
  * `Broker` owns this object and calls `close`. The object holds the topic's groups and sessions in memory only while it
  * looks for unused groups.
  */
-import type { Events } from "@meshwork/events";
+import { type Events, every, type HostClock } from "@meshwork/events";
 import { MeshError } from "@meshwork/protocol";
 import { isSharedGroup, sharedFilters } from "./shared-groups.js";
 
@@ -26,19 +26,20 @@ const ANSWER_MS = 5_000;
 
 export interface UnusedGroupsOptions {
   readonly events: Pick<Events, "groups" | "retentionClock" | "topic">;
+  readonly clock: HostClock;
   readonly topic: string;
 }
 
 export class UnusedGroups {
   readonly #options: UnusedGroupsOptions;
   readonly #end = new AbortController();
-  readonly #timer: NodeJS.Timeout;
+  readonly #stopLooking: () => void;
 
   constructor(options: UnusedGroupsOptions) {
     this.#options = options;
     // Look for unused groups regularly. This check fails if other hubs do not answer. Their clients may still use a
     // group, so nothing is deleted until a later check succeeds.
-    this.#timer = setInterval(() => void this.look().catch(() => {}), UNUSED_MS).unref();
+    this.#stopLooking = every(options.clock, UNUSED_MS, () => void this.look().catch(() => {}));
   }
 
   async look(unusedMs = UNUSED_MS): Promise<void> {
@@ -56,7 +57,7 @@ export class UnusedGroups {
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stopLooking();
     this.#end.abort(new MeshError("MESH_E_CLOSED", "the node is closing"));
   }
 }

@@ -6,6 +6,7 @@
  * `SessionRegistry` owns this object and calls `close`. This object holds at most one will for each client, and charges
  * the wills' memory to the pool `stored`.
  */
+import type { HostClock } from "@meshwork/events";
 import { clientUser, type Hold, type Shares } from "@meshwork/protocol";
 import type { Will } from "../packets/packet.js";
 import { propertiesSize } from "../packets/properties.js";
@@ -34,17 +35,19 @@ export const memoryOfWill = ({ payload, properties }: Will): number =>
 
 interface Waiting {
   readonly last: LastWill;
-  /** The timer of the will's delay. Undefined if the will is due, and waits only for CPU time. */
-  readonly timer: NodeJS.Timeout | undefined;
+  /** Cancels the timer of the will's delay. Undefined if the will is due, and waits only for CPU time. */
+  readonly cancel: (() => void) | undefined;
   readonly memory: Hold;
 }
 
 export class Wills {
   readonly #waiting = new Map<string, Waiting>();
+  readonly #clock: HostClock;
   readonly #shares: Shares;
   readonly #publish: (last: LastWill) => void;
 
-  constructor(shares: Shares, publish: (last: LastWill) => void) {
+  constructor(clock: HostClock, shares: Shares, publish: (last: LastWill) => void) {
+    this.#clock = clock;
     this.#shares = shares;
     this.#publish = publish;
   }
@@ -64,8 +67,8 @@ export class Wills {
     }
     const waitMs = Math.min(delayMs, MAX_TIMER_MS);
     const goOn = () => this.send(this.#take(clientId)!, delayMs - waitMs);
-    const timer = delayMs > 0 ? setTimeout(goOn, waitMs).unref() : undefined;
-    const waiting = { last, timer, memory: share.count("stored", memoryOfWill(last.will)) };
+    const cancel = delayMs > 0 ? this.#clock.inBackground(waitMs, goOn) : undefined;
+    const waiting = { last, cancel, memory: share.count("stored", memoryOfWill(last.will)) };
     this.#waiting.set(clientId, waiting);
     void turn?.then(() => this.#waiting.get(clientId) === waiting && this.#end(clientId, false));
     return delayMs > 0;
@@ -81,14 +84,14 @@ export class Wills {
 
   /** Publishes or cancels a waiting will. A will that is already due cannot be cancelled. */
   #end(clientId: string, isCancelled: boolean): void {
-    const isDue = this.#waiting.get(clientId)?.timer === undefined;
+    const isDue = this.#waiting.get(clientId)?.cancel === undefined;
     const last = this.#take(clientId);
     if (last !== undefined && (isDue || !isCancelled)) this.#publish(last);
   }
 
   #take(clientId: string): LastWill | undefined {
     const waiting = this.#waiting.get(clientId);
-    clearTimeout(waiting?.timer);
+    waiting?.cancel?.();
     waiting?.memory.release();
     this.#waiting.delete(clientId);
     return waiting?.last;

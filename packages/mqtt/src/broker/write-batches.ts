@@ -7,12 +7,15 @@
  * `Intake` owns this object, and flushes it before any other write and on close. A batch is also flushed when it
  * reaches `MAX_EVENTS` or `MAX_BYTES`.
  */
+import type { HostClock } from "@meshwork/events";
+
 const MAX_EVENTS = 1_000;
 const MAX_BYTES = 256 * 1024;
 /** After a period without messages, the hub may write this many batches without pausing between them. */
 const BURST = 5;
 
 export class WriteBatches {
+  readonly #clock: HostClock;
   readonly #batchMs: number;
   #writes: (() => void)[] = [];
   #bytes = 0;
@@ -23,7 +26,8 @@ export class WriteBatches {
   #paidUntilMs = Number.NEGATIVE_INFINITY;
   #cancel: (() => void) | undefined;
 
-  constructor(batchMs: number) {
+  constructor(clock: HostClock, batchMs: number) {
+    this.#clock = clock;
     this.#batchMs = batchMs;
   }
 
@@ -39,12 +43,12 @@ export class WriteBatches {
   }
 
   #schedule(): () => void {
+    const clock = this.#clock;
     const pay = () => {
-      this.#paidUntilMs = Math.max(this.#paidUntilMs, performance.now()) + this.#batchMs;
+      this.#paidUntilMs = Math.max(this.#paidUntilMs, clock.nowMs()) + this.#batchMs;
       this.flush();
     };
-    const timer = setTimeout(pay, Math.max(0, this.#paidUntilMs - (BURST - 1) * this.#batchMs - performance.now()));
-    return () => clearTimeout(timer);
+    return clock.after(Math.max(0, this.#paidUntilMs - (BURST - 1) * this.#batchMs - clock.nowMs()), pay);
   }
 
   flush(): void {

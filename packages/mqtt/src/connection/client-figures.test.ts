@@ -1,26 +1,29 @@
 import { Position } from "@meshwork/log";
 import { expect, test } from "vitest";
 import { writeRecord } from "../sessions/session-record.js";
+import { TestClock } from "../testing/test-clock.js";
 import { testSession } from "../testing/test-session.js";
 import { clientThatLeft, figuresOf } from "./client-figures.js";
 
 const followed = new Position();
-const none = { connected: [], away: [], left: new Map(), followed };
+const clock = new TestClock();
+await clock.run(1_000);
+const none = { clock, connected: [], away: [], left: new Map(), followed };
 
 function connected(id, { behind = undefined, dropped = 0, publishes = [] } = {}) {
   const clientId = `/${id}`;
-  const session = testSession({ clientId, expirySeconds: 0 });
+  const session = testSession({ clock, clientId, expirySeconds: 0 });
   session.behind = behind;
   session.dropped = dropped;
   for (const topic of publishes) session.notePublished(topic);
-  return { session, sinceMs: performance.now() - 5_000, address: "127.0.0.1" };
+  return { session, sinceMs: clock.nowMs() - 5_000, address: "127.0.0.1" };
 }
 
 const away = (id) => {
   const clientId = `ann/${id}`;
   const subscriptions = [{ filter: "a/#", qos: 1, noLocal: false, retainAsPublished: false, retainHandling: 0 }];
   const lists = { packetIds: [], unreleased: [], retained: [], received: [], subscriptions };
-  const endedAtMs = Date.now() - 60_000;
+  const endedAtMs = clock.wallMs() - 60_000;
   return writeRecord({ version: 1, clientId, expirySeconds: 100, endedAtMs, position: "", released: 0, ...lists });
 };
 const ids = ({ clients }) => clients.map(({ id }) => id);
@@ -43,7 +46,7 @@ test("of a thousand clients, the console hears of twenty: those in trouble, and 
 
 test("lasting sessions whose client is away have half of the places, and those that left get what remains", () => {
   const sessions = Array.from({ length: 30 }, (_, at) => away(`away-${at}`));
-  const left = new Map([["/door", clientThatLeft(connected("door", { publishes: ["home/door"] }))]]);
+  const left = new Map([["/door", clientThatLeft(connected("door", { publishes: ["home/door"] }), 0)]]);
   const here = Array.from({ length: 30 }, (_, at) => connected(`here-${at}`));
   const full = ids(figuresOf({ ...none, connected: here, away: sessions, left }));
   expect([full.length, full[9], full[10]]).toEqual([20, "here-9", "away-0"]);

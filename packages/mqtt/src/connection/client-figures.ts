@@ -2,6 +2,7 @@
  * Builds the statistics about a node's MQTT clients for the console. They contain the number of clients, and details of
  * the clients that have problems or are most active.
  */
+import type { HostClock } from "@meshwork/events";
 import { type Position, positionFromText } from "@meshwork/log";
 import type { MqttClientFigures, MqttFigures } from "@meshwork/protocol";
 import { letsMessagesWait } from "../broker/mailboxes.js";
@@ -29,6 +30,7 @@ export interface ClientThatLeft extends Pick<ConnectedClient, "address"> {
 }
 
 export interface ClientsSource {
+  readonly clock: HostClock;
   readonly connected: readonly ConnectedClient[];
   /**
    * The encoded state of each persistent session whose client is offline. The most recently disconnected client comes
@@ -41,17 +43,18 @@ export interface ClientsSource {
   readonly followed: Position;
 }
 
-export function clientThatLeft({ session, address }: ConnectedClient): ClientThatLeft {
+export function clientThatLeft({ session, address }: ConnectedClient, atMs: number): ClientThatLeft {
   const { published, isLasting } = session;
   const topic = cut(published.topic);
-  return { address, atMs: performance.now(), published: { ...published, topic }, isLasting };
+  return { address, atMs, published: { ...published, topic }, isLasting };
 }
 
 /**
  * Builds the statistics about this hub's MQTT clients. The result lists at most `MAX_CLIENTS` clients. Up to half of
  * that list is reserved for offline clients that have a persistent session.
  */
-export function figuresOf({ connected, away, left, followed }: ClientsSource): MqttFigures {
+export function figuresOf(source: ClientsSource): MqttFigures {
+  const { clock, connected, away, left } = source;
   const waiting = away.slice(0, Math.max(MAX_CLIENTS / 2, MAX_CLIENTS - connected.length));
   const here = [...connected].sort(byTrouble).slice(0, MAX_CLIENTS - waiting.length);
   const gone = [...left].filter(([, { isLasting, published }]) => !isLasting && published.count > 0).reverse();
@@ -59,12 +62,12 @@ export function figuresOf({ connected, away, left, followed }: ClientsSource): M
     connected: connected.length,
     away: away.length,
     clients: [
-      ...here.map((client) => figuresOfConnected(client, followed)),
+      ...here.map((client) => figuresOfConnected(client, source)),
       ...waiting.flatMap((body) => {
         const record = readRecord<SessionRecord>(body);
-        return record === undefined ? [] : [figuresOfAway(record, left.get(record.clientId), followed)];
+        return record === undefined ? [] : [figuresOfAway(record, source)];
       }),
-      ...gone.slice(0, MAX_CLIENTS - here.length - waiting.length).map(figuresOfGone),
+      ...gone.slice(0, MAX_CLIENTS - here.length - waiting.length).map((each) => figuresOfGone(each, clock)),
     ],
   };
 }
@@ -79,27 +82,30 @@ function byTrouble({ session: one }: ConnectedClient, { session: other }: Connec
   return behind || open || other.published.atMs - one.published.atMs;
 }
 
-function figuresOfConnected({ session, sinceMs, address }: ConnectedClient, followed: Position): MqttClientFigures {
+function figuresOfConnected(
+  { session, sinceMs, address }: ConnectedClient,
+  { clock, followed }: ClientsSource,
+): MqttClientFigures {
   const { clientId, published, subscriptions, outbox, behind, dropped } = session;
   return {
     ...namesIn(clientId),
     address,
-    connectedMs: ageOf(sinceMs),
+    connectedMs: ageOf(sinceMs, clock),
     subscriptions: subscriptions.size,
-    ...publishedBy(published),
+    ...publishedBy(published, clock),
     unconfirmed: outbox.size,
     behind: behind?.countDistinctLacking(followed) ?? 0,
     lost: dropped,
   };
 }
 
-function figuresOfAway(record: SessionRecord, left: ClientThatLeft | undefined, followed: Position): MqttClientFigures {
-  const { clientId, endedAtMs = Date.now(), subscriptions, pages = 0, packetIds, retained, position } = record;
+function figuresOfAway(record: SessionRecord, { clock, left, followed }: ClientsSource): MqttClientFigures {
+  const { clientId, endedAtMs = clock.wallMs(), subscriptions, pages = 0, packetIds, retained, position } = record;
   return {
     ...namesIn(clientId),
-    awayMs: Math.max(0, Date.now() - endedAtMs),
+    awayMs: Math.max(0, clock.wallMs() - endedAtMs),
     subscriptions: record.subscriptionCount ?? subscriptions.length,
-    ...publishedBy(left?.published),
+    ...publishedBy(left.get(clientId)?.published, clock),
     unconfirmed: packetIds.length + retained.length,
     behind:
       pages > 0 || subscriptions.some(letsMessagesWait) ? positionFromText(position).countDistinctLacking(followed) : 0,
@@ -107,23 +113,27 @@ function figuresOfAway(record: SessionRecord, left: ClientThatLeft | undefined, 
   };
 }
 
-function figuresOfGone([clientId, { address, atMs, published }]: readonly [string, ClientThatLeft]): MqttClientFigures {
+function figuresOfGone(
+  [clientId, { address, atMs, published }]: readonly [string, ClientThatLeft],
+  clock: HostClock,
+): MqttClientFigures {
   const nothing = { subscriptions: 0, unconfirmed: 0, behind: 0, lost: 0 };
-  return { ...namesIn(clientId), address, leftMs: ageOf(atMs), ...publishedBy(published), ...nothing };
+  return { ...namesIn(clientId), address, leftMs: ageOf(atMs, clock), ...publishedBy(published, clock), ...nothing };
 }
 
 function publishedBy(
   published: Session["published"] | undefined,
+  clock: HostClock,
 ): Pick<MqttClientFigures, "published" | "topic" | "idleMs"> {
   if (published === undefined || published.count === 0) return { published: 0 };
-  return { published: published.count, topic: cut(published.topic), idleMs: ageOf(published.atMs) };
+  return { published: published.count, topic: cut(published.topic), idleMs: ageOf(published.atMs, clock) };
 }
 
 function namesIn(clientId: string): Pick<MqttClientFigures, "id" | "user"> {
   return { id: cut(clientId.slice(clientId.indexOf("/") + 1)), user: userOf(clientId) || undefined };
 }
 
-const ageOf = (atMs: number): number => Math.round(performance.now() - atMs);
+const ageOf = (atMs: number, clock: HostClock): number => Math.round(clock.nowMs() - atMs);
 
 const cut = (text: string): string =>
   text.length <= MAX_CHARS ? text : `${text.slice(0, MAX_CHARS - 1).replace(/[\ud800-\udbff]$/, "")}…`;

@@ -9,6 +9,7 @@
  *
  * Each `Connection` owns one instance and calls `close`.
  */
+import type { HostClock } from "@meshwork/events";
 import type { Hold, Share } from "@meshwork/protocol";
 
 /**
@@ -48,6 +49,7 @@ export class ClientMemory {
    * to the minimum.
    */
   isTight = false;
+  readonly #clock: HostClock;
   readonly #share: Share;
   readonly #source: MemorySource;
   readonly #hold: Hold;
@@ -67,11 +69,12 @@ export class ClientMemory {
   #hasChanged = false;
   #isClosed = false;
 
-  constructor(share: Share, source: MemorySource, giveWay: (why: Error) => void) {
+  constructor(clock: HostClock, share: Share, source: MemorySource, giveWay: (why: Error) => void) {
+    this.#clock = clock;
     this.#share = share;
     this.#source = source;
     this.#hold = share.count("memory");
-    share.mayGiveWay(giveWay, () => this.#countedBytes > 0 && performance.now() - this.#movedAtMs > STALLED_MS);
+    share.mayGiveWay(giveWay, () => this.#countedBytes > 0 && clock.nowMs() - this.#movedAtMs > STALLED_MS);
   }
 
   /** Call this whenever the size of the connection's buffers or queued messages may have changed. */
@@ -95,7 +98,7 @@ export class ClientMemory {
     const source = this.#source;
     const messageBytes = source.messageBytes();
     if (messageBytes > 0 && (this.#countedBytes === 0 || messageBytes < this.#countedBytes))
-      this.#movedAtMs = performance.now();
+      this.#movedAtMs = this.#clock.nowMs();
     this.#countedBytes = messageBytes;
     const hasGrown = messageBytes - this.#walkedBytes > Math.max(WALK_BYTES, WALK_BYTES_EACH * source.messages());
     if (hasGrown || messageBytes < this.#walkedBytes / 2) this.#walk();

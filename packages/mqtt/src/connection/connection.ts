@@ -92,7 +92,7 @@ interface Parts extends Peer {
 }
 
 export class Connection implements SessionClient {
-  readonly sinceMs: number = performance.now();
+  readonly sinceMs: number;
   readonly #options: ConnectionOptions;
   readonly #splitter: PacketSplitter;
   readonly #input: Input;
@@ -114,11 +114,14 @@ export class Connection implements SessionClient {
 
   constructor(options: ConnectionOptions) {
     const { stream, broker } = options;
+    const { clock } = broker;
+    this.sinceMs = clock.nowMs();
     this.#options = options;
     this.#splitter = new PacketSplitter(broker.limits.packetBytes, broker.limits.subscriptions);
     this.#share = broker.shares.accept(options.stranger);
     this.#memory = this.#countAgainst(this.#share);
     this.#output = new Output(stream, {
+      clock,
       isTight: () => this.isTight,
       onChange: () => this.#memory.changed(),
       onRoom: () => this.#pumpInTurn(),
@@ -133,10 +136,11 @@ export class Connection implements SessionClient {
       (ms) => this.#share.spend(ms),
     );
     this.#input = new Input({
+      clock,
       stream,
       splitter: this.#splitter,
       step: () => this.step(),
-      roomFor: (bytes) => roomForPacket(this.#share, bytes, broker.traffic),
+      roomFor: (bytes) => roomForPacket(this.#share, bytes, broker),
       isTight: () => this.isTight,
       onChange: () => this.#memory.changed(),
       waitFor: (packet) => this.#waitFor(packet),
@@ -168,7 +172,8 @@ export class Connection implements SessionClient {
   }
 
   get heardAtMs(): number {
-    return Math.floor(Date.now() - (performance.now() - this.#input.heardMs));
+    const { clock } = this.#options.broker;
+    return Math.floor(clock.wallMs() - (clock.nowMs() - this.#input.heardMs));
   }
 
   get #version(): Version {
@@ -204,7 +209,7 @@ export class Connection implements SessionClient {
   }
 
   #countAgainst(share: Share): ClientMemory {
-    const { stream, framing } = this.#options;
+    const { stream, framing, broker } = this.#options;
     const source = {
       ownBytes: () =>
         this.#input.bytes +
@@ -216,7 +221,7 @@ export class Connection implements SessionClient {
       messages: () => (this.session?.outbox.size ?? 0) + this.#output.uncopied.size,
       payloads: () => [...(this.session?.outbox.payloads() ?? []), ...this.#output.uncopied],
     };
-    return new ClientMemory(share, source, ({ message }) => {
+    return new ClientMemory(broker.clock, share, source, ({ message }) => {
       this.fail(
         new PacketError(Reason.quotaExceeded, `it holds the most memory of its user's connections; ${message}`),
       );
@@ -302,7 +307,7 @@ export class Connection implements SessionClient {
       throw new PacketError(Reason.notAuthorized, `the client may not publish its will to ${shown(will.topic)}`);
     // Check now that the will fits into an event. By the time the will is published, the client can no longer be told
     // of an error.
-    if (will !== undefined) eventOf(given, { ...will, packetId: undefined });
+    if (will !== undefined) eventOf(given, { ...will, packetId: undefined }, Number.POSITIVE_INFINITY, broker.clock);
     if (Buffer.byteLength(given) > MAX_CLIENT_ID_BYTES)
       throw new PacketError(Reason.clientIdNotValid, "a client id has at most 1,024 bytes");
     // Put the user name before the client id, so that different users can have the same client id.
@@ -359,7 +364,7 @@ export class Connection implements SessionClient {
 
   publish(delivery: Delivery, packetId: number | undefined, dup: boolean): boolean {
     try {
-      const packet = packetOf(delivery, packetId, dup);
+      const packet = packetOf(delivery, packetId, dup, this.#options.broker.clock);
       const payload = packet.payload.length >= UNCOPIED_BYTES ? packet.payload : undefined;
       const bytes = (payload === undefined ? encodePacket : encodeHead)(packet, this.#version);
       if (bytes.length + (payload?.length ?? 0) > this.#maximumPacketSize)
@@ -419,7 +424,7 @@ export class Connection implements SessionClient {
 
   /** Extends the keep-alive deadline by a time during which the hub itself was stalled. */
   excuse(ms: number): void {
-    this.#excusedUntilMs = Math.min(performance.now(), this.#silentSinceMs + ms);
+    this.#excusedUntilMs = Math.min(this.#options.broker.clock.nowMs(), this.#silentSinceMs + ms);
   }
 
   get #silentSinceMs(): number {

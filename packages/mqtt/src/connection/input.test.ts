@@ -1,12 +1,11 @@
 import { PassThrough } from "node:stream";
-import { setImmediate } from "node:timers/promises";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { PacketSplitter } from "../packets/packet-splitter.js";
+import { TestClock } from "../testing/test-clock.js";
 import { Input } from "./input.js";
 
 test("bytes that have waited in the socket count for the keep-alive, but do not date the will", async () => {
-  const now = vi.spyOn(performance, "now").mockReturnValue(0);
-  onTestFinished(() => now.mockRestore());
+  const clock = new TestClock();
   const stream = new PassThrough();
   const ignore = () => undefined;
   let giveTurn = () => {};
@@ -16,20 +15,21 @@ test("bytes that have waited in the socket count for the keep-alive, but do not 
     }),
   ];
   const input = new Input({
+    clock,
     ...{ stream, splitter: new PacketSplitter(1_000), step: () => turns.pop(), isTight: () => true, roomFor: vi.fn() },
     ...{ onChange: ignore, waitFor: ignore, handle: ignore, onBytes: ignore, onError: ignore, onEnd: ignore },
   });
   // The bytes are the beginning of a CONNECT.
   const sendAt = async (ms: number) => {
-    now.mockReturnValue(ms);
+    await clock.run(ms - clock.nowMs());
     stream.write(Buffer.of(0x10));
-    await setImmediate();
+    await clock.run(0);
   };
   for (const ms of [1, 2, 3]) await sendAt(ms);
   expect(input.isPaused).toBe(true);
-  now.mockReturnValue(30_000);
+  await clock.run(30_000 - clock.nowMs());
   giveTurn();
-  await setImmediate();
+  await clock.run(0);
   expect([input.silentSinceMs, input.heardMs]).toEqual([30_000, 2]);
   await sendAt(60_000);
   expect(input.heardMs).toBe(60_000);

@@ -10,6 +10,7 @@
  */
 
 import type { Duplex } from "node:stream";
+import type { HostClock } from "@meshwork/events";
 import type { Hold } from "@meshwork/protocol";
 import type { ClientPacket } from "../packets/packet.js";
 import type { PacketSplitter } from "../packets/packet-splitter.js";
@@ -34,6 +35,7 @@ const SETTLE_MS = 100;
 const BACKLOG_MS = 5_000;
 
 export interface InputOptions {
+  readonly clock: HostClock;
   readonly stream: Duplex;
   readonly splitter: PacketSplitter;
   /** Returns a promise if the client's user has to wait for CPU time. */
@@ -60,9 +62,9 @@ export class Input {
    * When bytes last arrived from the client, by the monotonic clock. Bytes that were buffered while the hub paused
    * reading do not count, because they may be old. This time becomes the timestamp of the client's will.
    */
-  heardMs: number = performance.now();
+  heardMs: number;
   /** The start of the keep-alive timeout: when the hub last read any bytes, or resumed reading after a pause. */
-  silentSinceMs: number = this.heardMs;
+  silentSinceMs: number;
   readonly #options: InputOptions;
   readonly #chunks: Buffer[] = [];
   #bytes = 0;
@@ -101,6 +103,8 @@ export class Input {
       if (!this.#isWaiting) this.#run();
     };
     this.#options = options;
+    this.heardMs = options.clock.nowMs();
+    this.silentSinceMs = this.heardMs;
     stream.on("data", (chunk: Buffer) => this.#arrived(chunk));
     stream.on("end", onEnd).on("close", onEnd);
     stream.on("error", () => {
@@ -140,8 +144,8 @@ export class Input {
 
   #arrived(chunk: Buffer): void {
     if (this.#isStopped) return;
-    const { stream, onBytes, isTight, onChange } = this.#options;
-    const nowMs = performance.now();
+    const { clock, stream, onBytes, isTight, onChange } = this.#options;
+    const nowMs = clock.nowMs();
     this.silentSinceMs = nowMs;
     if (nowMs - this.#resumedMs > BACKLOG_MS && !this.isPaused) this.heardMs = nowMs;
     this.#chunks.push(chunk);
@@ -211,7 +215,7 @@ export class Input {
   }
 
   #readsAgain(): void {
-    this.silentSinceMs = performance.now();
+    this.silentSinceMs = this.#options.clock.nowMs();
     this.#resumedMs = this.silentSinceMs;
   }
 
@@ -233,14 +237,15 @@ export class Input {
    * promise has resolved.
    */
   whileBehind(): Promise<void> | undefined {
-    if (!this.#isWaiting && !this.isPaused && performance.now() - this.#resumedMs > SETTLE_MS) return this.#behind;
+    const { clock } = this.#options;
+    if (!this.#isWaiting && !this.isPaused && clock.nowMs() - this.#resumedMs > SETTLE_MS) return this.#behind;
     this.#behind ??= new Promise((resolve) => {
       this.#endBehind = () => {
-        clearTimeout(timer);
+        cancel();
         this.#behind = undefined;
         resolve();
       };
-      const timer = setTimeout(this.#endBehind, SETTLE_MS);
+      const cancel = clock.after(SETTLE_MS, this.#endBehind);
     });
     return this.#behind;
   }

@@ -5,7 +5,9 @@
  * true. Responses to the client's packets are queued even without room. So if a client does not read those responses,
  * the hub stops handling the client's packets (see `untilTaken`).
  */
+
 import type { Duplex } from "node:stream";
+import type { HostClock } from "@meshwork/events";
 
 const MAX_UNSENT_BYTES = 1024 * 1024;
 /** An ended connection is destroyed after this time, even if its client has not read the last bytes. */
@@ -14,6 +16,7 @@ const ENDING_MS = 1_000;
 const WRITE_OBJECT_BYTES = 300;
 
 export interface OutputOptions {
+  readonly clock: HostClock;
   /**
    * Whether the client's MQTT user is running short of its share of the node's memory. The output buffer is much
    * smaller then.
@@ -116,7 +119,7 @@ export class Output {
     this.#unsentBytes = 0;
     // Signal the free space explicitly, because the stream emits no `drain` if the operating system accepts all bytes
     // at once.
-    if (this.#isOpen && this.#write(bytes) && wasFull) setImmediate(this.#drained);
+    if (this.#isOpen && this.#write(bytes) && wasFull) this.#options.clock.soon(this.#drained);
   }
 
   readonly #drained = (): void => {
@@ -140,7 +143,7 @@ export class Output {
     this.#flush();
     this.#stream.end();
     if (this.#stream.destroyed) return;
-    const timer = setTimeout(() => this.#stream.destroy(), ENDING_MS).unref();
-    this.#stream.once("close", () => clearTimeout(timer));
+    const cancel = this.#options.clock.inBackground(ENDING_MS, () => this.#stream.destroy());
+    this.#stream.once("close", cancel);
   }
 }

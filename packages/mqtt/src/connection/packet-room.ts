@@ -2,7 +2,10 @@
  * Delays reading a large packet until there is memory for it. A burst of large packets then slows the senders down
  * instead of disconnecting them.
  */
+
+import { withTimeout } from "@meshwork/events";
 import type { Hold, Share } from "@meshwork/protocol";
+import type { Broker } from "../broker/broker.js";
 
 /**
  * If there is no memory for a large packet, the hub does not read the packet until other large packets have fully
@@ -12,11 +15,11 @@ import type { Hold, Share } from "@meshwork/protocol";
 const WAIT_MS = 3_000;
 const MAX_WAITS = 10;
 
-/** Resolves when the packet may be read. `traffic` counts what the hub has received. */
-export async function roomForPacket(share: Share, bytes: number, traffic: { readonly bytesIn: number }): Promise<Hold> {
+/** Resolves when the packet may be read. */
+export async function roomForPacket(share: Share, bytes: number, { clock, traffic }: Broker): Promise<Hold> {
   for (let waits = 1; ; waits++) {
     const { bytesIn } = traffic;
-    const room = await share.queue("mqttLargePackets", bytes, AbortSignal.timeout(WAIT_MS));
+    const room = await withTimeout(clock, WAIT_MS, (signal) => share.queue("mqttLargePackets", bytes, signal));
     const isQueueMoving = room.amount === 0 && traffic.bytesIn - bytesIn >= bytes;
     if (!isQueueMoving || waits === MAX_WAITS || share.isClosed) return room;
   }

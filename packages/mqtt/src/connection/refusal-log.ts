@@ -4,7 +4,9 @@
  *
  * The hub's `Server` owns this object. Lines are written through a `LimitedLog`, whose memory use is bounded.
  */
+
 import { LimitedLog } from "@meshwork/clients";
+import type { HostClock } from "@meshwork/events";
 import { type Fault, LimitError, type LimitName } from "../limits.js";
 
 const LINES_A_SECOND = 50;
@@ -14,8 +16,8 @@ export class RefusalLog {
   readonly #warn: (line: string) => void;
   readonly #warned = new Set<LimitName>();
 
-  constructor(write: (line: string) => void, warn: (line: string) => void) {
-    this.#log = new LimitedLog(write, LINES_A_SECOND);
+  constructor(clock: HostClock, write: (line: string) => void, warn: (line: string) => void) {
+    this.#log = new LimitedLog(write, LINES_A_SECOND, clock.nowMs);
     this.#warn = warn;
   }
 

@@ -22,7 +22,7 @@ async function start() {
   const log = (line: string) => lines.push(line);
   const clients = { named: () => ({ password: "scrypt:00:00" }), withToken: () => undefined };
   const logins = new Logins(clients as unknown as KnownClients, false);
-  const server = new Server({ broker: hub.broker, logins, refusals: new RefusalLog(log, log) });
+  const server = new Server({ broker: hub.broker, logins, refusals: new RefusalLog(hub.broker.clock, log, log) });
   const diskQueue = hub.broker.shares.open(clientUser("")).count("diskQueue", 2 ** 30);
   onTestFinished(() => {
     diskQueue.release();

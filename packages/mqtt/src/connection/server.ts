@@ -6,8 +6,8 @@
  * accept them.
  */
 
-import { randomBytes } from "node:crypto";
 import { withoutTokens } from "@meshwork/clients";
+import { every } from "@meshwork/events";
 import { clientOfAddress } from "@meshwork/node/parts";
 import { addressUser, type MqttFigures, setNewest } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
@@ -33,7 +33,7 @@ const MAX_LEFT = 100;
 
 export interface ServerOptions {
   readonly broker: Broker;
-  readonly logins: Logins;
+  readonly logins: Pick<Logins, "size" | "prepare" | "accessOf">;
   readonly refusals: RefusalLog;
 }
 
@@ -54,7 +54,7 @@ export class Server {
   readonly #connections = new Set<Known>();
   readonly #byClient = new Map<string, Connection>();
   readonly #left = new Map<string, ClientThatLeft>();
-  #timer: NodeJS.Timeout | undefined;
+  #stopChecks: (() => void) | undefined;
   #checkedAtMs = 0;
 
   constructor(options: ServerOptions) {
@@ -69,10 +69,10 @@ export class Server {
 
   /** The statistics about MQTT clients that the console shows. */
   get figures(): MqttFigures {
-    const { store, dispatcher } = this.#options.broker;
+    const { clock, store, dispatcher } = this.#options.broker;
     const connected = [...this.#connections].flatMap(clientOf);
     const away = store.away([...this.#byClient.keys()]);
-    return figuresOf({ connected, away, left: this.#left, followed: dispatcher.feed.position });
+    return figuresOf({ clock, connected, away, left: this.#left, followed: dispatcher.feed.position });
   }
 
   accept(incoming: Incoming): void {
@@ -91,7 +91,7 @@ export class Server {
         return logins.prepare(connect, share);
       },
       waitForEarlier: (connect) => {
-        if (connect.clientId === "" || performance.now() - connection.sinceMs > TAKEOVER_MS) return undefined;
+        if (connect.clientId === "" || broker.clock.nowMs() - connection.sinceMs > TAKEOVER_MS) return undefined;
         // If the client asks for the enhanced authentication of MQTT 5, skip the password check below. The hub refuses
         // such a client later, with a specific reason code.
         if (connect.properties.authenticationMethod !== undefined) return undefined;
@@ -116,12 +116,12 @@ export class Server {
       onEnd: () => this.#ended(known, clientId, isNamed),
       newClientId: () => {
         isNamed = false;
-        return `mesh-${randomBytes(8).toString("hex")}`;
+        return `mesh-${Buffer.from(broker.random.bytes(8)).toString("hex")}`;
       },
     });
     const known: Known = { connection, address };
     this.#connections.add(known);
-    if (this.#timer === undefined) this.#beginChecks();
+    if (this.#stopChecks === undefined) this.#beginChecks();
   }
 
   /**
@@ -129,10 +129,11 @@ export class Server {
    * `accept` would capture the accepted connection and keep it in memory.
    */
   #beginChecks(): void {
-    this.#checkedAtMs = performance.now();
-    // `setImmediate` delays the check of the connections until Node.js has read the bytes that are waiting in the
+    const { clock } = this.#options.broker;
+    this.#checkedAtMs = clock.nowMs();
+    // `soon` delays the check of the connections until Node.js has read the bytes that are waiting in the
     // sockets. Otherwise a client whose bytes are still unread could seem silent.
-    this.#timer = setInterval(() => setImmediate(() => this.#check()), CHECK_MS).unref();
+    this.#stopChecks = every(clock, CHECK_MS, () => clock.soon(() => this.#check()));
   }
 
   #ended(known: Known, clientId: string | undefined, isNamed: boolean): void {
@@ -142,15 +143,15 @@ export class Server {
       // Do not remember a client whose id the hub has assigned, because that client gets a different id when it
       // reconnects.
       for (const client of isNamed ? clientOf(known) : [])
-        setNewest(this.#left, clientId, clientThatLeft(client), MAX_LEFT);
+        setNewest(this.#left, clientId, clientThatLeft(client, this.#options.broker.clock.nowMs()), MAX_LEFT);
     }
     if (this.#connections.size > 0) return;
-    clearInterval(this.#timer);
-    this.#timer = undefined;
+    this.#stopChecks?.();
+    this.#stopChecks = undefined;
   }
 
   #check(): void {
-    const nowMs = performance.now();
+    const nowMs = this.#options.broker.clock.nowMs();
     const lateMs = nowMs - this.#checkedAtMs - CHECK_MS;
     // The time for which the hub was stalled does not count against the clients' keep-alive. A delay of up to
     // `PAUSE_MS` is not treated as a stall, because normal load causes such delays.
@@ -166,7 +167,7 @@ export class Server {
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stopChecks?.();
     for (const { connection } of [...this.#connections]) connection.end(Reason.serverShuttingDown);
   }
 }

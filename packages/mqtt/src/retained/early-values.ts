@@ -9,6 +9,7 @@
  * `RetainedMessages` owns this object and calls `close`. If the waiting values exceed `MAX_VALUES` or `MAX_BYTES`, the
  * oldest values are sent at once.
  */
+import { every, type HostClock } from "@meshwork/events";
 import { writerOfId } from "@meshwork/protocol";
 import type { Value } from "../topics/stored-values.js";
 
@@ -18,14 +19,16 @@ const MAX_VALUES = 50_000;
 const MAX_BYTES = 32 * 2 ** 20;
 
 export class EarlyValues {
+  readonly #clock: HostClock;
   readonly #onDue: (topic: string, value: Value) => void;
   readonly #values = new Map<string, { readonly value: Value; readonly atMs: number }>();
   /** For each hub, the time at which its latest event arrived here, and the time at which that hub wrote the event. */
   readonly #progress = new Map<string, { readonly atMs: number; readonly writtenMs: number }>();
   #bytes = 0;
-  #timer: NodeJS.Timeout | undefined;
+  #stopChecks: (() => void) | undefined;
 
-  constructor(onDue: (topic: string, value: Value) => void) {
+  constructor(clock: HostClock, onDue: (topic: string, value: Value) => void) {
+    this.#clock = clock;
     this.#onDue = onDue;
   }
 
@@ -44,8 +47,8 @@ export class EarlyValues {
   set(topic: string, value: Value): void {
     const known = this.#values.get(topic);
     this.#bytes += (value.body?.length ?? 0) - (known?.value.body?.length ?? 0);
-    this.#values.set(topic, { value, atMs: known?.atMs ?? performance.now() });
-    this.#timer ??= setInterval(() => this.#check(), CHECK_MS).unref();
+    this.#values.set(topic, { value, atMs: known?.atMs ?? this.#clock.nowMs() });
+    this.#stopChecks ??= every(this.#clock, CHECK_MS, () => this.#check());
     if (this.#values.size <= MAX_VALUES && this.#bytes <= MAX_BYTES) return;
     for (const oldest of this.#values.keys()) {
       if (this.#values.size <= MAX_VALUES / 2 && this.#bytes <= MAX_BYTES / 2) return;
@@ -64,11 +67,11 @@ export class EarlyValues {
    * arriving.
    */
   eventArrived(node: string, writtenMs: number): void {
-    if (this.#values.size > 0) this.#progress.set(node, { atMs: performance.now(), writtenMs });
+    if (this.#values.size > 0) this.#progress.set(node, { atMs: this.#clock.nowMs(), writtenMs });
   }
 
   #check(): void {
-    const sinceMs = performance.now() - WAIT_MS;
+    const sinceMs = this.#clock.nowMs() - WAIT_MS;
     for (const [topic, { value, atMs }] of this.#values) {
       const progress = this.#progress.get(writerOfId(value.id));
       const isComing = progress !== undefined && progress.atMs > sinceMs && progress.writtenMs <= value.changedAtMs;
@@ -84,8 +87,8 @@ export class EarlyValues {
   }
 
   close(): void {
-    clearInterval(this.#timer);
-    this.#timer = undefined;
+    this.#stopChecks?.();
+    this.#stopChecks = undefined;
     this.#progress.clear();
   }
 }

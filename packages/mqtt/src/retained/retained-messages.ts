@@ -61,7 +61,7 @@ export const retainedValue = ({ body, headers, expiresAtMs }: KeyedEvent, change
 
 export class RetainedMessages {
   readonly writes: ValueWrites;
-  readonly early = new EarlyValues((topic, value) => this.#announce(topic, value));
+  readonly early: EarlyValues;
   readonly #options: RetainedOptions;
   readonly #values: StoredValues;
   readonly #index = new TopicIndex();
@@ -80,7 +80,7 @@ export class RetainedMessages {
 
   constructor(options: RetainedOptions) {
     const { retainedMessages: maxKeys, retainedBytes: maxBytes } = options.limits;
-    const { self, shares } = options;
+    const { clock, self, shares } = options;
     this.#options = options;
     this.#values = new StoredValues({
       ...{ ...options, maxKeys, maxBytes },
@@ -93,7 +93,8 @@ export class RetainedMessages {
       onKey: (topic, isPresent) => (isPresent ? this.#index.add(topic) : this.#index.remove(topic)),
       onChange: (topic, value) => this.#valueArrived(topic, value),
     });
-    this.writes = new ValueWrites(this.#values, options.onError);
+    this.writes = new ValueWrites(clock, this.#values, options.onError);
+    this.early = new EarlyValues(clock, (topic, value) => this.#announce(topic, value));
   }
 
   start(): Promise<void> {

@@ -4,7 +4,7 @@
  *
  * `Broker` owns this object and calls `close`. It holds a fixed list of topics, plus one topic for each known hub.
  */
-import type { Events } from "@meshwork/events";
+import { every } from "@meshwork/events";
 import type { NodeDirectory } from "@meshwork/node";
 import { keyMatcher } from "@meshwork/protocol";
 import { readRecord } from "../sessions/session-record.js";
@@ -25,8 +25,7 @@ const MAX_HUBS = 10_000;
 export const isReserved = (topic: string): boolean =>
   topic[0] === "$" && /^\$(SYS|share)(\/|$)/.test(topic) && !/^\$SYS\/broker\/connection\/[^/]+\/state$/.test(topic);
 
-export interface SystemTopicsOptions extends Pick<StoredValuesOptions, "self" | "onError"> {
-  readonly clock: Events["clock"];
+export interface SystemTopicsOptions extends Pick<StoredValuesOptions, "clock" | "self" | "onError"> {
   /** Each hub stores its name in this topic. */
   readonly sessions: StoredValuesOptions["topic"];
   readonly name: string;
@@ -67,10 +66,10 @@ export class SystemTopics {
 
   async start(): Promise<void> {
     await this.#hubs.start();
-    const timer = setInterval(() => this.update(), UPDATE_MS).unref();
+    const stopUpdates = every(this.#options.clock, UPDATE_MS, () => this.update());
     const stopListening = this.#options.directory.onChange(({ kind }) => kind === "updated" || this.update());
     this.#stop = () => {
-      clearInterval(timer);
+      stopUpdates();
       stopListening();
     };
     this.update();
@@ -94,8 +93,8 @@ export class SystemTopics {
     const isCurrent = nameIn(known?.body) === name && expiresAtMs - (known?.expiresAtMs ?? 0) < DAY_MS;
     // Store this hub's name at most once per `UPDATE_MS`. If the write fails, for example on a full disk, a later
     // update of the `$SYS` topics retries it.
-    if (isCurrent || performance.now() - this.#renewedAtMs < UPDATE_MS) return;
-    this.#renewedAtMs = performance.now();
+    if (isCurrent || clock.nowMs() - this.#renewedAtMs < UPDATE_MS) return;
+    this.#renewedAtMs = clock.nowMs();
     this.#hubs.set(`${self}/hub`, { body: Buffer.from(JSON.stringify({ version: 1, name })), expiresAtMs }, () => {});
   }
 

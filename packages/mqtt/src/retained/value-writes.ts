@@ -5,6 +5,7 @@
  * `RetainedMessages` owns this object, and `Broker` flushes it when the hub stops. This object holds at most one
  * unwritten change for each MQTT topic.
  */
+import type { HostClock } from "@meshwork/events";
 import type { StoredValues, Value } from "../topics/stored-values.js";
 
 /** A retained message with QoS 0 is written only after this delay, so that further changes can share the write. */
@@ -13,15 +14,17 @@ const LAZY_MS = 30_000;
 const RETRY_MS = 3_000;
 
 export class ValueWrites {
+  readonly #clock: HostClock;
   readonly #values: Pick<StoredValues, "write" | "written">;
   readonly #onError: (error: unknown) => void;
   #unwritten = new Map<string, Value>();
-  #timer: NodeJS.Timeout | undefined;
+  #cancelTimer: (() => void) | undefined;
   #isDue = false;
   #isFailing = false;
   #isStopping = false;
 
-  constructor(values: Pick<StoredValues, "write" | "written">, onError: (error: unknown) => void) {
+  constructor(clock: HostClock, values: Pick<StoredValues, "write" | "written">, onError: (error: unknown) => void) {
+    this.#clock = clock;
     this.#values = values;
     this.#onError = onError;
   }
@@ -34,7 +37,7 @@ export class ValueWrites {
     if ((this.#unwritten.get(topic)?.changedAtMs ?? 0) <= value.changedAtMs) this.#unwritten.set(topic, value);
     if (isUrgent) this.hurry();
     else if (!this.#isStopping)
-      this.#timer ??= setTimeout(() => this.#write(), this.#isFailing ? RETRY_MS : LAZY_MS).unref();
+      this.#cancelTimer ??= this.#clock.inBackground(this.#isFailing ? RETRY_MS : LAZY_MS, () => this.#write());
   }
 
   /**
@@ -42,7 +45,7 @@ export class ValueWrites {
    * retry instead.
    */
   hurry(): void {
-    const waitsForRetry = this.#isFailing && this.#timer !== undefined;
+    const waitsForRetry = this.#isFailing && this.#cancelTimer !== undefined;
     if (this.#isDue || this.#isStopping || this.#unwritten.size === 0 || waitsForRetry) return;
     this.#isDue = true;
     queueMicrotask(() => this.#write());
@@ -55,8 +58,8 @@ export class ValueWrites {
 
   #write(): void {
     const changes = [...this.#unwritten];
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
     this.#isDue = false;
     this.#unwritten = new Map();
     for (const [topic, value] of changes)

@@ -1,5 +1,6 @@
 /** A message on its way to a client. */
 
+import type { HostClock } from "@meshwork/events";
 import { type Position, writerOf } from "@meshwork/log";
 import type { Publish, Qos, Subscription } from "../packets/packet.js";
 import { propertiesSize } from "../packets/properties.js";
@@ -63,12 +64,13 @@ export function packetOf(
   { message, qos, retain, identifiers }: Delivery,
   packetId: number | undefined,
   dup: boolean,
+  clock: HostClock,
 ): Publish {
   const { topic, payload, expiresAtMs } = message;
   let { properties } = message;
   if (identifiers !== undefined) properties = { ...properties, subscriptionIdentifiers: identifiers };
   if (expiresAtMs !== undefined) {
-    const leftSeconds = Math.ceil(Math.max(0, expiresAtMs - Date.now()) / 1_000);
+    const leftSeconds = Math.ceil(Math.max(0, expiresAtMs - clock.wallMs()) / 1_000);
     properties = { ...properties, messageExpiryInterval: Math.min(MAX_SECONDS, leftSeconds) };
   }
   return { type: "publish", topic, payload, qos, retain, dup, packetId, properties };

@@ -8,7 +8,7 @@
  *
  * `Broker` owns this object and calls `close`. It holds one position and the ids of at most `MAX_MET` nodes.
  */
-import type { ReadEvent, Topic } from "@meshwork/events";
+import type { HostClock, ReadEvent, Topic } from "@meshwork/events";
 import { Incarnations, Position, positionFromText, positionToText, writerOf } from "@meshwork/log";
 import type { NodeDirectory } from "@meshwork/node";
 import { keepsTopic } from "@meshwork/protocol";
@@ -34,6 +34,7 @@ interface Note {
 
 export interface HistoryOptions {
   readonly topic: Topic;
+  readonly clock: HostClock;
   readonly store: Pick<SessionStore, "readNote" | "writeNote" | "isOfThisDisk" | "count">;
   readonly self: string;
   readonly directory: Pick<NodeDirectory, "entries" | "onChange">;
@@ -42,21 +43,22 @@ export interface HistoryOptions {
 export class History {
   readonly #options: HistoryOptions;
   readonly #end = new AbortController();
-  readonly #startedAtMs = performance.now();
+  readonly #startedAtMs: number;
   #begunMs = 0;
   #events = new Position();
   #met = new Set<string>();
   #isPulling = false;
   #stopListening = () => {};
-  #retry: NodeJS.Timeout | undefined;
+  #cancelRetry = () => {};
 
   constructor(options: HistoryOptions) {
     this.#options = options;
+    this.#startedAtMs = options.clock.nowMs();
   }
 
   /** `stored` holds the events that were on the local disk at startup, before any replication. */
   start(stored: Position): void {
-    const { store, self, directory } = this.#options;
+    const { clock, store, self, directory } = this.#options;
     const note = store.readNote<Note>(BEGUN);
     // The hub has run before if it finds any of these: the stored time of its first start (`note`), stored sessions, or
     // events that it wrote. Checking only `note` would miss a hub that ran an earlier version or was killed during its
@@ -65,7 +67,7 @@ export class History {
     const isKnown = hasServed && (stored.count > 0 || (note !== undefined && store.isOfThisDisk));
     this.#events = new Position(new Incarnations(stored.incarnations));
     if (isKnown) this.#begunMs = note?.begunMs ?? 0;
-    else this.#begin(Date.now() - CLOCKS_MS);
+    else this.#begin(clock.wallMs() - CLOCKS_MS);
     if (isKnown && note?.history !== undefined && isPosition(note.history)) {
       this.#events.merge(positionFromText(note.history));
       this.#met = new Set(Array.isArray(note.met) ? note.met : []);
@@ -81,12 +83,13 @@ export class History {
   }
 
   async #pull(): Promise<void> {
-    const { topic } = this.#options;
+    const { topic, clock } = this.#options;
     const { signal } = this.#end;
     if (this.#met.size >= MAX_MET || this.#isPulling || signal.aborted) return;
     const { others, hasKeeper } = this.#unmet();
     if (!hasKeeper) return;
     this.#isPulling = true;
+    this.#cancelRetry();
     try {
       for await (const _ of topic.read({ last: 0, signal }));
       this.#meet(others.slice(0, MAX_MET), await topic.position());
@@ -95,7 +98,7 @@ export class History {
     }
     this.#isPulling = false;
     // Look for new keepers again even after a successful pull, because one may have joined during the pull.
-    if (!signal.aborted) this.#retry = setTimeout(() => void this.#pull(), RETRY_MS).unref();
+    if (!signal.aborted) this.#cancelRetry = clock.inBackground(RETRY_MS, () => void this.#pull());
   }
 
   #unmet() {
@@ -129,9 +132,10 @@ export class History {
   /** Whether this time is before the hub's first start. */
   isBefore(timeMs: number): boolean {
     if (timeMs >= this.#begunMs) return false;
+    const { clock } = this.#options;
     // The hub's first start cannot be later than the start of this process. If the stored time of the first start is
     // later, the clock was ahead when that time was stored, so correct it.
-    const latestMs = Date.now() - (performance.now() - this.#startedAtMs) - CLOCKS_MS;
+    const latestMs = clock.wallMs() - (clock.nowMs() - this.#startedAtMs) - CLOCKS_MS;
     if (latestMs < this.#begunMs - CLOCKS_MS) this.#begin(latestMs);
     return timeMs < this.#begunMs;
   }
@@ -146,6 +150,6 @@ export class History {
   close(): void {
     this.#end.abort();
     this.#stopListening();
-    clearTimeout(this.#retry);
+    this.#cancelRetry();
   }
 }

@@ -4,6 +4,7 @@
  * A `Session` owns the outbox while its client is connected. The client's Receive Maximum and `MAX_IN_FLIGHT` limit the
  * number of unacknowledged messages, and the hub's `queuedBytes` limits their size.
  */
+import type { HostClock } from "@meshwork/events";
 import type { HubLimits } from "../limits.js";
 import { bytesOf, type Delivery } from "./delivery.js";
 import { SendQueue } from "./send-queue.js";
@@ -52,6 +53,7 @@ interface Sent {
 }
 
 export interface OutboxOptions {
+  readonly clock: HostClock;
   readonly limits: Pick<HubLimits, "queuedMessages" | "queuedBytes">;
   readonly receiveMaximum: number;
   /**
@@ -188,10 +190,10 @@ export class Outbox {
 
   #send(delivery: Delivery): void {
     const { message, qos, eventId, share } = delivery;
-    const { earlier } = this.#options;
+    const { clock, earlier } = this.#options;
     const known = delivery.packetId ?? (eventId === undefined ? undefined : earlier.get(eventId));
     if (known !== undefined && eventId !== undefined) earlier.delete(eventId);
-    const hasExpired = message.expiresAtMs !== undefined && message.expiresAtMs <= Date.now();
+    const hasExpired = message.expiresAtMs !== undefined && message.expiresAtMs <= clock.wallMs();
     const packetId = qos === 0 || hasExpired ? undefined : (known ?? this.#nextId());
     const isSent =
       !hasExpired && this.#sender.publish(delivery, packetId, packetId !== undefined && packetId === known);

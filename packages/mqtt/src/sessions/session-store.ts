@@ -123,7 +123,7 @@ export class SessionStore {
    * session would expire as soon as the clock is corrected.
    */
   get nowMs(): number {
-    return Math.max(Date.now(), this.#values.latestMs);
+    return Math.max(this.#options.clock.wallMs(), this.#values.latestMs);
   }
 
   get size(): number {
@@ -157,7 +157,7 @@ export class SessionStore {
 
   /** Whether the session has not expired. An expired session stays stored until its will has been sent. */
   isResumable({ expirySeconds, endedAtMs = this.nowMs }: SessionRecord): boolean {
-    const nowMs = this.#options.timeFor?.(endedAtMs) ?? Date.now();
+    const nowMs = this.#options.timeFor?.(endedAtMs) ?? this.#options.clock.wallMs();
     return expirySeconds > 0 && endedAtMs + expirySeconds * 1_000 > nowMs;
   }
 

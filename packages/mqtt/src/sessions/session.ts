@@ -9,7 +9,7 @@
  * memory.
  */
 
-import type { ReadEvent, SharedWrite } from "@meshwork/events";
+import type { HostClock, ReadEvent, SharedWrite } from "@meshwork/events";
 import { type Position, positionToText } from "@meshwork/log";
 import type { Share } from "@meshwork/protocol";
 import { type Fault, type HubLimits, LimitError } from "../limits.js";
@@ -59,6 +59,7 @@ export interface ReceivedMessage {
 }
 
 export interface SessionOptions {
+  readonly clock: HostClock;
   readonly clientId: string;
   readonly expirySeconds: number;
   readonly will: Will | undefined;
@@ -102,19 +103,23 @@ export class Session {
   dropped = 0;
   /** The number of messages that the client has published, and the topic and time of the newest message. */
   readonly published = { count: 0, topic: "", atMs: 0 };
+  readonly #clock: HostClock;
   readonly #feed: SessionOptions["feed"];
   #onRoom: (() => void) | undefined;
 
-  constructor({ clientId, expirySeconds, will, receiveMaximum, client, share, limits, record, feed }: SessionOptions) {
+  constructor(options: SessionOptions) {
+    const { clock, clientId, expirySeconds, will, receiveMaximum, client, share, limits, record, feed } = options;
     this.clientId = clientId;
     this.client = client;
     this.share = share;
     this.subscriptions = new SubscriptionSet(share.count("overhead"));
     this.expirySeconds = expirySeconds;
     this.will = will;
+    this.#clock = clock;
     this.#feed = feed;
     const [earlier, unreleased] = [new Map(record?.packetIds), new Set(record?.unreleased)];
     this.outbox = new Outbox(client, {
+      clock,
       limits,
       receiveMaximum,
       earlier,
@@ -229,7 +234,7 @@ export class Session {
   notePublished(topic: string): void {
     this.published.count++;
     this.published.topic = topic;
-    this.published.atMs = performance.now();
+    this.published.atMs = this.#clock.nowMs();
   }
 
   /**

@@ -2,6 +2,7 @@
  * A hub and its MQTT clients for tests, in one process and without ports. A test can make the hub's disk full, or its
  * clock wrong.
  */
+import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -42,20 +43,20 @@ export class HubOn<Node extends Pick<MeshNode, "id" | "name">> {
   readonly appends: Record<string, number> = {};
   broker!: Broker;
   isDiskFull = false;
-  readonly #host: Pick<BrokerOptions, "events" | "directory">;
+  readonly #host: Pick<BrokerOptions, "events" | "directory" | "clock" | "random">;
 
-  constructor(node: Node, host: Pick<BrokerOptions, "events" | "directory">) {
+  constructor(node: Node, host: Pick<BrokerOptions, "events" | "directory" | "clock" | "random">) {
     this.node = node;
     this.#host = host;
   }
 
   async startBroker({ copies = 0, expire = [], mayPublish = () => true, limits }: BrokerSettings = {}): Promise<void> {
     this.broker = await Broker.start({
+      ...this.#host,
       events: this.#events(),
       topic: TOPIC,
       self: this.node.id,
       name: this.node.name,
-      directory: this.#host.directory,
       limits: { ...USUAL_LIMITS, ...limits },
       copies,
       expire,
@@ -89,8 +90,8 @@ export class HubOn<Node extends Pick<MeshNode, "id" | "name">> {
         onOwnEventsRestored: (listener) => real.onOwnEventsRestored(listener),
       };
     };
-    const { clock, groups, removals, retentionClock, shares } = events;
-    return { clock, groups, removals, retentionClock, shares, topic };
+    const { groups, removals, retentionClock, shares } = events;
+    return { groups, removals, retentionClock, shares, topic };
   }
 
   /**
@@ -110,7 +111,13 @@ export class TestHub extends HubOn<MeshNode> {
   readonly dataDir: string;
 
   private constructor(node: MeshNode, dataDir: string) {
-    super(node, { events: eventsOf(node), directory: node.directory });
+    const events = eventsOf(node);
+    super(node, {
+      events,
+      directory: node.directory,
+      clock: events.clock,
+      random: { next: Math.random, bytes: randomBytes },
+    });
     this.dataDir = dataDir;
   }
 

@@ -4,6 +4,7 @@ import { Position } from "@meshwork/log";
 import { Shares } from "@meshwork/protocol";
 import { USUAL_LIMITS } from "../limits.js";
 import { Session, type SessionClient, type SessionOptions } from "../sessions/session.js";
+import { TestClock } from "./test-clock.js";
 
 export function testSession(
   options: Partial<SessionOptions> = {},
@@ -15,6 +16,7 @@ export function testSession(
   const session = new Session({
     ...usual,
     client,
+    clock: new TestClock(),
     share: new Shares().own,
     limits: USUAL_LIMITS,
     feed: { position: new Position(), ownN: 0 },

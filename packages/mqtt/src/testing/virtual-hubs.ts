@@ -23,7 +23,8 @@ export class VirtualHubs {
   async start(settings: BrokerSettings = {}, name = `hub${this.mesh.machines.length}`): Promise<VirtualHub> {
     const node = this.mesh.start(name, { keep: keptTopics() });
     this.#ticking ??= this.#tick(node.events.clock.wallMs());
-    const hub = new HubOn(node, { events: node.events, directory: node.members });
+    const { clock, random } = node.host;
+    const hub = new HubOn(node, { events: node.events, directory: node.members, clock, random });
     await hub.startBroker(settings);
     this.#open.add(hub);
     return hub;

@@ -44,7 +44,7 @@ export class Feed {
     this.#options = options;
     this.#position = position;
     this.#ownN = Math.max(0, ...position.endsOf(writerOf(options.self)).map(({ n }) => n));
-    const takeAll = (events: readonly ReadEvent[]) => inSlices(events, this.#take, () => !signal.aborted);
+    const takeAll = (events: readonly ReadEvent[]) => inSlices(clock, events, this.#take, () => !signal.aborted);
     const onBatch = (events: readonly ReadEvent[]) => prepare(events)?.then(() => takeAll(events)) ?? takeAll(events);
     const query = { after: position, includeExpired: true, signal, what: "the MQTT broker" };
     this.ended = follow(topic, query, onBatch, { clock, onError, retriesRefusals: true });

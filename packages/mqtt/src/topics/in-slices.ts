@@ -1,4 +1,4 @@
-import { setImmediate } from "node:timers/promises";
+import type { HostClock } from "@meshwork/events";
 import { SLICE_MS } from "@meshwork/protocol";
 
 /**
@@ -10,15 +10,16 @@ import { SLICE_MS } from "@meshwork/protocol";
  * continue even if one user has reached its limit.
  */
 export function inSlices<T>(
+  clock: HostClock,
   items: readonly T[],
   handle: (item: T) => void,
   afterSlice: (last: T) => boolean = () => true,
   from = 0,
 ): Promise<void> | undefined {
-  const untilMs = performance.now() + SLICE_MS;
+  const untilMs = clock.nowMs() + SLICE_MS;
   let at = from;
   do handle(items[at++]!);
-  while (at < items.length && performance.now() < untilMs);
+  while (at < items.length && clock.nowMs() < untilMs);
   if (!afterSlice(items[at - 1]!) || at === items.length) return undefined;
-  return setImmediate().then(() => inSlices(items, handle, afterSlice, at));
+  return new Promise<void>((resolve) => clock.soon(resolve)).then(() => inSlices(clock, items, handle, afterSlice, at));
 }

@@ -2,13 +2,16 @@
  * Applies the message lifetimes that the operator has set with `--mqtt-expire`. A hub applies its own rules to all
  * messages that its clients send and receive.
  */
+import type { HostClock } from "@meshwork/events";
 import { keyMatcher } from "@meshwork/protocol";
 import type { Message } from "./message.js";
 
 export class Lifetimes {
+  readonly #clock: HostClock;
   readonly #rules: readonly { readonly matches: (topic: string) => boolean; readonly ms: number }[];
 
-  constructor(rules: readonly { readonly filter: string; readonly ms: number }[]) {
+  constructor(clock: HostClock, rules: readonly { readonly filter: string; readonly ms: number }[]) {
+    this.#clock = clock;
     this.#rules = rules.map(({ filter, ms }) => ({ matches: keyMatcher(filter), ms }));
   }
 
@@ -26,7 +29,7 @@ export class Lifetimes {
   limit(message: Message, timeMs: number): Message | undefined {
     const lifeMs = this.msOf(message.topic);
     if (lifeMs === Number.POSITIVE_INFINITY) return message;
-    const nowMs = Date.now();
+    const nowMs = this.#clock.wallMs();
     const expiresAtMs = Math.min(Math.min(timeMs, nowMs) + lifeMs, message.expiresAtMs ?? Number.POSITIVE_INFINITY);
     return expiresAtMs <= nowMs ? undefined : { ...message, expiresAtMs };
   }

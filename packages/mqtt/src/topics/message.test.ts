@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { TestClock } from "../testing/test-clock.js";
 import { eventOf, messageOf, senderOf } from "./message.js";
 
 const SENDER = 'a "lamp" ü';
@@ -23,8 +24,8 @@ test.for([
     },
   ],
 ] as const)("%s comes back from its event", ([, publish]) => {
-  for (const lifeMs of [undefined, 60_000]) {
-    const event = eventOf(SENDER, publish, lifeMs);
+  for (const lifeMs of [Number.POSITIVE_INFINITY, 60_000]) {
+    const event = eventOf(SENDER, publish, lifeMs, new TestClock());
     const { topic, qos, retain, properties } = publish;
     const { expiresAtMs } = event;
     expect(messageOf(event)).toEqual({ topic, payload, qos, retain, sender: SENDER, properties, expiresAtMs });

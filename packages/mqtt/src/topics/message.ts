@@ -3,6 +3,7 @@
  * its body. Fields that only MQTT needs are stored as JSON in the header `mqtt`. User properties and the content type
  * become headers that programs can read.
  */
+import type { HostClock } from "@meshwork/events";
 import { EVENT_LIMITS, isKey, PRODUCT_HEADER } from "@meshwork/protocol";
 import { isTopicName } from "../packets/filters.js";
 import { PacketError, type Properties, type Publish, type Qos, Reason } from "../packets/packet.js";
@@ -108,12 +109,13 @@ function plainText(
 export function eventOf(
   sender: string,
   publish: Pick<Publish, "topic" | "payload" | "qos" | "retain" | "packetId" | "properties">,
-  lifeMs = Number.POSITIVE_INFINITY,
+  lifeMs: number,
+  clock: HostClock,
 ): EventParts {
   const { topic, payload, properties } = publish;
   if (!isKey(topic)) throw new PacketError(Reason.topicNameInvalid, "a topic name has at most 1,024 bytes");
   if (properties === NO_PROPERTIES || Object.keys(properties).length === 0) {
-    const expiresAtMs = expiryOf(lifeMs);
+    const expiresAtMs = expiryOf(lifeMs, clock);
     const headers = { [MQTT_HEADER]: plainText(sender, publish, expiresAtMs) };
     return { key: topic, body: payload, headers, expiresAtMs };
   }
@@ -122,7 +124,7 @@ export function eventOf(
   const hasPlainNames =
     userProperties.every(([name]) => IS_NAME.test(name) && !OWN_HEADERS.has(name.toLowerCase())) &&
     new Set(userProperties.map(([name]) => name)).size === userProperties.length;
-  const expiresAtMs = expiryOf(Math.min(lifeMs, messageExpiryInterval * 1_000));
+  const expiresAtMs = expiryOf(Math.min(lifeMs, messageExpiryInterval * 1_000), clock);
   const marks: Marks = {
     ...plainMarks(sender, publish, expiresAtMs),
     ...(payloadFormatIndicator !== undefined && { f: payloadFormatIndicator }),
@@ -152,8 +154,8 @@ export function withDate(event: EventParts, datedMs: number): EventParts {
   return { ...event, headers: { ...event.headers, [MQTT_HEADER]: JSON.stringify(marks) } };
 }
 
-const expiryOf = (lifeMs: number): number | undefined =>
-  lifeMs === Number.POSITIVE_INFINITY ? undefined : Date.now() + lifeMs;
+const expiryOf = (lifeMs: number, clock: HostClock): number | undefined =>
+  lifeMs === Number.POSITIVE_INFINITY ? undefined : clock.wallMs() + lifeMs;
 
 export interface KeyedEvent {
   readonly key: string | undefined;

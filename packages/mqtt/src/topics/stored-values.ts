@@ -289,10 +289,11 @@ export class StoredValues {
    * rate-limited. Returns false if it is too early for another sweep.
    */
   sweep(except?: string): boolean {
-    const startMs = performance.now();
+    const { clock } = this.#options;
+    const startMs = clock.nowMs();
     if (startMs < this.#nextSweepMs && this.size > FEW_VALUES) return false;
     this.#latest.dropIf((other, last) => other !== except && this.#isGone(last));
-    this.#nextSweepMs = startMs + SWEEP_REST * (performance.now() - startMs);
+    this.#nextSweepMs = startMs + SWEEP_REST * (clock.nowMs() - startMs);
     return true;
   }
 
