@@ -7,7 +7,8 @@ import type { VirtualNode } from "@meshwork/events/testing";
 import { Incarnations, positionFromText } from "@meshwork/log";
 import type { MeshError } from "@meshwork/protocol";
 import { batchesOn } from "./damages.js";
-import { isKeeper, TOPICS, type Workload, type World } from "./world.js";
+import type { Workload } from "./stage.js";
+import { isKeeper, TOPICS, type World } from "./world.js";
 import type { Sale, Writers } from "./writers.js";
 
 export class Answers implements Workload {
@@ -22,7 +23,7 @@ export class Answers implements Workload {
   step(): void {
     const world = this.#world;
     const node = world.anyNode();
-    if (node === undefined || world.casualties[TOPICS.events]!.damaged.size === 0) return;
+    if (node === undefined || world.casualtiesOf(TOPICS.events).damaged.size === 0) return;
     if (world.random.chance(0.3)) void world.run(node, () => this.#read(node));
     if (world.random.chance(0.3) && world.plan.roster !== "none") void world.run(node, () => this.#ask(node));
   }
@@ -54,7 +55,7 @@ export class Answers implements Workload {
    */
   async #ask(node: VirtualNode): Promise<Completeness> {
     const world = this.#world;
-    const { damaged, destroyed } = world.casualties[TOPICS.events]!;
+    const { damaged, destroyed } = world.casualtiesOf(TOPICS.events);
     const until = node.host.clock.wallMs() - 1;
     const stored = [...damaged].filter(([serial]) => this.#writers.offered[serial]!.outcome === "stored");
     const answer = await world.call(node, "complete", node.events.sites.completeness(TOPICS.events, { until }));
@@ -75,10 +76,13 @@ export class Answers implements Workload {
 
   /** Returns the order of all incarnations, because a position names only the last three of each writer. */
   #incarnations(): Incarnations {
-    const { mesh, casualties } = this.#world;
+    const { mesh } = this.#world;
     const known = new Incarnations();
     const intact = mesh.machines.flatMap(({ drive }) => batchesOn(drive.diskAt(`topics/shop/${TOPICS.events}`)));
-    for (const batch of [...intact.map(({ batch }) => batch), ...casualties[TOPICS.events]!.damaged.values()])
+    for (const batch of [
+      ...intact.map(({ batch }) => batch),
+      ...this.#world.casualtiesOf(TOPICS.events).damaged.values(),
+    ])
       known.learn(batch.writer, batch.incarnation, batch.origin);
     return known;
   }
@@ -88,7 +92,7 @@ export class Answers implements Workload {
     const topics = [TOPICS.events, TOPICS.table];
     // Reading each disk finds all damage, as the scrub would do within a week. The nodes restart first, because a log
     // serves its last writes from memory. The restart also shows that the earlier losses are stored.
-    const isDamaged = topics.some((topic) => world.casualties[topic]!.damaged.size > 0);
+    const isDamaged = topics.some((topic) => world.casualtiesOf(topic).damaged.size > 0);
     if (isDamaged) await Promise.all(world.nodes.map((node) => Promise.race([world.stop(node), node.ended])));
     for (const machine of world.mesh.machines)
       for (const topic of topics) await world.onNode((node) => readDisk(node, topic), machine);
@@ -102,7 +106,7 @@ export class Answers implements Workload {
       for (const topic of topics) {
         const { accepted } = keeper ? await acceptTopicLoss(keeper, world.keepers, topic) : { accepted: [] };
         const hasReal = accepted.some(({ writer }) => !this.#mayHaveSkipped(writer));
-        if (hasReal && world.casualties[topic]!.destroyed.size === 0 && !this.#mayDelete(topic))
+        if (hasReal && world.casualtiesOf(topic).destroyed.size === 0 && !this.#mayDelete(topic))
           world.find("answers/false-loss", `${JSON.stringify(accepted)} of ${topic} are accepted as lost`);
       }
       const figures = await Promise.all(world.nodes.map(({ events }) => events.figures()));

@@ -5,7 +5,8 @@
 import type { Completeness, SiteList } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import { positionFromText, writerOf } from "@meshwork/log";
-import { TOPICS, type Workload, type World } from "./world.js";
+import type { Workload } from "./stage.js";
+import { TOPICS, type World } from "./world.js";
 import type { Sale, Writers } from "./writers.js";
 
 interface Promised {

@@ -8,7 +8,7 @@ import { END_DAMAGES, type SimulatedDisk } from "@meshwork/log/testing";
 import { Random } from "@meshwork/protocol/testing";
 import { STEP_BACK_MS } from "./history.js";
 import type { Damage } from "./plan.js";
-import { isUsable, TOPICS, type World } from "./world.js";
+import { isUsable, type Stage } from "./stage.js";
 
 const DAMAGE_CHANCE = 0.12;
 
@@ -19,10 +19,10 @@ interface Placed {
 }
 
 export class Damages {
-  readonly #world: World;
+  readonly #world: Stage;
   readonly #random: Random;
 
-  constructor(world: World, seed: number) {
+  constructor(world: Stage, seed: number) {
     this.#world = world;
     this.#random = new Random(seed, "damages");
   }
@@ -40,8 +40,8 @@ export class Damages {
 
   /** Flips a bit of one event at a keeper. Often the same event is damaged on all other disks too. */
   #flipBit(): void {
-    const { keepers, mesh, plan } = this.#world;
-    const topic = plan.programs.includes("tables") && this.#random.chance(0.4) ? TOPICS.table : TOPICS.events;
+    const { keepers, mesh } = this.#world;
+    const topic = this.#world.topicToDamage(this.#random);
     const keeper = this.#random.pick(keepers);
     const all = batchesOn(diskOf(keeper, topic));
     if (all.length === 0) return;
@@ -67,16 +67,16 @@ export class Damages {
       .since(world.nowMs)
       .some(({ kind, machine }) => machine === node.name && kind !== "stopped" && kind !== "disconnected");
     if (wasHindered || world.phase !== "faults") return;
-    this.#record(`the end is ${how}`, world.mesh.machine(node.name), TOPICS.events, (disk) => disk.damageEnd(how));
+    this.#record(`the end is ${how}`, world.mesh.machine(node.name), world.mainTopic, (disk) => disk.damageEnd(how));
   }
 
   #failReads(): void {
-    const { mesh, history } = this.#world;
+    const { mesh, history, mainTopic } = this.#world;
     const { name, drive, node } = this.#random.pick(mesh.machines);
     if (history.since(this.#world.nowMs).some(({ kind, machine }) => kind === "unreadable" && machine === name)) return;
     this.#world.log(`fault: reads fail at ${name}`);
     const recovered = history.begin("unreadable", name);
-    drive.setFailingReads((path) => path.startsWith(`${folderOf(TOPICS.events)}/`) && path.endsWith(".log"));
+    drive.setFailingReads((path) => path.startsWith(`${folderOf(mainTopic)}/`) && path.endsWith(".log"));
     if (node !== undefined && isUsable(node) && this.#random.chance(0.5)) node.crash();
     mesh.clock.after(this.#random.pick([300, 3_000, 12_000]), () => {
       drive.setFailingReads(false);
@@ -87,8 +87,8 @@ export class Damages {
   }
 
   #record(what: string, machine: VirtualMachine, topic: string, damage: (disk: SimulatedDisk) => void): void {
-    const { mesh, casualties } = this.#world;
-    const { damaged, destroyed } = casualties[topic]!;
+    const { mesh } = this.#world;
+    const { damaged, destroyed } = this.#world.casualtiesOf(topic);
     const hashesOn = (each: VirtualMachine) => batchesOn(diskOf(each, topic)).map(({ batch }) => batch.hash);
     const before = batchesOn(diskOf(machine, topic));
     damage(diskOf(machine, topic));

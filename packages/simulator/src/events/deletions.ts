@@ -6,7 +6,8 @@ import type { VirtualNode } from "@meshwork/events/testing";
 import type { MeshError } from "@meshwork/protocol";
 import { type Authority, serialAt } from "./authority.js";
 import { heldOn } from "./faults.js";
-import { RULED, type Workload, type World } from "./world.js";
+import type { Workload } from "./stage.js";
+import { RULED, type World } from "./world.js";
 
 const { deleted: TOPIC, lookalike: LOOKALIKE } = RULED;
 

@@ -2,7 +2,8 @@
 import type { DerivedTopic, TopicEvent } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { Disturbance } from "./history.js";
-import { isKeeper, isUsable, TOPICS, type Workload, type World } from "./world.js";
+import { isUsable, type Workload } from "./stage.js";
+import { isKeeper, TOPICS, type World } from "./world.js";
 import type { Sale } from "./writers.js";
 
 /** The check for duplicate results assumes that `derive` stores each result within this time after computing it. */

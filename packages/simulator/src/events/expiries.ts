@@ -7,7 +7,8 @@ import type { VirtualMachine, VirtualNode } from "@meshwork/events/testing";
 import { type EventName, Position, writerOf } from "@meshwork/log";
 import { openLog } from "@meshwork/log/testing";
 import type { Authority } from "./authority.js";
-import { isKeeper, RULED, type Workload, type World } from "./world.js";
+import type { Workload } from "./stage.js";
+import { isKeeper, RULED, type World } from "./world.js";
 
 const TOPIC = RULED.expiring;
 const DAY_MS = 86_400_000;

@@ -5,17 +5,17 @@ import { openLog, type SimulatedDisk } from "@meshwork/log/testing";
 import type { Damages } from "./damages.js";
 import { STEP_BACK_MS } from "./history.js";
 import type { Fault } from "./plan.js";
-import { isUsable, TOPICS, type World } from "./world.js";
+import { isUsable, type Stage } from "./stage.js";
 
 export class Faults {
   readonly counts: Record<string, number> = {};
-  readonly #world: World;
+  readonly #world: Stage;
   readonly #damages: Damages;
   /** For each active fault, the function that ends it. */
   readonly #endings = new Set<() => void>();
   #isSplit = false;
 
-  constructor(world: World, damages: Damages) {
+  constructor(world: Stage, damages: Damages) {
     this.#world = world;
     this.#damages = damages;
   }
@@ -110,7 +110,7 @@ export class Faults {
     await this.#world.mesh.sleep(1_000);
     if (!isUsable(node)) return;
     await this.#world.stop(node);
-    const path = `topics/shop/${TOPICS.events}`;
+    const path = `topics/shop/${this.#world.mainTopic}`;
     const disk = drive.diskAt(path);
     // This fault deletes a log file, but only if another keeper has all of this keeper's events. Check that only now
     // that the keeper has stopped, because a program may have appended more events while the keeper was closing.

@@ -4,7 +4,8 @@
  * group.
  */
 import type { VirtualNode } from "@meshwork/events/testing";
-import type { Workload, World } from "./world.js";
+import type { Workload } from "./stage.js";
+import type { World } from "./world.js";
 
 const ODD_VALUES = ["", "-1", "0.5", "1e99", "NaN", "a/b/c", "x".repeat(300), -1, 1e99, null, [], [[]], {}];
 

@@ -111,7 +111,7 @@ export class GroupJudge {
 
   /** A damaged event arrives after its repair, which may be later than the writer's next events. */
   #isDamaged({ serial }: Offered): boolean {
-    return this.#world.casualties[TOPICS.events]!.damaged.has(serial);
+    return this.#world.casualtiesOf(TOPICS.events).damaged.has(serial);
   }
 
   #judgeRepeat(run: Run, before: Run | undefined): void {

@@ -4,7 +4,8 @@
  */
 import type { VirtualNode } from "@meshwork/events/testing";
 import { RECOVERY_MS } from "./history.js";
-import { isUsable, type Workload, type World } from "./world.js";
+import { isUsable, type Workload } from "./stage.js";
+import type { World } from "./world.js";
 
 /** The time within which a leaf must find a home. The pauses between its attempts grow to five minutes. */
 export const FIND_HOME_MS = 360_000;

@@ -6,11 +6,21 @@
 import type { KeepLimits } from "@meshwork/events";
 import type { Random } from "@meshwork/protocol/testing";
 
-const FAULTS = ["crash", "power", "stop", "split", "freeze", "disconnect", "full-disk", "lost-file", "clock"] as const;
+export const FAULTS = [
+  "crash",
+  "power",
+  "stop",
+  "split",
+  "freeze",
+  "disconnect",
+  "full-disk",
+  "lost-file",
+  "clock",
+] as const;
 export type Fault = (typeof FAULTS)[number];
 
 /** These faults can destroy the last copy of an event. */
-const DAMAGES = ["flipped-bit", "damaged-end", "read-errors"] as const;
+export const DAMAGES = ["flipped-bit", "damaged-end", "read-errors"] as const;
 export type Damage = (typeof DAMAGES)[number];
 
 /** For each kind of program, the probability that a simulation run includes it. */

@@ -2,7 +2,8 @@
 import type { TopicEvents } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { MeshError } from "@meshwork/protocol";
-import { isUsable, TOPICS, type Workload, type World } from "./world.js";
+import { isUsable, type Workload } from "./stage.js";
+import { TOPICS, type World } from "./world.js";
 import type { Sale } from "./writers.js";
 
 const READER = "billing";

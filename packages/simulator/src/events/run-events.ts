@@ -174,4 +174,4 @@ export async function catchingRejections(
   }
 }
 
-const stackOf = (error: unknown): string => (error as Error).stack?.split("\n", 4).join(" ") ?? String(error);
+export const stackOf = (error: unknown): string => (error as Error).stack?.split("\n", 4).join(" ") ?? String(error);

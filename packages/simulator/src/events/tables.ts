@@ -2,7 +2,8 @@
 import type { TopicTable } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { Verdict } from "./findings.js";
-import { isKeeper, isUsable, TOPICS, type Workload, type World } from "./world.js";
+import { isUsable, type Workload } from "./stage.js";
+import { isKeeper, TOPICS, type World } from "./world.js";
 
 const KEYS = ["tea", "tea", "tea", "tea", "coffee", "coffee", "cake", "vat"];
 
@@ -132,7 +133,7 @@ export class Tables implements Workload {
    */
   #mayLackValues({ node, table }: Handle): boolean {
     const world = this.#world;
-    const { damaged, destroyed } = world.casualties[TOPICS.table]!;
+    const { damaged, destroyed } = world.casualtiesOf(TOPICS.table);
     const mayMiss = (world.phase === "faults" || world.plan.tableLimits.compact ? damaged : destroyed).size > 0;
     if (table.hasMissedEvents && world.plan.tableLimits.bytes === undefined && !mayMiss)
       world.find("tables/false-alarm", `${node.name} says that it has missed events, but no keeper has a limit`);

@@ -5,7 +5,8 @@ import { FAILED_HEADER, failedTopicOf } from "@meshwork/protocol";
 import { hashedUnit } from "@meshwork/protocol/testing";
 import { GroupJudge, short, type Worker } from "./group-judge.js";
 import { forget, retry, statusOf } from "./operator.js";
-import { isUsable, TOPICS, type Workload, type World } from "./world.js";
+import { isUsable, type Workload } from "./stage.js";
+import { TOPICS, type World } from "./world.js";
 import type { Offered, Sale, Writers } from "./writers.js";
 
 const MAX_WORKERS = 4;
@@ -212,7 +213,7 @@ export class Workers implements Workload {
       const { done = 0, running = 0, waiting = 0, failed = 0 } = figures ?? {};
       // An event whose loss was accepted counts as done, although no read returns it.
       // So do the numbers that a writer has skipped after read errors.
-      const destroyed = world.history.has("unreadable") ? done : world.casualties[TOPICS.events]!.destroyed.size;
+      const destroyed = world.history.has("unreadable") ? done : world.casualtiesOf(TOPICS.events).destroyed.size;
       const wrong = Math.max(length - done, done - length - destroyed, 0) + running + waiting + failed;
       shown = wrong === 0 ? "" : `${JSON.stringify(figures)}, although all ${length} events are done`;
       return wrong;

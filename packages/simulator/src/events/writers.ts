@@ -4,7 +4,8 @@
  */
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { MeshError } from "@meshwork/protocol";
-import { isKeeper, TOPICS, type Workload, type World } from "./world.js";
+import type { Workload } from "./stage.js";
+import { isKeeper, TOPICS, type World } from "./world.js";
 
 const KEYS = 6;
 const TOO_LARGE_BYTES = 2 ** 20 + 1;
@@ -119,7 +120,7 @@ export class Writers implements Workload {
       const isStored = await isOnDisk(node, sale).catch(
         (error: MeshError) => error.code === "MESH_E_EVENTS_LOST" || Promise.reject(error),
       );
-      if (!isStored && !this.#world.casualties[TOPICS.events]!.damaged.has(sale.serial))
+      if (!isStored && !this.#world.casualtiesOf(TOPICS.events).damaged.has(sale.serial))
         this.offered[sale.serial]!.wasLate = true;
     }
   }
@@ -158,7 +159,7 @@ export class Writers implements Workload {
       (await world.readAll<Sale>(TOPICS.events, ...where)).map(({ json }) => json().serial);
     const lacking = (serials: readonly number[]) => {
       const found = new Set(serials);
-      const { destroyed } = world.casualties[TOPICS.events]!;
+      const { destroyed } = world.casualtiesOf(TOPICS.events);
       return this.offered.filter(
         ({ serial, outcome }) => outcome === "stored" && !found.has(serial) && !destroyed.has(serial),
       );
