@@ -17,6 +17,8 @@
  *                --omit RULE disables one invariant, --trace MACHINE prints the decisions of that machine)
  *   events       programs that append, read, work, use tables and derive, under the same faults (--seeds N, 1,000 by default;
  *                --omit RULE disables one rule, --trace shows what the programs and faults do)
+ *   hubs         MQTT hubs and their devices, and HTTP readers, under the faults of events (--seeds N, 1,000 by default;
+ *                --omit RULE and --trace as for events)
  *   archive      keepers that fill one bucket while they, their disks and their uploads fail (--seeds N, 10,000 by default;
  *                --omit RULE and --trace as for events)
  *   disks        backups of a busy keeper, read-only cards, and small files between power cuts (--seeds N, 1,000 by default;
@@ -31,6 +33,7 @@
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { HUB_FAULTS } from "../packages/simulator/dist/hubs/planted-faults.js";
 import {
   ARCHIVE_FAULTS,
   DISK_FAULTS,
@@ -73,6 +76,7 @@ const COMMANDS = [
   "topics",
   "events",
   "groups",
+  "hubs",
   "archive",
   "disks",
   "swarm",
@@ -135,6 +139,12 @@ else if (command === "topics") {
     traced: rest.includes("--trace") ? "" : undefined,
   };
   finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "events", ...options }));
+} else if (command === "hubs") {
+  const options = {
+    omit: choice("omit", Object.keys(HUB_FAULTS)),
+    traced: rest.includes("--trace") ? "" : undefined,
+  };
+  finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "hubs", ...options }));
 } else if (command === "archive") {
   const options = {
     omit: choice("omit", Object.keys(ARCHIVE_FAULTS)),
@@ -159,7 +169,7 @@ else
 
 function list() {
   report.log(
-    "gates, boot, membership, scale, admission, backbone, topics, events, archive, disks, swarm --seeds N, replay SEED",
+    "gates, boot, membership, scale, admission, backbone, topics, events, hubs, archive, disks, swarm --seeds N, replay SEED",
   );
   report.log(`faults: ${FAULT_KINDS.join(", ")}`);
   report.pass("list");

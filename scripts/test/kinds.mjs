@@ -32,6 +32,7 @@ export const SCHEDULES = [
   "packages/simulator/src/archive/",
   "packages/simulator/src/disks/",
   "packages/simulator/src/events/",
+  "packages/simulator/src/hubs/",
   "packages/simulator/src/topics/",
   "packages/log/src/compactions.test.ts",
   "packages/log/src/indexes.test.ts",

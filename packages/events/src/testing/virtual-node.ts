@@ -75,6 +75,7 @@ export class VirtualNode {
   readonly #options: VirtualNodeOptions;
   #closing: Promise<Leftovers> | undefined;
   #isDrained = false;
+  readonly #parts: VirtualPart[] = [];
   readonly #rulesListeners = new Set<() => void>();
 
   constructor(options: VirtualNodeOptions) {
@@ -149,6 +150,11 @@ export class VirtualNode {
     this.#options.onChange(this);
   }
 
+  /** Adds a service, such as an MQTT hub, that `close` ends in the same steps as on a real node. */
+  attach(part: VirtualPart): void {
+    this.#parts.push(part);
+  }
+
   /** Call this when the machine has stored new rules. */
   rulesChanged(): void {
     for (const listener of [...this.#rulesListeners]) listener();
@@ -205,7 +211,9 @@ export class VirtualNode {
     const { events, network, life } = this;
     this.drainMs = drainMs;
     this.#resolveClosing();
-    await events.drain(drainMs, HAND_OVER_MS);
+    const drainedAtMs = life.clock.nowMs() + drainMs;
+    if (this.#parts.length > 0) await this.#closeParts(drainMs);
+    await events.drain(Math.max(0, drainedAtMs - life.clock.nowMs()), HAND_OVER_MS);
     this.hasLeft = true;
     this.#options.onChange(this);
     await life.sleep(1);
@@ -225,6 +233,12 @@ export class VirtualNode {
     return leftovers;
   }
 
+  async #closeParts(drainMs: number): Promise<void> {
+    const parts = this.#parts;
+    await Promise.all([this.events.groups.close(drainMs), ...parts.map((part) => part.drain?.(drainMs))]);
+    await Promise.all([...parts.map((part) => part.close()), ...parts.map((part) => part.flush?.())]);
+  }
+
   /** Ends the process as `kill -9` does, or as a power failure does. */
   crash({ losesPower = false } = {}): void {
     if (!this.life.isAlive) return;
@@ -240,6 +254,12 @@ export class VirtualNode {
     this.#options.onChange(this);
     this.life.after(ms, () => this.#options.onChange(this));
   }
+}
+
+interface VirtualPart {
+  drain?(drainMs: number): unknown;
+  close(): unknown;
+  flush?(): unknown;
 }
 
 interface Leftovers {

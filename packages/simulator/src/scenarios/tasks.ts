@@ -5,6 +5,7 @@
 import { runArchive } from "../archive/run-archive.js";
 import { runDisks } from "../disks/run-disks.js";
 import { runEvents } from "../events/run-events.js";
+import { runHubs } from "../hubs/run-hubs.js";
 import { runTopics } from "../topics/run-topics.js";
 import { runAdmission } from "./admission.js";
 import { runBackbone } from "./backbone/backbone.js";
@@ -21,6 +22,7 @@ const SCENARIOS = {
   backbone: runBackbone,
   disks: runDisks,
   events: runEvents,
+  hubs: runHubs,
   "loaded-boot": runLoadedBoot,
   "loaded-loss": runLoadedLoss,
   "mass-failure": runMassFailure,

@@ -1,0 +1,39 @@
+/** The machines and topics of one run with hubs. */
+import { Random } from "@meshwork/protocol/testing";
+import { Stage } from "../events/stage.js";
+import { drawPlan, type HubPlan } from "./plan.js";
+
+/** The hubs store MQTT messages in `mqtt`. HTTP clients use `http`, which the hubs keep too. */
+export const TOPICS = { mqtt: "devices", http: "sales" } as const;
+
+export class HubWorld extends Stage<HubPlan> {
+  readonly mainTopic = TOPICS.mqtt;
+  /** Counts what the judges have checked, to show that they had something to judge. */
+  readonly counts: Record<string, number> = {};
+
+  constructor(seed: number, isTraced: boolean, changes: Partial<HubPlan> = {}) {
+    const random = new Random(seed, "hubs");
+    super(seed, random, drawPlan(random, seed, changes), isTraced);
+    const { hubs, hasHttp, fileBytes } = this.plan;
+    const keep = {
+      [TOPICS.mqtt]: { days: 30 },
+      [`${TOPICS.mqtt}.retained`]: { compact: true },
+      [`${TOPICS.mqtt}.sessions`]: { compact: true },
+      ...(hasHttp && { [TOPICS.http]: {} }),
+    };
+    for (let n = 1; n <= hubs; n++) this.addMachine(`hub${n}`, { keep, fileBytes });
+    if (hasHttp) this.addMachine("node1", { fileBytes });
+  }
+
+  isKeeper(machine: string): boolean {
+    return machine.startsWith("hub");
+  }
+
+  topicToDamage(random: Random): string {
+    return this.plan.hasHttp && random.chance(0.5) ? TOPICS.http : TOPICS.mqtt;
+  }
+
+  count(name: string): void {
+    this.counts[name] = (this.counts[name] ?? 0) + 1;
+  }
+}
