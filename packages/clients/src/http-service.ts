@@ -4,6 +4,7 @@
  *
  * Whoever serves the routes owns the service, and shuts it down in three steps: `drain`, `endStreams` and `close`.
  */
+import { readerRecords } from "@meshwork/events";
 import type { ClientList } from "./access/permissions.js";
 import { ClientGroups } from "./groups/client-groups.js";
 import type { HttpHost } from "./host.js";
@@ -13,7 +14,6 @@ import { appendRoute } from "./topics/append.js";
 import { Appended } from "./topics/appended.js";
 import { EventStreams } from "./topics/event-streams.js";
 import { readRoutes } from "./topics/read.js";
-import { readerRecords } from "./topics/reader-records.js";
 import { Readers } from "./topics/readers.js";
 import { Repeats } from "./topics/repeats.js";
 

@@ -42,6 +42,8 @@ export { Queue } from "./groups/queue.js";
 export type * from "./host.js";
 export type { Notice } from "./notices.js";
 export { changeConsumer } from "./programs/change-request.js";
+export { ClientReader, type ClientReaderOptions } from "./programs/client-reader.js";
+export { readerRecords } from "./programs/client-records.js";
 export { forEachFailed, forgetConsumer, rewindConsumer, settleFailed } from "./programs/operator.js";
 export { Cursor } from "./state/cursor.js";
 export { CursorFiles, type CursorName, type Epoch, MAX_POSITION_CHARS } from "./state/cursor-files.js";

@@ -4,15 +4,21 @@
  * `HttpService` owns this object and closes it. The pool `httpReaders` limits the number of readers, and the pool
  * `stored` limits their memory.
  */
-import { CursorFiles, type CursorName, type Events, MAX_POSITION_CHARS } from "@meshwork/events";
+import {
+  ClientReader,
+  type ClientReaderOptions,
+  CursorFiles,
+  type CursorName,
+  type Events,
+  MAX_POSITION_CHARS,
+} from "@meshwork/events";
 import { type Disk, memoryOf, type Position, type PositionGate, positionToText } from "@meshwork/log";
 import { clientUser, DecodeError, MeshError, type Shares } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
-import { Reader, type ReaderOptions } from "./reader.js";
 
 export type ReaderName = CursorName;
 
-export interface ReadersOptions extends Omit<ReaderOptions, "signal"> {
+export interface ReadersOptions extends Omit<ClientReaderOptions, "signal"> {
   /** The folder of the cursor files. */
   readonly disk: Disk;
   readonly shares: Shares;
@@ -23,8 +29,8 @@ export interface ReadersOptions extends Omit<ReaderOptions, "signal"> {
 }
 
 export class Readers {
-  readonly #options: ReadersOptions & ReaderOptions;
-  readonly #readers = new Map<string, Reader>();
+  readonly #options: ReadersOptions & ClientReaderOptions;
+  readonly #readers = new Map<string, ClientReader>();
   readonly #end = new AbortController();
   readonly #stopWatching: (() => void) | undefined;
   #loading: Promise<void> | undefined;
@@ -98,7 +104,7 @@ export class Readers {
     return this.#with(name, (reader) => reader.forget());
   }
 
-  async #with<T>(name: ReaderName, work: (reader: Reader) => Promise<T>): Promise<T> {
+  async #with<T>(name: ReaderName, work: (reader: ClientReader) => Promise<T>): Promise<T> {
     await this.#load();
     const reader = this.#readers.get(idOf(name)) ?? this.#add(name);
     reader.users++;
@@ -113,7 +119,7 @@ export class Readers {
    * Adds a reader. If the pool `httpReaders` has no room for it, this method first evicts idle readers that have
    * confirmed nothing or whose client was removed.
    */
-  #add(name: ReaderName): Reader {
+  #add(name: ReaderName): ClientReader {
     const share = this.#options.shares.open(clientUser(name.client));
     for (const [id, other] of share.hasRoom("httpReaders") ? [] : [...this.#readers]) {
       if (other.users > 0 || (other.hasPosition && this.#options.isClient(other.files.name.client))) continue;
@@ -122,7 +128,7 @@ export class Readers {
       if (other.hasPosition) other.cursor.reset().catch(() => {});
     }
     share.hold("httpReaders");
-    const reader = new Reader(this.#options, share, new CursorFiles(this.#options.disk, name));
+    const reader = new ClientReader(this.#options, share, new CursorFiles(this.#options.disk, name));
     this.#readers.set(idOf(name), reader);
     return reader;
   }
@@ -140,7 +146,7 @@ export class Readers {
     for (const { files, position } of cursors) {
       const share = this.#options.shares.open(clientUser(files.name.client));
       share.count("httpReaders", 1);
-      this.#readers.set(idOf(files.name), new Reader(this.#options, share, files, position));
+      this.#readers.set(idOf(files.name), new ClientReader(this.#options, share, files, position));
     }
     await this.#removeDeleted();
     if (lost > 0) this.#options.warn(`the positions of ${lost} readers are damaged, so only the mesh has them`);
@@ -161,7 +167,7 @@ const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", deta
  * Resolves with the memory that the cursor's position would take if `position` were merged into it. Throws if the
  * merged position is too long for the cursor's file, or if `gate` refuses it as too complex.
  */
-async function memoryOfSum({ cursor, share }: Reader, position: Position, gate: PositionGate): Promise<number> {
+async function memoryOfSum({ cursor, share }: ClientReader, position: Position, gate: PositionGate): Promise<number> {
   try {
     await share.turn();
     const next = cursor.including(position);

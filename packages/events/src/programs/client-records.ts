@@ -1,8 +1,11 @@
 /** Loads the cursor that the mesh stores for an HTTP client's named reader. */
 import { createHash } from "node:crypto";
-import { type CursorName, type Epoch, type Events, RecordStore, recordKey } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { groupsTopicOf, isGroupName, isOperationName, type MeshError, type Share } from "@meshwork/protocol";
+import type { Events } from "../events.js";
+import type { CursorName, Epoch } from "../state/cursor-files.js";
+import { RecordStore } from "../state/record-store.js";
+import { recordKey } from "../state/records.js";
 
 const DIGEST_CHARS = 12;
 const STEM_CHARS = 19;

@@ -3,12 +3,15 @@
  * local copy, the client can keep reading while no keeper answers. With the keepers' copy, the client can resume at
  * another node.
  *
- * `Readers` owns each `Reader`. A `Reader` holds only one position in memory.
+ * `Readers` in the package `clients` owns each `ClientReader`, which holds only one position in memory.
  */
-import { Cursor, type CursorFiles, type Epoch, type HostClock, type RecordStore } from "@meshwork/events";
 import { memoryOf, Position } from "@meshwork/log";
 import { type Hold, MeshError, type Share } from "@meshwork/protocol";
-import type { LoadRecord, ReaderRecord } from "./reader-records.js";
+import type { HostClock } from "../host.js";
+import { Cursor } from "../state/cursor.js";
+import type { CursorFiles, Epoch } from "../state/cursor-files.js";
+import type { RecordStore } from "../state/record-store.js";
+import type { LoadRecord, ReaderRecord } from "./client-records.js";
 
 /**
  * How long a reader waits for the keepers to send its cursor. It waits `KNOWN_MS` if this node has a local copy of the
@@ -24,14 +27,14 @@ const AGAIN_MS = 10_000;
  */
 const HEAVY_BYTES = 4 * 1024 ** 2;
 
-export interface ReaderOptions {
+export interface ClientReaderOptions {
   readonly clock: HostClock;
   readonly loadRecord: LoadRecord;
   readonly signal: AbortSignal;
   readonly warn: (what: string) => void;
 }
 
-export class Reader {
+export class ClientReader {
   readonly files: CursorFiles;
   readonly cursor: Cursor;
   readonly share: Share;
@@ -43,7 +46,7 @@ export class Reader {
   hasPosition: boolean;
   /** Counts the requests that use the reader now. */
   users = 0;
-  readonly #options: ReaderOptions;
+  readonly #options: ClientReaderOptions;
   #record: ReaderRecord["store"] | undefined;
   #lastStore: RecordStore | undefined;
   #loading: Promise<void> | undefined;
@@ -55,7 +58,7 @@ export class Reader {
   #isClosed = false;
 
   /** The reader closes `share` when it ends. */
-  constructor(options: ReaderOptions, share: Share, files: CursorFiles, position?: Position) {
+  constructor(options: ClientReaderOptions, share: Share, files: CursorFiles, position?: Position) {
     this.share = share;
     this.memory = share.count("stored", position && memoryOf(position));
     this.#options = options;
