@@ -4,7 +4,6 @@
  *
  * Whoever serves the routes owns the service, and shuts it down in three steps: `drain`, `endStreams` and `close`.
  */
-import { readerRecords } from "@meshwork/events";
 import type { ClientList } from "./access/permissions.js";
 import { ClientGroups } from "./groups/client-groups.js";
 import type { HttpHost } from "./host.js";
@@ -34,7 +33,7 @@ export class HttpService {
       ...{ clock, shares, removals, warn },
       disk: host.diskAt("readers"),
       isClient: (name) => clients.has(name),
-      loadRecord: readerRecords(events, host.self.mesh),
+      loadRecord: events.loadClientRecord,
     });
     const groups = new ClientGroups({ host, clients, streams });
     this.#streams = streams;

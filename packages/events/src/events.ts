@@ -29,6 +29,7 @@ import type { EventsHost, HostClock, PeerCall, PeerHandlers } from "./host.js";
 import { appendValue, encodeValue } from "./programs/append.js";
 import { appendAll } from "./programs/append-all.js";
 import { serveChange } from "./programs/change-request.js";
+import { clientRecords, type LoadRecord } from "./programs/client-records.js";
 import { readNamed } from "./programs/named-reader.js";
 import { type ReadClient, readTopic } from "./programs/read.js";
 import { work } from "./programs/work.js";
@@ -36,7 +37,6 @@ import type { RetentionClock } from "./retention-clock.js";
 import { RosterClient } from "./sites/roster-client.js";
 import { SiteService } from "./sites/site-service.js";
 import type { Admitted } from "./sites/witness.js";
-import { othersReadIncrements } from "./state/increments.js";
 import { Tables } from "./tables/tables.js";
 import { TopicPeerHandlers } from "./topics/peer-handlers.js";
 import { withShare } from "./topics/peer-share.js";
@@ -54,8 +54,8 @@ const mapValues = <T, U>(record: Readonly<Record<string, T>>, map: (value: T) =>
 export class Events {
   readonly host: EventsHost;
   readonly clock: HostClock;
-  /** Whether this node may currently store only the changes to a cursor, instead of the whole cursor. */
-  readonly mayIncrement: () => boolean;
+  /** Loads the cursor that the mesh stores for a `ClientReader`. */
+  readonly loadClientRecord: LoadRecord;
   readonly shares: Shares;
   readonly groups: Groups;
   readonly peerHandlers: PeerHandlers;
@@ -74,7 +74,7 @@ export class Events {
     const groups = new Groups(topics);
     this.host = host;
     this.clock = host.clock;
-    this.mayIncrement = () => othersReadIncrements(host);
+    this.loadClientRecord = clientRecords(topics);
     this.shares = host.shares;
     this.groups = groups;
     this.#topics = topics;

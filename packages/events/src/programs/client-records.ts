@@ -2,10 +2,10 @@
 import { createHash } from "node:crypto";
 import type { Position } from "@meshwork/log";
 import { groupsTopicOf, isGroupName, isOperationName, type MeshError, type Share } from "@meshwork/protocol";
-import type { Events } from "../events.js";
 import type { CursorName, Epoch } from "../state/cursor-files.js";
-import { RecordStore } from "../state/record-store.js";
-import { recordKey } from "../state/records.js";
+import type { RecordStore } from "../state/record-store.js";
+import type { Topics } from "../topics/topics.js";
+import { loadReader } from "./reader-store.js";
 
 const DIGEST_CHARS = 12;
 const STEM_CHARS = 19;
@@ -54,36 +54,24 @@ export type LoadRecord = (
   earlier?: RecordStore,
 ) => Promise<ReaderRecord | undefined>;
 
-export function readerRecords(events: Pick<Events, "topic" | "clock" | "mayIncrement">, ownMesh: string): LoadRecord {
+export function clientRecords(topics: Topics): LoadRecord {
+  const { clock, self } = topics.host;
   return async (name, timeoutMs, signal, share, earlier) => {
     const [mesh, topic = "", ofLinkedMesh] = name.topic.split("/");
-    const inMesh = meshNameOf(name);
-    if (mesh !== ownMesh || ofLinkedMesh !== undefined || !isOperationName(groupsTopicOf(topic))) return undefined;
-    const records = events.topic(groupsTopicOf(topic));
-    let waitsAfterMs = events.topic(topic).isKept ? Number.POSITIVE_INFINITY : 0;
-    const store = new RecordStore({
-      ...{
-        records,
-        topic: events.topic(topic),
-        key: recordKey("reader", inMesh),
-        clock: events.clock,
-        timeoutMs: COPY_MS,
-        mayIncrement: events.mayIncrement,
-      },
-      get copies() {
-        return events.clock.nowMs() >= waitsAfterMs ? 1 : 0;
-      },
-    });
+    if (mesh !== self.mesh || ofLinkedMesh !== undefined || !isOperationName(groupsTopicOf(topic))) return undefined;
+    const records = topics.get(groupsTopicOf(topic));
+    let isCurrent = true;
+    let waitsAfterMs = 0;
+    const skipsCopy = () => !isCurrent || clock.nowMs() < waitsAfterMs;
+    const reader = { topic: topics.get(topic), name: meshNameOf(name), copyMs: COPY_MS, skipsCopy };
     // Ignore a timeout: the cursor record is already on this node's disk, and reaches a keeper later.
     const goOn = (error: unknown) => {
       if ((error as MeshError).code !== "MESH_E_TIMEOUT") throw error;
-      waitsAfterMs = events.clock.nowMs() + WITHOUT_COPIES_MS;
+      waitsAfterMs = clock.nowMs() + WITHOUT_COPIES_MS;
     };
-    let isCurrent = true;
-    const known = await store.load({ timeoutMs, signal, share }).catch(() => {
+    const { store, known } = await loadReader(topics, reader, { timeoutMs, signal, share }).catch(() => {
       isCurrent = false;
-      waitsAfterMs = Number.POSITIVE_INFINITY;
-      return store.load({ from: "disk", signal, share });
+      return loadReader(topics, reader, { from: "disk", signal, share });
     });
     signal.throwIfAborted();
     if (earlier !== undefined) store.succeed(earlier);

@@ -7,14 +7,12 @@
  * Each read holds one cursor, for as long as the program iterates.
  */
 import { Position } from "@meshwork/log";
-import { groupsTopicOf, MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/types.js";
 import { checkGroupOf } from "../groups/groups.js";
 import { Cursor } from "../state/cursor.js";
 import { backOff } from "../state/follow.js";
-import { othersReadIncrements } from "../state/increments.js";
-import { RecordStore } from "../state/record-store.js";
-import { recordKey } from "../state/records.js";
+import type { RecordStore } from "../state/record-store.js";
 import { unlessAborted } from "../timers.js";
 import type { BatchIterator } from "../topics/reading/batch-iterator.js";
 import type { ReadQuery } from "../topics/reading/query.js";
@@ -24,6 +22,7 @@ import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { checkGroupName } from "../values/arguments.js";
 import { checkedQuery } from "./read.js";
+import { loadReader } from "./reader-store.js";
 
 /** A live reader stores its cursor again if no keeper has confirmed the write within this time. */
 const RECORD_AGAIN_MS = 60_000;
@@ -140,18 +139,8 @@ async function openCursor(read: NamedRead): Promise<Opened> {
   const { topics, topic, reader, query } = read;
   const { signal } = read.end;
   const timeoutMs = query.live ? undefined : query.timeoutMs;
-  const store = new RecordStore({
-    records: topics.at(groupsTopicOf(topic.key)),
-    topic,
-    key: recordKey("reader", reader),
-    clock: topics.host.clock,
-    // When the program confirms an event, the new cursor has to reach a keeper. If this node is a keeper, its own disk
-    // is enough.
-    copies: topics.kept.has(topic.key) ? 0 : 1,
-    timeoutMs: query.live ? RECORD_AGAIN_MS : undefined,
-    mayIncrement: () => othersReadIncrements(topics.host),
-  });
-  const known = await store.load({ timeoutMs, signal });
+  const copyMs = query.live ? RECORD_AGAIN_MS : undefined;
+  const { store, known } = await loadReader(topics, { topic, name: reader, copyMs }, { timeoutMs, signal });
   const cursor = new Cursor({ save: (done) => save(read, store, done), remove: () => store.remove() }, known?.done);
   if (known !== undefined || query.last !== 0) return { cursor, store };
   const end = await endAtCall(read, { timeoutMs, signal, includeExpired: true });

@@ -1,0 +1,39 @@
+/** Loads the cursor that the mesh stores for a named reader. The readers of programs and of HTTP clients both use it. */
+import { groupsTopicOf } from "@meshwork/protocol";
+import { othersReadIncrements } from "../state/increments.js";
+import { RecordStore } from "../state/record-store.js";
+import { type GroupRecord, recordKey } from "../state/records.js";
+import type { ReadQuery } from "../topics/reading/query.js";
+import type { Topic } from "../topics/topic.js";
+import type { Topics } from "../topics/topics.js";
+
+export interface StoredReader {
+  readonly topic: Topic;
+  readonly name: string;
+  /** How long a write of the cursor waits for a keeper. */
+  readonly copyMs: number | undefined;
+  /** If this function returns true, the next write waits only for this node's disk. */
+  readonly skipsCopy?: () => boolean;
+}
+
+/** Resolves with the store for the reader's later writes, and with the reader's record unless the reader is new. */
+export async function loadReader(
+  topics: Topics,
+  { topic, name, copyMs, skipsCopy }: StoredReader,
+  query: Pick<ReadQuery, "from" | "timeoutMs" | "signal" | "share">,
+): Promise<{ readonly store: RecordStore; readonly known: GroupRecord | undefined }> {
+  const store = new RecordStore({
+    records: topics.at(groupsTopicOf(topic.key)),
+    topic,
+    key: recordKey("reader", name),
+    clock: topics.host.clock,
+    // When the program confirms an event, the new cursor has to reach a keeper. If this node is a keeper, its own disk
+    // is enough.
+    get copies() {
+      return topic.isKept || skipsCopy?.() ? 0 : 1;
+    },
+    timeoutMs: copyMs,
+    mayIncrement: () => othersReadIncrements(topics.host),
+  });
+  return { store, known: await store.load(query) };
+}
