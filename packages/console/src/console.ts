@@ -9,7 +9,7 @@ import type { ConsoleTokens } from "./access/tokens.js";
 import { AlertWatch } from "./alert-watch/alert-watch.js";
 import { createApi, pathsOf } from "./api/app.js";
 import { allowedUrlOf, createGuard, type Guard, isLoopback } from "./http/guard.js";
-import { Intake, type IntakeDecoders } from "./http/otlp.js";
+import { type IntakeDecoders, OtlpReceiver } from "./http/otlp.js";
 import { RateLimit } from "./http/rate-limit.js";
 import { createHttpServer, type HttpLimits } from "./http/server.js";
 import { StaticFiles } from "./http/static-files.js";
@@ -120,7 +120,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     jaegerUrl: options.jaegerUrl === undefined ? undefined : checkedJaegerUrl(options.jaegerUrl),
   });
   const maxOtlpBodyBytes = limits.maxOtlpBodyBytes ?? 4 * 1024 * 1024;
-  const intake = new Intake({
+  const intake = new OtlpReceiver({
     decoders,
     store: model.store,
     onPoints: (points): number => metrics.take(points),

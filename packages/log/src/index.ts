@@ -11,6 +11,7 @@ export { makeDirectory, syncNewParents } from "./disk/make-directory.js";
 export { isNoSpace, isReadOnly, isUnwritable } from "./disk/no-space.js";
 export { createFile, giveTo, overwriteFile, syncName } from "./disk/whole-files.js";
 export { type Audited, LogAudit } from "./files/audit.js";
+export { MAX_WRITERS, type MayGrow } from "./files/batch-admission.js";
 export { deleteEvents, type Proof } from "./files/deletion-gate.js";
 export type { DeletionGuard } from "./files/deletion-guard.js";
 export {
@@ -23,7 +24,6 @@ export {
 } from "./files/end-bound.js";
 export type { HistoryOptions, LogArchive, OwedEvents } from "./files/history.js";
 export { inspectLog, type LogSummary } from "./files/inspect.js";
-export { MAX_WRITERS, type MayGrow } from "./files/intake.js";
 export type { Beginning } from "./files/left-out.js";
 export { type Damage, encodeFileHead, type LogFile } from "./files/log-file.js";
 export {

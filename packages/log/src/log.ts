@@ -31,13 +31,13 @@ import {
 } from "./batches/batch.js";
 import { BadSectors } from "./disk/bad-sectors.js";
 import type { Disk } from "./disk/disk.js";
+import { BatchAdmission, type MayGrow } from "./files/batch-admission.js";
 import { Arrivals, CommitQueue, type Queued } from "./files/commit-queue.js";
 import type { Proof } from "./files/deletion-gate.js";
 import { NO_GUARD } from "./files/deletion-guard.js";
 import type { Confirmed } from "./files/deletions.js";
 import { sequenceOf } from "./files/file-names.js";
 import { type HistoryOptions, type LogArchive, readHistory } from "./files/history.js";
-import { Intake, type MayGrow } from "./files/intake.js";
 import { type Beginning, type LeftOut, leftOut } from "./files/left-out.js";
 import type { Damage, LogDisk, LogFile } from "./files/log-file.js";
 import { LogFiles } from "./files/log-files.js";
@@ -175,7 +175,7 @@ export class Log implements PositionGate {
    */
   readonly admit = gateOf(this).admit;
   readonly admits = gateOf(this).admits;
-  readonly #intake = new Intake(() => this.seen);
+  readonly #batchAdmission = new BatchAdmission(() => this.seen);
   readonly #options: Required<LogOptions>;
   /** The prefix of this node's id that identifies it as a writer in positions. */
   readonly #writer: string;
@@ -553,15 +553,15 @@ export class Log implements PositionGate {
   take(batches: readonly Batch[] | Batch, isUrgent = true, mayGrow?: MayGrow): Promise<MeshError | undefined> {
     return new Promise((resolve, reject) => {
       this.#checkOpen();
-      this.#intake.begin();
+      this.#batchAdmission.begin();
       let why: MeshError | undefined;
       const done = (error?: unknown) => {
-        this.#intake.end();
+        this.#batchAdmission.end();
         if (error === undefined) resolve(why);
         else reject(error);
       };
       const accepted = ("bytes" in batches ? [batches] : batches).filter((batch) => {
-        const refusal = this.#intake.refusalOf(batch, mayGrow);
+        const refusal = this.#batchAdmission.refusalOf(batch, mayGrow);
         why ??= refusal;
         if (refusal === undefined) this.#checkNames(batch);
         return refusal === undefined;

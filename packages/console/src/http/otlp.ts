@@ -19,7 +19,7 @@ export type IntakeDecoders = Pick<
   "decodeTraceRequest" | "decodeTraceRequestJson" | "decodeMetricsRequest"
 >;
 
-export interface IntakeOptions {
+export interface OtlpReceiverOptions {
   readonly decoders: IntakeDecoders;
   readonly store: TraceStore;
   /** Receives the metric points of a protobuf request, and returns how many it rejected. */
@@ -36,13 +36,13 @@ export interface IntakeOptions {
 
 const unzip = promisify(gunzip);
 
-export class Intake {
-  readonly #options: IntakeOptions;
+export class OtlpReceiver {
+  readonly #options: OtlpReceiverOptions;
   #bytesUnderWay = 0;
   /** Accepted and refused requests, for /metrics. */
   readonly counts = { traces: 0, metrics: 0, refused: 0, tracesOverMesh: 0, metricsOverMesh: 0 };
 
-  constructor(options: IntakeOptions) {
+  constructor(options: OtlpReceiverOptions) {
     this.#options = options;
   }
 

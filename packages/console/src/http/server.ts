@@ -18,7 +18,7 @@ import { answerOf, ConsoleError, type ErrorAnswer, isInternal, MethodError } fro
 import { SPAN_CONSOLE_REQUEST } from "../store/vocabulary.js";
 import { contentTypeOf, hasBody, readBody } from "./body.js";
 import type { Guard } from "./guard.js";
-import type { Intake } from "./otlp.js";
+import type { OtlpReceiver } from "./otlp.js";
 import type { RateLimit, RequestKind } from "./rate-limit.js";
 import type { StaticFiles } from "./static-files.js";
 import type { StreamHub } from "./stream-hub.js";
@@ -50,7 +50,7 @@ export interface HttpServerOptions {
   readonly rate: RateLimit;
   readonly app: OpenAPIHono;
   readonly hub: StreamHub;
-  readonly intake: Intake;
+  readonly intake: OtlpReceiver;
   readonly files: StaticFiles;
   readonly metrics: ConsoleMetrics;
   readonly readOnly: boolean;

@@ -3,7 +3,7 @@ import { backUp, eventually, restore } from "../testing/topic-helpers.js";
 import { VirtualMesh } from "../testing/virtual-mesh.js";
 import type { VirtualNode } from "../testing/virtual-node.js";
 import { VirtualTarget } from "../testing/virtual-target.js";
-import { BATCH_BYTES, BATCH_EVENTS } from "./intake.js";
+import { BATCH_BYTES, BATCH_EVENTS } from "./read-ahead.js";
 import { Sink, type SinkReport } from "./sink.js";
 
 // biome-ignore lint/style/noRestrictedGlobals: the variable only chooses how many schedules run

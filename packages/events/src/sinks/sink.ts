@@ -9,7 +9,7 @@
  *    stay unstored from one check to the next. This rule only saves work: rule 1 alone prevents duplicates.
  * 5. The read stays open while the target fails, so that keepers see the lag grow.
  *
- * The caller of `run` owns the sink. A sink has one `Intake`, which buffers events, and one `TargetLink`.
+ * The caller of `run` owns the sink. A sink has one `ReadAhead`, which buffers events, and one `TargetLink`.
  *
  * @module @meshwork/events/sink
  */
@@ -17,7 +17,7 @@ import type { Clock } from "@meshwork/log";
 import type { MeshError } from "@meshwork/protocol";
 import { sleep } from "../timers.js";
 import type { Topic } from "../topics/topic.js";
-import { Intake } from "./intake.js";
+import { ReadAhead } from "./read-ahead.js";
 import type { Checkpoint, ConnectToTarget } from "./target.js";
 import { TargetLink } from "./target-link.js";
 
@@ -71,7 +71,7 @@ export interface SinkOptions {
 export class Sink {
   readonly #options: SinkOptions;
   readonly #link: TargetLink;
-  #intake: Intake | undefined;
+  #readAhead: ReadAhead | undefined;
   #expected: Checkpoint | undefined;
   /**
    * The position at the end of the batch that was last sent to the database. It is set until the database replies.
@@ -92,7 +92,7 @@ export class Sink {
 
   /** Counts the events that wait in memory. */
   get size(): number {
-    return this.#intake?.size ?? 0;
+    return this.#readAhead?.size ?? 0;
   }
 
   /** Copies events until the signal aborts, and then resolves. */
@@ -101,7 +101,7 @@ export class Sink {
     const startedAtMs = clock.nowMs();
     const close = () => {
       this.#link.disconnect();
-      this.#intake?.close();
+      this.#readAhead?.close();
     };
     signal.addEventListener("abort", close);
     try {
@@ -112,7 +112,7 @@ export class Sink {
           if (signal.aborted) return;
           if (isFatal?.(error, this.#expected !== undefined)) throw error;
           report({ kind: "failed", error });
-          if (this.#intake === undefined && clock.nowMs() - startedAtMs >= UNKNOWN_MS) this.#readAfter("");
+          if (this.#readAhead === undefined && clock.nowMs() - startedAtMs >= UNKNOWN_MS) this.#readAfter("");
           const pauseMs = Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** this.#failures++);
           await sleep(clock, pauseMs * (0.75 + random() / 2), signal);
         }
@@ -131,23 +131,23 @@ export class Sink {
   async #round(signal: AbortSignal): Promise<void> {
     const found = await this.#link.call("checkpoint", (target, timeoutMs) => target.checkpoint(timeoutMs));
     if (signal.aborted) return;
-    const intake = this.#adopt(found);
-    if (this.#isSpare) await this.#standBy(intake);
-    else await this.#copy(intake);
-    if (intake.ended?.error !== undefined) throw intake.ended.error;
-    if (intake.ended === undefined) this.#succeeded();
+    const readAhead = this.#adopt(found);
+    if (this.#isSpare) await this.#standBy(readAhead);
+    else await this.#copy(readAhead);
+    if (readAhead.ended?.error !== undefined) throw readAhead.ended.error;
+    if (readAhead.ended === undefined) this.#succeeded();
     else await sleep(this.#options.clock, CHECK_MS, signal);
   }
 
   /**
-   * Makes the sink continue from the position that it found in the database. Returns an `Intake`, which reads and
+   * Makes the sink continue from the position that it found in the database. Returns a `ReadAhead`, which reads and
    * buffers the events after that position.
    */
-  #adopt(found: Checkpoint): Intake {
+  #adopt(found: Checkpoint): ReadAhead {
     const expected = this.#expected;
     const isExpected = found.position === expected?.position;
-    const isUsable = isExpected && this.#intake!.ended === undefined;
-    const intake = isUsable ? this.#intake! : this.#readAfter(found.position);
+    const isUsable = isExpected && this.#readAhead!.ended === undefined;
+    const readAhead = isUsable ? this.#readAhead! : this.#readAfter(found.position);
     this.#expected = found;
     if (expected === undefined) this.#tell("started");
     else if (found.events < expected.events) {
@@ -157,25 +157,25 @@ export class Sink {
       this.#isSpare = true;
       this.#tell("spare");
     }
-    return intake;
+    return readAhead;
   }
 
-  #readAfter(position: string): Intake {
+  #readAfter(position: string): ReadAhead {
     const { topic, clock, name, report } = this.#options;
-    this.#intake?.close();
-    this.#intake = new Intake(topic, clock, name, position, (error) => {
+    this.#readAhead?.close();
+    this.#readAhead = new ReadAhead(topic, clock, name, position, (error) => {
       const count = error?.lost?.count ?? 0;
       if (count !== this.#lost) report({ kind: "lost", error });
       this.#lost = count;
     });
-    return this.#intake;
+    return this.#readAhead;
   }
 
-  async #standBy(intake: Intake): Promise<void> {
-    await intake.until(() => intake.size > 0, CHECK_MS);
-    if (intake.size === 0) return;
-    await intake.until(() => false, CHECK_MS);
-    if (intake.ended !== undefined) return;
+  async #standBy(readAhead: ReadAhead): Promise<void> {
+    await readAhead.until(() => readAhead.size > 0, CHECK_MS);
+    if (readAhead.size === 0) return;
+    await readAhead.until(() => false, CHECK_MS);
+    if (readAhead.ended !== undefined) return;
     const { position } = await this.#link.call("checkpoint", (target, timeoutMs) => target.checkpoint(timeoutMs));
     if (position !== this.#expected!.position) return;
     this.#isSpare = false;
@@ -186,35 +186,35 @@ export class Sink {
    * Writes batches of events to the database. Stops when no more events arrive, or when the position that is stored in
    * the database differs from the position that this sink expects.
    */
-  async #copy(intake: Intake): Promise<void> {
-    if (!this.#hasCaughtUp) void intake.findEnd();
-    const catchesUpNow = () => !this.#hasCaughtUp && intake.left === 0;
+  async #copy(readAhead: ReadAhead): Promise<void> {
+    if (!this.#hasCaughtUp) void readAhead.findEnd();
+    const catchesUpNow = () => !this.#hasCaughtUp && readAhead.left === 0;
     do {
-      await intake.until(() => intake.size > 0 || catchesUpNow(), CHECK_MS);
+      await readAhead.until(() => readAhead.size > 0 || catchesUpNow(), CHECK_MS);
       if (catchesUpNow()) {
         this.#hasCaughtUp = true;
         this.#tell("caught-up");
       }
-      if (intake.size === 0) {
-        if (!this.#hasCaughtUp) void this.#explainStall(intake);
+      if (readAhead.size === 0) {
+        if (!this.#hasCaughtUp) void this.#explainStall(readAhead);
         return;
       }
-      await intake.until(() => intake.hasFullBatch, LINGER_MS);
-    } while (intake.ended === undefined && (await this.#store(intake)));
+      await readAhead.until(() => readAhead.hasFullBatch, LINGER_MS);
+    } while (readAhead.ended === undefined && (await this.#store(readAhead)));
   }
 
-  async #explainStall(intake: Intake): Promise<void> {
+  async #explainStall(readAhead: ReadAhead): Promise<void> {
     const { clock, report } = this.#options;
-    if (intake.ended !== undefined || clock.nowMs() < this.#explainAtMs) return;
+    if (readAhead.ended !== undefined || clock.nowMs() < this.#explainAtMs) return;
     this.#explainAtMs = Number.POSITIVE_INFINITY;
-    const error = await intake.findObstacle();
+    const error = await readAhead.findObstacle();
     this.#explainAtMs = clock.nowMs() + EXPLAIN_MS;
     if (error !== undefined) report({ kind: "stalled", error });
   }
 
-  async #store(intake: Intake): Promise<boolean> {
+  async #store(readAhead: ReadAhead): Promise<boolean> {
     const { report } = this.#options;
-    const [from, events] = [this.#expected!, intake.nextBatch()];
+    const [from, events] = [this.#expected!, readAhead.nextBatch()];
     const to = { position: events.at(-1)!.position, events: from.events + events.length };
     const isRetry = to.position === this.#inDoubt;
     // If the read has skipped events, report their number before storing the batch. Afterwards could be too late: if
@@ -229,9 +229,9 @@ export class Sink {
     this.#inDoubt = undefined;
     if (!isStored) return false;
     this.#expected = to;
-    intake.confirm(events);
+    readAhead.confirm(events);
     this.#succeeded();
-    if (!this.#hasCaughtUp) report({ kind: "progress", events: to.events, left: intake.left });
+    if (!this.#hasCaughtUp) report({ kind: "progress", events: to.events, left: readAhead.left });
     return true;
   }
 

@@ -22,7 +22,7 @@ import type { Session } from "../sessions/session.js";
 import { SessionStore } from "../sessions/session-store.js";
 import { Lifetimes } from "../topics/lifetimes.js";
 import { Dispatcher } from "./dispatcher.js";
-import { Intake } from "./intake.js";
+import { MessageIntake } from "./intake.js";
 import { finishWrites } from "./last-writes.js";
 import { ReceivedMessages } from "./received-messages.js";
 import { SessionRegistry } from "./session-registry.js";
@@ -55,7 +55,7 @@ export class Broker {
   readonly shares: Shares;
   readonly store: SessionStore;
   readonly dispatcher: Dispatcher;
-  readonly intake: Intake;
+  readonly intake: MessageIntake;
   readonly shared: SharedSubscriptions;
   readonly sessions: SessionRegistry;
   readonly received: ReceivedMessages;
@@ -116,7 +116,7 @@ export class Broker {
     this.dispatcher = dispatcher;
     this.shared = shared;
     this.#stopWatching = removals.addUser(() => isDeleted() && dispatcher.topicDeleted());
-    this.intake = new Intake({ ...options, topic, dispatcher });
+    this.intake = new MessageIntake({ ...options, topic, dispatcher });
     this.sessions = new SessionRegistry({
       clock,
       store,

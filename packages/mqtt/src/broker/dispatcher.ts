@@ -3,7 +3,7 @@
  *
  * - the live read of the topic (`Feed`);
  * - the log, for sessions that are behind (`CatchUps`);
- * - this hub's own clients (`Intake`).
+ * - this hub's own clients (`MessageIntake`).
  *
  * `Broker` owns the dispatcher and calls `close`. The classes that the dispatcher uses describe their own memory
  * limits.

@@ -44,7 +44,7 @@ const LAST_EVENTS = 10_000;
  */
 const WRITE_RETAINED_EVERY = 2_000;
 
-export interface IntakeOptions {
+export interface MessageIntakeOptions {
   readonly topic: Topic;
   readonly clock: HostClock;
   readonly self: string;
@@ -75,13 +75,13 @@ interface Prepared {
   readonly bytes: readonly Uint8Array[];
 }
 
-export class Intake {
+export class MessageIntake {
   /**
    * The number of QoS 1 and 2 messages received so far. A caller can save this number and later pass it to `isOffered`,
    * to learn whether these messages have been dispatched to subscribers.
    */
   count = 0;
-  readonly #options: IntakeOptions;
+  readonly #options: MessageIntakeOptions;
   readonly #batches: WriteBatches;
   readonly #copies: CopyWatch;
   /** How many of the QoS 1 and 2 messages have been dispatched to subscribers, or have failed. */
@@ -97,7 +97,7 @@ export class Intake {
    */
   #lost: { wills: number; others: number } | undefined;
 
-  constructor(options: IntakeOptions) {
+  constructor(options: MessageIntakeOptions) {
     this.#options = options;
     this.#batches = new WriteBatches(options.clock, options.limits.batchMs);
     this.#copies = new CopyWatch(options.clock, options.tell);

@@ -4,7 +4,7 @@
  * A quiet hub writes at once, so that a light switch's message reaches a lamp at another site without delay. A busy hub
  * writes once every `batchMs`.
  *
- * `Intake` owns this object, and flushes it before any other write and on close. A batch is also flushed when it
+ * `MessageIntake` owns this object, and flushes it before any other write and on close. A batch is also flushed when it
  * reaches `MAX_EVENTS` or `MAX_BYTES`.
  */
 import type { HostClock } from "@meshwork/events";

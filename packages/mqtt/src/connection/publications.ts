@@ -1,5 +1,5 @@
 /**
- * Passes a client's published messages to the broker (`Intake`), and acknowledges them in order.
+ * Passes a client's published messages to the broker (`MessageIntake`), and acknowledges them in order.
  *
  * Each `Connection` owns one instance. `MAX_UNSTORED_BYTES` and the hub's limits on unacknowledged messages and topic
  * aliases bound its memory. At most 65,535 messages with QoS 2 can await their PUBREL, one for each packet id.
@@ -48,7 +48,7 @@ export class Publications {
   readonly #copyWaits: CopyWaits | undefined;
   #aliasBytes = 0;
   /**
-   * The value that `Intake.count` had right after this client's last message. That counter counts the QoS 1 and 2
+   * The value that `MessageIntake.count` had right after this client's last message. That counter counts the QoS 1 and 2
    * messages that the hub has received from all clients.
    */
   #lastCount = 0;

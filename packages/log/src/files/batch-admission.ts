@@ -3,7 +3,7 @@
  * the number of gaps. A batch counts towards these limits as soon as it is accepted, even before it is written to disk.
  * A sender therefore cannot exceed a limit by sending many batches at once.
  *
- * Each log has one `Intake`, which holds one entry for each writer with unwritten batches.
+ * Each log has one `BatchAdmission`, which holds one entry for each writer with unwritten batches.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Batch } from "../batches/batch.js";
@@ -21,7 +21,7 @@ const MAX_GAPS = 1_000;
 /** Returns whether the sender of a batch may add a new incarnation, or a new branch, to the log. */
 export type MayGrow = (by: "incarnation" | "branch") => boolean;
 
-export class Intake {
+export class BatchAdmission {
   readonly #seen: () => Position;
   /** For each writer, the events that the log will have once it has stored the batches that it has already accepted. */
   readonly #coming = new Map<string, Position>();

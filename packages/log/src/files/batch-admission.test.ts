@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { encodeBatch, NO_HASH } from "../batches/batch.js";
 import type { Origin } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
-import { Intake } from "./intake.js";
+import { BatchAdmission } from "./batch-admission.js";
 
 const ID = "aa".repeat(32);
 const nameOf = (n: number) => n.toString(16).padStart(12, "0");
@@ -24,7 +24,7 @@ test("a late restart is refused if it would join many branches to a lineage that
     seen.incarnations.learn(writer, nameOf(branch), { from: 20_001, previous: link.incarnation });
     seen.add(writer, nameOf(branch), 20_001);
   }
-  expect(new Intake(() => seen).refusalOf(link)?.message).toContain("too many restarts");
+  expect(new BatchAdmission(() => seen).refusalOf(link)?.message).toContain("too many restarts");
   expect(seen.incarnations.originOf(writer, link.incarnation)).toBeUndefined();
 });
 
@@ -32,8 +32,8 @@ test("a topic takes the events of 10,000 writers", () => {
   const seen = new Position();
   const first = batchOf(nameOf(1), { from: 1, previous: undefined });
   for (let n = 1; n < 10_000; n++) seen.add(nameOf(n), nameOf(1), 1);
-  const intake = new Intake(() => seen);
-  expect(intake.refusalOf(first)).toBeUndefined();
-  expect(intake.refusalOf({ ...first, writer: "bb".repeat(8) })?.message).toContain("the events of 10000 nodes");
-  expect(intake.refusalOf({ ...first, first: 2, last: 2 })).toBeUndefined();
+  const admission = new BatchAdmission(() => seen);
+  expect(admission.refusalOf(first)).toBeUndefined();
+  expect(admission.refusalOf({ ...first, writer: "bb".repeat(8) })?.message).toContain("the events of 10000 nodes");
+  expect(admission.refusalOf({ ...first, first: 2, last: 2 })).toBeUndefined();
 });

@@ -2,8 +2,8 @@
  * Reads a topic ahead of a sink, and buffers the events until the sink's database has stored them. When keepers report
  * how far the sink lags behind, they count the buffered events as unread.
  *
- * A `Sink` owns the intake, and replaces it if the position stored in the database differs from what the sink expects.
- * The intake stops reading when it holds the events for two full transactions. Events arrive in arrays, and the intake
+ * A `Sink` owns the read-ahead, and replaces it if the position stored in the database differs from what the sink expects.
+ * The read-ahead stops reading when it holds the events for two full transactions. Events arrive in arrays, and the read-ahead
  * can hold up to two such arrays beyond that limit.
  */
 import type { Clock, Position } from "@meshwork/log";
@@ -24,7 +24,7 @@ export const BATCH_BYTES = 4 * 1024 * 1024;
 /** Names the sink in the warning about lost events. */
 const WHAT = "the sink";
 
-export class Intake {
+export class ReadAhead {
   /** How the read has ended, or undefined while it runs. There is no `error` if the node has closed. */
   ended: { readonly error?: unknown } | undefined;
   readonly #topic: Topic;
