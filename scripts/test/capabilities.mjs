@@ -5,7 +5,7 @@
  * @type {readonly { capability: string, file: string, sources: readonly string[] }[]}
  */
 export const CAPABILITIES = [
-  ["`mesh up` and the commands", "inline", "supervisor/", "meshwork/"],
+  ["`mesh up` and the commands", "inline", "supervisor/", "cli/", "testbed/", "meshwork/"],
   ["the library in a program", "library", "node/src/runtime/"],
   ["membership", "membership", "protocol/src/membership/", "protocol/src/gossip/", "node/src/mesh/"],
   [

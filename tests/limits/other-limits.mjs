@@ -18,7 +18,7 @@ const intake = edit("log/files/intake");
 const growth = edit("replicator/growth-budget");
 const positions = edit("log/positions/position-text");
 const jobs = edit("events/groups/group-memory");
-const inbox = edit("meshwork/inbox/stored-files");
+const inbox = edit("cli/inbox/stored-files");
 
 const connections = (name) => test("transport/connections/duplicates", name);
 const relayClients = (name) => test("node/relay/relay-clients", name);
@@ -35,7 +35,7 @@ const PROBES = test("protocol/peer/fair-share", "questions about suspects");
 const GROWTH = keeper("times at once, and");
 const PUSH = keeper("from a push that has added");
 const JOBS = test("events/groups/group-memory", "a group holds 32 MiB");
-const INBOX = test("meshwork/inbox/inbox", "one member fills half of an inbox");
+const INBOX = test("cli/inbox/inbox", "one member fills half of an inbox");
 
 export const OTHER_LIMITS = [
   ...rows(
@@ -72,8 +72,8 @@ export const OTHER_LIMITS = [
   ),
   row(
     "connections to `--health`",
-    test("meshwork/process/health-server", "only the newest 16"),
-    edit("meshwork/process/health-server")("total: MAX_CONNECTIONS", "total: Infinity"),
+    test("cli/process/health-server", "only the newest 16"),
+    edit("cli/process/health-server")("total: MAX_CONNECTIONS", "total: Infinity"),
   ),
   row(
     "connections to the console without its token",

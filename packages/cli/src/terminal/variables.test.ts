@@ -5,10 +5,12 @@ import { warnOfUnknownVariables } from "@meshwork/node/known-variables";
 import { expect, test, vi } from "vitest";
 import { COMMAND_VARIABLES, readCommandVariable } from "./variables.js";
 
-const root = join(import.meta.dirname, "..");
-const sources = readdirSync(root, { recursive: true, encoding: "utf8" })
-  .filter((path) => path.endsWith(".ts") && !path.endsWith(".test.ts") && path !== "terminal/variables.ts")
-  .map((path) => readFileSync(join(root, path), "utf8"));
+const sources = ["cli", "testbed"].flatMap((name) => {
+  const root = join(import.meta.dirname, "../../..", name, "src");
+  return readdirSync(root, { recursive: true, encoding: "utf8" })
+    .filter((path) => path.endsWith(".ts") && !path.endsWith(".test.ts") && path !== "terminal/variables.ts")
+    .map((path) => readFileSync(join(root, path), "utf8"));
+});
 
 test("every MESH_ variable that is read is in a table, and every one in the table is read", () => {
   const reads = sources.flatMap((text) => [
