@@ -53,10 +53,11 @@ export async function fleetStartsTogether(size = 12) {
   return withMesh({ hosts: size }, async (mesh) => {
     const directory = temporaryDirectory();
     const fleet = mesh.lab.hosts.map((host, index) => {
-      const { d, x } = generateKeyPairSync("ed25519").privateKey.export({ format: "jwk" });
+      const { privateKey, publicKey } = generateKeyPairSync("ed25519");
+      const hexOf = (key, type) => key.export({ format: "der", type }).subarray(-32).toString("hex");
       const secretKeyFile = join(directory, `${index}.key`);
-      writeFileSync(secretKeyFile, Buffer.from(d, "base64url").toString("hex"), { mode: 0o600 });
-      return { host, secretKeyFile, seed: `${Buffer.from(x, "base64url").toString("hex")}@${host.address}:4711` };
+      writeFileSync(secretKeyFile, hexOf(privateKey, "pkcs8"), { mode: 0o600 });
+      return { host, secretKeyFile, seed: `${hexOf(publicKey, "spki")}@${host.address}:4711` };
     });
     const seeds = fleet.map(({ seed }) => seed);
     const env = { MESH_ALLOW_OPEN: "1" };

@@ -3,18 +3,16 @@
  * events that other keepers have accepted. If the native library is missing, both sides of the comparison use
  * `node:crypto`.
  */
-import { generateKeyPairSync } from "node:crypto";
 import { afterEach, expect, test, vi } from "vitest";
-import { publicIdOf } from "./secret-key.js";
+import { idOfKey, mintSecret } from "./secret-key.js";
 import { signerOf, verifyingKeyOf } from "./signatures.js";
 
 afterEach(() => vi.unstubAllEnvs());
 
 /** The order of the curve's base point, in little endian. */
 const ORDER = Buffer.from("edd3f55c1a631258d69cf7a2def9de1400000000000000000000000000000010", "hex");
-const { privateKey } = generateKeyPairSync("ed25519");
-const secret = Buffer.from(privateKey.export({ format: "jwk" }).d, "base64url");
-const id = publicIdOf(privateKey);
+const secret = mintSecret();
+const id = idOfKey(secret);
 
 const both = (make) => {
   vi.stubEnv("MESH_IROH_BINDING", "");

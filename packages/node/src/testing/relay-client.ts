@@ -1,8 +1,9 @@
 /** A client of a relay, which speaks the relay protocol as iroh's client does. For tests and benchmarks. */
-import { generateKeyPairSync, type KeyObject, sign } from "node:crypto";
+import { type KeyObject, sign } from "node:crypto";
 import { once } from "node:events";
 import { blake3 } from "@noble/hashes/blake3.js";
 import { WebSocket } from "ws";
+import { mintSecret, privateKeyOf, publicIdOf } from "../identity/secret-key.js";
 
 const CONTEXT = new TextEncoder().encode("iroh-relay handshake v1 challenge signature");
 
@@ -12,8 +13,8 @@ export interface RelayKey {
 }
 
 export function newRelayKey(): RelayKey {
-  const { privateKey } = generateKeyPairSync("ed25519");
-  return { privateKey, id: Buffer.from(privateKey.export({ format: "jwk" }).x as string, "base64url") };
+  const privateKey = privateKeyOf(mintSecret());
+  return { privateKey, id: Buffer.from(publicIdOf(privateKey), "hex") };
 }
 
 /**

@@ -5,7 +5,7 @@ import { Admission, CHARTER_REPEAT_MS, CharterRepeats } from "./admission.js";
 import { type Charter, signCharter } from "./charter.js";
 
 const { publicKey, privateKey } = generateKeyPairSync("ed25519");
-const root = Buffer.from(publicKey.export({ format: "jwk" }).x as string, "base64url").toString("hex");
+const root = publicKey.export({ format: "der", type: "spki" }).subarray(-32).toString("hex");
 const charter = (serial: number, admission: Charter["admission"] = "closed") =>
   signCharter({ mesh: "mesh1", serial, admission, issuers: [], revoked: [], root }, (message) =>
     sign(null, message, privateKey),
