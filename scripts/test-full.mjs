@@ -1,20 +1,21 @@
 /**
  * `npm run test:full [-- NAME…]`: runs all suites one after the other, or only the given ones. The name `ci` stands for all
- * suites of `.ci/run`. Ends with the sum, "N passed, N failed[, N skipped]". With `--strict`, skips are failures.
+ * suites of `.ci/run --all`. Ends with the sum, "N passed, N failed[, N skipped]". With `--strict`, skips are failures.
  */
 import { parseReportFlags } from "./lib/report.mjs";
 import { runSuite, tableOf } from "./lib/run-suite.mjs";
-import { CI_SUITES, FULL_SUITES } from "./lib/suites.mjs";
+import { ALL_CI_SUITES, FULL_SUITES } from "./lib/suites.mjs";
 
 const flags = parseReportFlags(process.argv.slice(2));
-const byName = new Map([...CI_SUITES, ...FULL_SUITES].map((suite) => [suite.name, [suite]]));
-byName.set("ci", CI_SUITES);
+const byName = new Map([...ALL_CI_SUITES, ...FULL_SUITES].map((suite) => [suite.name, [suite]]));
+byName.set("ci", ALL_CI_SUITES);
 const unknown = flags.rest.find((name) => !byName.has(name));
 if (unknown !== undefined) {
   process.stderr.write(`unknown suite ${JSON.stringify(unknown)}; choose from ${[...byName.keys()].join(", ")}\n`);
   process.exit(2);
 }
-const chosen = flags.rest.length > 0 ? flags.rest.flatMap((name) => byName.get(name)) : [...CI_SUITES, ...FULL_SUITES];
+const chosen =
+  flags.rest.length > 0 ? flags.rest.flatMap((name) => byName.get(name)) : [...ALL_CI_SUITES, ...FULL_SUITES];
 const results = [];
 for (const suite of chosen) {
   process.stderr.write(`\n=== ${suite.name}\n`);

@@ -1,5 +1,5 @@
-# Runs `.ci/run`. Also runs the unit and integration tests on each supported version of Node, for a release on macOS and
-# Windows too.
+# Runs `.ci/run --all`. Also runs the unit and integration tests on each supported version of Node, for a release on macOS
+# and Windows too.
 name: Test
 on:
   push:
@@ -17,7 +17,7 @@ jobs:
   ci:
     name: .ci/run
     runs-on: ubuntu-24.04
-    timeout-minutes: 40
+    timeout-minutes: 60
     # `.ci/install` takes its programs from Debian, and the network lab needs root with all capabilities.
     container:
       image: rust:1.95-bookworm
@@ -37,7 +37,7 @@ jobs:
           key: programs-${{ hashFiles('.ci/install', 'interop/Cargo.lock', 'scripts/lib/nats-server.mjs', 'scripts/lib/postgres-programs.mjs') }}
           restore-keys: programs-
       - run: git config --global --add safe.directory '*' && apt-get update && apt-get install -y python3-pip
-      - run: .ci/run
+      - run: .ci/run --all
   test:
     name: Node ${{ matrix.node }} on ${{ matrix.runner }}
     runs-on: ${{ matrix.runner }}

@@ -132,6 +132,16 @@ export const CHECK_SUITES = [
 /** The suites of `.ci/run`. */
 export const CI_SUITES = [
   ...CHECK_SUITES,
+  suite("page", 500, 300, node("scripts/test-browser.mjs", ...PAGE_TESTS), { MESH_TEST_CLUSTER: "none" }),
+  suite("simulator", 35, 50, tests("unit", COMPUTING, TWO_WORKERS, ...MESH_SIMULATIONS)),
+  suite("knip", 15, 20, npm("run", "knip")),
+  suite("packages", 10, 12, npm("run", "packages")),
+  suite("documents", 10, 12, node("scripts/generate-docs.mjs", "--check")),
+];
+
+/** The suites of `.ci/run --all`. */
+export const ALL_CI_SUITES = [
+  ...CI_SUITES,
   suite(
     "integration",
     540,
@@ -141,11 +151,9 @@ export const CI_SUITES = [
   suite("cluster", 40, 35, tests("integration", ...CLUSTER_TESTS)),
   suite("in-process", 290, 95, tests("integration", ".integration.test.ts")),
   suite("browser", 280, 260, npm("run", "test:browser", "--", ...excluding(PAGE_TESTS))),
-  suite("page", 500, 300, node("scripts/test-browser.mjs", ...PAGE_TESTS), { MESH_TEST_CLUSTER: "none" }),
   suite("lab", 195, 55, npm("run", "test:lab")),
   suite("install", 145, 125, npm("run", "test:install")),
   suite("newer-node", 70, 115, ["node", "scripts/test.mjs", "--verbose", COMPUTING, ...NODE_PLACES], NEWER),
-  suite("simulator", 35, 50, tests("unit", COMPUTING, TWO_WORKERS, ...MESH_SIMULATIONS)),
   suite("fuzz", 45, 30, npm("run", "fuzz", "--", "all", "--seconds", "10")),
   suite("differential", 17, 20, node("scripts/test-differential.mjs")),
   suite("postgres", 50, 20, node("scripts/test-postgres.mjs")),
@@ -153,9 +161,6 @@ export const CI_SUITES = [
   suite("native", 22, 18, npm("run", "test:native", ...NATIVE_TESTS)),
   suite("npm-package", 47, 37, tests(COMPUTING, "packages/transport/"), ON_NPM_PACKAGE),
   suite("interop", 170, 35, npm("run", "test:interop")),
-  suite("knip", 15, 20, npm("run", "knip")),
-  suite("packages", 10, 12, npm("run", "packages")),
-  suite("documents", 10, 12, node("scripts/generate-docs.mjs", "--check")),
 ];
 
 /** @type {Suite[]} */

@@ -42,7 +42,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     before: ["git clone -q $CHECKOUT meshwork && cd meshwork"],
     skipped: [["the suite `test`", "npm test"]],
   },
-  "CONTRIBUTING.md": { skipped: [["all of CI", "npm test", "npm test -- changed", ".ci/run"]] },
+  "CONTRIBUTING.md": { skipped: [["all of CI", "npm test", "npm test -- changed", ".ci/run --all"]] },
   "docs/tour.md": {
     skipped: [["runs in tests/integration/tour.test.ts", ...commandsOf("docs/tour.md").map(({ text }) => text)]],
   },
@@ -234,6 +234,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
         "npm test -- integration",
         "npm test -- unit packages/node",
         ".ci/run",
+        ".ci/run --all",
         "npm run test:full",
       ],
       ["the suite `fuzz`", "npm run fuzz -- all --seconds 10"],
