@@ -14,7 +14,7 @@ const relay = edit("node/relay/relay-clients");
 const directory = edit("protocol/membership/directory");
 const syncs = edit("protocol/peer/sync-lanes");
 const probes = edit("protocol/peer/probe-lanes");
-const intake = edit("log/files/intake");
+const batchAdmission = edit("log/files/batch-admission");
 const growth = edit("replicator/growth-budget");
 const positions = edit("log/positions/position-text");
 const jobs = edit("events/groups/group-memory");
@@ -147,7 +147,11 @@ export const OTHER_LIMITS = [
   ),
   ...rows(
     "writers of one topic",
-    [TOTAL, test("log/files/intake", "the events of 10,000 writers"), intake(">= MAX_WRITERS", ">= Infinity")],
+    [
+      TOTAL,
+      test("log/files/batch-admission", "the events of 10,000 writers"),
+      batchAdmission(">= MAX_WRITERS", ">= Infinity"),
+    ],
     [
       "reserved",
       keeper("the pushing node cc adds"),

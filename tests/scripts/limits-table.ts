@@ -8,7 +8,7 @@ import { MAX_CONNECTIONS as MAX_PROBES } from "../../packages/cli/src/process/he
 import { MAX_STRANGERS } from "../../packages/clients/src/http/connections.js";
 import { MAX_CONNECTIONS } from "../../packages/console/src/http/server.js";
 import { GROUP_BYTES } from "../../packages/events/src/groups/group-memory.js";
-import { MAX_WRITERS } from "../../packages/log/src/files/intake.js";
+import { MAX_WRITERS } from "../../packages/log/src/files/batch-admission.js";
 import { POSITION_LIMITS } from "../../packages/log/src/positions/position-text.js";
 import { DEFAULT_RELAY_LIMITS as RELAY } from "../../packages/node/src/relay/relay-limits.js";
 import { NEWCOMER_BURST, NEWCOMERS_PER_SECOND } from "../../packages/protocol/src/membership/directory.js";

@@ -2,9 +2,9 @@
  * Reads a topic ahead of a sink, and buffers the events until the sink's database has stored them. When keepers report
  * how far the sink lags behind, they count the buffered events as unread.
  *
- * A `Sink` owns the read-ahead, and replaces it if the position stored in the database differs from what the sink expects.
- * The read-ahead stops reading when it holds the events for two full transactions. Events arrive in arrays, and the read-ahead
- * can hold up to two such arrays beyond that limit.
+ * A `Sink` owns the read-ahead, and replaces it if the position stored in the database differs from what the sink
+ * expects. The read-ahead stops reading when it holds the events for two full transactions. Events arrive in arrays,
+ * and the read-ahead can hold up to two such arrays beyond that limit.
  */
 import type { Clock, Position } from "@meshwork/log";
 import { sleep } from "../timers.js";

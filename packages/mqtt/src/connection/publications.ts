@@ -48,8 +48,8 @@ export class Publications {
   readonly #copyWaits: CopyWaits | undefined;
   #aliasBytes = 0;
   /**
-   * The value that `MessageIntake.count` had right after this client's last message. That counter counts the QoS 1 and 2
-   * messages that the hub has received from all clients.
+   * The value that `MessageIntake.count` had right after this client's last message. That counter counts the QoS 1
+   * and 2 messages that the hub has received from all clients.
    */
   #lastCount = 0;
   #maxUnconfirmed: number;
