@@ -162,13 +162,13 @@ export const OTHER_LIMITS = [
     "new branches of writers",
     ["at once", GROWTH, growth("this.#branches.take(peer, this.#clock.nowMs())", "true")],
     ["an hour", GROWTH, growth("GROWTH.branchesPerHour", "1e9")],
-    ["in the log", PUSH, intake('mayGrow("branch")', "true")],
+    ["in the log", PUSH, batchAdmission('mayGrow("branch")', "true")],
   ),
   ...rows(
     "restarts of writers",
     ["at once", GROWTH, growth("this.#incarnations.take(peer, this.#clock.nowMs())", "true")],
     ["an hour", GROWTH, growth("GROWTH.incarnationsPerHour", "1e9")],
-    ["in the log", PUSH, intake('mayGrow("incarnation")', "true")],
+    ["in the log", PUSH, batchAdmission('mayGrow("incarnation")', "true")],
   ),
   ...rows(
     "branches in one position",

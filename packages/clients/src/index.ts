@@ -35,7 +35,7 @@ export { CLIENT_ERRORS, ClientError } from "./errors.js";
 export { Certificate, type TlsFiles } from "./http/certificate.js";
 export { listenAt } from "./http/listen.js";
 export type { Upgrade } from "./http/web-sockets.js";
-export { type ClientOptions, httpAddress, isLoopback, listenAddress, localPrograms, tlsFiles } from "./options.js";
+export { type ClientOptions, httpAddress, listenAddress, localPrograms, tlsFiles } from "./options.js";
 
 /** The HTTP servers of the nodes in this process. */
 const servers = new WeakMap<MeshNode, ClientServer>();

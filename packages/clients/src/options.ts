@@ -1,4 +1,5 @@
 /** Parses and validates the options for serving clients, such as `--http` and `--serve`. */
+import { isLoopback } from "@meshwork/base";
 import { listItems, MeshError, parseServiceAddress } from "@meshwork/protocol";
 import type { TlsFiles } from "./http/certificate.js";
 
@@ -35,9 +36,6 @@ export function tlsFiles(option: "http" | "mqtt", certificate?: string, key?: st
   if (certificate === key) return undefined;
   throw bad(`--${option}-certificate and --${option}-key must be given together`);
 }
-
-/** Whether a local or remote IP address is a loopback address. */
-export const isLoopback = (ip: string): boolean => /^(::1$|(::ffff:)?127\.)/i.test(ip);
 
 /** Parses the HTTP options. Returns undefined if `http` is not set. Throws MESH_E_BAD_OPTION. */
 export function httpAddress({

@@ -2,13 +2,15 @@
  * `startConsole` runs the console's HTTP server on top of a mesh node. No node depends on the console. All of the
  * console's collections have size limits, and `close()` releases its resources.
  */
+
 import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
+import { isLoopback } from "@meshwork/base";
 import type { Telemetry } from "@meshwork/telemetry";
 import type { ConsoleTokens } from "./access/tokens.js";
 import { AlertWatch } from "./alert-watch/alert-watch.js";
 import { createApi, pathsOf } from "./api/app.js";
-import { allowedUrlOf, createGuard, type Guard, isLoopback } from "./http/guard.js";
+import { allowedUrlOf, createGuard, type Guard } from "./http/guard.js";
 import { type IntakeDecoders, OtlpReceiver } from "./http/otlp.js";
 import { RateLimit } from "./http/rate-limit.js";
 import { createHttpServer, type HttpLimits } from "./http/server.js";
@@ -89,7 +91,8 @@ const MAX_KEEP = 100;
 /** Throws MESH_E_PORT_TAKEN, MESH_E_CONSOLE_BIND, MESH_E_INVALID_INPUT. */
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
   const host = options.host ?? "127.0.0.1";
-  if (!isLoopback(host) && options.allowRemote === undefined) throw new ConsoleError("MESH_E_CONSOLE_BIND", host);
+  if (host !== "localhost" && !isLoopback(host) && options.allowRemote === undefined)
+    throw new ConsoleError("MESH_E_CONSOLE_BIND", host);
   const { token, readToken, telemetryToken } = options;
   if (![token, readToken ?? token, telemetryToken ?? token].every((each) => /^[!-~]{16,512}$/.test(each)))
     throw new ConsoleError("MESH_E_INVALID_INPUT", "the token must have 16 to 512 printable characters");

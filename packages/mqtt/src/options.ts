@@ -1,5 +1,6 @@
 /** Parses and validates a hub's options, such as `--mqtt` and `--mqtt-expire`. */
-import { isLoopback, listenAddress, type TlsFiles, tlsFiles } from "@meshwork/clients";
+import { isLoopback } from "@meshwork/base";
+import { listenAddress, type TlsFiles, tlsFiles } from "@meshwork/clients";
 import { readSwitch } from "@meshwork/node";
 import { DEFAULT_MQTT_TOPIC, isOperationName, listItems, MeshError, readQuantity } from "@meshwork/protocol";
 import { type HubLimits, readLimits } from "./limits.js";

@@ -12,6 +12,7 @@
  * stores one timestamp for each cause of failure, such as a particular HTTP status.
  */
 
+import { RepeatLimit } from "@meshwork/base";
 import type { OtlpOutcome } from "./otlp-client.js";
 import { publicUrl } from "./public-url.js";
 import type { ExportReport } from "./types.js";
@@ -53,7 +54,7 @@ export interface ExportHealthOptions extends Pick<ExportReport, "sink" | "signal
 export class ExportHealth {
   readonly #options: ExportHealthOptions;
   #failsSinceMs: number | undefined;
-  readonly #reportedAtMs = new Map<string, number>();
+  readonly #reports = new RepeatLimit(REPEAT_MS);
   /**
    * The cause of the failure that was last reported to the operator. Undefined if no failure has been reported since
    * the last recovery.
@@ -87,9 +88,8 @@ export class ExportHealth {
     const nowMs = performance.now();
     this.#failsSinceMs ??= nowMs;
     if (cause === this.#knownCause || nowMs - this.#failsSinceMs < patienceMs) return;
-    if (nowMs - (this.#reportedAtMs.get(cause) ?? Number.NEGATIVE_INFINITY) < REPEAT_MS) return;
+    if (!this.#reports.allows(cause, nowMs)) return;
     this.#knownCause = cause;
-    this.#reportedAtMs.set(cause, nowMs);
     this.#report({ works: false, why, status });
   }
 

@@ -2,7 +2,9 @@
  * Finds the running and stopped nodes below a directory such as `./.mesh`. It finds only nodes whose mesh has an
  * authority.
  */
+
 import { join, resolve, sep } from "node:path";
+import { isLoopback } from "@meshwork/base";
 import { readMembership, type StoredMembership, storedNodeId } from "@meshwork/node";
 import { formatSeed, nodeName, parseHostAddress, type Seed } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
@@ -96,7 +98,7 @@ export const isConsole = ({ membership }: LocalNode): boolean => membership.type
 /** Whether only programs on this machine can reach the address. */
 export function isLocalAddress(address: string): boolean {
   const parsed = parseHostAddress(address);
-  return !("why" in parsed) && /^(127\.|::1$|localhost$)/i.test(parsed.host);
+  return !("why" in parsed) && (isLoopback(parsed.host) || parsed.host.toLowerCase() === "localhost");
 }
 
 /**

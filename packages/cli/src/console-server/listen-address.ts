@@ -7,7 +7,9 @@
  * Alternatively, the console can stay on loopback behind a TLS proxy. The user then passes the proxy's origin to
  * `--allow-remote`.
  */
+
 import { isIP } from "node:net";
+import { isLoopback } from "@meshwork/base";
 import { MeshError, withLoopback } from "@meshwork/protocol";
 import { usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
@@ -42,7 +44,7 @@ export function consoleAddress(given = "127.0.0.1", allowRemote?: string) {
   if (isIP(host) === 0)
     throw new MeshError("MESH_E_BAD_ADDRESS", `--host ${host}: write an IP address of this machine`);
   const allowed = (allowRemote?.split(",") ?? []).map(remoteName);
-  if (host === "::1" || host.startsWith("127.")) {
+  if (isLoopback(host)) {
     const name = allowed.find((one) => !one.includes("://"));
     if (name !== undefined)
       throw usage(

@@ -1,7 +1,9 @@
 /** Checks the options of `mesh console` before it starts anything. */
+
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { resolve } from "node:path";
+import { isLoopback } from "@meshwork/base";
 import { type MeshNode, readTextFile } from "@meshwork/node";
 import { checkedToken, isMeshName, listItems, MeshError, parseSeedList } from "@meshwork/protocol";
 import { authorityHere, dataDirectories } from "../authority/find-authority.js";
@@ -77,7 +79,7 @@ function checkReach(seeds: string): void {
   const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ address }) => address));
   for (const { address } of parseSeedList(seeds)) {
     const ip = address.slice(0, address.lastIndexOf(":")).replace(/^\[(.*)\]$/, "$1");
-    if (isIP(ip) !== 0 && !ip.startsWith("127.") && ip !== "::1" && !own.includes(ip))
+    if (isIP(ip) !== 0 && !isLoopback(ip) && !own.includes(ip))
       throw usage(
         `the seed at ${address} is on another host: add --bind with an address of this machine that the mesh can reach, e.g. --bind 192.0.2.20:0`,
       );

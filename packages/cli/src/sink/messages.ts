@@ -1,5 +1,6 @@
 /** Formats a sink's reports as log messages, and limits how often a message is repeated. */
 
+import { RepeatLimit } from "@meshwork/base";
 import type { SinkReport } from "@meshwork/events/sink";
 import type { LostEvents } from "@meshwork/protocol";
 import { describeFailure } from "../terminal/failure.js";
@@ -31,20 +32,19 @@ const count = (events: number): string => `${events.toLocaleString("en")} ${even
  * `progressMs`.
  */
 export function inWords(print: (message: SinkMessage) => void, progressMs: number): (report: SinkReport) => void {
-  const pausesMs: Partial<Record<SinkReport["kind"], number>> = {
-    progress: progressMs,
-    failed: REPEAT_MS,
-    missed: REPEAT_MS,
+  const problems = new RepeatLimit(REPEAT_MS);
+  const limits: Partial<Record<SinkReport["kind"], RepeatLimit>> = {
+    progress: new RepeatLimit(progressMs),
+    failed: problems,
+    missed: problems,
   };
-  const printedAtMs = new Map<SinkReport["kind"], number>();
   let failure = "";
   return (report) => {
     const { kind: event, ...figures } = report;
     const message = textOf(report);
-    if (event === "recovered" || (event === "failed" && message !== failure)) printedAtMs.delete("failed");
+    if (event === "recovered" || (event === "failed" && message !== failure)) problems.forget("failed");
     if (event === "failed") failure = message;
-    if (performance.now() - (printedAtMs.get(event) ?? Number.NEGATIVE_INFINITY) < (pausesMs[event] ?? 0)) return;
-    printedAtMs.set(event, performance.now());
+    if (limits[event]?.allows(event, performance.now()) === false) return;
     const lost = report.kind === "lost" ? report.error?.lost : undefined;
     const level = lost || ["failed", "stalled", "missed", "rewound"].includes(event) ? "warn" : "info";
     print({ event, level, message, ...(!("error" in figures) && figures), ...(lost && { lost }) });

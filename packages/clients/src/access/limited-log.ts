@@ -5,7 +5,7 @@
  * Each HTTP server or hub owns its log. The log remembers at most `MAX_REMEMBERED` lines, and writes at most
  * `linesPerSecond` lines a second.
  */
-import { setNewest } from "@meshwork/protocol";
+import { RepeatLimit } from "@meshwork/base";
 import { withoutTokens } from "./clients-file.js";
 
 const AGAIN_MS = 60_000;
@@ -15,8 +15,7 @@ export class LimitedLog {
   readonly #write: (line: string) => void;
   readonly #linesPerSecond: number;
   readonly #nowMs: () => number;
-  /** Maps the text of each log line to the time at which that line was last logged. */
-  readonly #written = new Map<string, number>();
+  readonly #written = new RepeatLimit(AGAIN_MS, MAX_REMEMBERED);
   #second = { sinceMs: Number.NEGATIVE_INFINITY, lines: 0 };
   #leftOut = 0;
 
@@ -33,10 +32,12 @@ export class LimitedLog {
   add(text: string): void {
     const line = withoutTokens(text);
     const nowMs = this.#nowMs();
-    if (nowMs - (this.#written.get(line) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS) return;
+    if (!this.#written.allows(line, nowMs)) return;
     if (nowMs - this.#second.sinceMs >= 1_000) this.#second = { sinceMs: nowMs, lines: 0 };
-    if (++this.#second.lines > this.#linesPerSecond) return void this.#leftOut++;
-    setNewest(this.#written, line, nowMs, MAX_REMEMBERED);
+    if (++this.#second.lines > this.#linesPerSecond) {
+      this.#leftOut++;
+      return void this.#written.forget(line);
+    }
     this.#write(this.#leftOut === 0 ? line : `${line} (${this.#leftOut} earlier lines are left out)`);
     this.#leftOut = 0;
   }

@@ -64,8 +64,3 @@ export function createGuard(options: ConsoleTokens & { port: number; hosts?: rea
     checkToken: tokenCheck(options),
   };
 }
-
-/** Returns true for addresses that only this machine can reach. */
-export function isLoopback(address: string): boolean {
-  return address === "localhost" || address === "::1" || /^127\.\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(address);
-}

@@ -10,6 +10,7 @@
  * `DerivedTopics` owns each derivation and ends it with `close`. The callback processes one event at a time, and an
  * `Outbox` limits the buffered results.
  */
+import { RepeatLimit } from "@meshwork/base";
 import { type Clock, encodePosition, MAX_EVENT_BYTES } from "@meshwork/log";
 import {
   type EventLabels,
@@ -91,7 +92,7 @@ export class Derivation {
   #resolveReady: () => void = () => {};
   #outbox: Outbox | undefined;
   readonly #ties = new Ties();
-  readonly #reportedAtMs = new Map<Notice["kind"], number>();
+  readonly #reports = new RepeatLimit(REPORT_EVERY_MS);
 
   constructor(options: DerivationOptions) {
     this.#options = options;
@@ -284,10 +285,7 @@ export class Derivation {
 
   #report(notice: Notice): void {
     const { host } = this.#options.topics;
-    const nowMs = host.clock.nowMs();
-    if (nowMs - (this.#reportedAtMs.get(notice.kind) ?? Number.NEGATIVE_INFINITY) < REPORT_EVERY_MS) return;
-    this.#reportedAtMs.set(notice.kind, nowMs);
-    host.report(notice);
+    if (this.#reports.allows(notice.kind, host.clock.nowMs())) host.report(notice);
   }
 }
 

@@ -13,6 +13,7 @@
  * 5. A job can crash the leader together with its worker. After such a crash, the next leader stores the attempt counts
  *    of its first jobs before it hands them out, so that rule 2 holds across leaders.
  */
+import { backOffMs } from "@meshwork/base";
 import { invariant } from "@meshwork/protocol";
 import type { JobAttempts } from "../state/record-format.js";
 import { Queue } from "./queue.js";
@@ -499,4 +500,4 @@ export class GroupCore<J extends CoreJob> {
   }
 }
 
-const pauseAfter = (failures: number): number => Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (failures - 1));
+const pauseAfter = (failures: number): number => backOffMs(FIRST_PAUSE_MS, MAX_PAUSE_MS, failures - 1);

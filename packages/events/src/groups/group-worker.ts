@@ -6,6 +6,7 @@
  * The caller that joins the group must call `close`. The worker runs at most `parallel` jobs, and remembers the ids of
  * the last `WORK_LIMITS.finished` finished jobs.
  */
+import { backOffMs } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
 import {
   decodeJobs,
@@ -89,7 +90,7 @@ export class GroupWorker {
         if (!this.#isOver) this.#options.onFailed(error);
       }
       if (this.#isOver || (this.#isLeaving && this.#running.size === 0 && !this.#hasUnreportedResults)) return;
-      await this.#pause(Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** failures++));
+      await this.#pause(backOffMs(FIRST_PAUSE_MS, MAX_PAUSE_MS, failures++));
     }
   }
 

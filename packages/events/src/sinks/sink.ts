@@ -13,6 +13,7 @@
  *
  * @module @meshwork/events/sink
  */
+import { backOffMs } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
 import type { MeshError } from "@meshwork/protocol";
 import { sleep } from "../timers.js";
@@ -113,7 +114,7 @@ export class Sink {
           if (isFatal?.(error, this.#expected !== undefined)) throw error;
           report({ kind: "failed", error });
           if (this.#readAhead === undefined && clock.nowMs() - startedAtMs >= UNKNOWN_MS) this.#readAfter("");
-          const pauseMs = Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** this.#failures++);
+          const pauseMs = backOffMs(FIRST_RETRY_MS, MAX_RETRY_MS, this.#failures++);
           await sleep(clock, pauseMs * (0.75 + random() / 2), signal);
         }
       }

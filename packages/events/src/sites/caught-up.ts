@@ -7,6 +7,7 @@
  * `RosterKeeper` owns this object. The object holds at most one entry for each site of the roster. At most
  * `MAX_RUNNING` comparisons with other keepers run at once, and each holds one position.
  */
+import { backOffMs } from "@meshwork/base";
 import { SITES_TOPIC } from "@meshwork/protocol";
 import { sleep } from "../timers.js";
 import { nameOf } from "../topic-keys.js";
@@ -76,8 +77,7 @@ export class CaughtUp {
       .then((isReached) => {
         this.#running--;
         progress.state = isReached ? "caught-up" : "behind";
-        if (!isReached)
-          progress.dueMs = clock.nowMs() + Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** progress.failures++);
+        if (!isReached) progress.dueMs = clock.nowMs() + backOffMs(FIRST_RETRY_MS, MAX_RETRY_MS, progress.failures++);
       });
   }
 

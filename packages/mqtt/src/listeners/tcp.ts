@@ -1,7 +1,9 @@
 /** Listens for MQTT connections over TCP or TLS. */
+
 import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer, type Server as TlsServer } from "node:tls";
-import { Certificate, isLoopback, listenAt } from "@meshwork/clients";
+import { isLoopback } from "@meshwork/base";
+import { Certificate, listenAt } from "@meshwork/clients";
 import type { MqttSettings } from "../options.js";
 import type { Incoming } from "./incoming.js";
 import type { Place, Places } from "./places.js";

@@ -8,6 +8,7 @@
  * - A record holds only a few addresses. IPv4 and IPv6 each get half of these slots, plus any slots that the other
  *   family leaves free.
  */
+import { isLoopback } from "@meshwork/base";
 import { knownInterfaces } from "../values/last-known.js";
 import { splitAddress } from "./host-lookup.js";
 
@@ -52,10 +53,6 @@ function balanced(sockets: readonly string[]): string[] {
   const v6 = sockets.filter((socket) => socket.startsWith("["));
   const kept = v6.slice(0, MAX_ADDRESSES - Math.min(v4.length, MAX_ADDRESSES / 2));
   return [...v4.slice(0, MAX_ADDRESSES - kept.length), ...kept];
-}
-
-export function isLoopback(socket: string): boolean {
-  return socket.startsWith("127.") || socket.startsWith("[::1]");
 }
 
 function localInterfaces(): InterfaceAddress[] {

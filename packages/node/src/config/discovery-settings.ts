@@ -2,8 +2,8 @@
  * Parses the entries of the option `discovery`, and determines whether an entry publishes addresses beyond this
  * machine.
  */
+import { isLoopback } from "@meshwork/base";
 import { isHostName, parseHostAddress, parseSocketAddressParts } from "@meshwork/protocol";
-import { isLoopback } from "../addresses/advertised-addresses.js";
 
 export type DiscoverySetting =
   | { readonly kind: "mdns" }

@@ -2,8 +2,10 @@
  * Resolves the settings of relays and discovery. An option of `startNode` takes precedence over its environment
  * variable.
  */
+
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { isLoopback } from "@meshwork/base";
 import { decodeText } from "@meshwork/base/system";
 import { textOf } from "@meshwork/events/values";
 import {
@@ -17,7 +19,6 @@ import {
   type Ticket,
   withLoopback,
 } from "@meshwork/protocol";
-import { isLoopback } from "../addresses/advertised-addresses.js";
 import type { NodeOptions } from "../api/types.js";
 import { readMembership } from "../identity/stored-membership.js";
 import { DISCOVERY_FORMS, type DiscoverySetting, parseDiscovery } from "./discovery-settings.js";

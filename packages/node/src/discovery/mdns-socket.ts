@@ -9,8 +9,10 @@
  * `MdnsDiscovery` owns the socket. At most `MAX_WAITING` messages are queued, and each is sent as one packet per
  * interface.
  */
+
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
+import { isLoopback } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import type { Answer, Packet, Question } from "dns-packet";
 import multicastDns from "multicast-dns";
@@ -71,7 +73,7 @@ export class MdnsSocket {
     });
     const isLocal = interfaces?.every((address) => address === LOOPBACK) === true;
     this.#mdns.on("packet", (packet: Packet, from: RemoteInfo) => {
-      if (!isLocal || from.address.startsWith("127.")) onPacket(packet);
+      if (!isLocal || isLoopback(from.address)) onPacket(packet);
     });
     this.#mdns.on("networkInterface", onInterface);
     let isDeaf = false;

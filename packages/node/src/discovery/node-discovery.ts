@@ -8,10 +8,11 @@
  * `NodeNetwork` owns this object and ends it with `stop`. The object runs at most `MAX_LOOK_UPS` lookups at a time,
  * remembers at most `MAX_MISSES` failed lookups, and has one timer of its own.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
+import { isLoopback } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import { allSettled, setNewest } from "@meshwork/protocol";
-import { isLoopback } from "../addresses/advertised-addresses.js";
 import { type DiscoverySetting, staysOnMachine } from "../config/discovery-settings.js";
 import { isLocalNode } from "../config/network-options.js";
 import { log } from "../logging/log.js";

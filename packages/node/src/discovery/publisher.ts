@@ -5,6 +5,7 @@
  * `NodeDiscovery` owns this object and ends it with `stop`. The object runs one publication at a time, and has one
  * timer.
  */
+import { backOffMs } from "@meshwork/base";
 import type { Discovery, Reach } from "./discovery.js";
 
 const FIRST_RETRY_MS = 2_000;
@@ -50,7 +51,7 @@ export class Publisher {
       await this.#discovery.publish(reach);
       this.#failures = 0;
     } catch (error) {
-      nextMs = Math.min(FIRST_RETRY_MS * 2 ** this.#failures++, MAX_RETRY_MS);
+      nextMs = backOffMs(FIRST_RETRY_MS, MAX_RETRY_MS, this.#failures++);
       if (!this.#isStopped) this.#onFailed(error);
     }
     this.#isPublishing = false;

@@ -6,6 +6,7 @@
  * The node owns the dialer. The dialer stops dialling a seed after a success, after the last attempt, or when `stop` is
  * called.
  */
+import { backOffMs } from "@meshwork/base";
 import { formatSeed, MeshError, type Seed } from "@meshwork/protocol";
 import type { PeerInfo } from "@meshwork/transport";
 import type { Swarm } from "../config/meshes.js";
@@ -24,7 +25,7 @@ const MAX_DIALLING = 64;
  * restarted mesh from dialling at the same moment.
  */
 export function seedDelayMs(attempt: number, random: number): number {
-  return Math.min(1_000 * 2 ** (attempt - 1), MAX_DELAY_MS) * (0.8 + 0.4 * random);
+  return backOffMs(1_000, MAX_DELAY_MS, attempt - 1) * (0.8 + 0.4 * random);
 }
 
 export interface SeedDialerOptions {

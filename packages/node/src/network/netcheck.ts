@@ -7,7 +7,9 @@
  *
  * The check connects as a guest with a temporary key. It therefore needs no pass, and does not disturb a running node.
  */
+
 import { randomBytes } from "node:crypto";
+import { isLoopback } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import { allSettled, decodeRedeemAnswer, isSocketAddress, MeshError, type Seed } from "@meshwork/protocol";
 import {
@@ -18,7 +20,6 @@ import {
   LinkError,
   systemClock,
 } from "@meshwork/transport";
-import { isLoopback } from "../addresses/advertised-addresses.js";
 import { lookUpHost, lookUpSockets, splitAddress } from "../addresses/host-lookup.js";
 import { knownInterfaces } from "../values/last-known.js";
 import { pingRelay } from "./web-request.js";
@@ -182,7 +183,7 @@ async function socketsOf(address: string): Promise<string[]> {
 async function checkRelay(url: string, certificates: readonly string[], own: readonly string[]): Promise<RelayCheck> {
   try {
     const { roundTripMs, from } = await pingRelay(url, TIMEOUT_MS, certificates);
-    const isOnThisMachine = from !== undefined && (from.startsWith("127.") || own.includes(from));
+    const isOnThisMachine = from !== undefined && (isLoopback(from) || own.includes(from));
     return { url, isOnThisMachine, latencyMs: roundTripMs, error: undefined };
   } catch (error) {
     const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;

@@ -2,9 +2,9 @@
  * Implements the operation `mesh.profile`, which takes a CPU profile of another node's process. The section "Profiles"
  * in docs/security.md explains which nodes may request a profile.
  */
+import { isLoopback } from "@meshwork/base";
 import { MeshError } from "@meshwork/protocol";
 import type { Transport } from "@meshwork/transport";
-import { isLoopback } from "../addresses/advertised-addresses.js";
 import type { NodeProfile } from "../api/profile-types.js";
 import type { Handler, MeshNode, NodeOptions } from "../api/types.js";
 import type { TimeLimit } from "../timers/shared-timer.js";

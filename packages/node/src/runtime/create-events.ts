@@ -3,11 +3,11 @@
  */
 
 import { randomBytes } from "node:crypto";
+import { isLoopback } from "@meshwork/base";
 import { Events, type EventsHost, type EventsOptions } from "@meshwork/events";
 import { excessOf, keepsTopic, rightsRuleFor, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { SpanKind } from "@opentelemetry/api";
-import { isLoopback } from "../addresses/advertised-addresses.js";
 import type { Handler } from "../api/types.js";
 import { isAloneIn } from "../directory/directories.js";
 import { channelOf } from "../events/channels.js";

@@ -3,11 +3,11 @@
  * also a process warning if the operator has to act. The spans have no duration. They only record when something
  * happened and why.
  */
+import { isLoopback } from "@meshwork/base";
 import { type DirectoryChange, formatSeed, MeshError, type Seed } from "@meshwork/protocol";
 import { ATTR, SPAN, type Telemetry } from "@meshwork/telemetry";
 import type { PeerInfo, TransportEvent } from "@meshwork/transport";
 import { type Attributes, SpanKind, SpanStatusCode } from "@opentelemetry/api";
-import { isLoopback } from "../addresses/advertised-addresses.js";
 import { BOUND } from "../addresses/own-addresses.js";
 import type { NetworkPath } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";

@@ -13,6 +13,7 @@
  * The class does no I/O, and each leaf owns one instance. The instance holds the leaf's seeds, at most
  * `LEAF_LIMITS.keepers` listed keepers, and at most `LEAF_LIMITS.homes` former keepers.
  */
+import { backOffMs } from "@meshwork/base";
 import { ownerOfTopic } from "../topics/companions.js";
 import { SITES_TOPIC } from "../topics/sites.js";
 import type { NodeRecord } from "../wire/record.js";
@@ -186,7 +187,7 @@ export class HomeChoice {
   }
 
   #pauseMs(failures: number): number {
-    return Math.min(FIRST_PAUSE_MS * 2 ** failures, MAX_PAUSE_MS) * (0.5 + this.#options.random() / 2);
+    return backOffMs(FIRST_PAUSE_MS, MAX_PAUSE_MS, failures) * (0.5 + this.#options.random() / 2);
   }
 
   #fitOf({ record, isListed }: Candidate): number {

@@ -9,13 +9,14 @@
  *
  * The class does no I/O, and `Membership` owns it.
  */
+import { backOffMs } from "@meshwork/base";
 import type { NeighborRole } from "../gossip/active-view.js";
 import type { Directory } from "./directory.js";
 import { jittered } from "./jitter.js";
 
 const ENOUGH_MEMBERS = 3;
 const FIRST_MS = 1_000;
-const MAX_DOUBLINGS = 6;
+const MAX_MS = 64_000;
 const JITTER = 0.25;
 const OFFERED = 8;
 
@@ -64,7 +65,7 @@ export class NeighborSupply {
   }
 
   #arm(nowMs: number): void {
-    const delayMs = FIRST_MS * 2 ** Math.min(this.#attempts, MAX_DOUBLINGS);
+    const delayMs = backOffMs(FIRST_MS, MAX_MS, this.#attempts);
     this.nextAtMs = nowMs + jittered(delayMs, JITTER, this.#options.random);
   }
 }
