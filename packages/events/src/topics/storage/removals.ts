@@ -17,9 +17,9 @@ import { rulesMarkerOf } from "../../archive/rules-marker.js";
 import type { EventsHost } from "../../host.js";
 import { nameOf } from "../../topic-keys.js";
 import { textOf } from "../../values/user-values.js";
+import { holdsFailedEvents } from "../access/stored-kinds.js";
 import type { TopicRules } from "../access/topic-rules.js";
 import type { KeptSet } from "../kept-set.js";
-import { holdsFailedEvents } from "./failed-events.js";
 import type { Replicas } from "./replicas.js";
 import type { TopicFolders } from "./topic-folders.js";
 

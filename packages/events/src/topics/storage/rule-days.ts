@@ -15,8 +15,8 @@ import { type Position, writerOf } from "@meshwork/log";
 import { groupOfFailed } from "@meshwork/protocol";
 import { askKeeper, type KeeperHas, type Replicator } from "@meshwork/replicator";
 import type { EventsHost } from "../../host.js";
+import { holdsFailedEvents } from "../access/stored-kinds.js";
 import type { TopicRules } from "../access/topic-rules.js";
-import { holdsFailedEvents } from "./failed-events.js";
 import { ownRuleOf } from "./own-rule.js";
 import { DAY_MS, expireEveryMs } from "./retention.js";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Rule } from "../admission/rules.js";
-import { rightsRuleFor } from "./rule-of-topic.js";
+import { rightsRuleFor } from "./classify.js";
 
 const STRICT = { readers: ["billing"] };
 const NAMES = ["devices.retained", "devices.sessions", "devices.alarm.failed"];
