@@ -17,7 +17,7 @@ let till: MeshNode;
 const retried: string[] = [];
 
 beforeAll(async () => {
-  await shop.open("sales,deliveries,prices=compact");
+  await shop.open("sales,deliveries,prices=compact,web.sessions=compact,payments.failed=compact");
   [office, till] = await Promise.all([shop.console("office"), shop.node("till")]);
   const seen = new Set<string>();
   await till.work("sales", { group: "fraud", retries: 0 }, (event) => {
@@ -160,6 +160,28 @@ test("a table has pages, and an edit changes only what was typed", async () => {
   await button(page, "Delete water").click();
   await confirm(page);
   await page.getByText("No such keys").waitFor();
+});
+
+test("the keys of an ordinary topic can be edited whatever its name is, and those of internal topics cannot", async () => {
+  const page = await openLive(office, "tables", LAPTOP);
+  for (const name of ["web.sessions", "payments.failed"]) {
+    await shop.command("table", name, "ada", "--set", "1");
+    await show(page, "tables");
+    await page.getByRole("link", { name }).click();
+    await button(page, "Edit ada").click();
+    const value = page.getByLabel("Value, as JSON");
+    await expect.poll(() => value.inputValue()).toBe("1");
+    await value.fill("2");
+    await confirm(page);
+    await untilSaid(page, "The key ada was changed.");
+    expect(await shop.command("table", name, "ada", "--json")).toBe('{"ada":2}');
+  }
+  for (const name of ["devices.sessions", "sales.fraud.failed"]) {
+    await show(page, "tables", `shop/${name}`);
+    await page.getByRole("heading", { name }).waitFor();
+    await page.getByTestId("topic-table-contains").waitFor();
+    expect([name, await page.getByRole("button", { name: /^(Add|Edit|Delete)/ }).count()]).toEqual([name, 0]);
+  }
 });
 
 test("a new client logs in with its token, and is removed again, like a retained message", async () => {

@@ -2,16 +2,10 @@
  * Computes which node types a signed rule allows to write and read a topic or one of its companion topics. Each
  * function returns undefined if all types are allowed.
  */
-import type { Rule } from "@meshwork/protocol";
+import type { Rule, TopicKind } from "@meshwork/protocol";
 
 export const RIGHTS = ["writers", "readers"] as const;
 export type Right = (typeof RIGHTS)[number];
-
-/**
- * The kinds of topics that have different rights. `records` is `mesh.groups.<topic>`, which stores the progress of
- * groups and named readers.
- */
-export type TopicKind = "ordinary" | "records" | "companion";
 
 /**
  * A rule lists the node types that were formerly allowed to write its topic. In that list, this name stands for the
@@ -27,7 +21,7 @@ export const WITHOUT_TYPE = "without-type";
  */
 export function typesWith(rule: Rule, right: Right, kind: TopicKind, keeperType?: string): string[] | undefined {
   // A topic's readers may write to `mesh.groups.<topic>`, because named readers store their own cursors there.
-  const listed = rule[kind === "records" ? "readers" : right];
+  const listed = rule[kind === "progress" ? "readers" : right];
   const isForKeepers = right === "readers" || kind !== "ordinary";
   const keepers = rule.keepers ?? (isForKeepers && keeperType !== undefined ? [keeperType] : []);
   return listed && [...new Set([...listed, ...keepers])];
@@ -35,12 +29,12 @@ export function typesWith(rule: Rule, right: Right, kind: TopicKind, keeperType?
 
 /**
  * Returns the node types that may be the author of an event that is already stored in the topic: the current and former
- * writers and keepers. For `mesh.groups.<topic>` (the kind "records"), any type may be the author, because a keeper has
+ * writers and keepers. For `mesh.groups.<topic>` (the kind "progress"), any type may be the author, because a keeper has
  * already checked the author's right when the event was pushed.
  */
 export function typesThatWrote(rule: Rule, kind: TopicKind): string[] | undefined {
   const { writers, keepers = [], formerWriters = [], formerKeepers = [] } = rule;
-  if (kind === "records") return undefined;
+  if (kind === "progress") return undefined;
   return writers && [...writers, ...keepers, ...formerWriters, ...formerKeepers];
 }
 

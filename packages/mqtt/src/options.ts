@@ -2,7 +2,16 @@
 import { isLoopback } from "@meshwork/base";
 import { listenAddress, type TlsFiles, tlsFiles } from "@meshwork/clients";
 import { readSwitch } from "@meshwork/node";
-import { DEFAULT_MQTT_TOPIC, isOperationName, listItems, MeshError, readQuantity } from "@meshwork/protocol";
+import {
+  DEFAULT_MQTT_TOPIC,
+  isOperationName,
+  isReservedOperation,
+  listItems,
+  MeshError,
+  readQuantity,
+  retainedTopicOf,
+  sessionsTopicOf,
+} from "@meshwork/protocol";
 import { type HubLimits, readLimits } from "./limits.js";
 import { isTopicFilter, parseShared } from "./packets/filters.js";
 
@@ -39,9 +48,6 @@ const MAX_COPIES = 3;
 /** The longest lifetime of a message. MQTT expresses it as a 32-bit number of seconds. */
 const MAX_EXPIRY_MS = 2 ** 32 * 1_000;
 
-export const retainedTopicOf = (topic: string): string => `${topic}.retained`;
-export const sessionsTopicOf = (topic: string): string => `${topic}.sessions`;
-
 /** Returns the hub's two compacted topics, which hold retained messages and sessions. */
 export const valueTopicsOf = (topic: string): readonly string[] => [retainedTopicOf(topic), sessionsTopicOf(topic)];
 
@@ -60,7 +66,7 @@ export function mqttSettings(options: MqttOptions): MqttSettings | undefined {
       `--mqtt ${mqtt} would send passwords unencrypted over the network. Add --mqtt-certificate and --mqtt-key, or --mqtt-plain if you trust the network`,
     );
   const topic = mqttTopic.trim().toLowerCase();
-  if (!isOperationName(retainedTopicOf(topic)) || topic.startsWith("mesh."))
+  if (!isOperationName(retainedTopicOf(topic)) || isReservedOperation(topic))
     throw bad(
       `--mqtt-topic (MESH_MQTT_TOPIC) is ${JSON.stringify(mqttTopic.slice(0, 200))}; use a name such as devices`,
     );

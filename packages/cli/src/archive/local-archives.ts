@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { attempt } from "@meshwork/base";
 import { forgetArchive, hasArchived } from "@meshwork/events";
 import { type Folder, NodeFolder } from "@meshwork/log";
-import { ownerOfTopic } from "@meshwork/protocol";
+import { keptWith } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { entriesOf, subdirectories } from "../control/node-directories.js";
 import { readConfigFile } from "../settings/config-file.js";
@@ -57,7 +57,7 @@ export interface ForgetFlags {
 export async function runForget(context: CommandContext, topic: string, flags: ForgetFlags): Promise<void> {
   const { io } = context;
   const isMeant = (name: string | undefined): boolean =>
-    name !== undefined && (name === topic || isMeant(ownerOfTopic(name)));
+    name !== undefined && (name === topic || isMeant(keptWith(name)));
   const found = localArchives(io, flags.dataDir).filter((each) => isMeant(each.topic));
   const [dataDir, other] = new Set(found.map((each) => each.dataDir));
   if (dataDir === undefined)

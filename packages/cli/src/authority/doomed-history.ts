@@ -1,10 +1,10 @@
 /** Finds out for `mesh rules` which history a change of the rules deletes, and describes it. */
 import type { MeshNode } from "@meshwork/node";
 import {
+  classify,
   forEachLimited,
   isOperationName,
   keepsTopic,
-  ownerUnder,
   type Rule,
   ruleFor,
   SITES_TOPIC,
@@ -47,7 +47,7 @@ export interface DoomedHistory {
 
 /** Returns for how many days the rules keep a topic's events. A deleted topic has 0 days. */
 function daysUnder(rules: readonly Rule[], topic: string): number {
-  const owner = ownerUnder(rules, topic);
+  const { owner } = classify(rules, topic);
   const rule = ruleFor(rules, topic);
   const own = rule?.isDeleted ? 0 : (rule?.days ?? Number.POSITIVE_INFINITY);
   return owner === undefined ? own : Math.min(own, daysUnder(rules, owner));

@@ -4,12 +4,13 @@
  */
 import type { MeshNode } from "@meshwork/node";
 import {
+  classifyName,
   type DirectoryEntry,
   forEachLimited,
   isNodeType,
   isOperationName,
   keepsTopic,
-  ownerOfTopic,
+  keptWith,
   type Rule,
   ruleFor,
   TOPIC_OPERATIONS,
@@ -61,7 +62,7 @@ export async function topicUseOf(
     .entries({ mesh })
     .filter(({ type, record }) => record.keeps !== undefined && (present?.keepers?.includes(type) ?? true));
   const found = await topicsAt(node, allowed);
-  const names = pattern.endsWith("*") ? [...found.names].filter((name) => ownerOfTopic(name) === undefined) : [pattern];
+  const names = pattern.endsWith("*") ? [...found.names].filter((name) => keptWith(name) === undefined) : [pattern];
   const topics = names.filter((name) => isOperationName(name) && isCovered(name));
   const writerTypes = new Set<string>();
   const keepers: DirectoryEntry[] = [];
@@ -75,8 +76,7 @@ export async function topicUseOf(
     for (const type of types ?? []) writerTypes.add(type);
   });
   knowsWriters &&= keepers.length > 0;
-  const retained = [...found.names].flatMap((name) => /^(.+)\.retained$/.exec(name)?.[1] ?? []);
-  const mqttTopics = [...new Set([...found.withHub, ...retained])].filter(isCovered).sort();
+  const mqttTopics = [...found.ofHubs].filter(isCovered).sort();
   return { keepers, writerTypes: [...writerTypes], knowsWriters, mqttTopics };
 }
 
@@ -94,23 +94,29 @@ async function writerTypesAt(node: MeshNode, { id }: DirectoryEntry, pattern: st
 }
 
 /**
- * Asks the members for their topics. `names` lists the topics that they keep or have events of. `withHub` lists the
- * topics on which they serve MQTT clients.
+ * Asks the members for their topics. `names` lists the topics that they keep or have events of. `ofHubs` lists the
+ * topics on which they serve MQTT clients, or of which they may have retained messages.
  */
 export async function topicsAt(node: MeshNode, members: readonly DirectoryEntry[]) {
   const names = new Set(members.flatMap(({ record }) => record.keeps ?? []));
-  const withHub = new Set<string>();
+  const [ofHubs, ordinary, others] = [new Set<string>(), new Set<string>(), new Set<string>()];
   await forEachLimited(PARALLEL, members, async ({ id }) => {
     try {
       const reply = await node.request(id, TOPIC_OPERATIONS.figures, "", { timeoutMs: ANSWER_MS });
-      for (const { topic, mqtt } of reply.json<{ topic?: unknown; mqtt?: unknown }[]>()) {
+      for (const { topic, kind, mqtt } of reply.json<{ topic?: unknown; kind?: unknown; mqtt?: unknown }[]>()) {
         if (typeof topic !== "string" || !isOperationName(topic)) continue;
         names.add(topic);
-        if (mqtt !== undefined) withHub.add(topic);
+        (kind === "ordinary" ? ordinary : others).add(topic);
+        if (mqtt !== undefined) ofHubs.add(topic);
       }
     } catch {
       // Ignore a missing or invalid answer. The topics that the member keeps are already known from its record.
     }
   });
-  return { names, withHub };
+  // A rule that misses a hub leaves its sessions unprotected. So the name decides, unless all answers say "ordinary".
+  for (const name of names) {
+    const { kind, owner } = classifyName(name);
+    if (kind === "retained" && (others.has(name) || !ordinary.has(name))) ofHubs.add(owner!);
+  }
+  return { names, ofHubs };
 }

@@ -4,8 +4,8 @@
  */
 import { type Authority, RulesFile } from "@meshwork/node";
 import {
+  classifyName,
   DEFAULT_MQTT_TOPIC,
-  groupOfFailed,
   isNodeType,
   isReservedOperation,
   isRulePattern,
@@ -321,7 +321,7 @@ function consequencesOf(
     sentences.push(
       `No list allows ${namesOf(untyped)}, whose passes name no type. Give them new tickets: mesh invite --type TYPE`,
     );
-  if (after?.isDeleted && groupOfFailed(topic) !== undefined)
+  if (after?.isDeleted && classifyName(topic).kind === "dead-letters")
     sentences.push(`A group that sets its failed events aside in ${topic} will stand still until you run --clear.`);
   if (after?.isDeleted && !before?.isDeleted)
     sentences.push(`Every node will delete the events of ${topic} for good, including those that it has not sent yet.`);

@@ -6,7 +6,7 @@ import type { Repairs } from "@meshwork/console";
 import { askForStatus, forEachFailed, textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
-import { keepsTopic, MeshError, newestGroups } from "@meshwork/protocol";
+import { keepsTopic, MeshError, newestGroups, retainedTopicOf } from "@meshwork/protocol";
 import { changeGroup, copiesFor, type GroupRef, targetOf } from "./group-changes.js";
 
 /** Most consoles never need these two packages, so each is loaded at its first use. */
@@ -24,7 +24,7 @@ export function repairsOf(node: MeshNode): Repairs {
     textsOf,
     retained: async (ref) => (await mqtt()).listRetained(eventsOf(node), ref),
     deleteRetained: async (ref, name) =>
-      (await mqtt()).deleteRetained(eventsOf(node), ref, name, copiesFor(node, ref.mesh, `${ref.topic}.retained`)),
+      (await mqtt()).deleteRetained(eventsOf(node), ref, name, copiesFor(node, ref.mesh, retainedTopicOf(ref.topic))),
     clients: async () => ({
       node: node.name,
       serves: serves(),

@@ -1,14 +1,7 @@
 /** Checks whether an HTTP client has the right to use a topic or to call an operation. */
 
 import type { MeshNode, Target } from "@meshwork/node";
-import {
-  FAILED_HEADER,
-  groupOfFailed,
-  isGroupsTopic,
-  isReservedOperation,
-  ownerOfTopic,
-  parseTopicKey,
-} from "@meshwork/protocol";
+import { classifyName, FAILED_HEADER, isReservedOperation, parseTopicKey } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";
 import type { Client, KnownClients } from "./clients-file.js";
@@ -38,7 +31,7 @@ const nameIn = (host: HttpHost, topic: string, mesh: string | undefined): string
  * the result is false if a pattern is the companion topic's exact name.
  */
 function lacksOwner(host: HttpHost, patterns: readonly string[], topic: string, mesh: string | undefined): boolean {
-  if (ownerOfTopic(topic, () => true) === undefined || patterns.includes(nameIn(host, topic, mesh))) return false;
+  if (classifyName(topic).owner === undefined || patterns.includes(nameIn(host, topic, mesh))) return false;
   const { owner } = host.events.topic(topic, mesh);
   if (owner === undefined) return false;
   const { name } = parseTopicKey(owner);
@@ -60,11 +53,11 @@ export function checkTopic(
   mesh: string | undefined,
 ): void {
   const name = nameIn(host, topic, mesh);
+  const { kind } = classifyName(topic);
   // Topics such as `mesh.groups.orders` are internal, so a wildcard does not grant the right to append to them.
-  const isNamed = right === "append" && isGroupsTopic(topic);
+  const isNamed = right === "append" && kind === "progress";
   if (!(isNamed ? client.append.includes(name) : isMeant(client[right], name))) throw forbidden(client, right, name);
-  if (groupOfFailed(topic) === undefined && lacksOwner(host, client[right], topic, mesh))
-    throw forbidden(client, right, name);
+  if (kind !== "dead-letters" && lacksOwner(host, client[right], topic, mesh)) throw forbidden(client, right, name);
 }
 
 export type EventCheck = (headers: Readonly<Record<string, string>>) => void;

@@ -6,7 +6,7 @@
  * that has no keeper.
  */
 import type { MeshNode } from "@meshwork/node";
-import { isSitesTopic, patternOf } from "@meshwork/protocol";
+import { classifyName, patternOf } from "@meshwork/protocol";
 import type { KeptTopicFacts } from "../alerts/facts.js";
 import { CONSOLE_TYPE, type NodeRow } from "../live/node-row.js";
 
@@ -16,7 +16,8 @@ const MAX_TOPICS = 1_000;
  * Filters out the internal topic that stores the roster. If that topic has no keeper, the console reports it with a
  * separate health message.
  */
-const userTopics = (keeps: readonly string[] = []): string[] => keeps.filter((topic) => !isSitesTopic(topic));
+const userTopics = (keeps: readonly string[] = []): string[] =>
+  keeps.filter((topic) => classifyName(topic).kind !== "roster");
 
 interface Known {
   readonly mesh: string;

@@ -23,6 +23,7 @@ const id = z.string().regex(/^[0-9a-f]{1,64}$/);
 
 const Topic = z.object({
   topic: z.string().refine((name) => parseKeptName(name) !== undefined),
+  kind: z.string().max(50).optional(),
   keeps: z.boolean(),
   bytes: size,
   waiting: size,

@@ -108,6 +108,11 @@ export const TopicView = z
     mesh: z.string(),
     /** A name such as `@acme/orders` means a topic of the linked mesh acme. */
     topic: z.string(),
+    /**
+     * "ordinary" for a topic of programs. Every other kind is internal: "dead-letters", "retained", "sessions", "roster",
+     * or a kind that a later version adds.
+     */
+    kind: z.string(),
     /** The number of events that were ever appended, including deleted events. */
     events: count,
     /** The rate over the last five minutes. Null if no keeper knows the rate yet. */

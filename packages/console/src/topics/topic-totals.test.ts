@@ -26,3 +26,19 @@ test("the positions of groups are not counted as events", () => {
   const answers = [nodeOf("office", kept), nodeOf("backup", { ...kept, topic: "mesh.groups.sales" })];
   expect(topicTotals(answers).eventsPerMinute).toBe(20);
 });
+
+test.each([
+  ["web.sessions", "ordinary", 20],
+  ["web.retained", "ordinary", 20],
+  ["web.progress", "ordinary", 20],
+  ["payments.failed", "ordinary", 20],
+  ["orders.payment.failed", "ordinary", 20],
+  ["web.sessions", undefined, 20],
+  ["payments.failed", undefined, 20],
+  ["devices.sessions", undefined, 0],
+  ["plant.sessions", "sessions", 0],
+  ["sales.fraud.failed", "dead-letters", 0],
+])("%s of the reported kind %s counts as %i events a minute", (topic, kind, rate) => {
+  const office = nodeOf("office", { topic, kind, keeps: true, events: 100, eventsPerMinute: 20 });
+  expect(topicTotals([office]).eventsPerMinute).toBe(rate);
+});

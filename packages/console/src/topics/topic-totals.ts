@@ -4,17 +4,13 @@ import { type TopicsOfNode, topicViews } from "./topic-views.js";
 
 /** An event counts as lacking a copy only after this time, because every event needs a moment to reach a keeper. */
 const ON_THE_WAY_MS = 5_000;
-/**
- * Matches the topics that the mesh writes itself. Their events do not count towards `eventsPerMinute`, because they
- * mostly refer to events that are already counted in other topics.
- */
-const OF_MESH = /^mesh\.|\.(failed|retained|sessions)$/;
 
 export function topicTotals(answers: readonly TopicsOfNode[]): ClusterSummary["topics"] {
   if (answers.length === 0) return { eventsPerMinute: null, withoutCopy: null };
   const topics = topicViews(answers, () => undefined);
-  const rates = topics.flatMap(({ topic, eventsPerMinute: rate }) =>
-    rate === null ? [] : OF_MESH.test(topic) ? 0 : rate,
+  // The events of internal topics do not count, because they mostly refer to events that other topics have counted.
+  const rates = topics.flatMap(({ kind, eventsPerMinute: rate }) =>
+    rate === null ? [] : kind === "ordinary" ? rate : 0,
   );
   const waiting = topics.flatMap((topic) => topic.waiting).filter(({ forMs }) => forMs > ON_THE_WAY_MS);
   return {

@@ -92,3 +92,26 @@ test("MQTT clients of all hubs are counted, also those that a hub does not name"
   ]);
   expect(sales?.mqtt).toBeNull();
 });
+
+const kindOf = (name: string, ...answers: TopicsOfNode[]) => view(...answers).find(({ topic }) => topic === name)?.kind;
+
+test("if nodes report different kinds, the node that knows the topic as internal is right", () => {
+  const says = (kind: string) => node(kind, { topic: "plant.sessions", kind });
+  expect(kindOf("plant.sessions", says("ordinary"), says("sessions"))).toBe("sessions");
+  expect(kindOf("plant.sessions", says("sessions"), says("ordinary"))).toBe("sessions");
+  expect(kindOf("mesh.offsets", node("later", { topic: "mesh.offsets", kind: "offsets" }))).toBe("offsets");
+});
+
+test("a topic without a reported kind is internal only if a hub or a group of its own mesh uses it", () => {
+  const hub = node("hub", { topic: "plant", mqtt: { connected: 0, away: 0, clients: [] } });
+  const sessions = node("earlier", { topic: "plant.sessions" });
+  expect(kindOf("plant.sessions", node("b", { topic: "plant.sessions", kind: "ordinary" }), sessions, hub)).toBe(
+    "sessions",
+  );
+  expect(kindOf("plant.sessions", sessions, { ...hub, mesh: "other" })).toBe("ordinary");
+  const progress = { done: 0, running: 0, waiting: 0, failed: 0, members: 0, idleMs: 0 };
+  const letters = (kind: "group" | "reader", name: string) =>
+    kindOf("sales.fraud.failed", node("a", { groups: [{ ...progress, kind, name }] }, { topic: "sales.fraud.failed" }));
+  expect(letters("group", "fraud")).toBe("dead-letters");
+  expect([letters("group", "mail"), letters("reader", "fraud")]).toEqual(["ordinary", "ordinary"]);
+});

@@ -5,6 +5,7 @@ import {
   MAX_FIGURES,
   newestGroups,
   readerName,
+  reportedKind,
   standstillMs,
   type TopicFigures,
 } from "@meshwork/protocol";
@@ -48,9 +49,11 @@ export function topicViews(
     const [counted, alone] = keepers.length > 0 ? [keepers, []] : [all, writers];
     const waitingEvents = alone.reduce((sum, { said }) => sum + said.waiting, 0);
     const events = Math.max(waitingEvents, ...counted.map(({ said }) => said.events));
+    const [{ mesh }, { topic }] = [all[0]!.node, all[0]!.said];
     return {
-      mesh: all[0]!.node.mesh,
-      topic: all[0]!.said.topic,
+      mesh,
+      topic,
+      kind: reportedKind(topic, (name) => byKey.get(`${mesh}/${name}`)?.map(({ said }) => said) ?? []),
       events,
       eventsPerMinute: rateOf(keepers, events),
       writers: Math.max(alone.length, ...counted.map(({ said }) => said.writers)),

@@ -38,7 +38,7 @@ const HEADS = [
 
 function TableList({ all }: { readonly all: readonly TopicView[] }) {
   const nameOf = namerOf(all);
-  const usual = all.filter((topic) => !isInternal(topic, all));
+  const usual = all.filter((topic) => !isInternal(topic));
   const tables = usual.filter(({ compacts }) => compacts);
   const others = usual.filter(({ compacts, mqtt }) => !compacts && mqtt === null);
   return (
@@ -101,7 +101,7 @@ function TablePage({ item, topics }: { readonly item: string; readonly topics: T
       </PageHead>
       <TopicsNotes topics={topics} />
       {table === undefined && topics.data !== null && <Empty title="No running node reports this table" />}
-      {table !== undefined && <KeyTable mesh={table.mesh} topic={table.topic} version={table.events} />}
+      {table !== undefined && <KeyTable table={table} />}
     </div>
   );
 }

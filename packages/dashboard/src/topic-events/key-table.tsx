@@ -1,4 +1,5 @@
 /** The newest value of each key of a topic, in pages. */
+import type { TopicView } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { useEffect } from "react";
 import { useSlowApi } from "../hooks/use-api.js";
@@ -7,27 +8,24 @@ import { PAGE_ROWS, Pager, usePaging } from "../parts/paging.js";
 import { Empty, FailureNote } from "../parts/section.js";
 import { PATIENT, RepairDialog } from "../repairs/repair-dialog.js";
 import { useRepairs } from "../repairs/use-repairs.js";
-import type { TopicRef } from "../state/topic-routes.js";
 import { ACTIONS_HEAD, ActionsCell, Table } from "../tables/table.js";
+import { isInternal } from "../topics/topic-kinds.js";
 import { ValueDialog } from "./value-dialog.js";
 
 /** The console needs some time to load a large table. Until it has finished, the page polls at this interval. */
 const LOADING_MS = 3_000;
-/**
- * Matches meshwork's internal topics. The dashboard does not let users edit these topics, because meshwork ignores keys
- * that a program sets in them.
- */
-const OF_MESH = /^mesh\.|\.(failed|retained|sessions)$/;
 
 type Asked = { readonly action: "add" } | { readonly action: "edit" | "delete"; readonly key: string };
 
-/** The current page of keys is reloaded whenever `version` changes. */
-export function KeyTable({ mesh, topic, version }: TopicRef & { readonly version: number }) {
+/** The current page of keys is reloaded whenever the topic's number of events changes. */
+export function KeyTable({ table }: { readonly table: TopicView }) {
+  const { mesh, topic, events: version } = table;
   const paging = usePaging();
   const query = { mesh, topic, limit: PAGE_ROWS, ...paging.query };
   const { data, receivedAtMs, failure, refresh } = useSlowApi(targetOf("GET /api/topics/table", { query }), version);
   const { mayRepair: mayWrite, asked, ask, handlers, note } = useRepairs<Asked>(refresh);
-  const mayRepair = mayWrite && !OF_MESH.test(topic);
+  // Internal topics cannot be edited, because meshwork ignores the keys that a program sets in them.
+  const mayRepair = mayWrite && !isInternal(table);
   useEffect(() => {
     if (data?.isCurrent !== false) return;
     const timer = setTimeout(refresh, LOADING_MS);

@@ -1,4 +1,5 @@
 /** Shows a topic's latest events, its events since a time, or its events that contain a string. */
+import type { TopicView } from "@meshwork/console/api-types";
 import { useState } from "react";
 import { countText, localTime, minuteText } from "../format/texts.js";
 import { TextInput } from "../parts/fields.js";
@@ -11,14 +12,8 @@ const TEN_MINUTES_MS = 600_000;
 /** A search returns at most this many events. */
 const MAX_FOUND = 100;
 
-interface TopicEventsProps {
-  readonly mesh: string;
-  readonly topic: string;
-  /** The number of events in the topic. The table of keys is reloaded when this number changes. */
-  readonly count: number;
-}
-
-export function TopicEventsSection({ mesh, topic, count }: TopicEventsProps) {
+export function TopicEventsSection({ view }: { readonly view: TopicView }) {
+  const { mesh, topic } = view;
   const [since, setSince] = useState("");
   const [contains, setContains] = useState("");
   const [question, setQuestion] = useState<TopicQuestion>({ mesh, topic });
@@ -51,7 +46,7 @@ export function TopicEventsSection({ mesh, topic, count }: TopicEventsProps) {
   if (isTable) {
     return (
       <Section title={`Newest values of ${topic}`} aside={tableButton}>
-        <KeyTable mesh={mesh} topic={topic} version={count} />
+        <KeyTable table={view} />
       </Section>
     );
   }

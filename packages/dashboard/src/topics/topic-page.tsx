@@ -48,7 +48,7 @@ export function TopicPage({ item, topics }: { readonly item: string; readonly to
           <div className="section">
             <TopicDetail topic={topic} activity={activity.data} nowMs={Date.now()} onChange={topics.refresh} />
           </div>
-          <TopicEventsSection mesh={topic.mesh} topic={topic.topic} count={topic.events} />
+          <TopicEventsSection view={topic} />
         </>
       )}
     </div>

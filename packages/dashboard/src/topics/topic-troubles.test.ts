@@ -7,6 +7,7 @@ import { readerState, troublesOf } from "./topic-detail.js";
 
 const keeper = { name: "m.office.a1", bytes: 10, maxBytes: null, lacks: 0, damagedFiles: 0 };
 const topic: TopicView = {
+  kind: "ordinary",
   eventsPerMinute: 0,
   mesh: "m",
   topic: "sales",

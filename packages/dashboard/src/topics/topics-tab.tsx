@@ -56,7 +56,7 @@ function TopicList({ all }: { readonly all: readonly TopicView[] }) {
   const [text, setText] = useState("");
   const [showsInternal, setShowsInternal] = useState(false);
   const nameOf = namerOf(all);
-  const usual = all.filter((topic) => isTroubled(topic) || !isInternal(topic, all));
+  const usual = all.filter((topic) => isTroubled(topic) || !isInternal(topic));
   const shown = (showsInternal ? all : usual)
     .filter((topic) => nameOf(topic).includes(text.trim().toLowerCase()))
     .sort((one, other) => Number(isTroubled(other)) - Number(isTroubled(one)));

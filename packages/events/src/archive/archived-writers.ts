@@ -7,12 +7,11 @@
 import { type Batch, eventsOf } from "@meshwork/log";
 import {
   type Admission,
+  classifyName,
   decodeEvent,
   decodePass,
   FAILED_HEADER,
-  groupOfFailed,
   isNodeId,
-  ownerOfTopic,
   rightsRuleFor,
   setNewest,
 } from "@meshwork/protocol";
@@ -42,8 +41,9 @@ export class ArchivedWriters {
     const rules = tenantOf(key) === undefined ? (admission.rules?.rules ?? []) : [];
     const rule = rightsRuleFor(rules, nameOf(key));
     this.#writers = rule && typesThatWrote(rule, "ordinary");
-    this.#isDeadLetters = groupOfFailed(key) !== undefined;
-    const main = this.#isDeadLetters ? rightsRuleFor(rules, nameOf(ownerOfTopic(key)!)) : undefined;
+    const { kind, owner } = classifyName(key);
+    this.#isDeadLetters = kind === "dead-letters";
+    const main = this.#isDeadLetters ? rightsRuleFor(rules, nameOf(owner!)) : undefined;
     this.#keepers = main && typesThatKept(main);
   }
 

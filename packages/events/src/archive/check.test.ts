@@ -209,3 +209,7 @@ test("damaged lines of passes throw nothing", () => {
     authorityIn(lines);
   }
 });
+
+test("a linked mesh's topic can be checked although it is named like a dead-letter topic", () => {
+  expect(new ArchivedWriters("shop/@acme/orders.payment.failed", knownMesh().writers!).hasPasses).toBe(false);
+});

@@ -3,14 +3,7 @@
  * does not keep the topic itself, it asks the topic's keepers.
  */
 import { type Position, positionFromText } from "@meshwork/log";
-import {
-  allSettled,
-  encodeTopicGive,
-  isGroupsTopic,
-  isSitesTopic,
-  TOPIC_OPERATIONS,
-  type TopicStatus,
-} from "@meshwork/protocol";
+import { allSettled, classifyName, encodeTopicGive, TOPIC_OPERATIONS, type TopicStatus } from "@meshwork/protocol";
 import { within } from "../timers.js";
 import { meshOf, tenantOf } from "../topic-keys.js";
 import { reclaimedOf } from "../topics/losses/inquiry.js";
@@ -85,4 +78,4 @@ export async function hasOwnLosses({ realms, rights, replicas }: Topics, topic: 
  * stores the state of groups.
  */
 export const isOfPrograms = (mesh: string, key: string): boolean =>
-  meshOf(key) === mesh && tenantOf(key) === undefined && !isGroupsTopic(key) && !isSitesTopic(key);
+  meshOf(key) === mesh && tenantOf(key) === undefined && !["progress", "roster"].includes(classifyName(key).kind);

@@ -36,6 +36,8 @@ export interface MachineOptions {
    */
   readonly fileBytes?: number;
   readonly archiveEveryMs?: number;
+  /** The topic of the machine's MQTT hub. */
+  readonly mqttTopic?: string | undefined;
   /** The length of a round of the scrub. Unlike a real node, a virtual node runs no rounds by default. */
   readonly scrubEveryMs?: number;
   readonly leaf?: { readonly sendEveryMs?: number; readonly hasBadUplink?: boolean };
@@ -158,6 +160,7 @@ export class VirtualMesh {
       bucket: this.bucket,
       archiveEveryMs: machine.options.archiveEveryMs,
       scrubEveryMs: machine.options.scrubEveryMs,
+      mqttTopic: machine.options.mqttTopic,
       generation: (machine.node?.entry.record.generation ?? 0) + 1,
       random: this.random.fork(),
       keep: new Map(Array.isArray(keep) ? keep.map((topic) => [topic, {}]) : Object.entries(keep)),

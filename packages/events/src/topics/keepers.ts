@@ -6,7 +6,7 @@
  *
  * `Topics` owns this class. Its size is limited by the number of members in the node's meshes.
  */
-import { type DirectoryChange, type DirectoryEntry, dropOldest, ownerOfTopic, patternOf } from "@meshwork/protocol";
+import { type DirectoryChange, type DirectoryEntry, dropOldest, keptWith, patternOf } from "@meshwork/protocol";
 import type { Keeper } from "@meshwork/replicator";
 import type { EventsHost } from "../host.js";
 import type { TopicRights } from "./access/rights.js";
@@ -59,7 +59,7 @@ export class Keepers {
   }
 
   #ofOwner(key: string): [id: string, keeper: KnownKeeper][] {
-    const owner = ownerOfTopic(key);
+    const owner = keptWith(key);
     return owner === undefined ? [] : this.leadersOf(owner).map((keeper) => [keeper.id, keeper]);
   }
 

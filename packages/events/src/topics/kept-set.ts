@@ -1,6 +1,6 @@
 /** The topics that this node keeps, with their limits. */
 import type { LogOptions } from "@meshwork/log";
-import { isGroupsTopic, isSitesTopic, ownerOfTopic, patternOf } from "@meshwork/protocol";
+import { classifyName, keptWith, patternOf } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/types.js";
 
 const ROSTER_LIMITS: KeepLimits = {
@@ -34,10 +34,11 @@ export class KeptSet {
     const limits = this.#listedLimitsOf(key);
     // The topic that stores the roster is compacted. It does not inherit the retention limits of the pattern `*`, which
     // are meant for application topics.
-    if (limits !== undefined && isSitesTopic(key)) return { ...this.#kept.get(key), ...ROSTER_LIMITS };
+    if (limits !== undefined && classifyName(key).kind === "roster")
+      return { ...this.#kept.get(key), ...ROSTER_LIMITS };
     // An MQTT hub adds its companion topics to `keep` explicitly, but they still inherit `writers` and `readers` from
     // the main topic.
-    const owner = limits !== undefined && ownerOfTopic(key) === undefined ? this.#ownerOf(key) : undefined;
+    const owner = limits !== undefined && keptWith(key) === undefined ? this.#ownerOf(key) : undefined;
     if (owner === undefined) return limits;
     const { writers, readers } = this.limitsOf(owner) ?? {};
     return { ...limits, writers: limits?.writers ?? writers, readers: limits?.readers ?? readers };
@@ -45,11 +46,11 @@ export class KeptSet {
 
   #listedLimitsOf(key: string): KeepLimits | undefined {
     const own = this.#kept.get(key);
-    const owner = own === undefined ? ownerOfTopic(key) : undefined;
+    const owner = own === undefined ? keptWith(key) : undefined;
     const ofOwner = owner === undefined ? undefined : this.limitsOf(owner);
     if (ofOwner === undefined) return own ?? this.#kept.get(patternOf(key));
     // A dead-letter topic inherits the limits of its main topic, except for compaction.
-    if (!isGroupsTopic(key)) return { ...ofOwner, compact: undefined };
+    if (classifyName(key).kind !== "progress") return { ...ofOwner, compact: undefined };
     // This companion topic stores the progress of groups. It is compacted, because only the newest record of each group
     // matters. The main topic's readers may write to it, because named readers store their own cursors there.
     return { compact: true, writers: ofOwner.readers, readers: ofOwner.readers };
@@ -87,6 +88,6 @@ export class KeptSet {
  * as `shop/sales`, or a pattern, such as `shop/*`.
  */
 export function covers(name: string, key: string): boolean {
-  const owner = ownerOfTopic(key);
+  const owner = keptWith(key);
   return key === name || patternOf(key) === name || (owner !== undefined && covers(name, owner));
 }

@@ -5,17 +5,17 @@
  */
 import { joinLosses, type Log, type Position, positionToText, writerOf } from "@meshwork/log";
 import {
-  isGroupsTopic,
+  classify,
+  classifyName,
   isRulePattern,
-  isSitesTopic,
   MeshError,
-  ownerUnder,
   ruleFor,
   type Share,
   type TopicFigures,
   type TopicStatus,
 } from "@meshwork/protocol";
 import { meshOf, nameOf } from "../topic-keys.js";
+import { StoredKinds } from "./access/stored-kinds.js";
 import {
   archiveFiguresOf,
   figuresOf,
@@ -29,15 +29,14 @@ import type { Topics } from "./topics.js";
 /** Returns the groups, HTTP clients or MQTT clients that use a topic. */
 export type StatusSource = (key: string) => TopicUsers | Promise<TopicUsers>;
 
-/** Whether the topic is internal: the roster, or a topic that stores the progress of groups. */
-const isOfMesh = (key: string): boolean => isGroupsTopic(key) || isSitesTopic(key);
-
 export class Status {
   readonly #topics: Topics;
+  readonly #kinds: StoredKinds;
   readonly #sources = new Set<StatusSource>();
 
   constructor(topics: Topics) {
     this.#topics = topics;
+    this.#kinds = new StoredKinds(topics);
   }
 
   /** Returns a function that removes the source. */
@@ -89,13 +88,14 @@ export class Status {
     if (!realms.isClosed(mesh)) return [];
     const rules = [{ topic: pattern }, ...(host.access.rulesOf(mesh)?.rules ?? [])];
     const isCovered = (name: string | undefined): boolean =>
-      name !== undefined && (ruleFor(rules, name)?.topic === pattern || isCovered(ownerUnder(rules, name)));
+      name !== undefined && (ruleFor(rules, name)?.topic === pattern || isCovered(classify(rules, name).owner));
     const writers = new Set<string>();
     for (const key of await folders.keysIn(mesh)) {
       await share.turn();
       // Skip internal topics, because ordinary writers do not append to them. Readers write the topics that store the
       // progress of groups, and witnesses write the roster.
-      if (!kept.has(key) || isOfMesh(key) || !isCovered(nameOf(key))) continue;
+      const { kind } = classifyName(key);
+      if (!kept.has(key) || kind === "progress" || kind === "roster" || !isCovered(nameOf(key))) continue;
       // Skip a log that cannot be opened. That failure has already been reported to the operator.
       const replica = await replicas.open(key).catch(() => undefined);
       for (const writer of replica?.log.readable.writers ?? []) writers.add(writer);
@@ -109,7 +109,9 @@ export class Status {
    */
   async figures(): Promise<readonly TopicFigures[]> {
     const { host, folders, replicas, kept, removals } = this.#topics;
-    const keys = (await folders.keys()).filter((key) => meshOf(key) === host.self.mesh && !isGroupsTopic(key));
+    const keys = (await folders.keys()).filter(
+      (key) => meshOf(key) === host.self.mesh && classifyName(key).kind !== "progress",
+    );
     const all: TopicFigures[] = [];
     const open = (key: string) =>
       replicas.open(key).catch((error: unknown) => {
@@ -122,10 +124,11 @@ export class Status {
     // make the leaf send its buffered events early.
     if (host.leaf === undefined) await Promise.all(opened.map((replica) => replica.awaitConfirmation()));
     for (const replica of opened) {
-      const isRoster = isSitesTopic(replica.key);
+      const kind = await this.#kinds.of(replica.key);
+      const isRoster = kind === "roster";
       const users = isRoster ? {} : await this.#usersOf(replica.key);
       const figures = await figuresOf(replica, { ...users, scrub: this.#topics.scrub.figuresOf(replica) }, host.clock);
-      if (!isRoster || figures.isTroubled) all.push(figures);
+      if (!isRoster || figures.isTroubled) all.push({ ...figures, ...(kind && { kind }) });
     }
     return mostImportant(all);
   }

@@ -10,7 +10,7 @@ import {
   type PositionGate,
   writerOf,
 } from "@meshwork/log";
-import { groupOfFailed, isSitesTopic, MeshError, ownerOfTopic, parseTopicKey, type Share } from "@meshwork/protocol";
+import { classifyName, MeshError, parseTopicKey, type Share, type TopicKind } from "@meshwork/protocol";
 import type { Appending } from "@meshwork/replicator";
 import { tenantOf } from "../topic-keys.js";
 import type { TopicRights } from "./access/rights.js";
@@ -34,6 +34,8 @@ export interface Topic {
   readonly name: string;
   /** Whether this node is a keeper of the topic. */
   readonly isKept: boolean;
+  /** What `classify` says of the topic under the current rules. */
+  readonly kind: TopicKind;
   /**
    * Whether the topic may hold meshwork's internal records. That is true of the roster's topic, of companion topics,
    * and of any topic that is named like a dead-letter topic.
@@ -124,8 +126,8 @@ export class TopicHandle implements Topic {
   readonly key: string;
   readonly mesh: string;
   readonly name: string;
-  readonly #hasCompanionName: boolean;
-  readonly #isRoster: boolean;
+  /** The kind that the name suggests. It saves a look at the rules for most appends. */
+  readonly #namedKind: TopicKind;
   readonly #parts: TopicParts;
 
   constructor(key: string, parts: TopicParts) {
@@ -133,8 +135,7 @@ export class TopicHandle implements Topic {
     this.key = key;
     this.mesh = mesh;
     this.name = name;
-    this.#hasCompanionName = ownerOfTopic(key, () => true) !== undefined;
-    this.#isRoster = isSitesTopic(key);
+    this.#namedKind = classifyName(key).kind;
     this.#parts = parts;
   }
 
@@ -144,8 +145,12 @@ export class TopicHandle implements Topic {
     else void Promise.resolve().then(() => done(refusal, "", 0));
   }
 
+  get kind(): TopicKind {
+    return this.#namedKind === "ordinary" ? "ordinary" : this.#parts.rules.classify(this.key).kind;
+  }
+
   get mayBeCompanion(): boolean {
-    return this.#isRoster || (this.#hasCompanionName && (groupOfFailed(this.key) ?? this.owner) !== undefined);
+    return this.#namedKind === "dead-letters" || this.kind !== "ordinary";
   }
 
   checkReadable(): void {

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { type Events, LatestValues, type ReadQuery } from "@meshwork/events";
 import type { ChangeStamp } from "@meshwork/protocol";
-import { sessionsTopicOf } from "../options.js";
+import { sessionsTopicOf } from "@meshwork/protocol";
 import { parseShared } from "../packets/filters.js";
 import { readSession } from "../sessions/session-record.js";
 

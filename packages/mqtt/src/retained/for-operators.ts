@@ -10,8 +10,7 @@
  * While this code reads the retained messages, it keeps only the first `TEXT_BYTES` of each message in memory.
  */
 import { checkWritable, type Events, isExpired } from "@meshwork/events";
-import { isLaterChange } from "@meshwork/protocol";
-import { retainedTopicOf } from "../options.js";
+import { isLaterChange, retainedTopicOf } from "@meshwork/protocol";
 import { appendParts } from "../topics/large-events.js";
 import { LargeValues } from "../topics/large-values.js";
 

@@ -14,7 +14,7 @@
  * `LEAF_LIMITS.keepers` listed keepers, and at most `LEAF_LIMITS.homes` former keepers.
  */
 import { backOffMs } from "@meshwork/base";
-import { ownerOfTopic } from "../topics/companions.js";
+import { keptWith } from "../topics/companions.js";
 import { SITES_TOPIC } from "../topics/sites.js";
 import type { NodeRecord } from "../wire/record.js";
 import { fitOf, type LeafWishes } from "./keeper-list.js";
@@ -100,7 +100,7 @@ export class HomeChoice {
    * true if the call has changed the list.
    */
   uses(topic: string): boolean {
-    const name = ownerOfTopic(topic) ?? topic;
+    const name = keptWith(topic) ?? topic;
     if (name === SITES_TOPIC || this.#topics.includes(name)) return false;
     this.#topics = [...this.#topics, name].slice(-LEAF_LIMITS.topics);
     return true;

@@ -1,11 +1,14 @@
 /**
- * Finds the rule that defines the access rights of a topic. Nodes and `mesh rules` use the same functions, which take
- * topic names without a mesh prefix.
+ * Decides which kind a topic has, and which rule defines its access rights. Each answer depends on the other. Nodes, the
+ * console and `mesh rules` use the same functions, which take topic names without a mesh prefix.
+ *
+ * A name such as `orders.payment.failed` stays ambiguous, because programs may use it for an ordinary topic. The checks
+ * that look at stored events to tell the two apart are in `stored-kinds.ts` of the package `events`.
  */
 
 import { type Rule, ruleFor } from "../admission/rules.js";
-import { DEFAULT_MQTT_TOPIC, groupOfFailed, isGroupsTopic, ownerOfTopic } from "./companions.js";
-import { SITES_TOPIC } from "./sites.js";
+import { classifyName, DEFAULT_MQTT_TOPIC, ORDINARY_TOPIC, type TopicClass, type TopicKind } from "./companions.js";
+import type { TopicFigures } from "./topic-streams.js";
 
 /**
  * A placeholder node type. A rule that allows no type lists only this placeholder, because an empty list would allow
@@ -14,20 +17,45 @@ import { SITES_TOPIC } from "./sites.js";
 const NOBODY = "nobody";
 
 /**
- * Returns the topic to which a companion topic belongs under these rules, or undefined if `topic` is not a companion.
- * If this node is a hub, `mqttTopic` is the topic in which it stores MQTT messages.
+ * Returns a topic's kind and owner under the mesh's rules. If this node is a hub, `mqttTopic` is the topic in which it
+ * stores MQTT messages.
  */
-export function ownerUnder(rules: readonly Rule[], topic: string, mqttTopic?: string): string | undefined {
-  const isMqtt = (name: string) =>
-    name === DEFAULT_MQTT_TOPIC || name === mqttTopic || ruleFor(rules, name)?.isMqtt === true;
-  const owner = ownerOfTopic(topic, isMqtt);
-  const own = owner === undefined || groupOfFailed(topic) === undefined ? undefined : ruleFor(rules, topic);
-  if (owner === undefined || own === undefined) return owner;
+export function classify(rules: readonly Rule[], topic: string, mqttTopic?: string): TopicClass {
+  const named = classifyName(topic);
+  const { kind, owner } = named;
+  if (owner === undefined || kind === "progress") return named;
+  if (kind !== "dead-letters") {
+    const hasHubs = owner === DEFAULT_MQTT_TOPIC || owner === mqttTopic || ruleFor(rules, owner)?.isMqtt === true;
+    return hasHubs ? named : ORDINARY_TOPIC;
+  }
   // A name such as `orders.payment.failed` normally counts as a dead-letter topic of `orders`. It is treated as an
   // independent topic in two cases:
   // - A rule has exactly this name as its topic.
   // - A wildcard rule matches this name, and no rule matches `orders`.
-  return own.topic === topic || rightsRuleFor(rules, owner, mqttTopic) === undefined ? undefined : owner;
+  const own = ruleFor(rules, topic);
+  if (own === undefined) return named;
+  return own.topic === topic || rightsRuleFor(rules, owner, mqttTopic) === undefined ? ORDINARY_TOPIC : named;
+}
+
+/** Returns the figures that the nodes of one mesh have reported for a topic. */
+type ReportsOf = (topic: string) => readonly Pick<TopicFigures, "kind" | "groups" | "mqtt">[];
+
+/**
+ * Returns a topic's kind according to the nodes that report it. A node says "ordinary" when it knows of nothing else. For
+ * example, a keeper may not know that a hub uses the topic. So any other kind wins over "ordinary".
+ */
+export function reportedKind(topic: string, reportsOf: ReportsOf): string {
+  const kinds = reportsOf(topic).map(({ kind }) => kind ?? kindByUsers(topic, reportsOf));
+  return kinds.find((kind) => kind !== "ordinary") ?? "ordinary";
+}
+
+/** The fallback for a node that reports no kind. The topic is a companion if a group or a hub of its owner uses it. */
+function kindByUsers(topic: string, reportsOf: ReportsOf): TopicKind {
+  const { kind, owner, group } = classifyName(topic);
+  const ofOwner = owner === undefined ? [] : reportsOf(owner);
+  if (kind !== "dead-letters") return classify([], topic, ofOwner.some(({ mqtt }) => mqtt) ? owner : undefined).kind;
+  const hasGroup = ofOwner.some(({ groups }) => groups?.some((each) => each.kind === "group" && each.name === group));
+  return hasGroup ? kind : "ordinary";
 }
 
 /**
@@ -37,10 +65,10 @@ export function ownerUnder(rules: readonly Rule[], topic: string, mqttTopic?: st
  * companion.
  */
 export function rightsRuleFor(rules: readonly Rule[], topic: string, mqttTopic?: string): Rule | undefined {
-  const [owner, own] = [ownerUnder(rules, topic, mqttTopic), ruleFor(rules, topic)];
-  if (owner === undefined) return topic === SITES_TOPIC && own?.topic.endsWith("*") ? ofRoster(own) : own;
+  const [{ kind, owner }, own] = [classify(rules, topic, mqttTopic), ruleFor(rules, topic)];
+  if (owner === undefined) return kind === "roster" && own?.topic.endsWith("*") ? ofRoster(own) : own;
   const ofOwner = rightsRuleFor(rules, owner, mqttTopic);
-  if (own === undefined || isGroupsTopic(topic) || !own.topic.startsWith(`${owner}.`)) return ofOwner;
+  if (own === undefined || kind === "progress" || !own.topic.startsWith(`${owner}.`)) return ofOwner;
   return ofOwner === undefined ? own : narrowed(ofOwner, own);
 }
 

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import { failedTopicOf, groupsTopicOf, hasRoomForGroup, isGroupName, ownerOfTopic } from "./companions.js";
+import { failedTopicOf, groupsTopicOf, hasRoomForGroup, isGroupName, keptWith } from "./companions.js";
 
 test("a topic of a group leads to the one that it belongs to, also as a key", () => {
-  expect(ownerOfTopic(groupsTopicOf("sales"))).toBe("sales");
-  expect(ownerOfTopic(failedTopicOf("sales.eu", "fraud"))).toBe("sales.eu");
-  expect(ownerOfTopic(groupsTopicOf("shop/sales"))).toBe("shop/sales");
-  expect(ownerOfTopic(failedTopicOf("shop/sales", "fraud"))).toBe("shop/sales");
+  expect(keptWith(groupsTopicOf("sales"))).toBe("sales");
+  expect(keptWith(failedTopicOf("sales.eu", "fraud"))).toBe("sales.eu");
+  expect(keptWith(groupsTopicOf("shop/sales"))).toBe("shop/sales");
+  expect(keptWith(failedTopicOf("shop/sales", "fraud"))).toBe("shop/sales");
   for (const other of ["sales", "jobs.failed", "sales.groups", "mesh.groups.", "shop/@acme/sales.fraud.failed"])
-    expect(ownerOfTopic(other)).toBeUndefined();
+    expect(keptWith(other)).toBeUndefined();
 });
 
 test("names of groups are short, and have no dot", () => {

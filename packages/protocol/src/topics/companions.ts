@@ -15,13 +15,15 @@
  *
  * The functions here also accept names with a mesh prefix, such as `shop/mesh.groups.sales`. Topics of linked meshes
  * have no companions.
+ *
+ * Every future internal topic must begin with `mesh.`, so that its name alone tells its kind.
  */
 import { isOperationName, patternOf } from "../names.js";
+import { SITES_TOPIC } from "./sites.js";
 
 const GROUPS = "mesh.groups.";
-const FAILED = ".failed";
 const OF_GROUP = /^(.+)\.([a-z0-9][a-z0-9_-]*)\.failed$/;
-const OF_MQTT = /^(.+)\.(retained|sessions)$/;
+const OF_HUBS = /^(.+)\.(retained|sessions)$/;
 export const DEFAULT_MQTT_TOPIC = "devices";
 const GROUP = /^[a-z0-9][a-z0-9_-]{0,31}$/;
 
@@ -39,8 +41,38 @@ export function groupsTopicOf(topic: string): string {
   return mesh + GROUPS + name;
 }
 
-export const failedTopicOf = (topic: string, group: string): string => `${topic}.${group}${FAILED}`;
-export const isGroupsTopic = (topic: string): boolean => !topic.includes("@") && split(topic)[1].startsWith(GROUPS);
+export const failedTopicOf = (topic: string, group: string): string => `${topic}.${group}.failed`;
+export const retainedTopicOf = (topic: string): string => `${topic}.retained`;
+export const sessionsTopicOf = (topic: string): string => `${topic}.sessions`;
+
+/** A topic's kind says what it holds. Only ordinary topics hold the events of programs. */
+export type TopicKind = "ordinary" | "progress" | "dead-letters" | "retained" | "sessions" | "roster";
+
+export interface TopicClass {
+  readonly kind: TopicKind;
+  /** The topic to which a companion belongs. Undefined if the topic is not a companion. */
+  readonly owner?: string | undefined;
+  /** The group whose dead letters the topic holds. */
+  readonly group?: string | undefined;
+}
+
+export const ORDINARY_TOPIC: TopicClass = { kind: "ordinary" };
+
+/**
+ * Returns what a topic's name suggests. This is the first step of `classify`, and the only code that parses such names.
+ * The kinds "ordinary", "progress" and "roster" are certain. A topic of another kind may still turn out to be ordinary.
+ */
+export function classifyName(topic: string): TopicClass {
+  if (!topic.includes(".") || topic.includes("@")) return ORDINARY_TOPIC;
+  const [mesh, name] = split(topic);
+  if (name === SITES_TOPIC) return { kind: "roster" };
+  if (name.startsWith(GROUPS))
+    return { kind: "progress", owner: name === GROUPS ? undefined : mesh + name.slice(GROUPS.length) };
+  const ofHubs = OF_HUBS.exec(topic);
+  if (ofHubs !== null) return { kind: ofHubs[2] as "retained" | "sessions", owner: ofHubs[1] };
+  const ofGroup = OF_GROUP.exec(topic);
+  return ofGroup === null ? ORDINARY_TOPIC : { kind: "dead-letters", owner: ofGroup[1], group: ofGroup[2] };
+}
 
 export type RecordKind = "group" | "alone" | "again" | "reader";
 
@@ -49,10 +81,6 @@ export type RecordKind = "group" | "alone" | "again" | "reader";
  * a group or a named reader.
  */
 export const recordKey = (kind: RecordKind, name: string): string => `${kind}/${name}`;
-
-/** If this is the name of a dead-letter topic, returns the name of its group. Otherwise returns undefined. */
-export const groupOfFailed = (topic: string): string | undefined =>
-  isGroupsTopic(topic) ? undefined : OF_GROUP.exec(topic)?.[2];
 
 /** The headers of a dead-lettered event. */
 export const FAILED_HEADER = {
@@ -74,16 +102,12 @@ export const FAILED_HEADER = {
 } as const;
 
 /**
- * Returns the topic to which a companion topic belongs, or undefined if `topic` is not a companion. `isMqtt` returns
- * whether hubs store MQTT messages in a topic. Callers that check rights or limits must pass `isMqtt`, because
- * `<topic>.retained` and `<topic>.sessions` are otherwise not recognised as companions.
+ * Returns the topic whose keepers also keep `topic`, or undefined if there is none. The answer depends only on the name,
+ * because all nodes must agree on a topic's keepers, even while they have different rules.
  */
-export function ownerOfTopic(topic: string, isMqtt: (topic: string) => boolean = () => false): string | undefined {
-  if (topic.includes("@")) return undefined;
-  const [mesh, name] = split(topic);
-  if (name.startsWith(GROUPS)) return name === GROUPS ? undefined : mesh + name.slice(GROUPS.length);
-  const ofHubs = OF_MQTT.exec(topic)?.[1];
-  return ofHubs !== undefined && isMqtt(ofHubs) ? ofHubs : OF_GROUP.exec(topic)?.[1];
+export function keptWith(topic: string): string | undefined {
+  const { kind, owner } = classifyName(topic);
+  return kind === "progress" || kind === "dead-letters" ? owner : undefined;
 }
 
 /**
@@ -98,7 +122,7 @@ export const hasRoomForGroup = (topic: string, group: string): boolean =>
  * topic is kept together with the topic to which it belongs.
  */
 export function keepsTopic(names: readonly string[] | undefined, topic: string): boolean {
-  const owner = ownerOfTopic(topic);
+  const owner = keptWith(topic);
   const isNamed = names !== undefined && (names.includes(topic) || names.includes(patternOf(topic)));
   return isNamed || (owner !== undefined && keepsTopic(names, owner));
 }

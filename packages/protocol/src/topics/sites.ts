@@ -3,10 +3,6 @@
 /** The compacted topic that holds the roster. */
 export const SITES_TOPIC = "mesh.sites";
 
-/** Whether `topic` is the roster's topic. It can be given as a plain name or as `<mesh>/<name>`. */
-export const isSitesTopic = (topic: string): boolean =>
-  !topic.includes("@") && topic.slice(topic.indexOf("/") + 1) === SITES_TOPIC;
-
 export const SITE_TAG = {
   /** The label that a node suggests for itself. */
   label: "label",

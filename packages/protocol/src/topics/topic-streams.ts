@@ -190,6 +190,11 @@ export interface TopicFigures
   extends Pick<TopicStatus, "keeps" | "bytes" | "waiting" | "missing" | "archive" | "scrub"> {
   readonly topic: string;
   /**
+   * A `TopicKind`, or a further internal kind of a later version. Earlier versions omit this field, and so does a node
+   * that cannot tell the kind. Read it through `reportedKind`.
+   */
+  readonly kind?: string;
+  /**
    * The topic's size limit at this node, or undefined if there is none. At the limit, the node deletes old events. If a
    * writer's old events have not reached a keeper yet, the writer keeps them and refuses new appends.
    */

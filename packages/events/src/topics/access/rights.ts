@@ -8,16 +8,9 @@
  *    read, because other keepers need to replicate the topic. In an open mesh, a list of types in these options locks
  *    out all other nodes.
  */
-import {
-  type DirectoryEntry,
-  groupOfFailed,
-  isGroupsTopic,
-  MeshError,
-  ownerOfTopic,
-  type Rule,
-} from "@meshwork/protocol";
+import { classifyName, type DirectoryEntry, MeshError, type Rule, type TopicKind } from "@meshwork/protocol";
 import type { EventsHost, Peer } from "../../host.js";
-import { RIGHTS, type Right, type TopicKind, typesThatKept, typesThatWrote, typesWith } from "../../rule-rights.js";
+import { RIGHTS, type Right, typesThatKept, typesThatWrote, typesWith } from "../../rule-rights.js";
 import { meshOf, realmOf } from "../../topic-keys.js";
 import type { KeptSet } from "../kept-set.js";
 import type { TopicRealms } from "./realms.js";
@@ -67,9 +60,14 @@ export class TopicRights {
     return this.#options.host.access.awaitsRules?.(meshOf(key)) === true;
   }
 
+  /**
+   * Returns the kind that decides a topic's rights. Only companions have rights of their own kind. A topic that is named
+   * like a dead-letter topic counts as one even if it has its own rule, because a group's leader may have to write it.
+   */
   #kindOf(key: string): TopicKind {
-    if ((groupOfFailed(key) ?? this.#options.rules.ownerOf(key)) === undefined) return "ordinary";
-    return isGroupsTopic(key) ? "records" : "companion";
+    if (classifyName(key).kind === "dead-letters") return "dead-letters";
+    const { kind, owner } = this.#options.rules.classify(key);
+    return owner === undefined ? "ordinary" : kind;
   }
 
   #byRule(key: string, right: Right, kind?: TopicKind): Types {
@@ -117,8 +115,8 @@ export class TopicRights {
     const refusal = this.#ownRefusalAmong(this.#byRule(key, right), key, right);
     // The keeper of a topic may always use that topic's dead-letter topics. The keeper may be leading a group, which
     // would stall if the keeper could not store failed events.
-    const leads = refusal !== undefined && groupOfFailed(key) !== undefined && this.isKeeper(ownerOfTopic(key)!);
-    return leads ? undefined : refusal;
+    const named = refusal && classifyName(key);
+    return named?.kind === "dead-letters" && this.isKeeper(named.owner!) ? undefined : refusal;
   }
 
   /** Throws if the topic's rule denies this node the right. */

@@ -1,10 +1,18 @@
 /**
- * Finds the signed rule of a topic, and the main topic to which a companion topic belongs. Neither lookup applies to
- * topics of linked meshes.
+ * Finds the signed rule of a topic, its kind, and the main topic to which a companion topic belongs. Topics of linked
+ * meshes have no rule, and are ordinary.
  *
  * `Topics` owns this object. The object caches the rules of up to `MAX_CACHED` recent topics.
  */
-import { ownerUnder, type Rule, rightsRuleFor, setNewest } from "@meshwork/protocol";
+import {
+  classify,
+  classifyName,
+  ORDINARY_TOPIC,
+  type Rule,
+  rightsRuleFor,
+  setNewest,
+  type TopicClass,
+} from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import { meshOf, nameOf, tenantOf } from "../../topic-keys.js";
 
@@ -42,10 +50,16 @@ export class TopicRules {
     return rule;
   }
 
+  /** Like the function `classify`, but takes a key, and returns the owner as a key. */
+  classify(key: string): TopicClass {
+    const named = classifyName(key);
+    if (named.owner === undefined) return named;
+    return classify(this.#in(key), nameOf(key), this.#mqttTopic).kind === "ordinary" ? ORDINARY_TOPIC : named;
+  }
+
   /** Returns the key of a companion topic's main topic. Returns undefined if `key` is not a companion topic. */
   ownerOf(key: string): string | undefined {
-    const owner = ownerUnder(this.#in(key), nameOf(key), this.#mqttTopic);
-    return owner && `${meshOf(key)}/${owner}`;
+    return this.classify(key).owner;
   }
 
   /**

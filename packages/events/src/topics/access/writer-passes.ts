@@ -14,6 +14,7 @@
 import { join } from "node:path";
 import { areSigned, type Batch, eventsOf, type Folder, isSigned, writerOf } from "@meshwork/log";
 import {
+  classifyName,
   decodeEvent,
   decodePass,
   decodeWriterPass,
@@ -21,19 +22,17 @@ import {
   encodeTopicGive,
   encodeWriterPass,
   FAILED_HEADER,
-  groupOfFailed,
   hasForeignHeaders,
   isNodeId,
   type LabelledEvent,
   MeshError,
   nodeIdToBytes,
-  ownerOfTopic,
   TOPIC_OPERATIONS,
   type WriterPass,
 } from "@meshwork/protocol";
 import type { EventsHost, KeeperRef } from "../../host.js";
 import { WITHOUT_TYPE } from "../../rule-rights.js";
-import { nameOf, realmOf, tenantOf } from "../../topic-keys.js";
+import { nameOf, realmOf } from "../../topic-keys.js";
 import { textOf } from "../../values/user-values.js";
 import { folderOf } from "../storage/topic-folders.js";
 import { PassesFlush } from "./passes-flush.js";
@@ -160,9 +159,10 @@ export class WriterPasses {
    * events. Such batches are accepted even if no rule gives that keeper the right to write.
    */
   #hasOnlySetAside(key: string, id: string, batches: readonly Batch[]): boolean {
-    if (groupOfFailed(key) === undefined || tenantOf(key) !== undefined) return false;
+    const { kind, owner } = classifyName(key);
+    if (kind !== "dead-letters") return false;
     const { rights } = this.#options;
-    const lists = [rights.pastKeepersOf(ownerOfTopic(key)!), rights.ownWritersOf(key)];
+    const lists = [rights.pastKeepersOf(owner!), rights.ownWritersOf(key)];
     const isFailed = (event: LabelledEvent) => !hasForeignHeaders(event) && FAILED_HEADER.id in (event.headers ?? {});
     const events = batches.flatMap((batch) => (batch.id === id ? eventsOf(batch) : []));
     return (

@@ -11,7 +11,7 @@
  */
 
 import { type Batch, eventsOf, type Log, Position, type ReadOffset } from "@meshwork/log";
-import { decodeEvent, groupOfFailed, isGroupsTopic, isReservedKey, MeshError, recordKey } from "@meshwork/protocol";
+import { decodeEvent, isReservedKey, MeshError, recordKey } from "@meshwork/protocol";
 import type { Receiver } from "@meshwork/replicator";
 import type { EventsHost, Peer } from "../../host.js";
 import { TopicRefusal } from "../access/refusal.js";
@@ -73,10 +73,11 @@ export class CompanionIntake {
 
   /** Wraps the receiver of a peer's stream, so that it enforces the rights and size limits of companion topics. */
   guarded(key: string, from: Peer, log: Log, receive: Receiver): Receiver {
-    if (this.#options.rules.ownerOf(key) === undefined) return receive;
+    const { kind, owner } = this.#options.rules.classify(key);
+    if (owner === undefined) return receive;
     return async (batches, store) => {
       if (this.#isKeeper(key, from)) return receive(batches, store);
-      if (groupOfFailed(key) !== undefined) await this.#options.programs.checkOpen(key).catch(asRefusal);
+      if (kind === "dead-letters") await this.#options.programs.checkOpen(key).catch(asRefusal);
       const allowed = this.#allowed(key, from, batches);
       const take = () => receive(allowed, store);
       const growths = (bytes: WriterBytes) =>
@@ -105,8 +106,9 @@ export class CompanionIntake {
    */
   #allowed(key: string, from: Peer, batches: readonly Batch[]): readonly Batch[] {
     const { host, rights, rules } = this.#options;
-    if (!isGroupsTopic(key) || rights.ruleOf(key) === undefined) return batches;
-    const isWriter = rights.refusalOf(rules.ownerOf(key)!, from, "writers") === undefined;
+    const { kind, owner } = rules.classify(key);
+    if (kind !== "progress" || rights.ruleOf(key) === undefined) return batches;
+    const isWriter = rights.refusalOf(owner!, from, "writers") === undefined;
     const isAllowed = (event: Uint8Array) => {
       const { key: name, isOfProgram } = decodeEvent(event);
       if (name === undefined || isOfProgram) return true;

@@ -7,7 +7,7 @@
  */
 
 import type { Log } from "@meshwork/log";
-import { groupOfFailed } from "@meshwork/protocol";
+import { classifyName } from "@meshwork/protocol";
 import type { TopicRules } from "../access/topic-rules.js";
 import type { KeptSet } from "../kept-set.js";
 
@@ -43,7 +43,7 @@ export class FamilyBytes {
    * ordinary topic.
    */
   hasShares(key: string): boolean {
-    return groupOfFailed(key) === undefined && this.#kept.limitsOf(key)?.compact === true;
+    return classifyName(key).kind !== "dead-letters" && this.#kept.limitsOf(key)?.compact === true;
   }
 
   /** Counts a companion topic's log against its main topic's size limit, until the returned function is called. */

@@ -18,7 +18,7 @@
  * time for each topic.
  */
 import { setMaxListeners } from "node:events";
-import { groupsTopicOf, isGroupsTopic, MeshError, ownerOfTopic, type Share, setNewest } from "@meshwork/protocol";
+import { classifyName, groupsTopicOf, keptWith, MeshError, type Share, setNewest } from "@meshwork/protocol";
 import { adoptIncarnationsOf, digestOf } from "@meshwork/replicator";
 import type { Bucket } from "../../archive/bucket.js";
 import { deleteObject } from "../../archive/delete-object.js";
@@ -112,7 +112,8 @@ export class GroupCopies {
   }
 
   #isCopied(key: string): boolean {
-    return isGroupsTopic(key) && this.#options.kept.limitsOf(ownerOfTopic(key) ?? key)?.archive === true;
+    const { kind, owner = key } = classifyName(key);
+    return kind === "progress" && this.#options.kept.limitsOf(owner)?.archive === true;
   }
 
   #stateOf(key: string): State {
@@ -120,7 +121,7 @@ export class GroupCopies {
     const state = this.#states.get(key) ?? {
       isRestored: false,
       hasWaited: false,
-      ownership: new Ownership({ host, bucket: this.#bucket, key: ownerOfTopic(key)!, signal: this.#end.signal }),
+      ownership: new Ownership({ host, bucket: this.#bucket, key: keptWith(key)!, signal: this.#end.signal }),
     };
     setNewest(this.#states, key, state, MAX_TOPICS);
     return state;

@@ -11,19 +11,10 @@
  */
 
 import type { Appended, PackedEvents } from "@meshwork/log";
-import {
-  decodeEvent,
-  encodeEvent,
-  groupOfFailed,
-  groupsTopicOf,
-  isLabelled,
-  isSitesTopic,
-  MeshError,
-  recordKey,
-  requestNameOf,
-} from "@meshwork/protocol";
+import { decodeEvent, encodeEvent, isLabelled, MeshError, requestNameOf } from "@meshwork/protocol";
 import type { Appending } from "@meshwork/replicator";
 import type { TopicRights } from "../access/rights.js";
+import { hasGroup } from "../access/stored-kinds.js";
 import type { TopicRules } from "../access/topic-rules.js";
 import type { KeptSet } from "../kept-set.js";
 import type { Readings } from "../reading/readings.js";
@@ -58,7 +49,7 @@ export class ProgramEvents {
     if (!topic.mayBeCompanion) return void topic.append(events, how, done);
     const marked = events instanceof Uint8Array ? markedAsProgram(events) : events;
     const earlier = this.#waiting.get(key);
-    if (earlier === undefined && this.#options.rights.ruleOf(key) === undefined && !isSitesTopic(key))
+    if (earlier === undefined && this.#options.rights.ruleOf(key) === undefined && topic.kind !== "roster")
       return void topic.append(marked, how, done);
     // If an earlier append to this topic is still waiting for its permission check, wait for the same check.
     const checked = (earlier ?? this.check(key)).then(() => topic.append(marked, how, done));
@@ -83,23 +74,13 @@ export class ProgramEvents {
   /** Rejects if only meshwork itself may append to the topic. Such a topic is closed to the programs of all nodes. */
   async checkOpen(key: string): Promise<void> {
     const { rules, rights } = this.#options;
-    if (isSitesTopic(key))
+    const { kind, owner, group } = rules.classify(key);
+    if (kind === "roster")
       throw new MeshError("MESH_E_NOT_ADMITTED", `${key} is the list of sites, which only mesh sites changes`);
-    const owner = rules.ownerOf(key);
     if (owner === undefined || rights.ruleOf(owner) === undefined) return;
-    const group = groupOfFailed(key);
-    if (group !== undefined && !(await this.#hasGroup(owner, group))) return;
+    if (group !== undefined && !(await hasGroup(this.#options, owner, group))) return;
     const why = `${key} belongs to ${owner}, which has a rule, so only the mesh itself writes there`;
     throw new MeshError("MESH_E_NOT_ADMITTED", why);
-  }
-
-  async #hasGroup(owner: string, group: string): Promise<boolean> {
-    if (!this.#options.kept.has(owner)) return false;
-    const query = { key: recordKey("group", group), from: "disk" as const };
-    let newest = { changedAtMs: 0, isDeletion: true };
-    for await (const event of this.#options.readings.events(groupsTopicOf(owner), query))
-      if (!event.labels?.isOfProgram && event.changedAtMs >= newest.changedAtMs) newest = event;
-    return !newest.isDeletion;
   }
 }
 

@@ -11,7 +11,7 @@
  * `Topics` owns this class and ends it with `close`. Its size is limited by the number of rules and of local topics.
  */
 import { deleteEvents, ignoreMissing, type Proof, SmallFile } from "@meshwork/log";
-import { groupOfFailed, MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/protocol";
 import { erase } from "../../archive/expiry.js";
 import { rulesMarkerOf } from "../../archive/rules-marker.js";
 import type { EventsHost } from "../../host.js";
@@ -121,10 +121,8 @@ export class Removals {
    */
   #deletedWith(key: string, isFailed = this.#failed.has(key)): string | undefined {
     if (this.#deleted.has(key) || this.#pending.has(key)) return key;
-    const owner = this.#options.rules.ownerOf(key);
-    return owner === undefined || (groupOfFailed(key) !== undefined && !isFailed)
-      ? undefined
-      : this.#deletedWith(owner);
+    const { kind, owner } = this.#options.rules.classify(key);
+    return owner === undefined || (kind === "dead-letters" && !isFailed) ? undefined : this.#deletedWith(owner);
   }
 
   #mayHoldFailed(key: string): boolean {

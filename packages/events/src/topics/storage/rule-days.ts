@@ -12,7 +12,7 @@
  */
 
 import { type Position, writerOf } from "@meshwork/log";
-import { groupOfFailed } from "@meshwork/protocol";
+import { classifyName } from "@meshwork/protocol";
 import { askKeeper, type KeeperHas, type Replicator } from "@meshwork/replicator";
 import type { EventsHost } from "../../host.js";
 import { holdsFailedEvents } from "../access/stored-kinds.js";
@@ -25,8 +25,9 @@ import { DAY_MS, expireEveryMs } from "./retention.js";
  * letters.
  */
 export function ruleDaysOf(host: EventsHost, rules: TopicRules, key: string, isFailed: boolean): number | undefined {
-  if (rules.ownerOf(key) === undefined) return rules.of(key)?.days;
-  if (groupOfFailed(key) === undefined) return undefined;
+  const { kind, owner } = rules.classify(key);
+  if (owner === undefined) return rules.of(key)?.days;
+  if (kind !== "dead-letters") return undefined;
   return (isFailed ? rules.of(key) : ownRuleOf(host, key))?.days;
 }
 
@@ -92,7 +93,7 @@ export class RuleDays {
   async #expire(): Promise<void> {
     const { host, key, replicator, applyLimits } = this.#options;
     const { log, keeps } = replicator.options;
-    if (groupOfFailed(key) !== undefined) this.#holdsFailedEvents ??= await holdsFailedEvents(log);
+    if (classifyName(key).kind === "dead-letters") this.#holdsFailedEvents ??= await holdsFailedEvents(log);
     this.#updateDays();
     if (this.days === undefined || this.#stop.signal.aborted) return;
     if (keeps) return applyLimits();

@@ -1,5 +1,5 @@
 /** Tells `mesh rules` how much of this keeper's history a new rule would delete, on its disk and in its archive. */
-import { isGroupsTopic, isRulePattern, MeshError, ruleFor, type Share, type StoredHistory } from "@meshwork/protocol";
+import { classifyName, isRulePattern, MeshError, ruleFor, type Share, type StoredHistory } from "@meshwork/protocol";
 import { hasArchived } from "../../archive/state-file.js";
 import { nameOf } from "../../topic-keys.js";
 import type { Topics } from "../topics.js";
@@ -20,7 +20,9 @@ export async function storedHistory(topics: Topics, question: string, share: Sha
   const onDisk = new Set(await folders.keysIn(host.self.mesh));
   // Include the pattern itself, because a keeper of `*` may have archived topics that are not on its disk.
   const keys = [...new Set([...onDisk, ...kept.named, `${host.self.mesh}/${pattern}`])]
-    .filter((key) => kept.has(key) && !isGroupsTopic(key) && (matches(key) || matches(rules.rootOf(key))))
+    .filter(
+      (key) => kept.has(key) && classifyName(key).kind !== "progress" && (matches(key) || matches(rules.rootOf(key))),
+    )
     .sort((one, other) => isArchived(other) - isArchived(one));
   const all: StoredHistory[] = [];
   for (const key of keys.slice(0, MAX_TOPICS)) {

@@ -18,7 +18,7 @@ import {
   syncLog,
   withFile,
 } from "@meshwork/log";
-import { isSitesTopic, isTopicName, MeshError } from "@meshwork/protocol";
+import { classifyName, isTopicName, MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import { realmOf, tenantOf } from "../../topic-keys.js";
 import { textOf } from "../../values/user-values.js";
@@ -59,9 +59,10 @@ export class TopicFolders {
       const { syncDeferred, whenSynced } = disk;
       const sparesDisk = this.#host.leaf !== undefined;
       // The roster of sites has no bound, because an operator begins a new roster by removing its folder.
-      const bound = isSitesTopic(key)
-        ? undefined
-        : { ...this.boundOf(key), sparesDisk, whenSynced, syncLog: () => syncLog(disk) };
+      const bound =
+        classifyName(key).kind === "roster"
+          ? undefined
+          : { ...this.boundOf(key), sparesDisk, whenSynced, syncLog: () => syncLog(disk) };
       return Log.open({ ...options, disk: guard(disk), syncDeferred, bound, topic });
     });
   }
