@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { type MeshNode, startNode } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import type { PoolName } from "@meshwork/protocol";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { addClient, serveClients } from "./index.js";
@@ -41,7 +41,7 @@ afterAll(async () => {
 });
 
 function limit(pool: PoolName, perUser: number): void {
-  const { shares } = eventsOf(node);
+  const { shares } = runtimeOf(node).events;
   const { limits } = shares.pool(pool);
   shares.configure(pool, { perUser });
   onTestFinished(() => {

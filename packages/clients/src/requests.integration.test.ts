@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { HAS_OWN_REQUEST_NAME } from "@meshwork/events";
 import { type MeshNode, startNode } from "@meshwork/node";
-import { eventsOf as eventsOfNode } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import { Validator } from "@seriousme/openapi-schema-validator";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { addClient, listClients, removeClient, serveClients, serveWebSockets } from "./index.js";
@@ -341,7 +341,7 @@ test("nothing is left when the node has closed", async () => {
 
 test("a live stream ends cleanly when its node closes, even if its read still waits for the disk", async () => {
   const stuck = { [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => {}) }) };
-  const read = vi.spyOn(eventsOfNode(node), "read").mockReturnValueOnce(stuck as never);
+  const read = vi.spyOn(runtimeOf(node).events, "read").mockReturnValueOnce(stuck as never);
   onTestFinished(start);
   const open = await ask("GET", "/topics/orders.berlin");
   await node.close();

@@ -4,7 +4,7 @@ import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startNode } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Broker } from "./broker/broker.js";
 import { serveMqtt } from "./index.js";
@@ -64,7 +64,7 @@ test("a node hands over and closes its topics only after the hub has stored its 
   const login = { type: "connect", version: 4, clientId: "lamp", cleanStart: true, keepAliveSeconds: 0, will };
   socket.write(encodePacket({ ...login, properties: {} } as Connect, 4));
   await once(socket, "data");
-  const events = eventsOf(node);
+  const events = runtimeOf(node).events;
   const drain = events.drain.bind(events);
   let stored = 0;
   vi.spyOn(events, "drain").mockImplementation(async (...limits) => {

@@ -23,6 +23,5 @@ export { hostsOf, isLoopbackHost } from "./limits/http-hosts.js";
 export { clientOfAddress, OpenConnections } from "./limits/open-connections.js";
 export { log } from "./logging/log.js";
 export { forgetWarnings } from "./logging/warn.js";
-export type { AttachedPart } from "./runtime/node-runtime.js";
-export { addBootTime, attachTo, eventsOf } from "./runtime/of-node.js";
+export { type AttachedPart, type NodePart, type PartHost, type RealHost, runtimeOf } from "./runtime/part.js";
 export { StatsServer } from "./stats/stats-server.js";

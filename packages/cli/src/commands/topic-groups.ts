@@ -2,7 +2,7 @@
 
 import { defined } from "@meshwork/base";
 import type { MeshNode } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import { type GroupFigures, newestGroups } from "@meshwork/protocol";
 import type { CommandContext } from "../terminal/command.js";
 import { duration } from "../terminal/format.js";
@@ -51,7 +51,7 @@ export async function withFilters(
   if (!groups.some(({ name }) => name.startsWith("mqtt-"))) return groups;
   const { sharedFilters } = await import("@meshwork/mqtt");
   const options = { mesh, timeoutMs: FILTERS_MS };
-  const filters = await sharedFilters(eventsOf(node), topic, options).catch(() => undefined);
+  const filters = await sharedFilters(runtimeOf(node).events, topic, options).catch(() => undefined);
   return groups.map((group) => ({ ...group, ...defined({ filter: filters?.get(group.name)?.filter }) }));
 }
 

@@ -5,7 +5,7 @@
  */
 import type { Socket } from "node:net";
 import { type MeshNode, VERSION } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import type { RunCommand } from "../terminal/command.js";
 import { asksForJson, printFailure } from "../terminal/failure.js";
 import { listenForCommands } from "./lasting-socket.js";
@@ -50,8 +50,8 @@ export async function serveCommands(node: MeshNode, load: () => Promise<RunComma
 
 /** If the repair fails, for example because the node closes, the command gets no answer and stores its findings. */
 async function repair(socket: Socket, node: MeshNode, { findings }: Findings): Promise<void> {
-  const remains = await eventsOf(node)
-    .repair(findings)
+  const remains = await runtimeOf(node)
+    .events.repair(findings)
     .catch(() => undefined);
   if (remains !== undefined) write(socket, { kind: "repaired", remains });
 }

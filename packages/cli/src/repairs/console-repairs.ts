@@ -5,7 +5,7 @@
 import type { Repairs } from "@meshwork/console";
 import { askForStatus, forEachFailed, textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import { keepsTopic, MeshError, newestGroups, retainedTopicOf } from "@meshwork/protocol";
 import { changeGroup, copiesFor, type GroupRef, targetOf } from "./group-changes.js";
 
@@ -14,6 +14,7 @@ const mqtt = () => import("@meshwork/mqtt");
 const clients = () => import("@meshwork/clients");
 
 export function repairsOf(node: MeshNode): Repairs {
+  const { events } = runtimeOf(node);
   // Returns whether the node serves HTTP or MQTT clients. These two counters exist only on nodes that do.
   const serves = () => ["httpClients", "mqttClients"].some((name) => name in node.stats().sizes);
   return {
@@ -22,9 +23,9 @@ export function repairsOf(node: MeshNode): Repairs {
     programsOf: (ref, kind) => programsOf(node, ref, kind),
     rewind: async (ref, kind, sinceMs) => void (await changeGroup(node, ref, { action: "rewind", kind, sinceMs })),
     textsOf,
-    retained: async (ref) => (await mqtt()).listRetained(eventsOf(node), ref),
+    retained: async (ref) => (await mqtt()).listRetained(events, ref),
     deleteRetained: async (ref, name) =>
-      (await mqtt()).deleteRetained(eventsOf(node), ref, name, copiesFor(node, ref.mesh, retainedTopicOf(ref.topic))),
+      (await mqtt()).deleteRetained(events, ref, name, copiesFor(node, ref.mesh, retainedTopicOf(ref.topic))),
     clients: async () => ({
       node: node.name,
       serves: serves(),

@@ -3,7 +3,7 @@
  * there to correct it.
  */
 import type { MeshNode } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import type { SinkSettings } from "@meshwork/postgres";
 import { codeOf, SetupError } from "@meshwork/postgres";
 import { MeshError } from "@meshwork/protocol";
@@ -27,7 +27,7 @@ export async function sinkInForeground(
   { mesh, signal, isJson }: { readonly mesh: string; readonly signal: AbortSignal; readonly isJson: boolean },
 ): Promise<void> {
   const { io } = context;
-  eventsOf(node).topic(settings.topic, mesh).checkReadable();
+  runtimeOf(node).events.topic(settings.topic, mesh).checkReadable();
   const progress = new Progress(io);
   const print = (line: SinkMessage): void => {
     if (isJson) printJson(context, line);

@@ -6,7 +6,7 @@
  */
 import { Sink, type SinkOptions } from "@meshwork/events/sink";
 import type { MeshNode } from "@meshwork/node";
-import { attachTo, eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import type { SinkSettings } from "@meshwork/postgres";
 import { postgresTarget } from "@meshwork/postgres";
 import { allSettled } from "@meshwork/protocol";
@@ -34,7 +34,7 @@ const sinksByNode = new WeakMap<MeshNode, Map<string, Running>>();
 export async function runSink(node: MeshNode, settings: SinkSettings, options: RunOptions): Promise<void> {
   const { mesh, signal, ...hooks } = options;
   if (signal?.aborted) return;
-  const events = eventsOf(node);
+  const { events } = runtimeOf(node);
   const topic = events.topic(settings.topic, mesh);
   const sinks = sinksOf(node);
   const name = freeName(sinks, settings.label);
@@ -68,7 +68,7 @@ function sinksOf(node: MeshNode): Map<string, Running> {
   if (known !== undefined) return known;
   const sinks = new Map<string, Running>();
   sinksByNode.set(node, sinks);
-  attachTo(node, {
+  runtimeOf(node).attach({
     sizes: () => ({
       sinks: sinks.size,
       sinkEvents: [...sinks.values()].reduce((sum, { sink }) => sum + sink.size, 0),

@@ -1,6 +1,7 @@
 /** Checks whether an HTTP client has the right to use a topic or to call an operation. */
 
-import type { MeshNode, Target } from "@meshwork/node";
+import type { Target } from "@meshwork/node";
+import type { RealHost } from "@meshwork/node/parts";
 import { classifyName, FAILED_HEADER, isReservedOperation, parseTopicKey } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";
@@ -109,13 +110,13 @@ export function mayStill(
  * node of that type by name or id.
  */
 export function checkCall(
-  node: Pick<MeshNode, "mesh" | "directory">,
+  host: Pick<RealHost, "self" | "directory">,
   client: Client,
   target: Target,
   operation: string,
 ): void {
-  const { mesh = node.mesh, type } = typeof target === "string" ? typeOf(node, target) : target;
-  const name = mesh === node.mesh ? `${type}` : `${mesh}/${type}`;
+  const { mesh = host.self.mesh, type } = typeof target === "string" ? typeOf(host, target) : target;
+  const name = mesh === host.self.mesh ? `${type}` : `${mesh}/${type}`;
   const isAllowed = isMeant(client.call, name) || isMeant(client.call, `${name}/${operation}`);
   // Operations whose names begin with `mesh.` are reserved for traffic between nodes, so no client may call them.
   if (isAllowed && !isReservedOperation(operation)) return;
@@ -123,7 +124,7 @@ export function checkCall(
 }
 
 /** Returns the mesh and type of a node, given its id or its name, such as `shop.broker.a1b2c3`. */
-function typeOf({ directory }: Pick<MeshNode, "directory">, target: string): { mesh: string; type: string } {
+function typeOf({ directory }: Pick<RealHost, "directory">, target: string): { mesh: string; type: string } {
   const name = directory.entries().find(({ id }) => id === target)?.name ?? target;
   const [mesh = "", type = ""] = name.split(".");
   return { mesh, type };

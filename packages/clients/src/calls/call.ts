@@ -1,5 +1,6 @@
 /** Implements `POST /call/{target}/{operation}`, which sends a request to a node and returns the reply. */
-import type { MeshNode, Target } from "@meshwork/node";
+import type { Target } from "@meshwork/node";
+import type { RealHost } from "@meshwork/node/parts";
 import { checkCall } from "../access/permissions.js";
 import { CLIENT_LEFT, ClientError } from "../errors.js";
 import { answer, JSON_TYPE, mediaTypeOf } from "../http/answer.js";
@@ -9,7 +10,7 @@ import { quantityIn, textIn } from "../query.js";
 
 const MAX_CALL_BYTES = 1024 * 1024;
 
-export const callRoute = (node: MeshNode): Route => ({
+export const callRoute = (host: RealHost): Route => ({
   method: "POST",
   path: "/call/{target}/{operation}",
   name: "call",
@@ -25,7 +26,7 @@ export const callRoute = (node: MeshNode): Route => ({
   run: async ({ response, client, share, params, query, body }) => {
     const { target = "", operation = "" } = params;
     const mesh = textIn(query, "mesh");
-    checkCall(node, client, targetOf(target, mesh), operation);
+    checkCall(host, client, targetOf(target, mesh), operation);
     const retry = textIn(query, "retry");
     if (retry !== undefined && retry !== "idempotent")
       throw new ClientError("MESH_E_INVALID_INPUT", "retry can only be idempotent");
@@ -36,9 +37,9 @@ export const callRoute = (node: MeshNode): Route => ({
     response.once("close", () => gone.abort(CLIENT_LEFT));
     const sent = await body(MAX_CALL_BYTES);
     // Reading the body has already counted it against the client's memory share. Count it a second time, because
-    // `node.request` keeps an encoded copy of the body.
+    // `host.request` keeps an encoded copy of the body.
     share.hold("memory", sent.length);
-    const reply = await node.request(targetOf(target, mesh), operation, sent, {
+    const reply = await host.request(targetOf(target, mesh), operation, sent, {
       signal: gone.signal,
       ...(timeoutMs !== undefined && { timeoutMs }),
       ...(retry !== undefined && { retry }),

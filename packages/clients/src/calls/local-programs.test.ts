@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type IncomingRequest, type MeshNode, startNode } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { serveClients } from "../index.js";
 import { LocalPrograms } from "./local-programs.js";
@@ -89,7 +89,7 @@ test.for([
 ] as const)("a program can tell %s, and only members learn its errors", async ([, proven, expected]) => {
   const handle = vi.fn((_operation: string, _handler: (request: unknown) => unknown) => () => {});
   const url = new URL(`http://127.0.0.1:${(program.address() as AddressInfo).port}`);
-  const programs = new LocalPrograms({ handle } as never, new Map([["price", url]]), eventsOf(shop).shares);
+  const programs = new LocalPrograms({ handle } as never, new Map([["price", url]]), runtimeOf(shop).events.shares);
   onTestFinished(() => programs.close());
   const from: IncomingRequest["from"] = { id: caller.id, name: caller.name, mesh: "shop", ...proven };
   const request = { operation: "price", from, body: Buffer.from("tea"), remainingMs: () => 5_000 };

@@ -2,7 +2,7 @@
  * Forwards calls from other nodes to local HTTP servers, as configured with `--serve
  * price=http://127.0.0.1:5000/price`. Only the operator sets the address, and redirects are not followed.
  *
- * `serveClients` owns this object and closes it. The node's limit on running handlers also limits these calls, and each
+ * `httpPart` owns this object and closes it. The node's limit on running handlers also limits these calls, and each
  * local server gets at most `MAX_SOCKETS` connections.
  */
 import { Agent, request as httpRequest, type IncomingMessage } from "node:http";

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { type MeshNode, startNode } from "@meshwork/node";
+import { runtimeOf } from "@meshwork/node/parts";
 import { Shares } from "@meshwork/protocol";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { addClient, serveClients, serveWebSockets } from "../index.js";
@@ -30,7 +31,7 @@ const head = (line: string, ...headers: string[]) =>
   [`${line} HTTP/1.1`, "Host: 127.0.0.1", `Authorization: Bearer ${token}`, ...headers, "\r\n"].join("\r\n");
 
 test("a refused WebSocket leaves no connection, although its client has sent further bytes", async () => {
-  serveWebSockets(node, { path: "/sockets", serve: () => {} });
+  serveWebSockets(runtimeOf(node).host, { path: "/sockets", serve: () => {} });
   const socket = open();
   socket.write(head("GET /sockets", "Connection: upgrade", "Upgrade: websocket", "Origin: https://other.example"));
   expect(String(await once(socket, "data"))).toContain("403");

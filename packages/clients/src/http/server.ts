@@ -2,7 +2,7 @@
  * The HTTP server for clients. It applies limits, authenticates the client, and then runs a route. It uses node:http
  * directly, to keep the overhead per request low.
  *
- * `serveClients` owns the server and closes it.
+ * `httpPart` owns the server and closes it.
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import { expect, onTestFinished, test } from "vitest";
 import { Hubs } from "../testing/hubs.js";
 
@@ -13,7 +13,7 @@ test("a hub starts again and serves its clients while its archive is unreachable
   onTestFinished(() => hubs.close().finally(removeBucket));
   const first = await hubs.start({ archive });
   await first.node.appendAll("devices", Array(20).fill("x".repeat(2 ** 19)));
-  const topic = eventsOf(first.node).topic("devices");
+  const topic = runtimeOf(first.node).events.topic("devices");
   await expect.poll(async () => (await topic.deleted()).count).toBeGreaterThan(0);
 
   const hub = await hubs.restart(first, { archive: { url: join(archive.url, "unmounted") } });

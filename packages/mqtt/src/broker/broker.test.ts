@@ -1,5 +1,5 @@
 /** Tests which messages a hub delivers to its MQTT clients, and which it must not deliver. */
-import { eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestHub } from "../testing/test-hub.js";
 import { groupOf } from "./shared-groups.js";
@@ -94,7 +94,7 @@ test("a shared subscription ends when no client and no lasting session has it, a
   const [filter, forgotten] = [`$share/${house}/${house}/#`, `$share/old/${house}/#`];
   const look = async () => {
     await hub.broker.unusedGroups.look(0);
-    const devices = (await eventsOf(hub.node).figures()).find(({ topic }) => /^(home.)?devices$/.test(topic));
+    const devices = (await runtimeOf(hub.node).events.figures()).find(({ topic }) => /^(home.)?devices$/.test(topic));
     const names = devices?.groups?.map(({ name }) => name) ?? [];
     return [filter, forgotten].filter((each) => names.includes(groupOf(each)));
   };

@@ -6,7 +6,7 @@
  * subscribed sessions, which queue it for sending (`sessions/send-queue.ts`). `session-registry.ts` opens and closes
  * sessions.
  *
- * `serveMqtt` owns the broker and stops it with `end`. Each of the modules above describes its own memory limits.
+ * `mqttPart` owns the broker and stops it with `end`. Each of the modules above describes its own memory limits.
  */
 
 import type { Events, HostClock, Randomness } from "@meshwork/events";

@@ -105,7 +105,7 @@ const ACCEPTED: Record<string, Accepted> = {
   },
 };
 
-/** Stops the hub as `serveMqtt` does, and returns what the hub says that it could not store. */
+/** Stops the hub as `mqttPart` does, and returns what the hub says that it could not store. */
 async function stop(hub: VirtualHub) {
   for (const { client } of [...hub.broker.sessions.connected]) (client as Connection).end(Reason.serverShuttingDown);
   const startMs = performance.now();

@@ -1,5 +1,5 @@
 /** Tests that shared subscriptions behave as MQTT specifies, even where meshwork's groups behave differently. */
-import { eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import { afterEach, expect, test } from "vitest";
 import { Hubs } from "../testing/hubs.js";
 
@@ -39,7 +39,7 @@ test("a message with QoS 2 stays with its client, also across a restart of the h
   await hub.node.append("devices", "saw", { key: "orders" });
   await expect.poll(() => two.got).toEqual(["orders saw"]);
   await two.disconnect();
-  await expect.poll(() => eventsOf(hub.node).groups.sizes().groupMembers).toBe(0);
+  await expect.poll(() => runtimeOf(hub.node).events.groups.sizes().groupMembers).toBe(0);
   hub = await hubs.restart(hub);
   const back = await hub.connect({ clientId: "one" });
   await expect.poll(() => [back.got, back.packetIds]).toEqual([["orders drill"], one.packetIds]);

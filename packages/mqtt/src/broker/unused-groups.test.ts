@@ -1,4 +1,4 @@
-import { eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import { afterEach, expect, test, vi } from "vitest";
 import { Hubs } from "../testing/hubs.js";
 import { groupOf } from "./shared-groups.js";
@@ -15,7 +15,7 @@ test("the group of a shared subscription stays for as long as its longest sessio
     const properties = { sessionExpiryInterval: days * DAY_SECONDS };
     await (await hub.connect({ clientId: `away-for-${days}`, properties })).subscribe(filter);
   }
-  const { groups } = eventsOf(hub.node);
+  const { groups } = runtimeOf(hub.node).events;
   const forget = vi.spyOn(groups, "forget").mockResolvedValue(undefined as never);
   const lookAfter = (days: number) => {
     vi.spyOn(groups, "idle").mockResolvedValue([{ name: groupOf(filter), idleMs: days * DAY_SECONDS * 1_000 }]);

@@ -2,7 +2,7 @@
  * Manages all MQTT connections of a node. It closes a connection if the client is silent for too long, or has lost its
  * rights.
  *
- * `serveMqtt` owns the server and calls `close`. The number of connections is limited by the network listeners that
+ * `mqttPart` owns the server and calls `close`. The number of connections is limited by the network listeners that
  * accept them.
  */
 

@@ -1,7 +1,6 @@
-/** Opens the TCP, TLS and WebSocket listeners of a node's broker. `serveMqtt` owns the listeners and calls `close`. */
+/** Opens the TCP, TLS and WebSocket listeners of a node's broker. `mqttPart` owns the listeners and calls `close`. */
 
-import type { MeshNode } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
+import type { RealHost } from "@meshwork/node/parts";
 import type { MqttSettings } from "../options.js";
 import type { Incoming } from "./incoming.js";
 import { type OnRefused, Places } from "./places.js";
@@ -25,18 +24,18 @@ export interface ListenersOptions {
 }
 
 /**
- * Opens the MQTT listeners. If the node has an HTTP port, await `serveClients` first. Throws MESH_E_BAD_OPTION,
+ * Opens the MQTT listeners. If the node has an HTTP port, start `httpPart` first. Throws MESH_E_BAD_OPTION,
  * MESH_E_PORT_TAKEN or MESH_E_BIND.
  */
 export async function openListeners(
-  node: MeshNode,
+  host: RealHost,
   settings: MqttSettings,
   { onIncoming, onRefused, onError }: ListenersOptions,
 ): Promise<Listeners> {
-  const places = new Places(eventsOf(node).shares, settings.limits.connections, undefined, onRefused);
+  const places = new Places(host.events.shares, settings.limits.connections, undefined, onRefused);
   const tcp = new TcpListener(settings, places, onIncoming, onError);
   const port = await tcp.listen();
-  acceptWebSockets(node, places, settings.limits.packetBytes, onIncoming, onRefused);
+  acceptWebSockets(host, places, settings.limits.packetBytes, onIncoming, onRefused);
   return {
     port,
     sizes: () => ({ mqttConnections: places.size }),

@@ -2,7 +2,7 @@
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { ClientError, serveWebSockets, type Upgrade } from "@meshwork/clients";
-import type { MeshNode } from "@meshwork/node";
+import type { RealHost } from "@meshwork/node/parts";
 import { type WebSocket, WebSocketServer } from "ws";
 import { LimitError } from "../limits.js";
 import { Reason } from "../packets/packet.js";
@@ -35,7 +35,7 @@ const waitingForTime = new WeakSet<WebSocket>();
 
 /** Serves MQTT over WebSocket on the node's HTTP port. Returns false if the node has no HTTP port. */
 export function acceptWebSockets(
-  node: MeshNode,
+  host: RealHost,
   places: Places,
   packetBytes: number,
   onIncoming: (incoming: Incoming) => void,
@@ -80,7 +80,7 @@ export function acceptWebSockets(
       place.limit(socket);
     });
   };
-  return serveWebSockets(node, { path: WEB_SOCKET_PATH, serve });
+  return serveWebSockets(host, { path: WEB_SOCKET_PATH, serve });
 }
 
 function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFragments: number): Framing {

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { duplexPair } from "node:stream";
 import { appendTo, type Events, type KeepLimits, type Topic } from "@meshwork/events";
 import { type MeshNode, type NodeOptions, startNode } from "@meshwork/node";
-import { eventsOf } from "@meshwork/node/parts";
+import { runtimeOf } from "@meshwork/node/parts";
 import { addressUser, encodeEvent, type LabelledEvent } from "@meshwork/protocol";
 import { Broker, type BrokerOptions } from "../broker/broker.js";
 import type { Access } from "../connection/access.js";
@@ -111,7 +111,7 @@ export class TestHub extends HubOn<MeshNode> {
   readonly dataDir: string;
 
   private constructor(node: MeshNode, dataDir: string) {
-    const events = eventsOf(node);
+    const events = runtimeOf(node).events;
     super(node, {
       events,
       directory: node.directory,

@@ -4,7 +4,7 @@ import { openSync, readdirSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import type { MeshNode } from "../api/types.js";
-import { eventsOf } from "../runtime/of-node.js";
+import { runtimeOf } from "../runtime/part.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 
 const nodes = new MemoryNodes();
@@ -47,5 +47,5 @@ test.each([
   };
   await expect(read()).rejects.toMatchObject({ code: "MESH_E_EVENTS_LOST", lost: { count: 1 } });
   expect(texts, name).toEqual(events.filter((event) => event !== "event 20"));
-  await expect.poll(async () => (await eventsOf(keeper).topic(topic).position()).count).toBe(49);
+  await expect.poll(async () => (await runtimeOf(keeper).events.topic(topic).position()).count).toBe(49);
 });

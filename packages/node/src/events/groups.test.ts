@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { MeshNode } from "../api/types.js";
-import { eventsOf } from "../runtime/of-node.js";
+import { runtimeOf } from "../runtime/part.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 
 let nodes: MemoryNodes;
@@ -46,6 +46,6 @@ test("a named reader resumes on another node after its last confirmed event", as
   };
   expect(await read(await nodes.start("script"), 2)).toEqual([0, 1, 2, 3, 4]);
   expect(await read(await nodes.start("script"))).toEqual([3, 4]);
-  const [figures] = await eventsOf(office).figures();
+  const [figures] = await runtimeOf(office).events.figures();
   expect(figures!.groups).toMatchObject([{ name: "billing", kind: "reader", done: 3, waiting: 2, failed: 0 }]);
 });

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { RulesFile } from "../admission/rules-file.js";
 import { ClosedMesh, listEachOther } from "../admission/testing/closed-mesh.js";
 import type { MeshNode, NodeOptions } from "../api/types.js";
-import { eventsOf } from "../runtime/of-node.js";
+import { runtimeOf } from "../runtime/part.js";
 import { textsOf } from "../testing/topic-texts.js";
 
 vi.setConfig({ testTimeout: 30_000 });
@@ -49,8 +49,8 @@ async function sign(...rules: Rule[]): Promise<void> {
  */
 const appendUnlabelled = (node: MeshNode, topic: string, event: Parameters<typeof encodeEvent>[0], timeoutMs = 5_000) =>
   new Promise((resolve) =>
-    eventsOf(node)
-      .topic(topic)
+    runtimeOf(node)
+      .events.topic(topic)
       .append(encodeEvent(event), { copies: 1, timeoutMs }, (error) => resolve(error)),
   );
 

@@ -30,6 +30,8 @@ export function logTo(logger: Logger, node: string): () => void {
   return () => void unsubscribe(LOG_CHANNEL, pass);
 }
 
+export const isLogRead = (): boolean => entries.hasSubscribers;
+
 /** Publishes a log entry. `message` is called only if the log has a subscriber. */
 export function log(level: LogLevel, node: string, message: () => string): void {
   if (entries.hasSubscribers) entries.publish({ level, node, message: message() } satisfies LogEntry);

@@ -78,6 +78,8 @@ export interface BootHooks {
    * are not used. The hook is set by commands that join a mesh only briefly.
    */
   readonly follow?: (id: string) => ReadonlyMap<string, StoredMesh>;
+  /** Receives the status lines of the node's parts, such as a sink's progress, while nobody reads the node's log. */
+  readonly print?: ((text: string) => void) | undefined;
 }
 
 export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Promise<MeshNode> {
@@ -247,6 +249,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
           discovery,
           bucket,
           hash,
+          print: hooks.print,
           // If a host name resolves to the addresses of several nodes, `answersAt` checks whether the wanted node is at
           // a given address. Skip the check on an in-process network (`hooks.bindEndpoint`), where a name never
           // resolves to several nodes.

@@ -26,7 +26,7 @@ import type { Requests, TargetFinder } from "../targets/requests.js";
 import { outsideTraces } from "../telemetry/outside-traces.js";
 import { observeTopics } from "../telemetry/topic-metrics.js";
 import type { MeshMember } from "./mesh-member.js";
-import type { NodeParts } from "./node-parts.js";
+import type { NodeComponents } from "./node-components.js";
 
 const OPENING_MS = 5_000;
 /** Events are compressed if the round trip to the other node takes longer than this. */
@@ -46,7 +46,7 @@ export interface EventsLinks {
   readonly remote: RemoteMeshes;
 }
 
-export function createEvents(parts: NodeParts, links: EventsLinks): Events {
+export function createEvents(parts: NodeComponents, links: EventsLinks): Events {
   const { keeperTypes, mqttTopic, scrubEveryMs } = parts.options;
   const keep = withRoster(parts, links.labels);
   watchHttpRequests();
@@ -66,7 +66,7 @@ export function createEvents(parts: NodeParts, links: EventsLinks): Events {
  * Returns the topics that this node keeps. For an issuer, the roster's topic is added, unless a rule forbids that or
  * the node's record has no room for another topic name.
  */
-function withRoster({ options, admissions }: NodeParts, labels: OwnLabels): EventsOptions["keep"] {
+function withRoster({ options, admissions }: NodeComponents, labels: OwnLabels): EventsOptions["keep"] {
   const { keep, mesh, type } = options;
   const keeps = [...keep.keys()];
   if (options.isLeaf || !admissions.canIssue(mesh) || keepsTopic(keeps, SITES_TOPIC)) return keep;
@@ -76,7 +76,7 @@ function withRoster({ options, admissions }: NodeParts, labels: OwnLabels): Even
   return isAllowed && fits ? new Map([...keep, [SITES_TOPIC, {}]]) : keep;
 }
 
-function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
+function hostOf(parts: NodeComponents, links: EventsLinks): EventsHost {
   const { name, identity, verifier, options } = parts;
   const { type, mesh, dataDir } = options;
   const reporter = { name, mesh, dataDir, directories: links.member.directories };
@@ -106,7 +106,7 @@ function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
  * trace, that trace would grow for ever.
  */
 function networkOf(
-  { options, transport }: NodeParts,
+  { options, transport }: NodeComponents,
   { finder, streams, requests, leaves }: EventsLinks,
   members: EventsHost["members"],
 ): EventsHost["network"] {
@@ -150,7 +150,10 @@ function membersOf({ member, labels, remote }: EventsLinks): EventsHost["members
   };
 }
 
-function accessOf({ identity, admissions, transport, swarms }: NodeParts, links: EventsLinks): EventsHost["access"] {
+function accessOf(
+  { identity, admissions, transport, swarms }: NodeComponents,
+  links: EventsLinks,
+): EventsHost["access"] {
   return {
     meshes: swarms.map(({ mesh }) => mesh),
     admissionOf: (mesh) => admissions.of(mesh),
@@ -172,7 +175,7 @@ function accessOf({ identity, admissions, transport, swarms }: NodeParts, links:
   };
 }
 
-function tracingOf({ telemetry }: NodeParts): EventsHost["tracing"] {
+function tracingOf({ telemetry }: NodeComponents): EventsHost["tracing"] {
   return {
     headers: () => ({ ...telemetry.inject() }),
     begin: ({ topic, headers, body, from }) => {

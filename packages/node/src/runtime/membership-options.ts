@@ -10,8 +10,8 @@ import { neighborRole } from "../mesh/gossip-driver.js";
 import type { OwnLabels } from "../mesh/own-labels.js";
 import type { ProcessLoad } from "../stats/load-sampler.js";
 import { totals } from "../stats/node-stats.js";
+import type { NodeComponents } from "./node-components.js";
 import type { NodeNetwork } from "./node-network.js";
-import type { NodeParts } from "./node-parts.js";
 
 /** The changing state that a node publishes in its record. `MeshMember` provides it. */
 interface MemberState {
@@ -21,7 +21,7 @@ interface MemberState {
 }
 
 export function membershipOptions(
-  parts: NodeParts,
+  parts: NodeComponents,
   labels: OwnLabels,
   member: MemberState,
 ): (topic: Swarm) => MembershipOptions {
@@ -65,7 +65,7 @@ export function membershipOptions(
  * neighbours and load.
  */
 function ownDescription(
-  { options, transport, admissions }: NodeParts,
+  { options, transport, admissions }: NodeComponents,
   labels: OwnLabels,
   member: MemberState,
 ): () => RecordDescription {

@@ -22,8 +22,8 @@ import type { Handlers } from "../messages/handlers.js";
 import type { ProcessLoad } from "../stats/load-sampler.js";
 import { NodeReports } from "../telemetry/node-reports.js";
 import { membershipOptions } from "./membership-options.js";
+import type { NodeComponents } from "./node-components.js";
 import { NodeNetwork } from "./node-network.js";
-import type { NodeParts } from "./node-parts.js";
 
 /**
  * For publish/subscribe topics, gossip delays its IHAVE announcements (lists of message ids), so that they do not slow
@@ -66,7 +66,7 @@ export class MeshMember {
   /** Called when the machine has joined another network. */
   onMoved: () => void = () => {};
   onAdmitted: AdmissionParts["onAdmitted"] = () => {};
-  readonly #parts: NodeParts;
+  readonly #parts: NodeComponents;
   readonly #gossip: GossipDriver;
   readonly #membership: MembershipDriver;
   readonly #seedAddresses: SeedAddresses;
@@ -75,7 +75,7 @@ export class MeshMember {
   #stopped = false;
   #startedAtMs = Number.POSITIVE_INFINITY;
 
-  constructor(parts: NodeParts, labels: OwnLabels, calls: Calls, events: MembershipDriverEvents) {
+  constructor(parts: NodeComponents, labels: OwnLabels, calls: Calls, events: MembershipDriverEvents) {
     const { options, transport, swarms, admissions, followed } = parts;
     const { seeds, tickets } = options;
     const stored = [...followed.values()].flatMap((mesh) => mesh.seeds);

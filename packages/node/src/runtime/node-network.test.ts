@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { Calls } from "../messages/calls.js";
 import type { MeshMember } from "./mesh-member.js";
+import type { NodeComponents } from "./node-components.js";
 import { NodeNetwork } from "./node-network.js";
-import type { NodeParts } from "./node-parts.js";
 
 test("a node of a closed mesh uses no relays that members of an open mesh name", async () => {
   const used: (readonly string[])[] = [];
@@ -24,12 +24,17 @@ test("a node of a closed mesh uses no relays that members of an open mesh name",
   };
   const directories = { entries: () => [recordIn("cafe"), recordIn("shop")], of: () => undefined };
   const member = { directories, joinSeeds: [], neighbors: () => [] };
-  const nodeNetwork = new NodeNetwork(parts as unknown as NodeParts, member as unknown as MeshMember, {} as Calls, {
-    member: () => {},
-    pathChanged: () => {},
-    changed: () => {},
-    moved: () => {},
-  });
+  const nodeNetwork = new NodeNetwork(
+    parts as unknown as NodeComponents,
+    member as unknown as MeshMember,
+    {} as Calls,
+    {
+      member: () => {},
+      pathChanged: () => {},
+      changed: () => {},
+      moved: () => {},
+    },
+  );
   await nodeNetwork.start();
   expect(used).toEqual([["https://relay.shop.example/"]]);
   await nodeNetwork.stop();

@@ -18,7 +18,7 @@ import { type OwnRelay, startOwnRelay } from "../network/own-relay.js";
 import { PathWatch } from "../network/path-watch.js";
 import { RelayChoice } from "../network/relay-choice.js";
 import { pingRelay } from "../network/web-request.js";
-import type { NodeParts } from "./node-parts.js";
+import type { NodeComponents } from "./node-components.js";
 
 /**
  * Every node answers this operation with the address at which it sees the caller. The answer is empty if there is no
@@ -60,7 +60,7 @@ export interface KnownPeers {
 }
 
 export class NodeNetwork {
-  readonly #parts: NodeParts;
+  readonly #parts: NodeComponents;
   readonly #member: KnownPeers;
   readonly #events: NetworkEvents;
   readonly #own: OwnAddresses;
@@ -75,7 +75,7 @@ export class NodeNetwork {
   #published: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(parts: NodeParts, member: KnownPeers, calls: Calls, events: NetworkEvents) {
+  constructor(parts: NodeComponents, member: KnownPeers, calls: Calls, events: NetworkEvents) {
     const { options, transport, swarms } = parts;
     const seedIds = new Set(member.joinSeeds.map(({ id }) => id));
     this.#parts = parts;

@@ -83,29 +83,16 @@ import { LONGEST_TIMER_MS } from "../timers/shared-timer.js";
 import { HAND_OVER_MS, LEAF_HAND_OVER_PART, MESH_FLUSH_MS, TELEMETRY_FLUSH_MS } from "../timers/stop-time.js";
 import { checkedBody, checkedLimits, checkInterval, checkOperation } from "../values/arguments.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
+import { AttachedParts, closeAtOnce } from "./attached-parts.js";
 import { createEvents } from "./create-events.js";
 import { MeshMember } from "./mesh-member.js";
-import type { NodeParts } from "./node-parts.js";
+import type { NodeComponents } from "./node-components.js";
+import type { AttachedPart, NodePart, PartRuntime, RealHost } from "./part.js";
+import { createPartHost } from "./part-host.js";
 
 const LOAD_SAMPLE_INTERVAL_MS = 10_000;
 
-/** A component that is attached to a node and closes with it. */
-export interface AttachedPart {
-  /** Stops handing out new work, and waits up to `drainMs` for work in progress. `close` is called afterwards. */
-  drain?(drainMs: number): Promise<void>;
-  close(): Promise<void>;
-  /**
-   * Appends the component's last events. The node calls this right after it has called `close`, and keeps its topics
-   * open until the promise has settled. The node does not wait for `close` that early, because `close` may wait for
-   * the topics to close.
-   */
-  flush?(): Promise<void>;
-  sizes?(): Readonly<Record<string, number>>;
-  /** Returns, for each queue by name, how many messages were refused or dropped because the queue was full. */
-  overflows?(): Readonly<Record<string, number>>;
-}
-
-export class NodeRuntime implements MeshNode {
+export class NodeRuntime implements MeshNode, PartRuntime {
   readonly id: string;
   readonly name: string;
   readonly mesh: string;
@@ -116,10 +103,11 @@ export class NodeRuntime implements MeshNode {
   readonly admission: AdmissionControl;
   readonly closed: Promise<void>;
   readonly events: Events;
+  readonly host: RealHost;
   bootMs = 0;
   bootTraceId = "";
 
-  readonly #parts: NodeParts;
+  readonly #components: NodeComponents;
   readonly #calls: Calls;
   readonly #labels: OwnLabels;
   readonly #member: MeshMember;
@@ -141,7 +129,7 @@ export class NodeRuntime implements MeshNode {
   readonly #statsServer: StatsServer;
   readonly #stopLog: () => void;
   readonly #unsubscribe: () => void;
-  readonly #attached: AttachedPart[] = [];
+  readonly #parts = new AttachedParts();
   #loadTimer: NodeJS.Timeout | undefined;
   #failure: MeshError | undefined;
   #closing: Promise<void> | undefined;
@@ -152,9 +140,9 @@ export class NodeRuntime implements MeshNode {
   #resolveClosed: () => void = () => {};
 
   /** Creates the node's components. Each component depends only on those that are created before it. */
-  constructor(parts: NodeParts) {
-    const { options, identity, transport, telemetry, swarms, admissions, liveness, name } = parts;
-    this.#parts = parts;
+  constructor(components: NodeComponents) {
+    const { options, identity, transport, telemetry, swarms, admissions, liveness, name } = components;
+    this.#components = components;
     this.id = identity.id;
     this.name = name;
     this.mesh = options.mesh;
@@ -171,13 +159,13 @@ export class NodeRuntime implements MeshNode {
     this.#calls = new Calls(transport, telemetry, metrics.request);
     this.#labels = new OwnLabels(options.tags);
     const duplicate = (error: MeshError) => this.#onDuplicate(error);
-    this.#member = new MeshMember(parts, this.#labels, this.#calls, { rtt: metrics.rtt, duplicate });
+    this.#member = new MeshMember(components, this.#labels, this.#calls, { rtt: metrics.rtt, duplicate });
     const { directories, admission } = this.#member;
     this.directory = directories;
     this.admission = admission.control;
 
-    // Create the parts that find the destination node of a program's call, in this mesh or in another mesh.
-    this.#remote = new RemoteMeshes({ ...parts, calls: this.#calls });
+    // Create the components that find the destination node of a program's call, in this mesh or in another mesh.
+    this.#remote = new RemoteMeshes({ ...components, calls: this.#calls });
     const broadcast = (content: Uint8Array) => this.#member.broadcast(content);
     this.#greetings = new Greetings(this.type, admissions.links, transport, this.#remote, broadcast, [
       ...options.keep.keys(),
@@ -185,7 +173,7 @@ export class NodeRuntime implements MeshNode {
     // A leaf does not announce its address to linked meshes, because they cannot connect to a leaf anyway.
     if (options.isLeaf) this.#greetings.stop();
     this.#member.onCaller = (content) => this.#greetings.told(content);
-    const leafParts = { ...parts, directories, labels: this.#labels, calls: this.#calls };
+    const leafParts = { ...components, directories, labels: this.#labels, calls: this.#calls };
     const leaf = options.isLeaf ? new Leaf(leafParts, admission, () => this.#stats.lookAtDisk()) : undefined;
     this.#leaf = leaf;
     this.#leaves = new MemberLeaves(leafParts);
@@ -216,10 +204,10 @@ export class NodeRuntime implements MeshNode {
     // Create the components for publish/subscribe and for stored events.
     const onFailed = (topic: string, error: unknown) => this.#onListenerFailed(topic, error);
     this.#pubsub = new Topics(
-      { ...parts, directories, labels: this.#labels, calls: this.#calls, onFailed },
+      { ...components, directories, labels: this.#labels, calls: this.#calls, onFailed },
       (received) => this.#member.topicGossip(received),
     );
-    this.events = createEvents(parts, {
+    this.events = createEvents(components, {
       member: this.#member,
       labels: this.#labels,
       streams: this.#streams,
@@ -230,13 +218,14 @@ export class NodeRuntime implements MeshNode {
       leaf,
       leaves: this.#leaves,
     });
+    this.host = createPartHost(this, this.events, components.print);
     const status = this.events.peerHandlers.requests[TOPIC_OPERATIONS.status]!;
     if (leaf === undefined) this.#leaves.open(this.#handlers, this.#streams);
     else
       for (const [operation, handler] of Object.entries(leafHandlers(leafParts, leaf, status)))
         this.#handlers.register(operation, handler);
 
-    // Create the parts that answer peers' queries about this node.
+    // Create the components that answer peers' queries about this node.
     const views = new PeerViews(swarms, transport, directories);
     this.#directoryAnswers = new DirectoryAnswers({ mesh: this.mesh, directories, links: admissions.links, views });
     this.#telemetryForwarder = new TelemetryForwarder(transport, swarms, directories, views);
@@ -254,7 +243,7 @@ export class NodeRuntime implements MeshNode {
    * of incoming streams, so that no stream arrives without a handler.
    */
   startGossip(): void {
-    const { transport, options, swarms } = this.#parts;
+    const { transport, options, swarms } = this.#components;
     const { admission } = this.#member;
     const calls = [
       [StreamTag.request, this.#requestServer],
@@ -286,13 +275,21 @@ export class NodeRuntime implements MeshNode {
     this.#member.start();
     this.#leaf?.start(this.#member.joinSeeds);
     void this.events.start();
-    this.#parts.spool.attach((kind, body) => this.#telemetryForwarder.deliver(kind, body));
+    this.#components.spool.attach((kind, body) => this.#telemetryForwarder.deliver(kind, body));
     this.#loadTimer = setInterval(() => this.#sampleLoad(), LOAD_SAMPLE_INTERVAL_MS).unref();
   }
 
-  /** Registers a component that must be closed when this node closes. */
+  async startPart<Plan>(part: Pick<NodePart<Plan, RealHost>, "start">, plan: Plan): Promise<AttachedPart> {
+    const calledAtMs = performance.now();
+    const started = await part.start(this.host, plan);
+    this.bootMs += performance.now() - calledAtMs;
+    if (this.#closing === undefined) this.attach(started);
+    else await closeAtOnce(started);
+    return started;
+  }
+
   attach(part: AttachedPart): void {
-    this.#attached.push(part);
+    this.#parts.add(part);
   }
 
   /** The names of all request and stream operations that this node serves. */
@@ -450,7 +447,7 @@ export class NodeRuntime implements MeshNode {
   }
 
   pathTo(id: string): NetworkPath | undefined {
-    return this.#parts.transport.peer(id)?.path;
+    return this.#components.transport.peer(id)?.path;
   }
 
   stats(): NodeStats {
@@ -461,7 +458,7 @@ export class NodeRuntime implements MeshNode {
     this.#guardOpen();
     checkInterval(options.intervalMs);
     checkedSignal(options.signal);
-    return watchStats(this.#parts.transport, this.#finder.listed(target).id, options);
+    return watchStats(this.#components.transport, this.#finder.listed(target).id, options);
   }
 
   async directoryOf(target: Target, options?: RequestOptions): Promise<readonly RemoteDirectoryEntry[]> {
@@ -483,7 +480,7 @@ export class NodeRuntime implements MeshNode {
   }
 
   close(options: string | CloseOptions = {}): Promise<void> {
-    const { reason = "closed", drainMs = this.#parts.options.drainMs } =
+    const { reason = "closed", drainMs = this.#components.options.drainMs } =
       typeof options === "string" ? { reason: options } : options;
     if (typeof options !== "string") warnOfUnknown("close", Object.keys(options), ["reason", "drainMs"]);
     if (!(drainMs >= 0))
@@ -497,18 +494,15 @@ export class NodeRuntime implements MeshNode {
   }
 
   async #close(reason: string, drainMs: number): Promise<void> {
-    const { telemetry, transport, identity, spool } = this.#parts;
+    const { telemetry, transport, identity, spool } = this.#components;
     const startedAtMs = performance.now();
-    // First let this node's group workers and its attached components, such as the HTTP server, finish their work in
-    // progress. Close the components only afterwards, because a client that works in a group needs the server in order
-    // to confirm its running job.
-    if (this.#attached.length > 0)
-      await allSettled([
-        this.events.groups.close(drainMs),
-        ...this.#attached.map(async (part) => part.drain?.(drainMs)),
-      ]);
-    const attachedClosed = allSettled(this.#attached.map((part) => part.close()));
-    if (this.#attached.length > 0) await allSettled(this.#attached.map(async (part) => part.flush?.()));
+    // First let this node's group workers and its parts, such as the HTTP server, finish their work in progress. Close
+    // the parts only afterwards, because a client that works in a group needs the server in order to confirm its
+    // running job.
+    const parts = this.#parts;
+    if (parts.size > 0) await allSettled([this.events.groups.close(drainMs), parts.drain(drainMs)]);
+    const partsClosed = parts.close();
+    if (parts.size > 0) await parts.flush();
     const restMs = Math.max(0, drainMs - (performance.now() - startedAtMs));
     if (spool.isUsed) await telemetry.flush(MESH_FLUSH_MS);
     await telemetry.withSpan(SPAN.nodeStopping, { attributes: { [ATTR.reason]: reason } }, async () => {
@@ -527,7 +521,7 @@ export class NodeRuntime implements MeshNode {
       this.#remote.stop();
       this.#pubsub.stop();
       await this.events.close();
-      this.#parts.bucket?.close();
+      this.#components.bucket?.close();
       // If this node is a leaf, disconnect it only now. `events.close()` above needs a connection to tell a keeper of
       // the roster that this node is stopping.
       this.#leaf?.stop();
@@ -539,7 +533,8 @@ export class NodeRuntime implements MeshNode {
     spool.close();
     await telemetry.shutdown(TELEMETRY_FLUSH_MS);
     this.#stats.stop();
-    await attachedClosed;
+    await partsClosed;
+    await parts.release();
     identity.release();
     this.#stopLog();
     // Reject waiting calls such as `node.joined()` only now, when all else is closed. If the program does not handle
@@ -561,7 +556,7 @@ export class NodeRuntime implements MeshNode {
   }
 
   #onTransportEvent(event: TransportEvent): void {
-    if (event.kind === "peer-connected") this.#parts.spool.retryNow();
+    if (event.kind === "peer-connected") this.#components.spool.retryNow();
     this.#member.onTransportEvent(event);
     this.#pubsub.onTransportEvent(event);
     (this.#leaf ?? this.#leaves.home).onTransportEvent(event);
@@ -576,7 +571,7 @@ export class NodeRuntime implements MeshNode {
    * process, the load of one node is unknown, so the load class keeps its default value.
    */
   #sampleLoad(): void {
-    if (!this.#parts.options.sharedProcess) this.#member.loadSampled(this.#stats.load());
+    if (!this.#components.options.sharedProcess) this.#member.loadSampled(this.#stats.load());
   }
 
   #onHandlerFailed(operation: string, from: IncomingRequest["from"], error: unknown): void {
@@ -597,7 +592,7 @@ export class NodeRuntime implements MeshNode {
   }
 
   #figures(): PartFigures {
-    const { transport, swarms, spool, telemetry } = this.#parts;
+    const { transport, swarms, spool, telemetry } = this.#components;
     return {
       activeViews: Object.fromEntries(swarms.map(({ mesh }) => [mesh, this.neighbors(mesh)])),
       ...this.#member.network.relayFigures(),
@@ -610,7 +605,7 @@ export class NodeRuntime implements MeshNode {
         ...transport.shares.overflows(),
         ...this.#requestServer.overflows,
         topics: this.#pubsub.missed,
-        ...Object.assign({}, ...this.#attached.map((part) => part.overflows?.())),
+        ...this.#parts.overflows(),
       },
       sizes: {
         ...transport.sizes(),
@@ -622,14 +617,14 @@ export class NodeRuntime implements MeshNode {
         ...this.#streams.sizes(),
         ...this.#pubsub.sizes(),
         ...this.events.sizes(),
-        ...this.#parts.bucket?.sizes?.(),
+        ...this.#components.bucket?.sizes?.(),
         ...this.#remote.sizes(),
         ...(this.#leaf ?? this.#leaves).sizes(),
         handlers: this.#handlers.size,
         statsSubscribers: this.#statsServer.size,
         ...this.#telemetryForwarder.sizes(),
         ...spool.sizes(),
-        ...Object.assign({}, ...this.#attached.map((part) => part.sizes?.())),
+        ...this.#parts.sizes(),
         telemetrySpansWaiting: telemetry.stats().reduce((sum, { pausedSpans }) => sum + pausedSpans, 0),
       },
     };

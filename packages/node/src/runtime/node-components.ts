@@ -14,7 +14,7 @@ import type { Verifier } from "../identity/verifier.js";
 import type { PeerLiveness } from "../mesh/peer-liveness.js";
 import type { TelemetrySpool } from "../telemetry/telemetry-spool.js";
 
-export interface NodeParts {
+export interface NodeComponents {
   readonly options: ResolvedOptions;
   readonly identity: Identity;
   readonly name: string;
@@ -34,4 +34,5 @@ export interface NodeParts {
   readonly bucket: OpenedBucket | undefined;
   readonly hash: Hash;
   readonly answersAt: (id: string, address: string) => Promise<boolean>;
+  readonly print: ((text: string) => void) | undefined;
 }

@@ -1,0 +1,77 @@
+/** Connects the HTTP server and the local programs of `--serve` with a node. */
+import type { AttachedPart, NodePart, RealHost } from "@meshwork/node/parts";
+import { KnownClients } from "./access/clients-file.js";
+import { callRoute } from "./calls/call.js";
+import { LocalPrograms } from "./calls/local-programs.js";
+import { Router } from "./http/route.js";
+import { ClientServer } from "./http/server.js";
+import type { WebSocketPath } from "./http/web-sockets.js";
+import { HttpService } from "./http-service.js";
+import { openapiRoute } from "./openapi.js";
+import type { HttpAddress } from "./options.js";
+
+interface HttpPlan {
+  /** Undefined if the node opens no HTTP port, and only forwards calls to local programs. */
+  readonly address: HttpAddress | undefined;
+  readonly programs: ReadonlyMap<string, URL>;
+}
+
+/** The HTTP servers of the nodes in this process. */
+const servers = new WeakMap<RealHost, ClientServer>();
+
+export const httpPart: NodePart<HttpPlan, RealHost> = {
+  async start(host, { address, programs }) {
+    const local = new LocalPrograms(host, programs, host.events.shares);
+    try {
+      return { ...(address && (await startServer(host, address))), release: () => local.close() };
+    } catch (error) {
+      local.close();
+      throw error;
+    }
+  },
+};
+
+/**
+ * Serves WebSockets at a path of the node's HTTP port. Call this after `httpPart` has started. Returns false if the
+ * node has no HTTP port.
+ */
+export function serveWebSockets(host: RealHost, webSockets: WebSocketPath): boolean {
+  const server = servers.get(host);
+  server?.serveWebSockets(webSockets);
+  return server !== undefined;
+}
+
+async function startServer(host: RealHost, address: HttpAddress): Promise<AttachedPart> {
+  const tell = (text: string, detail?: string) =>
+    host.report({ kind: "warning", message: `clients of ${host.self.name}: ${text}`, detail });
+  const warn = (error: unknown) => tell((error as Error).message, String((error as Error).stack));
+  const clients = new KnownClients(host.dataDir, warn, tell);
+  const service = new HttpService(host, clients, (what) => warn(new Error(what)));
+  let server: ClientServer | undefined;
+  const running: AttachedPart = {
+    sizes: () => ({ ...server?.sizes(), httpClients: clients.size, ...service.sizes() }),
+    drain: (drainMs) => service.drain(drainMs),
+    close: async () => {
+      service.endStreams();
+      await server?.close();
+      await service.close();
+    },
+  };
+  try {
+    const routes = [...service.routes, callRoute(host)];
+    server = new ClientServer({
+      address,
+      clients,
+      router: new Router([...routes, openapiRoute(routes)]),
+      shares: host.events.shares,
+      onInternal: warn,
+      onRefused: (message) => host.report({ kind: "log", level: "warn", message }),
+    });
+    const port = await server.listen();
+    servers.set(host, server);
+    return { ...running, port };
+  } catch (error) {
+    await running.close?.();
+    throw error;
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * Defines a part, which is an optional service of a node, such as the HTTP server, the MQTT hub or the sinks.
+ *
+ * A part is first planned, which opens nothing, and is then started on a running node. It ends when that node closes.
+ */
+import type { Events, EventsHost, Members } from "@meshwork/events";
+import type { MeshNode } from "../api/types.js";
+import type { LogLevel } from "../logging/log.js";
+
+export interface NodePart<Plan, Host extends PartHost = PartHost> {
+  /** If the start fails, it closes whatever it has opened before it rejects. */
+  start(host: Host, plan: Plan): Promise<AttachedPart>;
+}
+
+/** The services that every part gets from its node. A simulated node can provide all of them. */
+export interface PartHost extends Pick<EventsHost, "clock" | "random" | "diskAt"> {
+  readonly self: { readonly id: string; readonly name: string; readonly mesh: string };
+  readonly events: Events;
+  readonly members: Pick<Members, "entries" | "onChange">;
+  readonly report: (notice: PartNotice) => void;
+}
+
+/**
+ * The host of a part that needs a real node, for example to call other nodes. Unlike `members`, `directory` lists no
+ * leaves.
+ */
+export interface RealHost extends PartHost, Pick<MeshNode, "dataDir" | "directory" | "request" | "handle"> {}
+
+export type PartNotice =
+  /** The operator has to act on this notice, so it becomes a warning of the process. */
+  | { readonly kind: "warning"; readonly message: string; readonly detail?: string | undefined }
+  /** This notice goes to the node's log. If nobody reads the log, `mesh node` prints a `status`, but not a `log`. */
+  | { readonly kind: "log" | "status"; readonly level: LogLevel; readonly message: string };
+
+/** A part that runs. When its node closes, the node calls `drain`, `close`, `flush` and `release` in this order. */
+export interface AttachedPart {
+  /** The port on which the part listens. */
+  readonly port?: number;
+  /** Stops handing out new work, and waits up to `drainMs` for work in progress. */
+  drain?(drainMs: number): Promise<void>;
+  close?(): Promise<void>;
+  /**
+   * Appends the part's last events. The node calls this right after it has called `close`, and keeps its topics open
+   * until the promise has settled. The node does not wait for `close` that early, because `close` may wait for the
+   * topics to close.
+   */
+  flush?(): Promise<void>;
+  /** Frees what the part's handlers for calls from other nodes need. The node calls this when all handlers have ended. */
+  release?(): void;
+  sizes?(): Readonly<Record<string, number>>;
+  /** Returns, for each queue by name, how many messages were refused or dropped because the queue was full. */
+  overflows?(): Readonly<Record<string, number>>;
+}
+
+/** What a running node offers to the other packages of meshwork, beyond the API for programs. */
+export interface PartRuntime {
+  readonly events: Events;
+  readonly host: RealHost;
+  /** Starts a part, and closes it when the node closes. The node's `bootMs` grows by the time that the start takes. */
+  startPart<Plan>(part: Pick<NodePart<Plan, RealHost>, "start">, plan: Plan): Promise<AttachedPart>;
+  /** Makes the node close something that already runs. */
+  attach(part: AttachedPart): void;
+}
+
+const isRuntime = (node: MeshNode): node is MeshNode & PartRuntime => "events" in node && "attach" in node;
+
+/**
+ * Returns the runtime of a node that `startNode` has returned.
+ *
+ * After an upgrade, `mesh` commands run inside a node of the earlier version. They may therefore use only `events` and
+ * `attach`, which all versions have. For the same reason, this function cannot use `instanceof`.
+ */
+export function runtimeOf(node: MeshNode): PartRuntime {
+  if (isRuntime(node)) return node;
+  throw new TypeError("the node does not come from startNode");
+}
