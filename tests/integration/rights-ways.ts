@@ -1,7 +1,7 @@
 /** Implements each way of accessing a topic (a column in rights-table.test.ts) for each kind of user. */
 import { startConsole } from "@meshwork/console";
 import type { MeshNode } from "@meshwork/node";
-import { encodeEvent, encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeEvent, encodeTopicAppend, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { connect, type IClientOptions } from "mqtt";
 import { onTestFinished } from "vitest";
 import { type ClientName, FAILED, RECORDS, SECRET, type Shop, SLEEPER, textsOf, untilStored } from "./rights-mesh.js";
@@ -135,8 +135,8 @@ export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: 
     await (refused ?? untilStored(office, to, mark)).finally(() => derived.close());
   };
   const appendVia = (topic: string, mark: string) => {
-    const starts = encodeEvent({ body: Buffer.from(JSON.stringify({ mark })) });
-    return node.request(office.name, TOPIC_OPERATIONS.append, encodeTopicGive({ topic, starts }));
+    const event = encodeEvent({ body: Buffer.from(JSON.stringify({ mark })) });
+    return node.request(office.name, TOPIC_OPERATIONS.append, encodeTopicAppend({ topic, event }));
   };
   const firstOf = async (begin: (see: (text: string) => void) => Promise<{ close(): Promise<void> }>) => {
     let see: (text: string) => void = () => {};

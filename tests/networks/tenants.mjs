@@ -45,7 +45,7 @@ function attemptsAt(target) {
   const nothing = new Uint8Array(0);
   return ["@rome/orders", "@shop/orders", "@acme/orders"].flatMap((topic) => {
     const read = encodeTopicRead({ topic, after: nothing, live: false, isKeeper: true });
-    const give = encodeTopicGive({ topic, starts: nothing });
+    const give = encodeTopicGive({ topic, position: nothing });
     return [
       { target, operation: TOPIC_OPERATIONS.read, body: Buffer.from(read).toString("base64") },
       { target, operation: TOPIC_OPERATIONS.give, body: Buffer.from(give).toString("base64") },

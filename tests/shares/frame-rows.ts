@@ -9,7 +9,7 @@ import { FRAME_BYTES, FrameEncoder } from "../../packages/replicator/src/frames.
 import type { Row } from "./checks.js";
 import { stream, TOPICS } from "./peer-rows.js";
 
-const GIVE = encodeTopicGive({ topic: "greedy.a", starts: encodePosition(new Position()), frames: FRAMES.wanted });
+const GIVE = encodeTopicGive({ topic: "greedy.a", position: encodePosition(new Position()), frames: FRAMES.wanted });
 const CHUNK_BYTES = 60_000;
 
 /**

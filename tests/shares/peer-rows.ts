@@ -221,7 +221,8 @@ function batches(
   };
 }
 
-const give = (topic: string, starts = NOTHING) => encodeTopicGive({ topic, starts });
+/** All requests about a topic have their payload in the same field, so these bytes serve for every operation. */
+const give = (topic: string, payload = NOTHING) => encodeTopicGive({ topic, position: payload });
 const readOf = (topic: string, more: Partial<wire.TopicRead> = {}) =>
   encodeTopicRead({ topic, after: NOTHING, live: true, isKeeper: false, ...more });
 const joinOf = (n: number, more: Partial<wire.JoinGroup> = {}) =>
@@ -396,7 +397,7 @@ export const PEER_ROWS: readonly Row[] = [
     "member",
     () => {
       const ask = (topic: string, request: object) =>
-        encodeTopicGive({ topic, starts: Buffer.from(JSON.stringify(request)) });
+        wire.encodeTopicLosses({ topic, request: Buffer.from(JSON.stringify(request)) });
       return {
         "inquiries about unknown topics": (n) => ask(`t${n}`, { ask: "inquire", writers: [] }),
         "inquiries about a long log": ask("history", { ask: "inquire", writers: [] }),

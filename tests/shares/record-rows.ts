@@ -4,7 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { encodeBatch, encodePosition, NO_HASH, Position, positionToText } from "@meshwork/log";
-import { encodeEvent, encodeTopicGive, TOPIC_OPERATIONS as TOPIC } from "@meshwork/protocol";
+import { encodeEvent, encodeTopicGive, encodeTopicStatusRequest, TOPIC_OPERATIONS as TOPIC } from "@meshwork/protocol";
 import type { Row } from "./checks.js";
 import { either, GROUPS, request, stream, TOPICS } from "./peer-rows.js";
 
@@ -19,8 +19,8 @@ const RECORDS_OF_A_KIND = 40;
  * A request for the topic's full status. The `starts` field must be empty, or the keeper would report only where its
  * own log ends.
  */
-const STATUS = encodeTopicGive({ topic: "history", starts: new Uint8Array(0) });
-const GIVE = encodeTopicGive({ topic: RECORDS, starts: encodePosition(new Position()) });
+const STATUS = encodeTopicStatusRequest({ topic: "history" });
+const GIVE = encodeTopicGive({ topic: RECORDS, position: encodePosition(new Position()) });
 const bodyOf = (record: object) => Buffer.from(JSON.stringify({ begun: 1, done: "", ...record }));
 const withParked = (keys: number) =>
   bodyOf({ ahead: "", parked: Array.from({ length: keys }, (_, n) => [`${n}`, "", 0]) });

@@ -2,7 +2,7 @@
 import {
   clientUser,
   encodeEvent,
-  encodeTopicGive,
+  encodeTopicAppend,
   POOLS,
   type PoolName,
   peerUser,
@@ -23,8 +23,8 @@ async function started(mesh: VirtualMesh, keeping: MachineOptions = { keep: ["*"
 
 /** Asks the keeper to append an event, as a member without a disk does. */
 function appendAt(keeper: VirtualNode, peer: VirtualNode, topic: string) {
-  const starts = encodeEvent({ body: Buffer.from("tea") });
-  return peer.request(keeper.id, TOPIC_OPERATIONS.append, encodeTopicGive({ topic, starts }));
+  const event = encodeEvent({ body: Buffer.from("tea") });
+  return peer.request(keeper.id, TOPIC_OPERATIONS.append, encodeTopicAppend({ topic, event }));
 }
 
 type Call = (peer: VirtualNode, keeper: VirtualNode) => Promise<unknown>;

@@ -33,7 +33,7 @@ export async function askKeeper(
         : network.open(
             keeper,
             TOPIC_OPERATIONS.give,
-            encodeTopicGive({ topic, starts: encodePosition(new Position()) }),
+            encodeTopicGive({ topic, position: encodePosition(new Position()) }),
           );
     return await withChannel(opening, end.signal, (channel) =>
       readHas(channel, new Incarnations(log.seen.incarnations)),

@@ -31,6 +31,7 @@ import {
   encodeTopicCompare,
   encodeTopicGive,
   encodeTopicRead,
+  encodeTopicStarts,
   MeshError,
   TOPIC_OPERATIONS,
   type TopicLimits,
@@ -427,7 +428,7 @@ export class Replicator {
     // List only the incarnations that the keeper may lack. The keeper has learned the older incarnations from the
     // events that it already has.
     const incarnations = told ? encodeForRequest(offered, told) : encodeForRequest(offered, undefined, FIRST_NAMED);
-    const request = { topic, starts: incarnations, frames: offerOf(network), isLeaf: leaf && true };
+    const request = { topic, position: incarnations, frames: offerOf(network), isLeaf: leaf && true };
     const channel = await open(TOPIC_OPERATIONS.give, encodeTopicGive(request));
     let encoder: FrameEncoder | undefined;
     let own: Position | undefined;
@@ -578,7 +579,7 @@ export class Replicator {
       return readHas(channel, log.seen.incarnations).finally(() => channel.destroy());
     };
     const own = log.seen.onlyWriter(this.#writer);
-    const askForOwn = () => ask(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, starts: encodeForRequest(own) }));
+    const askForOwn = () => ask(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, position: encodeForRequest(own) }));
     // A leaf asks only about its own events. To ask about all writers, it would have to send a read request. The keeper
     // would answer with a position that lists thousands of other leaves, and would then send their events.
     if (leaf !== undefined && own.writerCount === log.seen.writerCount) return askForOwn();
@@ -910,7 +911,7 @@ export class Replicator {
   /** Asks a keeper which events of this node it has. Returns undefined if the keeper does not answer or refuses. */
   async #queryOwnEvents(keeper: string, signal: AbortSignal): Promise<Position | undefined> {
     const { topic, network } = this.options;
-    const body = encodeTopicGive({ topic, starts: encodePosition(new Position()) });
+    const body = encodeTopicGive({ topic, position: encodePosition(new Position()) });
     try {
       const opening = network.open(keeper, TOPIC_OPERATIONS.give, body);
       const { seen } = await withChannel(opening, signal, (channel) => readHas(channel, new Incarnations()));
@@ -998,7 +999,7 @@ export class Replicator {
     const untilMs = clock.nowMs() + CLARIFY_MS;
     const answered = new Set<string>();
     const ask = async ({ id }: Keeper) => {
-      const body = encodeTopicGive({ topic, starts: encodePosition(position.onlyWriter(writer)) });
+      const body = encodeTopicStarts({ topic, position: encodePosition(position.onlyWriter(writer)) });
       try {
         const has = { position: await network.request(id, TOPIC_OPERATIONS.starts, body) };
         const known = decodeHas(has, new Incarnations()).seen;

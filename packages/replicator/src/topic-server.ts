@@ -26,8 +26,8 @@ import {
 } from "@meshwork/log";
 import {
   decodeTopicCompare,
-  decodeTopicGive,
   decodeTopicRead,
+  decodeTopicStarts,
   invariant,
   isThenable,
   keyMatcher,
@@ -525,7 +525,7 @@ export class TopicServer {
    */
   incarnations(body: Uint8Array): Uint8Array {
     const { log } = this.#replicator.options;
-    const [writer = ""] = log.admit(decodeTopicGive(body).starts).writers;
+    const [writer = ""] = log.admit(decodeTopicStarts(body).position).writers;
     return encodeWithLineages(log.seen.onlyWriter(writer));
   }
 }

@@ -9,7 +9,7 @@ import type { MeshNode } from "@meshwork/node";
 import {
   type CountAt,
   type DirectoryEntry,
-  encodeTopicGive,
+  encodeTopicActivityRequest,
   forEachLimited,
   keepsTopic,
   MeshError,
@@ -137,7 +137,7 @@ export async function activityOf(
   mesh: string,
   topic: string,
 ): Promise<api.TopicActivity> {
-  const body = encodeTopicGive({ topic, starts: new Uint8Array(0) });
+  const body = encodeTopicActivityRequest({ topic });
   const ask = async ({ id }: DirectoryEntry) => {
     const reply = await node.request(id, TOPIC_OPERATIONS.activity, body, { timeoutMs: TIMEOUT_MS });
     return topicActivityOf(reply.json());

@@ -41,7 +41,7 @@ export class ResultStream {
 
   async #run(): Promise<void> {
     const { network, keeper, topic, source, log, writer } = this.#options;
-    const body = encodeTopicGive({ topic, starts: encodeForRequest(log.seen.onlyWriter(writer)), source });
+    const body = encodeTopicGive({ topic, position: encodeForRequest(log.seen.onlyWriter(writer)), source });
     const channel = await network.open(keeper, TOPIC_OPERATIONS.give, body);
     this.#channel = channel;
     if (this.failure !== undefined) channel.destroy();

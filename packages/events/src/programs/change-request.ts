@@ -5,8 +5,8 @@
  */
 import {
   type DirectoryEntry,
-  decodeTopicGive,
-  encodeTopicGive,
+  decodeTopicChange,
+  encodeTopicChange,
   isGroupName,
   keepsTopic,
   MeshError,
@@ -56,7 +56,7 @@ export async function changeConsumer(
   change: Change,
 ): Promise<number> {
   const { topic, group } = target;
-  const body = encodeTopicGive({ topic, starts: Buffer.from(JSON.stringify({ ...change, group })) });
+  const body = encodeTopicChange({ topic, change: Buffer.from(JSON.stringify({ ...change, group })) });
   let refusal: unknown;
   for (const { id } of members.filter(({ record }) => keepsTopic(record.keeps, topic))) {
     try {
@@ -81,7 +81,7 @@ export async function changeConsumer(
 export async function serveChange(topics: Topics, program: Program, call: SharedCall): Promise<Uint8Array> {
   const { host, realms, rights } = topics;
   const { from, share } = call;
-  const { topic, starts } = decodeTopicGive(call.body);
+  const { topic, change: json } = decodeTopicChange(call.body);
   const key = realms.keyOf(topic);
   const rule = rights.ruleOf(key);
   if (rule === undefined || !rights.isKeeper(key)) return Buffer.from("null");
@@ -91,7 +91,7 @@ export async function serveChange(topics: Topics, program: Program, call: Shared
     throw new NotOffered(
       `${key} has a rule, so only its keepers and the authority change its groups and readers; run the command with the --data-dir of a keeper, or with --mesh, --authority and --seed`,
     );
-  const { group, ...change } = changeIn(starts);
+  const { group, ...change } = changeIn(json);
   await share.queue("topicFigures", 1);
   return Buffer.from(JSON.stringify(await apply(program, { topic, group, copies: 0 }, change)));
 }

@@ -1,5 +1,5 @@
 import { positionFromText, positionToText } from "@meshwork/log";
-import { encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicStatusRequest, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { listEachOther, restore, textsOf } from "../testing/topic-helpers.js";
 import { VirtualMesh } from "../testing/virtual-mesh.js";
@@ -189,7 +189,7 @@ test("a writer's answer includes the events that it is writing at that moment", 
   VirtualMesh.test(async (mesh) => {
     const { office, paris } = await shop(mesh);
     const appending = paris.append("sales", "being written");
-    const body = encodeTopicGive({ topic: "sales", starts: Uint8Array.of(1) });
+    const body = encodeTopicStatusRequest({ topic: "sales", logEnd: 1 });
     const call = { from: { id: office.id, name: office.name }, body, signal: new AbortController().signal };
     const reply = await paris.events.peerHandlers.requests[TOPIC_OPERATIONS.status]!(call);
     expect(positionFromText(JSON.parse(`${Buffer.from(reply)}`).position).count).toBe(2);

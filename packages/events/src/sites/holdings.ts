@@ -3,7 +3,13 @@
  * does not keep the topic itself, it asks the topic's keepers.
  */
 import { type Position, positionFromText } from "@meshwork/log";
-import { allSettled, classifyName, encodeTopicGive, TOPIC_OPERATIONS, type TopicStatus } from "@meshwork/protocol";
+import {
+  allSettled,
+  classifyName,
+  encodeTopicStatusRequest,
+  TOPIC_OPERATIONS,
+  type TopicStatus,
+} from "@meshwork/protocol";
 import { within } from "../timers.js";
 import { meshOf, tenantOf } from "../topic-keys.js";
 import { reclaimedOf } from "../topics/losses/inquiry.js";
@@ -54,7 +60,7 @@ export async function positionAt(topics: Topics, id: string, topic: string): Pro
 }
 
 async function statusAt({ host }: Topics, id: string, topic: string) {
-  const body = encodeTopicGive({ topic, starts: new Uint8Array(0) });
+  const body = encodeTopicStatusRequest({ topic });
   const status: Partial<TopicStatus> = fieldsIn(await host.network.request(id, TOPIC_OPERATIONS.status, body)) ?? {};
   const { keeps, position, missing, acceptedLost, archive } = status;
   return {

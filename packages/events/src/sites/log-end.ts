@@ -5,7 +5,7 @@
  * that lists all events it has of the topic, and with no time.
  */
 import { gateOf, Position, positionToText, writerOf } from "@meshwork/log";
-import { encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicStatusRequest, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { LOG_END } from "../topics/losses/messages.js";
 import { ownLogEnd } from "../topics/status.js";
 import type { Topics } from "../topics/topics.js";
@@ -40,7 +40,7 @@ export const endIn = (text: string): Position => gateOf({ seen: new Position(), 
 export async function askLogEnd(topics: Topics, id: string, topic: string): Promise<LogEnd> {
   const { clock, network, self } = topics.host;
   const askedMs = Math.floor(clock.wallMs());
-  const body = encodeTopicGive({ topic, starts: Uint8Array.of(LOG_END.plain) });
+  const body = encodeTopicStatusRequest({ topic, logEnd: LOG_END.plain });
   const { nowMs = askedMs - RUNNING_WRITE_MS, position } =
     id === self.id
       ? await ownLogEnd(topics, topics.realms.keyOf(topic))

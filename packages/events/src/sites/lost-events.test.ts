@@ -1,5 +1,12 @@
 import { Position, writerOf } from "@meshwork/log";
-import { DecodeError, decodeTopicGive, encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import {
+  DecodeError,
+  decodeTopicStatusRequest,
+  encodeTopicLosses,
+  encodeTopicStatusRequest,
+  MeshError,
+  TOPIC_OPERATIONS,
+} from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { backUp, damageText, eventually, listEachOther, restore, textsOf } from "../testing/topic-helpers.js";
 import { type MachineOptions, VirtualMesh } from "../testing/virtual-mesh.js";
@@ -184,8 +191,8 @@ function withoutReports({ events, network }: VirtualNode) {
   const requests = events.peerHandlers.requests as Record<string, (typeof events.peerHandlers.requests)[string]>;
   const status = requests[TOPIC_OPERATIONS.status]!;
   requests[TOPIC_OPERATIONS.status] = (call) => {
-    const { topic, starts } = decodeTopicGive(call.body);
-    return status({ ...call, body: encodeTopicGive({ topic, starts: starts.map(() => 1) }) });
+    const { topic, logEnd } = decodeTopicStatusRequest(call.body);
+    return status({ ...call, body: encodeTopicStatusRequest({ topic, logEnd: logEnd && 1 }) });
   };
   const request = network.request.bind(network);
   network.request = async (id, operation, ...rest) =>
@@ -239,8 +246,12 @@ test("damaged messages about losses are refused with an error", () =>
   VirtualMesh.test(async (mesh) => {
     const { office } = await damagedShop(mesh);
     const answer = office.events.peerHandlers.requests[TOPIC_OPERATIONS.losses]!;
-    const call = (starts: Uint8Array) =>
-      answer({ from: office, body: encodeTopicGive({ topic: "sales", starts }), signal: new AbortController().signal });
+    const call = (request: Uint8Array) =>
+      answer({
+        from: office,
+        body: encodeTopicLosses({ topic: "sales", request }),
+        signal: new AbortController().signal,
+      });
     const { atWriter } = JSON.parse(Buffer.from(await call(Buffer.from('{"ask":"inquire","writers":[]}'))).toString());
     const { position } = await check(office);
     const valid = JSON.stringify({ ask: "report", report: { held: position, deleted: position, losses: atWriter } });

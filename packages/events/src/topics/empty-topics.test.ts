@@ -2,7 +2,7 @@
  * Tests that keepers keep an empty topic open only while somebody uses it, and send no more requests about it
  * afterwards.
  */
-import { encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicActivityRequest, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, test, vi } from "vitest";
 import { textsOf } from "../testing/topic-helpers.js";
 import { VirtualMesh } from "../testing/virtual-mesh.js";
@@ -12,7 +12,7 @@ const keep = ["*"];
 
 /** Queries a topic's activity, which makes the keeper open the topic just long enough to answer. */
 const askAbout = (topic: string, node: VirtualNode, keeper: VirtualNode) =>
-  node.request(keeper.id, TOPIC_OPERATIONS.activity, encodeTopicGive({ topic, starts: new Uint8Array(0) }));
+  node.request(keeper.id, TOPIC_OPERATIONS.activity, encodeTopicActivityRequest({ topic }));
 
 /** Counts the requests and streams that the nodes begin in the next ten seconds. */
 async function countCalls(mesh: VirtualMesh, nodes: readonly VirtualNode[]): Promise<number> {

@@ -7,9 +7,14 @@
 import { encodePosition, memoryOf, Position, writerOf } from "@meshwork/log";
 import {
   decodeEvent,
+  decodeTopicActivityRequest,
+  decodeTopicAppend,
   decodeTopicCompare,
   decodeTopicGive,
+  decodeTopicPass,
   decodeTopicRead,
+  decodeTopicStarts,
+  decodeTopicStatusRequest,
   EVENT_LIMITS,
   encodeEvent,
   isLabelled,
@@ -56,8 +61,7 @@ export class TopicPeerHandlers {
       inTurn(call, () => this.#status.writerTypes(Buffer.from(call.body.subarray(0, 100)).toString(), call.share)),
     [TOPIC_OPERATIONS.history]: (call) =>
       inTurn(call, () => storedHistory(this.#topics, Buffer.from(call.body.subarray(0, 200)).toString(), call.share)),
-    [TOPIC_OPERATIONS.activity]: async ({ body, share }) =>
-      this.#serve(this.#keyIn(body), share, ({ activity }) => asJson(activity?.figures)),
+    [TOPIC_OPERATIONS.activity]: (call) => this.#activity(call),
     [TOPIC_OPERATIONS.pass]: (call) => this.#passOfWriter(call),
   };
 
@@ -66,14 +70,15 @@ export class TopicPeerHandlers {
     this.#status = status;
   }
 
-  #keyIn(body: Uint8Array): string {
-    return this.#topics.realms.keyOf(decodeTopicGive(body).topic);
+  async #activity({ body, share }: SharedCall): Promise<Uint8Array> {
+    const key = this.#topics.realms.keyOf(decodeTopicActivityRequest(body).topic);
+    return this.#serve(key, share, ({ activity }) => asJson(activity?.figures));
   }
 
   #statusOrEnd(body: Uint8Array): Promise<unknown> {
-    const key = this.#keyIn(body);
-    const [asked] = decodeTopicGive(body).starts;
-    return asked === undefined ? this.#status.of(key) : ownLogEnd(this.#topics, key, asked);
+    const { topic, logEnd } = decodeTopicStatusRequest(body);
+    const key = this.#topics.realms.keyOf(topic);
+    return logEnd === undefined ? this.#status.of(key) : ownLogEnd(this.#topics, key, logEnd);
   }
 
   /**
@@ -99,7 +104,7 @@ export class TopicPeerHandlers {
   async #acceptPush(stream: Channel, call: SharedCall): Promise<void> {
     const { host, realms, rights, passes, receivers, claims, intake } = this.#topics;
     const { body, from, signal, share } = call;
-    const { topic: name, starts: offered, source, frames, isLeaf } = decodeTopicGive(body);
+    const { topic: name, position: offered, source, frames, isLeaf } = decodeTopicGive(body);
     const key = realms.keyFor(from, name, "write");
     await this.#serve(key, share, async (replica) => {
       await share.turn();
@@ -204,7 +209,7 @@ export class TopicPeerHandlers {
    */
   async #passOfWriter({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, passes } = this.#topics;
-    const { topic: name, starts: id } = decodeTopicGive(body);
+    const { topic: name, writer: id } = decodeTopicPass(body);
     const key = realms.keyFor(from, name, "read");
     const writer = Buffer.from(id).toString("hex");
     const isOffered = from.guest !== undefined && tenantOf(key) === undefined;
@@ -248,7 +253,7 @@ export class TopicPeerHandlers {
 
   async #incarnations({ body, from, share, signal }: SharedCall): Promise<Uint8Array> {
     const { realms, rights } = this.#topics;
-    const key = realms.keyFor(from, decodeTopicGive(body).topic, "read");
+    const key = realms.keyFor(from, decodeTopicStarts(body).topic, "read");
     rights.check(key, from, "readers");
     return this.#serve(key, share, async ({ server }) => {
       await share.turn();
@@ -263,7 +268,7 @@ export class TopicPeerHandlers {
    */
   async #appendFor({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, rights, reserve, replicas, programs, intake } = this.#topics;
-    const { topic: name, starts: given } = decodeTopicGive(body);
+    const { topic: name, event: given } = decodeTopicAppend(body);
     const key = realms.keyOf(name);
     if (from.guest !== undefined || !rights.isKeeper(key))
       throw new MeshError("MESH_E_REFUSED", `this node does not keep ${key} for you`);

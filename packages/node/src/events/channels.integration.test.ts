@@ -102,7 +102,7 @@ test("a peer has 48 MiB for unfinished events, and other peers can still append"
     { ...head, first: 1, before: NO_HASH, events: [event] },
     () => new Uint8Array(64),
   );
-  const body = encodeTopicGive({ topic: "sales", starts: after });
+  const body = encodeTopicGive({ topic: "sales", position: after });
   const give = async () => {
     const stream = await greedy.openStream(keeper.id, TOPIC_OPERATIONS.give, { body, ...PATIENT });
     const ended = new Promise<unknown>((resolve) => stream.on("error", resolve).on("close", resolve));

@@ -64,8 +64,8 @@ test("a guest can do nothing else with an offered topic", async () => {
   await till.append("toys", "bear", { copies: 1 });
   expect(await textsOf(partner, "toys", inChain)).toEqual(["bear"]);
   const { give, read, pass, ...others } = TOPIC_OPERATIONS;
-  const ask = (operation: string, topic: string, starts = new Uint8Array(0)) =>
-    partner.request(chain.id, operation, encodeTopicGive({ topic, starts })).then(
+  const ask = (operation: string, topic: string, position = new Uint8Array(0)) =>
+    partner.request(chain.id, operation, encodeTopicGive({ topic, position })).then(
       () => "ok",
       ({ code, handlerCode }) => handlerCode ?? code,
     );
@@ -77,7 +77,7 @@ test("a guest can do nothing else with an offered topic", async () => {
     const body = encodeTopicRead({ topic, after: new Uint8Array(0), live: false, isKeeper: true });
     await expect(open(read, body), topic).rejects.toThrow();
   }
-  const body = encodeTopicGive({ topic: "@chain/toys", starts: encodePosition(new Position()) });
+  const body = encodeTopicGive({ topic: "@chain/toys", position: encodePosition(new Position()) });
   await expect(open(give, body)).rejects.toMatchObject(refused());
   for (const operation of [others.append, others.status, others.figures, others.activity, others.compare])
     expect(await ask(operation, "@chain/toys"), operation).toBe("MESH_E_NOT_ADMITTED");

@@ -48,7 +48,7 @@ const wrong = () => new Uint8Array(64);
 
 /** Opens a stream on which the till pushes its events. */
 async function openPush(): Promise<Duplex> {
-  const body = encodeTopicGive({ topic: "sales", starts: encodePosition(new Position()) });
+  const body = encodeTopicGive({ topic: "sales", position: encodePosition(new Position()) });
   const stream = await till.openStream(office.id, TOPIC_OPERATIONS.give, { body });
   await once(stream, "data");
   return stream;

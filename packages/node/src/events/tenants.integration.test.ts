@@ -67,7 +67,7 @@ async function attempt(operation: string, topic: string): Promise<string> {
   const nothing = new Uint8Array(0);
   const isRead = operation === TOPIC_OPERATIONS.read;
   const request = { topic, after: nothing, live: false, isKeeper: true };
-  const body = isRead ? encodeTopicRead(request) : encodeTopicGive({ topic, starts: nothing });
+  const body = isRead ? encodeTopicRead(request) : encodeTopicGive({ topic, position: nothing });
   const call = { body, timeoutMs: 60_000 };
   try {
     if (!isRead && operation !== TOPIC_OPERATIONS.give)
@@ -111,7 +111,7 @@ test("a keeper takes no event of its own mesh into the topic of a linked mesh", 
   await listEachOther([keeper, till]);
   const key = privateKeyOf(readSecretKey(secretKeyFile));
   const head = { id: till.id, incarnation: "a1".repeat(6), origin: { from: 1, previous: undefined }, timeMs: 0 };
-  const body = encodeTopicGive({ topic: "@acme/orders", starts: encodePosition(new Position()) });
+  const body = encodeTopicGive({ topic: "@acme/orders", position: encodePosition(new Position()) });
   const stream = await till.openStream(keeper.id, TOPIC_OPERATIONS.give, { body });
   await once(stream, "data");
   for (const first of [1, 2, 3]) {

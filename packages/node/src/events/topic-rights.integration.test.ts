@@ -1,5 +1,5 @@
 /** Tests that a keeper in a closed mesh can restrict which node types may write and read a topic. */
-import { encodeEvent, encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeEvent, encodeTopicAppend, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ClosedMesh, listEachOther } from "../admission/testing/closed-mesh.js";
 import type { MeshNode, NodeOptions } from "../api/types.js";
@@ -43,7 +43,7 @@ test("only the named types write and read", async () => {
   expect(await textsOf(keeper, "sales")).toEqual(["tea", "milk"]);
   // A member without a disk can ask the keeper to append for it. That request must not bypass the restriction on
   // writers.
-  const event = encodeTopicGive({ topic: "sales", starts: encodeEvent({ body: Buffer.from("x") }) });
+  const event = encodeTopicAppend({ topic: "sales", event: encodeEvent({ body: Buffer.from("x") }) });
   await expect(office.request(keeper.id, TOPIC_OPERATIONS.append, event)).rejects.toMatchObject(refused("writers"));
   await till.request(keeper.id, TOPIC_OPERATIONS.append, event);
 });

@@ -1,6 +1,6 @@
 /** Tests that every node enforces the signed rules of its mesh, even while the rules change. */
 import { changeConsumer } from "@meshwork/events";
-import { encodeEvent, encodeTopicGive, type Rule, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeEvent, encodeTopicAppend, type Rule, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { RulesFile } from "../admission/rules-file.js";
 import { ClosedMesh, listEachOther } from "../admission/testing/closed-mesh.js";
@@ -136,7 +136,7 @@ test("a rule closes the companions, but not a name whose group does not exist", 
   await expect(billing.append("mesh.groups.sales", "x")).rejects.toMatchObject(only);
   await expect(office.append("sales.fraud.failed", "x")).rejects.toMatchObject(only);
   await expect(till.append("sales.fraud.failed", "x", { copies: 1 })).rejects.toMatchObject(only);
-  const given = encodeTopicGive({ topic: "sales.fraud.failed", starts: Buffer.from("x") });
+  const given = encodeTopicAppend({ topic: "sales.fraud.failed", event: Buffer.from("x") });
   await expect(till.request(office.id, TOPIC_OPERATIONS.append, given)).rejects.toMatchObject(only);
   await till.append("sales.payment.failed", "declined", { copies: 1 });
   expect(await textsOf(billing, "sales.payment.failed")).toEqual(["declined"]);
@@ -186,7 +186,7 @@ test("an event says for whom a keeper has appended it", async () => {
   const office = await join("office", { keep: ["sales"] });
   const kiosk = await join("kiosk");
   const event = encodeEvent({ body: Buffer.from("x"), appendedFor: issuer.id, headers: { "appended-for": "boss" } });
-  await kiosk.request(office.id, TOPIC_OPERATIONS.append, encodeTopicGive({ topic: "sales", starts: event }));
+  await kiosk.request(office.id, TOPIC_OPERATIONS.append, encodeTopicAppend({ topic: "sales", event }));
   const { value } = await kiosk.read("sales", { live: false })[Symbol.asyncIterator]().next();
   expect(value.headers).toEqual({ "appended-for": kiosk.id });
 });

@@ -3,7 +3,7 @@
  * request, which node types have written to a topic.
  */
 import { NodeFolder } from "@meshwork/log";
-import { encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicStatusRequest, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { RulesFile } from "../admission/rules-file.js";
 import { ClosedMesh, listEachOther } from "../admission/testing/closed-mesh.js";
@@ -48,7 +48,7 @@ test("a node that may write but not read frees its disk when a keeper has its ev
 
   for (let n = 0; n < 24; n++) await till.append("sales", "x".repeat(MIB / 2), { copies: 1, timeoutMs: 10_000 });
   expect(await textsOf(office, "sales")).toHaveLength(24);
-  const question = encodeTopicGive({ topic: "sales", starts: new Uint8Array(0) });
+  const question = encodeTopicStatusRequest({ topic: "sales" });
   const status = (await office.request(till.id, TOPIC_OPERATIONS.status, question)).json() as { bytes: number };
   expect(status.bytes).toBeLessThan(5 * MIB);
 });

@@ -61,7 +61,7 @@ test("a keeper stores the pass of a writer with its first event", async () => {
   const till = await mesh.join(keeper.admission.invite());
   await listEachOther([keeper, till]);
   const passes = () => readFileSync(join(keeper.dataDir, "topics/m/.passes"), { encoding: "utf8", flag: "a+" });
-  const body = encodeTopicGive({ topic: "sales", starts: encodePosition(new Position()) });
+  const body = encodeTopicGive({ topic: "sales", position: encodePosition(new Position()) });
   const stream = await till.openStream(keeper.id, TOPIC_OPERATIONS.give, { body });
   stream.end();
   await stream.toArray();

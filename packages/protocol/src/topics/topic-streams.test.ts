@@ -7,17 +7,14 @@ import {
   decodeTopicCompare,
   decodeTopicGive,
   decodeTopicRead,
-  encodeTaken,
   encodeTopicCompare,
   encodeTopicGive,
   encodeTopicRead,
-  encodeTopicSeen,
-  TakenReader,
-  takeTopicSeen,
-} from "./topic-streams.js";
+} from "./topic-requests.js";
+import { encodeTaken, encodeTopicSeen, TakenReader, takeTopicSeen } from "./topic-streams.js";
 
 const position = Uint8Array.of(1, 2, 3);
-const give = { topic: "sales", starts: position };
+const give = { topic: "sales", position };
 const read = { topic: "sales", after: position, live: true, isKeeper: false, last: 10, sinceMs: 2 ** 41, looks: true };
 const compare = { topic: "sales", digest: position };
 const seen = {
@@ -53,7 +50,7 @@ test("the documented form is the real one", () => {
   const type = (name: string) => protobuf.parse(text, { keepCase: true }).root.lookupType(`meshwork.v1.${name}`);
   const plain = (name: string, bytes: Uint8Array) =>
     type(name).toObject(type(name).decode(bytes), { longs: Number, bytes: Array });
-  expect(plain("TopicGive", encodeTopicGive(give))).toEqual({ topic: "sales", starts: [1, 2, 3] });
+  expect(plain("TopicGive", encodeTopicGive(give))).toEqual({ topic: "sales", position: [1, 2, 3] });
   expect(plain("TopicCompare", encodeTopicCompare(compare))).toEqual({ topic: "sales", digest: [1, 2, 3] });
   expect(plain("TopicSeen", encodeTopicSeen(seen).subarray(4))).toEqual({
     position: [1, 2, 3],

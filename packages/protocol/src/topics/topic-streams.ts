@@ -1,71 +1,15 @@
 /**
- * The messages with which nodes copy a topic's events (docs/protocol/topics.proto). Writers, keepers and readers open
- * byte streams to keepers. The first message on a stream says what the caller wants. The keeper answers with a position
- * that lists the events that it has. Batches of events follow, in the same format as on disk. This file treats
- * positions and batches as opaque bytes.
+ * The answers to the requests of `topic-requests.ts` (docs/protocol/topics.proto). On a byte stream, the keeper first
+ * answers with a position that lists the events that it has. Batches of events follow, in the same format as on disk.
+ * This file treats positions and batches as opaque bytes.
  */
 import { MAX_CHARTER_BYTES } from "../admission/charter.js";
 import { DecodeError } from "../errors.js";
-import { parseKeptName } from "../names.js";
-import { bytes, flag, Message, optional, orElse, printableText, text, uint } from "../wire/fields.js";
+import { bytes, flag, Message, optional, uint } from "../wire/fields.js";
 import { MAX_PASS_BYTES } from "../wire/hello.js";
 import { MAX_BODY_BYTES } from "../wire/message.js";
-import { MAX_SOURCE_BYTES } from "./derived-event.js";
-import { isKeyFilter, MAX_KEY_BYTES } from "./keys.js";
-
-export const TOPIC_OPERATIONS = {
-  /** A writer pushes its own events to a keeper. */
-  give: "mesh.topic.give",
-  /** A reader or another keeper reads the events of all writers. */
-  read: "mesh.topic.read",
-  /** Two keepers compare their positions, to find the events that either of them lacks. */
-  compare: "mesh.topic.compare",
-  /** A keeper asks another keeper for the incarnations of a writer. */
-  starts: "mesh.topic.starts",
-  /**
-   * A program without a disk asks a keeper to append an event for it. The request reuses the format of a push request
-   * (`TopicGive`), and carries the event in the field `starts`.
-   */
-  append: "mesh.topic.append",
-  /** Asks for the pass that proves that the mesh once admitted a writer. Only closed meshes use this operation. */
-  pass: "mesh.topic.pass",
-  /**
-   * Asks for the state of one topic at a node, such as its size and position. The answer is a `TopicStatus` as JSON.
-   */
-  status: "mesh.topic.status",
-  /** Asks for a node's figures of all topics. The answer is a list of `TopicFigures` as JSON. */
-  figures: "mesh.topic.figures",
-  /**
-   * Asks for statistics on how a topic was written and read over the last week. The answer is a `TopicActivity` as
-   * JSON.
-   */
-  activity: "mesh.topic.activity",
-  /** A worker joins a group that this keeper leads (`group-work.ts`). */
-  work: "mesh.topic.work",
-  /** An operator asks a keeper to change a group or a named reader. This operation is for topics that have a rule. */
-  change: "mesh.topic.change",
-  /**
-   * Asks which node types have written to the topics that a new rule would cover. If the rule no longer lets such a
-   * type write, it can list the type under `formerWriters`, so that the type's existing events stay readable.
-   */
-  writers: "mesh.topic.writers",
-  /** Asks a keeper how much of its history a new rule would delete. The answer is a list of `StoredHistory` as JSON. */
-  history: "mesh.topic.history",
-  /** Asks a keeper of the roster to list its sites, to change the roster, or to say whether a topic is complete. */
-  sites: "mesh.topic.sites",
-  /** Tells a keeper of lost events, asks it who may still have them, or accepts their loss. */
-  losses: "mesh.topic.losses",
-} as const;
-
-/**
- * The values with which a caller asks a keeper for a compressed stream. With `wanted`, the keeper agrees. With
- * `offered`, it agrees only if the connection uses a relay or has a long round-trip time. If the keeper's own
- * compression setting is `on` or `off` instead of `auto`, that setting decides.
- */
-export const FRAMES = { offered: 1, wanted: 2 } as const;
 
 const LENGTH_BYTES = 4;
-const MAX_CLIENT_BYTES = 128;
 /** The maximum size of a position that a keeper sends. It is enough for 10,000 writers with 100 incarnations each. */
 const MAX_SEEN_BYTES = 16 * 1024 * 1024;
 
@@ -344,80 +288,11 @@ export interface TopicActivity {
 /** A count at one point in time, by the keeper's clock. */
 export type CountAt = readonly [atMs: number, count: number];
 
-export interface TopicGive {
-  readonly topic: string;
-  /** The writer's encoded position, from which the keeper learns the writer's incarnations. */
-  readonly starts: Uint8Array;
-  /** The source topic, if the stream carries results of `derive`. Earlier versions ignore this field. */
-  readonly source?: string | undefined;
-  /**
-   * Asks the keeper for a compressed stream. The value is `FRAMES.offered` or `FRAMES.wanted`. If this is not set, the
-   * stream is not compressed.
-   */
-  readonly frames?: number | undefined;
-  /**
-   * True if the writer is a leaf. When a live read of the topic begins, a keeper normally tells the writers to push
-   * their buffered events. It does not tell a leaf, to save traffic on the leaf's uplink.
-   */
-  readonly isLeaf?: boolean | undefined;
-}
-
 /**
  * An internal option of `node.read`, with which a read that is not live only warns of lost events, instead of failing. It is for
  * callers that have to go on with the events that are left.
  */
 export const DESPITE_LOSS: unique symbol = Symbol("despiteLoss");
-
-export interface TopicRead {
-  readonly topic: string;
-  readonly after: Uint8Array;
-  /** If true, the read continues after the stored events, and delivers new events as they arrive. */
-  readonly live: boolean;
-  /** True if the caller keeps the topic itself. */
-  readonly isKeeper: boolean;
-  /** If this is set, the read skips all stored events except the newest `last` events. */
-  readonly last?: number | undefined;
-  /** The read skips the events before this Unix time in ms. */
-  readonly sinceMs?: number | undefined;
-  /**
-   * How long ago the program asked to read. The keeper sends the events that have arrived since then, even if the
-   * fields `last` or `sinceMs` would skip them.
-   */
-  readonly askedMsAgo?: number | undefined;
-  /** True if the caller only inspects the topic. The keeper then does not list it among the topic's readers. */
-  readonly looks?: boolean | undefined;
-  /**
-   * Selects only the events whose key matches this filter (`keys.ts`). Keepers of earlier versions ignore the filter
-   * and send all events.
-   */
-  readonly key?: string | undefined;
-  /**
-   * The name of the client program for which the node reads, such as `delivery`. Keepers of earlier versions ignore
-   * this field, and list the node itself as the reader.
-   */
-  readonly client?: string | undefined;
-  /**
-   * If true, the keeper need not check the hashes of the batches. The reader checks them, and asks again without this
-   * flag if a hash is wrong.
-   */
-  readonly unchecked?: boolean | undefined;
-  /**
-   * Asks the keeper for a compressed stream. The value is `FRAMES.offered` or `FRAMES.wanted`. If this is not set, the
-   * stream is not compressed.
-   */
-  readonly frames?: number | undefined;
-  /**
-   * True if the reader is a leaf. Before a keeper answers a leaf's non-live read, it pulls from all other keepers,
-   * because the leaf asks no other keeper.
-   */
-  readonly isLeaf?: boolean | undefined;
-}
-
-export interface TopicCompare {
-  readonly topic: string;
-  /** A digest of the caller's position. Keepers with the same events have the same digest. */
-  readonly digest: Uint8Array;
-}
 
 /** Proves that the authority of a closed mesh has admitted a writer. */
 export interface WriterPass {
@@ -494,23 +369,6 @@ export interface TopicSeen {
   readonly losses?: Uint8Array;
 }
 
-const isKeptName = (topic: string) => parseKeptName(topic) !== undefined;
-const REQUEST = new Message({
-  topic: text(1, 128, "topic", isKeptName, "the topic is not a valid name"),
-  position: bytes(2),
-  live: orElse(flag(3), false),
-  isKeeper: orElse(flag(4), false),
-  last: optional(uint(5)),
-  sinceMs: optional(uint(6)),
-  askedMsAgo: optional(uint(7)),
-  looks: optional(flag(8)),
-  key: optional(text(9, MAX_KEY_BYTES, "key", isKeyFilter, "the filter for keys is not valid")),
-  client: optional(printableText(10, MAX_CLIENT_BYTES, "client")),
-  source: optional(text(11, MAX_SOURCE_BYTES, "source")),
-  unchecked: optional(flag(12)),
-  frames: optional(uint(13)),
-  isLeaf: optional(flag(14)),
-});
 const PASS = new Message({
   pass: bytes(1, MAX_PASS_BYTES, "pass"),
   charter: optional(bytes(2, MAX_CHARTER_BYTES, "charter")),
@@ -529,45 +387,6 @@ const SEEN = new Message({
   isFramed: optional(flag(11)),
   losses: optional(bytes(12)),
 });
-
-export function encodeTopicGive({ topic, starts, source, frames, isLeaf }: TopicGive): Uint8Array {
-  return REQUEST.encode({ topic, position: starts, source, frames, isLeaf });
-}
-
-export function decodeTopicGive(content: Uint8Array): TopicGive {
-  const { topic, position, source, frames, isLeaf } = decodeRequest(content);
-  return {
-    topic,
-    starts: position,
-    ...(source !== undefined && { source }),
-    ...(frames !== undefined && { frames }),
-    ...(isLeaf && { isLeaf }),
-  };
-}
-
-export function encodeTopicCompare({ topic, digest }: TopicCompare): Uint8Array {
-  return encodeTopicGive({ topic, starts: digest });
-}
-
-export function decodeTopicCompare(content: Uint8Array): TopicCompare {
-  const { topic, position } = decodeRequest(content);
-  return { topic, digest: position };
-}
-
-export function encodeTopicRead({ after, ...read }: TopicRead): Uint8Array {
-  const isSet = (flag: boolean | undefined) => flag || undefined;
-  const flags = { live: isSet(read.live), isKeeper: isSet(read.isKeeper), looks: isSet(read.looks) };
-  return REQUEST.encode({ ...read, position: after, ...flags, unchecked: isSet(read.unchecked) });
-}
-
-export function decodeTopicRead(content: Uint8Array): TopicRead {
-  const { position, ...read } = decodeRequest(content);
-  return { ...read, after: position };
-}
-
-function decodeRequest(content: Uint8Array) {
-  return REQUEST.decode(content, MAX_BODY_BYTES, "request for a topic");
-}
 
 /** Returns no bytes if there is no pass. */
 export function encodeWriterPass(proof: WriterPass | undefined): Uint8Array {

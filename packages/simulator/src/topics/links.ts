@@ -97,7 +97,7 @@ export class Links {
             ? running.server.read(far, body, new AbortController().signal)
             : running.server.acceptPush(
                 far,
-                running.log.admit(decodeTopicGive(body).starts),
+                running.log.admit(decodeTopicGive(body).position),
                 machine.options.id,
                 target.receiverOf(topic, from, around),
               );

@@ -3,7 +3,7 @@ import { inspect } from "node:util";
 import type { DirectoryEntry, MeshNode } from "@meshwork/node";
 import {
   encodeEvent,
-  encodeTopicGive,
+  encodeTopicAppend,
   keepsTopic,
   MeshError,
   nearestWord,
@@ -75,7 +75,7 @@ export async function appendAtKeeper(
   await untilKept(node, mesh, topic);
   const expiresAtMs = expiresMs === undefined ? undefined : Date.now() + expiresMs;
   const keepers = node.directory.entries({ mesh }).filter(({ record }) => keepsTopic(record.keeps, topic));
-  const body = encodeTopicGive({ topic, starts: encodeEvent({ body: Buffer.from(event), key, expiresAtMs }) });
+  const body = encodeTopicAppend({ topic, event: encodeEvent({ body: Buffer.from(event), key, expiresAtMs }) });
   let refusal: unknown;
   for (const { id } of keepers) {
     try {

@@ -19,7 +19,7 @@ import {
   decodePass,
   decodeWriterPass,
   dropOldest,
-  encodeTopicGive,
+  encodeTopicPass,
   encodeWriterPass,
   FAILED_HEADER,
   hasForeignHeaders,
@@ -364,7 +364,7 @@ export class WriterPasses {
 
   async #ask(key: string, keeper: KeeperRef, id: string): Promise<boolean> {
     if (keeper.id === this.#options.host.self.id) return false;
-    const body = encodeTopicGive({ topic: nameOf(key), starts: nodeIdToBytes(id) });
+    const body = encodeTopicPass({ topic: nameOf(key), writer: nodeIdToBytes(id) });
     const proof = decodeWriterPass(await this.#options.host.network.request(keeper.id, TOPIC_OPERATIONS.pass, body));
     return proof !== undefined && this.#learn(realmOf(key), id, proof);
   }

@@ -1,5 +1,10 @@
 /** Tests that keepers remember the readers and writers of a topic. */
-import { encodeTopicGive, TOPIC_OPERATIONS, type TopicActivity, type TopicFigures } from "@meshwork/protocol";
+import {
+  encodeTopicActivityRequest,
+  TOPIC_OPERATIONS,
+  type TopicActivity,
+  type TopicFigures,
+} from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { backUp, eventually, listEachOther, restore } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
@@ -19,7 +24,7 @@ async function startShop(mesh: VirtualMesh) {
   };
   const readers = async () => (await figures())?.readers ?? [];
   const activity = async () => {
-    const body = encodeTopicGive({ topic: "sales", starts: EMPTY });
+    const body = encodeTopicActivityRequest({ topic: "sales" });
     return (await till.request(office.id, TOPIC_OPERATIONS.activity, body)).json<TopicActivity>();
   };
   const readersBecome = (expected: readonly object[]) =>

@@ -3,7 +3,7 @@ import { type Position, positionFromText } from "@meshwork/log";
 import {
   type ArchiveFigures,
   type DirectoryEntry,
-  encodeTopicGive,
+  encodeTopicStatusRequest,
   forEachLimited,
   type GroupFigures,
   type KeeperTrouble,
@@ -68,7 +68,7 @@ function isStatus(status: Partial<TopicStatus> | null): boolean {
  * answer. Both lists are sorted by member name.
  */
 export async function askForStatus(node: Requester, members: readonly DirectoryEntry[], topic: string) {
-  const body = encodeTopicGive({ topic, starts: new Uint8Array(0) });
+  const body = encodeTopicStatusRequest({ topic });
   const answers: { readonly name: string; readonly status: TopicStatus; readonly position: Position }[] = [];
   const silent: string[] = [];
   await forEachLimited(PARALLEL, members, async ({ id, name }) => {

@@ -7,7 +7,7 @@
  * Each `Inquiry` owns one instance, which remembers the last query to at most `MAX_REMEMBERED` writers.
  */
 import { type Log, Position, writerOf } from "@meshwork/log";
-import { encodeTopicGive, setNewest, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicStatusRequest, setNewest, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import { jsonIn, LOG_END, reportIn, type WriterReport } from "./messages.js";
 
@@ -70,8 +70,8 @@ export class WriterQueries {
     this.#status(id, LOG_END.afterAcceptance).catch(() => {});
   }
 
-  async #status(id: string, ...starts: number[]) {
-    const body = encodeTopicGive({ topic: this.#topic, starts: Uint8Array.from(starts) });
+  async #status(id: string, logEnd?: number) {
+    const body = encodeTopicStatusRequest({ topic: this.#topic, logEnd });
     return jsonIn(await this.#host.network.request(id, TOPIC_OPERATIONS.status, body, ANSWER_MS));
   }
 }

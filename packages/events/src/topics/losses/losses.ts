@@ -10,7 +10,7 @@
  * `Topics` owns this class. Its state for a topic ends with that topic's replica.
  */
 import { type Loss, Position, writerOf } from "@meshwork/log";
-import { decodeTopicGive, MeshError, NotOffered, type Share, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { decodeTopicLosses, MeshError, NotOffered, type Share, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { askKeeper } from "@meshwork/replicator";
 import type { EventsHost, Peer } from "../../host.js";
 import { meshOf, nameOf } from "../../topic-keys.js";
@@ -163,8 +163,8 @@ export class Losses {
 
   /** Handles `mesh.topic.losses`. */
   async serve(call: SharedCall): Promise<Uint8Array> {
-    const { topic, starts } = decodeTopicGive(call.body);
-    const [key, request] = [this.#parts.realms.keyOf(topic), lossRequestIn(starts)];
+    const { topic, request: json } = decodeTopicLosses(call.body);
+    const [key, request] = [this.#parts.realms.keyOf(topic), lossRequestIn(json)];
     this.#checkRight(key, call.from, request);
     const answer = await inSlot(call, "lossRequests", () => this.#answer(key, request, call));
     return Buffer.from(JSON.stringify(answer));

@@ -13,7 +13,7 @@ import {
   type Period,
   Position,
 } from "@meshwork/log";
-import { encodeTopicGive, isNodeId, MeshError } from "@meshwork/protocol";
+import { encodeTopicLosses, isNodeId, MeshError } from "@meshwork/protocol";
 
 /** The values of the byte with which `mesh.topic.status` asks a writer where its log ends. */
 export const LOG_END = {
@@ -82,7 +82,7 @@ export function jsonIn(bytes: Uint8Array): Fields {
 }
 
 export const encodeLossRequest = (topic: string, request: LossRequest): Uint8Array =>
-  encodeTopicGive({ topic, starts: Buffer.from(JSON.stringify(request)) });
+  encodeTopicLosses({ topic, request: Buffer.from(JSON.stringify(request)) });
 
 export function lossRequestIn(bytes: Uint8Array): LossRequest {
   const { ask, writers, report, accepted } = jsonIn(bytes);
