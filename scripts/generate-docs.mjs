@@ -31,7 +31,7 @@ for (const [path, lines] of [
   ["docs/api.md", apiPage(nodeOptions.join("\n"))],
   ["docs/commands.md", commandsPage(commands)],
   ["docs/errors.md", errorsPage()],
-  ["docs/how-to/configuration.md", configurationPage(commands)],
+  ["docs/how-to/configuration.md", configurationPage()],
   ["docs/monitoring/metrics.md", metricsPage()],
   ["docs/measurements.md", measurementsPage(report, networksSection(report.measured.networks))],
   ["README.md", readme],

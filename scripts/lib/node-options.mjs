@@ -2,7 +2,7 @@
  * Generates the TypeScript type of `startNode`'s options, including the doc comments that editors show. The options are
  * defined in config/option-table.ts.
  */
-import { OPTIONS, rangeOf } from "@meshwork/node/parts";
+import { ROWS, rangeOf } from "@meshwork/node/parts";
 import { required } from "./markdown.mjs";
 
 const TYPES = {
@@ -12,10 +12,13 @@ const TYPES = {
   list: "readonly string[]",
   names: "readonly string[]",
   number: "number",
+  switch: "boolean",
+  address: "string",
+  tags: "Readonly<Record<string, string>>",
 };
 const WIDTH = 150;
 
-export function nodeOptionsSource(options = OPTIONS) {
+export function nodeOptionsSource() {
   return [
     "// Written by `node scripts/generate-docs.mjs` from config/option-table.ts.",
     'import type { KeepLimits } from "@meshwork/events/types";',
@@ -27,9 +30,9 @@ export function nodeOptionsSource(options = OPTIONS) {
     " * docs/how-to/configuration.md lists all variables.",
     " */",
     "export interface NodeOptions {",
-    ...Object.entries(options).flatMap(([name, option]) => [
+    ...ROWS.filter(({ isOption }) => isOption).flatMap(({ name, ...option }) => [
       ...comment(required(option.about ?? option.text, name) + rangeOf(option) + defaultOf(option)),
-      `  readonly ${name}?: ${option.type ?? TYPES[option.kind]};`,
+      `  readonly ${name}?: ${option.type ?? TYPES[option.kind ?? "text"]};`,
     ]),
     "}",
   ];
@@ -39,12 +42,12 @@ export function nodeOptionsSource(options = OPTIONS) {
  * Returns the sentence about an option's default. If the option has no environment variable, its description already
  * states the default, and the result is empty.
  */
-function defaultOf({ variable, type, default: preset = "none" }) {
+function defaultOf({ variable, kind, type, default: preset = "none" }) {
   if (variable === undefined) return "";
   if (preset === "required")
     return ` Without a ticket, the first start needs this option or its variable. Default: ${variable}.`;
   if (preset === "none") return ` Default: ${variable}, if that variable is set.`;
-  const shown = type === "boolean" ? ["1", "true"].includes(preset) : preset.toLocaleString("en-US");
+  const shown = (type ?? TYPES[kind]) === "boolean" ? ["1", "true"].includes(preset) : preset.toLocaleString("en-US");
   return ` Default: ${variable} if that variable is set, and otherwise ${shown}.`;
 }
 

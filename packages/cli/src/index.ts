@@ -51,4 +51,3 @@ export { type Io, processIo } from "./terminal/io.js";
 export { ownLines, unmarked } from "./terminal/plain-text.js";
 export { Progress } from "./terminal/progress.js";
 export { table } from "./terminal/table.js";
-export { readCommandVariable } from "./terminal/variables.js";

@@ -1,7 +1,7 @@
 /** Describes the command tree as plain data, from which scripts/generate-docs.mjs writes docs/commands.md. */
 import type { EventEmitter } from "node:events";
 import type { Command } from "commander";
-import { VARIABLE_OF_FLAG } from "./settings/flag-table.js";
+import { FLAGS } from "./settings/flags.js";
 
 /** An argument or a flag. */
 export interface ParameterReference {
@@ -29,7 +29,7 @@ export interface CommandReference {
 /** Returns the command, followed by all its subcommands. */
 export function referenceOf(command: Command, name: string = command.name()): CommandReference[] {
   const help = command.createHelp();
-  const variables: Readonly<Record<string, string>> = name === "mesh node" ? VARIABLE_OF_FLAG : {};
+  const settings = name === "mesh node" ? FLAGS : [];
   const args = command.registeredArguments.map((argument) => ({
     term: argument.name(),
     text: argument.description && help.argumentDescription(argument),
@@ -39,7 +39,7 @@ export function referenceOf(command: Command, name: string = command.name()): Co
     .map((option) => ({
       term: option.flags,
       text: option.description && help.optionDescription(option),
-      variable: variables[option.long ?? ""],
+      variable: settings.find(({ long }) => long === option.long)?.variable,
     }));
   return [
     {

@@ -1,6 +1,8 @@
-/** Parses and validates the options for serving clients, such as `--http` and `--serve`. */
+/** Derives the HTTP server's configuration from the node's settings, such as `--http` and `--serve`. */
+
 import { isLoopback } from "@meshwork/base";
-import { listItems, MeshError, parseServiceAddress } from "@meshwork/protocol";
+import type { Settings } from "@meshwork/node/parts";
+import { listItems, MeshError } from "@meshwork/protocol";
 import type { TlsFiles } from "./http/certificate.js";
 
 export interface HttpAddress {
@@ -11,24 +13,9 @@ export interface HttpAddress {
   readonly tls: TlsFiles | undefined;
 }
 
-export interface ClientOptions {
-  readonly http?: string | undefined;
-  readonly httpHosts?: readonly string[] | string | undefined;
-  readonly httpCertificate?: string | undefined;
-  readonly httpKey?: string | undefined;
-  readonly serve?: Readonly<Record<string, string>> | string | undefined;
-}
-
 const HOST = /^(https?:\/\/)?([a-z0-9]([a-z0-9.-]*[a-z0-9])?|\[[0-9a-f:.]+\])(:\d{1,5})?$/;
 
 const bad = (detail: string): MeshError => new MeshError("MESH_E_BAD_OPTION", detail);
-
-/** Parses an address to listen on. A bare port means loopback. Throws MESH_E_BAD_OPTION. */
-export function listenAddress(option: "http" | "mqtt", text: string): { readonly ip: string; readonly port: number } {
-  const address = parseServiceAddress(String(text));
-  if (!("why" in address)) return address;
-  throw bad(`--${option} (MESH_${option.toUpperCase()}) is ${JSON.stringify(text)}: ${address.why}`);
-}
 
 /** Returns the TLS files, or undefined if neither is given. Throws MESH_E_BAD_OPTION if only one is given. */
 export function tlsFiles(option: "http" | "mqtt", certificate?: string, key?: string): TlsFiles | undefined {
@@ -37,21 +24,16 @@ export function tlsFiles(option: "http" | "mqtt", certificate?: string, key?: st
   throw bad(`--${option}-certificate and --${option}-key must be given together`);
 }
 
-/** Parses the HTTP options. Returns undefined if `http` is not set. Throws MESH_E_BAD_OPTION. */
-export function httpAddress({
-  http,
-  httpHosts = [],
-  httpCertificate,
-  httpKey,
-}: ClientOptions): HttpAddress | undefined {
+/** Validates the HTTP settings. Returns undefined if `http` is not set. Throws MESH_E_BAD_OPTION. */
+export function httpAddress({ http, httpHosts = [], httpCertificate, httpKey }: Settings): HttpAddress | undefined {
   if (http === undefined) return undefined;
-  const { ip, port } = listenAddress("http", http);
-  const hosts = (typeof httpHosts === "string" ? listItems(httpHosts) : httpHosts).map(hostOf);
+  const { ip, port } = http;
+  const hosts = httpHosts.map(hostOf);
   const tls = tlsFiles("http", httpCertificate, httpKey);
   const isLocal = isLoopback(ip);
   if (!isLocal && tls === undefined && !hosts.some((host) => host.startsWith("https://")))
     throw bad(
-      `--http ${http} would send tokens unencrypted over the network. Add --http-certificate and --http-key, or name the TLS proxy before it: --http-host https://events.example.org`,
+      `--http ${http.text} would send tokens unencrypted over the network. Add --http-certificate and --http-key, or name the TLS proxy before it: --http-host https://events.example.org`,
     );
   return { ip, port, hosts: isLocal || ip === "0.0.0.0" || ip === "::" ? hosts : [...hosts, inUrl(ip)], tls };
 }
@@ -72,7 +54,7 @@ const OPERATION = /^[a-z0-9._-]{1,64}$/;
  * Parses `--serve`. Returns a map from each operation to the URL of the program that answers its calls. Throws
  * MESH_E_BAD_OPTION.
  */
-export function localPrograms({ serve = {} }: ClientOptions): ReadonlyMap<string, URL> {
+export function localPrograms({ serve = {} }: Settings): ReadonlyMap<string, URL> {
   const pairs = typeof serve === "string" ? listItems(serve).map(pairOf) : Object.entries(serve);
   return new Map(
     pairs.map(([operation, text]) => {

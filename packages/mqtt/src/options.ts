@@ -1,7 +1,7 @@
-/** Parses and validates a hub's options, such as `--mqtt` and `--mqtt-expire`. */
+/** Derives a hub's configuration from the node's settings, and checks the rules that only the hub knows. */
 import { isLoopback } from "@meshwork/base";
-import { listenAddress, type TlsFiles, tlsFiles } from "@meshwork/clients";
-import { readSwitch } from "@meshwork/node";
+import { type TlsFiles, tlsFiles } from "@meshwork/clients";
+import type { Settings } from "@meshwork/node/parts";
 import {
   DEFAULT_MQTT_TOPIC,
   isOperationName,
@@ -14,18 +14,6 @@ import {
 } from "@meshwork/protocol";
 import { type HubLimits, readLimits } from "./limits.js";
 import { isTopicFilter, parseShared } from "./packets/filters.js";
-
-export interface MqttOptions {
-  readonly mqtt?: string | undefined;
-  readonly mqttCertificate?: string | undefined;
-  readonly mqttKey?: string | undefined;
-  readonly mqttPlain?: boolean | string | undefined;
-  readonly mqttLogin?: boolean | string | undefined;
-  readonly mqttLimits?: Readonly<Record<string, number | string>> | string | undefined;
-  readonly mqttTopic?: string | undefined;
-  readonly mqttCopies?: number | string | undefined;
-  readonly mqttExpire?: Readonly<Record<string, number | string>> | string | undefined;
-}
 
 export interface MqttSettings {
   readonly ip: string;
@@ -43,8 +31,6 @@ export interface MqttSettings {
   readonly expire: readonly { readonly filter: string; readonly ms: number }[];
 }
 
-/** The upper limit of `--mqtt-copies`. The option `copies` of `append` has the same limit. */
-const MAX_COPIES = 3;
 /** The longest lifetime of a message. MQTT expresses it as a 32-bit number of seconds. */
 const MAX_EXPIRY_MS = 2 ** 32 * 1_000;
 
@@ -54,44 +40,31 @@ export const valueTopicsOf = (topic: string): readonly string[] => [retainedTopi
 const bad = (detail: string): MeshError => new MeshError("MESH_E_BAD_OPTION", detail);
 
 /** Validates the MQTT options. Returns undefined if `mqtt` is not set. Throws MESH_E_BAD_OPTION. */
-export function mqttSettings(options: MqttOptions): MqttSettings | undefined {
-  const { mqtt, mqttCertificate, mqttKey, mqttPlain, mqttTopic = DEFAULT_MQTT_TOPIC, mqttCopies = 0 } = options;
+export function mqttSettings(settings: Settings): MqttSettings | undefined {
+  const { mqtt } = settings;
   if (mqtt === undefined) return undefined;
-  const { ip, port } = listenAddress("mqtt", mqtt);
-  const tls = tlsFiles("mqtt", mqttCertificate, mqttKey);
-  const isPlain = switchOf("--mqtt-plain (MESH_MQTT_PLAIN)", mqttPlain);
-  const needsLogin = switchOf("--mqtt-login (MESH_MQTT_LOGIN)", options.mqttLogin);
+  const { ip, port } = mqtt;
+  const tls = tlsFiles("mqtt", settings.mqttCertificate, settings.mqttKey);
+  const { mqttPlain: isPlain, mqttLogin: needsLogin = false, mqttTopic: topic = DEFAULT_MQTT_TOPIC } = settings;
   if (!isLoopback(ip) && tls === undefined && !isPlain)
     throw bad(
-      `--mqtt ${mqtt} would send passwords unencrypted over the network. Add --mqtt-certificate and --mqtt-key, or --mqtt-plain if you trust the network`,
+      `--mqtt ${mqtt.text} would send passwords unencrypted over the network. Add --mqtt-certificate and --mqtt-key, or --mqtt-plain if you trust the network`,
     );
-  const topic = mqttTopic.trim().toLowerCase();
   if (!isOperationName(retainedTopicOf(topic)) || isReservedOperation(topic))
-    throw bad(
-      `--mqtt-topic (MESH_MQTT_TOPIC) is ${JSON.stringify(mqttTopic.slice(0, 200))}; use a name such as devices`,
-    );
-  const copies = readQuantity("whole", String(mqttCopies), 0, MAX_COPIES);
-  if (typeof copies !== "number")
-    throw bad(`--mqtt-copies (MESH_MQTT_COPIES) is ${JSON.stringify(mqttCopies)}; it must be ${copies.wanted}`);
+    throw bad(`--mqtt-topic (MESH_MQTT_TOPIC) is ${JSON.stringify(topic.slice(0, 200))}; use a name such as devices`);
   return {
     ip,
     port,
     tls,
     needsLogin,
     topic,
-    copies,
-    expire: expiries(options),
-    limits: readLimits(options.mqttLimits),
+    copies: settings.mqttCopies,
+    expire: expiries(settings),
+    limits: readLimits(settings.mqttLimits),
   };
 }
 
-function switchOf(name: string, given: boolean | string = false): boolean {
-  const isOn = typeof given === "string" ? readSwitch(given) : given;
-  if (typeof isOn !== "boolean") throw bad(`${name} is ${JSON.stringify(given)}; it must be 0 or 1`);
-  return isOn;
-}
-
-function expiries({ mqttExpire = {} }: MqttOptions): MqttSettings["expire"] {
+function expiries({ mqttExpire = {} }: Settings): MqttSettings["expire"] {
   const pairs = typeof mqttExpire === "string" ? listItems(mqttExpire).map(pairOf) : Object.entries(mqttExpire);
   return pairs.map(([filter, time]) => {
     // A string needs a unit, because a bare `10` would mean ten milliseconds, which nobody intends.

@@ -1,7 +1,7 @@
 /** Runs `mesh archive adopt`, which makes the mesh on this machine the owner of a topic's archive. */
 import { adoptArchive, describeOwner, type Owner } from "@meshwork/events";
 import { openBucket } from "@meshwork/node/parts";
-import type { Values } from "../settings/flag-table.js";
+import type { Values } from "../settings/flags.js";
 import { agreed } from "../terminal/agreement.js";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { describeFailure, EXIT, printFailure, undecided } from "../terminal/failure.js";

@@ -7,18 +7,18 @@ import { attempt } from "@meshwork/base";
 import { highestArchived, type KnownMesh, OPEN } from "@meshwork/events";
 import { NodeFolder } from "@meshwork/log";
 import { readMembership } from "@meshwork/node";
+import { readVariable } from "@meshwork/node/parts";
 import { parseKeptName } from "@meshwork/protocol";
 import { checkedMesh } from "../authority/find-authority.js";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
 import { subdirectories } from "../control/node-directories.js";
 import { readConfigFile } from "../settings/config-file.js";
-import type { Values } from "../settings/flag-table.js";
+import type { Values } from "../settings/flags.js";
 import { readLastStart } from "../settings/last-start.js";
 import { isUrl, mergeSettings, type Sources, withSettings } from "../settings/settings.js";
 import { undecided, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
-import { readCommandVariable } from "../terminal/variables.js";
 import { knownMesh } from "./known-mesh.js";
 
 export interface FoundArchive {
@@ -43,7 +43,7 @@ export function findArchive(io: Io, topic: string, flags: Values, target?: strin
   const name = parseKeptName(topic);
   if (name === undefined) throw usage(`${JSON.stringify(topic)} is not the name of a topic`);
   const warn = (text: string): void => io.err(`warning: ${text}\n`);
-  const file = readConfigFile(io.cwd, flags.MESH_CONFIG ?? readCommandVariable(io.env, "MESH_CONFIG"), warn);
+  const file = readConfigFile(io.cwd, flags.MESH_CONFIG ?? readVariable(io.env, "MESH_CONFIG"), warn);
   const values = settingsOfKeeper({ flags, env: io.env, cwd: io.cwd, file });
   const { MESH_ARCHIVE: url, MESH_ARCHIVE_KEY_FILE: keyFile, MESH_ID: id, MESH_DATA_DIR: dataDir } = values;
   if (url === undefined) throw undecided("no setting names an archive", "add --archive with its URL or directory");

@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { attempt } from "@meshwork/base";
 import { forgetArchive, hasArchived } from "@meshwork/events";
 import { type Folder, NodeFolder } from "@meshwork/log";
+import { readVariable } from "@meshwork/node/parts";
 import { keptWith } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { entriesOf, subdirectories } from "../control/node-directories.js";
@@ -12,7 +13,6 @@ import { agreed } from "../terminal/agreement.js";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { undecided } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
-import { readCommandVariable } from "../terminal/variables.js";
 
 export interface LocalArchive {
   readonly dataDir: string;
@@ -39,7 +39,7 @@ export function localArchives(io: Io, dataDir?: string): LocalArchive[] {
 const foldersIn = (path: string): string[] => entriesOf(path).flatMap((each) => (each.isDirectory() ? each.name : []));
 
 function dataDirsHere({ cwd, env }: Io): string[] {
-  const file = attempt(() => readConfigFile(cwd, readCommandVariable(env, "MESH_CONFIG"), () => {}));
+  const file = attempt(() => readConfigFile(cwd, readVariable(env, "MESH_CONFIG"), () => {}));
   const settings = attempt(() => withSettings({}, mergeSettings({ flags: {}, env, cwd, file, remembered: {} })));
   const given = settings?.MESH_DATA_DIR;
   return given === undefined

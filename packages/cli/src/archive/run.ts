@@ -4,7 +4,7 @@ import { type ArchiveReport, acceptLoss, checkArchive, describeOwner } from "@me
 import { Verifier } from "@meshwork/node";
 import { openBucket } from "@meshwork/node/parts";
 import { describeHandOver, type HandOver, isRepaired } from "../control/hand-findings.js";
-import type { Values } from "../settings/flag-table.js";
+import type { Values } from "../settings/flags.js";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { describeFailure, EXIT, printFailure } from "../terminal/failure.js";
 import { bytes } from "../terminal/format.js";

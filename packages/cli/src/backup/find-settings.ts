@@ -4,13 +4,14 @@ import { basename, dirname, join, resolve, sep } from "node:path";
 import { attempt } from "@meshwork/base";
 import { COPY_SUFFIX, kindOfPath } from "@meshwork/log";
 import { AUTHORITY_SUFFIX, readMembership, readTextFile } from "@meshwork/node";
+import { rowOf } from "@meshwork/node/parts";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
 import { entriesOf } from "../control/node-directories.js";
 import { consolePathsOf, pathsOf } from "../init/site-files.js";
 import { CONFIG_FILE } from "../settings/config-file.js";
 import { parseEnvLines } from "../settings/env-lines.js";
-import type { Values } from "../settings/flag-table.js";
+import type { Values } from "../settings/flags.js";
 import { readLastStart } from "../settings/last-start.js";
 import { pathsIn } from "../settings/settings.js";
 import { usage } from "../terminal/failure.js";
@@ -19,8 +20,6 @@ import type { About } from "./format.js";
 
 /** Matches the real path of a service's data directory. systemd moves that directory into `private`. */
 const SERVICE_DIRECTORY = /^(.*)\/var\/lib\/(?:private\/)?meshwork\/([^/]+)$/;
-/** These variables name a directory, or a file that a node needs only once. */
-const NOT_SAVED = /^MESH_(DATA_DIR|INBOX|ARCHIVE|CONFIG|TICKET_FILE)$/;
 /** Settings and keys are small. A larger file is something else, such as an old backup in /etc/meshwork. */
 const MAX_SETTING_BYTES = 16 * 1024 * 1024;
 const MAX_FOLDER_DEPTH = 4;
@@ -142,7 +141,7 @@ function namedIn(file: string, warn: SettingsChoice["warn"]): ReturnType<typeof 
 
 function namedBy(values: Place["env"], base: string): { variable: string; path: string }[] {
   return Object.entries(values).flatMap(([variable, value = ""]) => {
-    const paths = NOT_SAVED.test(variable) ? [] : pathsIn(variable, value, base);
+    const paths = rowOf(variable)?.isFile ? pathsIn(variable, value, base) : [];
     // systemd creates these files from the ones in `LoadCredential`.
     return paths.filter((path) => !path.startsWith("/run/credentials/")).map((path) => ({ variable, path }));
   });

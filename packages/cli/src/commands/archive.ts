@@ -4,8 +4,9 @@
  */
 import type { Command } from "commander";
 import type { ForgetFlags } from "../archive/local-archives.js";
+import { flagsOf } from "../settings/flags.js";
 import { type CommandContext, examples, jsonOption } from "../terminal/command.js";
-import { givenFlags, withArchiveFlags } from "./support/node-flags.js";
+import { givenFlags, withFlags } from "./support/node-flags.js";
 
 const NOTES = `
 Settings without a flag come from the variables, from mesh.env, or from the last start of the node in this directory.
@@ -28,7 +29,7 @@ export function addArchive(program: Command, context: CommandContext): void {
     .description("check the history of a topic in its bucket, restore it to a disk, or change its owner")
     .addHelpText("after", examples([check, restore]));
   const add = (name: string, example: string, notes = NOTES): Command =>
-    withArchiveFlags(archive.command(name))
+    withFlags(archive.command(name), flagsOf("MESH_ARCHIVE", "MESH_ARCHIVE_KEY_FILE"))
       .argument("<topic>", "name of the topic")
       .option("--mesh <mesh>", "mesh of the topic (default: MESH_ID)")
       .option("--config <file>", "file with a keeper's settings, or off (default: MESH_CONFIG, then ./mesh.env)")

@@ -5,11 +5,18 @@ import { type Command, Option } from "commander";
 import { DEFAULT_PORT } from "../console-server/listen-address.js";
 import type { InitFlags, InitResult } from "../init/init.js";
 import type { FileOutcome } from "../init/new-file.js";
-import { shellWord } from "../settings/flag-table.js";
-import { type CommandContext, collect, examples, jsonOption, printJson, quantity } from "../terminal/command.js";
+import { FLAGS, shellWord } from "../settings/flags.js";
+import { type CommandContext, examples, jsonOption, printJson, quantity } from "../terminal/command.js";
 import { ownLines } from "../terminal/plain-text.js";
 import { pairs } from "../terminal/table.js";
-import { givenFlags, withUplinkFlags } from "./support/node-flags.js";
+import { givenFlags, withFlags } from "./support/node-flags.js";
+
+/** The flags that `mesh init` shares with `mesh node`. It leaves out negations, and has its own help for some flags. */
+const SHARED = FLAGS.filter(({ row, flag }) => flag === row.flag);
+const INTERPRETED = SHARED.flatMap((flag) =>
+  typeof flag.row.init === "string" ? { ...flag, help: flag.row.init } : [],
+);
+const COPIED = SHARED.filter(({ row }) => row.init === true);
 
 const OUTCOME_TEXT: Readonly<Record<FileOutcome, string>> = {
   created: "",
@@ -27,17 +34,13 @@ export function addInit(program: Command, context: CommandContext): void {
     .argument("[mesh]", "name of the new mesh")
     .option("--ticket-file <path>", "join a mesh with the ticket in this file, from `mesh invite`")
     .addOption(new Option("--ticket <ticket>", "the ticket itself; - reads standard input").conflicts("ticketFile"))
-    .option("--service", "install and start systemd services (needs root)")
-    .option("--type <type>", "type of the node (default: office, or the ticket's type)")
-    .option("--label <text>", 'what people call the node, e.g. "Berlin, till 2"')
-    .option("--bind <ip:port>", "address to listen on (default for a new mesh: UDP port 4711 on all addresses)")
-    .option("--advertise <host:port>", "address at which other sites reach the node; repeat it for several", collect)
-    .option(
-      "--console-port <port>",
-      `port of a new mesh's console (default: ${DEFAULT_PORT})`,
-      quantity("whole", 0, 65_535),
-    );
-  withUplinkFlags(command)
+    .option("--service", "install and start systemd services (needs root)");
+  withFlags(command, INTERPRETED).option(
+    "--console-port <port>",
+    `port of a new mesh's console (default: ${DEFAULT_PORT})`,
+    quantity("whole", 0, 65_535),
+  );
+  withFlags(command, COPIED)
     // With this option, the command writes the files of the systemd services below `dir`, and does not call systemd.
     // Tests use it.
     .addOption(new Option("--root <dir>").implies({ service: true }).hideHelp())

@@ -4,12 +4,13 @@
  */
 import type { Command } from "commander";
 import { planStart } from "../node-command/plan.js";
+import { FLAGS } from "../settings/flags.js";
 import { withOrigin } from "../settings/with-origin.js";
 import { type CommandContext, examples, jsonOption } from "../terminal/command.js";
-import { givenFlags, withSettingFlags } from "./support/node-flags.js";
+import { givenFlags, withFlags } from "./support/node-flags.js";
 
 export function addNode(program: Command, context: CommandContext): void {
-  const command = withSettingFlags(program.command("node"), context.io.cwd)
+  const command = withFlags(program.command("node"), FLAGS, context.io.cwd)
     .description("run one node in the foreground; it joins an existing mesh through --ticket or --seed")
     .option("--check", "check the settings and print each value with its source, without starting the node")
     .addOption(jsonOption())

@@ -17,6 +17,7 @@ import {
   type Input,
   type InputArguments,
 } from "@meshwork/console/client";
+import { readVariable } from "@meshwork/node/parts";
 import { checkedToken, MeshError } from "@meshwork/protocol";
 import type { Command } from "commander";
 import {
@@ -29,7 +30,6 @@ import {
 import { ReportedError, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { withPlainTexts } from "../terminal/plain-text.js";
-import { readCommandVariable } from "../terminal/variables.js";
 import { readConsoleFile } from "./console-file.js";
 import { isOfOtherUser } from "./file-owner.js";
 
@@ -55,7 +55,7 @@ export function findConsole(
   options: ClientOptions,
   wanted: "token" | "telemetryToken" = "token",
 ): ConsoleAddress {
-  const url = options.url ?? readCommandVariable(io.env, "MESH_CONSOLE_URL");
+  const url = options.url ?? readVariable(io.env, "MESH_CONSOLE_URL");
   const token = givenToken(io, options);
   if (url !== undefined) return fromUrl(url, token);
   const directory = resolve(io.cwd, options.dataDir ?? DEFAULT_DATA_DIR);
@@ -79,7 +79,7 @@ export function findConsoleIfAny(...args: Parameters<typeof findConsole>): Conso
 
 function givenToken({ env }: Io, { token }: ClientOptions): string | undefined {
   if (token !== undefined) return checkedToken("--token", token);
-  const variable = readCommandVariable(env, "MESH_CONSOLE_TOKEN");
+  const variable = readVariable(env, "MESH_CONSOLE_TOKEN");
   return variable && checkedToken("MESH_CONSOLE_TOKEN", variable);
 }
 

@@ -11,6 +11,7 @@ import { fileURLToPath } from "node:url";
 import { defined } from "@meshwork/base";
 import { type AuthorityFiles, type ConsoleOptions, type RunningConsole, startConsole } from "@meshwork/console";
 import { Authority, authorityList, bootNode, type MeshNode, VERSION } from "@meshwork/node";
+import { readVariable, settingsOf } from "@meshwork/node/parts";
 import { isNodeId, toName } from "@meshwork/protocol";
 import type { Telemetry } from "@meshwork/telemetry";
 import { findPortOwner } from "@meshwork/telemetry/process";
@@ -18,7 +19,6 @@ import { behave } from "../demo/index.js";
 import { processTelemetry } from "../process/telemetry.js";
 import { repairsOf } from "../repairs/console-repairs.js";
 import { printToStderr } from "../terminal/clean-output.js";
-import { readCommandQuantity, readCommandVariable } from "../terminal/variables.js";
 
 /** The time limit for exporting the console's own spans during shutdown. The whole shutdown may take at most 4 s. */
 const FLUSH_MS = 500;
@@ -68,27 +68,27 @@ export class ConsoleService {
       nodeId: node.id,
     });
     this.#telemetry = telemetry;
-    const maxRate = readCommandVariable(env, "MESH_CONSOLE_MAX_RATE");
-    const keep = readCommandQuantity(env, "MESH_CONSOLE_KEEP", "number");
-    const remoteNames = readCommandVariable(env, "MESH_CONSOLE_REMOTE_NAMES");
-    const jaegerUrl = readCommandVariable(env, "MESH_JAEGER_URL");
-    const webhook = readCommandVariable(env, "MESH_ALERT_WEBHOOK");
+    const maxRate = readVariable(env, "MESH_CONSOLE_MAX_RATE");
+    const keep = settingsOf({}, env).MESH_CONSOLE_KEEP;
+    const remoteNames = readVariable(env, "MESH_CONSOLE_REMOTE_NAMES");
+    const jaegerUrl = readVariable(env, "MESH_JAEGER_URL");
+    const webhook = readVariable(env, "MESH_ALERT_WEBHOOK");
     const staticDir = fileURLToPath(new URL("../../dashboard/dist", bundleUrl));
     const running = await startConsole({
       node,
       telemetry,
       version: VERSION,
-      port: Number(readCommandVariable(env, "MESH_CONSOLE_PORT") ?? 0),
-      token: readCommandVariable(env, "MESH_CONSOLE_TOKEN") ?? "",
-      readToken: readCommandVariable(env, "MESH_CONSOLE_READ_TOKEN"),
-      telemetryToken: readCommandVariable(env, "MESH_CONSOLE_TELEMETRY_TOKEN"),
-      host: readCommandVariable(env, "MESH_CONSOLE_HOST") ?? "127.0.0.1",
+      port: Number(readVariable(env, "MESH_CONSOLE_PORT") ?? 0),
+      token: readVariable(env, "MESH_CONSOLE_TOKEN") ?? "",
+      readToken: readVariable(env, "MESH_CONSOLE_READ_TOKEN"),
+      telemetryToken: readVariable(env, "MESH_CONSOLE_TELEMETRY_TOKEN"),
+      host: readVariable(env, "MESH_CONSOLE_HOST") ?? "127.0.0.1",
       ...(remoteNames === undefined ? {} : { allowRemote: { hosts: remoteNames.split(",") } }),
       limits: {
         ...(maxRate !== undefined && { requestsPerSecond: Number(maxRate) }),
         ...defined({ keep }),
       },
-      readOnly: readCommandVariable(env, "MESH_CONSOLE_READ_ONLY") === "1",
+      readOnly: readVariable(env, "MESH_CONSOLE_READ_ONLY") === "1",
       portOwner: findPortOwner,
       log: (line) => printToStderr(`${line}\n`),
       ...(await additions?.options(node, telemetry)),
@@ -147,7 +147,7 @@ function authorityFiles(setting = ""): AuthorityFiles {
 }
 
 function journalOf(env: NodeJS.ProcessEnv) {
-  const maxBytes = readCommandQuantity(env, "MESH_CONSOLE_JOURNAL_BYTES", "bytes");
+  const maxBytes = settingsOf({}, env).MESH_CONSOLE_JOURNAL_BYTES;
   const directory = join(env.MESH_DATA_DIR ?? ".", "journal");
   return { directory, ...defined({ maxBytes }) };
 }

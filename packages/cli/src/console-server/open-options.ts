@@ -5,12 +5,12 @@ import { networkInterfaces } from "node:os";
 import { resolve } from "node:path";
 import { isLoopback } from "@meshwork/base";
 import { type MeshNode, readTextFile } from "@meshwork/node";
+import { readVariable } from "@meshwork/node/parts";
 import { checkedToken, isMeshName, listItems, MeshError, parseSeedList } from "@meshwork/protocol";
 import { authorityHere, dataDirectories } from "../authority/find-authority.js";
 import { localSeeds, nodesNear } from "../authority/local-nodes.js";
 import { orUsageError, usage } from "../terminal/failure.js";
 import type { Io, Place } from "../terminal/io.js";
-import { readCommandVariable } from "../terminal/variables.js";
 import { consoleAddress, type ServerFlags } from "./listen-address.js";
 
 export interface ConsoleFlags extends ServerFlags {
@@ -59,8 +59,8 @@ function serverOptions(flags: ConsoleFlags, { env, cwd }: Place) {
     dataDir: resolve(cwd, flags.dataDir),
     /** If the user gives no token, the console reuses the token of its last start, or else generates one. */
     token: tokenOf(flags, env, cwd),
-    readToken: checked("MESH_CONSOLE_READ_TOKEN", readCommandVariable(env, "MESH_CONSOLE_READ_TOKEN")),
-    telemetryToken: checked("MESH_CONSOLE_TELEMETRY_TOKEN", readCommandVariable(env, "MESH_CONSOLE_TELEMETRY_TOKEN")),
+    readToken: checked("MESH_CONSOLE_READ_TOKEN", readVariable(env, "MESH_CONSOLE_READ_TOKEN")),
+    telemetryToken: checked("MESH_CONSOLE_TELEMETRY_TOKEN", readVariable(env, "MESH_CONSOLE_TELEMETRY_TOKEN")),
     readOnly: flags.readOnly ?? false,
   };
 }
@@ -96,7 +96,7 @@ function tokenOf({ token, tokenFile }: ConsoleFlags, env: Io["env"], cwd: string
       orUsageError(source, () => readTextFile(resolve(cwd, tokenFile)).trim()),
     );
   }
-  return checked("MESH_CONSOLE_TOKEN", readCommandVariable(env, "MESH_CONSOLE_TOKEN"));
+  return checked("MESH_CONSOLE_TOKEN", readVariable(env, "MESH_CONSOLE_TOKEN"));
 }
 
 function checked(source: string, text: string | undefined): string | undefined {

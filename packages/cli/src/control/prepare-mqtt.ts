@@ -1,6 +1,6 @@
 /** Prepares MQTT for a node that is about to start. Without the option `mqtt`, no MQTT code is loaded. */
-import { type MeshNode, type NodeOptions, readEnvironment } from "@meshwork/node";
-import { keptTopics } from "@meshwork/node/parts";
+import type { MeshNode, NodeOptions } from "@meshwork/node";
+import { keptTopics, settingsOf } from "@meshwork/node/parts";
 import type { Place } from "../terminal/io.js";
 
 interface PreparedMqtt {
@@ -26,24 +26,11 @@ export async function prepareMqtt(
   options: NodeOptions,
   variables: Place["env"] = process.env,
 ): Promise<PreparedMqtt | undefined> {
-  // Leave invalid options to `startNode` of @meshwork/node, which reports them.
-  if (typeof options !== "object" || options === null) return undefined;
-  const env = readEnvironment(variables);
-  const { mqtt = env.MESH_MQTT, keep = env.MESH_KEEP ?? [] } = options;
+  const settings = settingsOf(options, variables);
+  const { mqtt, keep = [] } = settings;
   if (mqtt === undefined) return undefined;
   const { mqttSettings, serveMqtt, valueTopicsOf } = await import("@meshwork/mqtt");
-  const given = {
-    mqtt,
-    mqttCertificate: options.mqttCertificate ?? env.MESH_MQTT_CERTIFICATE,
-    mqttKey: options.mqttKey ?? env.MESH_MQTT_KEY,
-    mqttPlain: options.mqttPlain ?? env.MESH_MQTT_PLAIN,
-    mqttLogin: options.mqttLogin ?? env.MESH_MQTT_LOGIN,
-    mqttLimits: options.mqttLimits ?? env.MESH_MQTT_LIMITS,
-    mqttTopic: options.mqttTopic ?? env.MESH_MQTT_TOPIC,
-    mqttCopies: options.mqttCopies ?? env.MESH_MQTT_COPIES,
-    mqttExpire: options.mqttExpire ?? env.MESH_MQTT_EXPIRE,
-  };
-  const { topic, limits } = mqttSettings(given)!;
+  const { topic, limits } = mqttSettings(settings)!;
   // The topic that stores the MQTT messages is not compacted, because offline clients must get every message. The
   // topics of retained messages and sessions need only the newest value of each key.
   const own = {
@@ -54,7 +41,7 @@ export async function prepareMqtt(
     keep: { ...own, ...Object.fromEntries(keptTopics(keep)) },
     serve: async (node) => {
       try {
-        await serveMqtt(node, given);
+        await serveMqtt(node, options, variables);
       } catch (error) {
         await node.close("the address for MQTT cannot be used");
         throw error;

@@ -10,13 +10,13 @@ import { existsSync } from "node:fs";
 import { connect } from "node:net";
 import { resolve } from "node:path";
 import type { MeshNode } from "@meshwork/node";
+import { readVariable } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type ClientOptions, DEFAULT_DATA_DIR, findConsoleIfAny } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
 import { answererOf, type Beside, type CommandContext, chosenNode, type StartConsole } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
-import { readCommandVariable } from "../terminal/variables.js";
 import { askNode, NodeEnded } from "./ask-node.js";
 import { checkLeafCommand, isLeaf } from "./leaf-commands.js";
 import { findNode, type NodeChoice } from "./running-nodes.js";
@@ -79,7 +79,7 @@ export async function leaveToNode({ io }: CommandContext, command: Command, args
     // Always use a console that the user has specified. An automatically found console may be restarting, so use it
     // only if it accepts connections. Otherwise try a node. If no node answers either, the command reports the
     // console's error.
-    const isNamed = [flags.url, flags.dataDir, readCommandVariable(io.env, "MESH_CONSOLE_URL")].some(
+    const isNamed = [flags.url, flags.dataDir, readVariable(io.env, "MESH_CONSOLE_URL")].some(
       (name) => name !== undefined,
     );
     if (console !== undefined && (isNamed || (await isListening(console.url)))) return;

@@ -20,6 +20,7 @@
 import { setMaxListeners } from "node:events";
 import { connect, type Socket } from "node:net";
 import { resolve } from "node:path";
+import { readVariable } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
@@ -27,7 +28,6 @@ import { configuredMesh } from "../settings/configured-node.js";
 import { wasLeaf } from "../settings/last-start.js";
 import { ReportedError, undecided } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
-import { readCommandVariable } from "../terminal/variables.js";
 import { type Greeting, read } from "./messages.js";
 import { directoriesOfNodes, hasIdentity, isInUse } from "./node-directories.js";
 import { listedDirectories } from "./running-list.js";
@@ -217,7 +217,7 @@ function* placesOf({ env, cwd }: Io) {
   const below = directoriesOfNodes(root);
   yield { directories: below.filter((directory) => !isOfOtherUser(socketOf(directory), root)), kind: "here" } as const;
   // If MESH_CONSOLE_URL is set, the user means that console's cluster, so other nodes on this machine are not searched.
-  if (readCommandVariable(env, "MESH_CONSOLE_URL") !== undefined) return;
+  if (readVariable(env, "MESH_CONSOLE_URL") !== undefined) return;
   const listed = listedDirectories(env).filter((directory) => !below.includes(directory));
   yield { directories: listed.filter((one) => !isOfOtherUser(socketOf(one), one)), kind: "elsewhere" } as const;
 }

@@ -5,14 +5,8 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { ClientOptions } from "@meshwork/clients";
-import {
-  type MeshNode,
-  type NodeOptions,
-  readEnvironment,
-  readSwitch,
-  startNode as startMeshNode,
-} from "@meshwork/node";
+import { type MeshNode, type NodeOptions, readSwitch, startNode as startMeshNode } from "@meshwork/node";
+import { settingsOf } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import type { Beside, RunCommand } from "../terminal/command.js";
 import type { Io } from "../terminal/io.js";
@@ -55,26 +49,18 @@ export async function startNodeWith(options: NodeOptions, env: Io["env"]): Promi
   const hooks = { env, onNewIdentity: () => checkPorts(options, env) };
   const node = await startMeshNode(mqtt === undefined ? options : { ...options, keep: mqtt.keep }, hooks);
   await takeCommands(node, options.control ?? allowsCommands(env));
-  await servePrograms(node, clientOptions(options, env));
+  await servePrograms(node, options, env);
   await mqtt?.serve(node);
   return node;
 }
 
-/** Returns the settings with which the node serves HTTP clients. An option overrides its environment variable. */
-export function clientOptions(options: NodeOptions, variables: Io["env"]): ClientOptions {
-  const env = readEnvironment(variables);
-  const { http = env.MESH_HTTP, serve = env.MESH_SERVE } = options;
-  const { httpHosts = env.MESH_HTTP_HOSTS, httpCertificate = env.MESH_HTTP_CERTIFICATE } = options;
-  const { httpKey = env.MESH_HTTP_KEY } = options;
-  return { http, httpHosts, httpCertificate, httpKey, serve };
-}
-
 /** Serves the HTTP API for client programs if the settings ask for it. Otherwise its code is not loaded. */
-async function servePrograms(node: MeshNode, options: ClientOptions): Promise<void> {
-  if (options.http === undefined && options.serve === undefined) return;
+async function servePrograms(node: MeshNode, options: NodeOptions, env: Io["env"]): Promise<void> {
   try {
+    const { http, serve } = settingsOf(options, env);
+    if (http === undefined && serve === undefined) return;
     const { serveClients } = await import("@meshwork/clients");
-    await serveClients(node, options);
+    await serveClients(node, options, env);
   } catch (error) {
     await node.close("the address for clients cannot be used");
     throw error;

@@ -19,7 +19,6 @@ import { StoredFiles } from "./stored-files.js";
  * `bytes` is the file's size, and writes the file to the stream. The receiver answers with `stored as <name>`.
  */
 export const FILE_OPERATION = "file";
-export const DEFAULT_MAX_BYTES = 10e9;
 const MAX_SAME_NAME = 10_000;
 const PARTIAL = /^\.[0-9a-f]{16}\.part$/;
 const ABANDONED_MS = 86_400_000;

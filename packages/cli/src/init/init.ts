@@ -7,7 +7,7 @@ import { checkedMesh } from "../authority/find-authority.js";
 import { ticketInFile, ticketOf } from "../authority/ticket-source.js";
 import { DEFAULT_PORT } from "../console-server/listen-address.js";
 import { CONSOLE_TYPE } from "../process/node-types.js";
-import type { Values, Variable } from "../settings/flag-table.js";
+import { FLAGS, type Values } from "../settings/flags.js";
 import { saysLeaf } from "../settings/last-start.js";
 import { undecided, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
@@ -21,14 +21,6 @@ import { checkSettingsFiles, consolePathsOf, pathsOf, readSettings, type Site } 
  * The default addresses of the office, which is the mesh's first node. The port is fixed, because tickets contain it.
  */
 const OFFICE_BIND = "0.0.0.0:4711,[::]:4711";
-const UPLINK: readonly Variable[] = [
-  "MESH_LEAF",
-  "MESH_SEND_EVERY_MS",
-  "MESH_SYNC_EVERY_MS",
-  "MESH_KEEP_ALIVE_MS",
-  "MESH_HOME_TAGS",
-  "MESH_COMPRESS",
-];
 
 export interface InitFlags {
   readonly ticket?: string;
@@ -68,11 +60,12 @@ export async function init(io: Io, name: string | undefined, flags: InitFlags, g
   const ticket = ticketOfFlags(io, name, flags);
   const names = ticket === undefined ? namesOfOffice(name, flags) : namesOfTicket(ticket, flags);
   const bind = flags.bind === undefined ? undefined : checkedBind(flags.bind, ticket === undefined);
+  const copied = FLAGS.filter(({ row }) => row.init === true);
   const values = {
     MESH_BIND_ADDR: bind,
     MESH_ADVERTISE: flags.advertise?.join(),
     MESH_LABEL: flags.label?.trim(),
-    ...Object.fromEntries(UPLINK.map((variable) => [variable, given[variable]])),
+    ...Object.fromEntries(copied.map(({ variable }) => [variable, given[variable]])),
   };
   if (ticket === undefined && saysLeaf(values))
     throw new MeshError("MESH_E_LEAF", "the first node of a mesh keeps its topics; a leaf joins with --ticket-file");

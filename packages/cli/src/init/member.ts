@@ -7,7 +7,7 @@ import { defined } from "@meshwork/base";
 import { readMembership, Verifier } from "@meshwork/node";
 import { isRedeemed, REMOVED_NODE, readStoredRules, replacePass, resolveOptions } from "@meshwork/node/parts";
 import { Admission, MeshError, parseTicket } from "@meshwork/protocol";
-import type { Values } from "../settings/flag-table.js";
+import type { Values } from "../settings/flags.js";
 import { saysLeaf, wasLeaf } from "../settings/last-start.js";
 import { ReportedError, undecided } from "../terminal/failure.js";
 import { admitNode } from "./admit-node.js";

@@ -9,7 +9,7 @@ import { formatSeed, formatTicket, listItems, parseListenAddress, type Seed, SIT
 import { checkPorts } from "../control/free-ports.js";
 import { isInUse } from "../control/node-directories.js";
 import { CONSOLE_TYPE } from "../process/node-types.js";
-import type { Values } from "../settings/flag-table.js";
+import type { Values } from "../settings/flags.js";
 import { undecided } from "../terminal/failure.js";
 import { admitNode } from "./admit-node.js";
 import { keeperRule, keepsAll } from "./keeper-rule.js";

@@ -7,7 +7,7 @@ import { makeDirectory, readMembership } from "@meshwork/node";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { CONFIG_FILE, readConfigFile } from "../settings/config-file.js";
 import { formatEnvLine } from "../settings/env-lines.js";
-import type { Values } from "../settings/flag-table.js";
+import type { Values } from "../settings/flags.js";
 import { mergeSettings, withSettings } from "../settings/settings.js";
 import { undecided } from "../terminal/failure.js";
 import { createFile, orCannotWrite, type WrittenFile } from "./new-file.js";

@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseEnv } from "node:util";
 import { NODE_VARIABLES } from "@meshwork/node";
+import { COMMAND_VARIABLES } from "@meshwork/node/parts";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { addNode } from "../commands/node.js";
 import { formatEnvLine, parseEnvLines } from "../settings/env-lines.js";
-import { VALUE_OF_SWITCH, VARIABLE_OF_FLAG } from "../settings/flag-table.js";
+import { FLAGS } from "../settings/flags.js";
 import type { CommandContext } from "../terminal/command.js";
-import { COMMAND_VARIABLES } from "../terminal/variables.js";
 import { mesh } from "../testing/command.js";
 
 let cwd: string;
@@ -50,11 +50,11 @@ test("every setting of `mesh node` has a documented variable", () => {
   const program = new Command();
   addNode(program, { io: { cwd } } as CommandContext);
   const flags = program.commands[0]!.options.filter(({ long }) => long !== "--check" && long !== "--json");
-  expect(flags.map(({ long }) => long).sort()).toEqual(Object.keys(VARIABLE_OF_FLAG).sort());
+  expect(flags.map(({ long }) => long).sort()).toEqual(FLAGS.map(({ long }) => long).sort());
   const switches = flags.filter(({ required }) => !required).map(({ long }) => long);
-  expect(switches.sort()).toEqual(Object.keys(VALUE_OF_SWITCH).sort());
+  expect(switches.sort()).toEqual(FLAGS.flatMap(({ long, value }) => (value === undefined ? [] : long)).sort());
   const documented = { ...NODE_VARIABLES, ...COMMAND_VARIABLES };
-  expect(Object.values(VARIABLE_OF_FLAG).filter((variable) => !(variable in documented))).toEqual([]);
+  expect(FLAGS.filter(({ variable }) => !(variable in documented))).toEqual([]);
 });
 
 test("flags win over variables, variables over the file, and the file over remembered flags", async () => {

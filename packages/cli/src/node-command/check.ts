@@ -6,10 +6,9 @@ import { accessSync, constants, statSync } from "node:fs";
 import { httpAddress, localPrograms } from "@meshwork/clients";
 import { readMembership } from "@meshwork/node";
 import { warnOfUnknownVariables } from "@meshwork/node/known-variables";
-import { checkLeafOptions, openBucket, resolveOptions } from "@meshwork/node/parts";
+import { checkLeafOptions, openBucket, resolveOptions, settingsOf, variablesWhere } from "@meshwork/node/parts";
 import { listItems, MeshError, parseListenAddress, withLoopback } from "@meshwork/protocol";
 import { prepareMqtt } from "../control/prepare-mqtt.js";
-import { clientOptions } from "../control/start-node.js";
 import { logEnvironment } from "../process/log.js";
 import { isSecret } from "../settings/secrets.js";
 import { readerOf, systemdMistakes } from "../settings/systemd-lines.js";
@@ -33,13 +32,7 @@ const COLUMNS: readonly Column<Row>[] = [
   { title: "VALUE", cell: ({ value }) => (value === "" ? "(empty, so the default applies)" : (value ?? "(secret)")) },
 ];
 
-const FILES = [
-  "MESH_SECRET_KEY_FILE",
-  "MESH_HTTP_CERTIFICATE",
-  "MESH_HTTP_KEY",
-  "MESH_MQTT_CERTIFICATE",
-  "MESH_MQTT_KEY",
-];
+const FILES = variablesWhere(({ isFile, isCheckedOnUse }) => isFile && !isCheckedOnUse);
 
 export async function checkNode(context: CommandContext, plan: Plan, isJson: boolean): Promise<void> {
   const { env } = plan.io;
@@ -55,8 +48,8 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
       "MESH_E_LEAF",
       `it needs a pass for the closed mesh ${mesh}; give it a ticket from mesh invite`,
     );
-  httpAddress(clientOptions(options, env));
-  localPrograms(clientOptions(options, env));
+  httpAddress(settingsOf(options, env));
+  localPrograms(settingsOf(options, env));
   await prepareSinks(plan.io);
   logEnvironment({}, env);
   for (const address of listItems(withLoopback(env.MESH_BIND_ADDR ?? ""))) checkAddress("MESH_BIND_ADDR", address);

@@ -5,17 +5,17 @@
 
 import { attempt, defined } from "@meshwork/base";
 import { readEnvironment } from "@meshwork/node";
+import { readVariable } from "@meshwork/node/parts";
 import { listItems } from "@meshwork/protocol";
 import { findSeeds } from "../authority/find-seeds.js";
 import { readLocalNode } from "../authority/local-nodes.js";
 import { type Choice, chooseNode } from "../authority/node-choice.js";
 import { type ConfigFile, readConfigFile } from "../settings/config-file.js";
-import { asCommandLine, flagOf, type Values } from "../settings/flag-table.js";
+import { asCommandLine, flagOf, type Values } from "../settings/flags.js";
 import { dropWarnings, hasFlags, type LastStart, readLastStart, startOf, wasLeaf } from "../settings/last-start.js";
 import { mergeSettings, type Setting, type Sources, withSettings } from "../settings/settings.js";
 import { withOrigin } from "../settings/with-origin.js";
 import type { Io } from "../terminal/io.js";
-import { readCommandVariable } from "../terminal/variables.js";
 import { checkPass, checkSameNode } from "./same-node.js";
 import { ticketsOf } from "./tickets.js";
 
@@ -43,7 +43,7 @@ const MAX_SEEDS = 64;
  */
 export async function planStart(given: Io, flags: Values, isCheck: boolean): Promise<Plan> {
   const warn = (text: string) => given.err(`warning: ${text}\n`);
-  const file = readConfigFile(given.cwd, flags.MESH_CONFIG ?? readCommandVariable(given.env, "MESH_CONFIG"), warn);
+  const file = readConfigFile(given.cwd, flags.MESH_CONFIG ?? readVariable(given.env, "MESH_CONFIG"), warn);
   const sources = { flags, env: given.env, cwd: given.cwd, file };
   checkSameNode(file, mergeSettings(sources));
   const first = await choose(given, sources, isCheck);

@@ -5,12 +5,10 @@
 
 import { defined } from "@meshwork/base";
 import type { NodeOptions } from "@meshwork/node";
+import { settingsOf } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import { findConsoleIfAny } from "../console-client/console-client.js";
-import { DEFAULT_MAX_BYTES } from "../inbox/inbox.js";
-import { commandSwitch } from "../settings/command-switch.js";
 import { saysLeaf } from "../settings/last-start.js";
-import { readCommandQuantity, readCommandVariable } from "../terminal/variables.js";
 import type { Plan } from "./plan.js";
 import { backboneTicketOf } from "./tickets.js";
 
@@ -24,21 +22,22 @@ export interface ProcessSettings {
 
 export function processSettings({ io, choice, settings }: Plan): ProcessSettings {
   const { env } = io;
+  const values = settingsOf({}, env);
   const isLeaf = saysLeaf(env);
-  const hasTraffic = commandSwitch(env, "MESH_TRAFFIC") ?? false;
-  if (isLeaf && (hasTraffic || commandSwitch(env, "MESH_DEMO")))
+  const hasTraffic = values.MESH_TRAFFIC ?? false;
+  if (isLeaf && (hasTraffic || values.MESH_DEMO))
     throw new MeshError("MESH_E_LEAF", "it runs no demo, because the demo needs gossip and sends all the time");
   if (isLeaf && settings.some(({ origin }) => origin === "--url"))
     throw new MeshError("MESH_E_LEAF", "it sends no telemetry to a console; remove --url");
   // Send telemetry to a console if one is found. The node also runs without a console.
   const telemetry =
     !isLeaf && env.MESH_TELEMETRY_URL === undefined ? findConsoleIfAny(io, {}, "telemetryToken") : undefined;
-  const directory = readCommandVariable(env, "MESH_INBOX");
-  const maxBytes = readCommandQuantity(env, "MESH_INBOX_LIMIT", "bytes") ?? DEFAULT_MAX_BYTES;
+  const directory = values.MESH_INBOX;
+  const maxBytes = values.MESH_INBOX_LIMIT;
   return {
     options: { ...choice, ...defined({ backbone: backboneTicketOf(io), telemetry }) },
     inbox: directory === undefined ? undefined : { directory, maxBytes },
-    hasDemo: commandSwitch(env, "MESH_DEMO") ?? !isLeaf,
+    hasDemo: values.MESH_DEMO ?? !isLeaf,
     hasTraffic,
   };
 }

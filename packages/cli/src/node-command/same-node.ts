@@ -2,8 +2,8 @@
 
 import { attempt } from "@meshwork/base";
 import { readMembership } from "@meshwork/node";
+import { settingsOf } from "@meshwork/node/parts";
 import type { Choice } from "../authority/node-choice.js";
-import { commandSwitch } from "../settings/command-switch.js";
 import type { ConfigFile } from "../settings/config-file.js";
 import type { Setting } from "../settings/settings.js";
 import { ReportedError, undecided } from "../terminal/failure.js";
@@ -46,7 +46,7 @@ export function checkSameNode(file: ConfigFile | undefined, settings: readonly S
  * mesh that has lost its data directory would start alone, in an open mesh of the same name.
  */
 export function checkPass({ env }: Io, { mesh, dataDir, ticket }: Choice): void {
-  const isRequired = commandSwitch(env, "MESH_REQUIRE_PASS") ?? false;
+  const isRequired = settingsOf({}, env).MESH_REQUIRE_PASS ?? false;
   // `dataDir` is undefined if the settings name no mesh or no type. Do not check for a pass then, because `startNode`
   // reports the missing setting.
   if (!isRequired || ticket !== undefined || dataDir === undefined) return;

@@ -1,12 +1,12 @@
 /** Reads the tickets for `mesh node` from its settings, or from the files that the settings point to. */
 import { pathList } from "@meshwork/node";
+import { readVariable } from "@meshwork/node/parts";
 import { listItems } from "@meshwork/protocol";
 import { ticketInFile, ticketOf } from "../authority/ticket-source.js";
 import type { Io } from "../terminal/io.js";
-import { readCommandVariable } from "../terminal/variables.js";
 
 export function ticketsOf(io: Io): string[] {
-  const files = pathList(readCommandVariable(io.env, "MESH_TICKET_FILE") ?? "", io.cwd);
+  const files = pathList(readVariable(io.env, "MESH_TICKET_FILE") ?? "", io.cwd);
   return [
     ...listItems(io.env.MESH_TICKET).map((text) => ticketOf(io, text)),
     ...files.map((path) => ticketInFile(io, path)),
@@ -14,7 +14,7 @@ export function ticketsOf(io: Io): string[] {
 }
 
 export function backboneTicketOf(io: Io): string | undefined {
-  const file = readCommandVariable(io.env, "MESH_BACKBONE_FILE");
+  const file = readVariable(io.env, "MESH_BACKBONE_FILE");
   if (file !== undefined) return ticketInFile(io, file, "--backbone-file").trim();
   const text = io.env.MESH_BACKBONE;
   return text === undefined ? undefined : ticketOf(io, text, "--backbone").trim();

@@ -5,13 +5,10 @@
 
 import { subscribe } from "node:diagnostics_channel";
 import { LOG_CHANNEL, LOG_LEVELS, type LogEntry } from "@meshwork/node";
+import { LOG_FORMATS, readVariable } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import { cleanWarnings, printToStderr } from "../terminal/clean-output.js";
 import { plainJson, plainText } from "../terminal/plain-text.js";
-import { readCommandVariable } from "../terminal/variables.js";
-
-export { LOG_LEVELS };
-export const LOG_FORMATS = ["text", "json"] as const;
 
 export interface LogFlags {
   readonly logLevel?: string;
@@ -23,8 +20,8 @@ type Line = Omit<LogEntry, "node"> & { readonly node?: string; readonly code?: s
 
 /** Returns the log's level and format, or undefined if no log is wanted. Throws MESH_E_BAD_OPTION. */
 function logSettings(flags: LogFlags, env: Environment) {
-  const level = flags.logLevel ?? readCommandVariable(env, "MESH_LOG_LEVEL");
-  const format = flags.logFormat ?? readCommandVariable(env, "MESH_LOG_FORMAT");
+  const level = flags.logLevel ?? readVariable(env, "MESH_LOG_LEVEL");
+  const format = flags.logFormat ?? readVariable(env, "MESH_LOG_FORMAT");
   if (level === undefined && format === undefined) return undefined;
   return {
     level: oneOf("MESH_LOG_LEVEL", level ?? "info", LOG_LEVELS),

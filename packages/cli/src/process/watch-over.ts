@@ -1,7 +1,7 @@
 /** Reports the state of `mesh node` to HTTP health probes and to systemd. */
 import type { MeshNode } from "@meshwork/node";
+import { readVariable } from "@meshwork/node/parts";
 import type { Io } from "../terminal/io.js";
-import { readCommandVariable } from "../terminal/variables.js";
 import { serveHealth } from "./health-server.js";
 import { serviceManager } from "./service-manager.js";
 
@@ -11,7 +11,7 @@ import { serviceManager } from "./service-manager.js";
  */
 export async function watchOver(io: Io) {
   const readiness = new Readiness();
-  const address = readCommandVariable(io.env, "MESH_HEALTH");
+  const address = readVariable(io.env, "MESH_HEALTH");
   if (address !== undefined) await serveHealth(address, readiness.obstacle);
   const systemd = serviceManager(io.env, (text) => io.err(`warning: ${text}\n`));
   return {

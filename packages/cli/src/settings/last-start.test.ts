@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Values } from "./flag-table.js";
+import type { Values } from "./flags.js";
 import { dropWarnings, startOf } from "./last-start.js";
 import { mergeSettings } from "./settings.js";
 

@@ -8,9 +8,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { attempt } from "@meshwork/base";
 import { smallFileAt } from "@meshwork/log";
-import { keptTopics, listField, readPrivateJson } from "@meshwork/node/parts";
+import { keptTopics, listField, readPrivateJson, rowOf, variablesWhere } from "@meshwork/node/parts";
 import { listItems, readSwitch } from "@meshwork/protocol";
-import { flagOf, flagsOf, type Values, type Variable } from "./flag-table.js";
+import { flagOf, flagsOf, type Values } from "./flags.js";
 import { isSecret } from "./secrets.js";
 import type { Setting } from "./settings.js";
 
@@ -20,21 +20,16 @@ export interface LastStart {
   readonly flags: Values;
   /** The names of the command-line flags whose values were not saved, because they contained a secret. */
   readonly withheld: readonly string[];
-  /** The values of MESH_KEEP, of MESH_LEAF, of MESH_ARCHIVE and of the variables in `PORTS`. */
+  /** The values of the ports, and of the other settings that the next start compares, such as MESH_KEEP. */
   readonly served: Values;
 }
 
-/**
- * Flags that only say where the node's files are, or configure its logging. They are not saved for the node's next
- * start. If a command line has only such flags, the node reuses the flags of its last start.
- */
-const OF_ONE_RUN: readonly string[] = ["MESH_CONFIG", "MESH_DATA_DIR", "MESH_LOG_LEVEL", "MESH_LOG_FORMAT"];
-/** These flags are not saved for the node's next start, because a node needs its ticket only once. */
-const USED_ONCE: readonly string[] = ["MESH_TICKET", "MESH_TICKET_FILE"];
-const PORTS: readonly Variable[] = ["MESH_BIND_ADDR", "MESH_HTTP", "MESH_MQTT", "MESH_RELAY_LISTEN", "MESH_HEALTH"];
-const SERVED: readonly string[] = ["MESH_KEEP", "MESH_LEAF", "MESH_ARCHIVE", ...PORTS];
+const PORTS = variablesWhere(({ isPort }) => isPort);
+const SERVED = variablesWhere(({ isPort, isCompared }) => isPort || isCompared);
 
-export const hasFlags = (flags: Values): boolean => Object.keys(flags).some((name) => !OF_ONE_RUN.includes(name));
+/** Whether a command line has flags that replace the flags of the node's last start. */
+export const hasFlags = (flags: Values): boolean =>
+  Object.keys(flags).some((name) => rowOf(name)?.forgotten !== "of one run");
 
 /**
  * Reads the settings of the node's last start from `last-start.json`. Returns undefined if `mesh node` has never used
@@ -88,7 +83,7 @@ export function startOf(settings: readonly Setting[], taken: LastStart | undefin
   }
   const given = settings.filter(
     ({ variable, source }) =>
-      (source === "flag" || source === "remembered") && !OF_ONE_RUN.includes(variable) && !USED_ONCE.includes(variable),
+      (source === "flag" || source === "remembered") && rowOf(variable)?.forgotten === undefined,
   );
   // The console's token is a secret and is not saved. If a token was given, do not save the console's URL either,
   // because the URL is useless without it.

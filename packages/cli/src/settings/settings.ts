@@ -4,12 +4,12 @@
  * value also overrides the sources of lower precedence, and so restores the default.
  */
 import { isAbsolute, resolve } from "node:path";
-import { NODE_VARIABLES, pathList, userPath } from "@meshwork/node";
+import { pathList, userPath } from "@meshwork/node";
 import { isServiceLink, VARIABLES } from "@meshwork/node/known-variables";
+import { rowOf } from "@meshwork/node/parts";
 import type { Place } from "../terminal/io.js";
-import { COMMAND_VARIABLES } from "../terminal/variables.js";
 import type { ConfigFile } from "./config-file.js";
-import { flagOf, type Values } from "./flag-table.js";
+import { flagOf, type Values } from "./flags.js";
 
 export interface Setting {
   readonly variable: string;
@@ -26,12 +26,8 @@ export interface Sources extends Place {
   readonly remembered?: Values;
 }
 
-/**
- * Pairs of variables that count as one setting, so that either can override the other. One names a file with a ticket,
- * and the other holds the ticket itself.
- */
-const SAME_SETTING: Values = { MESH_TICKET_FILE: "MESH_TICKET", MESH_BACKBONE_FILE: "MESH_BACKBONE" };
-const settingOf = ({ variable }: Setting): string => SAME_SETTING[variable] ?? variable;
+/** A variable and the variable that names its file count as one setting, so that either can override the other. */
+const settingOf = ({ variable }: Setting): string => rowOf(variable)?.fileOf ?? variable;
 
 export function mergeSettings({ flags, env, cwd, file, remembered = {} }: Sources): Setting[] {
   const inEnvironment = VARIABLES.filter((name) => env[name] !== undefined && !isServiceLink(name, env[name]));
@@ -64,7 +60,6 @@ function setting(variable: string, text: string, base: string, source: Setting["
   return { variable, value: withAbsolutePaths(variable, text.trim(), base), source, origin };
 }
 
-const UNITS: Readonly<Record<string, { readonly unit: string }>> = { ...NODE_VARIABLES, ...COMMAND_VARIABLES };
 /** Matches a public key or `off`. Some environment variables accept these values in place of a path. */
 const NO_PATH = /^(?:[0-9a-f]{64}|off)$/i;
 
@@ -79,7 +74,7 @@ export const isUrl = (value: string): boolean => /^(?:file:|[a-z][a-z\d+]+:\/)/i
  */
 function unitOf(variable: string, value: string): string {
   if (variable === "MESH_ARCHIVE") return isUrl(value) ? "URL" : "path";
-  return UNITS[variable]?.unit ?? "";
+  return rowOf(variable)?.unit ?? "";
 }
 
 function withAbsolutePaths(variable: string, value: string, base: string): string {

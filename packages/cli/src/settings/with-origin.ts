@@ -3,7 +3,7 @@
  * error names only the flag or the variable.
  */
 import { describeFailure, ReportedError } from "../terminal/failure.js";
-import { flagsOf, type Values } from "./flag-table.js";
+import { flagsOf, type Values } from "./flags.js";
 import type { Setting } from "./settings.js";
 
 /**
@@ -26,13 +26,13 @@ export function withOrigin(error: unknown, settings: readonly Setting[]): unknow
   if (code === "MESH_E_INTERNAL") return error;
   const words = message.split(/[^\w-]+/);
   const named = words.flatMap((word) =>
-    settings.filter(({ variable }) => variable === word || flagsOf(variable).includes(word)),
+    settings.filter(({ variable }) => variable === word || flagsOf(variable).some(({ long }) => long === word)),
   );
   const setting =
     named[0] ??
     settings.find(({ variable }) => variable === VARIABLE_OF_CODE[code]) ??
     settings.find(({ value }) => value.includes("/") && message.includes(value));
   if (setting === undefined || setting.source === "flag" || setting.source === "environment") return error;
-  const where = setting.source === "file" ? setting.origin : `${flagsOf(setting.variable)[0]} of the last start`;
+  const where = setting.source === "file" ? setting.origin : `${flagsOf(setting.variable)[0]?.long} of the last start`;
   return new ReportedError(code, `${where}: ${message}`, hint);
 }

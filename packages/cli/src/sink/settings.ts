@@ -1,8 +1,9 @@
 /** Reads the sinks of `mesh node` from its variables. */
+
+import { readVariable } from "@meshwork/node/parts";
 import { badSetting, parseDatabase, type SinkSettings, sinkSettings } from "@meshwork/postgres";
 import { listItems } from "@meshwork/protocol";
 import type { Place } from "../terminal/io.js";
-import { readCommandVariable } from "../terminal/variables.js";
 
 const MAX_SINKS = 32;
 
@@ -11,12 +12,12 @@ const MAX_SINKS = 32;
  * variable is missing or invalid.
  */
 export function configuredSinks({ env, cwd }: Place): SinkSettings[] {
-  const items = listItems(readCommandVariable(env, "MESH_SINK"));
-  const url = readCommandVariable(env, "MESH_SINK_URL");
+  const items = listItems(readVariable(env, "MESH_SINK"));
+  const url = readVariable(env, "MESH_SINK_URL");
   if (url === undefined) throw badSetting("MESH_SINK needs the database in MESH_SINK_URL");
   if (items.length === 0 || items.length > MAX_SINKS)
     throw badSetting(`MESH_SINK must list 1 to ${MAX_SINKS} topics for the database of MESH_SINK_URL`);
-  const database = parseDatabase(url, "MESH_SINK_URL", cwd, readCommandVariable(env, "MESH_SINK_PASSWORD_FILE"));
+  const database = parseDatabase(url, "MESH_SINK_URL", cwd, readVariable(env, "MESH_SINK_PASSWORD_FILE"));
   const sinks = items.map((item) => {
     const [topic = "", table] = item.split(/\s*=\s*(.*)/s);
     return sinkSettings("MESH_SINK", database, topic, table);

@@ -6,8 +6,9 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { attempt } from "@meshwork/base";
+import { FLAGS } from "../settings/flags.js";
 
-const SECRET_OPTIONS = ["--ticket", "--backbone", "--token"];
+const SECRET_OPTIONS = FLAGS.filter(({ row }) => row.isSecret).map(({ long }) => long);
 const DATABASE_WITH_PASSWORD = /^\s*postgres(ql)?:\/\/.*(:.*@|password=)/is;
 const HIDDEN = "…";
 

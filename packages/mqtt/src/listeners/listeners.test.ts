@@ -10,7 +10,7 @@ import { text } from "node:stream/consumers";
 import { connect as connectTls } from "node:tls";
 import { addClient, listClients, serveClients } from "@meshwork/clients";
 import { type MeshNode, startNode } from "@meshwork/node";
-import { runtimeOf } from "@meshwork/node/parts";
+import { runtimeOf, settingsOf } from "@meshwork/node/parts";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { mqttSettings } from "../options.js";
@@ -42,7 +42,7 @@ beforeAll(async () => {
   addClient(dataDir, "lamp", { mqtt: ["home/lamp/#"] });
   node = await startNode({ mesh: "home", type: "hub", dataDir, sharedProcess: true });
   httpPort = (await serveClients(node, { http: "127.0.0.1:0" }))!;
-  listeners = await openListeners(runtimeOf(node).host, mqttSettings({ mqtt: "0" })!, echo);
+  listeners = await openListeners(runtimeOf(node).host, mqttSettings(settingsOf({ mqtt: "0" }))!, echo);
   runtimeOf(node).attach(listeners);
 });
 beforeEach(() => {
@@ -168,7 +168,7 @@ test("a renewed certificate is used without a restart", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   onTestFinished(() => void vi.useRealTimers());
   renew("first");
-  const settings = mqttSettings({ mqtt: "127.0.0.1:0", ...files })!;
+  const settings = mqttSettings(settingsOf({ mqtt: "127.0.0.1:0", ...files }))!;
   const other = await startNode({ mesh: "home", type: "hub", dataDir: join(dataDir, "other"), sharedProcess: true });
   onTestFinished(() => other.close());
   const secured = await openListeners(runtimeOf(other).host, settings, echo);

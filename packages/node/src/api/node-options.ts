@@ -28,6 +28,33 @@ export interface NodeOptions {
    * so it can be a mounted secret. Default: MESH_SECRET_KEY_FILE, if that variable is set.
    */
   readonly secretKeyFile?: string;
+  /** Up to 16 short key-value pairs by which other nodes can select this node. Default: MESH_TAGS, if that variable is set. */
+  readonly tags?: Readonly<Record<string, string>>;
+  /**
+   * Up to 64 nodes through which this node joins, each as `<node id>@<host:port>`. `mesh seed` prints such a seed. The node looks up a host name
+   * again before each attempt. Default: MESH_SEED_NODES, if that variable is set.
+   */
+  readonly seeds?: readonly string[];
+  /**
+   * A ticket from `mesh invite`, with which the node joins a closed mesh. It contains the mesh, the seeds and usually the type. Later starts need no
+   * ticket, because the pass is in the data directory. To observe other closed meshes, add a ticket for each of them. See
+   * docs/how-to/close-a-mesh.md. Default: MESH_TICKET, if that variable is set.
+   */
+  readonly ticket?: string | readonly string[];
+  /**
+   * The mesh's authority, as its public key (64 hex digits) or as the path of its file. With the file, the node admits itself and can invite other
+   * nodes. Default: MESH_AUTHORITY, if that variable is set.
+   */
+  readonly authority?: string | readonly string[];
+  /**
+   * How the node finds other nodes without seeds: `mdns`, `pkarr:<URL>`, `dns:<domain>` or `dht`. Discovery beyond this machine needs a closed mesh.
+   * See docs/how-to/discovery.md. Default: MESH_DISCOVERY, if that variable is set.
+   */
+  readonly discovery?: readonly string[];
+  /**
+   * The node calls this function when the mesh refuses it, once for each reason, and keeps trying to join. Default: the node emits a process warning.
+   */
+  readonly onRefused?: (error: MeshError) => void;
   /**
    * The UDP address (`ip:port`) on which the node listens for other nodes, or an IPv4 and an IPv6 address separated by a comma. Other machines cannot
    * reach the default addresses. With a ticket for a mesh on other machines, the node listens on all addresses instead. Default: MESH_BIND_ADDR if
@@ -40,37 +67,6 @@ export interface NodeOptions {
    * addresses on which it listens.
    */
   readonly advertise?: readonly string[];
-  /**
-   * Up to 64 nodes through which this node joins, each as `<node id>@<host:port>`. `mesh seed` prints such a seed. The node looks up a host name
-   * again before each attempt. Default: MESH_SEED_NODES, if that variable is set.
-   */
-  readonly seeds?: readonly string[];
-  /**
-   * Up to 32 other meshes that the node watches without becoming a member. The node's seeds must include a node of each of these meshes. Default:
-   * MESH_OBSERVE, if that variable is set.
-   */
-  readonly observe?: readonly string[];
-  /**
-   * Open meshes that the node can call without joining them, such as `{ shop: ["<seed>"] }`. You choose the names, and can give up to 64 seeds. See
-   * docs/how-to/connect-meshes.md. Default: MESH_CONTACTS, if that variable is set.
-   */
-  readonly contacts?: Readonly<Record<string, string | readonly string[]>>;
-  /**
-   * A ticket for a backbone, which is a mesh through which other meshes find each other. A second node then runs beside this node, and announces this
-   * mesh in the backbone. See docs/how-to/connect-meshes.md. Default: MESH_BACKBONE, if that variable is set.
-   */
-  readonly backbone?: string;
-  /**
-   * A ticket from `mesh invite`, with which the node joins a closed mesh. It contains the mesh, the seeds and usually the type. Later starts need no
-   * ticket, because the pass is in the data directory. To observe other closed meshes, add a ticket for each of them. See
-   * docs/how-to/close-a-mesh.md. Default: MESH_TICKET, if that variable is set.
-   */
-  readonly ticket?: string | readonly string[];
-  /**
-   * The mesh's authority, as its public key (64 hex digits) or as the path of its file. With the file, the node admits itself and can invite other
-   * nodes. Default: MESH_AUTHORITY, if that variable is set.
-   */
-  readonly authority?: string | readonly string[];
   /**
    * The address (`ip:port`) at which the node serves as a relay for nodes that cannot reach each other directly. The mesh must be closed. See
    * docs/how-to/across-networks.md. Default: MESH_RELAY_LISTEN, if that variable is set.
@@ -92,41 +88,10 @@ export interface NodeOptions {
    */
   readonly relayCertificates?: readonly string[];
   /**
-   * How the node finds other nodes without seeds: `mdns`, `pkarr:<URL>`, `dns:<domain>` or `dht`. Discovery beyond this machine needs a closed mesh.
-   * See docs/how-to/discovery.md. Default: MESH_DISCOVERY, if that variable is set.
+   * Whether the node compresses events on the network. With `auto`, it does so for leaves, through relays, and when a round trip takes over 5 ms.
+   * Default: MESH_COMPRESS if that variable is set, and otherwise auto.
    */
-  readonly discovery?: readonly string[];
-  /**
-   * The node calls this function when the mesh refuses it, once for each reason, and keeps trying to join. Default: the node emits a process warning.
-   */
-  readonly onRefused?: (error: MeshError) => void;
-  /**
-   * The node announces changes of its record (addresses, tags, load) at most once in this time. The range is 200 to 60,000. Default:
-   * MESH_GOSSIP_INTERVAL_MS if that variable is set, and otherwise 2,000.
-   */
-  readonly gossipIntervalMs?: number;
-  /**
-   * The node drops a member that has not renewed its record for this long. Without a value, the limit is three of that member's refresh intervals.
-   * The minimum is 1,000. Default: MESH_STALENESS_MS, if that variable is set.
-   */
-  readonly stalenessMs?: number;
-  /**
-   * How many members of each mesh the node's directory holds. A full directory first drops the members that have never connected to this node. The
-   * range is 16 to 1,000,000. Default: MESH_MAX_MEMBERS if that variable is set, and otherwise 20,000.
-   */
-  readonly maxMembers?: number;
-  /**
-   * The number of CPU cores that counts as full load, for example for the alert M001. It does not limit the process. Default: MESH_CPU_BUDGET if that
-   * variable is set, and otherwise the cores of the machine or container.
-   */
-  readonly cpuBudgetCores?: number;
-  /**
-   * The memory use that counts as full load, for example for the alert M002. With a larger budget, the node also lets peers and clients use more
-   * memory. Default: MESH_RAM_BUDGET if that variable is set, and otherwise the memory of the machine or container.
-   */
-  readonly ramBudgetBytes?: number;
-  /** Up to 16 short key-value pairs by which other nodes can select this node. Default: MESH_TAGS, if that variable is set. */
-  readonly tags?: Readonly<Record<string, string>>;
+  readonly compress?: "auto" | "on" | "off";
   /**
    * Up to 64 topics whose events this node stores for readers, such as `["sales"]`. `"*"` stands for all topics of its mesh. An object also sets the
    * retention: `{ sales: { days: 30 }, prices: { compact: true } }`. Default: MESH_KEEP, if that variable is set.
@@ -142,6 +107,11 @@ export interface NodeOptions {
    * is set, and otherwise all.
    */
   readonly keeperTypes?: readonly string[];
+  /**
+   * The node reads its stored events once in this time, to find and repair damage. Its archive takes 13 times as long. 0 turns the scrub off. See
+   * docs/how-to/scrub.md. The range is 0 to 31,536,000,000. Default: MESH_SCRUB_EVERY_MS if that variable is set, and otherwise 604,800,000.
+   */
+  readonly scrubEveryMs?: number;
   /**
    * Runs the node as a leaf, for metered uplinks. A leaf takes no part in gossip. It holds one connection to a keeper of its closed mesh, which is
    * called its home. See docs/how-to/leaves.md. Default: MESH_LEAF if that variable is set, and otherwise false.
@@ -165,16 +135,6 @@ export interface NodeOptions {
    */
   readonly syncEveryMs?: number;
   /**
-   * The node reads its stored events once in this time, to find and repair damage. Its archive takes 13 times as long. 0 turns the scrub off. See
-   * docs/how-to/scrub.md. The range is 0 to 31,536,000,000. Default: MESH_SCRUB_EVERY_MS if that variable is set, and otherwise 604,800,000.
-   */
-  readonly scrubEveryMs?: number;
-  /**
-   * Whether the node compresses events on the network. With `auto`, it does so for leaves, through relays, and when a round trip takes over 5 ms.
-   * Default: MESH_COMPRESS if that variable is set, and otherwise auto.
-   */
-  readonly compress?: "auto" | "on" | "off";
-  /**
    * The address (`ip:port`) at which the node serves HTTP clients. Each client needs a token from `mesh client add`. See docs/how-to/clients.md.
    * Default: MESH_HTTP, if that variable is set.
    */
@@ -191,6 +151,11 @@ export interface NodeOptions {
   readonly httpCertificate?: string;
   /** A PEM file with the private key of the HTTP certificate. Default: MESH_HTTP_KEY, if that variable is set. */
   readonly httpKey?: string;
+  /**
+   * Forwards requests for an operation to an HTTP server of yours: `{ price: "http://127.0.0.1:5000/price" }`. See
+   * docs/how-to/clients.md#answer-calls. Default: MESH_SERVE, if that variable is set.
+   */
+  readonly serve?: Readonly<Record<string, string>>;
   /**
    * The address (`ip:port`) at which the node serves MQTT clients. A port alone, such as `1883`, listens only on loopback. MQTT over WebSockets uses
    * the node's HTTP address. See docs/how-to/mqtt.md. Default: MESH_MQTT, if that variable is set.
@@ -234,10 +199,45 @@ export interface NodeOptions {
    */
   readonly mqttExpire?: Readonly<Record<string, number | string>>;
   /**
-   * Forwards requests for an operation to an HTTP server of yours: `{ price: "http://127.0.0.1:5000/price" }`. See
-   * docs/how-to/clients.md#answer-calls. Default: MESH_SERVE, if that variable is set.
+   * Up to 32 other meshes that the node watches without becoming a member. The node's seeds must include a node of each of these meshes. Default:
+   * MESH_OBSERVE, if that variable is set.
    */
-  readonly serve?: Readonly<Record<string, string>>;
+  readonly observe?: readonly string[];
+  /**
+   * Open meshes that the node can call without joining them, such as `{ shop: ["<seed>"] }`. You choose the names, and can give up to 64 seeds. See
+   * docs/how-to/connect-meshes.md. Default: MESH_CONTACTS, if that variable is set.
+   */
+  readonly contacts?: Readonly<Record<string, string | readonly string[]>>;
+  /**
+   * A ticket for a backbone, which is a mesh through which other meshes find each other. A second node then runs beside this node, and announces this
+   * mesh in the backbone. See docs/how-to/connect-meshes.md. Default: MESH_BACKBONE, if that variable is set.
+   */
+  readonly backbone?: string;
+  /**
+   * The node announces changes of its record (addresses, tags, load) at most once in this time. The range is 200 to 60,000. Default:
+   * MESH_GOSSIP_INTERVAL_MS if that variable is set, and otherwise 2,000.
+   */
+  readonly gossipIntervalMs?: number;
+  /**
+   * The node drops a member that has not renewed its record for this long. Without a value, the limit is three of that member's refresh intervals.
+   * The minimum is 1,000. Default: MESH_STALENESS_MS, if that variable is set.
+   */
+  readonly stalenessMs?: number;
+  /**
+   * How many members of each mesh the node's directory holds. A full directory first drops the members that have never connected to this node. The
+   * range is 16 to 1,000,000. Default: MESH_MAX_MEMBERS if that variable is set, and otherwise 20,000.
+   */
+  readonly maxMembers?: number;
+  /**
+   * The number of CPU cores that counts as full load, for example for the alert M001. It does not limit the process. Default: MESH_CPU_BUDGET if that
+   * variable is set, and otherwise the cores of the machine or container.
+   */
+  readonly cpuBudgetCores?: number;
+  /**
+   * The memory use that counts as full load, for example for the alert M002. With a larger budget, the node also lets peers and clients use more
+   * memory. Default: MESH_RAM_BUDGET if that variable is set, and otherwise the memory of the machine or container.
+   */
+  readonly ramBudgetBytes?: number;
   /**
    * How long the node waits for running handlers when it shuts down. The range is 0 to 3,600,000. Default: MESH_DRAIN_MS if that variable is set, and
    * otherwise 10,000.
@@ -245,11 +245,6 @@ export interface NodeOptions {
   readonly drainMs?: number;
   /** The logger that receives the node's messages and the errors of its handlers, such as `console`. Default: none. */
   readonly logger?: Logger;
-  /**
-   * Where the node sends its traces and metrics. A collector in OTEL_EXPORTER_OTLP_ENDPOINT receives them too. Default: MESH_TELEMETRY_URL and
-   * MESH_TELEMETRY_TOKEN.
-   */
-  readonly telemetry?: TelemetryOptions;
   /**
    * With `mesh`, members and observers of the node's mesh may take CPU profiles of this process. With `off`, no node may. Default: MESH_PROFILING if
    * that variable is set, and otherwise mesh if the node listens only on loopback, otherwise off.
@@ -265,4 +260,9 @@ export interface NodeOptions {
    * are known. Default: false.
    */
   readonly sharedProcess?: boolean;
+  /**
+   * Where the node sends its traces and metrics. A collector in OTEL_EXPORTER_OTLP_ENDPOINT receives them too. Default: MESH_TELEMETRY_URL and
+   * MESH_TELEMETRY_TOKEN.
+   */
+  readonly telemetry?: TelemetryOptions;
 }

@@ -5,13 +5,12 @@
 
 import type { BucketOptions } from "@meshwork/buckets";
 import { MeshError } from "@meshwork/protocol";
-import type { NodeOptions } from "../api/types.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 import { textOption } from "./known-options.js";
-import { type Environment, readVariable } from "./variables.js";
+import type { Settings } from "./settings.js";
 
-export function archiveOptions({ archive }: NodeOptions, env: Environment): BucketOptions | undefined {
-  const given = archive ?? readVariable(env, "MESH_ARCHIVE");
+export function archiveOptions(settings: Settings): BucketOptions | undefined {
+  const given = settings.archive;
   if (given === undefined) return undefined;
   const fields: { url?: unknown; keyFile?: unknown } =
     typeof given !== "object" || isUrl(given) ? { url: given } : given;
@@ -20,7 +19,7 @@ export function archiveOptions({ archive }: NodeOptions, env: Environment): Buck
   // The error does not quote the value, because users sometimes put access keys into this option by mistake.
   if (typeof url !== "string")
     throw new MeshError("MESH_E_BAD_OPTION", "archive has no address; pass { url, keyFile }, or a directory's path");
-  const keyFile = fields.keyFile ?? readVariable(env, "MESH_ARCHIVE_KEY_FILE");
+  const keyFile = fields.keyFile ?? settings.MESH_ARCHIVE_KEY_FILE;
   return { url, keyFile: keyFile === undefined ? undefined : textOption("archive.keyFile", keyFile) };
 }
 

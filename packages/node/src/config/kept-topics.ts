@@ -6,7 +6,7 @@
 
 import type { KeepLimits } from "@meshwork/events/types";
 import { describe } from "@meshwork/events/values";
-import { isKeepName, isNodeType, MeshError, readQuantity } from "@meshwork/protocol";
+import { isKeepName, isNodeType, listItems, MeshError, readQuantity } from "@meshwork/protocol";
 import type { NodeOptions } from "../api/types.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 
@@ -30,7 +30,7 @@ const LIMITS = [
 export function keptTopics(keep: NonNullable<NodeOptions["keep"]> | string): ReadonlyMap<string, KeepLimits> {
   if (typeof keep !== "string" && (typeof keep !== "object" || keep === null))
     throw bad(`${describe(keep)} is no list`);
-  const names = typeof keep === "string" ? keep.split(",") : keep;
+  const names = typeof keep === "string" ? listItems(keep) : keep;
   const entries = isList(names) ? fromTexts(names) : Object.entries(names);
   for (const [name, limits] of entries) {
     if (typeof name !== "string" || !isKeepName(name)) throw bad(`${describe(name)} is not a valid topic name`);

@@ -3,8 +3,8 @@
  * support.
  */
 import { LABEL_LIMITS, MeshError } from "@meshwork/protocol";
-import { OPTIONS } from "./option-table.js";
 import type { ResolvedOptions } from "./options.js";
+import { LEAVES } from "./rows/events.js";
 
 export function checkLeafOptions(options: ResolvedOptions): void {
   const { isLeaf, keep, observe, contacts, backbone, network, homeTags } = options;
@@ -13,11 +13,11 @@ export function checkLeafOptions(options: ResolvedOptions): void {
     throw new MeshError("MESH_E_BAD_OPTION", `homeTags has ${tagCount} tags, at most ${LABEL_LIMITS.tags}`);
   if (!isLeaf) {
     const times = ["sendEveryMs", "syncEveryMs", "keepAliveMs"] as const;
-    const name = tagCount > 0 ? "homeTags" : times.find((each) => options[each] !== OPTIONS[each].default);
+    const name = tagCount > 0 ? "homeTags" : times.find((each) => options[each] !== LEAVES[each].default);
     if (name === undefined) return;
     throw new MeshError(
       "MESH_E_BAD_OPTION",
-      `${name} (${OPTIONS[name].variable}) is only for leaves; add --leaf, or leaf: true`,
+      `${name} (${LEAVES[name].variable}) is only for leaves; add --leaf, or leaf: true`,
     );
   }
   const reasons = [

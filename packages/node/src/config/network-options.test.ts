@@ -1,9 +1,10 @@
 import type { Ticket } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { bindOfTicket, networkOptions } from "./network-options.js";
+import { settingsOf } from "./settings.js";
 
 test("relays and discovery are read from options and variables", () => {
-  expect(networkOptions({}, {})).toMatchObject({
+  expect(networkOptions(settingsOf({}, {}))).toMatchObject({
     relay: undefined,
     relays: undefined,
     discovery: [],
@@ -17,7 +18,7 @@ test("relays and discovery are read from options and variables", () => {
     MESH_MDNS_ENABLE: "true",
     MESH_ALLOW_OPEN: "1",
   };
-  expect(networkOptions({}, env)).toEqual({
+  expect(networkOptions(settingsOf({}, env))).toEqual({
     relay: "0.0.0.0:3340",
     relayUrl: "https://relay.example.org/",
     relays: ["http://a.example.org:3340/", "https://b.example.org/"],
@@ -25,7 +26,7 @@ test("relays and discovery are read from options and variables", () => {
     discovery: [{ kind: "dht", bootstrap: undefined }, { kind: "mdns" }],
     allowOpen: true,
   });
-  expect(networkOptions({ relays: "off" }, env).relays).toEqual([]);
+  expect(networkOptions(settingsOf({ relays: "off" }, env)).relays).toEqual([]);
 });
 
 test.each([
@@ -35,7 +36,7 @@ test.each([
   ["MESH_DISCOVERY", "bluetooth"],
   ["MESH_RELAY_CA_FILE", "/missing.pem"],
 ])("%s=%s is refused, and the message names both", (name, value) => {
-  expect(() => networkOptions({}, { [name]: value })).toThrow(new RegExp(`${name}.*${value}`));
+  expect(() => networkOptions(settingsOf({}, { [name]: value }))).toThrow(new RegExp(`${name}.*${value}`));
 });
 
 test("a node without an address listens everywhere only if the seeds or relays of its ticket are on other machines", () => {

@@ -1,8 +1,4 @@
-/**
- * Resolves the settings of relays and discovery. An option of `startNode` takes precedence over its environment
- * variable.
- */
-
+/** Resolves the settings of relays and discovery. */
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isLoopback } from "@meshwork/base";
@@ -10,18 +6,16 @@ import { decodeText } from "@meshwork/base/system";
 import { textOf } from "@meshwork/events/values";
 import {
   isRelayUrl,
-  listItems,
   MeshError,
   parseListenAddress,
   parseSeedList,
-  readSwitch,
   relayUrl,
   type Ticket,
   withLoopback,
 } from "@meshwork/protocol";
-import type { NodeOptions } from "../api/types.js";
 import { readMembership } from "../identity/stored-membership.js";
 import { DISCOVERY_FORMS, type DiscoverySetting, parseDiscovery } from "./discovery-settings.js";
+import type { Settings } from "./settings.js";
 import { type Environment, type NodeVariable, readVariable } from "./variables.js";
 
 export type NetworkOptions = Readonly<ReturnType<typeof networkOptions>>;
@@ -29,16 +23,11 @@ export type NetworkOptions = Readonly<ReturnType<typeof networkOptions>>;
 /** The bind address for a free port on all IPv4 and IPv6 interfaces. */
 const EVERYWHERE = "0.0.0.0:0,[::]:0";
 
-export function networkOptions(options: NodeOptions, env: Environment) {
-  const relay = options.relay ?? readVariable(env, "MESH_RELAY_LISTEN");
+export function networkOptions(settings: Settings) {
+  const { relay, relayUrl: publicUrl, relayCertificates: certificates = [] } = settings;
   if (relay !== undefined && "why" in parseListenAddress(relay))
     throw bad("MESH_RELAY_LISTEN", relay, "an address such as 0.0.0.0:3340");
-  const publicUrl = options.relayUrl ?? readVariable(env, "MESH_RELAY_PUBLIC_URL");
-  const isMdns = switchOf(env, "MESH_MDNS_ENABLE");
-  const discovery = [
-    ...(options.discovery ?? listItems(readVariable(env, "MESH_DISCOVERY"))),
-    ...(isMdns ? ["mdns"] : []),
-  ];
+  const discovery = [...(settings.discovery ?? []), ...(settings.MESH_MDNS_ENABLE ? ["mdns"] : [])];
   return {
     /** `ip:port` at which this node serves as a relay. */
     relay: relay === undefined ? undefined : withLoopback(relay),
@@ -50,23 +39,16 @@ export function networkOptions(options: NodeOptions, env: Environment) {
      * The relays to use. If undefined, the node uses the relays that are listed in its seeds and in members' records.
      * An empty list disables relays.
      */
-    relays: relays(options.relays ?? listItems(readVariable(env, "MESH_RELAY_URLS"))),
+    relays: relays(settings.relays ?? []),
     /** Additional CA certificates (PEM) to trust for relays and pkarr servers. */
-    relayCertificates: options.relayCertificates ?? relayCertificates(env),
+    relayCertificates: typeof certificates === "string" ? certificatesIn(certificates) : certificates,
     discovery: [...new Set(discovery)].map(discoverySetting),
     /**
      * Whether a node of an open mesh may use relays, and may announce its addresses to other machines through
      * discovery.
      */
-    allowOpen: switchOf(env, "MESH_ALLOW_OPEN"),
+    allowOpen: settings.MESH_ALLOW_OPEN ?? false,
   };
-}
-
-export function switchOf(env: Environment, name: NodeVariable): boolean {
-  const text = readVariable(env, name) ?? "0";
-  const isOn = readSwitch(text);
-  if (isOn === undefined) throw bad(name, text, "0 or 1");
-  return isOn;
 }
 
 function discoverySetting(text: string): DiscoverySetting {
@@ -75,8 +57,7 @@ function discoverySetting(text: string): DiscoverySetting {
   return setting;
 }
 
-function relays(given: readonly string[] | string): readonly string[] | undefined {
-  const list = typeof given === "string" ? listItems(given) : given;
+function relays(list: readonly string[]): readonly string[] | undefined {
   if (list.length === 0) return undefined;
   if (list.length === 1 && list[0]?.toLowerCase() === "off") return [];
   return list.map((url) => normalUrl("MESH_RELAY_URLS", url));
@@ -136,7 +117,10 @@ const DER_SEQUENCE = 0x30;
  */
 export function relayCertificates(env: Environment): readonly string[] {
   const path = readVariable(env, "MESH_RELAY_CA_FILE");
-  if (path === undefined) return [];
+  return path === undefined ? [] : certificatesIn(path);
+}
+
+function certificatesIn(path: string): readonly string[] {
   try {
     const bytes = readFileSync(path);
     return [checkedPem(bytes[0] === DER_SEQUENCE ? new X509Certificate(bytes).toString() : decodeText(bytes))];

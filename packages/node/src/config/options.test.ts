@@ -63,13 +63,13 @@ test("the console and an OTLP collector are two separate sinks", () => {
 });
 
 test("the documentation lists exactly the variables that the code reads", () => {
-  // MESH_CONTROL is read outside this package, by `startNode` of the package `meshwork`.
-  const read = new Set(["MESH_CONTROL"]);
+  const read = new Set<string>();
   const root = join(import.meta.dirname, "..");
   for (const file of readdirSync(root, { recursive: true, encoding: "utf8" })) {
-    if (!file.endsWith(".ts") || file.endsWith(".test.ts") || file === join("config", "variables.ts")) continue;
+    if (!file.endsWith(".ts") || file.endsWith(".test.ts") || file === join("config", "rows", "command.ts")) continue;
     const source = readFileSync(join(root, file), "utf8");
-    for (const [, name] of source.matchAll(/"((?:MESH|OTEL)_[A-Z_]+)"/g)) {
+    for (const [, quoted, field] of source.matchAll(/"((?:MESH|OTEL)_[A-Z_]+)"|settings\.(MESH_[A-Z_]+)/g)) {
+      const name = quoted ?? field;
       if (name !== undefined && !name.startsWith("MESH_E_")) read.add(name);
     }
     // Only boot.ts reads `process.env`, and it passes the whole environment on.

@@ -1,10 +1,8 @@
 /**
- * Resolves and checks the options of a node. An option of `startNode` takes precedence over its `MESH_*` variable, and
- * the variable over the default. An error message shows the invalid value and where it came from. The result contains
- * every setting, so no other code needs to read the environment.
+ * Derives from the settings all that a node needs to boot, and checks the rules that no row of the table can express.
+ * The result contains every setting of the node, so no other code needs to read the environment.
  */
 import { join, resolve } from "node:path";
-import { authorityList } from "@meshwork/base/system";
 import { describe } from "@meshwork/events/values";
 import {
   checkedToken,
@@ -13,7 +11,6 @@ import {
   isTagKey,
   isTagValue,
   LABEL_LIMITS,
-  listItems,
   MeshError,
   parseHostAddress,
   parseSeedList,
@@ -27,13 +24,12 @@ import type { Logger, NodeOptions } from "../api/types.js";
 import { archiveOptions } from "./archive-options.js";
 import { contactsOf } from "./contacts.js";
 import { checkArchived, keeperTypes, keptTopics } from "./kept-topics.js";
-import { checkedOptions, numberOptions } from "./known-options.js";
-import { bindOfTicket, networkOptions, switchOf } from "./network-options.js";
-import { OPTIONS } from "./option-table.js";
+import { bindOfTicket, networkOptions } from "./network-options.js";
 import { otelOptions, warnOfUnsupported } from "./otel-variables.js";
 import { availableResources } from "./resource-limits.js";
+import { numberOptions, type Settings, settingsOf } from "./settings.js";
 import { ticketOptions } from "./ticket-options.js";
-import { type Environment, type NodeVariable, readVariable } from "./variables.js";
+import type { Environment } from "./variables.js";
 
 export type ResolvedOptions = Readonly<ReturnType<typeof resolveOptions>>;
 
@@ -43,26 +39,20 @@ const PROFILING = ["mesh", "off"] as const;
 const COMPRESSION = ["auto", "on", "off"] as const;
 const TELEMETRY_MESH = ["auto", "always", "off"] as const;
 
-export function resolveOptions(given: NodeOptions, env: Environment) {
-  const options = checkedOptions(given);
-  const dataDir = options.dataDir ?? readVariable(env, "MESH_DATA_DIR");
-  const named = ticketOptions([...(options.ticket ?? listItems(readVariable(env, "MESH_TICKET")))], {
-    mesh: options.mesh ?? readVariable(env, "MESH_ID"),
-    type: options.type ?? readVariable(env, "MESH_NODE_TYPE"),
-    dataDir,
-  });
+export function resolveOptions(options: NodeOptions, env: Environment) {
+  const settings = settingsOf(options, env);
+  const { dataDir, bind } = settings;
+  const named = ticketOptions([...(settings.ticket ?? [])], { mesh: settings.mesh, type: settings.type, dataDir });
   const { mesh, type, tickets } = named;
   if (mesh === undefined || mesh === "") throw new MeshError("MESH_E_NO_MESH", "");
   if (!isMeshName(mesh)) throw new MeshError("MESH_E_BAD_MESH", JSON.stringify(mesh));
   if (type === undefined || type === "") throw new MeshError("MESH_E_NO_TYPE", "");
   if (!isNodeType(type)) throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(type));
-  const seedText = options.seeds?.join(",") ?? readVariable(env, "MESH_SEED_NODES") ?? "";
-  const seeds = parseSeedList(seedText);
+  const seeds = parseSeedList(settings.seeds?.join(",") ?? "");
   if (seeds.length > MAX_SEEDS) throw new MeshError("MESH_E_BAD_SEED", `${seeds.length} seeds, at most ${MAX_SEEDS}`);
   // If the variable is empty, the node observes no mesh. If it is unset, the node observes the same meshes as in its
   // last run.
-  const variable = readVariable(env, "MESH_OBSERVE") ?? env.MESH_OBSERVE;
-  const watched = options.observe ?? (variable === undefined ? named.observed : listItems(variable));
+  const watched = settings.observe ?? (env.MESH_OBSERVE === undefined ? named.observed : []);
   const observe = [...new Set([...watched, ...named.observe])].filter((name) => name !== mesh);
   if (observe.length > MAX_OBSERVED)
     throw new MeshError("MESH_E_BAD_OPTION", `observe lists ${observe.length} meshes, at most ${MAX_OBSERVED}`);
@@ -71,80 +61,69 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
   }
   const { isDisabled, collector, ...otel } = otelOptions(env);
   if (options.telemetry?.tracerProvider === undefined) warnOfUnsupported(env);
-  const bind = options.bind ?? readVariable(env, "MESH_BIND_ADDR");
   const available = availableResources();
-  const numbers = numberOptions(OPTIONS, options, (name) => readVariable(env, name as NodeVariable));
+  const numbers = numberOptions(settings);
   const directory = resolve(dataDir ?? join(".mesh", `${mesh}.${type}`));
-  const isLeaf = options.leaf ?? switchOf(env, "MESH_LEAF");
-  if (typeof isLeaf !== "boolean") throw badOption("leaf", isLeaf, "true or false");
-  const keep = keptTopics(options.keep ?? listItems(readVariable(env, "MESH_KEEP")));
-  const archive = archiveOptions(options, env);
+  const isLeaf = settings.leaf ?? false;
+  const keep = keptTopics(settings.keep ?? []);
+  const archive = archiveOptions(settings);
   checkArchived(keep, archive !== undefined);
   return {
     mesh,
     type,
     isLeaf,
-    homeTags: checkedTags(options.homeTags ?? pairs(env, "MESH_HOME_TAGS")),
-    compress:
-      oneOf("MESH_COMPRESS (or its option)", options.compress ?? readVariable(env, "MESH_COMPRESS"), COMPRESSION) ??
-      "auto",
+    homeTags: checkedTags(settings.homeTags ?? {}),
+    compress: oneOf("MESH_COMPRESS (or its option)", settings.compress, COMPRESSION) ?? "auto",
     dataDir: directory,
     /** The file that holds the node's secret key. If undefined, the key is in the data directory. */
-    secretKeyFile: options.secretKeyFile ?? readVariable(env, "MESH_SECRET_KEY_FILE"),
+    secretKeyFile: settings.secretKeyFile,
     bind: bind === undefined ? bindOfTicket(tickets, directory) : withLoopback(bind),
     /** If the list is empty, the node publishes the addresses on which it listens. */
-    advertise: advertise(options.advertise ?? listItems(readVariable(env, "MESH_ADVERTISE"))),
+    advertise: advertise(settings.advertise ?? []),
     seeds,
     observe,
     /**
      * The seeds of the meshes that this node calls without joining them. The key is the name that this node uses for
      * the mesh.
      */
-    contacts: contactsOf(options.contacts ?? readVariable(env, "MESH_CONTACTS") ?? "", mesh),
+    contacts: contactsOf(settings.contacts ?? "", mesh),
     /** A ticket for the backbone in which this node represents its mesh. */
-    backbone: checkedBackbone(options.backbone ?? readVariable(env, "MESH_BACKBONE"), mesh),
+    backbone: checkedBackbone(settings.backbone, mesh),
     tickets,
     /** Each entry is an authority's public key as 64 hex digits, or the path of an authority file. */
-    authorities: authorities([...(options.authority ?? authorityList(readVariable(env, "MESH_AUTHORITY")))]),
-    onRefused: checkedOnRefused(options),
-    network: networkOptions(options, env),
+    authorities: authorities(settings.authority ?? []),
+    onRefused: checkedOnRefused(settings),
+    network: networkOptions(settings),
     ...numbers,
     maxMembers: Math.floor(numbers.maxMembers),
     cpuBudgetCores: numbers.cpuBudgetCores ?? available.cpuCores,
     ramBudgetBytes: numbers.ramBudgetBytes ?? available.memoryBytes,
     /** The memory limit of the machine or container, above which the operating system kills the process. */
     memoryLimitBytes: available.memoryBytes,
-    tags: tagsOf(options, env),
+    tags: tagsOf(options, settings),
     /** Topics whose events this node keeps. */
     keep,
     archive,
     // The name of the topic that stores MQTT messages. It is not validated here, because the MQTT hub does that.
-    mqttTopic:
-      String(options.mqttTopic ?? env.MESH_MQTT_TOPIC ?? "")
-        .trim()
-        .toLowerCase() || undefined,
+    mqttTopic: settings.mqttTopic || undefined,
     /** The types of nodes that may keep topics. An empty list allows all types. */
-    keeperTypes: keeperTypes(options.keeperTypes ?? listItems(readVariable(env, "MESH_KEEPER_TYPES"))),
-    logger: checkedLogger(options.logger),
-    sinks: isDisabled ? [] : [...consoleSink(options, env), ...(collector === undefined ? [] : [collector])],
+    keeperTypes: keeperTypes(settings.keeperTypes ?? []),
+    logger: checkedLogger(settings.logger),
+    sinks: isDisabled ? [] : [...consoleSink(settings), ...(collector === undefined ? [] : [collector])],
     /** The application's own OpenTelemetry SDK. */
-    tracerProvider: checkedProvider(options),
+    tracerProvider: checkedProvider(settings),
     /** Whether telemetry for the console may travel over the mesh (`auto`), must (`always`), or must not (`off`). */
     telemetryMesh:
       isDisabled || isLeaf
         ? "off"
-        : (oneOf("MESH_TELEMETRY_MESH", readVariable(env, "MESH_TELEMETRY_MESH"), TELEMETRY_MESH) ?? "auto"),
+        : (oneOf("MESH_TELEMETRY_MESH", settings.MESH_TELEMETRY_MESH, TELEMETRY_MESH) ?? "auto"),
     ...otel,
     sharedProcess: options.sharedProcess ?? false,
     /**
      * Whether peers may profile this node. If undefined, profiling is allowed only if the node listens only on loopback
      * (profile-operation.ts).
      */
-    profiling: oneOf(
-      "MESH_PROFILING (or its option)",
-      options.profiling ?? readVariable(env, "MESH_PROFILING"),
-      PROFILING,
-    ),
+    profiling: oneOf("MESH_PROFILING (or its option)", settings.profiling, PROFILING),
   };
 }
 
@@ -173,9 +152,9 @@ function authorities(given: readonly string[]): readonly string[] {
  * Returns the node's tags, including its label. The label has its own variable, MESH_LABEL, because a label may contain
  * a comma, which a value in MESH_TAGS cannot.
  */
-function tagsOf(options: NodeOptions, env: Environment): Readonly<Record<string, string>> {
-  const tags = checkedTags(options.tags ?? pairs(env, "MESH_TAGS"));
-  const label = readVariable(env, "MESH_LABEL");
+function tagsOf(options: NodeOptions, settings: Settings): Readonly<Record<string, string>> {
+  const tags = checkedTags(settings.tags ?? {});
+  const label = settings.MESH_LABEL;
   if (label === undefined || options.tags?.label !== undefined) return tags;
   if (isTagValue(label)) return { ...tags, label };
   const bytes = Buffer.byteLength(label);
@@ -186,19 +165,7 @@ function tagsOf(options: NodeOptions, env: Environment): Readonly<Record<string,
   throw new MeshError("MESH_E_BAD_OPTION", `the label (--label or MESH_LABEL) ${why}`);
 }
 
-/** Parses a variable of the form `key=value,…`. */
-function pairs(env: Environment, name: NodeVariable): Record<string, string> {
-  const text = readVariable(env, name);
-  if (text !== undefined && /=[^,]*;[^,;]*=/.test(text))
-    throw badOption(name, text, "a list with commas between the tags, not semicolons");
-  const split = (pair: string): [string, string] => {
-    const at = pair.indexOf("=");
-    return at < 0 ? [pair, ""] : [pair.slice(0, at).trim(), pair.slice(at + 1).trim()];
-  };
-  return Object.fromEntries(listItems(text).map(split));
-}
-
-function checkedProvider({ telemetry }: NodeOptions) {
+function checkedProvider({ telemetry }: Settings) {
   if (telemetry !== undefined && (typeof telemetry !== "object" || telemetry === null))
     throw badOption("telemetry", telemetry, "an object such as { tracerProvider }");
   const provider = telemetry?.tracerProvider;
@@ -206,7 +173,7 @@ function checkedProvider({ telemetry }: NodeOptions) {
   throw badOption("telemetry.tracerProvider", provider, "a TracerProvider of OpenTelemetry");
 }
 
-function checkedOnRefused({ onRefused }: NodeOptions) {
+function checkedOnRefused({ onRefused }: Settings) {
   if (onRefused === undefined || typeof onRefused === "function") return onRefused;
   throw badOption("onRefused", onRefused, "a function");
 }
@@ -238,9 +205,9 @@ function oneOf<T extends string>(name: string, value: string | undefined, allowe
   throw new MeshError("MESH_E_BAD_OPTION", `${name} is ${JSON.stringify(value)}; it must be ${wanted}`);
 }
 
-function consoleSink(options: NodeOptions, env: Environment): TelemetrySink[] {
-  const url = options.telemetry?.url ?? readVariable(env, "MESH_TELEMETRY_URL");
-  const given = options.telemetry?.token ?? readVariable(env, "MESH_TELEMETRY_TOKEN");
+function consoleSink(settings: Settings): TelemetrySink[] {
+  const url = settings.telemetry?.url ?? settings.MESH_TELEMETRY_URL;
+  const given = settings.telemetry?.token ?? settings.MESH_TELEMETRY_TOKEN;
   if (url === undefined) return [];
   const token = given && checkedToken("MESH_TELEMETRY_TOKEN (or its option)", given);
   return [{ name: "console", url: checkedUrl(url), headers: token ? { authorization: `Bearer ${token}` } : {} }];

@@ -7,7 +7,7 @@
 import { MeshError, readQuantity } from "@meshwork/protocol";
 import { publicUrl, type TelemetrySink } from "@meshwork/telemetry";
 import { warnOnce } from "../logging/warn.js";
-import { quantityOf } from "./known-options.js";
+import { quantityOf } from "./settings.js";
 import { type Environment, NODE_VARIABLES, type NodeVariable, readVariable } from "./variables.js";
 
 /**

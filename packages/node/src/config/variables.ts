@@ -1,28 +1,55 @@
 /**
- * Reads the environment variables of a node. Always use `readVariable` for this, because its type accepts only the
- * names that `option-table.ts` lists.
+ * Reads the text of environment variables. Always use `readVariable` or `settingsOf` for this, because their types
+ * accept only the names in the table of settings.
  */
-
 import { userPath } from "@meshwork/base/system";
 import { toName } from "@meshwork/protocol";
-import { type NodeVariable, OPTIONS, OTHER_VARIABLES, type VariableEntry, variablesOf } from "./option-table.js";
+import { type CommandVariable, type NodeVariable, ROWS, rangeOf, rowOf } from "./option-table.js";
+import type { Row } from "./rows/row.js";
 
-/** All variables of a node, in the order in which the documentation lists them. */
-export const NODE_VARIABLES = { ...variablesOf(OPTIONS), ...OTHER_VARIABLES } as Readonly<
-  Record<NodeVariable, VariableEntry>
->;
-
-export type { NodeVariable };
+export type { CommandVariable, NodeVariable };
 export type Environment = Readonly<Record<string, string | undefined>>;
 
+export interface VariableEntry {
+  readonly unit: string;
+  readonly default: string;
+  readonly text: string;
+}
+
+/** Returns what the manual says about a row's variable. */
+export function entryOf(row: Row): VariableEntry {
+  const { unit = "", text = "" } = row;
+  return { unit, default: row.defaultText ?? String(row.default ?? "none"), text: text + rangeOf(row) };
+}
+
+function entriesOf<Name extends string>(rows: readonly Row[]): Readonly<Record<Name, VariableEntry>> {
+  return Object.fromEntries(rows.filter(({ variable }) => variable).map((row) => [row.variable, entryOf(row)]));
+}
+
+/** All variables of a node, in the order in which the documentation lists them. */
+export const NODE_VARIABLES = entriesOf<NodeVariable>(ROWS.filter(({ owner }) => owner !== "command"));
+/** The variables that the `mesh` command reads in addition to those of a node. */
+export const COMMAND_VARIABLES = entriesOf<CommandVariable>(ROWS.filter(({ owner }) => owner === "command"));
+
+const LINK_NAME = /_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP|SCTP)/;
+const LINK_VALUE = /^(tcp|udp|sctp):\/\//;
+
 /**
- * Returns the variable's value, or undefined if it is unset or empty. A value that is a name, such as a mesh's name, is
- * converted to lower case. In a path, `~` is expanded.
+ * Whether Kubernetes, rather than the user, has set the variable. For a service called `mesh-console`, every container
+ * of its namespace gets MESH_CONSOLE_SERVICE_HOST, MESH_CONSOLE_PORT=tcp://… and others.
  */
-export function readVariable(env: Environment, name: NodeVariable): string | undefined {
+export function isServiceLink(name: string, value = ""): boolean {
+  return LINK_NAME.test(name) || (name.endsWith("_PORT") && LINK_VALUE.test(value));
+}
+
+/**
+ * Returns the variable's trimmed value, or undefined if the variable is unset, is empty, or was set by Kubernetes. A
+ * value that is a name, such as a mesh's name, is converted to lower case. In a path, `~` is expanded.
+ */
+export function readVariable(env: Environment, name: NodeVariable | CommandVariable): string | undefined {
   const value = env[name]?.trim();
-  if (value === undefined || value === "") return undefined;
-  const { unit } = NODE_VARIABLES[name];
+  if (value === undefined || value === "" || isServiceLink(name, value)) return undefined;
+  const unit = rowOf(name)?.unit;
   if (unit === "name" || unit === "name,…") return toName(value);
   return unit === "path" ? userPath(value) : value;
 }

@@ -10,6 +10,8 @@ export const LOG_CHANNEL = "meshwork:log";
 
 export const LOG_LEVELS = ["error", "warn", "info", "debug"] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
+/** The formats in which the `mesh` command prints the log. */
+export const LOG_FORMATS = ["text", "json"] as const;
 
 export interface LogEntry {
   readonly level: LogLevel;

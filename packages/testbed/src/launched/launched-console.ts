@@ -4,9 +4,10 @@
  */
 import type { Socket } from "node:net";
 import { defined } from "@meshwork/base";
-import { ConsoleService, DEFAULT_TYPES, defaultBudgets, parseTypes, readCommandVariable } from "@meshwork/cli";
+import { ConsoleService, DEFAULT_TYPES, defaultBudgets, parseTypes } from "@meshwork/cli";
 import { type ConsoleOptions, supervisorClientOf } from "@meshwork/console";
 import type { MeshNode } from "@meshwork/node";
+import { readVariable } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import type { Link, SupervisorOperations } from "@meshwork/supervisor";
 import type { Telemetry } from "@meshwork/telemetry";
@@ -49,7 +50,7 @@ export class LaunchedConsole {
     this.#tickets = new NodeTickets(node.admission);
     if (launcher === undefined) return defined({ synthetic });
     findMeshes(node, (mesh, count) => launcher.call("seeds", { mesh, count }));
-    if (readCommandVariable(env, "MESH_CONSOLE_CHAOS") === "1") {
+    if (readVariable(env, "MESH_CONSOLE_CHAOS") === "1") {
       this.#chaos = await chaosOf(launcher, telemetry);
       this.#tests = await testsOf(bundleUrl);
     }
@@ -110,13 +111,13 @@ async function testsOf(bundleUrl: string) {
  * imported on demand, because it includes the whole simulator.
  */
 async function syntheticOf(env: NodeJS.ProcessEnv) {
-  const nodes = readCommandVariable(env, "MESH_SYNTHETIC_NODES");
+  const nodes = readVariable(env, "MESH_SYNTHETIC_NODES");
   if (nodes === undefined) return undefined;
   const { Synthetic } = await import("../synthetic/synthetic.js");
   return new Synthetic({
     nodes: Number(nodes),
     meshes: [env.MESH_ID ?? "", ...(env.MESH_OBSERVE ?? "").split(",").filter((mesh) => mesh !== "")],
-    types: parseTypes(readCommandVariable(env, "MESH_SYNTHETIC_TYPES") ?? DEFAULT_TYPES),
+    types: parseTypes(readVariable(env, "MESH_SYNTHETIC_TYPES") ?? DEFAULT_TYPES),
     dataDir: env.MESH_DATA_DIR ?? ".mesh",
   });
 }

@@ -5,14 +5,8 @@
 import { createServer, type Socket } from "node:net";
 import type { ChaosResources } from "@meshwork/chaos";
 import type { ListenAddress, Tokens } from "@meshwork/cli";
-import {
-  ConsoleClient,
-  consoleVariables,
-  portTaken,
-  readCommandVariable,
-  withBudget,
-  writeConsoleFile,
-} from "@meshwork/cli";
+import { ConsoleClient, consoleVariables, portTaken, withBudget, writeConsoleFile } from "@meshwork/cli";
+import { readVariable } from "@meshwork/node/parts";
 import type { Supervisor, SupervisorEvent } from "@meshwork/supervisor";
 import { ownMark } from "@meshwork/telemetry/process";
 import type { SwitchOperations } from "../launched/demo-switch.js";
@@ -110,7 +104,7 @@ export async function startConsole(launch: Launch): Promise<ConsoleClient> {
 /** Returns the user's environment variables that are passed on to the console's process. */
 function passedOn(): Record<string, string> {
   const names = ["MESH_JAEGER_URL", "MESH_ALERT_WEBHOOK", "MESH_CONSOLE_KEEP", "MESH_CONSOLE_JOURNAL_BYTES"] as const;
-  const given = names.map((name) => [name, readCommandVariable(process.env, name)]);
+  const given = names.map((name) => [name, readVariable(process.env, name)]);
   return Object.fromEntries(given.filter(([, value]) => value !== undefined));
 }
 

@@ -1,23 +1,13 @@
 /** The options that are shared by commands that start a console's HTTP server or start nodes. */
 import { readSwitch } from "@meshwork/node";
-import { type Command, Option } from "commander";
+import { type CommandVariable, ROWS, readVariable } from "@meshwork/node/parts";
+import type { Command, Option } from "commander";
 import { DEFAULT_PORT } from "../../console-server/listen-address.js";
-import { LOG_FORMATS, LOG_LEVELS } from "../../process/log.js";
+import { flagsOf } from "../../settings/flags.js";
 import { quantity } from "../../terminal/command.js";
 import { usage } from "../../terminal/failure.js";
 import type { Io } from "../../terminal/io.js";
-import { type CommandVariable, readCommandVariable } from "../../terminal/variables.js";
-
-/** The options that can also be set by an environment variable. */
-const VARIABLES: readonly (readonly [option: string, variable: CommandVariable])[] = [
-  ["port", "MESH_CONSOLE_PORT"],
-  ["host", "MESH_CONSOLE_HOST"],
-  ["allowRemote", "MESH_CONSOLE_REMOTE_NAMES"],
-  ["maxRate", "MESH_CONSOLE_MAX_RATE"],
-  ["readOnly", "MESH_CONSOLE_READ_ONLY"],
-  ["chaos", "MESH_CONSOLE_CHAOS"],
-  ["synthetic", "MESH_SYNTHETIC_NODES"],
-];
+import { withFlags } from "./node-flags.js";
 
 export function withServer(command: Command, io: Io): Command {
   return command
@@ -38,10 +28,11 @@ export function withServer(command: Command, io: Io): Command {
 
 /** Sets each option that is missing from the command line to the value of its environment variable. */
 function takeVariables(command: Command, env: Io["env"]): void {
-  for (const [name, variable] of VARIABLES) {
-    const option = command.options.find((each) => each.attributeName() === name);
-    const text = readCommandVariable(env, variable);
-    if (option === undefined || text === undefined || command.getOptionValueSource(name) === "cli") continue;
+  for (const option of command.options) {
+    const name = option.attributeName();
+    const variable = ROWS.find(({ consoleFlag }) => consoleFlag?.endsWith(` ${option.long}`))?.variable;
+    const text = variable && readVariable(env, variable as CommandVariable);
+    if (variable === undefined || text === undefined || command.getOptionValueSource(name) === "cli") continue;
     const value = option.isBoolean() ? switchOf(variable, text) : parsed(option, variable, text);
     command.setOptionValueWithSource(name, value, "env");
   }
@@ -62,15 +53,4 @@ function switchOf(variable: string, text: string): boolean {
 }
 
 /** `--log-level` and `--log-format`, for the commands that run nodes. */
-export function withLog(command: Command): Command {
-  return command
-    .addOption(
-      new Option(
-        "--log-level <level>",
-        "least severe level that nodes log to standard error (default: MESH_LOG_LEVEL)",
-      ).choices(LOG_LEVELS),
-    )
-    .addOption(
-      new Option("--log-format <format>", "format of the log (default: MESH_LOG_FORMAT)").choices(LOG_FORMATS),
-    );
-}
+export const withLog = (command: Command): Command => withFlags(command, flagsOf("MESH_LOG_LEVEL", "MESH_LOG_FORMAT"));

@@ -2,20 +2,20 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { NODE_VARIABLES } from "@meshwork/node";
 import { warnOfUnknownVariables } from "@meshwork/node/known-variables";
+import { COMMAND_VARIABLES, readVariable } from "@meshwork/node/parts";
 import { expect, test, vi } from "vitest";
-import { COMMAND_VARIABLES, readCommandVariable } from "./variables.js";
 
 const sources = ["cli", "testbed"].flatMap((name) => {
   const root = join(import.meta.dirname, "../../..", name, "src");
   return readdirSync(root, { recursive: true, encoding: "utf8" })
-    .filter((path) => path.endsWith(".ts") && !path.endsWith(".test.ts") && path !== "terminal/variables.ts")
+    .filter((path) => path.endsWith(".ts") && !path.endsWith(".test.ts"))
     .map((path) => readFileSync(join(root, path), "utf8"));
 });
 
 test("every MESH_ variable that is read is in a table, and every one in the table is read", () => {
   const reads = sources.flatMap((text) => [
-    ...text.matchAll(/env\.(MESH_[A-Z_]+)/g),
-    ...text.matchAll(/(?:readCommand(?:Variable|Quantity)|commandSwitch)\([^,]+,\s*"(MESH_[A-Z_]+)"/g),
+    ...text.matchAll(/(?:env\)?|settings|values)\.(MESH_[A-Z_]+)/g),
+    ...text.matchAll(/readVariable\([^,]+,\s*"(MESH_[A-Z_]+)"/g),
   ]);
   const read = new Set(reads.map(([, name]) => name as string));
   expect([...read].filter((name) => !(name in NODE_VARIABLES) && !(name in COMMAND_VARIABLES))).toEqual([]);
@@ -23,8 +23,8 @@ test("every MESH_ variable that is read is in a table, and every one in the tabl
 });
 
 test("an empty variable counts as unset", () => {
-  expect(readCommandVariable({ MESH_CONSOLE_URL: "  " }, "MESH_CONSOLE_URL")).toBeUndefined();
-  expect(readCommandVariable({ MESH_CONSOLE_URL: " http://x " }, "MESH_CONSOLE_URL")).toBe("http://x");
+  expect(readVariable({ MESH_CONSOLE_URL: "  " }, "MESH_CONSOLE_URL")).toBeUndefined();
+  expect(readVariable({ MESH_CONSOLE_URL: " http://x " }, "MESH_CONSOLE_URL")).toBe("http://x");
 });
 
 test("the variables of the command are not reported as misspelt", () => {
@@ -55,5 +55,5 @@ test("no Kubernetes service changes a setting or causes a warning, whatever its 
   expect(Object.keys(NODE_VARIABLES).filter((name) => name in links)).toEqual([]);
   const commands = Object.keys(COMMAND_VARIABLES) as (keyof typeof COMMAND_VARIABLES)[];
   expect(commands.filter((name) => name in links)).toEqual(["MESH_CONSOLE_PORT"]);
-  expect(readCommandVariable(links, "MESH_CONSOLE_PORT")).toBeUndefined();
+  expect(readVariable(links, "MESH_CONSOLE_PORT")).toBeUndefined();
 });
