@@ -1,8 +1,12 @@
-import { expect, onTestFinished, test } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { RefusalLog } from "./connection/refusal-log.js";
 import { type HubLimits, LimitError, readLimits, USUAL_LIMITS } from "./limits.js";
 import { TestClock } from "./testing/test-clock.js";
-import { type TestClient, TestHub } from "./testing/test-hub.js";
+import type { TestClient } from "./testing/test-hub.js";
+import { type VirtualHub, VirtualHubs } from "./testing/virtual-hubs.js";
+
+const hubs = new VirtualHubs();
+afterEach(() => hubs.close());
 
 test("limits come from an object or a list, in the spelling of an option or a flag", () => {
   const wanted = { ...USUAL_LIMITS, packetBytes: 16 * 2 ** 20, subscriptions: 20_000 };
@@ -12,7 +16,7 @@ test("limits come from an object or a list, in the spelling of an option or a fl
   expect(() => readLimits("packet-bytes=1GiB")).toThrow(/packet-bytes=1GiB.*must be/);
 });
 
-type Use = (client: TestClient, hub: TestHub) => unknown;
+type Use = (client: TestClient, hub: VirtualHub) => unknown;
 const retain = (client: TestClient, topic: string, text = "on") => client.publishAndWait(topic, text, { retain: true });
 
 test.each<[string, Partial<HubLimits>, Use]>([
@@ -33,8 +37,7 @@ test.each<[string, Partial<HubLimits>, Use]>([
     },
   ],
 ])("a refusal by the limit %s names its option", async (flag, limits, use) => {
-  const hub = await TestHub.start({ limits });
-  onTestFinished(() => hub.close());
+  const hub = await hubs.start({ limits });
   const client = await hub.connect({ clientId: "first" });
   await use(client, hub);
   // The hub answers an UNSUBSCRIBE after it has handled all earlier packets, unless it has ended the connection.

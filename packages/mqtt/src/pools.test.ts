@@ -1,14 +1,16 @@
 /** Tests that a hub keeps each MQTT user within its share of those pools that no option configures. */
+
 import { Duplex } from "node:stream";
 import { addressUser, clientUser, type PoolName } from "@meshwork/protocol";
-import { afterEach, expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { Connection } from "./connection/connection.js";
 import { encodePacket } from "./packets/encode.js";
 import { type Packet, Reason } from "./packets/packet.js";
-import { Hubs } from "./testing/hubs.js";
-import type { TestClient, TestHub } from "./testing/test-hub.js";
+import type { TestClient } from "./testing/test-hub.js";
+import { type VirtualHub, VirtualHubs } from "./testing/virtual-hubs.js";
 
-const hubs = new Hubs();
+const hubs = new VirtualHubs();
+const { eventually } = hubs;
 afterEach(() => hubs.close());
 
 const CONNECT = { type: "connect", version: 5, cleanStart: true, keepAliveSeconds: 0, properties: {} };
@@ -16,7 +18,7 @@ const messageOf = (topic: string, bytes: number) =>
   ({ topic, payload: Buffer.alloc(bytes, "x"), qos: 0, retain: false, properties: {} }) as const;
 const topicsOf = ({ got }: TestClient) => got.map((message) => message.split(" ", 1)[0]);
 
-async function startWith(pool: PoolName, perUser: number): Promise<TestHub> {
+async function startWith(pool: PoolName, perUser: number): Promise<VirtualHub> {
   const hub = await hubs.start();
   hub.broker.shares.configure(pool, { perUser });
   return hub;
@@ -39,9 +41,6 @@ test("a large packet is not read while another large packet fills its user's sha
   const hub = await startWith("mqttLargePackets", 200_000);
   const reader = await hub.connect({ clientId: "reader" });
   await reader.subscribe("#");
-  // Disable the timeout after which the hub would read a waiting packet anyway.
-  const timeout = vi.spyOn(AbortSignal, "timeout").mockImplementation(() => new AbortController().signal);
-  onTestFinished(() => timeout.mockRestore());
   /** Connects a camera that sends the start of a large packet. Resolves with a function that sends the rest. */
   const beginPicture = async (clientId: string) => {
     const write = vi.fn((_, __, done) => done());
@@ -52,7 +51,7 @@ test("a large packet is not read while another large packet fills its user's sha
       login: () => ({ user: "", rights: () => ({}), mayPublish: () => true, maySubscribe: () => true }),
     });
     stream.push(encodePacket({ ...CONNECT, clientId } as Packet, 5));
-    await expect.poll(() => write).toHaveBeenCalled();
+    await eventually(() => expect(write).toHaveBeenCalled());
     const packet = encodePacket({ type: "publish", ...messageOf(clientId, 150_000) } as Packet, 5);
     stream.push(packet.subarray(0, 100));
     await reader.subscribe("#");
@@ -63,7 +62,7 @@ test("a large packet is not read while another large packet fills its user's sha
   finishSecond();
   await reader.publishAndWait("small", "on");
   finishFirst();
-  await expect.poll(() => reader.got.length).toBe(3);
+  await eventually(() => expect(reader.got.length).toBe(3));
   expect(topicsOf(reader)).toEqual(["small", "first", "second"]);
 });
 
@@ -78,12 +77,12 @@ test("a large message of a shared subscription stays on the disk until its user 
   const loading = hub.broker.shares.open(clientUser("busy")).count("mqttLargeJobs", 16 * 2 ** 20);
   const desk = await hub.connect({ clientId: "desk" });
   await desk.publishAndWait("large", "x".repeat(1_100_000));
-  await expect.poll(() => topicsOf(idle)).toEqual(["large"]);
+  await eventually(() => expect(topicsOf(idle)).toEqual(["large"]));
   await desk.publishAndWait("small", "on");
-  await expect.poll(() => topicsOf(busy)).toContain("small");
+  await eventually(() => expect(topicsOf(busy)).toContain("small"));
   expect(topicsOf(busy)).toEqual(["small"]);
   loading.release();
-  await expect.poll(() => topicsOf(busy)).toEqual(["small", "large"]);
+  await eventually(() => expect(topicsOf(busy)).toEqual(["small", "large"]));
 });
 
 test("a user whose stored sessions fill its share can store no further will", async () => {
@@ -103,7 +102,7 @@ test("a user whose stored sessions fill its share can store no further subscript
   expect(await lamp.subscribe("a")).toEqual([Reason.quotaExceeded]);
   // A session may always have a few QoS 2 packet ids that await their PUBREL.
   for (let packetId = 1; packetId <= 202; packetId++) lamp.publish("a", "", { qos: 2, packetId });
-  await expect.poll(() => lamp.answers.length).toBe(202);
+  await eventually(() => expect(lamp.answers.length).toBe(202));
   expect(lamp.answers.map(({ body }) => body[2]).indexOf(Reason.quotaExceeded)).toBe(201);
 });
 
@@ -119,5 +118,5 @@ test("an offline client gets from the log the messages that did not fit into its
   const cachedMessages = Math.floor(hub.broker.dispatcher.mailboxes.sizes().mqttMailboxBytes! / 3_000);
   expect(cachedMessages).toBe(2);
   const back = await hub.connect({ clientId: "sleeper" });
-  await expect.poll(() => topicsOf(back)).toEqual(topics);
+  await eventually(() => expect(topicsOf(back)).toEqual(topics));
 });

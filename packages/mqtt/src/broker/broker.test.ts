@@ -1,15 +1,13 @@
 /** Tests which messages a hub delivers to its MQTT clients, and which it must not deliver. */
-import { runtimeOf } from "@meshwork/node/parts";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { TestHub } from "../testing/test-hub.js";
+
+import { afterEach, expect, test } from "vitest";
+import { VirtualHubs } from "../testing/virtual-hubs.js";
 import { groupOf } from "./shared-groups.js";
 
-let hub: TestHub;
-/** The hub of a second site, which has no clients in these tests. */
-let other: TestHub;
-let number = 0;
-/** Returns a unique name, because the tests share one hub. */
-const unique = (name: string) => `${name}${++number}`;
+const hubs = new VirtualHubs();
+const { eventually, sleep } = hubs;
+afterEach(() => hubs.close());
+
 const retainedAt = (key: string, body: string, changedAtMs: number) => ({
   key,
   body: Buffer.from(body),
@@ -17,39 +15,41 @@ const retainedAt = (key: string, body: string, changedAtMs: number) => ({
   changedAtMs,
 });
 
-beforeAll(async () => {
+/** Starts the hubs of two sites. */
+async function start() {
   const expire = [
     { filter: "+/door", ms: 60_000 },
     { filter: "+/hatch", ms: 50 },
   ];
-  hub = await TestHub.start({ expire, mayPublish: (user, topic) => user === "" || topic === "lost/allowed" });
-  other = await TestHub.start({ seeds: [hub.node.seed] });
-});
-afterAll(() => Promise.all([hub.close(), other.close()]));
+  const hub = await hubs.start({ expire, mayPublish: (user, topic) => user === "" || topic === "lost/allowed" });
+  return { hub, other: await hubs.start() };
+}
 
 test("an event that never expires, or has texts that MQTT forbids, does not keep clients from the next one", async () => {
-  const [topic, clientId] = [unique("far"), unique("reader")];
+  const { hub } = await start();
+  const [topic, clientId] = ["far", "reader"];
   const reader = await hub.connect({ clientId });
   await reader.subscribe(`${topic}/#`);
   await hub.node.append("devices", "1", { key: `${topic}/a`, expiresMs: Number.POSITIVE_INFINITY });
   await hub.node.append("devices", "2", { key: `${topic}/a`, headers: { room: "kit\0chen" } });
   await hub.node.append("devices", "3", { key: `${topic}/a` });
-  await expect.poll(() => reader.got).toEqual([1, 2, 3].map((count) => `${topic}/a ${count}`));
+  await eventually(() => expect(reader.got).toEqual([1, 2, 3].map((count) => `${topic}/a ${count}`)));
   expect(hub.warnings).toEqual([]);
 });
 
 test("a site that was cut off does not turn the light on again for clients that slept", async () => {
-  const [topic, clientId] = [unique("lamp"), unique("sleeper")];
+  const { hub, other } = await start();
+  const [topic, clientId] = ["lamp", "sleeper"];
   const sleeper = await hub.connect({ clientId });
   await sleeper.subscribe(topic);
   await sleeper.disconnect();
-  const changedAtMs = Date.now();
-  const button = await hub.connect({ clientId: unique("button") });
+  const changedAtMs = hub.broker.clock.wallMs();
+  const button = await hub.connect({ clientId: "button" });
   button.publish(topic, "off", { retain: true });
   await button.answer(4);
   await other.add("devices", retainedAt(topic, "on", changedAtMs - 60_000));
   await other.node.append("devices", "end", { key: `${topic}/end` });
-  const watcher = await hub.connect({ clientId: unique("watcher") });
+  const watcher = await hub.connect({ clientId: "watcher" });
   await watcher.subscribe(topic);
   const count = async () => {
     const texts = [];
@@ -57,96 +57,98 @@ test("a site that was cut off does not turn the light on again for clients that 
       texts.push(`${key} ${text()}`);
     return texts.length;
   };
-  await expect.poll(count).toBe(3);
+  await eventually(async () => expect(await count()).toBe(3));
   const back = await hub.connect({ clientId });
   await hub.node.append("devices", "last", { key: topic });
-  await expect.poll(() => back.got.at(-1)).toBe(`${topic} last`);
+  await eventually(() => expect(back.got.at(-1)).toBe(`${topic} last`));
   expect(back.got).toEqual([`${topic} off`, `${topic} last`]);
 });
 
 test("messages are too old for shared subscriptions and as retained ones, too", async () => {
-  const house = unique("house");
-  const now = Date.now();
+  const { hub } = await start();
+  const house = "house";
+  const now = hub.broker.clock.wallMs();
   await hub.add("devices.retained", retainedAt(`${house}/door`, "open", now - 61_000));
   await hub.add("devices.retained", retainedAt(`${house}/lamp`, "on", now - 61_000));
-  const late = await hub.connect({ clientId: unique("late") });
-  await expect
-    .poll(async () => {
-      await late.subscribe(`${house}/+`);
-      return late.got.length;
-    })
-    .toBeGreaterThan(0);
+  const late = await hub.connect({ clientId: "late" });
+  await eventually(async () => {
+    await late.subscribe(`${house}/+`);
+    expect(late.got.length).toBeGreaterThan(0);
+  });
   expect(new Set(late.got)).toEqual(new Set([`${house}/lamp on`]));
 
-  const [clientId, filter] = [unique("worker"), `$share/${house}/${house}/#`];
+  const [clientId, filter] = ["worker", `$share/${house}/${house}/#`];
   const worker = await hub.connect({ clientId });
   await worker.subscribe(filter);
   await worker.disconnect();
   await hub.node.append("devices", "open", { key: `${house}/hatch` });
   await hub.node.append("devices", "end", { key: `${house}/end` });
-  await new Promise((resolve) => setTimeout(resolve, 60));
+  await sleep(60);
   const back = await hub.connect({ clientId });
-  await expect.poll(() => back.got).toEqual([`${house}/end end`]);
+  await eventually(() => expect(back.got).toEqual([`${house}/end end`]));
 });
 
 test("a shared subscription ends when no client and no lasting session has it, and messages no longer wait for it", async () => {
-  const house = unique("house");
+  const { hub, other } = await start();
+  const house = "house";
   const [filter, forgotten] = [`$share/${house}/${house}/#`, `$share/old/${house}/#`];
   const look = async () => {
     await hub.broker.unusedGroups.look(0);
-    const devices = (await runtimeOf(hub.node).events.figures()).find(({ topic }) => /^(home.)?devices$/.test(topic));
+    const devices = (await hub.node.events.figures()).find(({ topic }) => /^(shop.)?devices$/.test(topic));
     const names = devices?.groups?.map(({ name }) => name) ?? [];
     return [filter, forgotten].filter((each) => names.includes(groupOf(each)));
   };
-  const clientId = unique("sleeper");
+  const clientId = "sleeper";
   const sleeper = await other.connect({ clientId });
   await sleeper.subscribe(filter);
-  const visitor = await hub.connect({ clientId: unique("visitor"), properties: {} });
+  const visitor = await hub.connect({ clientId: "visitor", properties: {} });
   await visitor.subscribe(forgotten);
-  await expect.poll(look, { timeout: 10_000 }).toEqual([filter, forgotten]);
+  await eventually(async () => expect(await look()).toEqual([filter, forgotten]));
   await sleeper.disconnect();
   await visitor.disconnect();
-  await expect.poll(look, { timeout: 10_000 }).toEqual([filter]);
+  await eventually(async () => expect(await look()).toEqual([filter]));
   await hub.node.append("devices", "waits", { key: `${house}/lamp` });
   const back = await other.connect({ clientId });
-  await expect.poll(() => back.got, { timeout: 10_000 }).toEqual([`${house}/lamp waits`]);
+  await eventually(() => expect(back.got).toEqual([`${house}/lamp waits`]));
   back.send({ type: "unsubscribe", packetId: 2, filters: [filter], properties: {} });
   await back.answer(11);
-  await expect.poll(look, { timeout: 10_000 }).toEqual([]);
+  await eventually(async () => expect(await look()).toEqual([]));
 });
 
 test("a client that has lost a right gets no retained message that it had not confirmed, and its will is not sent", async () => {
-  const [secret, clientId] = [unique("secret"), unique("curious")];
-  const publisher = await hub.connect({ clientId: unique("publisher") });
+  const { hub } = await start();
+  const [secret, clientId] = ["secret", "curious"];
+  const publisher = await hub.connect({ clientId: "publisher" });
   publisher.publish(`${secret}/code`, "1234", { retain: true });
   await publisher.answer(4);
   const curious = await hub.connect({ clientId, confirms: false });
   await curious.subscribe([`${secret}/#`, "home/#"]);
-  await expect.poll(() => curious.got.length).toBe(1);
+  await eventually(() => expect(curious.got.length).toBe(1));
   await curious.disconnect();
   const access = { maySubscribe: (filter: string) => filter === "home/#" };
   const back = await hub.connect({ clientId, access });
   await hub.node.append("devices", "last", { key: "home/lamp" });
-  await expect.poll(() => back.got).toEqual(["home/lamp last"]);
+  await eventually(() => expect(back.got).toEqual(["home/lamp last"]));
 
-  const watcher = await hub.connect({ clientId: unique("watcher") });
+  const watcher = await hub.connect({ clientId: "watcher" });
   await watcher.subscribe("lost/#");
   for (const topic of ["lost/forbidden", "lost/allowed"]) {
     const will = { topic, payload: Buffer.from("gone"), qos: 1, retain: false, properties: {} } as const;
-    (await hub.connect({ clientId: unique("w"), access: { user: "ann" }, will })).break();
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    (await hub.connect({ clientId: topic, access: { user: "ann" }, will })).break();
+    await sleep(20);
   }
-  await expect.poll(() => watcher.got).toEqual(["lost/allowed gone"]);
+  await eventually(() => expect(watcher.got).toEqual(["lost/allowed gone"]));
 });
 
 test("a client that subscribes again and again without reading gets its retained messages once", async () => {
-  const state = unique("state");
-  const publisher = await hub.connect({ clientId: unique("publisher") });
+  const { hub } = await start();
+  const state = "state";
+  const publisher = await hub.connect({ clientId: "publisher" });
   for (let topic = 0; topic < 50; topic++) {
     publisher.publish(`${state}/${topic}`, "x", { retain: true });
     await publisher.answer(4);
   }
-  const greedy = await hub.connect({ clientId: unique("greedy"), confirms: false, properties: { receiveMaximum: 10 } });
+  const greedy = await hub.connect({ clientId: "greedy", confirms: false, properties: { receiveMaximum: 10 } });
   for (let times = 0; times < 100; times++) await greedy.subscribe(`${state}/#`);
   // Further messages wait until the client acknowledges the first ten.
   expect(greedy.got).toHaveLength(10);
@@ -154,12 +156,14 @@ test("a client that subscribes again and again without reading gets its retained
 });
 
 test("a filter may be as long as a topic name", async () => {
-  const client = await hub.connect({ clientId: unique("deep") });
+  const { hub } = await start();
+  const client = await hub.connect({ clientId: "deep" });
   expect(await client.subscribe(["a".repeat(1_025), `a${"/".repeat(1_023)}`])).toEqual([0x8f, 1]);
 });
 
 test("a session lasts 30 days at most, also if the client asks for more when it leaves", async () => {
-  const clientId = unique("eternal");
+  const { hub } = await start();
+  const clientId = "eternal";
   await (await hub.connect({ clientId })).disconnect(2 ** 32 - 1);
   const records = async () => {
     const seconds = [];
@@ -170,5 +174,5 @@ test("a session lasts 30 days at most, also if the client asks for more when it 
     }
     return seconds;
   };
-  await expect.poll(records).toEqual([30 * 86_400]);
+  await eventually(async () => expect(await records()).toEqual([30 * 86_400]));
 });

@@ -1,11 +1,13 @@
 /** Tests that a hub that stops either stores what it has accepted, or says what it could not store. */
+
 import { afterEach, describe, expect, test } from "vitest";
 import type { Connection } from "../connection/connection.js";
 import { Reason } from "../packets/packet.js";
 import type { TestClient } from "../testing/test-hub.js";
-import { sleep, type VirtualHub, VirtualHubs } from "../testing/virtual-hubs.js";
+import { type VirtualHub, VirtualHubs } from "../testing/virtual-hubs.js";
 
 const hubs = new VirtualHubs();
+const { sleep } = hubs;
 afterEach(() => hubs.close());
 
 const willOf = (more = {}) =>
@@ -108,9 +110,9 @@ const ACCEPTED: Record<string, Accepted> = {
 /** Stops the hub as `mqttPart` does, and returns what the hub says that it could not store. */
 async function stop(hub: VirtualHub) {
   for (const { client } of [...hub.broker.sessions.connected]) (client as Connection).end(Reason.serverShuttingDown);
-  const startMs = performance.now();
+  const startMs = hubs.mesh.clock.nowMs();
   await hubs.stop(hub);
-  expect(performance.now() - startMs).toBeLessThan(1_500);
+  expect(hubs.mesh.clock.nowMs() - startMs).toBeLessThan(1_500);
   return hub.warnings.filter((warning) => `${warning}`.includes("could not store")).join();
 }
 
@@ -140,7 +142,7 @@ describe.each(Object.entries(ACCEPTED))("%s", (_, { prepare = visitor, act, read
     const hub = await accepted(true);
     if (hurries) hub.broker.dispatcher.retained.writes.hurry();
     await sleep(waitMs);
-    setTimeout(() => (hub.isDiskFull = false), hurries ? 0 : 5);
+    hubs.mesh.clock.after(hurries ? 0 : 5, () => (hub.isDiskFull = false));
     const said = await stop(hub);
     // The hub writes a message with QoS 0 only once.
     if (lost.includes("QoS 0")) expect(said).toContain(lost);

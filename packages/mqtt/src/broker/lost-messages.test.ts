@@ -1,9 +1,11 @@
 /** Tests that a hub gets damaged messages back from another hub, or else warns and goes on without them. */
+
 import { damageText } from "@meshwork/events/testing";
 import { afterEach, describe, expect, test } from "vitest";
-import { eventually, sleep, type VirtualHub, VirtualHubs } from "../testing/virtual-hubs.js";
+import { type VirtualHub, VirtualHubs } from "../testing/virtual-hubs.js";
 
 const hubs = new VirtualHubs();
+const { eventually, sleep } = hubs;
 afterEach(() => hubs.close());
 
 const PAYLOADS = ["before", "vanishes", "after"];

@@ -1,9 +1,11 @@
 /** Tests that a client receives messages in order, regardless of their QoS and of their path through the hub. */
+
 import { Random } from "@meshwork/protocol/testing";
 import { afterEach, expect, test } from "vitest";
-import { eventually, VirtualHubs } from "../testing/virtual-hubs.js";
+import { VirtualHubs } from "../testing/virtual-hubs.js";
 
 const hubs = new VirtualHubs();
+const { eventually } = hubs;
 afterEach(() => hubs.close());
 
 test.each([
@@ -65,7 +67,12 @@ test("a retained change whose event never comes reaches connected clients", asyn
   const dashboard = await hub.connect({ clientId: "dashboard" });
   await dashboard.subscribe("lamp");
   const headers = { mqtt: '{"s":"/switch","q":0,"r":1}' };
-  await hub.add("devices.retained", { key: "lamp", body: Buffer.from("on"), headers, changedAtMs: Date.now() });
+  await hub.add("devices.retained", {
+    key: "lamp",
+    body: Buffer.from("on"),
+    headers,
+    changedAtMs: hub.broker.clock.wallMs(),
+  });
   await eventually(() => expect(dashboard.got).toEqual(["lamp on"]));
 });
 

@@ -1,8 +1,10 @@
 /** Tests large sessions, offline sessions, and sessions across restarts of their hub. */
+
 import { afterEach, expect, test, vi } from "vitest";
-import { eventually, sleep, VirtualHubs } from "../testing/virtual-hubs.js";
+import { VirtualHubs } from "../testing/virtual-hubs.js";
 
 const hubs = new VirtualHubs();
+const { eventually, sleep } = hubs;
 afterEach(() => hubs.close());
 
 const filtersOf = (count: number) => Array.from({ length: count }, (_, n) => `zigbee/device ${n}/availability`);
@@ -213,11 +215,7 @@ test("a hub that drains waits for confirmations, and sends a lasting session not
   await eventually(() => expect(back.got).toEqual(["order weld"]));
 });
 
-function jumpYearAhead(): void {
-  const yearMs = 365 * 86_400_000;
-  hubs.mesh.machines[0]!.clockErrorMs = yearMs;
-  vi.setSystemTime(Date.now() + yearMs);
-}
+const YEAR_MS = 365 * 86_400_000;
 
 test.each([
   ["while the hub runs", false],
@@ -229,7 +227,7 @@ test.each([
   await lamp.disconnect();
   await hub.node.append("devices", "on", { key: "lamp" });
   if (restarts) await hubs.stop(hub);
-  jumpYearAhead();
+  hubs.setClockError(hub, YEAR_MS);
   if (restarts) hub = await hubs.start({}, hub.node.name);
   const back = await hub.connect({ clientId: "lamp" });
   await eventually(() => expect(back.got).toEqual(["lamp on"]));
@@ -248,7 +246,7 @@ test("a clock that jumps a year ahead does not delete what waits for a shared su
   await hub.node.append("devices", "waits", { key: "jobs" });
   const { groups } = hub.node.events;
   while ((await groups.idle(hub.node.events.topic("devices"))).length === 0) await sleep(100);
-  jumpYearAhead();
+  hubs.setClockError(hub, YEAR_MS);
   const forget = vi.spyOn(groups, "forget");
   await hub.broker.unusedGroups.look(0);
   expect(forget).not.toHaveBeenCalled();

@@ -1,9 +1,10 @@
 /** Tests that shared subscriptions behave as MQTT specifies, even where meshwork's groups behave differently. */
-import { runtimeOf } from "@meshwork/node/parts";
-import { afterEach, expect, test } from "vitest";
-import { Hubs } from "../testing/hubs.js";
 
-const hubs = new Hubs();
+import { afterEach, expect, test } from "vitest";
+import { VirtualHubs } from "../testing/virtual-hubs.js";
+
+const hubs = new VirtualHubs();
+const { eventually } = hubs;
 afterEach(() => hubs.close());
 
 const FILTER = "$share/robots/orders";
@@ -13,7 +14,7 @@ test("collectors get many messages of one topic before they confirm the first", 
   const collectors = await Promise.all(["a", "b"].map((clientId) => hub.connect({ clientId, confirms: false })));
   for (const collector of collectors) await collector.subscribe(FILTER);
   await hub.node.appendAll("devices", Array(100).fill("drill"), { labels: () => ({ key: "orders" }) });
-  await expect.poll(() => collectors.map(({ got }) => got.length)).toEqual([50, 50]);
+  await eventually(() => expect(collectors.map(({ got }) => got.length)).toEqual([50, 50]));
 });
 
 test("a collector that confirms nothing does not stop the others", async () => {
@@ -24,7 +25,7 @@ test("a collector that confirms nothing does not stop the others", async () => {
   ];
   for (const collector of [stuck, working]) await collector.subscribe(FILTER);
   await hub.node.appendAll("devices", Array(3_000).fill("drill"), { labels: () => ({ key: "orders" }) });
-  await expect.poll(() => stuck.got.length + working.got.length).toBe(3_000);
+  await eventually(() => expect(stuck.got.length + working.got.length).toBe(3_000));
 });
 
 test("a message with QoS 2 stays with its client, also across a restart of the hub", async () => {
@@ -32,17 +33,17 @@ test("a message with QoS 2 stays with its client, also across a restart of the h
   const one = await hub.connect({ clientId: "one", confirms: false });
   await one.subscribe(FILTER, { qos: 2 });
   (await hub.connect({ clientId: "desk" })).publish("orders", "drill", { qos: 2 });
-  await expect.poll(() => one.got).toEqual(["orders drill"]);
+  await eventually(() => expect(one.got).toEqual(["orders drill"]));
   const two = await hub.connect({ clientId: "two" });
   await two.subscribe(FILTER, { qos: 2 });
   await one.disconnect();
   await hub.node.append("devices", "saw", { key: "orders" });
-  await expect.poll(() => two.got).toEqual(["orders saw"]);
+  await eventually(() => expect(two.got).toEqual(["orders saw"]));
   await two.disconnect();
-  await expect.poll(() => runtimeOf(hub.node).events.groups.sizes().groupMembers).toBe(0);
+  await eventually(() => expect(hub.node.events.groups.sizes().groupMembers).toBe(0));
   hub = await hubs.restart(hub);
   const back = await hub.connect({ clientId: "one" });
-  await expect.poll(() => [back.got, back.packetIds]).toEqual([["orders drill"], one.packetIds]);
+  await eventually(() => expect([back.got, back.packetIds]).toEqual([["orders drill"], one.packetIds]));
 });
 
 test("a new subscriber gets nothing from the time in which no session had the subscription", async () => {
@@ -54,5 +55,5 @@ test("a new subscriber gets nothing from the time in which no session had the su
   const next = await hub.connect({ clientId: "next", properties: {} });
   await next.subscribe(FILTER);
   await hub.node.append("devices", "new", { key: "orders" });
-  await expect.poll(() => next.got).toEqual(["orders new"]);
+  await eventually(() => expect(next.got).toEqual(["orders new"]));
 });

@@ -1,9 +1,8 @@
-import { runtimeOf } from "@meshwork/node/parts";
 import { afterEach, expect, test, vi } from "vitest";
-import { Hubs } from "../testing/hubs.js";
+import { VirtualHubs } from "../testing/virtual-hubs.js";
 import { groupOf } from "./shared-groups.js";
 
-const hubs = new Hubs();
+const hubs = new VirtualHubs();
 afterEach(() => hubs.close());
 
 const DAY_SECONDS = 86_400;
@@ -15,7 +14,7 @@ test("the group of a shared subscription stays for as long as its longest sessio
     const properties = { sessionExpiryInterval: days * DAY_SECONDS };
     await (await hub.connect({ clientId: `away-for-${days}`, properties })).subscribe(filter);
   }
-  const { groups } = runtimeOf(hub.node).events;
+  const { groups } = hub.node.events;
   const forget = vi.spyOn(groups, "forget").mockResolvedValue(undefined as never);
   const lookAfter = (days: number) => {
     vi.spyOn(groups, "idle").mockResolvedValue([{ name: groupOf(filter), idleMs: days * DAY_SECONDS * 1_000 }]);

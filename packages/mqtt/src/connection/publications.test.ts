@@ -1,23 +1,19 @@
 /** Tests how a hub handles published messages when it fails or restarts, or when the publisher disconnects. */
+
 import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { addressUser } from "@meshwork/protocol";
-import { afterEach, expect, onTestFinished, test } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { encodePacket } from "../packets/encode.js";
 import { type Packet, Reason } from "../packets/packet.js";
-import { TestHub } from "../testing/test-hub.js";
-import { eventually, VirtualHubs } from "../testing/virtual-hubs.js";
+import type { TestClient } from "../testing/test-hub.js";
+import { VirtualHubs } from "../testing/virtual-hubs.js";
 import type { Access } from "./access.js";
 import { Connection } from "./connection.js";
 
 const hubs = new VirtualHubs();
+const { eventually } = hubs;
 afterEach(() => hubs.close());
-
-async function start(dataDir?: string): Promise<TestHub> {
-  const hub = await TestHub.start({ dataDir });
-  onTestFinished(() => hub.close());
-  return hub;
-}
 
 test("messages with QoS 2 that a full disk has refused are stored when the client sends them again", async () => {
   const hub = await hubs.start();
@@ -46,15 +42,14 @@ test("a message that is still on its way to a disk that refuses it is answered o
 });
 
 test("after a crash, a message with QoS 2 is stored once, although the client does not say that it repeats it", async () => {
-  const first = await TestHub.start();
-  const send = async (client: Awaited<ReturnType<TestHub["connect"]>>, text: string) => {
+  const first = await hubs.start();
+  const send = async (client: TestClient, text: string) => {
     client.publish("t", text, { qos: 2, packetId: 7 });
     await client.answer(5);
   };
   await send(await first.connect({ clientId: "sensor" }), "1");
   // The hub ends without recording that the client has disconnected.
-  await first.close({ keepsFiles: true });
-  const hub = await start(first.dataDir);
+  const hub = await hubs.restart(first);
   const back = await hub.connect({ clientId: "sensor" });
   await send(back, "1");
   back.send({ type: "pubrel", packetId: 7, reason: Reason.success });
@@ -66,7 +61,7 @@ test("after a crash, a message with QoS 2 is stored once, although the client do
 });
 
 test("a topic name that is too long does not stop a client that cannot learn it", async () => {
-  const hub = await start();
+  const hub = await hubs.start();
   const sensor = await hub.connect({ clientId: "sensor", version: 4 });
   sensor.publish("t".repeat(1_025), "1", { packetId: 1 });
   sensor.publish("t", "2", { packetId: 2 });
@@ -74,23 +69,22 @@ test("a topic name that is too long does not stop a client that cannot learn it"
 });
 
 test("a burst of 2,500 messages with QoS 2 is confirmed before the client releases any of them", async () => {
-  const hub = await start();
+  const hub = await hubs.start();
   const sensor = await hub.connect({ clientId: "sensor", version: 4 });
   for (let packetId = 1; packetId <= 2_500; packetId++) sensor.publish("t", "", { qos: 2, packetId });
-  await expect.poll(() => sensor.answers.length).toBe(2_500);
+  await eventually(() => expect(sensor.answers.length).toBe(2_500));
   expect(sensor.isEnded).toBe(false);
 });
 
 test("a message with QoS 2 that is stored while the hub stops is not stored again afterwards", async () => {
-  const first = await TestHub.start();
+  const first = await hubs.start();
   const sensor = await first.connect({ clientId: "sensor" });
   sensor.publish("t", "1", { qos: 2, packetId: 7 });
   sensor.send({ type: "disconnect", reason: Reason.success });
   // Simulate a node that closes its topics before the hub can add the message to the stored session.
   await new Promise((resolve) => process.nextTick(resolve));
   first.isDiskFull = true;
-  await first.close({ keepsFiles: true });
-  const hub = await start(first.dataDir);
+  const hub = await hubs.restart(first);
   const back = await hub.connect({ clientId: "sensor" });
   back.publish("t", "1", { qos: 2, packetId: 7, dup: true });
   await back.answer(5);
@@ -100,7 +94,7 @@ test("a message with QoS 2 that is stored while the hub stops is not stored agai
 });
 
 test("a client that has left before its login gets a session only if its packets need one", async () => {
-  const hub = await start();
+  const hub = await hubs.start();
   const reader = await hub.connect({ clientId: "reader" });
   await reader.subscribe("t");
   const connected: string[] = [];
@@ -124,6 +118,6 @@ test("a client that has left before its login gets a session only if its packets
   const payload = Buffer.from("21");
   await visit("idle", { type: "pingreq" });
   await visit("sensor", { type: "publish", topic: "t", payload, qos: 0, retain: false, properties: {} } as Packet);
-  await expect.poll(() => reader.got).toEqual(["t 21"]);
+  await eventually(() => expect(reader.got).toEqual(["t 21"]));
   expect([connected, hub.faults]).toEqual([["sensor"], []]);
 });

@@ -1,15 +1,23 @@
 /** Tests connections whose packets the hub cannot handle immediately. */
+
 import { duplexPair } from "node:stream";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { KnownClients } from "@meshwork/clients";
 import { addressUser, clientUser } from "@meshwork/protocol";
-import { expect, onTestFinished, test } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { encodePacket } from "../packets/encode.js";
 import { type Connect, type Packet, Reason } from "../packets/packet.js";
-import { TestHub } from "../testing/test-hub.js";
+import { VirtualHubs } from "../testing/virtual-hubs.js";
 import { Logins } from "./logins.js";
 import { RefusalLog } from "./refusal-log.js";
 import { Server } from "./server.js";
+
+const hubs = new VirtualHubs();
+const { eventually, sleep } = hubs;
+let closeServer = () => {};
+afterEach(() => {
+  closeServer();
+  return hubs.close();
+});
 
 const CONNECT = { type: "connect", version: 5, clientId: "a", cleanStart: true, keepAliveSeconds: 0, properties: {} };
 const MESSAGE = { topic: "t", payload: Buffer.alloc(10_000), qos: 0, retain: false, properties: {} } as const;
@@ -17,18 +25,17 @@ const BACKLOG: Packet[] = Array(50).fill({ type: "publish", ...MESSAGE });
 
 /** Starts a hub whose disk queue is full, so that messages wait until the test releases `diskQueue`. */
 async function start() {
-  const hub = await TestHub.start();
+  const hub = await hubs.start();
   const lines: string[] = [];
   const log = (line: string) => lines.push(line);
   const clients = { named: () => ({ password: "scrypt:00:00" }), withToken: () => undefined };
   const logins = new Logins(clients as unknown as KnownClients, false);
   const server = new Server({ broker: hub.broker, logins, refusals: new RefusalLog(hub.broker.clock, log, log) });
   const diskQueue = hub.broker.shares.open(clientUser("")).count("diskQueue", 2 ** 30);
-  onTestFinished(() => {
+  closeServer = () => {
     diskQueue.release();
     server.close();
-    return hub.close();
-  });
+  };
   const connect = async (options: Partial<Connect>, packets: Packet[] = []) => {
     const [near, stream] = duplexPair();
     const answers: Buffer[] = [];
@@ -47,8 +54,8 @@ test("a client counts as silent only while the hub reads from it", async () => {
   await sleep(2_500);
   expect(lines).toEqual([]);
   diskQueue.release();
-  await expect.poll(() => lines.join(), { timeout: 8_000 }).toContain("silent for too long");
-}, 15_000);
+  await eventually(() => expect(lines.join()).toContain("silent for too long"));
+});
 
 test("a client that connects again loses no waiting message, and its DISCONNECT cancels its will", async () => {
   const { hub, lines, diskQueue, connect } = await start();
@@ -57,22 +64,23 @@ test("a client that connects again loses no waiting message, and its DISCONNECT 
   await connect({ will: MESSAGE }, [...BACKLOG, { type: "disconnect", reason: 0 }]);
   const again = await connect({});
   diskQueue.release();
-  await expect.poll(again.connackReason).toBe(0);
-  await expect.poll(() => reader.got.length).toBe(BACKLOG.length);
+  await eventually(() => expect(again.connackReason()).toBe(0));
+  await eventually(() => expect(reader.got.length).toBe(BACKLOG.length));
   expect(lines).toEqual([]);
 });
 
 test("a connection whose packets are stuck is taken over in the end", async () => {
   const { connect } = await start();
   await connect({}, BACKLOG);
-  await expect.poll((await connect({})).connackReason, { timeout: 9_000 }).toBe(0);
-}, 15_000);
+  const again = await connect({});
+  await eventually(() => expect(again.connackReason()).toBe(0));
+});
 
 test("a client whose password cannot be checked learns that the server is busy", async () => {
   const { hub, lines, connect } = await start();
   hub.broker.shares.open(addressUser("127.0.0.1")).count("passwordChecks", 400);
   const lamp = await connect({ username: "lamp", password: Buffer.from("secret") });
-  await expect.poll(lamp.connackReason).toBeDefined();
+  await eventually(() => expect(lamp.connackReason()).toBeDefined());
   expect(lamp.connackReason()).toBe(Reason.serverBusy);
   expect(lines.join()).toContain("passwordChecks");
 });

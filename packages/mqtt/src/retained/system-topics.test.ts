@@ -1,7 +1,8 @@
 import { afterEach, expect, test } from "vitest";
-import { eventually, VirtualHubs } from "../testing/virtual-hubs.js";
+import { VirtualHubs } from "../testing/virtual-hubs.js";
 
 const hubs = new VirtualHubs();
+const { eventually } = hubs;
 afterEach(() => hubs.close());
 
 test("a hub tells about itself below $SYS, where only a bridge may publish its state", async () => {

@@ -2,58 +2,49 @@
  * Tests that MQTT sessions survive a restart of their hub. In these tests, the clock is wrong, the disk is full, or
  * other writers have put events among the hub's stored sessions.
  */
-import { afterEach, expect, test, vi } from "vitest";
-import { Hubs } from "../testing/hubs.js";
+
+import { afterEach, expect, test } from "vitest";
+import { VirtualHubs } from "../testing/virtual-hubs.js";
 
 const HOUR_MS = 3_600_000;
-const hubs = new Hubs();
-const [start, restart] = [hubs.start.bind(hubs), hubs.restart.bind(hubs)];
-
-afterEach(async () => {
-  vi.restoreAllMocks();
-  await hubs.close();
-});
-
-function shiftClock(byMs: number): () => void {
-  const real = Date.now;
-  const clock = vi.spyOn(Date, "now").mockImplementation(() => real() + byMs);
-  return () => clock.mockRestore();
-}
+const hubs = new VirtualHubs();
+const { eventually } = hubs;
+afterEach(() => hubs.close());
 
 test("a hub whose clock was an hour ahead at its first start delivers messages once the clock is right", async () => {
-  const correct = shiftClock(HOUR_MS);
-  let hub = await start();
+  let hub = await hubs.start({ clockErrorMs: HOUR_MS });
   const lamp = await hub.connect({ clientId: "lamp" });
   await lamp.subscribe("lamp");
-  correct();
+  hubs.setClockError(hub, 0);
   await hub.node.append("devices", "on", { key: "lamp" });
-  await expect.poll(() => lamp.got).toEqual(["lamp on"]);
+  await eventually(() => expect(lamp.got).toEqual(["lamp on"]));
   await lamp.disconnect();
-  hub = await restart(hub);
+  hub = await hubs.restart(hub);
   const back = await hub.connect({ clientId: "lamp" });
   await hub.node.append("devices", "off", { key: "lamp" });
-  await expect.poll(() => back.got).toEqual(["lamp off"]);
+  await eventually(() => expect(back.got).toEqual(["lamp off"]));
 });
 
 test("a client that is back before the link gets what another site has published meanwhile", async () => {
-  const now = shiftClock(-HOUR_MS / 2);
-  let hub = await start();
+  let hub = await hubs.start({ clockErrorMs: -HOUR_MS / 2 });
   const lamp = await hub.connect({ clientId: "lamp" });
   await lamp.subscribe("lamp");
   await lamp.disconnect();
-  now();
-  const later = shiftClock(-60_000);
-  const other = await start();
+  hubs.setClockError(hub, 0);
+  // A split applies only to machines that exist already.
+  hubs.mesh.machine("other");
+  hubs.mesh.split("other");
+  const other = await hubs.start({ clockErrorMs: -60_000 }, "other");
   await other.node.append("devices", "on", { key: "lamp" });
-  later();
-  hub = await restart(hub);
+  hubs.setClockError(other, 0);
+  hub = await hubs.restart(hub);
   const back = await hub.connect({ clientId: "lamp" });
-  await restart(other, { seeds: [hub.node.seed] });
-  await expect.poll(() => back.got).toEqual(["lamp on"]);
+  hubs.mesh.heal();
+  await eventually(() => expect(back.got).toEqual(["lamp on"]));
 });
 
 test("after a full disk at the moment of a disconnect, old commands do not come again", async () => {
-  const hub = await start();
+  const hub = await hubs.start();
   const door = await hub.connect({ clientId: "door" });
   await door.subscribe("door");
   const publisher = await hub.connect({ clientId: "publisher" });
@@ -61,20 +52,20 @@ test("after a full disk at the moment of a disconnect, old commands do not come 
     publisher.publish("door", text);
     await publisher.answer(4);
   }
-  await expect.poll(() => door.got).toEqual(["door open 1", "door open 2"]);
+  await eventually(() => expect(door.got).toEqual(["door open 1", "door open 2"]));
   hub.isDiskFull = true;
   await door.disconnect();
-  await expect.poll(() => hub.warnings.length).toBeGreaterThan(0);
+  await eventually(() => expect(hub.warnings.length).toBeGreaterThan(0));
   hub.isDiskFull = false;
   const back = await hub.connect({ clientId: "door" });
   await hub.node.append("devices", "end", { key: "door" });
-  await expect.poll(() => back.got.at(-1)).toBe("door end");
+  await eventually(() => expect(back.got.at(-1)).toBe("door end"));
   expect(back.got).toEqual(["door end"]);
 });
 
 test("what others write among a hub's notes does not count, and does not keep it from starting", async () => {
-  let hub = await start();
-  const other = await start({ seeds: [hub.node.seed] });
+  let hub = await hubs.start();
+  const other = await hubs.start();
   const lamp = await hub.connect({ clientId: "lamp" });
   await lamp.subscribe("lamp");
   await lamp.disconnect();
@@ -91,50 +82,45 @@ test("what others write among a hub's notes does not count, and does not keep it
     for await (const _ of hub.node.read("devices.sessions", { key: filter, live: false, from: "disk" })) found++;
     return found;
   };
-  await expect.poll(count).toBe(4);
-  hub = await restart(hub);
+  await eventually(async () => expect(await count()).toBe(4));
+  hub = await hubs.restart(hub);
   await hub.node.append("devices", "on", { key: "lamp" });
   const back = await hub.connect({ clientId: "lamp" });
-  await expect.poll(() => back.got).toEqual(["lamp on"]);
+  await eventually(() => expect(back.got).toEqual(["lamp on"]));
   back.publish("lamp", "off", { retain: true });
   await back.answer(4);
-  hub = await restart(hub);
+  hub = await hubs.restart(hub);
   const late = await hub.connect({ clientId: "late" });
   await late.subscribe("lamp");
-  await expect.poll(() => late.got).toEqual(["lamp off"]);
+  await eventually(() => expect(late.got).toEqual(["lamp off"]));
 });
 
 test("a session does not end because the clock began in 1970", async () => {
-  let hub = await start();
+  let hub = await hubs.start();
   const lamp = await hub.connect({ clientId: "lamp" });
   await lamp.subscribe("lamp");
   // With a full disk, the hub cannot record that the client has disconnected. The restart then looks like a power
   // failure.
   hub.isDiskFull = true;
-  const correct = shiftClock(-Date.now());
-  hub = await restart(hub);
+  hub = await hubs.restart(hub, { clockErrorMs: -hub.broker.clock.wallMs() });
   const other = await hub.connect({ clientId: "other" });
   await other.subscribe("lamp");
   await other.disconnect();
-  correct();
+  hubs.setClockError(hub, 0);
   await hub.node.append("devices", "on", { key: "lamp" });
   for (const clientId of ["lamp", "other"]) {
     const back = await hub.connect({ clientId });
-    await expect.poll(() => back.got).toEqual(["lamp on"]);
+    await eventually(() => expect(back.got).toEqual(["lamp on"]));
   }
 });
 
 test("a new hub delivers the new messages of a hub whose clock is an hour behind, and none from before", async () => {
-  const correct = shiftClock(-HOUR_MS);
-  const other = await start();
+  const other = await hubs.start({ clockErrorMs: -HOUR_MS });
   await other.node.append("devices", "old", { key: "lamp" });
-  correct();
-  const hub = await start({ seeds: [other.node.seed] });
+  const hub = await hubs.start();
   const lamp = await hub.connect({ clientId: "lamp" });
   await lamp.subscribe("lamp");
-  await expect.poll(() => hub.broker.store.readNote("begun")).toHaveProperty("met", [other.node.id]);
-  const again = shiftClock(-HOUR_MS);
+  await eventually(() => expect(hub.broker.store.readNote("begun")).toHaveProperty("met", [other.node.id]));
   await other.node.append("devices", "new", { key: "lamp" });
-  again();
-  await expect.poll(() => lamp.got).toEqual(["lamp new"]);
+  await eventually(() => expect(lamp.got).toEqual(["lamp new"]));
 });

@@ -29,7 +29,7 @@ const share: Delivery = {
 test("after a reconnect, new messages get other packet ids than those that the client may still hold", () => {
   const first = connect();
   for (let count = 0; count < 3; count++) first.session.offer(share);
-  const record = first.session.record(Date.now());
+  const record = first.session.record(1_000);
   first.session.close();
   const { session, packetIds } = connect(record);
   session.offer(share);

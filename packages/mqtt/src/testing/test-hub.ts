@@ -1,15 +1,7 @@
-/**
- * A hub and its MQTT clients for tests, in one process and without ports. A test can make the hub's disk full, or its
- * clock wrong.
- */
-import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+/** A hub and its MQTT clients for tests, in one process and without ports. A test can make the hub's disk full. */
 import { duplexPair } from "node:stream";
-import { appendTo, type Events, type KeepLimits, type Topic } from "@meshwork/events";
-import { type MeshNode, type NodeOptions, startNode } from "@meshwork/node";
-import { runtimeOf } from "@meshwork/node/parts";
+import { appendTo, type Events, type KeepLimits, sleep, type Topic } from "@meshwork/events";
+import type { Clock } from "@meshwork/log";
 import { addressUser, encodeEvent, type LabelledEvent } from "@meshwork/protocol";
 import { Broker, type BrokerOptions } from "../broker/broker.js";
 import type { Access } from "../connection/access.js";
@@ -25,7 +17,7 @@ const EVERYTHING: Access = { user: "", rights: () => EVERYTHING, mayPublish: () 
 export type BrokerSettings = Partial<Pick<BrokerOptions, "copies" | "expire" | "mayPublish">> & {
   readonly limits?: Partial<HubLimits>;
 };
-type HubOptions = BrokerSettings & Pick<NodeOptions, "seeds" | "dataDir" | "archive">;
+type Host = Pick<BrokerOptions, "events" | "directory" | "clock" | "random">;
 
 /** Returns the option `keep` of a hub. `limits` applies to the topic of the MQTT messages. */
 export const keptTopics = (limits: KeepLimits = { days: 30 }): Record<string, KeepLimits> => ({
@@ -33,9 +25,11 @@ export const keptTopics = (limits: KeepLimits = { days: 30 }): Record<string, Ke
   ...Object.fromEntries(valueTopicsOf(TOPIC).map((name) => [name, { compact: true }])),
 });
 
-/** A broker on a real node (`TestHub`) or on a virtual node (`virtual-hubs.ts`). */
-export class HubOn<Node extends Pick<MeshNode, "id" | "name">> {
+/** A broker on a node. Most tests start it on a virtual node, with `VirtualHubs`. */
+export class TestHub<Node extends { readonly id: string; readonly name: string }> {
   readonly node: Node;
+  /** The clock on which the hub's clients wait. Unlike the host's clock, it outlasts the node. */
+  readonly clientClock: Clock;
   readonly warnings: unknown[] = [];
   /** The reasons for which the hub has refused clients or their messages. */
   readonly faults: string[] = [];
@@ -43,9 +37,10 @@ export class HubOn<Node extends Pick<MeshNode, "id" | "name">> {
   readonly appends: Record<string, number> = {};
   broker!: Broker;
   isDiskFull = false;
-  readonly #host: Pick<BrokerOptions, "events" | "directory" | "clock" | "random">;
+  readonly #host: Host;
 
-  constructor(node: Node, host: Pick<BrokerOptions, "events" | "directory" | "clock" | "random">) {
+  constructor(node: Node, host: Host, clientClock: Clock) {
+    this.clientClock = clientClock;
     this.node = node;
     this.#host = host;
   }
@@ -68,12 +63,12 @@ export class HubOn<Node extends Pick<MeshNode, "id" | "name">> {
 
   /** Returns a wrapper of the node's `Events` in which every append fails while `isDiskFull` is true. */
   #events(): BrokerOptions["events"] {
-    const { events } = this.#host;
+    const { events, clock } = this.#host;
     const topic: Events["topic"] = (...names) => {
       const real = events.topic(...names);
       const append: Topic["append"] = (event, how, done) => {
         this.appends[real.name] = (this.appends[real.name] ?? 0) + 1;
-        if (this.isDiskFull) setTimeout(() => done(new Error("no space left on the disk"), "", 0), 20);
+        if (this.isDiskFull) clock.after(20, () => done(new Error("no space left on the disk"), "", 0));
         else real.append(event, how, done);
       };
       return {
@@ -107,45 +102,6 @@ export class HubOn<Node extends Pick<MeshNode, "id" | "name">> {
   }
 }
 
-export class TestHub extends HubOn<MeshNode> {
-  readonly dataDir: string;
-
-  private constructor(node: MeshNode, dataDir: string) {
-    const events = runtimeOf(node).events;
-    super(node, {
-      events,
-      directory: node.directory,
-      clock: events.clock,
-      random: { next: Math.random, bytes: randomBytes },
-    });
-    this.dataDir = dataDir;
-  }
-
-  /** Starts a hub in `dataDir`, or in a new temporary directory. */
-  static async start({ seeds, dataDir, archive, ...options }: HubOptions = {}): Promise<TestHub> {
-    const directory = dataDir ?? mkdtempSync(join(tmpdir(), "meshwork-mqtt-"));
-    const node = await startNode({
-      mesh: "home",
-      type: "hub",
-      dataDir: directory,
-      sharedProcess: true,
-      keep: keptTopics(archive ? { archive: true, bytes: 8 * 2 ** 20 } : undefined),
-      ...(archive && { archive }),
-      ...(seeds && { seeds }),
-    });
-    const hub = new TestHub(node, directory);
-    await hub.startBroker(options);
-    return hub;
-  }
-
-  /** Closes the hub and removes its files. Pass `keepsFiles` if the hub will start again. */
-  async close({ keepsFiles = false } = {}): Promise<void> {
-    await this.broker.end();
-    await this.node.close();
-    if (!keepsFiles) rmSync(this.dataDir, { recursive: true, force: true });
-  }
-}
-
 export interface ClientOptions extends Partial<Omit<Connect, "type">> {
   readonly clientId: string;
   readonly access?: Partial<Access>;
@@ -162,6 +118,7 @@ export interface Answer {
 /** An MQTT client for tests. It speaks MQTT 5 by default. */
 export class TestClient {
   readonly #stream: ReturnType<typeof duplexPair>[0];
+  readonly #clock: Clock;
   readonly #version: 4 | 5;
   /** Whether the client acknowledges the messages that it receives. */
   confirms: boolean;
@@ -172,7 +129,8 @@ export class TestClient {
   readonly packetIds: number[] = [];
   isEnded = false;
 
-  private constructor(stream: ReturnType<typeof duplexPair>[0], version: 4 | 5, confirms: boolean) {
+  private constructor(stream: ReturnType<typeof duplexPair>[0], clock: Clock, version: 4 | 5, confirms: boolean) {
+    this.#clock = clock;
     this.#stream = stream;
     this.#version = version;
     this.confirms = confirms;
@@ -184,7 +142,7 @@ export class TestClient {
   }
 
   static async connect(
-    { broker, faults }: Pick<TestHub, "broker" | "faults">,
+    { broker, faults, clientClock }: Pick<TestHub<never>, "broker" | "faults" | "clientClock">,
     { access, confirms = true, version = 5, ...connect }: ClientOptions,
   ): Promise<TestClient> {
     const [near, far] = duplexPair();
@@ -201,7 +159,7 @@ export class TestClient {
       onEnd: () => {},
       newClientId: () => "new",
     });
-    const client = new TestClient(near, version as 4 | 5, confirms);
+    const client = new TestClient(near, clientClock, version as 4 | 5, confirms);
     const properties = version === 5 ? { sessionExpiryInterval: 3_600 } : {};
     client.send({
       type: "connect",
@@ -225,7 +183,7 @@ export class TestClient {
       const at = this.answers.findIndex((answer) => answer.type === type);
       if (at >= 0) return this.answers.splice(at, 1)[0]!;
       if (this.isEnded) throw new Error(`the connection has ended without a packet of type ${type}`);
-      await new Promise((resolve) => setTimeout(resolve, 5));
+      await sleep(this.#clock, 5);
     }
   }
 
@@ -247,7 +205,7 @@ export class TestClient {
   async disconnect(expirySeconds?: number): Promise<void> {
     const properties = expirySeconds === undefined ? undefined : { sessionExpiryInterval: expirySeconds };
     this.send({ type: "disconnect", reason: Reason.success, ...(properties && { properties }) });
-    while (!this.isEnded) await new Promise((resolve) => setTimeout(resolve, 5));
+    while (!this.isEnded) await sleep(this.#clock, 5);
   }
 
   /** Confirms all messages with QoS 1 so far, and all further ones. */

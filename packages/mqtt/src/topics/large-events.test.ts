@@ -2,12 +2,14 @@
  * Tests MQTT messages that are too large to be stored as a single event, on every path by which they can reach a
  * client.
  */
+
 import { createHash, randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
 import type { TestClient } from "../testing/test-hub.js";
-import { eventually, VirtualHubs } from "../testing/virtual-hubs.js";
+import { VirtualHubs } from "../testing/virtual-hubs.js";
 
 const hubs = new VirtualHubs();
+const { eventually } = hubs;
 afterEach(() => hubs.close());
 
 const digestOf = (text: string) => createHash("sha256").update(text).digest("hex");
