@@ -1,46 +1,58 @@
-/**
- * Asks one keeper which events it has. The query uses its own stream, separate from the streams of normal replication.
- * A node asks this before it deletes events because of their age.
- */
+/** Asks one keeper which events it has. Each question uses a stream of its own, which ends with the answer. */
 import { encodePosition, Incarnations, Position } from "@meshwork/log";
 import { encodeTopicGive, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
-import { readHas } from "./channel.js";
+import { encodeForRequest, readHas } from "./channel.js";
 import { withChannel } from "./opening.js";
 import { refusalIn } from "./refusals.js";
-import type { Replicator } from "./replicator.js";
+import type { Replication } from "./replication.js";
 import type { KeeperHas } from "./topic-core.js";
 
 const ANSWER_MS = 5_000;
 
+interface Asking {
+  /** Ends the question. Without a signal, the question ends after `ANSWER_MS`, or when the replicator stops. */
+  readonly signal?: AbortSignal;
+  /** A question about this node's own events tells the keeper the incarnations of this position. */
+  readonly own?: Position;
+  /** The answer's incarnations are added to this list. By default, they are kept apart from those of the log. */
+  readonly incarnations?: Incarnations;
+}
+
+interface KeeperReply {
+  /** Undefined if the keeper has not answered. `error` then says why. */
+  readonly has?: KeeperHas;
+  readonly error?: unknown;
+  /** True if this node lacks the right to ask. */
+  readonly isRefused: boolean;
+}
+
 /**
- * Asks a keeper which events it has. Asking about this node's own events needs the right to write, and asking about all
- * events needs the right to read. Resolves with "refused" if this node lacks that right. Resolves with undefined if
- * the keeper does not answer, or if the replicator stops.
+ * Asks a keeper which events it has, and never rejects. Asking about this node's own events needs the right to write,
+ * and asking about all events needs the right to read.
  */
 export async function askKeeper(
-  { options, deadlines }: Replicator,
+  { options: { topic, log, network }, deadlines }: Replication,
   keeper: string,
   about: "own events" | "all events",
-): Promise<KeeperHas | "refused" | undefined> {
-  const { topic, log, network } = options;
-  const end = new AbortController();
-  const cancel = deadlines.after(ANSWER_MS, () => end.abort());
+  { signal, own = new Position(), incarnations = new Incarnations(log.seen.incarnations) }: Asking = {},
+): Promise<KeeperReply> {
+  const timeout = new AbortController();
+  const cancel = signal === undefined ? deadlines.after(ANSWER_MS, () => timeout.abort()) : undefined;
   try {
-    const read = () => encodeTopicRead({ topic, after: encodePosition(log.seen), live: false, isKeeper: true });
-    const opening =
-      about === "all events"
-        ? network.open(keeper, TOPIC_OPERATIONS.read, read())
-        : network.open(
-            keeper,
-            TOPIC_OPERATIONS.give,
-            encodeTopicGive({ topic, position: encodePosition(new Position()) }),
-          );
-    return await withChannel(opening, end.signal, (channel) =>
-      readHas(channel, new Incarnations(log.seen.incarnations)),
-    );
+    // A keeper begins each push and each read by saying which events it has.
+    const [operation, body] =
+      about === "own events"
+        ? [TOPIC_OPERATIONS.give, encodeTopicGive({ topic, position: encodeForRequest(own) })]
+        : [
+            TOPIC_OPERATIONS.read,
+            encodeTopicRead({ topic, after: encodePosition(log.seen), live: false, isKeeper: true }),
+          ];
+    const opening = network.open(keeper, operation, body);
+    const has = await withChannel(opening, signal ?? timeout.signal, (channel) => readHas(channel, incarnations));
+    return { has, isRefused: false };
   } catch (error) {
-    return refusalIn(error) === undefined ? undefined : "refused";
+    return { error, isRefused: refusalIn(error) !== undefined };
   } finally {
-    cancel();
+    cancel?.();
   }
 }

@@ -78,6 +78,18 @@ export function encodeWithLineages(position: Position, receiverHas?: Position): 
   return encodePosition(position, Math.min(POSITION_LIMITS.incarnations / 2, MAX_LISTED / ends), receiverHas);
 }
 
+const MAX_REQUEST_BYTES = 256 * 1024;
+
+/**
+ * Encodes a position for a request to a keeper. For each branch, it lists up to `named` incarnations, newest first. It
+ * leaves out older incarnations that the keeper already knows (`keeperHas`). If the result exceeds `MAX_REQUEST_BYTES`,
+ * it lists at most three incarnations of each branch instead.
+ */
+export function encodeForRequest(position: Position, keeperHas?: Position, named = NAMED_INCARNATIONS): Uint8Array {
+  const bytes = encodePosition(position, named, keeperHas);
+  return bytes.length <= MAX_REQUEST_BYTES ? bytes : encodePosition(position);
+}
+
 /**
  * Encodes which events this log has, of one writer or of all writers. A writer can receive this message after each of
  * its events, so the message for one writer is simplified to keep it short. For example, if only the events 3 and 7 are

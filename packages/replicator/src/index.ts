@@ -1,13 +1,16 @@
+export type { AppendHooks, Appending } from "./appender.js";
 export { askKeeper } from "./ask-keeper.js";
 export type { Channel, Network } from "./channel.js";
-export { adoptIncarnationsOf, encodeWithLineages, readHas, readSeen } from "./channel.js";
+export { adoptIncarnationsOf, encodeForRequest, encodeWithLineages, readHas, readSeen } from "./channel.js";
 export { agreesToFrames, expandedPush } from "./compression.js";
+export { digestOf } from "./digest.js";
 export * from "./invariants.js";
 export type { KeeperArchive } from "./keeper-archive.js";
 export { askForLosses, type KeeperLoss } from "./losses.js";
 export { OwnLosses } from "./own-losses.js";
 export { eventsLost, type LostRange, ReadLosses } from "./read-losses.js";
 export { refusalIn } from "./refusals.js";
+export type { Receiver } from "./replication.js";
 export * from "./replicator.js";
 export * from "./topic-core.js";
 export * from "./topic-reader.js";

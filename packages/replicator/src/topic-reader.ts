@@ -34,6 +34,7 @@ import {
 } from "@meshwork/log";
 import { DecodeError, encodeTaken, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { type Channel, Chunks, readAnswer } from "./channel.js";
+import { clarify } from "./clarify.js";
 import { offerOf } from "./compression.js";
 import { archiveErrorIn } from "./keeper-archive.js";
 import { isLostConnection } from "./leaf-keepers.js";
@@ -254,7 +255,8 @@ export class TopicReader<T> {
   async *#readKept(reading: Reading): AsyncGenerator<readonly T[]> {
     if (!reading.live) {
       yield* this.#readComplete(reading);
-      if (!reading.signal.aborted && reading.beginning?.last !== 0) this.#replicator.checkPulls(reading.position);
+      if (!reading.signal.aborted && reading.beginning?.last !== 0)
+        this.#replicator.unpulled.checkProven(reading.position);
       return;
     }
     const stop = this.#options.server.readLive();
@@ -290,7 +292,8 @@ export class TopicReader<T> {
     await this.#log.countLosses();
     await this.#pullAll(reading);
     const { last } = reading.beginning ?? {};
-    if (this.#replicator.lacksArchivedFor({ last, key: reading.key })) return yield* this.#readFromKeepers(reading);
+    if (this.#replicator.unpulled.lacksArchivedFor({ last, key: reading.key }))
+      return yield* this.#readFromKeepers(reading);
     const read = (each: Reading) => this.#readRepaired(each, () => this.#pullAll(reading));
     if (last !== undefined && reading.key !== undefined) yield* this.#readLastOfKey(reading, last, read);
     else yield* atMost(reading, read(reading));
@@ -347,12 +350,12 @@ export class TopicReader<T> {
     }
     onBegin?.();
     const session = position.rebasedOn(new Incarnations(log.seen.incarnations));
-    const clarify = (writer: string) => this.#replicator.clarify(session, writer, signal);
+    const askFor = (writer: string) => clarify(this.#replicator, session, writer, signal);
     const onSkipped = (events: readonly Span[]) => {
       learnIncarnations(position, log.seen, events);
       for (const span of events) addSpan(position, span);
     };
-    const options = { live, signal, clarify, offset, share, pool, key, onSkipped, beginning, isPatient: live };
+    const options = { live, signal, clarify: askFor, offset, share, pool, key, onSkipped, beginning, isPatient: live };
     for await (const batches of log.readHistory(session, options)) {
       learnIncarnations(position, log.seen, batches);
       if (share === undefined || countEvents(batches) <= FEW_EVENTS) yield this.#eventsOf(batches, reading);

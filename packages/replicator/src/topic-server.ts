@@ -46,11 +46,14 @@ import {
   encodeWithLineages,
   sendSeen,
 } from "./channel.js";
+import { clarify } from "./clarify.js";
+import { digestOfLog } from "./digest.js";
 import { DICTIONARY_BYTES, FrameEncoder } from "./frames.js";
 import { GrowthBudget } from "./growth-budget.js";
 import { LeafPulls } from "./leaf-pulls.js";
 import { encodeLimits } from "./limits.js";
-import { digestOfLog, type Receiver, type Replicator } from "./replicator.js";
+import type { Receiver } from "./replication.js";
+import type { Replicator } from "./replicator.js";
 
 /** While this keeper has no live reader, it allows writers to buffer their events for this long. */
 const MAY_WAIT_MS = 250;
@@ -426,7 +429,7 @@ export class TopicServer {
     if (log.archive !== undefined && !isKeeper) await log.archive.ready({ signal });
     const position = log.admit(after, log.seen.incarnations);
     // A leaf asks only one keeper. This error makes it ask the next keeper, which may have the archive.
-    if (request.isLeaf && !live && this.#replicator.lacksArchivedFor(beginning, position))
+    if (request.isLeaf && !live && this.#replicator.unpulled.lacksArchivedFor(beginning, position))
       throw new MeshError("MESH_E_ARCHIVE", "older events are only in the archive of another keeper");
     if (!live && !isKeeper && this.#options.archiveError?.()) await this.checkArchive(beginning, position);
     share?.hold("overhead", memoryOf(position) + (isFramed ? DICTIONARY_BYTES : 0));
@@ -454,7 +457,6 @@ export class TopicServer {
     });
     const { onStart, onFile = () => {}, onSent } = isKeeper || looks ? {} : hooks;
     onStart?.(position);
-    const clarify = (writer: string) => this.#replicator.clarify(position, writer, signal);
     const leftOut = new LeftOut(key === undefined ? new Position() : position);
     const encoder = isFramed ? new FrameEncoder(this.#replicator.frameCounts) : undefined;
     const send = async (parts: readonly Uint8Array[]) => {
@@ -475,7 +477,8 @@ export class TopicServer {
     // A reader can tell the keeper to skip checking the batches' hashes. With a key filter, the keeper checks them
     // anyway, because it has to parse the batches itself.
     const unchecked = isUnchecked === true && key === undefined;
-    const options = { live, signal, clarify, onFile, share, key, onSkipped, unchecked, beginning };
+    const askFor = (writer: string) => clarify(this.#replicator, position, writer, signal);
+    const options = { live, signal, clarify: askFor, onFile, share, key, onSkipped, unchecked, beginning };
     // A read normally includes archived events, but a request with `isKeeper` does not. Keepers set that flag when they
     // pull. Writers also set it, when they start a read only to learn which events this keeper has. Without the flag,
     // each such read would make this keeper download an archive object.
@@ -491,7 +494,7 @@ export class TopicServer {
       return channel.reset(ASK_AGAIN);
     // Fail a leaf's read if this keeper, while pulling, has skipped events that could not be proven authentic. The leaf
     // asks no other keeper, so it would not notice that events are missing.
-    if (request.isLeaf && !live && last !== 0) this.#replicator.checkPulls(position);
+    if (request.isLeaf && !live && last !== 0) this.#replicator.unpulled.checkProven(position);
   }
 
   /** Makes a live reader ask again when the losses that concern it differ from those in this keeper's first answer. */

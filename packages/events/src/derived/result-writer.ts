@@ -139,7 +139,8 @@ export class ResultWriter {
    */
   store(results: readonly Uint8Array[]): Promise<EventName> {
     const { replicator } = this.#options.replica;
-    const store = () => replicator.appendAfter(results, WITHOUT_COPIES.timeoutMs, (batches) => this.#send(batches));
+    const store = () =>
+      replicator.appender.appendAfter(results, WITHOUT_COPIES.timeoutMs, (batches) => this.#send(batches));
     return this.#claim?.write(store) ?? store();
   }
 

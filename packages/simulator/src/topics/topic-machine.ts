@@ -240,7 +240,7 @@ export class TopicMachine {
   }
 
   async append(topic: string, event: Buffer, copies: number, timeoutMs = 10_000): Promise<EventName | undefined> {
-    return this.running?.get(topic)?.replicator.append(event, copies, timeoutMs);
+    return this.running?.get(topic)?.replicator.appender.append(event, copies, timeoutMs);
   }
 
   keepersAre(): void {

@@ -191,15 +191,16 @@ export class Inquiry {
     const { key, replicator, archive } = this.#replica;
     const answers = await Promise.all(replicator.keepers.map(({ id }) => askKeeper(replicator, id, "all events")));
     const [seen, held] = [new Position(), new Position()];
-    for (const answer of answers) {
-      if (typeof answer !== "object") continue;
-      seen.merge(answer.seen);
-      held.merge(answer.held);
+    for (const { has } of answers) {
+      if (has === undefined) continue;
+      seen.merge(has.seen);
+      held.merge(has.held);
     }
     const view = archive?.catalog.view;
     if (view !== undefined) seen.merge(view.uploaded);
     if (view !== undefined) held.merge(view.readable);
-    const hasAll = !answers.includes(undefined) && (archive === undefined || view !== undefined);
+    const haveAnswered = answers.every(({ has, isRefused }) => has !== undefined || isRefused);
+    const hasAll = haveAnswered && (archive === undefined || view !== undefined);
     return { seen, held, isCertain: hasAll && this.#host.members.knows(meshOf(key)) };
   }
 }

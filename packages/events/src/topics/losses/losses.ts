@@ -119,8 +119,8 @@ export class Losses {
     // A former keeper may also miss the events of other writers.
     const about = log.missing.onlyWriter(own).count === log.missing.count ? "own events" : "all events";
     for (const { id } of replicator.keepers) {
-      const has = log.losses.length > 0 ? await askKeeper(replicator, id, about) : undefined;
-      const confirmed = typeof has === "object" ? has.seen : new Position();
+      const reply = log.losses.length > 0 ? await askKeeper(replicator, id, about) : undefined;
+      const confirmed = reply?.has?.seen ?? new Position();
       const events = log.missing.sharedWith(confirmed);
       if (events.count > 0) await log.forgo(events, { reason: "confirmed", events, confirmed });
     }

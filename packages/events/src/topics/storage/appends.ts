@@ -31,12 +31,12 @@ export class Appends {
     const replica = this.#waiting.has(key) ? undefined : this.#replicas.ready(key);
     const isMakingRoom = replica?.space.isTight && this.#reserve.makeRoom(replica.space) !== undefined;
     const waitsForRoom = isMakingRoom && replica.space.isNearFloor;
-    if (replica !== undefined && !waitsForRoom) return void replica.replicator.add(events, how, done);
+    if (replica !== undefined && !waitsForRoom) return void replica.replicator.appender.add(events, how, done);
     this.#count(key, 1);
     this.#open(key).then(
       ({ replicator }) => {
         this.#count(key, -1);
-        replicator.add(events, how, done);
+        replicator.appender.add(events, how, done);
       },
       (error) => {
         this.#count(key, -1);

@@ -18,8 +18,8 @@ export async function dropConfirmed(replicator: Replicator): Promise<void> {
   const { log } = replicator.options;
   if (log.bytes < MIN_BYTES || replicator.keepers.length === 0) return;
   const dropAfterAnswer = async (keeper: string) => {
-    const has = await askKeeper(replicator, keeper, "own events");
-    if (has === undefined || has === "refused") throw new Error(`${keeper} has not answered`);
+    const { has } = await askKeeper(replicator, keeper, "own events");
+    if (has === undefined) throw new Error(`${keeper} has not answered`);
     await log.trim(0, has.held);
     if (log.bytes < MIN_BYTES) return;
     if (!has.held.rebasedOn(log.seen.incarnations).contains(log.held)) throw new Error(`${keeper} lacks events`);

@@ -114,8 +114,9 @@ export class RuleDays {
     const { replicator } = this.#options;
     const questions = ["own events", "all events"] as const;
     for (const about of this.#hasOthers(replicator.options.log.seen) ? questions.toReversed() : questions) {
-      const has = this.#stop.signal.aborted ? undefined : await askKeeper(replicator, keeper, about);
-      if (has !== "refused") return has === undefined ? [] : [has];
+      if (this.#stop.signal.aborted) break;
+      const { has, isRefused } = await askKeeper(replicator, keeper, about);
+      if (!isRefused) return has === undefined ? [] : [has];
     }
     return [];
   }
