@@ -19,8 +19,8 @@ import {
 import { MeshError } from "@meshwork/protocol";
 import { askKeeper } from "./ask-keeper.js";
 import { addStored, Copies, type CopyGroup, endWait } from "./copies.js";
+import type { KeeperHas } from "./core-types.js";
 import type { Replication, ReplicatorOptions } from "./replication.js";
-import type { KeeperHas } from "./topic-core.js";
 
 /** Before its first append, a node waits up to this long to learn whether a keeper has earlier events of this node. */
 const RESUME_WAIT_MS = 1_000;

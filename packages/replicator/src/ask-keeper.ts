@@ -2,10 +2,10 @@
 import { encodePosition, Incarnations, Position } from "@meshwork/log";
 import { encodeTopicGive, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { encodeForRequest, readHas } from "./channel.js";
+import type { KeeperHas } from "./core-types.js";
 import { withChannel } from "./opening.js";
 import { refusalIn } from "./refusals.js";
 import type { Replication } from "./replication.js";
-import type { KeeperHas } from "./topic-core.js";
 
 const ANSWER_MS = 5_000;
 

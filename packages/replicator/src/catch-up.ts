@@ -13,10 +13,10 @@
  */
 import { type Batch, type Clock, type Log, Position } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
+import type { Keeper } from "./core-types.js";
 import type { Invariant } from "./invariants.js";
 import { deletedForAll, type KeeperAnswer } from "./limits.js";
 import { ReturningEvents } from "./returning-events.js";
-import type { Keeper } from "./topic-core.js";
 
 /**
  * If a keeper's pulls have not finished, but have delivered no events for this long, the keeper stops waiting and

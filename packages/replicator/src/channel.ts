@@ -18,8 +18,8 @@ import {
   QUESTION,
 } from "@meshwork/log";
 import { encodeTopicSeen, type Hold, MeshError, type Share, type TopicSeen, takeTopicSeen } from "@meshwork/protocol";
+import type { KeeperHas } from "./core-types.js";
 import { Expansion, type ExpansionOptions } from "./expansion.js";
-import type { KeeperHas } from "./topic-core.js";
 
 export interface Channel {
   /** Returns a promise if the caller should wait for a slow receiver. The promise rejects if the stream has failed. */

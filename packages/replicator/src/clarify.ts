@@ -2,8 +2,8 @@
 import { encodePosition, Incarnations, type Position } from "@meshwork/log";
 import { encodeTopicStarts, type MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { decodeHas } from "./channel.js";
+import type { Keeper } from "./core-types.js";
 import type { Replication } from "./replication.js";
-import type { Keeper } from "./topic-core.js";
 
 /**
  * How long `clarify` keeps asking the keepers about a writer's incarnations. The time is long enough for the mesh to

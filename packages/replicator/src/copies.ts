@@ -5,7 +5,7 @@
  * Each replicator owns one instance. An append is tracked only while it is queued for the disk or waits for its copies.
  */
 import type { EventName } from "@meshwork/log";
-import type { EventNames, Wait } from "./topic-core.js";
+import type { EventNames, Wait } from "./core-types.js";
 
 /**
  * A set of appends that share one wait for copies. They go to disk in the same write, and have the same `copies` and

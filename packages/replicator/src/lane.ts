@@ -3,8 +3,8 @@
  * or when `TopicCore` cancels it.
  */
 import type { Channel } from "./channel.js";
+import type { KeeperHas, OpenLane } from "./core-types.js";
 import type { Replication } from "./replication.js";
-import type { KeeperHas, OpenLane } from "./topic-core.js";
 
 export abstract class Lane {
   readonly decision: OpenLane;

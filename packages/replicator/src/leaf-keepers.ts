@@ -14,7 +14,7 @@
  */
 import type { Clock } from "@meshwork/log";
 import { type MeshError, setNewest } from "@meshwork/protocol";
-import type { Keeper } from "./topic-core.js";
+import type { Keeper } from "./core-types.js";
 
 /**
  * A leaf normally pushes to one keeper, and to extra keepers when a program asks for several `copies`. Afterwards, the

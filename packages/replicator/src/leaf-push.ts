@@ -9,11 +9,12 @@
  */
 import { type Batch, Position, writerOf } from "@meshwork/log";
 import type { Channel } from "./channel.js";
+import type { OpenLane } from "./core-types.js";
 import type { OpenPush, PushPolicy } from "./push-policy.js";
 import { UNCONFIRMED_MS, whenUnconfirmed } from "./push-watch.js";
 import type { Replication } from "./replication.js";
 import { SyncedWrites } from "./synced-writes.js";
-import type { OpenLane, TopicCore } from "./topic-core.js";
+import type { TopicCore } from "./topic-core.js";
 
 /**
  * A leaf waits this long for its keeper to catch up with the other keepers, and then switches to another keeper. If a

@@ -4,7 +4,7 @@
  */
 import { Position } from "@meshwork/log";
 import type { TopicLimits, TopicSeen } from "@meshwork/protocol";
-import type { KeeperHas } from "./topic-core.js";
+import type { KeeperHas } from "./core-types.js";
 
 /** What another keeper has answered to a pull. */
 export interface KeeperAnswer extends KeeperHas {

@@ -6,11 +6,11 @@ import { type Beginning, encodePosition, type Log, Position } from "@meshwork/lo
 import { encodeTopicCompare, encodeTopicRead, type MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { adoptIncarnations, adoptIncarnationsOf, decodeHas, readAnswer } from "./channel.js";
 import { offerOf } from "./compression.js";
+import type { Keeper, OpenLane } from "./core-types.js";
 import { digestOfLog } from "./digest.js";
 import { Lane } from "./lane.js";
 import { decodeLimits } from "./limits.js";
 import type { Replication } from "./replication.js";
-import type { Keeper, OpenLane } from "./topic-core.js";
 import { Unproven } from "./unproven.js";
 
 /** Each replicator owns one instance. A keeper's entries are replaced by its next pull, and go when the keeper goes. */

@@ -10,11 +10,12 @@ import { Incarnations, type Position, writerOf } from "@meshwork/log";
 import { encodeTopicGive, TOPIC_OPERATIONS, type TopicSeen } from "@meshwork/protocol";
 import { adoptIncarnations, decodeHas, encodeForRequest, Outbox, readSeen } from "./channel.js";
 import { offerOf } from "./compression.js";
+import type { OpenLane } from "./core-types.js";
 import { FrameEncoder } from "./frames.js";
 import { Lane } from "./lane.js";
 import type { OpenPush, PushPolicy } from "./push-policy.js";
 import type { Replication } from "./replication.js";
-import type { OpenLane, TopicCore } from "./topic-core.js";
+import type { TopicCore } from "./topic-core.js";
 
 /**
  * The request that opens a push stream normally lists the writer's incarnations that the keeper lacks. Until the keeper

@@ -5,7 +5,7 @@
  * Each replicator owns one instance, which holds up to three entries (query, push and pull) for each current keeper.
  */
 import { MeshError } from "@meshwork/protocol";
-import type { Keeper, LaneKind } from "./topic-core.js";
+import type { Keeper, LaneKind } from "./core-types.js";
 
 const CODE = "MESH_E_NOT_ADMITTED";
 

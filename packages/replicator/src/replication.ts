@@ -3,6 +3,7 @@ import type { Batch, Clock, Log, Position } from "@meshwork/log";
 import type { MeshError, TopicLimits } from "@meshwork/protocol";
 import type { CatchUp } from "./catch-up.js";
 import type { Network } from "./channel.js";
+import type { CoreEvent, Decision, Keeper, Wait } from "./core-types.js";
 import type { Deadlines } from "./deadlines.js";
 import type { FrameCounts } from "./frames.js";
 import type { Invariant } from "./invariants.js";
@@ -10,7 +11,6 @@ import type { KeeperArchive } from "./keeper-archive.js";
 import type { LeafKeepers } from "./leaf-keepers.js";
 import type { OwnLosses } from "./own-losses.js";
 import type { Refusals } from "./refusals.js";
-import type { CoreEvent, Decision, Keeper, Wait } from "./topic-core.js";
 import type { UnprovenOptions } from "./unproven.js";
 
 /**

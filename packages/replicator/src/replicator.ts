@@ -20,6 +20,7 @@ import { type Batch, type MayGrow, type Position, writerOf } from "@meshwork/log
 import { encodeTopicCompare, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { Appender } from "./appender.js";
 import { CatchUp } from "./catch-up.js";
+import type { CoreEvent, Decision, Keeper, KeeperState, OpenLane, Wait } from "./core-types.js";
 import { Deadlines } from "./deadlines.js";
 import { digestOf } from "./digest.js";
 import type { FrameCounts } from "./frames.js";
@@ -34,15 +35,7 @@ import { MemberPush } from "./push-policy.js";
 import { QueryLane } from "./query-lane.js";
 import { Refusals } from "./refusals.js";
 import type { Answer, Replication, ReplicatorOptions } from "./replication.js";
-import {
-  type CoreEvent,
-  type Decision,
-  type Keeper,
-  type KeeperState,
-  type OpenLane,
-  TopicCore,
-  type Wait,
-} from "./topic-core.js";
+import { TopicCore } from "./topic-core.js";
 
 export class Replicator implements Replication {
   readonly options: ReplicatorOptions;

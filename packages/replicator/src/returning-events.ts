@@ -15,7 +15,7 @@
 
 import { addSpan, type Batch, type Log, Position } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
-import type { KeeperHas } from "./topic-core.js";
+import type { KeeperHas } from "./core-types.js";
 
 /**
  * A log is treated as full above this fraction of its size limit. The margin allows for events that other writers push

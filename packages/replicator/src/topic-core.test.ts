@@ -4,7 +4,8 @@
  */
 import { Position } from "@meshwork/log";
 import { expect, test } from "vitest";
-import { type CoreEvent, type Decision, type Keeper, TopicCore, type Wait } from "./topic-core.js";
+import type { CoreEvent, Decision, Keeper, Wait } from "./core-types.js";
+import { TopicCore } from "./topic-core.js";
 
 const SELF = "aa";
 const START = "s1";

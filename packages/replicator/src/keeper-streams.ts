@@ -1,0 +1,269 @@
+/**
+ * Reads from one keeper on one stream. Each `TopicReader` owns one instance, which remembers the streams of live reads
+ * until they end.
+ */
+import {
+  type Batch,
+  decodeLosses,
+  decodePosition,
+  encodePosition,
+  Incarnations,
+  MAX_WRITERS,
+  Position,
+} from "@meshwork/log";
+import { DecodeError, encodeTaken, encodeTopicRead, type MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { type Channel, Chunks, readAnswer } from "./channel.js";
+import { offerOf } from "./compression.js";
+import type { DiskReader } from "./disk-reader.js";
+import { openedUnlessAborted } from "./opening.js";
+import { countEvents, inPortions, portionsOf } from "./portions.js";
+import type { LossAnswer } from "./read-losses.js";
+import {
+  afterAnswer,
+  beginningNow,
+  eventsOf,
+  learnIncarnations,
+  PAUSE_MS,
+  type Reading,
+  type TopicReaderOptions,
+} from "./reading.js";
+import type { Replicator } from "./replicator.js";
+
+/**
+ * The assumed travel time of a read request to the keeper.
+ *
+ * A live read with `last` must also return every event that arrives after the program has called `read`. The request
+ * therefore tells the keeper how long ago that call was, including this travel time. If the keeper's answer takes
+ * longer than the assumed time, the keeper may have skipped some of those events. The reader then repeats the request,
+ * with twice the measured time as the travel time. It stops repeating once the assumed time has reached
+ * `MAX_TRAVEL_MS`.
+ */
+const TRAVEL_MS = 10;
+const MAX_TRAVEL_MS = 5_000;
+
+export class KeeperStreams<T> {
+  readonly #options: TopicReaderOptions<T>;
+  readonly #replicator: Replicator;
+  readonly #disk: DiskReader<T>;
+  /** Holds the open streams, each with the id of its keeper. */
+  readonly #streams = new Map<Channel, string>();
+  /**
+   * True once a keeper has sent a batch with a wrong hash. From then on, the reader asks keepers to check the hashes
+   * before they send batches. Normally only the reader checks them, because the check would be 40 % of a keeper's work
+   * for a read.
+   */
+  #hasSeenDamage = false;
+
+  constructor(options: TopicReaderOptions<T>, disk: DiskReader<T>) {
+    this.#options = options;
+    this.#replicator = options.replicator;
+    this.#disk = disk;
+  }
+
+  /**
+   * Ends the streams from nodes that are no longer keepers, because those nodes get no new events. The reads continue
+   * at other keepers.
+   */
+  leaveFormerKeepers(): void {
+    for (const [channel, keeper] of this.#streams)
+      if (!this.#replicator.keepers.some(({ id }) => id === keeper)) channel.destroy();
+  }
+
+  /** Yields the events that the keeper has seen, without reading any. */
+  async *query(
+    keeper: string,
+    signal: AbortSignal,
+  ): AsyncGenerator<{ readonly keeper: string; readonly seen: Position }> {
+    const seen = new Position();
+    const query = {
+      position: new Position(),
+      beginning: { last: 0 },
+      live: false,
+      signal,
+      timeoutMs: 0,
+      askedAtMs: 0,
+      looks: true,
+    };
+    for await (const _ of this.read(keeper, { ...query, seenBefore: undefined }, (answer) => seen.merge(answer)));
+    yield { keeper, seen };
+  }
+
+  /** Yields the keeper's events. Calls `onAnswer` when the keeper has chosen the starting point. */
+  async *read(
+    keeper: string,
+    reading: Reading,
+    onAnswer: (seen: Position) => void = () => {},
+    travelMs = TRAVEL_MS,
+  ): AsyncGenerator<readonly T[]> {
+    const { position, live, signal, looks, key, client } = reading;
+    const { topic, network, clock, leaf } = this.#replicator.options;
+    const openedAtMs = clock.nowMs();
+    const request = {
+      topic,
+      after: encodePosition(position),
+      live,
+      isKeeper: false,
+      looks,
+      key,
+      client,
+      frames: offerOf(network),
+    };
+    // A keeper may normally send batches without checking their hashes, because the reader checks them and repeats the
+    // read if a batch is damaged. If the read asks for the `last` few events, the keeper must check the hashes, because
+    // a repeated read could select different events.
+    const unchecked = !this.#hasSeenDamage && reading.beginning?.last === undefined;
+    const body = encodeTopicRead({
+      ...request,
+      unchecked,
+      isLeaf: leaf && true,
+      ...beginningNow(clock, reading, travelMs),
+    });
+    const channel = await openedUnlessAborted(network.open(keeper, TOPIC_OPERATIONS.read, body), signal);
+    let stop = () => channel.destroy();
+    const onAbort = () => stop();
+    signal.addEventListener("abort", onAbort);
+    if (signal.aborted) stop();
+    if (live) this.#streams.set(channel, keeper);
+    let rest = reading;
+    try {
+      // Stop reading from this peer if it is no longer a keeper. While the stream was opening, a new rule may have
+      // forbidden the peer to keep the topic.
+      if (live && !this.#replicator.keepers.some(({ id }) => id === keeper)) return;
+      if (!live) channel.end();
+      const { last } = reading.beginning ?? {};
+      const { seen, skipped, takenEveryMs, losses, chunks } = await answerOf(channel, reading, this.#replicator);
+      const tookMs = clock.nowMs() - openedAtMs;
+      if (last !== undefined && live && tookMs > travelMs && travelMs < MAX_TRAVEL_MS) {
+        channel.destroy();
+        return yield* this.read(keeper, reading, onAnswer, 2 * tookMs);
+      }
+      // With `last: 0`, the program wants only new events. Skip the events that this node already had when the program
+      // started the read, even if they reached the keeper after that moment.
+      if (last === 0 && live && reading.seenBefore !== undefined)
+        position.merge(reading.seenBefore.rebasedOn(new Incarnations()));
+      // The keeper lists in `skipped` the events before the read's starting point. Count them as read only if the
+      // reader asked for a starting point. Otherwise a malicious keeper could use this list to hide all events.
+      if (skipped !== undefined && reading.beginning !== undefined) position.merge(skipped);
+      rest = afterAnswer(reading);
+      onAnswer(seen);
+      reading.losses?.heard(keeper, { ...losses, seen });
+      let delivered = 0;
+      const deliver = (batches: readonly Batch[]) => {
+        const events = eventsOf(this.#options, batches, reading);
+        // Count all events of the batches, even those that the key filter drops. This number is reported to the keeper,
+        // which compares it with the number of events that it has sent.
+        delivered += key === undefined ? events.length : countEvents(batches);
+        return events;
+      };
+      if (live) {
+        const taken = () => Math.max(0, delivered - (reading.untaken?.() ?? 0));
+        if (takenEveryMs === undefined) channel.end();
+        else stop = this.#reportTaken(channel, takenEveryMs, taken);
+      }
+      if (last !== undefined && live) yield* this.#disk.appendedSince(reading);
+      for (let batches = await chunks.next(); batches !== undefined; batches = await chunks.next()) {
+        const admitted = await this.#options.prove(keeper, batches);
+        if (admitted.length < batches.length) reading.unproven?.add(this.#replicator.nameOf(keeper), batches, admitted);
+        for (const proven of portionsOf(admitted)) {
+          learnIncarnations(position, seen, proven);
+          if (reading.share === undefined) yield deliver(proven);
+          else yield* inPortions(proven, reading, deliver);
+        }
+      }
+    } catch (error) {
+      // A keeper ends the stream with this code if its losses have changed. Its next answer describes them.
+      const hasNewLosses = (error as MeshError | undefined)?.handlerCode === "MESH_E_EVENTS_LOST";
+      if (!hasNewLosses && !(unchecked && error instanceof DecodeError)) throw error;
+      this.#hasSeenDamage ||= !hasNewLosses;
+      stop();
+      channel.destroy();
+      yield* this.read(keeper, hasNewLosses ? rest : reading, onAnswer, travelMs);
+    } finally {
+      this.#streams.delete(channel);
+      signal.removeEventListener("abort", onAbort);
+      stop();
+    }
+  }
+
+  /**
+   * Reports to the keeper how many events of this stream the program has consumed. It checks the count every `everyMs`,
+   * and sends a report only if the count has changed. Returns a function that sends a final report and ends the stream.
+   */
+  #reportTaken(channel: Channel, everyMs: number, taken: () => number): () => void {
+    const { after } = this.#replicator.options.clock;
+    let lastReported = -1;
+    let cancel = () => {};
+    const report = () => {
+      const events = taken();
+      if (events !== lastReported) channel.write(encodeTaken(events))?.catch(() => {});
+      lastReported = events;
+    };
+    const reportPeriodically = () => {
+      report();
+      cancel = after(everyMs, reportPeriodically);
+    };
+    reportPeriodically();
+    let hasEnded = false;
+    return () => {
+      if (hasEnded) return;
+      hasEnded = true;
+      cancel();
+      report();
+      channel.end();
+      // The keeper normally responds by ending its half of the stream. If the keeper is gone, this timer destroys the
+      // stream.
+      this.#replicator.deadlines.after(PAUSE_MS, () => channel.destroy());
+    };
+  }
+}
+
+interface KeeperAnswer {
+  readonly seen: Position;
+  readonly skipped: Position | undefined;
+  readonly takenEveryMs: number | undefined;
+  readonly losses: Omit<LossAnswer, "seen">;
+}
+
+/**
+ * Returns the keeper's first message, and a queue that delivers its batches one chunk at a time. Events that the keeper
+ * leaves out because of a key filter count as read.
+ */
+async function answerOf(channel: Channel, { position, key, share }: Reading, { options, frameCounts }: Replicator) {
+  const { clock } = options;
+  const chunks = new Chunks(clock, share);
+  const unfinished = share?.count("memory");
+  const framed = share?.count("memory");
+  let onSeen: (answer: KeeperAnswer) => void = () => {};
+  const answered = new Promise<KeeperAnswer>((resolve) => {
+    onSeen = resolve;
+  });
+  const ended = readAnswer(channel, {
+    seen: ({ position, skipped, takenEveryMs, losses: encoded = new Uint8Array(0) }) => {
+      const losses = decodeLosses(encoded);
+      onSeen({ seen: decodePosition(position), skipped: skipped && decodePosition(skipped), takenEveryMs, losses });
+      return undefined;
+    },
+    take: (batches) => chunks.put(batches),
+    frames: { counts: frameCounts, clock, share, onHeld: (bytes) => framed?.set(bytes) },
+    // Count the bytes twice, because the parts of a batch stay in memory while they are copied into the whole batch.
+    unfinished: (bytes) => unfinished?.set(2 * bytes),
+    leftOut: (events) => {
+      // Ignore the keeper's list of left-out events unless the read has a key filter. A malicious keeper could
+      // otherwise use that list to hide all events.
+      if (key === undefined) return;
+      position.merge(events);
+      if (position.writerCount > MAX_WRITERS) throw new Error("the keeper names too many writers");
+    },
+  });
+  ended.then(
+    () => chunks.end(),
+    (error) => {
+      unfinished?.release();
+      framed?.release();
+      chunks.fail(error);
+    },
+  );
+  // If the stream fails or ends before the first message, `ended` rejects.
+  const answer = await Promise.race([answered, ended.then(() => answered)]);
+  return { ...answer, chunks };
+}
