@@ -66,6 +66,8 @@ export type Wait = { readonly untilMs: number } & (
 export type CoreEvent =
   /** Lists all current keepers, except this node. */
   | { readonly kind: "keepers"; readonly keepers: readonly Keeper[] }
+  /** The mesh has new rules, which may allow what a keeper has refused. */
+  | { readonly kind: "rules-changed" }
   /** The log has new events. */
   | { readonly kind: "changed" }
   /** This node must pull from all keepers immediately, for example because its log has lost events. */

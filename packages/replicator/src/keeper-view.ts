@@ -123,6 +123,13 @@ export class KeeperView {
     this.knowsAll ||= lane !== "push";
   }
 
+  /** Ends the back-off of all lanes, and schedules a pull. */
+  retryNow(nowMs: number): void {
+    for (const kind of LANES)
+      Object.assign(this.lanes[kind], { failures: 0, notBeforeMs: nowMs, lastError: undefined });
+    this.isInSync = false;
+  }
+
   /** Forgets which events the keeper has. */
   forget(): void {
     this.has = undefined;

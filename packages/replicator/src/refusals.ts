@@ -33,8 +33,11 @@ export function readerRefusalIn(error: unknown): MeshError | undefined {
 export class Refusals {
   readonly #byLane = new Map<string, MeshError>();
 
-  get size(): number {
-    return this.#byLane.size;
+  /** Forgets all refusals. Returns whether there were any. */
+  clear(): boolean {
+    const hadAny = this.#byLane.size > 0;
+    this.#byLane.clear();
+    return hadAny;
   }
 
   /** Records the outcome of the latest query, push or pull with a keeper. Returns whether the keeper refused it. */

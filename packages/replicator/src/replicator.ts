@@ -56,6 +56,8 @@ export class Replicator implements Replication {
   archive: KeeperArchive | undefined;
   /** Called when a leaf has chosen its keepers anew. */
   onChosen = () => {};
+  /** Called when new rules may allow what a keeper has refused. */
+  onRetry = () => {};
   #keepers: readonly Keeper[] = [];
   #cancelTick = () => {};
   #tickAtMs = Number.POSITIVE_INFINITY;
@@ -149,6 +151,13 @@ export class Replicator implements Replication {
   keepersAre(keepers: readonly Keeper[]): void {
     if (this.leafKeepers === undefined) this.#use(keepers);
     else this.leafKeepers.keepersAre(keepers);
+  }
+
+  /** Call this when the mesh has new rules. If a keeper has refused this node, the node tries again at once. */
+  rulesChanged(): void {
+    if (!this.refusals.clear()) return;
+    this.handle({ kind: "rules-changed" });
+    this.onRetry();
   }
 
   #use(keepers: readonly Keeper[]): void {

@@ -64,6 +64,16 @@ test("a failure delays only its own keeper, and an operator can see why", () => 
   expect(happens({ kind: "tick" }, 50)).toEqual(["push office"]);
 });
 
+test("new rules end the pause after a refusal, and leave what the other keepers have confirmed", () => {
+  const { core, happens } = coreWith({ [SELF]: 3 });
+  happens({ kind: "keepers", keepers: [OFFICE, ARCHIVE] });
+  happens({ kind: "reported", keeper: "archive", lane: "push", has: has({ [SELF]: 3 }) });
+  happens({ kind: "ended", keeper: "archive", lane: "push" });
+  happens({ kind: "ended", keeper: "office", lane: "push", error: "refused" });
+  expect(happens({ kind: "rules-changed" })).toEqual(["push office"]);
+  expect(core.states).toMatchObject([{ error: undefined }, { lacks: 0 }]);
+});
+
 test("a node that closes waits for keepers that are there, and for no others", () => {
   const wait: Wait = { kind: "handed-over", untilMs: 10_000 };
   const { happens } = coreWith({ [SELF]: 3 });

@@ -30,7 +30,7 @@
  *    lane to that keeper is open or scheduled.
  * 4. `remember-deleted`: This node does not try to push events that it has deleted, and no reader waits for them.
  * 5. `isolate-failures`: A failure delays only the lane that failed. The delay ends early if that lane's keeper
- *    restarts or appears again.
+ *    restarts or appears again, or if new rules follow a refusal.
  * 6. `ask-before-deleting`: A node deletes its events only after it has queried a keeper for that purpose, and the
  *    keeper has confirmed them. Events that the keeper has already deleted because of its own limits are deleted last.
  * 7. `answer-at-once`: A wait ends as soon as its result is certain, even if the result is a failure. A wait for a
@@ -165,6 +165,7 @@ export class TopicCore {
   #record(event: CoreEvent, nowMs: number): void {
     if ("keeper" in event) this.#recordForKeeper(event, nowMs);
     else if (event.kind === "keepers") this.#replace(event.keepers, nowMs);
+    else if (event.kind === "rules-changed") for (const view of this.#views.values()) view.retryNow(nowMs);
     else if (event.kind === "changed") this.#changed(nowMs);
     else if (event.kind === "lost") for (const view of this.#views.values()) view.compareAt(nowMs);
     else if (event.kind === "wait") this.#begin(event.wait, nowMs);

@@ -56,6 +56,8 @@ export class TopicReader<T> {
     this.#streams = new KeeperStreams(options, this.#disk);
     this.#attempts = new ReadAttempts(options, this.#disk);
     options.replicator.onChosen = () => this.#onChosen();
+    // Only the reads of a leaf back off for long.
+    if (options.replicator.leafKeepers !== undefined) options.replicator.onRetry = () => this.#attempts.endPauses();
   }
 
   /** Called when a leaf has chosen its keepers. If they have changed, all paused reads retry at once. */

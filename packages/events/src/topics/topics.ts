@@ -349,12 +349,8 @@ export class Topics {
     this.readings.endForbidden();
     for (const replica of this.replicas.opened) {
       if (replica.isRemote) continue;
-      const keepers = this.keepers.of(replica.key);
-      // The new rules may allow a request that a keeper has refused, so make the replicator retry at once. The
-      // replicator retries when a keeper has restarted, which it detects by a change of the keeper's field `boot`.
-      // Passing the keepers once without `boot` simulates such a restart.
-      if (replica.replicator.refusals.size > 0) replica.setKeepers(keepers.map(({ boot: _, ...keeper }) => keeper));
-      replica.setKeepers(keepers);
+      replica.setKeepers(this.keepers.of(replica.key));
+      replica.replicator.rulesChanged();
       replica.reader.leaveFormerKeepers();
     }
     // A topic that had no allowed keeper may have one under the new rules, so open such topics to push their events.
