@@ -3,8 +3,9 @@
  * as they arrive. After a restart of the hub, all its clients are behind at the same time, so one read serves many
  * sessions.
  *
- * A read never delivers an event that the feed has not reached yet. That event could overtake earlier messages with QoS
- * 0, which come only from the feed.
+ * 1. A read never delivers an event that the feed has not reached yet. That event could overtake earlier messages with
+ *    QoS 0, which come only from the feed.
+ * 2. A session takes part in one read at a time. Two reads would deliver the same events twice.
  *
  * `Dispatcher` owns this object, and stops it by aborting `signal`. The object holds only sessions of connected
  * clients. A session whose send queue is full leaves the read, and joins a later read.
@@ -12,6 +13,7 @@
 
 import { backOff, type HostClock, type ReadEvent, type Topic } from "@meshwork/events";
 import { Incarnations, type Position, type ReadOffset } from "@meshwork/log";
+import { invariant } from "@meshwork/protocol";
 import type { Delivery } from "../sessions/delivery.js";
 import type { Session } from "../sessions/session.js";
 import { inSlices } from "../topics/in-slices.js";
@@ -70,7 +72,10 @@ export class CatchUps {
     while (this.#behind.size > 0 && !signal.aborted) {
       const readers = new Set(this.#behind);
       this.#behind.clear();
-      for (const session of readers) this.#reading.add(session);
+      for (const session of readers) {
+        invariant(!this.#reading.has(session), "an MQTT session takes part in one read of the log at a time");
+        this.#reading.add(session);
+      }
       try {
         const offset: ReadOffset = {};
         while (this.#letJoin(readers)) await this.#read(readers, offset);

@@ -6,12 +6,14 @@
  * 2. A message with QoS 0 needs no disk. Subscribers receive it as soon as all earlier messages are dispatched, even if
  *    the disk is full. It is stored later, for other hubs and for programs, and the live read skips it.
  * 3. All messages are appended to the log in the order of their arrival.
+ * 4. Each write ends once, and each message with QoS 1 or 2 counts as dispatched once. Otherwise a stopping hub would
+ *    not wait for its last writes, or a message with QoS 0 would overtake earlier messages.
  *
  * `Broker` owns the intake and calls `close`. Each connection limits how many of its messages can wait here.
  */
 import { type HostClock, Queue, type Topic } from "@meshwork/events";
 import type { Appended } from "@meshwork/log";
-import { decodeEvent, encodeEvent, headersForHub } from "@meshwork/protocol";
+import { decodeEvent, encodeEvent, headersForHub, invariant } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
 import type { Publish } from "../packets/packet.js";
 import { retainedValue } from "../retained/retained-messages.js";
@@ -182,6 +184,7 @@ export class MessageIntake {
 
   readonly #oneOffered = (): void => {
     this.#offered++;
+    invariant(this.#offered <= this.count, "an MQTT message counts as dispatched only once");
     for (
       let next = this.#waiting.first;
       next !== undefined && next.count <= this.#offered;
@@ -213,6 +216,7 @@ export class MessageIntake {
 
   #written(error: unknown): void {
     const { dispatcher, tell } = this.#options;
+    invariant(this.#writing > 0, "the write of an MQTT message ends only once");
     if (error === undefined && this.#isFailing) tell("messages are stored again");
     if (error !== undefined && !this.#isFailing)
       tell(`messages cannot be stored, so only QoS 0 reaches the clients of this hub: ${(error as Error).message}`);

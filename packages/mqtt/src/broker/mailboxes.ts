@@ -3,8 +3,10 @@
  * up, it gets its commands at once, because the hub need not search the log for them. A mailbox begins with the
  * messages that the client had not acknowledged, so they keep their order.
  *
- * A mailbox is only a cache. If it is full or the hub has restarted, the session reads the missing messages from the
- * log.
+ * 1. A mailbox is only a cache. If it is full or the hub has restarted, the session reads the missing messages from the
+ *    log.
+ * 2. Once a message has not fitted, the mailbox takes no further message, not even a smaller one. The session reads all
+ *    later messages from the log, and would otherwise get that message twice.
  *
  * `Dispatcher` owns the mailboxes. The pool `mqttMailboxes` limits their total memory, and each mailbox collects at
  * most `ONE_BOX_BYTES` of new messages.
@@ -12,7 +14,7 @@
 
 import type { ReadEvent } from "@meshwork/events";
 import { Incarnations, Position, positionFromText } from "@meshwork/log";
-import { clientUser, type Hold, type Shares } from "@meshwork/protocol";
+import { clientUser, type Hold, invariant, type Shares } from "@meshwork/protocol";
 import { parseShared } from "../packets/filters.js";
 import { userOf } from "../sessions/client-id.js";
 import { bytesOf, type Delivery } from "../sessions/delivery.js";
@@ -142,6 +144,7 @@ export class Mailboxes {
     let copy: Message | undefined;
     this.subscriptions.match(message, origin, (box, delivery) => {
       if (delivery.qos === 0) return;
+      invariant(box.until === undefined, "a full mailbox takes no further MQTT message");
       const bytes = bytesOf(delivery);
       const fits = box.bytes + bytes <= ONE_BOX_BYTES && box.memory.tryResize(box.memory.amount + bytes + LETTER_BYTES);
       if (!fits) return void this.#seal(box, event);

@@ -1,9 +1,13 @@
 /**
- * Acknowledges a client's messages in the order of their arrival, as the MQTT standard requires.
+ * Acknowledges a client's messages.
+ *
+ * 1. The acknowledgements are sent in the order in which the messages have arrived, as the MQTT standard requires.
+ * 2. Each message gets one outcome. A second outcome could turn a refusal into a success before it is sent.
  *
  * Each connection has one instance. The number of pending acknowledgements is limited by the MQTT property Receive
  * Maximum, which the hub announces to the client.
  */
+import { invariant } from "@meshwork/protocol";
 import type { Ack } from "../packets/packet.js";
 
 type Kind = Extract<Ack["type"], "puback" | "pubrec">;
@@ -31,6 +35,7 @@ export class Confirmations {
     const confirmation: Confirmation = { type, packetId, reason: undefined };
     this.#open.push(confirmation);
     return (reason) => {
+      invariant(confirmation.reason === undefined, "a published MQTT message gets one outcome");
       confirmation.reason = reason;
       if (this.#open[0] === confirmation) this.#flush();
     };

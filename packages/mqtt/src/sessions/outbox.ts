@@ -1,10 +1,15 @@
 /**
  * Sends the queued messages to a client, and tracks which of them the client has not acknowledged.
  *
+ * 1. A message that the client has not acknowledged on an earlier connection is resent with the same packet id.
+ * 2. A sent message with QoS 1 or 2 stays in the outbox until the client has said that the message has arrived.
+ *
  * A `Session` owns the outbox while its client is connected. The client's Receive Maximum and `MAX_IN_FLIGHT` limit the
  * number of unacknowledged messages, and the hub's `queuedBytes` limits their size.
  */
+
 import type { HostClock } from "@meshwork/events";
+import { invariant } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
 import { bytesOf, type Delivery } from "./delivery.js";
 import { SendQueue } from "./send-queue.js";
@@ -241,6 +246,7 @@ export class Outbox {
 
   /** Handles a PUBCOMP. */
   released(packetId: number): void {
+    invariant(this.#sent.get(packetId)?.isReceived !== false, "an MQTT message is forgotten only after it has arrived");
     this.#options.unreleased.delete(packetId);
     this.#sent.delete(packetId);
     this.confirmations++;

@@ -118,6 +118,11 @@ export class SendQueue {
     return this.#ready.count + this.#held.count + this.#runs.size + this.#latest.size;
   }
 
+  /** Whether any item waits until the session has read earlier events from the log. */
+  get isHoldingBack(): boolean {
+    return this.#held.entries.size > 0;
+  }
+
   get bytes(): number {
     return this.#ready.bytes + this.#held.bytes;
   }

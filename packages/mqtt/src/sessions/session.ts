@@ -5,13 +5,17 @@
  * "behind", and reads the messages from the log until it has caught up. Such a client therefore loses no message with
  * QoS 1 or 2.
  *
+ * 1. A session takes its events either from the live feed or from the log, and never from both at once.
+ * 2. The queue holds items back only while the session is behind. A live event would otherwise overtake those items.
+ * 3. A closed session is never stored. It has freed its subscriptions and its queue, so its record would lose them.
+ *
  * `SessionRegistry` owns a session until its connection ends. `SubscriptionSet` and `Outbox` limit the session's
  * memory.
  */
 
 import type { HostClock, ReadEvent, SharedWrite } from "@meshwork/events";
 import { type Position, positionToText } from "@meshwork/log";
-import type { Share } from "@meshwork/protocol";
+import { invariant, type Share } from "@meshwork/protocol";
 import { type Fault, type HubLimits, LimitError } from "../limits.js";
 import { FilterTree } from "../packets/filters.js";
 import { Reason, type Will } from "../packets/packet.js";
@@ -160,8 +164,10 @@ export class Session {
     if (message.retain && share === undefined) queue.cancelLatest(message.topic);
     if (eventId === undefined) this.#queue(delivery);
     else if (this.behind !== undefined) return;
-    else if (queue.hasRoomForEvents()) queue.add(delivery);
-    else {
+    else if (queue.hasRoomForEvents()) {
+      invariant(!queue.isHoldingBack, "a live event overtakes no queued MQTT message");
+      queue.add(delivery);
+    } else {
       this.behind = event!.reached;
       event!.removeFrom(this.behind);
     }
@@ -199,6 +205,7 @@ export class Session {
 
   /** Queues a message that was read from the log while the session is catching up. */
   offerRead(delivery: Delivery): void {
+    invariant(this.behind !== undefined, "an MQTT session gets events from the log only while it is behind");
     this.outbox.queue.release(delivery.eventId);
     this.outbox.queue.add(delivery);
     this.outbox.pump();
@@ -276,6 +283,7 @@ export class Session {
 
   /** Returns the session in its stored form. `endedAtMs` is undefined while the client is connected. */
   record(endedAtMs: number | undefined): SessionRecord {
+    invariant(!this.isClosed, "a closed MQTT session is not stored");
     const position = (this.behind ?? this.#feed.position).copy();
     const { unconfirmed, packetIds, unreleased, lastId, queue } = this.outbox;
     const retained = new Set(queue.filters);

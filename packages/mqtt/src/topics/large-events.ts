@@ -5,10 +5,13 @@
  * The head has the message's headers and no body. Its header `mqtt-parts` holds the number of parts and the message's
  * key. Hubs of earlier versions do not deliver the parts to clients, because the keys of parts are not valid MQTT topic
  * names.
+ *
+ * 1. A head is stored only if all its parts are stored. Otherwise the hub would acknowledge a message that nobody can
+ *    read.
  */
 import type { ReadEvent, Topic } from "@meshwork/events";
 import { type Appended, MAX_EVENT_BYTES, writerOf } from "@meshwork/log";
-import { encodeEvent, headersForHub, type LabelledEvent, MeshError } from "@meshwork/protocol";
+import { encodeEvent, headersForHub, invariant, type LabelledEvent, MeshError } from "@meshwork/protocol";
 import { HEAD_HEADER, isRetained, type KeyedEvent, PART_HEADER } from "./message.js";
 
 export const PART_BYTES = 512 * 1024;
@@ -62,7 +65,10 @@ export function appendParts(topic: Topic, events: readonly Uint8Array[], how: Ap
     topic.append(part, ofPart, (error) => {
       series.error ??= error;
     });
-  topic.append(events.at(-1)!, { ...how, series }, done);
+  topic.append(events.at(-1)!, { ...how, series }, (error, incarnation, n) => {
+    invariant(error !== undefined || series.error === undefined, "a large MQTT message is stored with all its parts");
+    done(error, incarnation, n);
+  });
 }
 
 /**
