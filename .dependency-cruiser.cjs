@@ -73,6 +73,14 @@ module.exports = {
       },
     },
     {
+      name: "hub-uses-its-host",
+      comment:
+        "only the hub's listeners use sockets and timers of Node; the rest of the hub also runs in the simulator",
+      severity: "error",
+      from: { path: "^packages/mqtt/src/", pathNot: "\\.test\\.ts$|/listeners/" },
+      to: { dependencyTypes: ["core"], pathNot: "^(node:)?(crypto|stream)$" },
+    },
+    {
       name: "no-deep-imports",
       comment: "packages may import only what the package.json of another package exports",
       severity: "error",

@@ -81,6 +81,7 @@ export class ClientMemory {
   changed(): void {
     if (this.#isDue) return;
     this.#isDue = true;
+    // biome-ignore lint/style/noRestrictedGlobals: A tick reads no clock, so a simulated run still repeats exactly.
     process.nextTick(this.#count);
   }
 

@@ -77,6 +77,7 @@ export class Output {
   send(bytes: Buffer, payload?: Uint8Array): void {
     if (!this.#isOpen) return;
     if (!this.hasRoom) this.#answerBytes += bytes.length;
+    // biome-ignore lint/style/noRestrictedGlobals: A tick reads no clock, so a simulated run still repeats exactly.
     if (this.#unsent.length === 0) process.nextTick(() => this.#flush());
     this.#unsent.push(bytes);
     this.#unsentBytes += bytes.length;

@@ -1,6 +1,7 @@
 /** Tests how a hub handles published messages when it fails or restarts, or when the publisher disconnects. */
 
 import { once } from "node:events";
+import { nextTick } from "node:process";
 import { PassThrough } from "node:stream";
 import { addressUser } from "@meshwork/protocol";
 import { afterEach, expect, test } from "vitest";
@@ -82,7 +83,7 @@ test("a message with QoS 2 that is stored while the hub stops is not stored agai
   sensor.publish("t", "1", { qos: 2, packetId: 7 });
   sensor.send({ type: "disconnect", reason: Reason.success });
   // Simulate a node that closes its topics before the hub can add the message to the stored session.
-  await new Promise((resolve) => process.nextTick(resolve));
+  await new Promise((resolve) => nextTick(resolve));
   first.isDiskFull = true;
   const hub = await hubs.restart(first);
   const back = await hub.connect({ clientId: "sensor" });

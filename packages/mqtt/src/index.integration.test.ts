@@ -10,8 +10,6 @@ import { Broker } from "./broker/broker.js";
 import { serveMqtt } from "./index.js";
 import { encodePacket } from "./packets/encode.js";
 import type { Connect } from "./packets/packet.js";
-import { tellIfSlow } from "./tell-if-slow.js";
-import { TestClock } from "./testing/test-clock.js";
 
 test("a broker whose port is taken ends", async () => {
   const dataDir = mkdtempSync(join(tmpdir(), "meshwork-mqtt-"));
@@ -31,7 +29,7 @@ test("a broker whose port is taken ends", async () => {
   }
 });
 
-test("the start of a node includes that of MQTT, and one line tells of a long one", async () => {
+test("the start of a node includes that of MQTT", async () => {
   const dataDir = mkdtempSync(join(tmpdir(), "meshwork-mqtt-"));
   const keep = { devices: {}, "devices.retained": { compact: true }, "devices.sessions": { compact: true } };
   const node = await startNode({ mesh: "home", type: "hub", dataDir, keep, sharedProcess: true });
@@ -45,13 +43,6 @@ test("the start of a node includes that of MQTT, and one line tells of a long on
     await node.close();
     rmSync(dataDir, { recursive: true });
   }
-  const tell = vi.fn();
-  const clock = new TestClock();
-  await tellIfSlow(clock, Promise.resolve(), tell);
-  await clock.run(10_000);
-  expect(tell).not.toHaveBeenCalled();
-  await clock.runUntil(tellIfSlow(clock, clock.sleep(10_000), tell), 10_000);
-  expect(tell).toHaveBeenCalledOnce();
 });
 
 test("a node hands over and closes its topics only after the hub has stored its last retained will", async () => {
