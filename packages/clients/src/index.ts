@@ -6,7 +6,6 @@
  */
 import type { MeshNode, NodeOptions } from "@meshwork/node";
 import { runtimeOf, settingsOf } from "@meshwork/node/parts";
-import { httpAddress, localPrograms } from "./options.js";
 import { httpPart } from "./part.js";
 
 export {
@@ -28,16 +27,14 @@ export { CLIENT_ERRORS, ClientError } from "./errors.js";
 export { Certificate, type TlsFiles } from "./http/certificate.js";
 export { listenAt } from "./http/listen.js";
 export type { Upgrade } from "./http/web-sockets.js";
-
-export { httpAddress, localPrograms, tlsFiles } from "./options.js";
-export { serveWebSockets } from "./part.js";
+export { tlsFiles } from "./options.js";
+export { httpPart, serveWebSockets } from "./part.js";
 
 /**
  * Serves clients until the node closes. Resolves with the HTTP port, or with undefined if the option `http` is not set.
  * Throws MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND.
  */
-export async function serveClients(node: MeshNode, options: NodeOptions, env = {}): Promise<number | undefined> {
-  const settings = settingsOf(options, env);
-  const plan = { address: httpAddress(settings), programs: localPrograms(settings) };
-  return (await runtimeOf(node).startPart(httpPart, plan)).port;
+export async function serveClients(node: MeshNode, options: NodeOptions): Promise<number | undefined> {
+  const plan = httpPart.plan(settingsOf(options));
+  return plan && (await runtimeOf(node).startPart(httpPart, plan)).port;
 }

@@ -1,14 +1,16 @@
 /** Connects the HTTP server and the local programs of `--serve` with a node. */
 import type { AttachedPart, NodePart, RealHost } from "@meshwork/node/parts";
+import { isReservedOperation, MeshError } from "@meshwork/protocol";
 import { KnownClients } from "./access/clients-file.js";
 import { callRoute } from "./calls/call.js";
 import { LocalPrograms } from "./calls/local-programs.js";
+import { Certificate } from "./http/certificate.js";
 import { Router } from "./http/route.js";
 import { ClientServer } from "./http/server.js";
 import type { WebSocketPath } from "./http/web-sockets.js";
 import { HttpService } from "./http-service.js";
 import { openapiRoute } from "./openapi.js";
-import type { HttpAddress } from "./options.js";
+import { type HttpAddress, httpAddress, localPrograms } from "./options.js";
 
 interface HttpPlan {
   /** Undefined if the node opens no HTTP port, and only forwards calls to local programs. */
@@ -20,6 +22,16 @@ interface HttpPlan {
 const servers = new WeakMap<RealHost, ClientServer>();
 
 export const httpPart: NodePart<HttpPlan, RealHost> = {
+  plan(settings) {
+    if (settings.http === undefined && settings.serve === undefined) return undefined;
+    const address = httpAddress(settings);
+    const programs = localPrograms(settings);
+    const reserved = [...programs.keys()].find(isReservedOperation);
+    if (reserved !== undefined) throw new MeshError("MESH_E_BAD_OPERATION", JSON.stringify(reserved));
+    if (address?.tls) new Certificate(address.tls, "--http").read();
+    return { address, programs, ports: address ? [{ ...address, option: "--http (MESH_HTTP)" }] : [] };
+  },
+
   async start(host, { address, programs }) {
     const local = new LocalPrograms(host, programs, host.events.shares);
     try {

@@ -10,18 +10,17 @@
  */
 import type { MeshNode, NodeOptions } from "@meshwork/node";
 import { runtimeOf, settingsOf } from "@meshwork/node/parts";
-import { mqttSettings } from "./options.js";
 import { mqttPart } from "./part.js";
 
 export { groupOf, sharedFilters } from "./broker/shared-groups.js";
-export { mqttSettings, valueTopicsOf } from "./options.js";
+export { mqttPart } from "./part.js";
 export { deleteRetained, listRetained } from "./retained/for-operators.js";
 
 /**
  * Serves MQTT clients until the node closes. Resolves with the port, or with undefined if the option `mqtt` is not set.
  * Throws MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND.
  */
-export async function serveMqtt(node: MeshNode, options: NodeOptions, env = {}): Promise<number | undefined> {
-  const settings = mqttSettings(settingsOf(options, env));
-  return settings && (await runtimeOf(node).startPart(mqttPart, settings)).port;
+export async function serveMqtt(node: MeshNode, options: NodeOptions): Promise<number | undefined> {
+  const plan = mqttPart.plan(settingsOf(options));
+  return plan && (await runtimeOf(node).startPart(mqttPart, plan)).port;
 }

@@ -1,5 +1,5 @@
 /** Connects the hub's broker and its listeners with a node. */
-import { hasExpired, KnownClients, mayPublish } from "@meshwork/clients";
+import { Certificate, hasExpired, KnownClients, mayPublish } from "@meshwork/clients";
 import type { NodePart, RealHost } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import { Broker } from "./broker/broker.js";
@@ -7,12 +7,28 @@ import { Logins } from "./connection/logins.js";
 import { RefusalLog } from "./connection/refusal-log.js";
 import { Server } from "./connection/server.js";
 import { openListeners } from "./listeners/listeners.js";
-import type { MqttSettings } from "./options.js";
+import { type MqttSettings, mqttSettings, valueTopicsOf } from "./options.js";
 import { tellIfSlow } from "./tell-if-slow.js";
 import { warningOnce } from "./warning-once.js";
 
-export const mqttPart: NodePart<MqttSettings, RealHost> = {
-  async start(host, settings) {
+const MESSAGE_DAYS = 30;
+
+export const mqttPart: NodePart<{ readonly settings: MqttSettings }, RealHost> = {
+  plan(given) {
+    const settings = mqttSettings(given);
+    if (settings === undefined) return undefined;
+    const { ip, port, tls, topic, limits } = settings;
+    if (tls) new Certificate(tls, "--mqtt").read();
+    // The topic that stores the MQTT messages is not compacted, because offline clients must get every message. The
+    // topics of retained messages and sessions need only the newest value of each key.
+    const keep = {
+      [topic]: { days: Math.max(MESSAGE_DAYS, limits.sessionDays), whenFull: "delete" as const },
+      ...Object.fromEntries(valueTopicsOf(topic).map((name) => [name, { compact: true }])),
+    };
+    return { settings, keep, ports: [{ ip, port, option: "--mqtt (MESH_MQTT)" }] };
+  },
+
+  async start(host, { settings }) {
     const { self, clock, random, events, directory, report } = host;
     const { name } = self;
     const tell = (text: string, detail?: string) =>

@@ -25,5 +25,12 @@ export { hostsOf, isLoopbackHost } from "./limits/http-hosts.js";
 export { clientOfAddress, OpenConnections } from "./limits/open-connections.js";
 export { LOG_FORMATS, log } from "./logging/log.js";
 export { forgetWarnings } from "./logging/warn.js";
-export { type AttachedPart, type NodePart, type PartHost, type RealHost, runtimeOf } from "./runtime/part.js";
+export {
+  type AttachedPart,
+  type NodePart,
+  type PartNeeds,
+  type PartPort,
+  type RealHost,
+  runtimeOf,
+} from "./runtime/part.js";
 export { StatsServer } from "./stats/stats-server.js";

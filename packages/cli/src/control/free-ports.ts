@@ -1,30 +1,31 @@
 /** Checks that a node's ports are free before the node starts. */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { createServer } from "node:net";
-import { type NodeOptions, readEnvironment } from "@meshwork/node";
+import { createServer, isIPv4 } from "node:net";
+import type { PartPort, Settings } from "@meshwork/node/parts";
 import { MeshError, parseServiceAddress } from "@meshwork/protocol";
-import type { Place } from "../terminal/io.js";
 
 /**
  * Throws MESH_E_PORT_TAKEN if another program uses one of the node's ports. Other problems with an address are reported
  * when the node opens it.
  */
-export async function checkPorts(options: NodeOptions, variables: Place["env"] = process.env): Promise<void> {
-  const env = readEnvironment(variables);
-  const { bind = env.MESH_BIND_ADDR, relay = env.MESH_RELAY_LISTEN } = options;
-  const { http = env.MESH_HTTP, mqtt = env.MESH_MQTT } = options;
-  for (const address of bind?.split(",") ?? []) await check("udp", address, "--bind (MESH_BIND_ADDR)");
-  await check("tcp", relay, "--relay (MESH_RELAY_LISTEN)");
-  await check("tcp", http, "--http (MESH_HTTP)");
-  await check("tcp", mqtt, "--mqtt (MESH_MQTT)");
+export async function checkPorts(
+  { bind, relay }: Partial<Pick<Settings, "bind" | "relay">>,
+  ofParts: readonly PartPort[] = [],
+): Promise<void> {
+  const udp = (bind?.split(",") ?? []).flatMap((text) => portOf(text, "--bind (MESH_BIND_ADDR)"));
+  for (const port of udp) await check("udp", port);
+  for (const port of [...portOf(relay ?? "", "--relay (MESH_RELAY_LISTEN)"), ...ofParts]) await check("tcp", port);
 }
 
-async function check(kind: "tcp" | "udp", text: string | undefined, option: string): Promise<void> {
-  const address = parseServiceAddress(text ?? "");
-  if ("why" in address || address.port === 0) return;
-  const { ip, port, family } = address;
-  const socket = kind === "tcp" ? createServer() : createSocket(family === 4 ? "udp4" : "udp6");
+function portOf(text: string, option: string): PartPort[] {
+  const address = parseServiceAddress(text);
+  return "why" in address ? [] : [{ ...address, option }];
+}
+
+async function check(kind: "tcp" | "udp", { ip, port, option }: PartPort): Promise<void> {
+  if (port === 0) return;
+  const socket = kind === "tcp" ? createServer() : createSocket(isIPv4(ip) ? "udp4" : "udp6");
   try {
     const isOpen = once(socket, "listening");
     if ("bind" in socket) socket.bind({ address: ip, port, exclusive: true });

@@ -12,7 +12,7 @@ import type { Beside, RunCommand } from "../terminal/command.js";
 import type { Io } from "../terminal/io.js";
 import { serveCommands } from "./command-server.js";
 import { checkPorts } from "./free-ports.js";
-import { prepareMqtt } from "./prepare-mqtt.js";
+import { planParts } from "./parts.js";
 
 /**
  * The exports of `commands.js`, the built file that contains the `mesh` commands. Their source is ../cli/program.ts.
@@ -41,30 +41,23 @@ export function startNode(options: NodeOptions = {}): Promise<MeshNode> {
   return startNodeWith(options, process.env);
 }
 
-/** Like `startNode`, but reads its variables from `env` instead of the process's environment. */
-export async function startNodeWith(options: NodeOptions, env: Io["env"]): Promise<MeshNode> {
-  const mqtt = await prepareMqtt(options, env);
+/**
+ * Like `startNode`, but reads its variables from `env` instead of the process's environment. `mesh node` passes its
+ * `command`, so that the node also runs the parts that only this command has.
+ */
+export async function startNodeWith(
+  options: NodeOptions,
+  env: Io["env"],
+  command?: Pick<Io, "cwd" | "err">,
+): Promise<MeshNode> {
+  const parts = await planParts(options, env, command);
   // Before a new identity is created, check that the node's ports are free. A start that fails because of a port then
   // leaves no unused identity on the disk.
-  const hooks = { env, onNewIdentity: () => checkPorts(options, env) };
-  const node = await startMeshNode(mqtt === undefined ? options : { ...options, keep: mqtt.keep }, hooks);
+  const onNewIdentity = () => checkPorts(settingsOf(options, env), parts.ports);
+  const node = await startMeshNode(parts.options, { env, onNewIdentity, print: command?.err });
   await takeCommands(node, options.control ?? allowsCommands(env));
-  await servePrograms(node, options, env);
-  await mqtt?.serve(node);
+  await parts.start(node);
   return node;
-}
-
-/** Serves the HTTP API for client programs if the settings ask for it. Otherwise its code is not loaded. */
-async function servePrograms(node: MeshNode, options: NodeOptions, env: Io["env"]): Promise<void> {
-  try {
-    const { http, serve } = settingsOf(options, env);
-    if (http === undefined && serve === undefined) return;
-    const { serveClients } = await import("@meshwork/clients");
-    await serveClients(node, options, env);
-  } catch (error) {
-    await node.close("the address for clients cannot be used");
-    throw error;
-  }
 }
 
 const allowsCommands = (env: Io["env"]): boolean => readSwitch(env.MESH_CONTROL ?? "1") ?? true;

@@ -38,7 +38,7 @@ export async function initOffice(site: Site, { bind, consolePort, values }: Offi
   const { config, dataDir } = pathsOf(site);
   const path = join(site.cwd, `${mesh}${AUTHORITY_SUFFIX}`);
   const earlier = earlierAuthority(path, site);
-  if (!existsSync(config) && !isInUse(dataDir)) await checkPorts({ bind }, {});
+  if (!existsSync(config) && !isInUse(dataDir)) await checkPorts({ bind });
   const issuers = earlier?.charter.issuers ?? [];
   const isReplacement = issuers.length > 0 && !issuers.some(({ id }) => id === storedNodeId(dataDir));
   removeTemporaryFiles(path);

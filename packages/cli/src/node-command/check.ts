@@ -3,12 +3,11 @@
  * opens no port and writes no file.
  */
 import { accessSync, constants, statSync } from "node:fs";
-import { httpAddress, localPrograms } from "@meshwork/clients";
 import { readMembership } from "@meshwork/node";
 import { warnOfUnknownVariables } from "@meshwork/node/known-variables";
-import { checkLeafOptions, openBucket, resolveOptions, settingsOf, variablesWhere } from "@meshwork/node/parts";
+import { checkLeafOptions, openBucket, resolveOptions, variablesWhere } from "@meshwork/node/parts";
 import { listItems, MeshError, parseListenAddress, withLoopback } from "@meshwork/protocol";
-import { prepareMqtt } from "../control/prepare-mqtt.js";
+import { planParts } from "../control/parts.js";
 import { logEnvironment } from "../process/log.js";
 import { isSecret } from "../settings/secrets.js";
 import { readerOf, systemdMistakes } from "../settings/systemd-lines.js";
@@ -16,7 +15,6 @@ import { type CommandContext, printJson } from "../terminal/command.js";
 import { type Column, table } from "../terminal/table.js";
 import type { Plan } from "./plan.js";
 import { processSettings } from "./process-settings.js";
-import { prepareSinks } from "./sinks.js";
 
 interface Row {
   readonly variable: string;
@@ -40,21 +38,18 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
   const { options } = processSettings(plan);
   const { mesh, type, dataDir, authorities, isLeaf, archive } = resolveOptions(options, env);
   if (archive !== undefined) openBucket(archive).close();
-  const mqtt = await prepareMqtt(options, env);
-  checkLeafOptions(resolveOptions(mqtt === undefined ? options : { ...options, keep: mqtt.keep }, env));
+  for (const variable of FILES) checkFile(variable, env[variable]);
+  const parts = await planParts(options, env, plan.io);
+  checkLeafOptions(resolveOptions(parts.options, env));
   const getsPass = options.ticket !== undefined || authorities.length > 0;
   if (isLeaf && !getsPass && readMembership(dataDir)?.meshes.get(mesh)?.pass === undefined)
     throw new MeshError(
       "MESH_E_LEAF",
       `it needs a pass for the closed mesh ${mesh}; give it a ticket from mesh invite`,
     );
-  httpAddress(settingsOf(options, env));
-  localPrograms(settingsOf(options, env));
-  await prepareSinks(plan.io);
   logEnvironment({}, env);
   for (const address of listItems(withLoopback(env.MESH_BIND_ADDR ?? ""))) checkAddress("MESH_BIND_ADDR", address);
   if (env.MESH_HEALTH !== undefined) checkAddress("MESH_HEALTH", env.MESH_HEALTH);
-  for (const variable of FILES) checkFile(variable, env[variable]);
   for (const path of authorities.filter((one) => !/^[0-9a-f]{64}$/.test(one))) checkFile("MESH_AUTHORITY", path);
 
   const suitsSystemd = checkForSystemd(plan);

@@ -29,6 +29,8 @@ export function processSettings({ io, choice, settings }: Plan): ProcessSettings
     throw new MeshError("MESH_E_LEAF", "it runs no demo, because the demo needs gossip and sends all the time");
   if (isLeaf && settings.some(({ origin }) => origin === "--url"))
     throw new MeshError("MESH_E_LEAF", "it sends no telemetry to a console; remove --url");
+  if (values.MESH_SINK === undefined && values.MESH_SINK_URL !== undefined)
+    io.err("warning: MESH_SINK_URL has no effect, because MESH_SINK names no topic\n");
   // Send telemetry to a console if one is found. The node also runs without a console.
   const telemetry =
     !isLeaf && env.MESH_TELEMETRY_URL === undefined ? findConsoleIfAny(io, {}, "telemetryToken") : undefined;

@@ -19,7 +19,6 @@ import type { Io } from "../terminal/io.js";
 import { pairs } from "../terminal/table.js";
 import type { Plan } from "./plan.js";
 import { type ProcessSettings, processSettings } from "./process-settings.js";
-import { prepareSinks } from "./sinks.js";
 
 /** The transport reads these variables directly from `process.env`, because they apply to all nodes in the process. */
 const OF_PROCESS = ["MESH_IROH_BINDING", "MESH_QUICK_MESSAGES"];
@@ -27,14 +26,13 @@ const OF_PROCESS = ["MESH_IROH_BINDING", "MESH_QUICK_MESSAGES"];
 export async function runNode(context: CommandContext, plan: Plan, isJson: boolean): Promise<void> {
   const { io, choice } = plan;
   const settings = processSettings(plan);
-  const startSinks = await prepareSinks(io);
   for (const { variable, value } of plan.settings) if (OF_PROCESS.includes(variable)) process.env[variable] = value;
   startLog({}, io.env, io.err);
   // Wait until the node's previous process has exited. That process still holds the port for health probes after it has
   // released the data directory.
   if (choice.dataDir !== undefined) await awaitHandover(choice.dataDir, { untilExit: true });
   const watchers = await watchOver(io);
-  const node = await startNodeWith(settings.options, io.env).catch((error: unknown) => {
+  const node = await startNodeWith(settings.options, io.env, io).catch((error: unknown) => {
     throw explainTicket(error, choice.ticket);
   });
   remember(node, plan);
@@ -49,7 +47,6 @@ export async function runNode(context: CommandContext, plan: Plan, isJson: boole
   });
   addHandlers(node, settings, io);
   printReady(context, node, io, isJson);
-  startSinks(node);
   await node.closed;
   if (node.failure !== undefined) throw node.failure;
 }

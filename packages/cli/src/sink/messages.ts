@@ -1,6 +1,7 @@
 /** Formats a sink's reports as log messages, and limits how often a message is repeated. */
 
 import { RepeatLimit } from "@meshwork/base";
+import type { HostClock } from "@meshwork/events";
 import type { SinkReport } from "@meshwork/events/sink";
 import type { LostEvents } from "@meshwork/protocol";
 import { describeFailure } from "../terminal/failure.js";
@@ -31,7 +32,11 @@ const count = (events: number): string => `${events.toLocaleString("en")} ${even
  * Returns the `report` callback for one sink, which prints the sink's reports. Progress is printed at most once every
  * `progressMs`.
  */
-export function inWords(print: (message: SinkMessage) => void, progressMs: number): (report: SinkReport) => void {
+export function inWords(
+  clock: HostClock,
+  print: (message: SinkMessage) => void,
+  progressMs: number,
+): (report: SinkReport) => void {
   const problems = new RepeatLimit(REPEAT_MS);
   const limits: Partial<Record<SinkReport["kind"], RepeatLimit>> = {
     progress: new RepeatLimit(progressMs),
@@ -44,7 +49,7 @@ export function inWords(print: (message: SinkMessage) => void, progressMs: numbe
     const message = textOf(report);
     if (event === "recovered" || (event === "failed" && message !== failure)) problems.forget("failed");
     if (event === "failed") failure = message;
-    if (limits[event]?.allows(event, performance.now()) === false) return;
+    if (limits[event]?.allows(event, clock.nowMs()) === false) return;
     const lost = report.kind === "lost" ? report.error?.lost : undefined;
     const level = lost || ["failed", "stalled", "missed", "rewound"].includes(event) ? "warn" : "info";
     print({ event, level, message, ...(!("error" in figures) && figures), ...(lost && { lost }) });

@@ -1,14 +1,13 @@
 /**
- * Tracks the sinks that run in one node, whether its settings or a `mesh sink` command started them.
+ * Tracks the sinks that run in one node, whatever their targets are, and whether its settings or a `mesh sink` command
+ * started them.
  *
- * All sinks end when the node closes. The number of sinks is bounded: apart from the configured sinks, each sink needs
- * a running command, and the node limits how many commands it runs.
+ * Attach this object to the node, so that all sinks end when the node closes. The number of sinks is bounded: apart
+ * from the configured sinks, each sink needs a running command, and the node limits how many commands it runs.
  */
-import { Sink, type SinkOptions } from "@meshwork/events/sink";
-import type { MeshNode } from "@meshwork/node";
-import { runtimeOf } from "@meshwork/node/parts";
-import type { SinkSettings } from "@meshwork/postgres";
-import { postgresTarget } from "@meshwork/postgres";
+import type { Events } from "@meshwork/events";
+import { type ConnectToTarget, Sink, type SinkOptions } from "@meshwork/events/sink";
+import type { AttachedPart } from "@meshwork/node/parts";
 import { allSettled } from "@meshwork/protocol";
 
 /**
@@ -23,60 +22,67 @@ interface Running {
   readonly ended: Promise<void>;
 }
 
-interface RunOptions extends Pick<SinkOptions, "report" | "isFatal"> {
+interface RunOptions extends Pick<SinkOptions, "clock" | "random" | "report" | "isFatal"> {
+  readonly topic: string;
   readonly mesh?: string;
+  /** Names the target. */
+  readonly label: string;
+  /** `key` is the topic's name with its realm, as in `shop/sales`. */
+  readonly targetOf: (key: string) => ConnectToTarget;
   readonly signal?: AbortSignal;
 }
 
-const sinksByNode = new WeakMap<MeshNode, Map<string, Running>>();
+const sinksOfNodes = new WeakMap<Events, NodeSinks>();
 
-/** Runs a sink until the signal aborts or the node closes. */
-export async function runSink(node: MeshNode, settings: SinkSettings, options: RunOptions): Promise<void> {
-  const { mesh, signal, ...hooks } = options;
-  if (signal?.aborted) return;
-  const { events } = runtimeOf(node);
-  const topic = events.topic(settings.topic, mesh);
-  const sinks = sinksOf(node);
-  const name = freeName(sinks, settings.label);
-  const connect = postgresTarget(settings, topic.key);
-  const sink = new Sink({ ...hooks, topic, name, connect, clock: events.clock, random: Math.random });
-  const stopped = new AbortController();
-  const stop = () => stopped.abort();
-  signal?.addEventListener("abort", stop);
-  const ended = sink.run(stopped.signal);
-  sinks.set(name, { sink, stop, ended });
-  try {
-    await ended;
-  } finally {
-    sinks.delete(name);
-    signal?.removeEventListener("abort", stop);
+export class NodeSinks implements AttachedPart {
+  readonly #events: Events;
+  readonly #running = new Map<string, Running>();
+
+  private constructor(events: Events) {
+    this.#events = events;
   }
-}
 
-/**
- * Returns a reader name that no other sink of this node uses, because keepers track only one reader per name and node.
- */
-function freeName(sinks: ReadonlyMap<string, Running>, label: string): string {
-  const first = `sink ${label.replace(/[^ -~]/g, "?").slice(-MAX_LABEL_CHARS)}`;
-  let name = first;
-  for (let number = 2; sinks.has(name); number++) name = `${first} (${number})`;
-  return name;
-}
+  /** Returns the same object for all calls with the events of one node. */
+  static of(events: Events): NodeSinks {
+    const sinks = sinksOfNodes.get(events) ?? new NodeSinks(events);
+    sinksOfNodes.set(events, sinks);
+    return sinks;
+  }
 
-function sinksOf(node: MeshNode): Map<string, Running> {
-  const known = sinksByNode.get(node);
-  if (known !== undefined) return known;
-  const sinks = new Map<string, Running>();
-  sinksByNode.set(node, sinks);
-  runtimeOf(node).attach({
-    sizes: () => ({
-      sinks: sinks.size,
-      sinkEvents: [...sinks.values()].reduce((sum, { sink }) => sum + sink.size, 0),
-    }),
-    close: async () => {
-      for (const { stop } of sinks.values()) stop();
-      await allSettled([...sinks.values()].map(({ ended }) => ended));
-    },
-  });
-  return sinks;
+  /** Runs a sink until the signal aborts or the node closes. */
+  async run({ topic: topicName, mesh, label, targetOf, signal, ...options }: RunOptions): Promise<void> {
+    if (signal?.aborted) return;
+    const topic = this.#events.topic(topicName, mesh);
+    const name = this.#freeName(label);
+    const sink = new Sink({ ...options, topic, name, connect: targetOf(topic.key) });
+    const stopped = new AbortController();
+    const stop = () => stopped.abort();
+    signal?.addEventListener("abort", stop);
+    const ended = sink.run(stopped.signal);
+    this.#running.set(name, { sink, stop, ended });
+    try {
+      await ended;
+    } finally {
+      this.#running.delete(name);
+      signal?.removeEventListener("abort", stop);
+    }
+  }
+
+  sizes(): Record<string, number> {
+    const running = [...this.#running.values()];
+    return { sinks: running.length, sinkEvents: running.reduce((sum, { sink }) => sum + sink.size, 0) };
+  }
+
+  async close(): Promise<void> {
+    for (const { stop } of this.#running.values()) stop();
+    await allSettled([...this.#running.values()].map(({ ended }) => ended));
+  }
+
+  /** Returns a reader name that no other sink uses, because keepers track only one reader per name and node. */
+  #freeName(label: string): string {
+    const first = `sink ${label.replace(/[^ -~]/g, "?").slice(-MAX_LABEL_CHARS)}`;
+    let name = first;
+    for (let number = 2; this.#running.has(name); number++) name = `${first} (${number})`;
+    return name;
+  }
 }

@@ -4,12 +4,33 @@
  * A part is first planned, which opens nothing, and is then started on a running node. It ends when that node closes.
  */
 import type { Events, EventsHost, Members } from "@meshwork/events";
-import type { MeshNode } from "../api/types.js";
+import type { KeepLimits, MeshNode } from "../api/types.js";
+import type { Settings } from "../config/settings.js";
 import type { LogLevel } from "../logging/log.js";
 
 export interface NodePart<Plan, Host extends PartHost = PartHost> {
+  /**
+   * Checks the settings, and throws if they are invalid. It may read files, but it opens no port and writes nothing.
+   * Returns undefined if the settings do not ask for the part. Relative paths count from `cwd`.
+   */
+  plan(settings: Settings, cwd?: string): (Plan & PartNeeds) | undefined;
   /** If the start fails, it closes whatever it has opened before it rejects. */
   start(host: Host, plan: Plan): Promise<AttachedPart>;
+}
+
+/** What a part needs from its node. The node has to know this before it boots. */
+export interface PartNeeds {
+  /** The topics that the node has to keep for the part. */
+  readonly keep?: Readonly<Record<string, KeepLimits>>;
+  /** The TCP ports on which the part will listen. */
+  readonly ports?: readonly PartPort[];
+}
+
+export interface PartPort {
+  readonly ip: string;
+  readonly port: number;
+  /** Names the port's setting in messages, as in `--http (MESH_HTTP)`. */
+  readonly option: string;
 }
 
 /** The services that every part gets from its node. A simulated node can provide all of them. */
@@ -57,8 +78,8 @@ export interface PartRuntime {
   readonly events: Events;
   readonly host: RealHost;
   /** Starts a part, and closes it when the node closes. The node's `bootMs` grows by the time that the start takes. */
-  startPart<Plan>(part: Pick<NodePart<Plan, RealHost>, "start">, plan: Plan): Promise<AttachedPart>;
-  /** Makes the node close something that already runs. */
+  startPart<Plan>(part: NodePart<Plan, RealHost>, plan: Plan): Promise<AttachedPart>;
+  /** Makes the node close something that already runs. It does no harm to attach the same object again. */
   attach(part: AttachedPart): void;
 }
 

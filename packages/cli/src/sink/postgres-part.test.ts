@@ -1,14 +1,15 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { settingsOf } from "@meshwork/node/parts";
 import { afterAll, expect, test } from "vitest";
-import { configuredSinks } from "./settings.js";
+import { postgresPart } from "./postgres-part.js";
 
 const cwd = mkdtempSync(join(tmpdir(), "meshwork-sink-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
 const sinksOf = (env: Record<string, string>) =>
-  configuredSinks({ cwd, env: { MESH_SINK: "sales", MESH_SINK_URL: "postgres://me@db/shop", ...env } });
+  postgresPart.plan(settingsOf({}, { MESH_SINK: "sales", MESH_SINK_URL: "postgres://me@db/shop", ...env }), cwd)!.sinks;
 
 test("each topic gets a table", () => {
   const env = {
