@@ -1,7 +1,6 @@
 /** Describes the command tree as plain data, from which scripts/generate-docs.mjs writes docs/commands.md. */
 import type { EventEmitter } from "node:events";
 import type { Command } from "commander";
-import { FLAGS } from "./settings/flags.js";
 
 /** An argument or a flag. */
 export interface ParameterReference {
@@ -12,8 +11,6 @@ export interface ParameterReference {
    * text.
    */
   readonly text: string;
-  /** The environment variable that has the same effect as this flag. Only flags of `mesh node` have this field. */
-  readonly variable?: string | undefined;
 }
 
 export interface CommandReference {
@@ -29,7 +26,6 @@ export interface CommandReference {
 /** Returns the command, followed by all its subcommands. */
 export function referenceOf(command: Command, name: string = command.name()): CommandReference[] {
   const help = command.createHelp();
-  const settings = name === "mesh node" ? FLAGS : [];
   const args = command.registeredArguments.map((argument) => ({
     term: argument.name(),
     text: argument.description && help.argumentDescription(argument),
@@ -39,7 +35,6 @@ export function referenceOf(command: Command, name: string = command.name()): Co
     .map((option) => ({
       term: option.flags,
       text: option.description && help.optionDescription(option),
-      variable: settings.find(({ long }) => long === option.long)?.variable,
     }));
   return [
     {

@@ -10,7 +10,7 @@ import { checkedOptions } from "./known-options.js";
 import { ROWS, type Table, type TableRow } from "./option-table.js";
 import { type Environment, type NodeVariable, readVariable } from "./variables.js";
 
-export interface ServiceAddress {
+interface ServiceAddress {
   readonly ip: string;
   readonly port: number;
   /** The address as the user wrote it, for messages. */
@@ -68,7 +68,7 @@ export function numberOptions(settings: Settings): Pick<Settings, Exclude<Number
 }
 
 /** Returns the value of one setting. `option` has already passed `checkedOptions`. */
-export function settingOf(row: TableRow, option: unknown, env: Environment): unknown {
+function settingOf(row: TableRow, option: unknown, env: Environment): unknown {
   const value = option ?? (row.variable && readVariable(env, row.variable as NodeVariable));
   if (value === undefined) return typeof row.default === "number" ? row.default : undefined;
   if (row.kind === "number") return numberOf(row, value);
@@ -90,10 +90,10 @@ function fromText({ kind, variable, negation }: TableRow, text: string): unknown
   return Object.fromEntries(listItems(text).map(split));
 }
 
-const QUANTITIES: Readonly<Record<string, Quantity>> = { ms: "ms", bytes: "bytes", members: "whole", keepers: "whole" };
+const QUANTITIES: Readonly<Record<string, Quantity>> = { ms: "ms", bytes: "bytes", cores: "number", share: "number" };
 
-/** Returns the kind of quantity that a unit measures. */
-export const quantityOf = (unit = ""): Quantity => QUANTITIES[unit] ?? "number";
+/** Returns the kind of quantity that a unit measures. Any other unit, such as `members`, counts whole things. */
+export const quantityOf = (unit = ""): Quantity => QUANTITIES[unit] ?? "whole";
 
 function numberOf(row: TableRow, value: unknown): number {
   const { owner, unit, min = 0, max = Number.MAX_SAFE_INTEGER } = row;

@@ -10,7 +10,7 @@ import type { Row } from "./rows/row.js";
 export type { CommandVariable, NodeVariable };
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-export interface VariableEntry {
+interface VariableEntry {
   readonly unit: string;
   readonly default: string;
   readonly text: string;

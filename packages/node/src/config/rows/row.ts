@@ -17,7 +17,7 @@ export type Kind =
   | "tags"
   | "other";
 
-export interface Flag {
+interface Flag {
   /** The flag of `mesh node` as its help shows it, such as `--keep <topic>`. */
   readonly flag: string;
   readonly help: string;
@@ -32,6 +32,7 @@ export interface Row extends Partial<Flag> {
   readonly type?: string;
   /** The environment variable that applies if the option is absent. */
   readonly variable?: string;
+  /** The manual shows this string as the value's type. For a number, it also selects the parser (`quantityOf`). */
   readonly unit?: string;
   /** A number is the default value itself. A string only describes the default, for the manual. */
   readonly default?: number | string;
