@@ -9,7 +9,7 @@ import { type IntervalHistogram, monitorEventLoopDelay } from "node:perf_hooks";
 import type { DirectoryChange } from "@meshwork/node";
 import { judge } from "../alerts/rules.js";
 import { judgeRoster } from "../alerts/site-rules.js";
-import type { AgedReport } from "../metrics/node-reports.js";
+import type { AgedReport } from "../metrics/report-intake.js";
 import type { ConsoleModel } from "../model/model.js";
 import { rosterFactsOf } from "../sites/roster-facts.js";
 import { FactsCollector } from "./facts-collector.js";

@@ -8,7 +8,7 @@ import { beforeEach, expect, test } from "vitest";
 import { entryOf, FakeNode, idOf, statsOf } from "../../test/fake-node.js";
 import { spanOf } from "../../test/harness.js";
 import { LASTING_MS } from "../alerts/one-sided-links.js";
-import type { AgedReport } from "../metrics/node-reports.js";
+import type { AgedReport } from "../metrics/report-intake.js";
 import { ConsoleModel } from "../model/model.js";
 import { FactsCollector } from "./facts-collector.js";
 

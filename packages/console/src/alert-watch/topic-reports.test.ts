@@ -2,7 +2,7 @@ import type { ArchiveFigures } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { judgeArchive } from "../alerts/archive-rules.js";
 import type { NodeRow } from "../live/node-row.js";
-import type { AgedReport } from "../metrics/node-reports.js";
+import type { AgedReport } from "../metrics/report-intake.js";
 import { TopicReports } from "./topic-reports.js";
 
 const rows = ["a", "b"].map((id) => ({ id, key: id, name: `m.t.${id}`, mesh: "m" }) as NodeRow);

@@ -11,8 +11,8 @@
 import { knowsMore, reportOfFigures, type TopicReport } from "@meshwork/protocol";
 import type { ArchiveFacts, GroupFacts, ReaderFacts, TopicFacts } from "../alerts/facts.js";
 import type { NodeRow } from "../live/node-row.js";
-import type { TopicAnswer } from "../live/topic-checks.js";
-import type { AgedReport } from "../metrics/node-reports.js";
+import type { TopicAnswer } from "../live/node-poller.js";
+import type { AgedReport } from "../metrics/report-intake.js";
 
 /**
  * The time within which an event should reach all keepers. After a topic has changed, its keepers compare their events

@@ -9,7 +9,7 @@ import { ConsoleError } from "../schemas/errors.js";
 import * as endpoints from "../schemas/repair-schemas.js";
 import { FailedJobsPage } from "../topics/failed-jobs.js";
 import { pageByKey } from "../topics/pages.js";
-import { keepersOf } from "../topics/topic-questions.js";
+import { keepersOf } from "../topics/topic-keepers.js";
 import type { ApiContext } from "./context.js";
 
 const RETAINED_PAGE = 50;

@@ -10,7 +10,7 @@ import type * as api from "../schemas/api-types.js";
 import { ConsoleError } from "../schemas/errors.js";
 import * as endpoints from "../schemas/topic-schemas.js";
 import { pageByKey } from "../topics/pages.js";
-import { activityOf, keepersOf } from "../topics/topic-questions.js";
+import { activityOf, keepersOf } from "../topics/topic-keepers.js";
 import { FoundEvents, MAX_EVENTS, NEWEST, TopicSearches } from "../topics/topic-search.js";
 import { topicViews } from "../topics/topic-views.js";
 import type { ApiContext } from "./context.js";

@@ -14,8 +14,8 @@ import { writeConsole } from "./console-families.js";
 import { Exposition } from "./exposition.js";
 import { HttpRequests } from "./http-requests.js";
 import { type KnownNode, loadOf, type NodeLoad, writeNode } from "./node-families.js";
-import { type AgedReport, NodeReports } from "./node-reports.js";
-import { type NodeReport, sumOf } from "./report.js";
+import { type AgedReport, NodeReports } from "./report-intake.js";
+import { type NodeReport, sumOf } from "../status/report.js";
 
 export interface ConsoleMetricsOptions {
   readonly model: ConsoleModel;

@@ -3,7 +3,7 @@ import type { IntakePoint } from "@meshwork/telemetry/intake";
 import { expect, test } from "vitest";
 import { idOf } from "../../test/fake-node.js";
 import { Exposition } from "./exposition.js";
-import { NodeReports } from "./node-reports.js";
+import { NodeReports } from "./report-intake.js";
 
 test("a report that arrives after a newer one does not count again", () => {
   const reports = new NodeReports();

@@ -11,7 +11,7 @@
  */
 import type { MetricName } from "./catalogue.js";
 import type { Exposition, HistogramValue, Labels } from "./exposition.js";
-import { added, type NodeReport, sameBounds } from "./report.js";
+import { added, type NodeReport, sameBounds } from "../status/report.js";
 
 const MAX_MESHES = 64;
 /**

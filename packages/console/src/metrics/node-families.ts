@@ -9,7 +9,7 @@
  */
 import type { DirectoryEntry, NodeStats } from "@meshwork/node";
 import type { Exposition, Labels } from "./exposition.js";
-import type { NodeReport } from "./report.js";
+import type { NodeReport } from "../status/report.js";
 
 export interface KnownNode {
   readonly id: string;

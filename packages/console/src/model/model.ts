@@ -18,7 +18,7 @@ import { deathsOf, isWell } from "../live/deaths.js";
 import { LiveState } from "../live/live-state.js";
 import type { PastChange } from "../live/member-events.js";
 import { CONSOLE_TYPE, runtimeOf } from "../live/node-row.js";
-import { type TopicChecks, topicChecksOf } from "../live/topic-checks.js";
+import { type TopicChecks, topicChecksOf } from "../live/node-poller.js";
 import type { ConsoleClock } from "../ports/clock.js";
 import type { Repairs } from "../ports/repairs.js";
 import type { ChaosController, TestController } from "../ports/run-controllers.js";
@@ -45,7 +45,7 @@ import { bootTraceOf } from "../store/trace-view.js";
 import { VersionClock } from "../store/version-clock.js";
 import { nodeOf, pidOf, SPAN_READY } from "../store/vocabulary.js";
 import { OpenTables } from "../topics/open-tables.js";
-import { TopicQuestions } from "../topics/topic-questions.js";
+import { TopicQuestions } from "../topics/topic-keepers.js";
 import { AlertWebhook, type AlertWebhookOptions } from "../webhook/alert-webhook.js";
 
 const STREAM_MESSAGES = 100;

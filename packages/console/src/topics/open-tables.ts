@@ -6,7 +6,7 @@
  */
 import type { MeshNode } from "@meshwork/node";
 import type { Table, TopicRef } from "../ports/repairs.js";
-import { keepersOf } from "./topic-questions.js";
+import { keepersOf } from "./topic-keepers.js";
 
 const MAX_TABLES = 2;
 const IDLE_MS = 30_000;

@@ -6,7 +6,7 @@
 import { dropOldest } from "@meshwork/protocol";
 import type { IntakePoint } from "@meshwork/telemetry/intake";
 import { MeshTotals } from "./mesh-totals.js";
-import { type NodeReport, reportsOf } from "./report.js";
+import { type NodeReport, reportsOf } from "../status/report.js";
 
 /** The console stores at most this many node reports. Each takes about 5 kB. */
 const MAX_REPORTS = 2_048;

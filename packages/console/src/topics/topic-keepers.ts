@@ -18,7 +18,7 @@ import {
 } from "@meshwork/protocol";
 import type { LiveState } from "../live/live-state.js";
 import type { NodeRow } from "../live/node-row.js";
-import type { TopicChecks } from "../live/topic-checks.js";
+import type { TopicChecks } from "../live/node-poller.js";
 import type { ConsoleClock } from "../ports/clock.js";
 import type * as api from "../schemas/api-types.js";
 import { topicActivityOf, topicFiguresOf } from "../schemas/member-answers.js";

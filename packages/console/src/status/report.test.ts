@@ -2,7 +2,7 @@ import { ATTR, METRIC } from "@meshwork/telemetry";
 import type { IntakePoint } from "@meshwork/telemetry/intake";
 import { expect, test } from "vitest";
 import { idOf } from "../../test/fake-node.js";
-import { NodeReports } from "./node-reports.js";
+import { NodeReports } from "../metrics/report-intake.js";
 import { reportsOf } from "./report.js";
 
 const resource = (id: number) => ({ [ATTR.nodeId]: idOf(id), [ATTR.meshId]: "mesh1", [ATTR.serviceName]: "broker" });

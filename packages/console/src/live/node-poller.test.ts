@@ -1,6 +1,6 @@
 import type { TopicFigures } from "@meshwork/protocol";
 import { expect, test } from "vitest";
-import { TopicChecks } from "./topic-checks.js";
+import { TopicChecks } from "./node-poller.js";
 
 function start(...ids: string[]) {
   const mesh = { ids, nowMs: 0, asked: [] as string[], silent: new Set<string>(), waiting: 0 };

@@ -13,7 +13,7 @@ import { parseKeptName } from "@meshwork/protocol";
 import { ATTR, METRIC } from "@meshwork/telemetry";
 import type { IntakePoint } from "@meshwork/telemetry/intake";
 import { NAME_PATTERN } from "../schemas/schema-parts.js";
-import type { HistogramValue } from "./exposition.js";
+import type { HistogramValue } from "../metrics/exposition.js";
 
 export type FrameTotals = NodeStats["frames"][string];
 
