@@ -1,6 +1,7 @@
 /** Valid telemetry bodies: protobuf captured from the real exporters, and similar bodies in OTLP/JSON. */
 import { buffer } from "node:stream/consumers";
-import { createTelemetry, METRIC } from "../../packages/telemetry/dist/index.js";
+import { METRIC } from "../../packages/node/dist/parts.js";
+import { createTelemetry } from "../../packages/telemetry/dist/index.js";
 import { serve } from "../../tests/kit/http-server.mjs";
 
 const IDS = ["a", "b", "c"].map((letter) => letter.repeat(64));
@@ -39,7 +40,7 @@ async function emitTelemetry(url, id) {
   await telemetry.withSpan("mesh.node.ready", {}, () => telemetry.withSpan("mesh.boot.gossip_started", {}, () => {}));
   const { meter } = telemetry;
   meter.createCounter(METRIC.framesSent.name).add(5, { "mesh.operation": "gossip" });
-  meter.createObservableGauge(METRIC.cpuUsed.name).addCallback((result) => result.observe(0.25));
+  meter.createObservableGauge(METRIC.cpuUsedCores.name).addCallback((result) => result.observe(0.25));
   meter.createHistogram(METRIC.peerRtt.name).record(0.002);
   meter.createHistogram(METRIC.requestDuration.name).record(0.2, { "mesh.operation": "echo", "mesh.outcome": "ok" });
   await telemetry.flush(5_000);

@@ -142,7 +142,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     intakeCounts: intake.counts,
     maxNodes: limits.maxMetricNodes,
   });
-  const watch = new AlertWatch(model, metrics.reports, limits.alertJudgeMs);
+  const watch = new AlertWatch(model, limits.alertJudgeMs);
   const rate = new RateLimit(limits.requestsPerSecond);
   let guard: Guard | undefined;
   const server = createHttpServer({

@@ -24,15 +24,10 @@ export async function fillMesh(harness: Harness): Promise<void> {
     closed: { idle: 1 },
     directory: { mesh1: 3, mesh2: 1 },
     activePeers: 2,
-    sizes: { mqttClients: 3, mqttBehind: 1, mqttWaitingBytes: 64 },
     cpuUsedCores: 0.5,
     ramUsedBytes: 7e7,
-    overflows: { requests: 2 },
-    disk: { freeBytes: 3e9, sizeBytes: 9e9 },
-    kept: { sales: { events: 5, lateReaders: 1 } },
-    written: { orders: { waiting: 2, waitingSeconds: 60 } },
     paths: { direct: 1 },
-    relay: { clients: 1, bytes: 2, droppedDatagrams: 3, refusedClients: 4 },
+    hasAllOthers: true as const,
   };
   reporter.rtt(0.002);
   reporter.request("echo", "ok", 0.005);

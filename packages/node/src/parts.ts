@@ -34,3 +34,5 @@ export {
   runtimeOf,
 } from "./runtime/part.js";
 export { StatsServer } from "./stats/stats-server.js";
+export type { FigureOf, Metric, NodeMetric, Reading, TopicMetric } from "./telemetry/metric-row.js";
+export { METRIC } from "./telemetry/metric-table.js";

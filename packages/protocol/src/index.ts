@@ -61,7 +61,6 @@ export * from "./topics/keys.js";
 export * from "./topics/labelled-event.js";
 export * from "./topics/product-headers.js";
 export * from "./topics/sites.js";
-export * from "./topics/topic-report.js";
 export * from "./topics/topic-requests.js";
 export * from "./topics/topic-streams.js";
 export * from "./topics/topic-trouble.js";

@@ -3,7 +3,7 @@ import { afterEach, expect, test } from "vitest";
 import { type Collector, HANG_LIMIT_MS, startCollector } from "../test/collector.js";
 import { createTelemetry, type Telemetry } from "./create.js";
 import type { TelemetryOptions } from "./types.js";
-import { ATTR, METRIC, SPAN } from "./vocabulary.js";
+import { ATTR, SINK_METRIC, SPAN } from "./vocabulary.js";
 
 const open: { close(): Promise<void> }[] = [];
 afterEach(async () => {
@@ -322,8 +322,8 @@ test("malformed trace headers start a new trace, and tracestate is passed on", (
 test("each sink gets cumulative metrics with the node's resource and the sink's own counters", async () => {
   const [a, b] = [await collector(), await collector()];
   const node = telemetry([a, b], { metricsIntervalMs: 60_000 });
-  const frames = node.meter.createCounter(METRIC.framesSent.name, METRIC.framesSent);
-  const durations = node.meter.createHistogram(METRIC.requestDuration.name, METRIC.requestDuration);
+  const frames = node.meter.createCounter("frames", { unit: "{frame}" });
+  const durations = node.meter.createHistogram("duration");
   frames.add(3, { [ATTR.operation]: "gossip" });
   durations.record(0.25);
   node.startSpan("s").end();
@@ -331,7 +331,7 @@ test("each sink gets cumulative metrics with the node's resource and the sink's 
   frames.add(4, { [ATTR.operation]: "gossip" });
   await node.flush(HANG_LIMIT_MS);
   for (const sink of [a, b]) {
-    const sent = sink.points.filter((point) => point.name === METRIC.framesSent.name);
+    const sent = sink.points.filter((point) => point.name === "frames");
     expect(sent.map((point) => point.value)).toEqual([3, 7]);
     expect(sent[0]).toMatchObject({
       kind: "sum",
@@ -341,9 +341,9 @@ test("each sink gets cumulative metrics with the node's resource and the sink's 
       attributes: { [ATTR.operation]: "gossip" },
     });
     expect(sent[0]!.resource).toMatchObject({ "mesh.node.name": "mesh1.broker.239dc9" });
-    const duration = sink.points.find((point) => point.name === METRIC.requestDuration.name);
+    const duration = sink.points.find((point) => point.name === "duration");
     expect(duration!.histogram).toMatchObject({ count: 1, sum: 0.25 });
-    const exported = sink.points.filter((point) => point.name === METRIC.spansExported.name);
+    const exported = sink.points.filter((point) => point.name === SINK_METRIC.spansExported.name);
     expect(exported.at(-1)!.value).toBe(1);
   }
 });
@@ -385,13 +385,13 @@ test("a gauge tells only what there is now", async () => {
   const sink = await collector();
   const node = telemetry([sink], { metricsIntervalMs: 60_000 });
   let groups = ["fraud", "mail"];
-  node.meter.createObservableGauge(METRIC.groupWaiting.name, METRIC.groupWaiting).addCallback((result) => {
+  node.meter.createObservableGauge("waiting").addCallback((result) => {
     for (const group of groups) result.observe(1, { [ATTR.group]: group });
   });
   await node.flush(HANG_LIMIT_MS);
   groups = ["mail"];
   await node.flush(HANG_LIMIT_MS);
   await node.flush(HANG_LIMIT_MS);
-  const told = sink.points.filter(({ name }) => name === METRIC.groupWaiting.name);
+  const told = sink.points.filter(({ name }) => name === "waiting");
   expect(told.map(({ attributes }) => attributes[ATTR.group])).toEqual(["fraud", "mail", "mail", "mail"]);
 });

@@ -39,7 +39,7 @@ import { NodeResource } from "./node-resource.js";
 import { extractHeaders, injectHeaders, installContextManager } from "./propagation.js";
 import { SpanOutbox, spansUrl } from "./span-outbox.js";
 import type { SinkLimits, SinkStats, TelemetryOptions, TelemetrySink } from "./types.js";
-import { ATTR, METRIC } from "./vocabulary.js";
+import { ATTR, SINK_METRIC } from "./vocabulary.js";
 
 const SCOPE = "meshwork";
 
@@ -243,9 +243,9 @@ function distinct(sinks: readonly TelemetrySink[]): readonly TelemetrySink[] {
 }
 
 function observeSinks(meter: Meter, sinks: readonly Sink[]): void {
-  const exported = meter.createObservableCounter(METRIC.spansExported.name, METRIC.spansExported);
-  const dropped = meter.createObservableCounter(METRIC.spansDropped.name, METRIC.spansDropped);
-  const size = meter.createObservableGauge(METRIC.collectionSize.name, METRIC.collectionSize);
+  const exported = meter.createObservableCounter(SINK_METRIC.spansExported.name, SINK_METRIC.spansExported);
+  const dropped = meter.createObservableCounter(SINK_METRIC.spansDropped.name, SINK_METRIC.spansDropped);
+  const size = meter.createObservableGauge(SINK_METRIC.collectionSize.name, SINK_METRIC.collectionSize);
   meter.addBatchObservableCallback(
     (observer) => {
       for (const { name, spans } of sinks) {

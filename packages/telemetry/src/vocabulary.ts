@@ -1,5 +1,5 @@
 /**
- * The names of all spans, attributes and metrics of nodes. The console and the tests use these constants, too.
+ * The names of all spans and attributes of nodes. The console and the tests use these constants, too.
  *
  * - If OpenTelemetry defines a name (`service.name`, `error.type`) or a unit (UCUM), it is used.
  *   `@opentelemetry/semantic-conventions` is not a dependency, because it takes 10 MB.
@@ -113,145 +113,24 @@ export const ATTR = {
 } as const;
 export type AttributeKey = (typeof ATTR)[keyof typeof ATTR];
 
-type MetricKind = "counter" | "gauge" | "histogram";
-
-/** A metric with its OpenTelemetry name, its UCUM unit, its instrument and the only attribute keys that it may have. */
+/** A metric with its OpenTelemetry name and its UCUM unit. */
 export interface MetricDefinition {
   readonly name: string;
   readonly unit: string;
-  readonly kind: MetricKind;
   readonly description: string;
-  readonly attributes: readonly AttributeKey[];
 }
 
-const metric =
-  (kind: MetricKind) =>
-  (name: string, unit: string, description: string, attributes: readonly AttributeKey[] = []): MetricDefinition => {
-    return { name, unit, kind, description, attributes };
-  };
-const counter = metric("counter");
-const gauge = metric("gauge");
-const histogram = metric("histogram");
-const groupGauge = (figure: string, unit: string, description: string) =>
-  gauge(`mesh.topic.group_${figure}`, unit, description, [ATTR.topic, ATTR.group]);
-
-export const METRIC = {
-  framesSent: counter("mesh.frame.sent", "{frame}", "Frames sent", [ATTR.operation]),
-  framesReceived: counter("mesh.frame.received", "{frame}", "Frames received", [ATTR.operation]),
-  bytesSent: counter("mesh.io.sent", "By", "Application bytes sent", [ATTR.operation]),
-  bytesReceived: counter("mesh.io.received", "By", "Application bytes received", [ATTR.operation]),
-  requestDuration: histogram("mesh.request.duration", "s", "Time from a request to its reply, at the caller", [
-    ATTR.operation,
-    ATTR.outcome,
-  ]),
-  peerRtt: histogram("mesh.peer.rtt", "s", "Round-trip time to peers, measured by probes"),
-  probeFailures: counter("mesh.probe.failures", "{probe}", "Probes that got no answer", [ATTR.reason]),
-  directoryNodes: gauge("mesh.directory.nodes", "{node}", "Members in the directory", [ATTR.meshId, ATTR.nodeState]),
-  connectionsOpened: counter("mesh.connection.opened", "{connection}", "Connections opened", [
-    ATTR.direction,
-    ATTR.reason,
-  ]),
-  connectionsClosed: counter("mesh.connection.closed", "{connection}", "Connections closed", [ATTR.reason]),
-  connections: gauge("mesh.connection.open", "{connection}", "Peers connected directly or through a relay", [
-    ATTR.path,
-  ]),
-  relayClients: gauge("mesh.relay.clients", "{client}", "Clients of the node's relay"),
-  relayBytes: counter("mesh.relay.io", "By", "Bytes that the node's relay passed on"),
-  relayDropped: counter("mesh.relay.dropped", "{datagram}", "Datagrams that the node's relay dropped"),
-  relayRefused: counter("mesh.relay.refused", "{client}", "Clients that the node's relay refused"),
-  collectionSize: gauge("mesh.collection.size", "{item}", "Items in a long-lived collection", [ATTR.collection]),
-  queueOverflows: counter("mesh.queue.overflows", "{message}", "Messages refused or lost because a queue was full", [
-    ATTR.collection,
-  ]),
-  diskFree: gauge("mesh.disk.free", "By", "Free space on the disk of the data directory"),
-  diskSize: gauge("mesh.disk.size", "By", "Size of the disk of the data directory"),
-  topicEvents: gauge("mesh.topic.events", "{event}", "Events of a kept topic that this keeper has or had", [
-    ATTR.topic,
-  ]),
-  topicBytes: gauge("mesh.topic.bytes", "By", "What the node stores of a kept topic", [ATTR.topic]),
-  topicWaiting: gauge("mesh.topic.waiting", "{event}", "Own events that no keeper has", [ATTR.topic]),
-  topicWaitingAge: gauge("mesh.topic.waiting_age", "s", "How long the oldest of them has waited", [ATTR.topic]),
-  topicOwnShare: gauge("mesh.topic.own_share", "1", "Share of the space for events that wait for a keeper", [
-    ATTR.topic,
-  ]),
-  topicLateReaders: gauge("mesh.topic.late_readers", "{reader}", "Readers that will soon lose events to retention", [
-    ATTR.topic,
-  ]),
-  topicReaderBehind: gauge(
-    "mesh.topic.reader_behind",
-    "{event}",
-    "Events that a reader has not taken yet, also while it is away",
-    [ATTR.topic, ATTR.reader],
-  ),
-  topicReaderDelay: gauge("mesh.topic.reader_delay", "s", "How long the oldest of these events has been there", [
-    ATTR.topic,
-    ATTR.reader,
-  ]),
-  groupDone: groupGauge("done", "{event}", "Events that the group has done"),
-  groupRunning: groupGauge("running", "{event}", "Events that its programs run"),
-  groupWaiting: groupGauge("waiting", "{event}", "Events that wait for one of its programs"),
-  groupFailed: groupGauge("failed", "{event}", "Events that failed for good and were set aside"),
-  groupPrograms: groupGauge("programs", "{program}", "Programs that take part in the group"),
-  groupStandstill: groupGauge("standstill", "s", "How long events have waited while the group has done none"),
-  topicDamagedFiles: gauge(
-    "mesh.topic.damaged_files",
-    "{file}",
-    "Damaged files whose events no other node has given again",
-    [ATTR.topic],
-  ),
-  topicMissing: gauge("mesh.topic.missing", "{event}", "Events that the node has lost and not received again", [
-    ATTR.topic,
-  ]),
-  scrubAge: gauge("mesh.topic.scrub.age", "s", "Time since the scrub's last finished round of the logs began", [
-    ATTR.topic,
-  ]),
-  scrubFindings: gauge(
-    "mesh.topic.scrub.findings",
-    "{finding}",
-    "Damaged files and objects that the scrub has found since the start",
-    [ATTR.topic],
-  ),
-  archiveScrubAge: gauge(
-    "mesh.topic.archive.scrub_age",
-    "s",
-    "Time since the scrub's last finished round of the archive began",
-    [ATTR.topic],
-  ),
-  archiveObjects: gauge(
-    "mesh.topic.archive.objects",
-    "{object}",
-    "Objects in the topic's archive, as the keeper last listed them",
-    [ATTR.topic],
-  ),
-  archiveBytes: gauge("mesh.topic.archive.size", "By", "Size of the objects in the topic's archive", [ATTR.topic]),
-  archiveWaiting: gauge("mesh.topic.archive.waiting", "{event}", "Events that the keeper has and the archive lacks", [
-    ATTR.topic,
-  ]),
-  archiveDamagedObjects: gauge(
-    "mesh.topic.archive.damaged_objects",
-    "{object}",
-    "Objects that the keeper has found damaged or missing",
-    [ATTR.topic],
-  ),
-  archiveOtherOwner: gauge(
-    "mesh.topic.archive.other_owner",
-    "{archive}",
-    "1 if the archive belongs to another mesh of the same name",
-    [ATTR.topic],
-  ),
-  archiveFailingSeconds: gauge(
-    "mesh.topic.archive.failing",
-    "s",
-    "How long the keeper's requests to the archive have been failing",
-    [ATTR.topic],
-  ),
-  cpuUsed: gauge("mesh.cpu.used", "{cpu}", "CPU cores used by the process"),
-  cpuBudget: gauge("mesh.cpu.budget", "{cpu}", "CPU cores that the node may use"),
-  memoryUsed: gauge("mesh.memory.used", "By", "Resident memory of the process"),
-  memoryBudget: gauge("mesh.memory.budget", "By", "Memory that the node may use"),
-  eventLoopDelay: gauge("mesh.event_loop.delay", "s", "Delay of the event loop, 99th percentile of the last interval", [
-    ATTR.reason,
-  ]),
-  spansExported: counter("mesh.telemetry.spans.exported", "{span}", "Spans that a collector accepted", [ATTR.sink]),
-  spansDropped: counter("mesh.telemetry.spans.dropped", "{span}", "Spans that did not reach a collector", [ATTR.sink]),
-};
+/** The metrics that this package measures itself, for each collector. The package `node` has the table of all metrics. */
+export const SINK_METRIC = {
+  spansExported: {
+    name: "mesh.telemetry.spans.exported",
+    unit: "{span}",
+    description: "Spans delivered to collectors",
+  },
+  spansDropped: {
+    name: "mesh.telemetry.spans.dropped",
+    unit: "{span}",
+    description: "Spans lost on the way to collectors",
+  },
+  collectionSize: { name: "mesh.collection.size", unit: "{item}", description: "Items in a long-lived collection" },
+} satisfies Record<string, MetricDefinition>;

@@ -14,7 +14,7 @@ test("alerts are checked every 2 s while a client watches, at once when it begin
     clock: { nowMs: () => performance.now(), wallMs: () => Date.now() },
   });
   const judged = vi.spyOn(model.alerts, "apply");
-  const watch = new AlertWatch(model, new Map());
+  const watch = new AlertWatch(model);
   await vi.advanceTimersByTimeAsync(2_000);
   expect(judged).toHaveBeenCalledTimes(1);
   await vi.advanceTimersByTimeAsync(30_000);

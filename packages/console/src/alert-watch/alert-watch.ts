@@ -9,7 +9,6 @@ import { type IntervalHistogram, monitorEventLoopDelay } from "node:perf_hooks";
 import type { DirectoryChange } from "@meshwork/node";
 import { judge } from "../alerts/rules.js";
 import { judgeRoster } from "../alerts/site-rules.js";
-import type { AgedReport } from "../metrics/report-intake.js";
 import type { ConsoleModel } from "../model/model.js";
 import { rosterFactsOf } from "../sites/roster-facts.js";
 import { FactsCollector } from "./facts-collector.js";
@@ -39,16 +38,16 @@ export class AlertWatch {
   /** The callers that wait for the next check of the alert rules. */
   readonly #waiting: (() => void)[] = [];
 
-  constructor(model: ConsoleModel, reports: ReadonlyMap<string, AgedReport>, judgeMs = JUDGE_MS) {
+  constructor(model: ConsoleModel, judgeMs = JUDGE_MS) {
     this.#model = model;
-    this.#facts = new FactsCollector(model, reports);
+    this.#facts = new FactsCollector(model);
     this.#judgeMs = judgeMs;
     const { attention } = model.live;
     this.#unsubscribe = attention.onChange((on) => this.#attend(on));
     this.#attend(attention.on);
-    model.topicChecks.onAnswer = () => this.#judgeSoon(ANSWERS_MS);
+    model.poller.onAnswer = () => this.#judgeSoon(ANSWERS_MS);
     model.rosters.onChange = () => this.#judgeSoon();
-    model.topicChecks.judged = () => this.#judged();
+    model.poller.judged = () => this.#judged();
     this.#leaveDirectory = model.node.directory.onChange((change) => {
       if (changesKeepers(change)) this.#judgeSoon();
     });
@@ -89,7 +88,7 @@ export class AlertWatch {
    */
   #judge(lateMs: number): void {
     this.#model.live.sync();
-    this.#model.topicChecks.askDue();
+    this.#model.poller.askDue();
     this.#model.rosters.askDue();
     const loopDelayMs = this.#loop.count === 0 ? lateMs : Math.max(0, this.#loop.max / 1e6 - LOOP_RESOLUTION_MS);
     this.#loop.reset();
@@ -110,7 +109,7 @@ export class AlertWatch {
 
   close(): void {
     this.#unsubscribe();
-    this.#model.topicChecks.onAnswer = () => {};
+    this.#model.poller.onAnswer = () => {};
     this.#model.rosters.onChange = () => {};
     this.#leaveDirectory();
     this.#endWaits();

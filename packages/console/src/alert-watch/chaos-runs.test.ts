@@ -17,7 +17,7 @@ test("calls that fail during a chaos run are known, and turn the sentence red on
   const [chaos, node] = [new FakeChaos(), new FakeNode([shop, payment])];
   const clock = { nowMs: () => nowMs, wallMs: () => nowMs };
   const model = new ConsoleModel({ node: node.asNode, clock, chaos });
-  const facts = new FactsCollector(model, new Map());
+  const facts = new FactsCollector(model);
   const pass = (ms: number) => {
     nowMs += ms;
     model.alerts.apply(judge(facts.collect(0)));

@@ -41,7 +41,7 @@ test("a death is reported with its age and its signers, until the node is back",
 });
 
 test("the alert of a death ends as soon as the node is back", () => {
-  const facts = new FactsCollector(model, new Map());
+  const facts = new FactsCollector(model);
   const alerts = () => {
     model.live.sync();
     model.alerts.apply(judge(facts.collect(0)));
@@ -87,7 +87,7 @@ test("a killed node is dead as soon as the launcher says so, and the sentence na
 });
 
 test("a death that somebody has dismissed leaves the sentence", () => {
-  const facts = new FactsCollector(model, new Map());
+  const facts = new FactsCollector(model);
   node.depart(broker.id, "dead", [witness.id], nowMs);
   nowMs += 4_000;
   model.live.sync();

@@ -6,10 +6,11 @@
 import type { DirectoryEntry } from "@meshwork/node";
 import { beforeEach, expect, test } from "vitest";
 import { entryOf, FakeNode, idOf, statsOf } from "../../test/fake-node.js";
+import { reportOf } from "../../test/fake-reports.js";
 import { spanOf } from "../../test/harness.js";
 import { LASTING_MS } from "../alerts/one-sided-links.js";
-import type { AgedReport } from "../metrics/report-intake.js";
 import { ConsoleModel } from "../model/model.js";
+import type { NodeReport } from "../status/report.js";
 import { FactsCollector } from "./facts-collector.js";
 
 const broker = entryOf("mesh1", "broker", 2);
@@ -18,7 +19,6 @@ const other = entryOf("mesh1", "compute", 3);
 let nowMs: number;
 let node: FakeNode;
 let model: ConsoleModel;
-let reports: Map<string, AgedReport>;
 let facts: FactsCollector;
 beforeEach(() => {
   nowMs = 10_000;
@@ -30,32 +30,12 @@ beforeEach(() => {
     clock: { nowMs: () => nowMs, wallMs: () => nowMs },
   });
   for (const entry of [broker, other]) node.join({ ...entry, receivedAtMs: nowMs, firstSeenAtMs: nowMs });
-  reports = new Map();
-  facts = new FactsCollector(model, reports);
+  facts = new FactsCollector(model);
 });
 
-const reportOf = (parts: Partial<AgedReport["report"]>): AgedReport => ({
-  report: {
-    id: broker.id,
-    mesh: "mesh1",
-    type: "broker",
-    startedAtMs: 0,
-    directory: [],
-    topics: new Map(),
-    overflows: new Map(),
-    frames: new Map(),
-    opened: new Map(),
-    closed: new Map(),
-    requests: new Map(),
-    ...parts,
-  },
-  atMs: nowMs,
-});
-const sendStats = (parts: Parameters<typeof statsOf>[1] = {}) => {
-  const row = model.live.rowOf(broker.id)!;
-  row.stats = statsOf(broker, parts);
-  row.statsAtMs = nowMs;
-};
+const sendReport = (parts: Partial<NodeReport>) => model.statuses.takeReport(reportOf(broker.id, parts), nowMs);
+const sendStats = (parts: Parameters<typeof statsOf>[1] = {}) =>
+  model.live.rowOf(broker.id)!.status.takeStats(statsOf(broker, parts), nowMs);
 const ofBroker = () => facts.collect(0).nodes.find(({ id }) => id === broker.id)!;
 
 test("without stats and reports, only the record's figures are known", () => {
@@ -72,7 +52,7 @@ test("without stats and reports, only the record's figures are known", () => {
 });
 
 test("the newest source counts, unless it is too old", () => {
-  reports.set(broker.id, reportOf({ cpuUsedCores: 0.3, activePeers: 4 }));
+  sendReport({ cpuUsedCores: 0.3, activePeers: 4 });
   nowMs += 1_000;
   sendStats({ cpuUsedCores: 0.5, activeViews: { mesh1: [other.id] } });
   nowMs += 500;
@@ -85,7 +65,7 @@ test("the newest source counts, unless it is too old", () => {
 
 test("members that joined after a node's report are newer than its directory", () => {
   nowMs += 60_000;
-  reports.set(broker.id, reportOf({ directory: [{ mesh: "mesh1", state: "alive", entries: 2 }] }));
+  sendReport({ directoryEntries: new Map([["mesh1", 2]]) });
   nowMs += 30_000;
   node.join({ ...entryOf("mesh1", "broker", 4), receivedAtMs: nowMs, firstSeenAtMs: nowMs });
   expect(ofBroker()).toMatchObject({ ownMeshListed: { value: 2, ageMs: 30_000 }, ownMeshNewer: 1 });
@@ -93,8 +73,7 @@ test("members that joined after a node's report are newer than its directory", (
 
 test("the load of a node in a shared process is unknown", () => {
   const { cpuUsedCores: _, ramUsedBytes: __, ...shared } = statsOf(broker);
-  const row = model.live.rowOf(broker.id)!;
-  Object.assign(row, { stats: shared, statsAtMs: nowMs });
+  model.live.rowOf(broker.id)!.status.takeStats(shared, nowMs);
   expect(ofBroker()).toMatchObject({ cpuUsedCores: undefined, ramUsedBytes: undefined });
 });
 
@@ -105,7 +84,7 @@ test("extra connections are known only if the node reports its connections and i
   expect(ofBroker().furtherConnections?.value).toBe(1);
   sendStats({ connections: 7, sizes: {} });
   expect(ofBroker().furtherConnections).toBeUndefined();
-  reports.set(broker.id, reportOf({ connections: 6, peers: 5 }));
+  sendReport({ connections: 6, peers: 5 });
   expect(ofBroker().furtherConnections).toEqual({ value: 1, ageMs: 0 });
 });
 
@@ -128,7 +107,7 @@ test("full queues and the disk are known from stats and reports, and unknown for
     ["requests", 3],
     ["topics", 8],
   ]);
-  reports.set(broker.id, reportOf({ overflows, diskFreeBytes: 4, diskSizeBytes: 9 }));
+  sendReport({ overflows, diskFreeBytes: 4, diskSizeBytes: 9 });
   expect(ofBroker()).toMatchObject({
     overflows: { value: 7, ageMs: 0 },
     diskFreeBytes: { value: 4, ageMs: 0 },
@@ -137,7 +116,7 @@ test("full queues and the disk are known from stats and reports, and unknown for
 });
 
 test("a late event loop is known from stats, and without a client from reports", () => {
-  reports.set(broker.id, reportOf({ loopDelaySeconds: 0.3 }));
+  sendReport({ loopDelaySeconds: 0.3 });
   expect(ofBroker().loopDelayMs).toEqual({ value: 300, ageMs: 0 });
   nowMs += 1_000;
   sendStats({ eventLoopDelayP99Ms: 20 });
@@ -171,7 +150,7 @@ test("a lasting one-sided link counts for one of its ends, and is unknown withou
     ] as const)
       node.pushStats(statsOf(entry, { activeViews: { mesh1, mesh2: entry === other ? [third.id] : [] } }));
     await expect
-      .poll(() => [broker, other, third].every(({ id }) => model.live.rowOf(id)?.statsAtMs === nowMs))
+      .poll(() => [broker, other, third].every(({ id }) => model.live.rowOf(id)?.status.stats?.atMs === nowMs))
       .toBe(true);
     if (nowMs < endMs) expect(ofNodes()).toContainEqual([broker.name, 0]);
   }
@@ -226,10 +205,10 @@ test("a dead node that continues to report is cut off, but a single last report 
   model.live.sync();
   const report = { activePeers: 3 };
   nowMs += 2_000;
-  reports.set(broker.id, reportOf(report));
+  sendReport(report);
   expect(facts.collect(0).meshes[0]?.cutOff).toEqual([]);
   nowMs += 60_000;
-  reports.set(broker.id, reportOf(report));
+  sendReport(report);
   expect(facts.collect(0).meshes[0]?.cutOff).toEqual([broker.name]);
   nowMs += 200_000;
   expect(facts.collect(0).meshes[0]?.cutOff).toEqual([]);
@@ -241,7 +220,7 @@ test("a keeper's disk is known without telemetry and without an open page", asyn
   const ofOffice = () => facts.collect(0).nodes.find(({ id }) => id === office.id)!;
   for (const freeBytes of [5e9, 0]) {
     node.pushStats(statsOf(office, { disk: { freeBytes, sizeBytes: 9e9 } }));
-    ofOffice();
+    model.poller.askDue();
     await new Promise(setImmediate);
     expect(ofOffice()).toMatchObject({ diskFreeBytes: { value: freeBytes }, diskSizeBytes: 9e9 });
     nowMs += 60_000;

@@ -1,7 +1,6 @@
 /**
- * Collects the figures on which the alert rules are evaluated. Most figures come from data that the console has anyway:
- * the directory's records, and the nodes' metrics and stats. Nodes push their metrics once a minute, and send stats
- * while a client watches the console. The console queries nodes only about topics and the keepers' disks.
+ * Collects the figures on which the alert rules are evaluated. The nodes' figures come from their statuses, and count
+ * only while they are current. The collector queries no node.
  *
  * `AlertWatch` owns the collector. For each node, the collector holds the recent values of three counters until that
  * node departs.
@@ -12,21 +11,12 @@ import type { Facts, Figure, MeshFacts, NodeFacts } from "../alerts/facts.js";
 import { groupByCause, type Neighbors, type OneSidedLink, OneSidedLinks } from "../alerts/one-sided-links.js";
 import { deathsOf, isWell } from "../live/deaths.js";
 import type { NodeRow } from "../live/node-row.js";
-import type { AgedReport } from "../metrics/report-intake.js";
-import { sumOf } from "../status/report.js";
 import type { ConsoleModel } from "../model/model.js";
-import { KeeperDisks } from "./keeper-disks.js";
+import { sumOf } from "../status/figures.js";
+import { ageOf, currentOf, REPORT_CURRENT_MS, type Readers } from "../status/node-status.js";
 import { KeptTopics } from "./kept-topics.js";
 import { TopicReports } from "./topic-reports.js";
 
-/**
- * How long a node's stats and its metrics reports count as current. Stats arrive at least every 10 s, and reports once
- * a minute.
- */
-const STATS_FRESH_MS = 30_000;
-const REPORT_FRESH_MS = 150_000;
-/** A record counts as current for this multiple of its refresh interval. */
-const RECORD_FRESH = 2.5;
 const OPENED_WINDOW_MS = 60_000;
 const MIN_RATE_MS = 20_000;
 const DROPPED_WINDOW_MS = 300_000;
@@ -51,7 +41,6 @@ const newWindows = () => ({
 
 export class FactsCollector {
   readonly #model: ConsoleModel;
-  readonly #reports: ReadonlyMap<string, AgedReport>;
   readonly #windows = new Map<string, ReturnType<typeof newWindows>>();
   readonly #oneSided = new OneSidedLinks();
   /**
@@ -59,16 +48,12 @@ export class FactsCollector {
    * member comes first.
    */
   #newcomers: readonly NodeRow[] = [];
-  readonly #topics: TopicReports;
-  readonly #keeperDisks: KeeperDisks;
+  readonly #topics = new TopicReports();
   readonly #keptTopics = new KeptTopics();
   readonly #rejected = new CounterWindow(DROPPED_WINDOW_MS);
 
-  constructor(model: ConsoleModel, reports: ReadonlyMap<string, AgedReport>) {
+  constructor(model: ConsoleModel) {
     this.#model = model;
-    this.#reports = reports;
-    this.#keeperDisks = new KeeperDisks(model.node);
-    this.#topics = new TopicReports((id) => model.topicChecks.answerOf(id));
   }
 
   collect(loopDelayMs: number): Facts {
@@ -78,17 +63,15 @@ export class FactsCollector {
     const ids = new Set(rows.map((row) => row.id));
     for (const id of this.#windows.keys()) if (!ids.has(id)) this.#windows.delete(id);
     const oneSided = groupByCause(this.#oneSided.follow(neighborsOf(rows, nowMs)));
-    const sinceMs = nowMs - REPORT_FRESH_MS - SPREAD_MS;
+    const sinceMs = nowMs - REPORT_CURRENT_MS - SPREAD_MS;
     this.#newcomers = rows.filter((row) => joinedAtMs(row) > sinceMs).sort((a, b) => joinedAtMs(b) - joinedAtMs(a));
-    const keepers = rows.flatMap(({ entry }) => (entry?.record.keeps?.length ? entry.id : []));
-    this.#keeperDisks.askDue(keepers, nowMs);
     this.#rejected.add(nowMs, store.stats().rejectedSpans);
     return {
       nodes: rows.map((row) => this.#node(row, row.id!, oneSided.get(row.id!) ?? [], nowMs)),
       deaths: deathsOf(live, node, nowMs),
       meshes: this.#meshes(rows, nowMs),
       calls: this.#model.services.recentCalls(nowMs, this.#model.lastChaos()?.endedMs),
-      topics: this.#topics.collect(rows, this.#reports, nowMs),
+      topics: this.#topics.collect(rows, nowMs),
       keptTopics: this.#keptTopics.collect(rows, node.directory.departed(), nowMs),
       console: {
         name: node.name,
@@ -100,89 +83,60 @@ export class FactsCollector {
   }
 
   #node(row: NodeRow, id: string, oneSided: readonly OneSidedLink[], nowMs: number): NodeFacts {
-    const { entry, mesh } = row;
-    const age = (thenMs: number) => Math.max(0, nowMs - thenMs);
-    const stats = fresh(row.stats, age(row.statsAtMs), STATS_FRESH_MS);
-    const aged = this.#reports.get(id);
-    const report = aged && fresh(aged.report, age(aged.atMs), REPORT_FRESH_MS);
-    const answer = this.#keeperDisks.answerOf(id);
-    const askedDisk = answer && fresh(answer.disk, age(answer.atMs), REPORT_FRESH_MS);
-    const recordAgeMs = entry === undefined ? 0 : age(entry.receivedAtMs);
-    const record = entry && fresh(entry.record, recordAgeMs, entry.record.refreshIntervalMs * RECORD_FRESH);
-    const settled = entry !== undefined && entry.receivedAtMs - entry.firstSeenAtMs > FIRST_RECORD_MS;
-    const neighbors = record?.of.neighbors.length;
+    const { entry, mesh, status } = row;
+    const { record, stats, report } = status;
+    const computed = <T>(readers: Readers<T>) => status.computed(readers, nowMs);
     const windows = this.#windows.get(id) ?? newWindows();
     this.#windows.set(id, windows);
-    const opened = newest(
-      figureOf(stats, ({ connectionsOpened }) => connectionsOpened),
-      figureOf(report, (said) => (said.opened.size === 0 ? undefined : sumOf(said.opened.values()))),
-    );
-    const dropped = newest(
-      figureOf(stats, ({ telemetryDropped }) => telemetryDropped),
-      figureOf(report, ({ droppedSpans }) => droppedSpans),
-    );
-    const overflows = newest(
-      figureOf(stats, (said) => said.overflows && sumOf(Object.values(said.overflows))),
-      figureOf(report, (said) => (said.overflows.size === 0 ? undefined : sumOf(said.overflows.values()))),
-    );
-    const ownMeshListed = newest(
+    const opened = computed({
+      stats: ({ connectionsOpened }) => connectionsOpened,
+      report: ({ connectionsOpened }) => connectionsOpened && sumOf(connectionsOpened.values()),
+    });
+    const queues = status.current("overflows", nowMs);
+    const overflows = queues && { value: sumOf(queues.value.values()), ageMs: queues.ageMs };
+    const ownMeshListed = computed({
       // The stats contain only the size of the node's whole directory, which includes the meshes that the node
       // observes. So use that size as the member count of the node's own mesh only if the node observes no other mesh.
-      figureOf(stats, (said) => (Object.keys(said.activeViews).length === 1 ? said.directorySize : undefined)),
-      figureOf(report, ({ directory }) => directory.find((line) => line.mesh === mesh)?.entries),
-    );
-    const watchedDelay = figureOf(stats, ({ eventLoopDelayP99Ms }) => eventLoopDelayP99Ms);
-    // A node sends its event loop's delay in two ways: in its metrics report and in its stats. Ignore the report's
-    // value if stats arrived after the report, even if those stats have since become stale.
-    const isOver = aged !== undefined && row.statsAtMs > aged.atMs;
-    const reportedDelay = figureOf(isOver ? undefined : report, ({ loopDelaySeconds }) => {
-      return loopDelaySeconds && 1_000 * loopDelaySeconds;
+      stats: ({ activeViews, directorySize }) => (Object.keys(activeViews).length === 1 ? directorySize : undefined),
+      report: ({ directoryEntries }) => directoryEntries?.get(mesh),
     });
+    // Ignore the report's delay of the event loop if stats arrived after the report, even if those stats have expired.
+    const isReportOver = stats !== undefined && report !== undefined && stats.atMs > report.atMs;
+    const delay = computed<{ ms: number; because: string | undefined }>({
+      stats: ({ eventLoopDelayP99Ms: ms, eventLoopLateBecause: because }) => (ms === undefined ? ms : { ms, because }),
+      report: ({ loopDelaySeconds: seconds, loopReason: because }) =>
+        seconds === undefined || isReportOver ? undefined : { ms: 1_000 * seconds, because },
+    });
+    const isSettled = entry !== undefined && entry.receivedAtMs - entry.firstSeenAtMs > FIRST_RECORD_MS;
     return {
       id,
       name: row.name ?? row.key,
       mesh,
       ownMeshListed,
       ownMeshNewer: ownMeshListed === undefined ? 0 : this.#joinedSince(mesh, nowMs - ownMeshListed.ageMs - SPREAD_MS),
-      record: entry && { ageMs: recordAgeMs, refreshIntervalMs: entry.record.refreshIntervalMs },
-      cpuUsedCores: newest(
-        figureOf(stats, (said) => said.cpuUsedCores),
-        figureOf(report, (said) => said.cpuUsedCores),
-        figureOf(record, (said) => said.cpuUsedCores),
-      ),
-      cpuBudgetCores: stats?.of.cpuBudgetCores ?? entry?.record.cpuBudgetCores,
-      ramUsedBytes: newest(
-        figureOf(stats, (said) => said.ramUsedBytes),
-        figureOf(report, (said) => said.memoryUsedBytes),
-        figureOf(record, (said) => said.ramUsedBytes),
-      ),
-      ramBudgetBytes: stats?.of.ramBudgetBytes ?? entry?.record.ramBudgetBytes,
-      peers: newest(
-        figureOf(stats, ({ activeViews }) => activeViews[mesh]?.length),
-        figureOf(report, ({ activePeers }) => activePeers),
-        settled || neighbors !== 0 ? figureOf(record, () => neighbors) : undefined,
-      ),
-      furtherConnections: newest(
-        figureOf(stats, ({ connections, sizes }) => surplus({ ...sizes, connections })),
-        figureOf(report, surplus),
-      ),
+      record: record && { ageMs: ageOf(record, nowMs)!, refreshIntervalMs: record.value.refreshIntervalMs },
+      cpuUsedCores: status.current("cpuUsedCores", nowMs),
+      cpuBudgetCores: status.last("cpuBudgetCores"),
+      ramUsedBytes: status.current("ramUsedBytes", nowMs),
+      ramBudgetBytes: status.last("ramBudgetBytes"),
+      peers: computed({
+        stats: ({ activeViews }) => activeViews[mesh]?.length,
+        report: ({ activePeers }) => activePeers,
+        record: ({ neighbors }) => (isSettled || neighbors.length > 0 ? neighbors.length : undefined),
+      }),
+      furtherConnections: computed({
+        stats: ({ connections, sizes }) => surplus({ ...sizes, connections }),
+        report: surplus,
+      }),
       connectionsOpenedPerMinute: rateOf(windows.opened, opened, nowMs),
-      telemetryDropped: growthOf(windows.dropped, dropped, nowMs),
+      telemetryDropped: growthOf(windows.dropped, status.current("droppedSpans", nowMs), nowMs),
       overflows: growthOf(windows.overflows, overflows, nowMs),
-      diskFreeBytes: newest(
-        figureOf(stats, ({ disk }) => disk?.freeBytes),
-        figureOf(report, (said) => said.diskFreeBytes),
-        figureOf(askedDisk, ({ freeBytes }) => freeBytes),
-      ),
-      diskSizeBytes: stats?.of.disk?.sizeBytes ?? report?.of.diskSizeBytes ?? askedDisk?.of.sizeBytes,
-      host: entry?.record.addresses[0]?.replace(/:\d+$/, ""),
-      loopDelayMs: newest(watchedDelay, reportedDelay),
-      lateBecause:
-        newest(watchedDelay, reportedDelay) === watchedDelay ? stats?.of.eventLoopLateBecause : report?.of.loopReason,
-      oneSidedLinks: newest(
-        figureOf(stats, () => oneSided.length),
-        figureOf(record, () => oneSided.length),
-      ),
+      diskFreeBytes: status.current("diskFreeBytes", nowMs),
+      diskSizeBytes: status.current("diskSizeBytes", nowMs)?.value,
+      host: record?.value.addresses[0]?.replace(/:\d+$/, ""),
+      loopDelayMs: delay && { value: delay.value.ms, ageMs: delay.ageMs },
+      lateBecause: delay?.value.because,
+      oneSidedLinks: computed({ stats: () => oneSided.length, record: () => oneSided.length }),
       oneSidedTo: {
         holds: oneSided.filter(({ holder }) => holder === id).map(({ other }) => this.#nameOf(other)),
         heldBy: oneSided.filter(({ other }) => other === id).map(({ holder }) => this.#nameOf(holder)),
@@ -218,38 +172,17 @@ export class FactsCollector {
 
   #cutOff(nowMs: number): NodeRow[] {
     const rows: NodeRow[] = [];
-    for (const { report, atMs } of this.#reports.values()) {
-      const row = this.#model.live.rowOf(report.id);
+    for (const [id, { report }] of this.#model.statuses.reporting) {
+      const row = this.#model.live.rowOf(id);
       if (row === undefined || (row.state !== "dead" && row.state !== "expired")) continue;
-      const goesOn = atMs > row.stateSinceMs + LAST_REPORT_MS && nowMs - atMs <= REPORT_FRESH_MS;
-      if (goesOn && (report.activePeers ?? 0) > 0) rows.push(row);
+      const goesOn = report !== undefined && report.atMs > row.stateSinceMs + LAST_REPORT_MS;
+      if (goesOn && (currentOf(report, nowMs)?.activePeers ?? 0) > 0) rows.push(row);
     }
     return rows;
   }
 }
 
 const joinedAtMs = ({ entry }: NodeRow): number => entry?.firstSeenAtMs ?? Number.NEGATIVE_INFINITY;
-
-interface Fresh<T> {
-  readonly of: T;
-  readonly ageMs: number;
-}
-
-function fresh<T>(of: T | undefined, ageMs: number, maxAgeMs: number): Fresh<T> | undefined {
-  return of === undefined || ageMs > maxAgeMs ? undefined : { of, ageMs };
-}
-
-function figureOf<T>(source: Fresh<T> | undefined, pick: (said: T) => number | undefined): Figure | undefined {
-  const value = source && pick(source.of);
-  return source === undefined || value === undefined ? undefined : { value, ageMs: source.ageMs };
-}
-
-function newest(...figures: readonly (Figure | undefined)[]): Figure | undefined {
-  let best: Figure | undefined;
-  for (const figure of figures)
-    if (figure !== undefined && (best === undefined || figure.ageMs < best.ageMs)) best = figure;
-  return best;
-}
 
 /**
  * Counts a node's connections beyond one per peer. A connection that a newer one has replaced is not counted, because
@@ -273,11 +206,11 @@ function surplus(said: {
  */
 function neighborsOf(rows: readonly NodeRow[], nowMs: number): Map<string, Neighbors | undefined> {
   const meshOf = new Map(rows.map(({ id, mesh }) => [id, mesh]));
-  const saidBy = ({ mesh, stats, statsAtMs, entry }: NodeRow): Neighbors | undefined => {
+  const saidBy = ({ mesh, status: { stats, record } }: NodeRow): Neighbors | undefined => {
     const membersOf = (ids: readonly string[]) => new Set(ids.filter((id) => meshOf.get(id) === mesh));
-    const active = fresh(stats, nowMs - statsAtMs, STATS_FRESH_MS)?.of.activeViews[mesh];
-    if (active !== undefined) return { ids: membersOf(active), atMs: statsAtMs };
-    return entry && { ids: membersOf(entry.record.neighbors), atMs: entry.receivedAtMs };
+    const active = currentOf(stats, nowMs)?.activeViews[mesh];
+    if (active !== undefined) return { ids: membersOf(active), atMs: stats!.atMs };
+    return record && { ids: membersOf(record.value.neighbors), atMs: record.atMs };
   };
   return new Map(rows.map((row) => [row.id!, saidBy(row)]));
 }

@@ -15,13 +15,13 @@ const LOST = { state: "warn", text: "No node keeps sales" };
 function watch(node: FakeNode) {
   const clock = { nowMs: () => performance.now(), wallMs: () => Date.now() };
   const model = new ConsoleModel({ node: node.asNode, supervisor: undefined, demo: undefined, clock });
-  const alertWatch = new AlertWatch(model, new Map());
+  const alertWatch = new AlertWatch(model);
   onTestFinished(() => {
     alertWatch.close();
     model.close();
   });
   const health = async () => {
-    await model.topicChecks.judged();
+    await model.poller.judged();
     return model.health();
   };
   return { model, health };
@@ -73,7 +73,7 @@ test("answers that arrive close together share one judgement", () => {
   const { model } = watch(new FakeNode([till, office]));
   const apply = vi.spyOn(model.alerts, "apply");
   for (let count = 0; count < 30; count++) {
-    model.topicChecks.onAnswer();
+    model.poller.onAnswer();
     vi.advanceTimersByTime(10);
   }
   expect(apply).toHaveBeenCalledTimes(1);

@@ -1,3 +1,4 @@
+import type { TopicFigures } from "@meshwork/protocol";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { entryOf, FakeNode } from "../../test/fake-node.js";
 import { judgeKeptTopic } from "../alerts/keeper-rules.js";
@@ -12,15 +13,15 @@ function start() {
   const node = new FakeNode([till]);
   const clock = { nowMs: () => nowMs, wallMs: () => Date.now() };
   const model = new ConsoleModel({ node: node.asNode, supervisor: undefined, demo: undefined, clock });
-  const watch = new AlertWatch(model, new Map());
+  const watch = new AlertWatch(model);
   onTestFinished(() => {
     watch.close();
     model.close();
   });
   const openAfter = async (ms: number) => {
     nowMs += ms;
-    model.topicChecks.onAnswer();
-    await model.topicChecks.judged();
+    model.poller.onAnswer();
+    await model.poller.judged();
     return model.alerts.views().flatMap(({ code, state }) => (state === "open" ? code : []));
   };
   return { node, model, openAfter };
@@ -40,8 +41,14 @@ test.each(["answers 0", "answers without the topic", "is retired", "is dismissed
       forks: [],
       readers: [],
     };
+    const answer = (topics: readonly TopicFigures[]) => {
+      node.answer = async (target) => Buffer.from(JSON.stringify(target === till.id ? topics : []));
+      return model.poller.hurry().finally(() => {
+        node.answer = () => Promise.reject(new Error("the till is silent"));
+      });
+    };
     await openAfter(0);
-    model.topicChecks.take(till.id, [{ ...sales, waiting: 3, waitingMs: DAY_MS }]);
+    await answer([{ ...sales, waiting: 3, waitingMs: DAY_MS }]);
     expect(await openAfter(0)).toContain("M019");
     expect(await openAfter(DAY_MS)).toContain("M019");
     node.depart(till.id, "left");
@@ -53,7 +60,7 @@ test.each(["answers 0", "answers without the topic", "is retired", "is dismissed
     } else {
       node.join(till);
       expect(await openAfter(1_000)).toContain("M019");
-      model.topicChecks.take(till.id, end === "answers 0" ? [{ ...sales, waiting: 0 }] : []);
+      await answer(end === "answers 0" ? [{ ...sales, waiting: 0 }] : []);
     }
     expect(await openAfter(1_000)).not.toContain("M019");
   },

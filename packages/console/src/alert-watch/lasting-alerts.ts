@@ -11,6 +11,7 @@ import type { Verdict } from "../alerts/verdict.js";
 import { isWell } from "../live/deaths.js";
 import { CONSOLE_TYPE } from "../live/node-row.js";
 import type { ConsoleModel } from "../model/model.js";
+import { currentOf } from "../status/node-status.js";
 
 /**
  * A verdict is the result of evaluating an alert rule. This function supplies verdicts for open alerts that have none
@@ -27,13 +28,13 @@ export function lastingVerdicts(model: ConsoleModel, judged: readonly Verdict[])
   ];
 }
 
-function stillWaiting({ live, topicChecks, rosters }: ConsoleModel, last: Verdict): Verdict[] {
+function stillWaiting({ live, clock, rosters }: ConsoleModel, last: Verdict): Verdict[] {
   const sites = rosters.copies.find(({ mesh }) => mesh === last.mesh)?.sites ?? [];
   if (sites.some(({ name, state }) => name === last.node && state === "retired")) return [];
-  const id = [...live.rows()].find((row) => row.name === last.node && isWell(row))?.id;
+  const answer = [...live.rows()].find((row) => row.name === last.node && isWell(row))?.status.answer;
   // Let the alert about waiting events resolve if the node has answered the console's query about its topics. This code
   // runs only if that answer did not list the alert's topic, so the node has no more events of that topic to send.
-  if (id && topicChecks.answerOf(id) !== undefined) return [];
+  if (currentOf(answer, clock.nowMs()) !== undefined) return [];
   return [{ ...last, judgement: "unknown", value: null, figureAgeMs: null }];
 }
 

@@ -1,6 +1,5 @@
 /**
- * Collects the figures of topics for the alert rules. It uses the nodes' answers to the console's queries, or else the
- * reports that nodes send once a minute.
+ * Collects the figures of topics for the alert rules. It compares the current figures in the nodes' statuses.
  *
  * Keepers report at different times, and a busy topic grows in between. Their latest event counts therefore differ even
  * if no keeper is behind. A keeper counts as behind only if it lacks events that another keeper had in an earlier
@@ -8,11 +7,11 @@
  *
  * `FactsCollector` owns this object, which holds at most `MAX_COUNTS` event counts for each topic of each live keeper.
  */
-import { knowsMore, reportOfFigures, type TopicReport } from "@meshwork/protocol";
+import { knowsMore } from "@meshwork/protocol";
 import type { ArchiveFacts, GroupFacts, ReaderFacts, TopicFacts } from "../alerts/facts.js";
 import type { NodeRow } from "../live/node-row.js";
-import type { TopicAnswer } from "../live/node-poller.js";
-import type { AgedReport } from "../metrics/report-intake.js";
+import type { TopicReport } from "../status/figures.js";
+import { REPORT_CURRENT_MS, type TopicStatus } from "../status/node-status.js";
 
 /**
  * The time within which an event should reach all keepers. After a topic has changed, its keepers compare their events
@@ -20,31 +19,17 @@ import type { AgedReport } from "../metrics/report-intake.js";
  */
 const SETTLED_MS = 30_000;
 /**
- * How long a node's report of its topics counts as current. Nodes report once a minute, so a report expires only if the
- * next two are missing.
- */
-const FRESH_MS = 150_000;
-/**
  * How many past event counts are stored per keeper and topic. The counts are at least `SETTLED_MS` apart. To see
  * whether a keeper is behind, the console compares the keeper's last report with the counts that the other keepers had
- * `SETTLED_MS` before that report. The report can be up to `FRESH_MS` old, so the stored counts must reach back by
- * `FRESH_MS + SETTLED_MS`.
+ * `SETTLED_MS` before that report. The report can be up to `REPORT_CURRENT_MS` old, so the stored counts must reach back
+ * by `REPORT_CURRENT_MS + SETTLED_MS`.
  */
-const MAX_COUNTS = FRESH_MS / SETTLED_MS + 2;
-
-const NOTHING_DONE = { done: 0, running: 0, waiting: 0, failed: 0, programs: 0, standstillSeconds: 0 };
+const MAX_COUNTS = REPORT_CURRENT_MS / SETTLED_MS + 2;
 
 /** The figures that one node has reported for one topic. */
-interface Entry {
+interface Entry extends TopicStatus {
   readonly row: NodeRow;
   readonly topic: string;
-  readonly said: TopicReport;
-  /**
-   * The address of the topic's archive. A node includes it when it answers a query, but not in the reports that it
-   * pushes.
-   */
-  readonly archiveUrl?: string | undefined;
-  readonly atMs: number;
 }
 
 interface Count {
@@ -61,66 +46,40 @@ export class TopicReports {
    * keeper reports.
    */
   #counts = new Map<string, readonly Count[]>();
-  readonly #answerOf: (id: string) => TopicAnswer | undefined;
 
-  /** `answerOf` returns a node's last answer to a query about its topics, or undefined if there is no recent answer. */
-  constructor(answerOf: (id: string) => TopicAnswer | undefined = () => undefined) {
-    this.#answerOf = answerOf;
-  }
-
-  collect(rows: readonly NodeRow[], reports: ReadonlyMap<string, AgedReport>, nowMs: number): TopicFacts[] {
-    const entries = rows.flatMap((row) => this.#entriesOf(row, reports.get(row.id!), nowMs));
-    const kept = entries.filter(({ said }) => said.events !== undefined);
+  collect(rows: readonly NodeRow[], nowMs: number): TopicFacts[] {
+    const entries = rows.flatMap((row) =>
+      Array.from(row.status.currentTopics(nowMs), ([topic, status]): Entry => ({ row, topic, ...status })),
+    );
+    const kept = entries.filter(({ figures }) => figures.events !== undefined);
     this.#counts = new Map(kept.map((entry) => [keyAtNode(entry), this.#countsWith(entry)]));
     const keepers = new Map<string, Entry[]>(kept.map((entry) => [keyInMesh(entry), []]));
     for (const entry of kept) keepers.get(keyInMesh(entry))!.push(entry);
     return entries.map((entry) => this.#factsOf(entry, keepers.get(keyInMesh(entry)) ?? [], nowMs));
   }
 
-  /**
-   * Merges the two sources of a node's topic figures: its answer to the console's query, and the report that it sends
-   * once a minute. The answer normally takes precedence, because it lists more topics. However, the console rarely
-   * queries nodes that only write, so their answers can be old. For a topic that the node does not keep, the newer of
-   * the two sources is therefore used.
-   */
-  #entriesOf(row: NodeRow, pushed: AgedReport | undefined, nowMs: number): Entry[] {
-    const { topics = [], atMs = Number.NEGATIVE_INFINITY } = this.#answerOf(row.id!) ?? {};
-    const entries = new Map<string, Entry>();
-    for (const figures of topics)
-      entries.set(figures.topic, {
-        row,
-        topic: figures.topic,
-        said: reportOfFigures(figures),
-        archiveUrl: figures.archive?.url,
-        atMs,
-      });
-    if (pushed !== undefined && pushed.atMs > atMs && nowMs - pushed.atMs <= FRESH_MS)
-      for (const [topic, said] of pushed.report.topics)
-        if (entries.get(topic)?.said.events === undefined) entries.set(topic, { row, topic, said, atMs: pushed.atMs });
-    return [...entries.values()];
-  }
-
   #countsWith(entry: Entry): readonly Count[] {
     const counts = this.#counts.get(keyAtNode(entry)) ?? [];
     const last = counts.at(-1);
     if (last !== undefined && entry.atMs - last.atMs < SETTLED_MS) return counts;
-    return [...counts, { events: entry.said.events!, atMs: entry.atMs }].slice(-MAX_COUNTS);
+    return [...counts, { events: entry.figures.events!, atMs: entry.atMs }].slice(-MAX_COUNTS);
   }
 
   #factsOf(entry: Entry, keepers: readonly Entry[], nowMs: number): TopicFacts {
-    const { row, topic, said, atMs } = entry;
+    const { row, topic, figures, atMs } = entry;
     return {
       node: row.name ?? row.key,
       mesh: row.mesh,
       topic,
       ageMs: Math.max(0, nowMs - atMs),
-      waiting: said.waiting ?? 0,
-      waitingMs: 1_000 * (said.waitingSeconds ?? 0),
-      ownShare: said.ownShare ?? 0,
-      lacks: said.events === undefined ? 0 : Math.max(0, this.#eventsBefore(keepers, atMs - SETTLED_MS) - said.events),
-      lateReaders: said.lateReaders ?? 0,
-      damagedFiles: said.damagedFiles ?? 0,
-      missing: said.missing,
+      waiting: figures.waiting ?? 0,
+      waitingMs: 1_000 * (figures.waitingSeconds ?? 0),
+      ownShare: figures.ownShare ?? 0,
+      lacks:
+        figures.events === undefined ? 0 : Math.max(0, this.#eventsBefore(keepers, atMs - SETTLED_MS) - figures.events),
+      lateReaders: figures.lateReaders ?? 0,
+      damagedFiles: figures.damagedFiles ?? 0,
+      missing: figures.missing,
       archive: archiveOf(entry, keepers),
       readers: readersOf(entry, keepers),
       groups: groupsOf(entry, keepers),
@@ -136,19 +95,19 @@ export class TopicReports {
   }
 }
 
-function archiveOf({ said, archiveUrl }: Entry, keepers: readonly Entry[]): ArchiveFacts | undefined {
-  const archiving = keepers.filter((keeper) => keeper.said.archiveObjects !== undefined);
-  const hasArchive = said.archiveObjects !== undefined;
+function archiveOf({ figures, archiveUrl }: Entry, keepers: readonly Entry[]): ArchiveFacts | undefined {
+  const archiving = keepers.filter((keeper) => keeper.figures.archiveObjects !== undefined);
+  const hasArchive = figures.archiveObjects !== undefined;
   // Skip a keeper that reports neither events nor an archive. Such a keeper may be unable to open the topic's files. It
   // then reports no archive even if one is configured, which would look like a configuration mistake.
-  if (archiving.length === 0 || !(hasArchive || said.events)) return undefined;
+  if (archiving.length === 0 || !(hasArchive || figures.events)) return undefined;
   const differs = (other: Entry): boolean =>
     !hasArchive || (archiveUrl !== undefined && other.archiveUrl !== undefined && other.archiveUrl !== archiveUrl);
   return {
     hasArchive,
-    failingMs: 1_000 * (said.archiveFailingSeconds ?? 0),
-    hasOtherOwner: said.archiveOtherOwner === 1,
-    damagedObjects: said.archiveDamagedObjects ?? 0,
+    failingMs: 1_000 * (figures.archiveFailingSeconds ?? 0),
+    hasOtherOwner: figures.archiveOtherOwner === 1,
+    damagedObjects: figures.archiveDamaged ?? 0,
     differsFrom: archiving.filter(differs).map(({ row }) => row.name ?? row.key),
   };
 }
@@ -158,10 +117,11 @@ function archiveOf({ said, archiveUrl }: Entry, keepers: readonly Entry[]): Arch
  * keepers then report an outdated, larger lag. For each reader, only the keeper that reports the smallest lag therefore
  * counts.
  */
-function readersOf({ row, said }: Entry, keepers: readonly Entry[]): ReaderFacts[] {
-  return [...(said.readers ?? [])].flatMap(([name, { behind = 0, delaySeconds = 0 }]) => {
+function readersOf({ row, figures }: Entry, keepers: readonly Entry[]): ReaderFacts[] {
+  return [...(figures.readerBehind ?? [])].flatMap(([name, behind]) => {
+    const delaySeconds = figures.readerDelaySeconds?.get(name) ?? 0;
     const isKnownBetter = keepers.some((other) => {
-      const theirs = other.said.readers?.get(name)?.behind ?? Number.POSITIVE_INFINITY;
+      const theirs = other.figures.readerBehind?.get(name) ?? Number.POSITIVE_INFINITY;
       return theirs < behind || (theirs === behind && other.row.id! < row.id!);
     });
     return isKnownBetter ? [] : [{ name, behind, delayMs: 1_000 * delaySeconds }];
@@ -172,15 +132,27 @@ function readersOf({ row, said }: Entry, keepers: readonly Entry[]): ReaderFacts
  * Returns the groups for which this keeper has more recent figures than the other keepers. All keepers report the same
  * groups, but the alert rules must check each group only once.
  */
-function groupsOf({ row, said }: Entry, keepers: readonly Entry[]): GroupFacts[] {
-  return [...(said.groups ?? [])].flatMap(([name, report]) => {
-    const own = { ...NOTHING_DONE, ...report };
+function groupsOf({ row, figures }: Entry, keepers: readonly Entry[]): GroupFacts[] {
+  return [...(figures.groupDone?.keys() ?? [])].flatMap((name) => {
+    const own = groupOf(figures, name);
     const isKnownBetter = keepers.some((other) => {
-      const report = other.said.groups?.get(name);
-      const theirs = { ...NOTHING_DONE, ...report };
-      return report !== undefined && (knowsMore(theirs, own) || (!knowsMore(own, theirs) && other.row.id! < row.id!));
+      if (!other.figures.groupDone?.has(name)) return false;
+      const theirs = groupOf(other.figures, name);
+      return knowsMore(theirs, own) || (!knowsMore(own, theirs) && other.row.id! < row.id!);
     });
-    const { done: _, standstillSeconds, ...figures } = own;
-    return isKnownBetter ? [] : [{ name, ...figures, standstillMs: 1_000 * standstillSeconds }];
+    const { done: _, ...facts } = own;
+    return isKnownBetter ? [] : [facts];
   });
+}
+
+function groupOf(figures: TopicReport, name: string): GroupFacts & { readonly done: number } {
+  return {
+    name,
+    done: figures.groupDone?.get(name) ?? 0,
+    running: figures.groupRunning?.get(name) ?? 0,
+    waiting: figures.groupWaiting?.get(name) ?? 0,
+    failed: figures.groupFailed?.get(name) ?? 0,
+    programs: figures.groupPrograms?.get(name) ?? 0,
+    standstillMs: 1_000 * (figures.groupStandstillSeconds?.get(name) ?? 0),
+  };
 }

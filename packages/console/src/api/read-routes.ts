@@ -20,8 +20,8 @@ export function readRoutes(routes: OpenAPIHono, context: ApiContext): void {
   routes.openapi(endpoints.health, (c) => c.json({ status: "ok" as const }, 200));
 
   routes.openapi(endpoints.cluster, async (c) => {
-    const checked = model.rosters.firstAnswers().then(() => model.topicChecks.judged());
-    await Promise.all([look(), model.topicChecks.freshAnswers(), checked]);
+    const checked = model.rosters.firstAnswers().then(() => model.poller.judged());
+    await Promise.all([look(), model.poller.hurryKeepers(), checked]);
     const cluster = model.cluster();
     const { incoming } = (c.env ?? {}) as { readonly incoming?: IncomingMessage };
     return c.json({ ...cluster, readOnly: cluster.readOnly || mayOnlyRead(incoming) }, 200);

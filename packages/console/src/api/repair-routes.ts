@@ -32,7 +32,7 @@ export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     return model.options.repairs;
   };
   const log = (kind: string, mesh: string, message: string) => {
-    model.topicQuestions.forget();
+    model.poller.forgetRound();
     model.events.add({ severity: "info", kind: `api.${kind}`, node: null, mesh, message });
   };
 

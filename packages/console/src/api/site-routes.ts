@@ -8,13 +8,14 @@ import { MeshError } from "@meshwork/protocol";
 import { isWell } from "../live/deaths.js";
 import * as endpoints from "../schemas/site-schemas.js";
 import { byUrgency, rosterViewOf, siteViewOf } from "../sites/site-views.js";
+import { currentOf } from "../status/node-status.js";
 import type { ApiContext } from "./context.js";
 
 export function siteRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   const { node, clock, rosters, events } = model;
   const waitingAt = ({ id }: Site): number | null => {
     const row = model.live.rowOf(id);
-    const topics = row !== undefined && isWell(row) ? model.topicChecks.answerOf(id)?.topics : undefined;
+    const topics = row !== undefined && isWell(row) ? currentOf(row.status.answer, clock.nowMs()) : undefined;
     return topics?.reduce((sum, { waiting }) => sum + waiting, 0) ?? null;
   };
 
@@ -28,7 +29,7 @@ export function siteRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     );
     // Ask each site how many of its events have not reached a keeper. Do not await the answers, so that a slow site
     // cannot delay this response. The next response will include them.
-    if (sites.length > 0) model.topicChecks.askDue({ isWatched: true });
+    if (sites.length > 0) model.poller.askDue({ isWatched: true });
     const views = copies.map((copy) => rosterViewOf(copy, nowMs));
     return c.json({ atMs: clock.wallMs(), rosters: views, sites: sites.sort(byUrgency) }, 200);
   });

@@ -4,7 +4,7 @@
  */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
-import { DESPITE_LOSS, FAILED_HEADER, MAX_FIGURES, MeshError } from "@meshwork/protocol";
+import { DESPITE_LOSS, FAILED_HEADER, MeshError } from "@meshwork/protocol";
 import type { Table, TableTexts } from "../ports/repairs.js";
 import type * as api from "../schemas/api-types.js";
 import { ConsoleError } from "../schemas/errors.js";
@@ -12,7 +12,6 @@ import * as endpoints from "../schemas/topic-schemas.js";
 import { pageByKey } from "../topics/pages.js";
 import { activityOf, keepersOf } from "../topics/topic-keepers.js";
 import { FoundEvents, MAX_EVENTS, NEWEST, TopicSearches } from "../topics/topic-search.js";
-import { topicViews } from "../topics/topic-views.js";
 import type { ApiContext } from "./context.js";
 
 const MAX_TEXT = 2_000;
@@ -26,18 +25,12 @@ const SEARCH_MS = 5_000;
 const MAX_POSITION = 8_000;
 
 export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
-  const { node, live } = model;
+  const { node } = model;
   const searches = new TopicSearches(node);
   const named = (event: TopicEvent) => eventOf(event, event.from.name ?? model.rosters.leafNameOf(event.from.id));
   const textsOf = (table: Table) => model.options.repairs?.textsOf(table) ?? roundedTextsOf(table);
 
-  routes.openapi(endpoints.topics, async (c) => {
-    const { answers, silent, unasked } = await model.topicQuestions.ask();
-    const nameOf = (id: string) => live.find(id).row?.name ?? model.rosters.leafNameOf(id);
-    const cutAt = answers.filter(({ topics }) => topics.length >= MAX_FIGURES.topics).map(({ name }) => name);
-    const gaps = { ...(cutAt.length > 0 && { cutAt: cutAt.sort() }), ...(unasked > 0 && { unasked }) };
-    return c.json({ topics: topicViews(answers, nameOf), silent, ...gaps }, 200);
-  });
+  routes.openapi(endpoints.topics, async (c) => c.json(await model.topics.list(), 200));
 
   routes.openapi(endpoints.topicActivity, async (c) => {
     const { mesh, topic } = c.req.valid("query");

@@ -13,6 +13,7 @@ import type { ConsoleClock } from "../ports/clock.js";
 import type { SupervisorClient } from "../ports/supervisor-client.js";
 import type { BootTrace, LinkView, NodeDetail, NodeView } from "../schemas/api-types.js";
 import { isLive } from "../schemas/node-states.js";
+import type { NodeStatuses } from "../status/node-statuses.js";
 import type { VersionClock } from "../store/version-clock.js";
 import { isRevokedIn, passViewOf } from "./admission.js";
 import { Attention } from "./attention.js";
@@ -43,6 +44,7 @@ export interface LiveStateOptions {
   readonly supervisor: SupervisorClient | undefined;
   readonly clock: ConsoleClock;
   readonly versions: VersionClock;
+  readonly statuses: NodeStatuses;
   readonly events: EventLog;
   readonly history: History;
   /** Returns the newest boot trace of a node, if the console has stored one. */
@@ -70,7 +72,7 @@ export class LiveState {
 
   constructor(options: LiveStateOptions) {
     this.#options = options;
-    this.table = new NodeTable(options.versions);
+    this.table = new NodeTable(options.versions, options.statuses);
     this.#links = new LinkTable(options.versions, options.history, this.table.nameOf);
     this.#memberEvents = new MemberEvents(options.events, options.node.name, (id) => this.table.get(id));
     this.observers = new ObserverViews(options.node, options.clock, this.table, this.#memberEvents);
@@ -274,7 +276,8 @@ export class LiveState {
     if (was) return;
     await this.#listing;
     const complete = () => {
-      for (const row of this.table.rows()) if (isLive(row.state) && row.statsAtMs < fromMs) return false;
+      for (const { state, status } of this.table.rows())
+        if (isLive(state) && (status.stats?.atMs ?? 0) < fromMs) return false;
       return true;
     };
     if (complete()) return;
@@ -372,15 +375,15 @@ export class LiveState {
     const nowMs = this.#options.clock.nowMs();
     const { intervalMs } = this.#watch;
     let fresh = 0;
-    for (const row of this.freshRows(nowMs)) if (row.id !== this.#options.node.id) fresh += 1;
+    for (const [id] of this.freshStats(nowMs)) if (id !== this.#options.node.id) fresh += 1;
     return { watched: this.#watch.size, fresh, intervalMs };
   }
 
-  /** Yields the rows of live nodes whose stats are at most three reporting intervals old. */
-  *freshRows(nowMs: number): Generator<NodeRow> {
-    for (const row of this.table.rows())
-      if (isLive(row.state) && row.stats !== undefined && nowMs - row.statsAtMs <= 3 * this.#watch.intervalMs)
-        yield row;
+  /** Yields the stats of live nodes that are at most three reporting intervals old. */
+  *freshStats(nowMs: number): Generator<[id: string, stats: NodeStats]> {
+    for (const { key, state, status } of this.table.rows())
+      if (isLive(state) && status.stats !== undefined && nowMs - status.stats.atMs <= 3 * this.#watch.intervalMs)
+        yield [key, status.stats.value];
   }
 
   sizes(): Readonly<Record<string, number>> {

@@ -1,21 +1,24 @@
 /**
- * Asks the nodes for the figures of their topics, so that the alerts on topics need no telemetry.
+ * Asks the nodes for the figures of their topics, and the keepers for their free disk space. The answers go into the
+ * nodes' statuses, so that the alerts and the metrics of topics need no telemetry.
  *
- * 1. Once a minute, the console asks the keepers, its own node, and writers whose events have not reached a keeper.
- *    While a dashboard is open, it asks every 15 s. A request for the cluster summary queries the keepers again, at
- *    most once a second.
+ * 1. Once a minute, the poller asks the keepers, the console's own node, and writers whose events have not reached a
+ *    keeper about their topics. While a dashboard is open, it asks every 15 s.
  * 2. Other members are asked in turn, each at most every ten minutes.
- * 3. A keeper without a recent answer counts as unchecked. So does a keeper whose answer was truncated and may hide a
+ * 3. Each keeper is asked about its disk once a minute.
+ * 4. A client can make the poller hurry. The cluster summary needs the keepers, and the list of topics needs all nodes.
+ * 5. A keeper without a current answer counts as unchecked. So does a keeper whose answer was truncated and may hide a
  *    problem.
  *
- * `ConsoleModel` owns this object. It holds the last answer of each live node, and runs at most `MAX_ASKING` queries at
- * a time.
+ * `ConsoleModel` owns the poller, which holds one schedule for each node that is well.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { MeshNode } from "@meshwork/node";
-import { mayHideTrouble, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
+import type { MeshNode, NodeStats } from "@meshwork/node";
+import { forEachLimited, mayHideTrouble, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import type { ConsoleClock } from "../ports/clock.js";
-import { topicFiguresOf } from "../schemas/member-answers.js";
+import { areStats, topicFiguresOf } from "../schemas/member-answers.js";
+import { isLive } from "../schemas/node-states.js";
+import { currentOf, type NodeStatus } from "../status/node-status.js";
 import { isWell } from "./deaths.js";
 import type { LiveState } from "./live-state.js";
 
@@ -27,7 +30,7 @@ const WATCHED_MS = 15_000;
  */
 const FRESH_MS = 1_000;
 const RARELY_MS = 600_000;
-/** When a node's next answer about its topics is overdue, the console still uses the previous answer for this long. */
+/** When a node's next answer about its topics is overdue, the previous answer stays current for this long. */
 const OVERDUE_MS = 90_000;
 /**
  * If a keeper has not answered any query this long after the console first saw it, the console reports that it could
@@ -36,128 +39,187 @@ const OVERDUE_MS = 90_000;
 const FIRST_ANSWER_MS = FRESH_MS;
 /** A node that has not answered is asked again after this time. */
 const AGAIN_MS = 15_000;
+/** The limit of concurrent queries. It applies separately to topics, to disks, and to a hurried round. */
 const MAX_ASKING = 16;
-/**
- * How long the console waits for a node to answer a query about its topics. A keeper on a slow uplink may need this
- * long.
- */
+/** How long the poller waits for an answer. A keeper on a slow uplink may need this long. */
 const TIMEOUT_MS = 10_000;
+/** A hurried round waits only this long for each answer, because a client is waiting. */
+const HURRIED_TIMEOUT_MS = 1_500;
+/** All clients that make the poller hurry within this time share one round. */
+const ROUND_SHARED_MS = 2_000;
+/** A hurried round asks at most this many nodes. */
+const MAX_HURRIED = 200;
 
-export interface CheckedNode {
+export interface PolledNode {
   readonly id: string;
   readonly name: string;
   readonly keeps: boolean;
   readonly isOwn: boolean;
+  /** False if the node's process has failed. Only a hurried round asks such a node, and reports it as silent. */
+  readonly isWell: boolean;
+  readonly status: NodeStatus;
 }
 
-export interface TopicAnswer {
-  readonly topics: readonly TopicFigures[];
-  readonly atMs: number;
-}
-
-export interface TopicChecksOptions {
+export interface NodePollerOptions {
   readonly nowMs: () => number;
   /** Returns the live nodes. */
-  readonly nodes: () => readonly CheckedNode[];
-  /** Resolves with undefined if the node gives no valid answer. */
-  readonly ask: (id: string) => Promise<readonly TopicFigures[] | undefined>;
+  readonly nodes: () => readonly PolledNode[];
+  /** Resolves with `silent` if the node gives no valid answer, and with `unable` if it does not know the query. */
+  readonly askTopics: (id: string, timeoutMs: number) => Promise<readonly TopicFigures[] | "silent" | "unable">;
+  /** Resolves with undefined if the node sends no valid stats. */
+  readonly askStats: (id: string, timeoutMs: number) => Promise<NodeStats | undefined>;
 }
 
-interface Check {
-  node: CheckedNode;
+export interface HurriedRound {
+  /** The ids of the nodes that have answered. */
+  readonly answered: readonly string[];
+  /** The names of the nodes that have not answered in time. */
+  readonly silent: readonly string[];
+  /** The number of live nodes that were not asked, because there are more than `MAX_HURRIED`. */
+  readonly unasked: number;
+}
+
+interface Schedule {
+  node: PolledNode;
   readonly firstSeenAtMs: number;
   askedAtMs: number;
-  answer: TopicAnswer | undefined;
+  diskAskedAtMs: number;
   asking: Promise<void> | undefined;
 }
 
-const isOften = ({ node, answer }: Check): boolean =>
-  node.keeps || node.isOwn || answer?.topics.some(({ waiting }) => waiting > 0) === true;
-const intervalMsOf = (check: Check): number => (isOften(check) ? OFTEN_MS : RARELY_MS);
+const NEVER = Number.NEGATIVE_INFINITY;
 
-function dueAtMsOf(check: Check, isWatched: boolean): number {
-  const { askedAtMs, answer, firstSeenAtMs } = check;
+const isOften = ({ keeps, isOwn, status }: PolledNode, topics = status.answer?.value): boolean =>
+  keeps || isOwn || topics?.some(({ waiting }) => waiting > 0) === true;
+
+/** Returns how long a node's answer counts as current. */
+const currentMsOf = (node: PolledNode, topics?: readonly TopicFigures[]): number =>
+  (isOften(node, topics) ? OFTEN_MS : RARELY_MS) + OVERDUE_MS;
+
+function dueAtMsOf({ node, askedAtMs, firstSeenAtMs }: Schedule, isWatched: boolean): number {
   // Most nodes that are not keepers are queried rarely. Their first query is delayed, unless a client is watching the
   // console. Without that delay, a console that runs for one short command would query every member of a large mesh.
-  if (!isOften(check)) return Math.max(askedAtMs + RARELY_MS, firstSeenAtMs + (isWatched ? 0 : OFTEN_MS));
-  const oftenMs = isWatched ? WATCHED_MS : OFTEN_MS;
-  return askedAtMs + (answer !== undefined && answer.atMs >= askedAtMs ? oftenMs : AGAIN_MS);
+  if (!isOften(node)) return Math.max(askedAtMs + RARELY_MS, firstSeenAtMs + (isWatched ? 0 : OFTEN_MS));
+  const hasAnswered = (node.status.answer?.atMs ?? NEVER) >= askedAtMs;
+  return askedAtMs + (hasAnswered ? (isWatched ? WATCHED_MS : OFTEN_MS) : AGAIN_MS);
 }
 
-export class TopicChecks {
-  /** Called when a node answers the console's query with the figures of at least one topic. */
+export class NodePoller {
+  /** Called when a node answers with the figures of at least one topic. */
   onAnswer: () => void = () => {};
   /**
    * Resolves once the alert rules have been evaluated with the current list of keepers, and with all topic figures that
    * nodes have returned so far.
    */
   judged: () => Promise<void> = async () => {};
-  readonly #options: TopicChecksOptions;
-  #checks = new Map<string, Check>();
+  readonly #options: NodePollerOptions;
+  #schedules = new Map<string, Schedule>();
   #asking = 0;
+  #askingDisks = 0;
+  #round: { readonly atMs: number; readonly result: Promise<HurriedRound> } | undefined;
 
-  constructor(options: TopicChecksOptions) {
+  constructor(options: NodePollerOptions) {
     this.#options = options;
   }
 
   get size(): number {
-    return this.#checks.size;
+    return this.#schedules.size;
   }
 
-  /**
-   * Asks each node for its topic figures if that node's next query is due. Keepers are asked first. Call this every few
-   * seconds.
-   */
+  /** Sends the queries that are due, beginning with those to keepers. Call this every few seconds. */
   askDue({ isWatched = false, needsFresh = false } = {}): void {
-    const dueAtMs = (check: Check) =>
-      needsFresh && check.node.keeps ? check.askedAtMs + FRESH_MS : dueAtMsOf(check, isWatched);
     const nowMs = this.#options.nowMs();
-    const checkOf = (node: CheckedNode): Check => {
-      const first = { firstSeenAtMs: nowMs, askedAtMs: Number.NEGATIVE_INFINITY, answer: undefined, asking: undefined };
-      return Object.assign(this.#checks.get(node.id) ?? first, { node });
-    };
-    this.#checks = new Map(this.#options.nodes().map((node) => [node.id, checkOf(node)]));
-    const due = [...this.#checks.values()].filter((check) => check.asking === undefined && dueAtMs(check) <= nowMs);
-    due.sort((one, other) => Number(isOften(other)) - Number(isOften(one)) || dueAtMs(one) - dueAtMs(other));
-    for (const check of due.slice(0, MAX_ASKING - this.#asking)) check.asking = this.#ask(check, nowMs);
+    const schedules = this.#followNodes(nowMs);
+    const dueAtMs = (schedule: Schedule) =>
+      needsFresh && schedule.node.keeps ? schedule.askedAtMs + FRESH_MS : dueAtMsOf(schedule, isWatched);
+    const due = schedules.filter((schedule) => schedule.asking === undefined && dueAtMs(schedule) <= nowMs);
+    due.sort((one, other) => Number(isOften(other.node)) - Number(isOften(one.node)) || dueAtMs(one) - dueAtMs(other));
+    for (const schedule of due.slice(0, MAX_ASKING - this.#asking)) schedule.asking = this.#askTopics(schedule, nowMs);
+    const disks = schedules.filter(({ node, diskAskedAtMs }) => node.keeps && diskAskedAtMs + OFTEN_MS <= nowMs);
+    disks.sort((one, other) => one.diskAskedAtMs - other.diskAskedAtMs || 0);
+    for (const schedule of disks.slice(0, MAX_ASKING - this.#askingDisks)) void this.#askDisk(schedule, nowMs);
   }
 
-  async #ask(check: Check, nowMs: number): Promise<void> {
-    check.askedAtMs = nowMs;
+  /** Adds schedules for new nodes, and removes those of departed nodes. Returns all schedules. */
+  #followNodes(nowMs: number): Schedule[] {
+    const before = this.#schedules;
+    this.#schedules = new Map();
+    for (const node of this.#options.nodes()) {
+      if (!node.isWell) continue;
+      const first = { firstSeenAtMs: nowMs, askedAtMs: NEVER, diskAskedAtMs: NEVER, asking: undefined };
+      this.#schedules.set(node.id, Object.assign(before.get(node.id) ?? first, { node }));
+      // The node may have become a keeper, whose answers expire sooner.
+      node.status.shortenAnswer(currentMsOf(node));
+    }
+    // If a departed node returns, its answer from before the departure must not count as current.
+    for (const [id, { node }] of before) if (!this.#schedules.has(id)) node.status.shortenAnswer(-1);
+    return [...this.#schedules.values()];
+  }
+
+  async #askTopics(schedule: Schedule, nowMs: number): Promise<void> {
+    schedule.askedAtMs = nowMs;
     this.#asking++;
-    const topics = await this.#options.ask(check.node.id);
+    const topics = await this.#options.askTopics(schedule.node.id, TIMEOUT_MS);
     this.#asking--;
-    check.asking = undefined;
-    if (topics !== undefined) this.take(check.node.id, topics);
+    schedule.asking = undefined;
+    if (typeof topics === "object" && this.#schedules.has(schedule.node.id)) this.#take(schedule.node, topics);
   }
 
-  /**
-   * Stores a node's topic figures for the alert rules. The console also calls this method whenever it has fetched such
-   * figures for the dashboard, so that the alerts agree with what the dashboard shows.
-   */
-  take(id: string, topics: readonly TopicFigures[]): void {
-    const check = this.#checks.get(id);
-    if (check === undefined) return;
-    check.answer = { topics, atMs: this.#options.nowMs() };
+  async #askDisk(schedule: Schedule, nowMs: number): Promise<void> {
+    schedule.diskAskedAtMs = nowMs;
+    this.#askingDisks++;
+    const stats = await this.#options.askStats(schedule.node.id, TIMEOUT_MS);
+    this.#askingDisks--;
+    if (stats !== undefined) schedule.node.status.takeDisk(stats.disk, nowMs);
+  }
+
+  #take(node: PolledNode, topics: readonly TopicFigures[]): void {
+    node.status.takeAnswer(topics, this.#options.nowMs(), currentMsOf(node, topics));
     if (topics.length > 0) this.onAnswer();
   }
 
   /** Asks the keepers again, waits up to `FRESH_MS` for them, and resolves when the alerts reflect their answers. */
-  async freshAnswers(): Promise<void> {
+  async hurryKeepers(): Promise<void> {
     this.askDue({ needsFresh: true });
     const nowMs = this.#options.nowMs();
-    const awaited = [...this.#checks.values()].flatMap(({ node, asking, askedAtMs }) =>
+    const awaited = [...this.#schedules.values()].flatMap(({ node, asking, askedAtMs }) =>
       node.keeps && nowMs - askedAtMs < FRESH_MS ? (asking ?? []) : [],
     );
     if (awaited.length > 0) await Promise.race([Promise.all(awaited), sleep(FRESH_MS, 0, { ref: false })]);
     await this.judged();
   }
 
-  /** Returns a node's latest answer about its topics, or undefined if the node has not answered lately. */
-  answerOf(id: string): TopicAnswer | undefined {
-    const check = this.#checks.get(id);
-    if (check?.answer === undefined) return undefined;
-    return this.#options.nowMs() - check.answer.atMs <= intervalMsOf(check) + OVERDUE_MS ? check.answer : undefined;
+  /** Asks all live nodes about their topics, beginning with the keepers. Resolves when the statuses have the answers. */
+  hurry(): Promise<HurriedRound> {
+    const nowMs = this.#options.nowMs();
+    if (this.#round === undefined || nowMs - this.#round.atMs > ROUND_SHARED_MS)
+      this.#round = { atMs: nowMs, result: this.#askAll() };
+    return this.#round.result;
+  }
+
+  /**
+   * Makes the next `hurry` ask the nodes again. Call this after a user has changed something through the console, such
+   * as rewinding a group, so that the next list of topics shows the change.
+   */
+  forgetRound(): void {
+    this.#round = undefined;
+  }
+
+  async #askAll(): Promise<HurriedRound> {
+    const nodes = this.#options.nodes().toSorted((one, other) => Number(other.keeps) - Number(one.keeps));
+    const [answered, silent]: [string[], string[]] = [[], []];
+    await forEachLimited(MAX_ASKING, nodes.slice(0, MAX_HURRIED), async (node) => {
+      const askedAtMs = this.#options.nowMs();
+      const topics = await this.#options.askTopics(node.id, HURRIED_TIMEOUT_MS);
+      if (topics === "silent") silent.push(node.name);
+      if (typeof topics !== "object") return;
+      answered.push(node.id);
+      this.#take(node, topics);
+      // Only an answer postpones the node's regular query, because a slow node needs that query's longer timeout.
+      const schedule = this.#schedules.get(node.id);
+      if (schedule !== undefined && schedule.asking === undefined) schedule.askedAtMs = askedAtMs;
+    });
+    return { answered, silent: silent.sort(), unasked: Math.max(0, nodes.length - MAX_HURRIED) };
   }
 
   /**
@@ -166,31 +228,42 @@ export class TopicChecks {
    */
   get unchecked(): { readonly name: string; readonly forMs: number }[] {
     const nowMs = this.#options.nowMs();
-    return [...this.#checks.values()].flatMap(({ node, answer, firstSeenAtMs }) => {
-      const forMs = nowMs - (answer?.atMs ?? firstSeenAtMs);
-      const recent = this.answerOf(node.id);
-      const isUnchecked = recent === undefined ? forMs >= FIRST_ANSWER_MS : mayHideTrouble(recent.topics);
-      return node.keeps && isUnchecked ? { name: node.name, forMs } : [];
+    return [...this.#schedules.values()].flatMap(({ node: { name, keeps, status }, firstSeenAtMs }) => {
+      const forMs = nowMs - Math.max(status.answer?.atMs ?? NEVER, firstSeenAtMs);
+      const topics = currentOf(status.answer, nowMs);
+      const isUnchecked = topics === undefined ? forMs >= FIRST_ANSWER_MS : mayHideTrouble(topics);
+      return keeps && isUnchecked ? { name, forMs } : [];
     });
   }
 }
 
-export function topicChecksOf(node: MeshNode, live: LiveState, clock: ConsoleClock): TopicChecks {
-  return new TopicChecks({
+export function pollerOf(node: MeshNode, live: LiveState, clock: ConsoleClock): NodePoller {
+  return new NodePoller({
     nowMs: () => clock.nowMs(),
     nodes: () => {
       live.syncIfDue();
-      return [...live.rows()].filter(isWell).flatMap(({ id, name, key, entry }) => {
+      return [...live.rows()].flatMap((row) => {
+        const { id, name, key, state, entry, status } = row;
+        if (id === null || !isLive(state)) return [];
         const keeps = (entry?.record.keeps?.length ?? 0) > 0;
-        return id === null ? [] : { id, name: name ?? key, keeps, isOwn: id === node.id };
+        return { id, name: name ?? key, keeps, isOwn: id === node.id, isWell: isWell(row), status };
       });
     },
-    ask: async (id) => {
+    askTopics: async (id, timeoutMs) => {
       try {
-        return topicFiguresOf((await node.request(id, TOPIC_OPERATIONS.figures, "", { timeoutMs: TIMEOUT_MS })).json());
-      } catch {
-        return undefined;
+        return topicFiguresOf((await node.request(id, TOPIC_OPERATIONS.figures, "", { timeoutMs })).json()) ?? "silent";
+      } catch (error) {
+        return (error as { code?: unknown }).code === "MESH_E_NO_SUCH_OPERATION" ? "unable" : "silent";
       }
+    },
+    askStats: async (id, timeoutMs) => {
+      try {
+        for await (const stats of node.watchStats(id, { signal: AbortSignal.timeout(timeoutMs) }))
+          return areStats(stats) ? stats : undefined;
+      } catch {
+        // Ignore the failure, because a keeper that does not answer is already reported as unchecked.
+      }
+      return undefined;
     },
   });
 }

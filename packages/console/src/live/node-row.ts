@@ -1,9 +1,9 @@
 /**
- * A `NodeRow` holds what the console knows about one node. It combines five sources: the directory, the node's stats,
+ * A `NodeRow` holds what the console knows about one node. It combines five sources: the directory, the node's status,
  * the supervisor, the boot trace and other nodes' reports. The pure functions in this file convert a row into the API's
  * formats.
  */
-import type { DirectoryEntry, MeshNode, NodeStats } from "@meshwork/node";
+import type { DirectoryEntry, MeshNode } from "@meshwork/node";
 import type { ManagedNode } from "@meshwork/supervisor";
 import { failureOf } from "../ports/supervisor-client.js";
 import type {
@@ -20,6 +20,7 @@ import type {
   RuntimeView,
 } from "../schemas/api-types.js";
 import { isLive } from "../schemas/node-states.js";
+import { ageOf, type NodeStatus } from "../status/node-status.js";
 import type { Observation } from "./observations.js";
 
 export const CONSOLE_TYPE = "console";
@@ -39,10 +40,8 @@ export interface NodeRow {
    */
   accusedBy: readonly string[];
   entry: DirectoryEntry | undefined;
-  stats: NodeStats | undefined;
-  statsAtMs: number;
-  /** The mean CPU use over about a minute. */
-  cpuMeanCores?: number | undefined;
+  /** The node's figures, which `NodeStatuses` holds. */
+  readonly status: NodeStatus;
   /** When the node last sent the console a report, either about itself or about another node's state. */
   heardAtMs: number;
   process: ManagedNode | undefined;
@@ -111,7 +110,8 @@ function bootView(row: NodeRow): BootView | null {
 }
 
 function processView(row: NodeRow): ProcessView | null {
-  const { process, stats } = row;
+  const { process } = row;
+  const stats = row.status.stats?.value;
   if (process === undefined && stats === undefined) return null;
   return {
     pid: stats?.process.pid ?? process?.pid ?? null,
@@ -148,9 +148,10 @@ function observersOf(row: NodeRow, { nowMs, nameOf, observationsOf }: ViewContex
 
 export function viewOf(row: NodeRow, context: ViewContext): NodeView {
   const { nowMs, nameOf, selfId } = context;
-  const { entry, stats, process } = row;
+  const { entry, status, process } = row;
+  const stats = status.stats?.value;
   const accusers = row.state === "suspected" ? [selfId] : row.accusedBy;
-  const record = entry?.record;
+  const record = status.record?.value;
   const refs = (ids: readonly string[]): PeerRef[] => ids.map((id) => ({ id, name: nameOf(id) }));
   const addresses = record?.addresses ?? null;
   return {
@@ -167,8 +168,8 @@ export function viewOf(row: NodeRow, context: ViewContext): NodeView {
     pass: row.id !== null && isLive(row.state) ? context.passOf(row.id) : null,
     revoked: row.id !== null && context.isRevoked(row.mesh, row.id),
     knownForMs: entry === undefined ? null : since(nowMs, entry.firstSeenAtMs),
-    recordAgeMs: entry === undefined ? null : since(nowMs, entry.receivedAtMs),
-    statsAgeMs: stats === undefined ? null : since(nowMs, row.statsAtMs),
+    recordAgeMs: ageOf(status.record, nowMs) ?? null,
+    statsAgeMs: ageOf(status.stats, nowMs) ?? null,
     uptimeMs: stats?.uptimeMs ?? null,
     addresses: addresses === null ? null : [...addresses],
     location: locationOf(record?.addresses, record?.relayUrl),
@@ -183,10 +184,10 @@ export function viewOf(row: NodeRow, context: ViewContext): NodeView {
         ? null
         : Object.fromEntries(Object.entries(stats.activeViews).map(([mesh, ids]) => [mesh, refs(ids)])),
     cpuUsedCores: stats?.cpuUsedCores ?? null,
-    cpuMeanCores: row.cpuMeanCores ?? null,
-    cpuBudgetCores: stats?.cpuBudgetCores ?? record?.cpuBudgetCores ?? process?.cpuBudgetCores ?? null,
+    cpuMeanCores: status.cpuMeanCores ?? null,
+    cpuBudgetCores: status.last("cpuBudgetCores") ?? process?.cpuBudgetCores ?? null,
     ramUsedBytes: stats?.ramUsedBytes ?? null,
-    ramBudgetBytes: stats?.ramBudgetBytes ?? record?.ramBudgetBytes ?? process?.ramBudgetBytes ?? null,
+    ramBudgetBytes: status.last("ramBudgetBytes") ?? process?.ramBudgetBytes ?? null,
     framesSentPerMinute: stats?.framesSentPerMinute ?? null,
     framesReceivedPerMinute: stats?.framesReceivedPerMinute ?? null,
     framesSent: stats?.framesSent ?? null,
@@ -213,7 +214,8 @@ export function viewOf(row: NodeRow, context: ViewContext): NodeView {
  * which are listed next to the sizes that the node reports.
  */
 export function runtimeOf(row: NodeRow, nowMs: number, own: Readonly<Record<string, number>> = {}): RuntimeView {
-  const { key, name, mesh, type, state, stats, statsAtMs } = row;
+  const { key, name, mesh, type, state, status } = row;
+  const stats = status.stats?.value;
   const ours = Object.entries(own).map(([collection, size]) => [`console.${collection}`, size] as const);
   return {
     key,
@@ -221,7 +223,7 @@ export function runtimeOf(row: NodeRow, nowMs: number, own: Readonly<Record<stri
     mesh,
     type,
     live: isLive(state),
-    statsAgeMs: stats === undefined ? null : since(nowMs, statsAtMs),
+    statsAgeMs: ageOf(status.stats, nowMs) ?? null,
     uptimeMs: stats?.uptimeMs ?? null,
     shared: stats?.process.shared ?? null,
     rssBytes: stats?.process.rssBytes ?? null,
@@ -233,10 +235,11 @@ export function runtimeOf(row: NodeRow, nowMs: number, own: Readonly<Record<stri
 
 export function detailOf(row: NodeRow, context: ViewContext): NodeDetail {
   const { nameOf } = context;
-  const neighbors = row.entry?.record.neighbors;
+  const { record, stats } = row.status;
+  const neighbors = record?.value.neighbors;
   return {
     ...viewOf(row, context),
-    sizes: row.stats === undefined ? null : { ...row.stats.sizes },
+    sizes: stats === undefined ? null : { ...stats.value.sizes },
     declaredNeighbors: neighbors === undefined ? null : neighbors.map((id) => ({ id, name: nameOf(id) })),
   };
 }

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { entryOf, idOf, statsOf } from "../../test/fake-node.js";
 import { processOf } from "../../test/fake-supervisor.js";
+import { NodeStatuses } from "../status/node-statuses.js";
 import { VersionClock } from "../store/version-clock.js";
 import { NodeTable } from "./node-table.js";
 
@@ -12,7 +13,7 @@ const departed = (seed: number, sinceMs: number) =>
 const statesOf = (table: NodeTable) => [...table.rows()].map(({ state }) => state);
 
 test("a departed node stays for a day, and its figures for a minute", () => {
-  const table = new NodeTable(new VersionClock());
+  const table = new NodeTable(new VersionClock(), new NodeStatuses());
   const broker = entryOf("mesh1", "broker", 1);
   table.syncDirectory([broker], [], 0, SELF);
   table.setStats(broker.id, statsOf(broker), 0);
@@ -21,9 +22,13 @@ test("a departed node stays for a day, and its figures for a minute", () => {
     table.sweep(nowMs);
   };
   sync(2_000);
-  expect(table.get(broker.id)).toMatchObject({ state: "dead", stateSinceMs: 1_000, stats: { id: broker.id } });
+  expect(table.get(broker.id)).toMatchObject({
+    state: "dead",
+    stateSinceMs: 1_000,
+    status: { stats: { value: { id: broker.id } } },
+  });
   sync(62_000);
-  expect(table.get(broker.id)).toMatchObject({ state: "dead", stats: undefined });
+  expect(table.get(broker.id)).toMatchObject({ state: "dead", status: { stats: undefined } });
   sync(24 * HOUR_MS);
   expect(table.size).toBe(1);
   // The first sync below removes the dead broker's row, because 24 hours have passed. The directory still lists the
@@ -34,12 +39,12 @@ test("a departed node stays for a day, and its figures for a minute", () => {
 });
 
 test("a short peak of CPU use hardly changes a node's mean", () => {
-  const table = new NodeTable(new VersionClock());
+  const table = new NodeTable(new VersionClock(), new NodeStatuses());
   const broker = entryOf("mesh1", "broker", 1);
   table.syncDirectory([broker], [], 0, SELF);
   const report = (cpuUsedCores: number, atMs: number) => {
     table.setStats(broker.id, { ...statsOf(broker), cpuUsedCores }, atMs);
-    return table.get(broker.id)?.cpuMeanCores;
+    return table.get(broker.id)?.status.cpuMeanCores;
   };
   expect(report(0.1, 0)).toBe(0.1);
   expect(report(1, 1_000)).toBeLessThan(0.12);
@@ -48,7 +53,7 @@ test("a short peak of CPU use hardly changes a node's mean", () => {
 
 test("the newest 256 departed nodes are kept, and their rows do not change", () => {
   const versions = new VersionClock();
-  const table = new NodeTable(versions);
+  const table = new NodeTable(versions, new NodeStatuses());
   const all = Array.from({ length: 300 }, (_, at) => departed(300 - at, 1_000 * (300 - at)));
   const round = () => {
     table.syncDirectory([], all, 400_000, SELF);
@@ -64,7 +69,7 @@ test("the newest 256 departed nodes are kept, and their rows do not change", () 
 });
 
 test("a dead node stays, however many nodes leave after it", () => {
-  const table = new NodeTable(new VersionClock());
+  const table = new NodeTable(new VersionClock(), new NodeStatuses());
   const dead = departed(1, 1_000);
   for (let at = 2; at <= 300; at += 1) {
     const left = { ...departed(at, 1_000 * at), state: "left" } as const;
@@ -76,20 +81,20 @@ test("a dead node stays, however many nodes leave after it", () => {
 });
 
 test("a member that disappears from the directory without a departure is expired", () => {
-  const table = new NodeTable(new VersionClock());
+  const table = new NodeTable(new VersionClock(), new NodeStatuses());
   table.syncDirectory([entryOf("mesh1", "broker", 1)], [], 0, SELF);
   const { gone } = table.syncDirectory([], [], 5_000, SELF);
   expect(gone).toMatchObject([{ state: "expired", stateSinceMs: 5_000 }]);
 });
 
 test("a node that departed from one mesh and lives in another is alive", () => {
-  const table = new NodeTable(new VersionClock());
+  const table = new NodeTable(new VersionClock(), new NodeStatuses());
   table.syncDirectory([entryOf("mesh2", "broker", 1)], [departed(1, 500)], 1_000, SELF);
   expect([...table.rows()]).toMatchObject([{ mesh: "mesh2", state: "alive" }]);
 });
 
 test("every suspicion and every death has its own time", () => {
-  const table = new NodeTable(new VersionClock());
+  const table = new NodeTable(new VersionClock(), new NodeStatuses());
   const broker = entryOf("mesh1", "broker", 1);
   table.syncDirectory([{ ...broker, suspectedSinceMs: 100 }], [], 200, SELF);
   table.syncDirectory([{ ...broker, suspectedSinceMs: 700 }], [], 800, SELF);
@@ -100,7 +105,7 @@ test("every suspicion and every death has its own time", () => {
 });
 
 test("a process that exited without joining leaves after a minute, but stays while the supervisor lists it", () => {
-  const table = new NodeTable(new VersionClock());
+  const table = new NodeTable(new VersionClock(), new NodeStatuses());
   const exited = processOf({ slot: "n1-00000000", state: "exited" });
   table.syncProcesses([exited], 0);
   table.sweep(10 * HOUR_MS);

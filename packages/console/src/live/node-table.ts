@@ -13,6 +13,7 @@ import type { ManagedNode } from "@meshwork/supervisor";
 import { failureOf } from "../ports/supervisor-client.js";
 import type { BootTrace, NodeState, NodeView } from "../schemas/api-types.js";
 import { isDeparted, isEnded, isLive } from "../schemas/node-states.js";
+import type { NodeStatuses } from "../status/node-statuses.js";
 import { Removals, type VersionClock } from "../store/version-clock.js";
 import { type NodeRow, type ViewContext, viewOf } from "./node-row.js";
 
@@ -21,14 +22,6 @@ const EXITED_KEPT_MS = 60_000;
 /** How long the console keeps the last stats of a departed node. */
 const FIGURES_KEPT_MS = 60_000;
 const MAX_GONE = 256;
-
-const MEAN_MS = 60_000;
-
-/** Returns an exponential moving average, in which older values have less weight. */
-function meanOf(mean: number | undefined, value: number | undefined, elapsedMs: number): number | undefined {
-  if (mean === undefined || value === undefined) return value;
-  return value + (mean - value) * Math.exp(-Math.max(0, elapsedMs) / MEAN_MS);
-}
 
 /**
  * A node that died before the console restarted. The console knows of the death from an alert that it raised in its
@@ -44,6 +37,7 @@ export interface KnownDeath {
 
 export class NodeTable {
   readonly #versions: VersionClock;
+  readonly #statuses: NodeStatuses;
   readonly #rows = new Map<string, NodeRow>();
   readonly removals: Removals;
   /**
@@ -52,7 +46,8 @@ export class NodeTable {
    */
   #sweptSinceMs = Number.NEGATIVE_INFINITY;
 
-  constructor(versions: VersionClock) {
+  constructor(versions: VersionClock, statuses: NodeStatuses) {
+    this.#statuses = statuses;
     this.#versions = versions;
     this.removals = new Removals(versions, this.#rows);
   }
@@ -98,6 +93,7 @@ export class NodeTable {
       if (!isLive(row.state) || row.id === null || row.id === selfId || present.has(row.id)) continue;
       gone.push(row);
       row.entry = undefined;
+      row.status.record = undefined;
       // A member that disappears from the directory is normally listed as departed. If it is not, the directory was
       // full and evicted the member. Show that member as expired.
       if (!departures.has(row.id)) this.#setState(row, "expired", nowMs);
@@ -115,6 +111,7 @@ export class NodeTable {
     if (before === undefined || before.sequence !== record.sequence || before.generation !== record.generation)
       row.version = this.#versions.next();
     row.entry = entry;
+    row.status.takeRecord(entry);
     row.name = entry.name;
     row.mesh = entry.mesh;
     row.type = entry.type;
@@ -161,13 +158,11 @@ export class NodeTable {
     if (row?.state === "alive") row.stateSinceMs = sinceMs;
   }
 
-  /** Stores a node's stats in its row. Returns false if the node no longer has a row. */
+  /** Stores a node's stats in its status. Returns false if the node no longer has a row. */
   setStats(id: string, stats: NodeStats, nowMs: number): boolean {
     const row = this.#rows.get(id);
     if (row === undefined) return false;
-    row.cpuMeanCores = meanOf(row.cpuMeanCores, stats.cpuUsedCores, nowMs - row.statsAtMs);
-    row.stats = stats;
-    row.statsAtMs = nowMs;
+    row.status.takeStats(stats, nowMs);
     row.version = this.#versions.next();
     return true;
   }
@@ -245,8 +240,7 @@ export class NodeTable {
       stateSinceMs: sinceMs,
       accusedBy: NOBODY,
       entry: undefined,
-      stats: undefined,
-      statsAtMs: 0,
+      status: this.#statuses.hold(key),
       heardAtMs: Number.NEGATIVE_INFINITY,
       process: undefined,
       processGone: false,
@@ -269,6 +263,7 @@ export class NodeTable {
   #remove(row: NodeRow): void {
     if (this.#rows.get(row.key) !== row) return;
     this.#rows.delete(row.key);
+    this.#statuses.release(row.key);
     this.removals.add(row.key);
   }
 
@@ -300,9 +295,8 @@ export class NodeTable {
     gone.forEach((row, index) => {
       const departed = isDeparted(row.state);
       const goneMs = nowMs - row.stateSinceMs;
-      if (goneMs >= FIGURES_KEPT_MS && row.stats !== undefined) {
-        row.stats = undefined;
-        row.cpuMeanCores = undefined;
+      if (goneMs >= FIGURES_KEPT_MS && row.status.stats !== undefined) {
+        row.status.dropStats();
         row.version = this.#versions.next();
       }
       const kept = goneMs < (departed ? DEPARTED_KEPT_MS : EXITED_KEPT_MS) || row.process !== undefined;
@@ -310,6 +304,7 @@ export class NodeTable {
       if (departed) this.#sweptSinceMs = Math.max(this.#sweptSinceMs, row.stateSinceMs);
       this.#remove(row);
     });
+    this.#statuses.sweep((id) => isLive(this.#rows.get(id)?.state ?? "expired"), nowMs);
   }
 
   views(context: ViewContext, sinceVersion = 0): NodeView[] {

@@ -59,7 +59,7 @@ const viewsOf = (member: Entry) => {
   const view = model.live.nodes().find(({ id }) => id === member.id)!;
   return view.observers.map(({ observer, state }) => `${state} for ${observer}`).sort();
 };
-const doubted = () => new FactsCollector(model, new Map()).collect(0).meshes[0]?.doubted;
+const doubted = () => new FactsCollector(model).collect(0).meshes[0]?.doubted;
 
 test("a view that differs stays while its observer reports, and ends when the observer changes it", async () => {
   for (const observer of [a, b]) says(observer, "suspected", c);

@@ -1,12 +1,15 @@
 /**
  * Lists all metric families that `GET /metrics` may serve, with their type, help text and labels.
- * docs/monitoring/metrics.md is generated from this list. Names follow Prometheus's conventions: base units, `_total`
- * only for counters, and `_cores` for CPU cores as in Kubernetes.
+ * docs/monitoring/metrics.md is generated from this list. The figures that nodes measure come from the node's table of
+ * metrics, and this file adds what the console counts itself. Names follow Prometheus's conventions: base units,
+ * `_total` only for counters, and `_cores` for CPU cores as in Kubernetes.
  *
  * To limit cardinality, families with a `node` label are exported for at most `maxNodes` nodes (console-metrics.ts).
  * The labels for meshes, types, kinds and reasons need no limit here, because the console already limits their distinct
  * values when it receives them.
  */
+import { METRIC, type Metric } from "@meshwork/node/parts";
+
 export interface MetricFamily {
   readonly type: "gauge" | "counter" | "histogram" | "summary";
   readonly help: string;
@@ -20,7 +23,6 @@ const [gauge, counter] = [familyOf("gauge"), familyOf("counter")];
 const [histogram, summary] = [familyOf("histogram"), familyOf("summary")];
 
 const NODE = ["node", "mesh", "type"];
-const GROUP = [...NODE, "topic", "group"];
 
 const MESH_FAMILIES = {
   meshwork_nodes: gauge(
@@ -96,152 +98,17 @@ const NODE_FAMILIES = {
     "Age of the newest statistics, sent only while a client watches the console",
     ...NODE,
   ),
-  meshwork_node_cpu_used_cores: gauge("CPU that the process uses; absent if several nodes run in one process", ...NODE),
-  meshwork_node_cpu_budget_cores: gauge("CPU use that counts as full load for the node (MESH_CPU_BUDGET)", ...NODE),
-  meshwork_node_memory_used_bytes: gauge(
-    "Resident memory of the process; absent if several nodes run in one process",
-    ...NODE,
-  ),
-  meshwork_node_memory_budget_bytes: gauge(
-    "Memory use that counts as full load for the node (MESH_RAM_BUDGET)",
-    ...NODE,
-  ),
-  meshwork_node_active_peers: gauge("Gossip neighbours of the node, over all topics", ...NODE),
-  meshwork_node_record_frames_total: counter(
-    "Frames of all kinds that the node has sent and received, according to its newest record",
-    ...NODE,
-    "direction",
-  ),
-  meshwork_node_frames_total: counter(
-    "Protocol messages (frames) that the node has sent and received",
-    ...NODE,
-    "kind",
-    "direction",
-  ),
-  meshwork_node_bytes_total: counter(
-    "Application bytes that the node has sent and received",
-    ...NODE,
-    "kind",
-    "direction",
-  ),
-  meshwork_node_connections_opened_total: counter(
-    "Connections that were opened between the node and its peers",
-    ...NODE,
-    "direction",
-  ),
-  meshwork_node_connections_closed_total: counter("Connections of the node that were closed", ...NODE, "reason"),
-  meshwork_node_connections: gauge("Connected peers, by the kind of path: direct or relay", ...NODE, "path"),
-  meshwork_node_relay_clients: gauge("Clients of the node's relay", ...NODE),
-  meshwork_node_relay_bytes_total: counter("Bytes that the relay passed on", ...NODE),
-  meshwork_node_relay_dropped_datagrams_total: counter("Datagrams that the relay dropped", ...NODE),
-  meshwork_node_relay_refused_clients_total: counter("Clients that the relay refused", ...NODE),
-  meshwork_node_directory_entries: gauge("Entries of the node's directory", ...NODE, "listed_mesh", "state"),
-  meshwork_node_peer_rtt_seconds: summary("Round-trip times to peers", ...NODE),
-  meshwork_node_telemetry_exported_spans_total: counter("Spans delivered to collectors", ...NODE),
-  meshwork_node_telemetry_dropped_spans_total: counter("Spans lost on the way to collectors", ...NODE),
-  meshwork_node_queue_overflows_total: counter(
-    "Messages that the node refused or dropped because a queue was full. There are queues for requests and replies of other nodes, the node's own calls, topic listeners, and MQTT messages with QoS 0",
-    ...NODE,
-    "queue",
-  ),
-  meshwork_node_mqtt_clients: gauge("Connected MQTT clients", ...NODE),
-  meshwork_node_mqtt_behind_clients: gauge(
-    "MQTT clients that get their messages from the disk, because they are slow or were offline",
-    ...NODE,
-  ),
-  meshwork_node_mqtt_waiting_bytes: gauge("Messages in memory that MQTT clients have not confirmed", ...NODE),
-  meshwork_node_disk_free_bytes: gauge("Free space on the disk of the data directory", ...NODE),
-  meshwork_node_disk_size_bytes: gauge("Size of the disk of the data directory", ...NODE),
-  meshwork_topic_events: gauge(
-    "Events of the topic that the keeper has received, including events that it has deleted since",
-    ...NODE,
-    "topic",
-  ),
-  meshwork_topic_bytes: gauge("Size of the topic on the node's disk", ...NODE, "topic"),
-  meshwork_topic_waiting_events: gauge(
-    "Events that the node has appended and that have not reached a keeper yet",
-    ...NODE,
-    "topic",
-  ),
-  meshwork_topic_waiting_age_seconds: gauge(
-    "How long the node's oldest undelivered event has waited for a keeper",
-    ...NODE,
-    "topic",
-  ),
-  meshwork_topic_late_readers: gauge("Readers that will soon lose events to retention", ...NODE, "topic"),
-  meshwork_topic_reader_behind_events: gauge(
-    "Events that a reader has not processed yet, even if the reader is disconnected",
-    ...NODE,
-    "topic",
-    "reader",
-  ),
-  meshwork_topic_reader_delay_seconds: gauge(
-    "How long the oldest unprocessed event has waited for the reader",
-    ...NODE,
-    "topic",
-    "reader",
-  ),
-  meshwork_topic_group_done_events: gauge(
-    "Events that the group has finished. Each keeper reports the same number, so do not add them up",
-    ...GROUP,
-  ),
-  meshwork_topic_group_running_events: gauge("Events that the group's programs are running now", ...GROUP),
-  meshwork_topic_group_waiting_events: gauge("Events that wait for a program of the group", ...GROUP),
-  meshwork_topic_group_failed_events: gauge("Events that the group has moved to its dead-letter topic", ...GROUP),
-  meshwork_topic_group_programs: gauge("Programs that take part in the group", ...GROUP),
-  meshwork_topic_group_standstill_seconds: gauge(
-    "How long the group has finished no event although events are waiting",
-    ...GROUP,
-  ),
-  meshwork_topic_damaged_files: gauge(
-    "Damaged files whose events the node has not yet got back from another node",
-    ...NODE,
-    "topic",
-  ),
-  meshwork_topic_missing_events: gauge(
-    "Events that the node has lost and not received again, until an operator accepts the loss",
-    ...NODE,
-    "topic",
-  ),
-  meshwork_topic_scrub_age_seconds: gauge(
-    "Time since the scrub's last finished round of the logs began",
-    ...NODE,
-    "topic",
-  ),
-  meshwork_topic_scrub_findings: gauge(
-    "Damaged files and objects that the scrub has found since the node started",
-    ...NODE,
-    "topic",
-  ),
-  meshwork_topic_archive_scrub_age_seconds: gauge(
-    "Time since the scrub's last finished round of the archive began",
-    ...NODE,
-    "topic",
-  ),
-  meshwork_topic_archive_objects: gauge(
-    "Objects in the topic's archive, as the keeper last listed them",
-    ...NODE,
-    "topic",
-  ),
-  meshwork_topic_archive_bytes: gauge("Size of the objects in the topic's archive", ...NODE, "topic"),
-  meshwork_topic_archive_waiting_events: gauge("Events that the keeper has and the archive lacks", ...NODE, "topic"),
-  meshwork_topic_archive_damaged_objects: gauge(
-    "Objects that the keeper has found damaged or missing",
-    ...NODE,
-    "topic",
-  ),
-  meshwork_topic_archive_other_owner: gauge(
-    "1 if the archive belongs to another mesh of the same name",
-    ...NODE,
-    "topic",
-  ),
-  meshwork_topic_archive_failing_seconds: gauge(
-    "How long the keeper's requests to the archive have been failing",
-    ...NODE,
-    "topic",
-  ),
-  meshwork_node_event_loop_delay_seconds: gauge("99th percentile of the event-loop delay", ...NODE),
 };
+
+/** For a single node, a histogram is served without its buckets, because they would add too many series. */
+function familyOfRow({ of, kind, help, label, labels = {} }: Metric): MetricFamily {
+  const own = [...(of === "topic" ? ["topic"] : []), ...(label ? [label[1]] : []), ...Object.keys(labels)];
+  return familyOf(kind === "histogram" ? "summary" : kind)(help, ...NODE, ...own);
+}
+
+const MEASURED_FAMILIES: Readonly<Record<string, MetricFamily>> = Object.fromEntries(
+  Object.values<Metric>(METRIC).flatMap((row) => (row.prometheus === "" ? [] : [[row.prometheus, familyOfRow(row)]])),
+);
 
 const CONSOLE_FAMILIES = {
   meshwork_console_info: gauge("Always 1. The labels give the console's node and version", "node", "version"),
@@ -318,5 +185,5 @@ const CONSOLE_FAMILIES = {
   process_start_time_seconds: gauge("Start time of the console's process"),
 };
 
-export const METRIC_FAMILIES = { ...MESH_FAMILIES, ...NODE_FAMILIES, ...CONSOLE_FAMILIES };
+export const METRIC_FAMILIES = { ...MESH_FAMILIES, ...NODE_FAMILIES, ...MEASURED_FAMILIES, ...CONSOLE_FAMILIES };
 export type MetricName = keyof typeof METRIC_FAMILIES;

@@ -1,21 +1,22 @@
 /**
  * Serves `GET /metrics` from the console's own counters and from `ConsoleModel`. A scrape queries no node, so it causes
- * no traffic in the mesh. node-families.ts explains where the nodes' figures come from. `startConsole` creates this
+ * no traffic in the mesh. status/node-status.ts explains where the nodes' figures come from. `startConsole` creates this
  * object, and stops it with `close`.
  */
 
 import type { DirectoryChange, NodeDirectory } from "@meshwork/node";
 import type { IntakePoint } from "@meshwork/telemetry/intake";
 import type { Figures } from "../history/figure-history.js";
-import { type NodeRow, shownStateOf } from "../live/node-row.js";
+import { shownStateOf } from "../live/node-row.js";
 import type { ConsoleModel } from "../model/model.js";
 import { isLive } from "../schemas/node-states.js";
+import { sumOf } from "../status/figures.js";
+import type { NodeStatus } from "../status/node-status.js";
 import { writeConsole } from "./console-families.js";
 import { Exposition } from "./exposition.js";
 import { HttpRequests } from "./http-requests.js";
-import { type KnownNode, loadOf, type NodeLoad, writeNode } from "./node-families.js";
-import { type AgedReport, NodeReports } from "./report-intake.js";
-import { type NodeReport, sumOf } from "../status/report.js";
+import { type KnownNode, writeNode } from "./node-families.js";
+import { ReportIntake } from "./report-intake.js";
 
 export interface ConsoleMetricsOptions {
   readonly model: ConsoleModel;
@@ -46,11 +47,12 @@ const MAX_NODE_COUNTS = 500;
 export class ConsoleMetrics {
   readonly http: HttpRequests;
   readonly #options: ConsoleMetricsOptions;
-  readonly #reports = new NodeReports();
+  readonly #reports: ReportIntake;
   readonly #changes: DirectoryChanges;
 
   constructor(options: ConsoleMetricsOptions) {
     this.#options = options;
+    this.#reports = new ReportIntake(options.model.statuses);
     this.http = new HttpRequests(options.routes);
     this.#changes = new DirectoryChanges(options.model.node.directory);
     this.#changes.seen(options.model.node.mesh);
@@ -64,22 +66,18 @@ export class ConsoleMetrics {
    * Ingests the metric points of an OTLP request, and returns how many were rejected because they belong to no node.
    */
   take(points: readonly IntakePoint[]): number {
-    const { live, clock, figures } = this.#options.model;
+    const { live, clock, figures, statuses } = this.#options.model;
     const { reports, refusedPoints } = this.#reports.take(points, clock.nowMs());
     for (const report of reports) {
       live.observers.receiveReport(report.id, report.suspected);
-      figures.report(report.id, figuresOf(report), clock.wallMs());
+      const status = statuses.get(report.id);
+      if (status !== undefined) figures.report(report.id, figuresOf(status), clock.wallMs());
     }
     return refusedPoints;
   }
 
-  /** The newest metrics that each node has sent, by node id. */
-  get reports(): ReadonlyMap<string, AgedReport> {
-    return this.#reports.byId;
-  }
-
   sizes(): Readonly<Record<string, number>> {
-    return { nodeReports: this.reports.size, meshTotals: this.#reports.totals.size };
+    return { nodeReports: this.#options.model.statuses.reporting.size, meshTotals: this.#reports.totals.size };
   }
 
   text(): string {
@@ -106,19 +104,17 @@ export class ConsoleMetrics {
     const nodes: KnownNode[] = [];
     const gone: KnownNode[] = [];
     const listed = new Set<string>();
-    const live = new Set<string>();
-    for (const row of model.live.rows()) {
-      if (row.id === null) continue;
-      const report = this.reports.get(row.id);
-      listed.add(row.id);
-      if (isLive(row.state)) {
-        live.add(row.id);
-        nodes.push(knownOf(row, row.id, true, report, nowMs));
-      } else if (report !== undefined || since(nowMs, row.stateSinceMs) <= GONE_SHOWN_MS)
-        gone.push(knownOf(row, row.id, false, report, nowMs));
+    for (const { id, mesh, type, state, stateSinceMs, status } of model.live.rows()) {
+      if (id === null) continue;
+      listed.add(id);
+      if (isLive(state)) nodes.push({ id, mesh, type, live: true, status });
+      else if (status.report !== undefined || nowMs - stateSinceMs <= GONE_SHOWN_MS)
+        gone.push({ id, mesh, type, live: false, status });
     }
-    this.#reports.sweep((id) => live.has(id), nowMs);
-    for (const aged of this.reports.values()) if (!listed.has(aged.report.id)) gone.push(reportingOnly(aged, nowMs));
+    for (const [id, status] of model.statuses.reporting) {
+      const { mesh, type } = status.report!.value;
+      if (!listed.has(id)) gone.push({ id, mesh, type, live: false, status });
+    }
     return [...nodes, ...gone];
   }
 
@@ -138,22 +134,22 @@ export class ConsoleMetrics {
   }
 
   #writeMeshes(out: Exposition, nodes: readonly KnownNode[]): void {
+    const sinceMs = this.#options.model.clock.nowMs() - REPORTING_MS;
     const live = nodes.filter((node) => node.live);
     for (const { mesh } of live) this.#changes.seen(mesh);
     for (const mesh of this.#changes.meshes()) {
       const members = live.filter((node) => node.mesh === mesh);
-      const reporting = members.filter(({ report }) => report !== undefined && report.ageMs <= REPORTING_MS);
-      const loads = members.map(loadOf);
-      const total = (figure: keyof NodeLoad) => {
-        const known = loads.flatMap((load) => load[figure] ?? []);
+      const reporting = members.filter(({ status: { report } }) => report !== undefined && report.atMs >= sinceMs);
+      const total = (field: "cpuUsedCores" | "cpuBudgetCores" | "ramUsedBytes" | "ramBudgetBytes") => {
+        const known = members.flatMap(({ status }) => status.last(field) ?? []);
         return known.length === 0 ? undefined : sumOf(known);
       };
       out.add("meshwork_mesh_live_nodes", { mesh }, members.length);
       out.add("meshwork_mesh_reporting_nodes", { mesh }, reporting.length);
       out.add("meshwork_mesh_cpu_used_cores", { mesh }, total("cpuUsedCores"));
       out.add("meshwork_mesh_cpu_budget_cores", { mesh }, total("cpuBudgetCores"));
-      out.add("meshwork_mesh_memory_used_bytes", { mesh }, total("memoryUsedBytes"));
-      out.add("meshwork_mesh_memory_budget_bytes", { mesh }, total("memoryBudgetBytes"));
+      out.add("meshwork_mesh_memory_used_bytes", { mesh }, total("ramUsedBytes"));
+      out.add("meshwork_mesh_memory_budget_bytes", { mesh }, total("ramBudgetBytes"));
     }
     this.#changes.write(out);
     this.#reports.totals.write(out);
@@ -164,47 +160,28 @@ export class ConsoleMetrics {
    * is already exported.
    */
   #writeNodes(out: Exposition, nodes: readonly KnownNode[]): void {
+    const nowMs = this.#options.model.clock.nowMs();
     const names = new Set<string>();
     for (const node of nodes.slice(0, this.#options.maxNodes ?? DEFAULT_MAX_NODES)) {
       const name = uniqueName(node, names);
       names.add(name);
-      writeNode(out, name, node);
+      writeNode(out, name, node, nowMs);
     }
     out.add("meshwork_console_nodes_exported", {}, names.size);
     out.add("meshwork_console_nodes_left_out", {}, nodes.length - names.size);
   }
 }
 
-function figuresOf({ cpuUsedCores, memoryUsedBytes, frames, requests }: NodeReport): Figures {
-  const all = [...frames.values()];
-  const ended = [...requests.values()];
+/** Returns the figures for the next point of a node's charts. */
+function figuresOf(status: NodeStatus): Figures {
+  const ended = [...(status.report?.value.requests.values() ?? [])];
   return {
-    cpuUsedCores,
-    ramUsedBytes: memoryUsedBytes,
-    framesSent: sumOf(all.map(({ sent }) => sent)),
-    framesReceived: sumOf(all.map(({ received }) => received)),
+    cpuUsedCores: status.last("cpuUsedCores"),
+    ramUsedBytes: status.last("ramUsedBytes"),
+    framesSent: sumOf(status.last("framesSent")?.values()),
+    framesReceived: sumOf(status.last("framesReceived")?.values()),
     requests: { count: sumOf(ended.map(({ count }) => count)), sumMs: 1_000 * sumOf(ended.map(({ sum }) => sum)) },
   };
-}
-
-function knownOf(row: NodeRow, id: string, live: boolean, report: AgedReport | undefined, nowMs: number): KnownNode {
-  const { mesh, type, entry, stats } = row;
-  return {
-    id,
-    mesh,
-    type,
-    live,
-    record: entry && { value: entry.record, ageMs: since(nowMs, entry.receivedAtMs) },
-    report: report && { value: report.report, ageMs: since(nowMs, report.atMs) },
-    stats: stats && { value: stats, ageMs: since(nowMs, row.statsAtMs) },
-  };
-}
-
-/** Describes a node that sends metrics to the console although the console's directory does not list it. */
-function reportingOnly({ report, atMs }: AgedReport, nowMs: number): KnownNode {
-  const { id, mesh, type } = report;
-  const aged = { value: report, ageMs: since(nowMs, atMs) };
-  return { id, mesh, type, live: false, record: undefined, report: aged, stats: undefined };
 }
 
 /**
@@ -218,8 +195,6 @@ function uniqueName({ id, mesh, type }: KnownNode, taken: ReadonlySet<string>): 
   }
   return `${mesh}.${type}.${id}`;
 }
-
-const since = (nowMs: number, thenMs: number) => Math.max(0, nowMs - thenMs);
 
 /**
  * A node counts as reporting if the console received its metrics at most this long ago. By default, a node sends its

@@ -3,20 +3,10 @@
  * in the order of catalogue.ts, each with HELP and TYPE. Unknown values are left out, never written as 0. Each scrape
  * creates a new `Exposition`.
  */
+import type { HistogramValue } from "../status/report.js";
 import { METRIC_FAMILIES, type MetricFamily, type MetricName } from "./catalogue.js";
 
 export type Labels = Readonly<Record<string, string>>;
-
-/**
- * A histogram. `bucketCounts` has one bucket for each upper bound in `bounds`, and a last bucket for larger values. The
- * counts are never reset. Unlike in Prometheus's format, a bucket's count does not include the lower buckets.
- */
-export interface HistogramValue {
-  readonly bounds: readonly number[];
-  readonly bucketCounts: readonly number[];
-  readonly sum: number;
-  readonly count: number;
-}
 
 export class Exposition {
   readonly #lines = new Map<MetricName, string[]>();

@@ -1,12 +1,14 @@
-import { ATTR, METRIC } from "@meshwork/telemetry";
+import { METRIC } from "@meshwork/node/parts";
+import { ATTR } from "@meshwork/telemetry";
 import type { IntakePoint } from "@meshwork/telemetry/intake";
 import { expect, test } from "vitest";
 import { idOf } from "../../test/fake-node.js";
+import { NodeStatuses } from "../status/node-statuses.js";
 import { Exposition } from "./exposition.js";
-import { NodeReports } from "./report-intake.js";
+import { ReportIntake } from "./report-intake.js";
 
 test("a report that arrives after a newer one does not count again", () => {
-  const reports = new NodeReports();
+  const reports = new ReportIntake(new NodeStatuses());
   const point = (value: number, timeMs: number): IntakePoint => ({
     name: METRIC.framesSent.name,
     unit: "",
@@ -29,7 +31,8 @@ test("a report that arrives after a newer one does not count again", () => {
 });
 
 test("a node whose clock was set back still reports", () => {
-  const reports = new NodeReports();
+  const statuses = new NodeStatuses();
+  const reports = new ReportIntake(statuses);
   const id = idOf(1);
   const point = (value: number, timeMs: number): IntakePoint => ({
     name: METRIC.framesSent.name,
@@ -49,5 +52,5 @@ test("a node whose clock was set back still reports", () => {
   reports.take([point(1_000, 7_260_000)], 0);
   for (let minute = 1; minute <= 10; minute++)
     reports.take([point(1_000 + minute, 60_000 + minute * 60_000)], minute * 60_000);
-  expect(reports.byId.get(id)?.report.frames.get("gossip")?.sent).toBe(1_010);
+  expect(statuses.get(id)?.last("framesSent")?.get("gossip")).toBe(1_010);
 });

@@ -9,9 +9,9 @@
  * `ConsoleMetrics` owns the totals, which are limited by `MAX_MESHES` and `MAX_SERIES`. Totals are never removed,
  * because their series would disappear from Prometheus.
  */
+import { added, type HistogramValue, type NodeReport, sameBounds } from "../status/report.js";
 import type { MetricName } from "./catalogue.js";
-import type { Exposition, HistogramValue, Labels } from "./exposition.js";
-import { added, type NodeReport, sameBounds } from "../status/report.js";
+import type { Exposition, Labels } from "./exposition.js";
 
 const MAX_MESHES = 64;
 /**
@@ -19,6 +19,13 @@ const MAX_MESHES = 64;
  * and each name creates new series.
  */
 const MAX_SERIES = 512;
+
+const TRAFFIC = [
+  ["meshwork_mesh_frames_total", "framesSent", "sent"],
+  ["meshwork_mesh_frames_total", "framesReceived", "received"],
+  ["meshwork_mesh_bytes_total", "bytesSent", "sent"],
+  ["meshwork_mesh_bytes_total", "bytesReceived", "received"],
+] as const;
 
 type Total = number | HistogramValue;
 
@@ -51,17 +58,12 @@ export class MeshTotals {
     };
     const restarted = before !== undefined && before.startedAtMs !== report.startedAtMs;
     const since = restarted ? undefined : (before ?? report);
-    for (const [kind, now] of report.frames) {
-      const then = since?.frames.get(kind);
-      count("meshwork_mesh_frames_total", { kind, direction: "sent" }, now.sent, then?.sent);
-      count("meshwork_mesh_frames_total", { kind, direction: "received" }, now.received, then?.received);
-      count("meshwork_mesh_bytes_total", { kind, direction: "sent" }, now.sentBytes, then?.sentBytes);
-      count("meshwork_mesh_bytes_total", { kind, direction: "received" }, now.receivedBytes, then?.receivedBytes);
-    }
-    for (const [direction, now] of report.opened)
-      count("meshwork_mesh_connections_opened_total", { direction }, now, since?.opened.get(direction));
-    for (const [reason, now] of report.closed)
-      count("meshwork_mesh_connections_closed_total", { reason }, now, since?.closed.get(reason));
+    for (const [name, field, direction] of TRAFFIC)
+      for (const [kind, now] of report[field] ?? []) count(name, { kind, direction }, now, since?.[field]?.get(kind));
+    for (const [direction, now] of report.connectionsOpened ?? [])
+      count("meshwork_mesh_connections_opened_total", { direction }, now, since?.connectionsOpened?.get(direction));
+    for (const [reason, now] of report.connectionsClosed ?? [])
+      count("meshwork_mesh_connections_closed_total", { reason }, now, since?.connectionsClosed?.get(reason));
     count("meshwork_mesh_probe_failures_total", {}, report.probeFailures ?? 0, since?.probeFailures);
     if (peerRtt !== undefined) count("meshwork_mesh_peer_rtt_seconds", {}, peerRtt, since?.peerRtt);
     for (const [outcome, now] of report.requests)

@@ -17,8 +17,8 @@ import { rulesOf } from "../live/admission.js";
 import { deathsOf, isWell } from "../live/deaths.js";
 import { LiveState } from "../live/live-state.js";
 import type { PastChange } from "../live/member-events.js";
+import { type NodePoller, pollerOf } from "../live/node-poller.js";
 import { CONSOLE_TYPE, runtimeOf } from "../live/node-row.js";
-import { type TopicChecks, topicChecksOf } from "../live/node-poller.js";
 import type { ConsoleClock } from "../ports/clock.js";
 import type { Repairs } from "../ports/repairs.js";
 import type { ChaosController, TestController } from "../ports/run-controllers.js";
@@ -38,6 +38,7 @@ import type {
 import { isEnded, isLive } from "../schemas/node-states.js";
 import { rosterFactsOf } from "../sites/roster-facts.js";
 import { Rosters } from "../sites/rosters.js";
+import { NodeStatuses } from "../status/node-statuses.js";
 import { MessageLog } from "../store/message-log.js";
 import { MAX_NODE_EDGES, ServiceGraphCounter } from "../store/service-graph.js";
 import { MAX_SPAN_BYTES, MAX_SPANS, TraceStore } from "../store/trace-store.js";
@@ -45,7 +46,7 @@ import { bootTraceOf } from "../store/trace-view.js";
 import { VersionClock } from "../store/version-clock.js";
 import { nodeOf, pidOf, SPAN_READY } from "../store/vocabulary.js";
 import { OpenTables } from "../topics/open-tables.js";
-import { TopicQuestions } from "../topics/topic-keepers.js";
+import { TopicOverview } from "../topics/topic-overview.js";
 import { AlertWebhook, type AlertWebhookOptions } from "../webhook/alert-webhook.js";
 
 const STREAM_MESSAGES = 100;
@@ -136,11 +137,12 @@ export class ConsoleModel {
   readonly history: History;
   readonly figures = new FigureHistory();
   readonly marks = new NodeMarks();
+  readonly statuses = new NodeStatuses();
   readonly live: LiveState;
   readonly alerts: AlertTracker;
-  readonly topicChecks: TopicChecks;
+  readonly poller: NodePoller;
   readonly rosters: Rosters;
-  readonly topicQuestions: TopicQuestions = new TopicQuestions(this);
+  readonly topics: TopicOverview = new TopicOverview(this);
   readonly tables: OpenTables;
   readonly webhook: AlertWebhook | undefined;
   /** Returns the number of clients that subscribe to the console's live updates. `StreamHub` sets this function. */
@@ -198,10 +200,10 @@ export class ConsoleModel {
       onPeerState: (span) => this.live.receivePeerSpan(span),
     });
     const bootOf = (name: string) => this.bootOf(name);
-    const { versions, events, history } = this;
-    this.live = new LiveState({ node, supervisor, clock, versions, events, history, bootOf });
+    const { versions, statuses, events, history } = this;
+    this.live = new LiveState({ node, supervisor, clock, versions, statuses, events, history, bootOf });
     this.live.replay(options.past ?? []);
-    this.topicChecks = topicChecksOf(node, this.live, clock);
+    this.poller = pollerOf(node, this.live, clock);
     this.rosters = new Rosters(node, this.live, clock);
     // Remember which meshes had a roster during the console's previous run, unless a launcher runs this console. A
     // launcher starts its meshes anew, perhaps without a roster.
@@ -278,7 +280,7 @@ export class ConsoleModel {
       mesh.byType[row.type] = (mesh.byType[row.type] ?? 0) + 1;
       meshes.set(row.mesh, mesh);
     }
-    const fresh = [...this.live.freshRows(nowMs)].flatMap((row) => (row.stats === undefined ? [] : [row.stats]));
+    const fresh = Array.from(this.live.freshStats(nowMs), ([, stats]) => stats);
     const sum = (pick: (stats: (typeof fresh)[number]) => number) =>
       fresh.length === 0 ? null : fresh.reduce((total, stats) => total + pick(stats), 0);
     const bindings: Record<string, number> = {};
@@ -319,7 +321,7 @@ export class ConsoleModel {
       host: { cores: availableParallelism(), load: Math.round(loadavg()[0]! * 10) / 10 },
       alerts: this.alerts.counts(),
       sites: this.rosters.totals(),
-      topics: this.topicQuestions.totals(),
+      topics: this.topics.totals(),
       framesSentPerMinute: sum((stats) => stats.framesSentPerMinute),
       framesReceivedPerMinute: sum((stats) => stats.framesReceivedPerMinute),
       telemetryDropped: sum((stats) => stats.telemetryDropped),
@@ -344,7 +346,7 @@ export class ConsoleModel {
       live: new Set(nodes.map(({ name, key }) => name ?? key)),
       suspected,
       isAlone: reached.length === 1 && nodes[0]?.id === this.node.id,
-      unchecked: this.topicChecks.unchecked,
+      unchecked: this.poller.unchecked,
       rosters: rosterFactsOf(this.rosters.copies, nowMs),
       labels: this.rosters.labels,
       deaths: deathsOf(this.live, this.node, nowMs).filter(({ id }) => !this.alerts.hasDismissedDeath(id)),
@@ -430,7 +432,7 @@ export class ConsoleModel {
   delta(part: StreamPart, from: number, slowFrom: number, withSlow: boolean): Delta | undefined {
     const slow: Partial<Delta> = {};
     if (withSlow && part === "all") {
-      this.topicChecks.askDue({ isWatched: true });
+      this.poller.askDue({ isWatched: true });
       this.services.settle(this.clock.nowMs());
       const { cluster, version } = this.versionedCluster();
       if (version > slowFrom) slow.cluster = cluster;
@@ -469,7 +471,7 @@ export class ConsoleModel {
       alerts: this.alerts.size,
       alertsPending: this.alerts.pending,
       sites: this.rosters.size,
-      topicChecks: this.topicChecks.size,
+      topicChecks: this.poller.size,
       openTables: this.tables.size,
       ...(this.webhook && { webhookMessages: this.webhook.waiting }),
       serviceEdges: this.services.size,

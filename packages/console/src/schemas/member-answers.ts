@@ -21,6 +21,8 @@ const size = z.number().nonnegative();
 const sizes = z.record(z.string(), size);
 const id = z.string().regex(/^[0-9a-f]{1,64}$/);
 
+const ScrubRound = z.object({ ageMs: size });
+
 const Topic = z.object({
   topic: z.string().refine((name) => parseKeptName(name) !== undefined),
   kind: z.string().max(50).optional(),
@@ -43,6 +45,7 @@ const Topic = z.object({
       hasOtherOwner: z.boolean().optional(),
     })
     .optional(),
+  scrub: z.object({ found: size, logs: ScrubRound.optional(), objects: ScrubRound.optional() }).optional(),
   isTroubled: z.boolean().optional(),
   maxBytes: size.optional(),
   compacts: z.boolean().optional(),

@@ -1,8 +1,9 @@
-import { ATTR, METRIC } from "@meshwork/telemetry";
+import { METRIC } from "@meshwork/node/parts";
+import { ATTR } from "@meshwork/telemetry";
 import type { IntakePoint } from "@meshwork/telemetry/intake";
 import { expect, test } from "vitest";
 import { idOf } from "../../test/fake-node.js";
-import { NodeReports } from "../metrics/report-intake.js";
+import { NodeStatuses } from "./node-statuses.js";
 import { reportsOf } from "./report.js";
 
 const resource = (id: number) => ({ [ATTR.nodeId]: idOf(id), [ATTR.meshId]: "mesh1", [ATTR.serviceName]: "broker" });
@@ -27,7 +28,7 @@ test("labels are bounded in number and length, and invalid values are ignored", 
     pointOf({ resource: shared, attributes: { [ATTR.operation]: `k${i}` } }),
   );
   const bad = [Number.NaN, -1, Number.POSITIVE_INFINITY, undefined].map((value) =>
-    pointOf({ resource: shared, name: METRIC.cpuUsed.name, kind: "gauge", value }),
+    pointOf({ resource: shared, name: METRIC.cpuUsedCores.name, kind: "gauge", value }),
   );
   const long = pointOf({
     resource: shared,
@@ -49,7 +50,11 @@ test("labels are bounded in number and length, and invalid values are ignored", 
   });
   const { reports } = reportsOf([...kinds, ...bad, long, delta, odd]);
   const [report] = reports;
-  expect([report!.frames.size, report!.closed.size, report!.opened.size]).toEqual([32, 0, 0]);
+  expect([report!.framesSent?.size, report!.connectionsClosed, report!.connectionsOpened]).toEqual([
+    32,
+    undefined,
+    undefined,
+  ]);
   expect([report!.cpuUsedCores, report!.peerRtt]).toEqual([undefined, undefined]);
 });
 
@@ -70,15 +75,16 @@ test("names such as `constructor` are no metrics, and contradictory histograms a
   const histogramOf = (histogram: typeof sound) =>
     pointOf({ resource: shared, name: METRIC.peerRtt.name, kind: "histogram", value: undefined, histogram });
   const [report] = reportsOf([...names, ...odd.map(histogramOf)]).reports;
-  expect([report!.frames.size, report!.peerRtt]).toEqual([0, undefined]);
+  expect([report!.framesSent, report!.peerRtt]).toEqual([undefined, undefined]);
   expect(reportsOf([histogramOf(sound)]).reports[0]!.peerRtt).toMatchObject({ count: 3, sum: 1 });
 });
 
 test("only the newest reports are kept, and those of departed nodes leave after ten minutes", () => {
-  const reports = new NodeReports();
-  for (let i = 0; i < 3_000; i += 1) reports.take([pointOf({ resource: resource(i) })], i);
-  expect(reports.byId.size).toBe(2_048);
-  expect([reports.byId.get(idOf(0)), reports.byId.get(idOf(2_999))?.atMs]).toEqual([undefined, 2_999]);
-  reports.sweep((id) => id === idOf(2_000), 2_999 + 600_001);
-  expect(reports.byId.size).toBe(1);
+  const statuses = new NodeStatuses();
+  for (let i = 0; i < 3_000; i += 1)
+    statuses.takeReport(reportsOf([pointOf({ resource: resource(i) })]).reports[0]!, i);
+  expect(statuses.reporting.size).toBe(2_048);
+  expect([statuses.get(idOf(0)), statuses.get(idOf(2_999))?.report?.atMs]).toEqual([undefined, 2_999]);
+  statuses.sweep((id) => id === idOf(2_000), 2_999 + 600_001);
+  expect(statuses.reporting.size).toBe(1);
 });

@@ -23,8 +23,8 @@ import type { Handlers } from "../messages/handlers.js";
 import type { ByteStreams } from "../streams/byte-streams.js";
 import type { RemoteMeshes } from "../targets/remote-meshes.js";
 import type { Requests, TargetFinder } from "../targets/requests.js";
+import { observeTopics } from "../telemetry/node-metrics.js";
 import { outsideTraces } from "../telemetry/outside-traces.js";
-import { observeTopics } from "../telemetry/topic-metrics.js";
 import type { MeshMember } from "./mesh-member.js";
 import type { NodeComponents } from "./node-components.js";
 

@@ -3,7 +3,6 @@
  * these topics and groups first, so that they remain if the list is truncated.
  */
 import { standstillMs } from "./group-progress.js";
-import { reportOfFigures } from "./topic-report.js";
 import { type GroupFigures, MAX_FIGURES, type TopicFigures } from "./topic-streams.js";
 
 /**
@@ -13,6 +12,15 @@ import { type GroupFigures, MAX_FIGURES, type TopicFigures } from "./topic-strea
  */
 const DELAY_MS = 300_000;
 const OWN_SHARE = 0.8;
+
+/**
+ * Returns how close a writer is to refusing appends for lack of space, or undefined for a keeper. The share is 0 if
+ * keepers have confirmed all events, because the writer can then delete its own copies whenever it needs space.
+ */
+export function ownShareOf({ keeps, waiting, bytes, maxBytes = bytes }: TopicFigures): number | undefined {
+  if (keeps) return undefined;
+  return waiting === 0 || maxBytes === 0 ? 0 : bytes / maxBytes;
+}
 
 export const isGroupTroubled = (group: GroupFigures): boolean =>
   group.failed > 0 || group.isLate === true || standstillMs(group) > DELAY_MS;
@@ -24,7 +32,7 @@ export function isTopicTroubled(figures: TopicFigures): boolean {
     archive?.error !== undefined ||
     (archive?.damagedObjects ?? 0) > 0 ||
     waitingMs > DELAY_MS ||
-    (reportOfFigures(figures).ownShare ?? 0) > OWN_SHARE ||
+    (ownShareOf(figures) ?? 0) > OWN_SHARE ||
     readers.some(({ isLate, isConstant, behindMs = 0 }) => isLate || (isConstant && behindMs > DELAY_MS)) ||
     groups.some(isGroupTroubled)
   );
