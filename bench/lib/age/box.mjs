@@ -13,7 +13,7 @@ import { MeasuredNode, mediansOf } from "./measured-node.mjs";
 const BOXES_PER_SIZE = 3;
 /**
  * The pause before each append. It exceeds the 30 s after which an idle writer closes its push stream (`IDLE_MS` in
- * `replicator.ts`).
+ * `push-watch.ts`).
  */
 const PAUSE_MS = 33_000;
 

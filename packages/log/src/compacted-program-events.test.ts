@@ -27,7 +27,7 @@ async function survivorsOf(authors: readonly Author[]): Promise<number[]> {
   // They also give the compaction something to delete, because it runs only if it frees enough bytes.
   for (let n = 0; n < 30; n++) await append("filler");
   const bytesBefore = log.bytes;
-  expect(await log.compact()).toBeLessThan(bytesBefore);
+  expect(await log.retention.compact()).toBeLessThan(bytesBefore);
   const numbers = (await readEvents(log)).map(({ name }) => Number(name.split("/").at(-1)));
   await log.close();
   return numbers.filter((n) => n <= authors.length);

@@ -29,7 +29,7 @@ test("only old values that are older than a given age go, also after a restart",
   const log = await openLog(disk, options);
   for (timeMs = 1; timeMs <= 40; timeMs++) await log.append(encodeEvent({ key: "tea", body: Buffer.alloc(20) }));
   const before = log.bytes;
-  expect(await log.compact(10)).toBeLessThan(before);
+  expect(await log.retention.compact(10)).toBeLessThan(before);
   const numbers = async () => (await readEvents(log)).map(({ name }) => Number(name.split("/").at(-1)));
   const left = await numbers();
   expect(left.length).toBeLessThan(20);
@@ -39,7 +39,7 @@ test("only old values that are older than a given age go, also after a restart",
   const again = await openLog(disk, options);
   expect(again.held.count).toBe(left.length);
   expect(again.seen.count).toBe(40);
-  expect(again.compactedBytes).toBeGreaterThan(0);
+  expect(again.retention.compactedBytes).toBeGreaterThan(0);
   await again.close();
 });
 
@@ -48,7 +48,7 @@ test("a log whose events have no keys stays as it is", async () => {
   const log = await openLog(disk, { maxFileBytes: 300 });
   for (let n = 0; n < 20; n++) await log.append(Buffer.from(`${n}`));
   const names = await disk.list();
-  expect(await log.compact()).toBe(log.bytes);
+  expect(await log.retention.compact()).toBe(log.bytes);
   expect(await disk.list()).toEqual(names);
   await log.close();
 });
@@ -60,11 +60,11 @@ test("results of a derived topic stay until a later event settles them", async (
     for (let n = 0; n < count; n++) await log.append(encodeEvent({ key: "tea", body: Buffer.alloc(20), source }));
   };
   await append(20);
-  await log.compact();
+  await log.retention.compact();
   expect(log.held.count).toBe(20);
   await log.append(encodeEvent({ key: settlingKeyOf(source.topic), body: undefined, source }));
   await append(20);
-  await log.compact();
+  await log.retention.compact();
   expect(log.held.count).toBeLessThan(25);
   expect(log.held.count).toBeGreaterThan(20);
   await log.close();
@@ -86,8 +86,8 @@ test("a read that a compaction overtakes gets all events that stay", async () =>
   let file = "";
   for await (const batches of log.read(new Position(), { onFile: (name) => (file = name) })) {
     got.push(...batches.map(({ first }) => first));
-    if (file === "0000000005.log") await log.compact();
+    if (file === "0000000005.log") await log.retention.compact();
   }
-  expect(log.compactedBytes).toBeGreaterThan(0);
+  expect(log.retention.compactedBytes).toBeGreaterThan(0);
   expect(got.filter((n) => staying.includes(n))).toEqual(staying);
 });

@@ -34,15 +34,15 @@ test("appends share one sync for each interval, and an idle log makes none", asy
 
 test.each<[string, (log: Log, disk: SimulatedDisk) => Promise<unknown>]>([
   ["the log closes", (log) => log.close()],
-  ["a next file begins", (log) => log.beginFile()],
-  ["an older file is deleted", (log) => log.trim(0)],
+  ["a next file begins", (log) => log.retention.beginFile()],
+  ["an older file is deleted", (log) => log.retention.trim(0)],
   ["a table is about to cache them", (_, disk) => syncLog(disk)],
   ["a crashed process starts again", (_, disk) => start(disk)],
 ])("appends are synced when %s", async (_, step) => {
   const disk = new SimulatedDisk(new Random(1));
   const { log, clock } = await start(disk);
   await log.append(Buffer.from("old"));
-  await log.beginFile();
+  await log.retention.beginFile();
   await clock.run(1);
   await log.append(EVENT);
   await step(log, disk);
@@ -71,7 +71,7 @@ async function cutPower(seed: number): Promise<number> {
   let disk = new SimulatedDisk(random.fork());
   for (let round = 0; round < 6; round++) {
     const { log, clock } = await start(disk, random.chance(0.5) ? 4_000 : 40_000);
-    await log.countLosses();
+    await log.integrity.countLosses();
     expect(await textsOf(log), `seed ${seed}: the log has what it claims`).toHaveLength(log.held.count);
     let recent: { text: string; atMs: number }[] = [];
     disk.crashAfter = random.int(150);
@@ -82,7 +82,7 @@ async function cutPower(seed: number): Promise<number> {
         names.push(`${incarnation} ${n}`);
         recent.push({ text, atMs: clock.nowMs() });
         if (random.chance(0.1)) await copyLog(log, keeper);
-        if (random.chance(0.1)) await log.trim(0, keeper.seen);
+        if (random.chance(0.1)) await log.retention.trim(0, keeper.seen);
         await clock.run(random.int(20_000));
         if (disk.crashAfter < 0) break;
         const syncedMs = clock.nowMs() - EVERY_MS;

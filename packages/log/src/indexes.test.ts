@@ -5,7 +5,8 @@ import { expect, test } from "vitest";
 import { type Batch, encodeBatch, NO_HASH, writerOf } from "./batches/batch.js";
 import type { Beginning } from "./files/left-out.js";
 import { IndexCache } from "./indexes/index-cache.js";
-import type { Log, LogOptions } from "./log.js";
+import type { Log } from "./log.js";
+import type { LogOptions } from "./open-log.js";
 import { Incarnations } from "./positions/incarnations.js";
 import type { Position } from "./positions/position.js";
 import { positionFromText, positionToText } from "./positions/position-text.js";
@@ -204,7 +205,7 @@ test("a log of an earlier version gets its indexes when a search needs them, and
   const log = await open();
   expect(await search(log, { key: "truck/0", last: 1 })).toHaveLength(1);
   expect((await indexes()).sort()).toEqual(written.sort());
-  await log.trim(1);
+  await log.retention.trim(1);
   await log.close();
   expect((await indexes()).length).toBeLessThanOrEqual(1);
 });
@@ -232,7 +233,8 @@ test("an index that was built from a damaged file is not believed when the file 
   disk.damage(name, 100_000);
   await disk.remove("0000000002.index");
   const damaged = await open();
-  for (let count = 0; count < 2; count++) await damaged.leftOut({ sinceMs: 1 }).then(() => damaged.countLosses());
+  for (let count = 0; count < 2; count++)
+    await damaged.leftOut({ sinceMs: 1 }).then(() => damaged.integrity.countLosses());
   await damaged.close();
   await disk.create(name, intact);
   const log = await open();
@@ -246,12 +248,12 @@ test("a loss that a full disk cannot record is found again at the next start", a
   const first = await open();
   disk.capacityBytes = 0;
   disk.damage("0000000001.log", 100_000);
-  await first.check();
+  await first.integrity.check();
   expect(await search(first, { last: 19_990 })).toHaveLength(19_990);
   disk.capacityBytes = Number.POSITIVE_INFINITY;
   await first.close();
   const log = await open();
-  await log.countLosses();
+  await log.integrity.countLosses();
   expect(log.seen.count).toBe(20_000);
   await log.close();
 });

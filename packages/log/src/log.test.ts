@@ -146,10 +146,10 @@ test("a writer deletes only files whose events another disk has, and readers hea
   const till = await openLog(newDisk(), { maxFileBytes: 500 });
   const office = await openLog(newDisk(), { id: testId(9) });
   for (let n = 1; n <= 10; n++) await append(till, `${n}`);
-  expect(await till.trim(0, office.seen)).toBe(0);
+  expect(await till.retention.trim(0, office.seen)).toBe(0);
   await copyLog(till, office);
   for (let n = 11; n <= 20; n++) await append(till, `${n}`);
-  expect(await till.trim(0, office.seen)).toBeGreaterThan(2);
+  expect(await till.retention.trim(0, office.seen)).toBeGreaterThan(2);
   const left = await readEvents(till);
   expect(left[0]!.missed).toBeGreaterThan(5);
   expect(left[0]!.missed).toBeLessThanOrEqual(10);
@@ -164,18 +164,18 @@ test("events expire by age, and no clock that jumps deletes more than it should"
   const log = await openLog(newDisk(), { maxFileBytes: 300, now: () => now });
   for (let n = 1; n <= 10; n++, now += day) await append(log, `${n}`);
   const left = async () => textsOf(await readEvents(log)).map(Number);
-  await log.expire(5 * day);
+  await log.retention.expire(5 * day);
   expect(Math.min(...(await left()))).toBeGreaterThan(3);
   expect(await left()).toEqual(expect.arrayContaining([5, 6, 7, 8, 9, 10]));
   const before = await left();
   now = 100_000 * day;
-  await log.expire(5 * day);
+  await log.retention.expire(5 * day);
   expect(await left()).toEqual(before);
   const writer = await openLog(newDisk(), { id: testId(2), now: () => 100_000 * day });
   await append(writer, "from the future");
   await copyLog(writer, log);
   now = 110 * day;
-  await log.expire(6 * day);
+  await log.retention.expire(6 * day);
   expect(await left()).toEqual([...before, Number.NaN]);
 });
 
@@ -185,7 +185,7 @@ test("events of a topic with few of them expire, too", async () => {
   const log = await openLog(newDisk(), { now: () => now });
   for (let n = 0; n < 100; n++, now += hour) {
     await append(log, `${n}`);
-    await log.expire(10 * hour);
+    await log.retention.expire(10 * hour);
   }
   const left = textsOf(await readEvents(log)).map(Number);
   expect(left.at(-1)).toBe(99);
@@ -197,7 +197,7 @@ test("a log that was trimmed opens again, and goes on with the next number", asy
   const disk = newDisk();
   const till = await openLog(disk, { maxFileBytes: 300 });
   for (let n = 1; n <= 9; n++) await append(till, `${n}`);
-  await till.trim(0);
+  await till.retention.trim(0);
   await till.close();
   const again = await openLog(disk, { maxFileBytes: 300 });
   expect(await append(again, "10")).toMatchObject([{ n: 10 }]);
@@ -325,13 +325,13 @@ test("a process rolled back with its memory draws a new incarnation once a keepe
   const [till, copy] = [1, 2].map(() => openLog(newDisk(), { randomIncarnation: () => incarnations[0]! }));
   await append(await till!, "a");
   await copyLog(await till!, office);
-  expect((await till!).leaveCopiedIncarnation(office.seen)).toBe(false);
+  expect((await till!).own.leaveCopiedIncarnation(office.seen)).toBe(false);
   // The cloned writer appends the same event as the original, and then two more.
   await append(await copy!, "a");
   await append(await copy!, "b", "c");
   await copyLog(await copy!, office);
   incarnations.shift();
-  expect((await till!).leaveCopiedIncarnation(office.seen)).toBe(true);
+  expect((await till!).own.leaveCopiedIncarnation(office.seen)).toBe(true);
   expect(await append(await till!, "d")).toEqual([{ incarnation: "222222222222", n: 2 }]);
   await copyLog(await till!, office);
   expect(textsOf(await readEvents(office))).toEqual(["a", "b", "c", "d"]);
@@ -365,7 +365,7 @@ test("damage in the middle is reported, and the event comes back from a copy", a
   await copyLog(till, office);
   const name = (await disk.list()).find((each) => each.endsWith(".log"));
   disk.damage(name!, disk.bytesOf(name!).indexOf("event 3"));
-  expect(await till.check()).toMatchObject([{ file: name }]);
+  expect(await till.integrity.check()).toMatchObject([{ file: name }]);
   expect(damage).toHaveLength(1);
   expect(textsOf(await readEvents(till))).not.toContain("event 3");
   await copyLog(office, till);

@@ -13,7 +13,7 @@ test("a writer goes on after what a keeper has, so that positions stay short and
   for (let incarnation = 1; incarnation <= 30; incarnation++) {
     const writer = await openLog(newDisk());
     expect(writer.hasWritten).toBe(false);
-    writer.goOnAfter(keeper.seen);
+    writer.own.goOnAfter(keeper.seen);
     expect((await writer.append(Buffer.from(`${incarnation}`))).n).toBe(incarnation);
     await copyLog(writer, keeper);
     await writer.close();

@@ -219,7 +219,7 @@ export class Appender {
       // If this keeper does not answer or refuses, try the next keeper.
       const kept = await this.#ask(keeper, end.signal);
       if (kept === undefined) continue;
-      log.goOnAfter(kept);
+      log.own.goOnAfter(kept);
       break;
     }
     cancel();
@@ -277,8 +277,8 @@ export class Appender {
   async #trim({ held, seen }: KeeperHas): Promise<void> {
     const { log, maxOwnBytes } = this.#options;
     try {
-      await log.trim(TRIMMED_SHARE * maxOwnBytes, held);
-      if (log.bytes > FULL_SHARE * maxOwnBytes) await log.trim(FULL_SHARE * maxOwnBytes, seen);
+      await log.retention.trim(TRIMMED_SHARE * maxOwnBytes, held);
+      if (log.bytes > FULL_SHARE * maxOwnBytes) await log.retention.trim(FULL_SHARE * maxOwnBytes, seen);
     } catch {
       // Ignore a failure to delete old events, because a later append tries again.
     }

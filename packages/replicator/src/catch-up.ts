@@ -235,7 +235,7 @@ export class CatchUp {
     this.#isAdopting = true;
     const givenUp = new Position();
     for (const { seen, held } of answers) givenUp.merge(seen.without(held));
-    log.forgo(deleted, { reason: "given up", events: deleted, givenUp }).then(
+    log.retention.forgo(deleted, { reason: "given up", events: deleted, givenUp }).then(
       () => {
         this.#isAdopting = false;
         onAdopted();

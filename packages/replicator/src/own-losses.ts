@@ -47,7 +47,7 @@ export class OwnLosses {
     this.#log = log;
     this.#keeps = keeps;
     this.#deadlines = deadlines;
-    log.onLosses(() => this.#changed());
+    log.integrity.onLosses(() => this.#changed());
     if (log.losses.length > 0) this.#changed();
   }
 
@@ -111,7 +111,7 @@ export class OwnLosses {
     for (const log = this.#log; ; ) {
       const before = log.lossCount;
       const left = await log.leftOut(beginning);
-      if (beginning.last === 0 || (await log.countLosses()) === before) return left;
+      if (beginning.last === 0 || (await log.integrity.countLosses()) === before) return left;
       await this.whileRepaired(position, beginning);
     }
   }
@@ -123,10 +123,10 @@ export class OwnLosses {
   async haveStruck(position: Position, wanted: Position, before: number): Promise<boolean> {
     const log = this.#log;
     if (position.contains(wanted)) return false;
-    await log.countLosses();
+    await log.integrity.countLosses();
     // Events can vanish without visible damage, for example if a file is replaced with an older copy.
     const unread = wanted.sharedWith(log.held).without(position);
-    if (unread.count > 0) await log.reportUnread(unread);
+    if (unread.count > 0) await log.integrity.reportUnread(unread);
     return log.lossCount !== before;
   }
 
@@ -145,6 +145,6 @@ export class OwnLosses {
   async adopt(encoded: Uint8Array): Promise<void> {
     const log = this.#log;
     const { missing } = decodeLosses(encoded, (bytes) => log.admit(bytes, log.seen.incarnations));
-    for (const loss of missing) await log.recordLoss(loss.events, loss);
+    for (const loss of missing) await log.integrity.recordLoss(loss.events, loss);
   }
 }

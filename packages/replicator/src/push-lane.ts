@@ -117,7 +117,7 @@ export class PushLane extends Lane {
     // The keeper's answer says how long this node may buffer events before it sends them. If that time is 0, send the
     // buffered events now. A keeper answers with 0 while it serves a live read.
     if (this.#mayWaitMs === 0) void outbox.flush()?.catch(() => {});
-    if (log.leaveCopiedIncarnation(seen)) onCopied();
+    if (log.own.leaveCopiedIncarnation(seen)) onCopied();
     this.report({ seen, held, isCatchingUp: answer.isCatchingUp });
     this.policy.onAnswer?.();
   }
@@ -132,7 +132,7 @@ export class PushLane extends Lane {
       if (offers.length === 0) continue;
       // If the keeper refused events in the last push, the cause may be a signature that was corrupted on the local
       // disk. So sign the batches again.
-      const toPush = wasRefused ? offers.map((batch) => log.signedAgain(batch)) : offers;
+      const toPush = wasRefused ? offers.map((batch) => log.own.signedAgain(batch)) : offers;
       const isFull = this.policy.send(push, toPush);
       if (isFull === undefined) continue;
       await isFull;

@@ -56,7 +56,9 @@ export class ReturningEvents {
       ? []
       : batches.filter((batch) => has(this.#seenElsewhere, batch) || has(log.lost, batch));
     if (returning.length === 0) return batches;
-    const expired = returning.filter(({ timeMs }) => Math.min(log.ageOf(timeMs), log.passedSince(timeMs)) > maxAgeMs);
+    const expired = returning.filter(
+      ({ timeMs }) => Math.min(log.retention.ageOf(timeMs), log.retention.passedSince(timeMs)) > maxAgeMs,
+    );
     const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, log.bytes);
     const isFull = bytes > FULL_SHARE * maxBytes;
     if (!isFull && expired.length === 0) return batches;
@@ -73,13 +75,14 @@ export class ReturningEvents {
     const log = this.#log;
     if (expired.length > 0) {
       const newestMs = expired.reduce((newest, { timeMs }) => Math.max(newest, timeMs), 0);
-      const ages = { ageMs: log.ageOf(newestMs), passedMs: log.passedSince(newestMs) };
-      await log.forgo(positionOf(expired), { reason: "age", ...ages, maxAgeMs });
+      const ages = { ageMs: log.retention.ageOf(newestMs), passedMs: log.retention.passedSince(newestMs) };
+      await log.retention.forgo(positionOf(expired), { reason: "age", ...ages, maxAgeMs });
     }
-    const trimmedMs = displacing.length > 0 ? await log.nextTrimmedMs() : 0;
+    const trimmedMs = displacing.length > 0 ? await log.retention.nextTrimmedMs() : 0;
     const old = displacing.filter((batch) => batch.timeMs <= trimmedMs && has(this.#deletedElsewhere, batch));
     const events = positionOf(old);
-    if (old.length > 0) await log.forgo(events, { reason: "given up", events, givenUp: this.#deletedElsewhere });
+    if (old.length > 0)
+      await log.retention.forgo(events, { reason: "given up", events, givenUp: this.#deletedElsewhere });
     const leftOut = new Set([...expired, ...old]);
     return batches.filter((batch) => !leftOut.has(batch));
   }

@@ -141,7 +141,7 @@ export class TopicReader<T> {
   async *#readComplete(reading: Reading): AsyncGenerator<readonly T[]> {
     // Wait until the log has scanned its damaged files. Until then, the log still counts the destroyed events as
     // received, so a pull would not request them.
-    await this.#log.countLosses();
+    await this.#log.integrity.countLosses();
     await this.#attempts.pullAll(reading);
     const { last } = reading.beginning ?? {};
     if (this.#replicator.unpulled.lacksArchivedFor({ last, key: reading.key }))

@@ -194,7 +194,7 @@ export class TopicServer {
     const read = after.rebasedOn(new Incarnations(log.seen.incarnations));
     if (read.contains(log.deleted.without(joinLosses(log.acceptedLosses).events))) return;
     // Only the archive knows the times of its events. They arrived before the events of the oldest file.
-    if (sinceMs === undefined || sinceMs <= ((await log.nextTrimmedMs()) || sinceMs)) throw error;
+    if (sinceMs === undefined || sinceMs <= ((await log.retention.nextTrimmedMs()) || sinceMs)) throw error;
   }
 
   /**

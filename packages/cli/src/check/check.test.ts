@@ -26,10 +26,10 @@ function site() {
 async function writeLog(folder: string): Promise<void> {
   const log = await openLog(new NodeDisk(folder), { maxFileBytes: 1 });
   for (const item of ["tea", "milk", "salt", "rice"]) {
-    await log.beginFile();
+    await log.retention.beginFile();
     await log.append(Buffer.from(item));
   }
-  await log.trim(log.bytes - 1);
+  await log.retention.trim(log.bytes - 1);
   await log.close();
 }
 
@@ -56,7 +56,7 @@ test("the check and the log notice a copy whose newest files were replaced while
   fs.mkdirSync(at("copy/topics/shop/sales"), { recursive: true });
   fs.copyFileSync(at(TOPIC, "0000000002.log"), at("copy/topics/shop/sales/0000000002.log"));
   const original = await openLog(new NodeDisk(at(TOPIC)));
-  await original.trim(0);
+  await original.retention.trim(0);
   await original.close();
   fs.copyFileSync(at(TOPIC, "deleted"), at("copy/topics/shop/sales/deleted"));
   expect(await run("topics check copy")).toMatchObject({ exitCode: 1, err: expect.stringContaining("missing events") });

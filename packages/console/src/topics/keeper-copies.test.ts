@@ -69,11 +69,11 @@ test("a keeper that has deleted the oldest events does not have them", async () 
   const keeper = await logWith(0);
   await copyLog(stopped, keeper);
   expect(await ask(await everythingIn(stopped), keeper)).toHaveLength(1);
-  expect(await keeper.trim(500)).toBeGreaterThan(0);
+  expect(await keeper.retention.trim(500)).toBeGreaterThan(0);
   expect(await ask(await everythingIn(stopped), keeper)).toEqual([]);
   // The keeper has deleted old events that the stopped node still has. Once the stopped node has deleted them too, the
   // keeper again has a copy of every event on the stopped node.
-  await stopped.trim(300);
+  await stopped.retention.trim(300);
   expect(await ask(await everythingIn(stopped), keeper)).toHaveLength(1);
 });
 

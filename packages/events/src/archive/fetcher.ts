@@ -66,14 +66,14 @@ export class Fetcher {
     const isTooMuch = !this.#isNew && (await this.#exceedsLimit(view, stored));
     const skipsAll = this.#isNew || isTooMuch || hasLaterEvents(log.seen, stored);
     const events = skipsAll ? lacking : lacking.without(stored);
-    await log.forgo(events, { reason: "confirmed", events, confirmed: view.settled });
+    await log.retention.forgo(events, { reason: "confirmed", events, confirmed: view.settled });
     replicator.handle({ kind: "changed" });
     if (!isTooMuch || view.losses.length > 0) return;
     // The keeper has not downloaded the archived events that it lacks, because they would exceed its size limit.
     // Storing them would have made retention delete the existing log files, so delete those files now. Otherwise a read
     // with `last` would return the old events in those files as the topic's newest events.
-    await log.beginFile();
-    await log.trimArchived(0, view.settled);
+    await log.retention.beginFile();
+    await log.retention.trimArchived(0, view.settled);
   }
 
   async #exceedsLimit({ objects }: View, events: Position): Promise<boolean> {

@@ -99,7 +99,7 @@ export class Repair {
       for (const [loss, events] of this.#uploadsFor(view)) await this.#replace(loss, events);
       for (const loss of view.losses.filter((each) => this.#canAsk(each))) {
         this.#asked.add(nameOf(loss));
-        await log.reclaim(loss.events);
+        await log.integrity.reclaim(loss.events);
         replicator.lost(loss.events);
       }
       const { losses, accepted } = await this.#catalog.look();

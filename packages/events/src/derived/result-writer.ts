@@ -101,7 +101,7 @@ export class ResultWriter {
     // keepers may have results that are missing from this node's disk.
     const kept = new Position();
     for (const stream of streams) kept.merge(stream.kept);
-    this.#options.replica.log.goOnAfter(kept);
+    this.#options.replica.log.own.goOnAfter(kept);
   }
 
   #streamFailed(error: unknown): void {

@@ -45,7 +45,7 @@ test("an event that the log has deleted is not the oldest any more", async () =>
   const oldest = new OldestEvents();
   const group = { id: "a", done: new Position(), isOpen: true };
   expect((await oldest.of(log, [group])).get("a")?.timeMs).toBe(1);
-  await log.trim(log.bytes / 2);
+  await log.retention.trim(log.bytes / 2);
   const first = log.deleted.count + 1;
   expect(first).toBeGreaterThan(1);
   expect((await oldest.of(log, [group])).get("a")?.timeMs).toBe(first);

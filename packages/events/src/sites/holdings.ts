@@ -75,7 +75,7 @@ export async function hasOwnLosses({ realms, rights, replicas }: Topics, topic: 
   const replica = rights.isKeeper(key) ? await replicas.existing(key) : undefined;
   if (replica === undefined) return false;
   const { log, archive } = replica;
-  await log.countLosses();
+  await log.integrity.countLosses();
   return log.losses.length + log.acceptedLosses.length + (archive?.catalog.view?.losses.length ?? 0) > 0;
 }
 

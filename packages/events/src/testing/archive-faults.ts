@@ -2,7 +2,7 @@
  * Deliberate bugs that break rules 3 to 7 and 12 of the archive (docs/archive-format.md). The simulator injects them to prove
  * that its checks detect them.
  */
-import { Log } from "@meshwork/log";
+import { LogRetention } from "@meshwork/log";
 import { ArchiveRead } from "../archive/archive-read.js";
 import { Chain } from "../archive/chain.js";
 import { Fetcher } from "../archive/fetcher.js";
@@ -38,7 +38,7 @@ export const ARCHIVE_FAULTS = {
     withoutRescue(replace(Chain, "settledIn", () => (listed) => objectsIn(listed).at(-1)?.number ?? 0)),
   "delete-only-archived": () =>
     together(
-      replace(Log, "trimArchived", (_, log) => (bytes) => log.trim(bytes)),
+      replace(LogRetention, "trimArchived", (_, retention) => (bytes) => retention.trim(bytes)),
       replace(TopicGuard, "needsArchive", () => () => false),
     ),
   "read-back": () => replace(TopicGuard, "readBack", () => async () => true),

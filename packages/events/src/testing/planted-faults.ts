@@ -3,7 +3,7 @@
  * after the rule that it breaks. Its function replaces a method, and returns a function that restores the original.
  */
 
-import { intersect, Log, Position } from "@meshwork/log";
+import { intersect, LogRetention, Position } from "@meshwork/log";
 import { Admission, HomeChoice } from "@meshwork/protocol";
 import { OwnLosses, Replicator, TopicCore } from "@meshwork/replicator";
 import { Progress } from "../derived/progress.js";
@@ -113,21 +113,25 @@ export const PLANTED_FAULTS = {
     });
   },
   "close-logs": () => replace(Replicas, "close", () => async () => {}),
-  "keepers-expire": () => replace(Log, "expire", () => async () => {}),
-  "writers-expire": () => replace(Log, "expireConfirmed", () => async () => {}),
-  "expire-only-old": () => replace(Log, "expire", (_, log) => async () => void (await log.trim(0))),
+  "keepers-expire": () => replace(LogRetention, "expire", () => async () => {}),
+  "writers-expire": () => replace(LogRetention, "expireConfirmed", () => async () => {}),
+  "expire-only-old": () =>
+    replace(LogRetention, "expire", (_, retention) => async () => void (await retention.trim(0))),
   "doubt-clock": () => replace(TopicGuard, "heldMs", () => () => Number.POSITIVE_INFINITY),
   "expire-only-confirmed": () =>
     replace(RuleDays, "check", (check, days) => () => {
       check();
       const { log, keeps } = days.replicator.options;
-      if (!keeps && days.days !== undefined) log.expire(days.days * 86_400_000).catch(() => {});
+      if (!keeps && days.days !== undefined) log.retention.expire(days.days * 86_400_000).catch(() => {});
     }),
   "forgo-deleted": () => {
     // This bug makes a keeper accept deleted events when they are sent again. It disables `forgo`, which marks events
     // as deleted so that the log refuses them. The keeper would still reject those events as too old, so the bug also
     // makes `ageOf` return 0.
-    const restores = [replace(Log, "forgo", () => async () => {}), replace(Log, "ageOf", () => () => 0)];
+    const restores = [
+      replace(LogRetention, "forgo", () => async () => {}),
+      replace(LogRetention, "ageOf", () => () => 0),
+    ];
     return () => {
       for (const restore of restores) restore();
     };

@@ -55,7 +55,7 @@ export class Status {
     if (replica === undefined) return { keeps, bytes: 0, waiting: 0, position: "" };
     const { log, unconfirmed, troubles } = replica;
     await replica.awaitConfirmation();
-    await log.countLosses();
+    await log.integrity.countLosses();
     const { missingEvents: missing } = replica;
     const acceptedLost = joinLosses(log.acceptedLosses).events.distinctCount;
     const position = positionToText(log.seen);
@@ -151,7 +151,7 @@ export async function ownLogEnd(
   // Flush first, so that the position includes all events from before `nowMs`. An event gets its timestamp when its
   // write begins, but enters the position only when the write has ended.
   await log.flush();
-  await log.countLosses();
+  await log.integrity.countLosses();
   if (!log.isEndKnown) throw new MeshError("MESH_E_DATA_DIR", `the disk cannot read the end of the log of ${key}`);
   const position = positionToText(writtenBy(log, host.self.id));
   if (asked === LOG_END.afterAcceptance) losses.check(replica, true);

@@ -376,7 +376,7 @@ export class Topics {
       activity?.sample();
       unconfirmed.confirmations.storeIfDue();
       // Ignore disk errors here, because the next append or read reports them.
-      if (checksFiles) log.checkMissing().catch(() => {});
+      if (checksFiles) log.integrity.checkMissing().catch(() => {});
     }
   }
 

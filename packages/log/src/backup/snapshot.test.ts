@@ -14,8 +14,8 @@ import { Snapshot, type SnapshotOptions, type Tree } from "./snapshot.js";
 const FOLDER = "topics/shop/sales/";
 const OPTIONS = { maxFileBytes: 400, keeps: "within limits" } as const;
 const CHANGES = {
-  compaction: (log: Log) => log.compact(),
-  retention: (log: Log) => log.trim(log.bytes - 400),
+  compaction: (log: Log) => log.retention.compact(),
+  retention: (log: Log) => log.retention.trim(log.bytes - 400),
 };
 
 async function filledLog(disk: Disk): Promise<Log> {
@@ -55,7 +55,7 @@ async function copyOf(options: Pick<SnapshotOptions, "tree"> & Partial<SnapshotO
 /** Expects a copy without losses, which has the log's last event and at least the events that the log still holds. */
 async function expectWhole(copy: SimulatedDisk, log: Log, moment: string): Promise<void> {
   const restored = await openLog(copy, OPTIONS);
-  const found = { damage: await restored.check(), lost: restored.lost.count, seen: restored.seen.count };
+  const found = { damage: await restored.integrity.check(), lost: restored.lost.count, seen: restored.seen.count };
   expect(found, moment).toEqual({ damage: [], lost: 0, seen: log.seen.count });
   expect(restored.held.contains(log.held), moment).toBe(true);
   await Promise.all([restored.close(), log.close()]);

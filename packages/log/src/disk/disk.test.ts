@@ -41,7 +41,7 @@ test.each(disks)("%s: a log can be written, read, trimmed and opened again", asy
   const log = await openLog(disk, { maxFileBytes: 1_000 });
   for (let n = 1; n <= 20; n++) await log.append(Buffer.alloc(100, n));
   expect(await readEvents(log)).toHaveLength(20);
-  expect(await log.trim(2_000)).toBeGreaterThan(0);
+  expect(await log.retention.trim(2_000)).toBeGreaterThan(0);
   await log.close();
   const again = await openLog(disk);
   expect((await readEvents(again)).length).toBeLessThan(20);

@@ -49,7 +49,7 @@ const REMOVALS: [RegExp, string][] = [
   [
     /([dD]isk|[fF]older|diskAt\(.*\)|\.of\(.*\))[?!]?\.(remove|removeTextSync)\((?!sumsOf|indexNameOf|[A-Z_]+\))/,
     // The first line implements the functions above and the disks. The second line removes only files without events.
-    `file-names topic-folders topic-space deferred-syncs folder log
+    `file-names topic-folders topic-space deferred-syncs folder open-log
      indexes spare-room recovery open-files log-files end-bound rescue side-files small-file table-file cursor-files`,
   ],
   [/\b(rm|rmSync|unlink|unlinkSync)\(/, "disk folder whole-files"],

@@ -2,7 +2,8 @@
 import { createHash } from "node:crypto";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
-import type { Log, LogOptions } from "../log.js";
+import type { Log } from "../log.js";
+import type { LogOptions } from "../open-log.js";
 import { SimulatedDisk } from "../testing/simulated-disk.js";
 import { openLog } from "../testing/test-log.js";
 import { VirtualClock } from "../testing/virtual-clock.js";
@@ -21,15 +22,15 @@ async function trimmedLog(keeps: Keeps) {
     });
   const log = await open(disk, outside);
   for (let n = 0; n < 3; n++) await log.append(Buffer.alloc(500));
-  await log.trim(log.bytes - 1);
+  await log.retention.trim(log.bytes - 1);
   await log.close();
   return { disk, open, reports };
 }
 
 test.each<[string, Keeps, (log: Log) => Promise<unknown>]>([
-  ["a keeper trims its log", "within limits", (log) => log.trim(0)],
-  ["a writer deletes confirmed events", undefined, (log) => log.trim(0, log.seen.copy())],
-  ["a keeper asks for deleted events", "within limits", (log) => log.reclaim(log.deleted)],
+  ["a keeper trims its log", "within limits", (log) => log.retention.trim(0)],
+  ["a writer deletes confirmed events", undefined, (log) => log.retention.trim(0, log.seen.copy())],
+  ["a keeper asks for deleted events", "within limits", (log) => log.integrity.reclaim(log.deleted)],
 ])("no loss is reported if the power fails while %s", async (_, keeps, work) => {
   const { disk: before, open, reports } = await trimmedLog(keeps);
   for (let steps = 0, isDone = false; !isDone; steps++) {
@@ -45,7 +46,7 @@ test.each<[string, Keeps, (log: Log) => Promise<unknown>]>([
 test("no loss is reported if a version that ignores the file missing has asked for deleted events", async () => {
   const { disk, open } = await trimmedLog("within limits");
   const log = await open(disk);
-  await log.reclaim(log.deleted);
+  await log.integrity.reclaim(log.deleted);
   await log.close();
   // This file has an intact hash, and lists nothing.
   await disk.create("missing", createHash("sha256").digest().subarray(0, 16));

@@ -33,7 +33,7 @@ test("a damaged head of a file hides no events", async () => {
   const [, , third] = await logsOn(disk);
   disk.damage(third!, 30);
   const again = await openLog(disk, KEEPER);
-  await again.check();
+  await again.integrity.check();
   expect(await textsOf(again)).toEqual(all);
   expect(again.seen.count).toBe(12);
 });
@@ -52,7 +52,7 @@ test.each<[string, (disk: SimulatedDisk, name: string) => Promise<void>]>([
     const damaged: string[] = [];
     const options = { ...KEEPER, onDamage: ({ file }: { file: string }) => void damaged.push(file) };
     let again = await openLog(disk, options);
-    await again.check();
+    await again.integrity.check();
     expect(again.seen.count).toBeLessThan(20);
     expect(again.seen.count).toBe((await textsOf(again)).length);
     expect(damaged).toEqual([names[2]]);
@@ -69,7 +69,7 @@ test("events survive if somebody deletes the files of an open log: the last file
   // This read is the first operation to notice that the files are gone.
   const left = await textsOf(office);
   expect(left.length).toBeGreaterThan(0);
-  await office.check();
+  await office.integrity.check();
   expect(office.seen.count).toBe(left.length);
   await copyLog(till, office);
   await office.close();
@@ -100,7 +100,7 @@ test.each(["everything", "within limits"] as const)(
     const office = await openLog(newDisk(), KEEPER);
     for (let n = 1; n <= 20; n++) await till.append(Buffer.from(`event ${n}`));
     await copyLog(till, office);
-    await till.trim(1_000, office.held);
+    await till.retention.trim(1_000, office.held);
     const left = await textsOf(till);
     expect(left.length).toBeLessThan(20);
     expect([till.seen.count, till.held.count, till.deleted.count]).toEqual([20, left.length, 20 - left.length]);
@@ -123,10 +123,10 @@ test.each(["everything", "within limits"] as const)(
 
 test("a keeper with limits does not take deleted events again, and says that it has them no more", async () => {
   const { till, office, disk } = await writerAndKeeper(20);
-  await office.trim(1_000);
+  await office.retention.trim(1_000);
   const left = await textsOf(office);
   expect(office.held.count).toBe(left.length);
-  expect(await till.trim(0, office.held)).toBe(0);
+  expect(await till.retention.trim(0, office.held)).toBe(0);
   await office.close();
   const again = await openLog(disk, { ...KEEPER, keeps: "within limits" });
   await copyLog(till, again);
@@ -138,7 +138,7 @@ test.each(["missing", "empty"])(
   async (how) => {
     for (const bytes of [Number.POSITIVE_INFINITY, 2_000]) {
       const { till, office, disk } = await writerAndKeeper(20);
-      await office.trim(bytes);
+      await office.retention.trim(bytes);
       const left = await textsOf(office);
       await office.close();
       const [oldest] = await logsOn(disk);
@@ -172,7 +172,7 @@ test("a check also notices a damaged signature in the file that is being written
   const { till, office, disk, all } = await writerAndKeeper(3);
   const [name] = await logsOn(disk);
   disk.damage(name!, disk.bytesOf(name!).lastIndexOf(BATCH_MARKER) + 8);
-  expect(await office.check()).toMatchObject([{ file: name }]);
+  expect(await office.integrity.check()).toMatchObject([{ file: name }]);
   expect(office.seen.count).toBe(2);
   await copyLog(till, office);
   await office.close();
@@ -242,7 +242,7 @@ test("one event from the future does not stop the deletion of old ones", async (
   await phone.append(Buffer.from("from the future"));
   await copyLog(phone, office);
   for (; nowMs < 1_050; nowMs++) await office.append(Buffer.from(`${nowMs}`));
-  await office.expire(20);
+  await office.retention.expire(20);
   const left = await textsOf(office);
   expect(left).toContain("1040");
   expect(left).not.toContain("1010");
@@ -256,21 +256,21 @@ test("a full file grows while the disk has no inode for the next file, and the l
   const noInode = Object.assign(new Error("no inode"), { code: "ENOSPC", syscall: "open" });
   const create = vi.spyOn(disk, "create").mockRejectedValue(noInode);
   for (const text of texts.slice(1, 20)) await log.append(Buffer.from(text));
-  await log.beginFile();
+  await log.retention.beginFile();
   for (const text of texts.slice(20, 39)) await log.append(Buffer.from(text));
   expect(await logsOn(disk)).toHaveLength(1);
   create.mockRestore();
   await log.append(Buffer.from(texts[39]!));
   await log.close();
   log = await openLog(disk, SMALL);
-  expect([await log.check(), await textsOf(log)]).toEqual([[], texts]);
-  expect([await log.trim(700), await textsOf(log)]).toEqual([1, ["event 39"]]);
+  expect([await log.integrity.check(), await textsOf(log)]).toEqual([[], texts]);
+  expect([await log.retention.trim(700), await textsOf(log)]).toEqual([1, ["event 39"]]);
 });
 
 test("a deletion that meets a read error leaves its events readable", async () => {
   const { office, disk, all } = await writerAndKeeper(20);
   disk.failsReads = true;
-  await expect(office.trim(0)).rejects.toMatchObject({ code: "EIO" });
+  await expect(office.retention.trim(0)).rejects.toMatchObject({ code: "EIO" });
   disk.failsReads = false;
   expect([office.held.count, await textsOf(office)]).toEqual([20, all]);
 });

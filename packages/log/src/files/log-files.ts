@@ -324,7 +324,7 @@ export class LogFiles {
     return this.#absences.records;
   }
 
-  /** Like `Log.recordLoss`. */
+  /** Like `LogIntegrity.recordLoss`. */
   async recordLoss(given: Position, known: Partial<Omit<Loss, "events">>): Promise<boolean> {
     const events = this.records.unlisted(given.rebasedOn(this.seen.incarnations).without(this.seen));
     if (events.count === 0 && this.records.isStored) return false;

@@ -3,7 +3,7 @@ import type { Position } from "../positions/position.js";
 import type { Proof } from "./deletion-gate.js";
 import type { Loss } from "./loss-format.js";
 
-/** The parts of `Log` that the expiry of losses needs. */
+/** The parts of `LogRetention` that the expiry of losses needs. */
 interface LogWithLosses {
   readonly losses: readonly Loss[];
   ageOf(timeMs: number): number;

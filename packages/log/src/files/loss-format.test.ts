@@ -38,7 +38,7 @@ test("events that a log has deleted on purpose are not missing when it wants the
   const disk = new SimulatedDisk(new Random(1, "disk"));
   let log = await openLog(disk, { keeps: "within limits", maxFileBytes: 300 });
   for (let n = 0; n < 10; n++) await log.append(Buffer.alloc(200));
-  await log.trim(0);
+  await log.retention.trim(0);
   for (const isRecordGone of [false, false, true]) {
     await log.close();
     if (isRecordGone) await disk.remove("missing");
@@ -56,7 +56,7 @@ test("a log stores the loss of events that it never had, with the period between
     await writer.append(Buffer.alloc(1));
     if (nowMs === 1_000) await copyLog(writer, log);
   }
-  expect(await log.recordLoss(writer.seen, { toMs: 3_000 })).toBe(true);
+  expect(await log.integrity.recordLoss(writer.seen, { toMs: 3_000 })).toBe(true);
   await log.close();
   log = await openLog(disk, { keeps: "everything" });
   expect(log.losses).toMatchObject([{ events: { count: 2 }, fromMs: 1_000, toMs: 3_000 }]);

@@ -23,15 +23,15 @@ test.each(SEEDS)("a keeper knows exactly which events it has, however often it l
       const names = (await disk.list()).filter((name) => name.endsWith(".log"));
       if (names.length > 0) await disk.remove(random.pick(names));
     }
-    if (isOpen) await office.checkMissing();
+    if (isOpen) await office.integrity.checkMissing();
     else office = await openLog(disk, options);
-    await office.countLosses();
+    await office.integrity.countLosses();
     expect(office.seen.count).toBe((await readEvents(office)).length);
   }
   await copyLog(till, office);
   await office.close();
   // The lost files are still missing, but their events are now stored in later files.
   office = await openLog(disk, options);
-  expect(await office.countLosses()).toBe(0);
+  expect(await office.integrity.countLosses()).toBe(0);
   expect(await readEvents(office)).toHaveLength(till.seen.count);
 });

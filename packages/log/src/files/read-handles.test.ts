@@ -31,7 +31,7 @@ async function pausedInDeletedFile() {
   const position = new Position();
   const reading = log.read(position);
   await reading.next();
-  expect(await log.trim(3_000_000)).toBe(1);
+  expect(await log.retention.trim(3_000_000)).toBe(1);
   return { log, open, timers, position, reading };
 }
 

@@ -2,7 +2,8 @@
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { DeferredSyncs } from "../disk/deferred-syncs.js";
-import type { Log, LogOptions } from "../log.js";
+import type { Log } from "../log.js";
+import type { LogOptions } from "../open-log.js";
 import { END_DAMAGES, SimulatedDisk } from "../testing/simulated-disk.js";
 import { copyLog, openLog, readEvents, testId } from "../testing/test-log.js";
 import { VirtualClock } from "../testing/virtual-clock.js";
@@ -100,7 +101,7 @@ test("a writer notices that its oldest file or its whole folder is gone", async 
 test("a node that no longer keeps a topic does not miss the events of others in the removed folder", async () => {
   const machine = await new Machine({ maxFileBytes: 1_000 }).fill(3, { id: testId(2) });
   const keeper = await machine.open({ keeps: "within limits" });
-  await keeper.trim(0);
+  await keeper.retention.trim(0);
   await keeper.close();
   machine.disk = new SimulatedDisk(new Random(3));
   const log = await machine.open();
@@ -112,7 +113,7 @@ test("the bound stays right if a version without bounds appends, deletes, or beg
   const machine = await new Machine({ maxFileBytes: 3_000 }).fill(10);
   const older = await machine.open({ bound: undefined });
   await append(older, 10);
-  await older.trim(4_000);
+  await older.retention.trim(4_000);
   await older.close();
   await machine.fill(1);
   machine.disk = new SimulatedDisk(new Random(3));
@@ -139,8 +140,8 @@ test("a torn write moves to a side file, of which only a few stay; a full disk k
   machine.disk.capacityBytes = Number.POSITIVE_INFINITY;
   expect([await nextNumber(log), await countOf(log), machine.reports]).toEqual([3, 3, []]);
   expect(machine.disk.bytesOf(FIRST).includes("stays")).toBe(true);
-  await log.trim(0);
-  await log.checkMissing();
+  await log.retention.trim(0);
+  await log.integrity.checkMissing();
   expect(await machine.names(".aside")).toEqual([]);
 });
 
@@ -161,7 +162,7 @@ test("a log does not open while its disk reads nothing, and has all events after
 test.each([false, true])("a read error in any file loses nothing (restart: %s)", async (restarts) => {
   const original = await new Machine({ maxFileBytes: 5_000 }).fill(20);
   const trimming = await original.open();
-  await trimming.trim(19_000);
+  await trimming.retention.trim(19_000);
   const count = await countOf(trimming);
   await trimming.close();
   for (const failing of await original.disk.list()) {
@@ -170,7 +171,7 @@ test.each([false, true])("a read error in any file loses nothing (restart: %s)",
     machine.disk.failsReads = (name) => name.endsWith(failing);
     let log = await machine.open();
     await readEvents(log);
-    await log.countLosses();
+    await log.integrity.countLosses();
     expect({ failing, next: await nextNumber(log) }).toEqual({ failing, next: 21 });
     expect({ failing, all: (await countOf(log)) + log.missing.count }).toEqual({ failing, all: count + 1 });
     if (restarts) await log.close();
@@ -201,7 +202,7 @@ test("a bad sector blocks neither the other events nor appends, and its file out
   await machine.clock.run(200_000);
   expect([await nextNumber(log), await countOf(log), log.missing.count]).toEqual([21, 17, 4]);
   expect(machine.reports).toEqual([FIRST]);
-  expect(await log.trim(0, log.seen)).toBe(0);
+  expect(await log.retention.trim(0, log.seen)).toBe(0);
   machine.disk.healSectors();
   await machine.clock.run(60_000);
   expect([await countOf(log), log.missing.count]).toEqual([21, 0]);
@@ -213,7 +214,7 @@ test.each(["heals", "stays", "stays over a restart"])("an unreadable end beyond 
   machine.disk.breakSector(FIRST, machine.disk.bytesOf(FIRST).length - 1);
   let log = await machine.open();
   if (fate === "stays over a restart") {
-    await log.beginFile();
+    await log.retention.beginFile();
     await log.close();
     log = await machine.open();
   }
@@ -229,7 +230,7 @@ test("damage in the middle of the last file counts as a loss even beyond the bou
   const machine = await new Machine().fill(5, { bound: undefined });
   machine.disk.damage(FIRST, 2_000);
   const log = await machine.open();
-  await log.countLosses();
+  await log.integrity.countLosses();
   expect([log.missing.count, machine.reports, await nextNumber(log)]).toEqual([1, [FIRST], 6]);
 });
 

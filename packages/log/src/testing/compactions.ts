@@ -109,14 +109,14 @@ export async function runCompactions(seed: number, harm = false): Promise<Compac
         await append();
         const work: Promise<unknown>[] = [];
         if (random.chance(0.8)) work.push(...writers.map((writer) => copyLog(writer, keeper)));
-        if (random.chance(0.4)) work.push(keeper.compact());
+        if (random.chance(0.4)) work.push(keeper.retention.compact());
         for (const reader of readers) if (random.chance(0.2)) work.push(reader.read(keeper, 1 + random.int(30)));
         const results = await Promise.allSettled(work);
         for (const result of results) if (result.status === "rejected") throw result.reason;
       }
-      if (isLast) await keeper.check();
+      if (isLast) await keeper.integrity.check();
       for (const writer of writers) await copyLog(writer, keeper);
-      await keeper.compact();
+      await keeper.retention.compact();
       if (isLast) for (const reader of [...readers, new Reader()]) await check(reader, keeper);
       await checkHeld(keeper);
       if (random.chance(0.5)) await keeper.close();

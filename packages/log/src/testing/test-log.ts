@@ -4,7 +4,8 @@ import { Random } from "@meshwork/protocol/testing";
 import { type Batch, eventsOf } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
 import type { ReadOptions } from "../files/read-log.js";
-import { Log, type LogOptions } from "../log.js";
+import { Log } from "../log.js";
+import type { LogOptions } from "../open-log.js";
 import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
 

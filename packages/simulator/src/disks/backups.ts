@@ -81,7 +81,7 @@ export async function runBackup(seed: number): Promise<string[]> {
     await replaceFiles(drive, copied);
     for (const topic of Object.keys(KEEP)) {
       const log = await openLog(drive.diskAt(folderOfTopic(topic)).copy(), { topic, keeps: "within limits" });
-      await log.check();
+      await log.integrity.check();
       if (log.missing.count > 0) faults.push(`${topic} has lost ${log.missing.count} events`);
       await log.close();
     }

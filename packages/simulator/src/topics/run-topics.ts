@@ -124,7 +124,7 @@ async function findLosses(simulation: Simulation): Promise<void> {
   const { world, programs } = simulation;
   // Make each node read its log files, because a node notices a damaged file only when it reads that file.
   for (const { running } of world.machines)
-    for (const { log } of running?.values() ?? []) await world.during(log.check());
+    for (const { log } of running?.values() ?? []) await world.during(log.integrity.check());
   // Wipe a keeper's disk. The writers of its mesh must notice the loss and push their events again, even if they append
   // nothing new.
   await replaceDisks(simulation, world.keepers[0]!, undefined);

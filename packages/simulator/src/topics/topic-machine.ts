@@ -190,8 +190,8 @@ export class TopicMachine {
     });
     around.fail(this, this.promises.opened(topic, log));
     if (omit === "remember-deleted") Object.defineProperty(log, "deleted", { value: new Position() });
-    const trim = log.trim.bind(log);
-    log.trim = (bytes, kept) => around.onDelete(this, kept !== undefined, () => trim(bytes, kept));
+    const trim = log.retention.trim.bind(log.retention);
+    log.retention.trim = (bytes, kept) => around.onDelete(this, kept !== undefined, () => trim(bytes, kept));
     replicator = new Replicator({
       topic: topic.split("/")[1]!,
       name: topic,
@@ -207,7 +207,7 @@ export class TopicMachine {
       network: around.networkOf(this, topic, life),
       receiverOf: (keeper) => this.receiverOf(topic, keeper, around),
       onStored: () => {
-        if (maxBytes !== undefined && log.bytes > maxBytes) void log.trim(maxBytes).catch(() => {});
+        if (maxBytes !== undefined && log.bytes > maxBytes) void log.retention.trim(maxBytes).catch(() => {});
       },
       mayFindKeepers: () => this.view.size === 0 || !this.isIntroduced,
       lastSeen: () => [],

@@ -84,7 +84,7 @@ export class Inquiry {
    */
   async inquire(ids: readonly string[], isFinal = false): Promise<KeeperLosses> {
     const { log } = this.#replica;
-    await log.countLosses();
+    await log.integrity.countLosses();
     const unclear = new Set([...this.#missing.without(this.#gone).trimmed().writers, ...ids.map(writerOf)]);
     const asked = this.#members(unclear)
       .filter((id) => isFinal || this.#queries.isDue(id))
@@ -102,10 +102,10 @@ export class Inquiry {
       givenUp.merge(reclaimedOf(log).onlyWriter(writerOf(asked[at]!)).without(report.held));
       const expired = givenUp.without(elsewhere.held).without(this.#missing);
       const proof = { reason: "given up", events: expired, givenUp } as const;
-      if (elsewhere.isCertain && !log.seen.contains(expired)) await log.forgo(expired, proof).catch(() => {});
+      if (elsewhere.isCertain && !log.seen.contains(expired)) await log.retention.forgo(expired, proof).catch(() => {});
     }
     const [losses, missing] = [this.#losses, this.#missing];
-    const coming = elsewhere.isCertain && !log.mayRecover ? elsewhere.held : missing;
+    const coming = elsewhere.isCertain && !log.integrity.mayRecover ? elsewhere.held : missing;
     const rest = lossesWithout(losses, coming);
     const gone = this.#gone.withWriter(writerOf(this.#host.self.id), missing);
     return {
@@ -118,7 +118,7 @@ export class Inquiry {
   /** Takes a report that a writer has sent unasked. Resolves with false if the writer should send it again later. */
   async takeReport(writer: string, report: WriterReport): Promise<boolean> {
     const { log } = this.#replica;
-    await log.countLosses();
+    await log.integrity.countLosses();
     // A new keeper normally lacks a writer's oldest events, because an earlier keeper has deleted them on purpose. Such
     // events count as lost only if a completeness check needs them.
     const isNew = (writer: string) => log.seen.endsOf(writer).every(({ gaps }) => gaps.around(1) !== undefined);
@@ -132,7 +132,8 @@ export class Inquiry {
     let hasGrown = false;
     for (const { events, ...period } of elsewhere.isCertain ? [...losses, { events: deleted }] : []) {
       const lost = events.without(elsewhere.seen);
-      if (mayStore(log, writer, log.missing, lost)) hasGrown = (await log.recordLoss(lost, period)) || hasGrown;
+      if (mayStore(log, writer, log.missing, lost))
+        hasGrown = (await log.integrity.recordLoss(lost, period)) || hasGrown;
     }
     if (hasGrown) this.#replica.reportMissing();
     const missing = this.#missing;
@@ -168,12 +169,12 @@ export class Inquiry {
     const { log } = this.#replica;
     if (lossesWithout(accepted, log.seen).length === 0) return;
     const losses = lossesWithout(accepted, (await this.#askKeepers()).held);
-    for (const { events, ...period } of losses) await log.recordLoss(events, period);
+    for (const { events, ...period } of losses) await log.integrity.recordLoss(events, period);
     await this.#accept(joinLosses(losses).events);
   }
 
   async #accept(events: Position): Promise<void> {
-    const accepted = await this.#replica.log.acceptLoss(events);
+    const accepted = await this.#replica.log.integrity.acceptLoss(events);
     if (accepted.length === 0) return;
     this.#replica.replicator.handle({ kind: "changed" });
     const writers = new Set(joinLosses(accepted).events.trimmed().writers);

@@ -122,7 +122,7 @@ export class Losses {
       const reply = log.losses.length > 0 ? await askKeeper(replicator, id, about) : undefined;
       const confirmed = reply?.has?.seen ?? new Position();
       const events = log.missing.sharedWith(confirmed);
-      if (events.count > 0) await log.forgo(events, { reason: "confirmed", events, confirmed });
+      if (events.count > 0) await log.retention.forgo(events, { reason: "confirmed", events, confirmed });
     }
     const isMissing = log.losses.length > 0;
     const ids = isMissing && !isRemote ? replicator.keepers.map(({ id }) => id) : this.#unaware(replica);
@@ -187,7 +187,10 @@ export class Losses {
     if (replica.limits === undefined) {
       const { log } = replica;
       await this.#writerRound(replica);
-      return { ...NO_LOSSES, ...(log.mayRecover ? { coming: log.losses } : { gone: await log.acceptLoss() }) };
+      return {
+        ...NO_LOSSES,
+        ...(log.integrity.mayRecover ? { coming: log.losses } : { gone: await log.integrity.acceptLoss() }),
+      };
     }
     const losses = await this.#inquiryOf(replica).accept();
     await this.#passOn(replica);

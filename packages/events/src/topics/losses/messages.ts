@@ -118,7 +118,7 @@ const ofWriter = (losses: readonly Loss[], writer: string): Loss[] =>
 export function reportOf(log: Log | undefined, writer: string): Fields {
   // Events behind a recent read error are not lost yet.
   const held = log?.heldOf(writer) ?? new Position();
-  if (log?.mayRecover) held.merge(log.missing.onlyWriter(writer));
+  if (log?.integrity.mayRecover) held.merge(log.missing.onlyWriter(writer));
   return {
     held: positionText(held),
     deleted: positionText(log?.deleted.onlyWriter(writer) ?? new Position()),

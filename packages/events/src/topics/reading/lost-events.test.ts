@@ -213,7 +213,7 @@ test("a compacted table that lacks events says so after their loss is accepted",
   VirtualMesh.test(async (mesh) => {
     const { office } = await flipABit(mesh, "nobody", { keep: { sales: { compact: true } } });
     const tables = [await office.table("sales"), await mesh.start("page").table("sales")];
-    await (await logOf(mesh, "office")).acceptLoss();
+    await (await logOf(mesh, "office")).integrity.acceptLoss();
     await mesh.sleep(5_000);
     tables.push(await mesh.start("desk").table("sales"));
     expect(tables.map(({ size, hasMissedEvents }) => [size, hasMissedEvents])).toEqual(Array(3).fill([2, true]));
@@ -224,7 +224,7 @@ test("a loss outlives a compaction", () =>
     const { office } = await flipABit(mesh, "nobody", { keep: { sales: { compact: true } }, fileBytes: 1_000 });
     for (let n = 0; n < 60; n++) await office.append("sales", n, { key: "count" });
     const log = await logOf(mesh, "office");
-    await log.compact();
+    await log.retention.compact();
     expect(log.deleted.count).toBeGreaterThan(0);
     await office.close();
     await expect(textsOf(mesh.start("office"), "sales")).rejects.toMatchObject(ONE_LOST);
@@ -248,7 +248,7 @@ test("a writer's lost last events count once in missed, also after the loss is a
     await mesh.until(() => readers[3]!.length === 1);
     expect(readers.map(missed)).toEqual([1, 1, 1, 0]);
 
-    await (await logOf(mesh, "office")).acceptLoss();
+    await (await logOf(mesh, "office")).integrity.acceptLoss();
     await office.close();
     for (const node of [mesh.start("office"), page]) {
       const events: TopicEvent[] = [];

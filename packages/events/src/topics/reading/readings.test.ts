@@ -135,7 +135,7 @@ async function trimTill(mesh: VirtualMesh, { pushesFirst }: { pushesFirst: boole
     await till.close();
   }
   const again = await open();
-  expect(await again.trim(3_000, again.seen.copy())).toBeGreaterThan(0);
+  expect(await again.retention.trim(3_000, again.seen.copy())).toBeGreaterThan(0);
   await again.close();
 }
 

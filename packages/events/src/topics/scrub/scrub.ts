@@ -213,7 +213,7 @@ export class Scrub {
     const { host, folders } = this.#topics;
     // A failure with these files must not keep the scrub from reading the log.
     const report = (error: unknown): void => this.#reportUnreadable(replica.key, error);
-    for (const name of (await replica.log.restoreRecords().catch(report)) ?? []) {
+    for (const name of (await replica.log.integrity.restoreRecords().catch(report)) ?? []) {
       host.report({ kind: "repaired", topic: replica.key, what: join(folders.of(replica.key).path, name) });
       this.#count(replica.key);
     }
@@ -222,9 +222,9 @@ export class Scrub {
   }
 
   async checkFile({ key, log }: Replica, name: string, pause: (bytes: number) => Promise<void>): Promise<void> {
-    const losses = await log.countLosses();
-    await log.scrubFile(name, pause);
-    if ((await log.countLosses()) > losses) this.#count(key);
+    const losses = await log.integrity.countLosses();
+    await log.integrity.scrubFile(name, pause);
+    if ((await log.integrity.countLosses()) > losses) this.#count(key);
   }
 
   async checkObject(replica: Replica, number: number): Promise<void> {
@@ -272,7 +272,7 @@ export class Scrub {
         const replica = await this.#topics.replicas.open(topic);
         const { log, archive } = replica;
         if (objects.length > 0 && files.length === 0 && archive === undefined) continue;
-        await log.checkMissing();
+        await log.integrity.checkMissing();
         for (const name of files) await this.checkFile(replica, name, async () => signal.throwIfAborted());
         await this.#checkRecords(replica, 0);
         if (objects.length > 0 && archive !== undefined) await unlessAborted(archive.catalog.review(), signal);

@@ -20,12 +20,12 @@ export async function dropConfirmed(replicator: Replicator): Promise<void> {
   const dropAfterAnswer = async (keeper: string) => {
     const { has } = await askKeeper(replicator, keeper, "own events");
     if (has === undefined) throw new Error(`${keeper} has not answered`);
-    await log.trim(0, has.held);
+    await log.retention.trim(0, has.held);
     if (log.bytes < MIN_BYTES) return;
     if (!has.held.rebasedOn(log.seen.incarnations).contains(log.held)) throw new Error(`${keeper} lacks events`);
     // Begin a new file, because a log deletes only whole files, and never its newest file.
-    await log.beginFile();
-    await log.trim(0, has.held);
+    await log.retention.beginFile();
+    await log.retention.trim(0, has.held);
   };
   // `Promise.any` rejects if every keeper either failed to answer or lacks some events. Ignore that failure: the
   // unconfirmed events simply stay on this disk.

@@ -115,7 +115,7 @@ export class Retention {
 
   constructor(options: RetentionOptions) {
     this.#options = options;
-    this.#compactedBytes = options.log.compactedBytes;
+    this.#compactedBytes = options.log.retention.compactedBytes;
   }
 
   /** The size that the limit `bytes` currently allows for this log. */
@@ -170,15 +170,15 @@ export class Retention {
       if (!isDue) return;
       if (!isIdle) this.#expiredAtMs = clock.nowMs();
       this.#expiredDays = days;
-      await log.expire(days * DAY_MS, settled);
+      await log.retention.expire(days * DAY_MS, settled);
     });
   }
 
   #trim(bytes: number): Promise<number> {
     const { log, limits } = this.#options;
-    if (!limits.archive) return log.trim(bytes);
+    if (!limits.archive) return log.retention.trim(bytes);
     const settled = this.#options.settled?.();
-    return settled === undefined ? Promise.resolve(0) : log.trimArchived(bytes, settled);
+    return settled === undefined ? Promise.resolve(0) : log.retention.trimArchived(bytes, settled);
   }
 
   /**
@@ -224,7 +224,7 @@ export class Retention {
     // merely because uploads to the archive are failing. No file can be deleted then, so each call of this method would
     // only add another file.
     if (this.#options.limits.archive && log.newestFileBytes <= fileBytes) return;
-    await log.beginFile();
+    await log.retention.beginFile();
     await this.#trim(bytes);
   }
 
@@ -239,7 +239,7 @@ export class Retention {
     const hasChanged = log.bytes > SHORT_GROWTH * last.bytes || space.writableBytes > 2 * last.writableBytes;
     if (!hasChanged || log.bytes <= fileBytes) return;
     try {
-      if (log.newestFileBytes >= fileBytes) await log.beginFile().catch(() => {});
+      if (log.newestFileBytes >= fileBytes) await log.retention.beginFile().catch(() => {});
       for (let before = Number.POSITIVE_INFINITY; log.bytes <= before - fileBytes / 4; ) {
         before = log.bytes;
         await this.#compactOnce(daysOf(limits, this.#options.ruleDays?.()));
@@ -257,7 +257,7 @@ export class Retention {
     await space.measure();
     const roomBytes = COMPACTION_SHARE * space.writableBytes;
     const before = log.bytes;
-    const left = await log.compact(days * DAY_MS, roomBytes);
+    const left = await log.retention.compact(days * DAY_MS, roomBytes);
     // The next compaction is due when the log is twice as large as `#compactedBytes`. That field is normally set to
     // `left`, the remaining size of the files that were compacted. If this compaction lacked disk space and freed
     // nothing, use the log's full size instead, so that the next compaction is not due at once.

@@ -101,7 +101,8 @@ export class RuleDays {
     const answers = (await Promise.all(replicator.keepers.map(({ id }) => this.#confirmedBy(id)))).flat();
     if (answers.length > 0) this.#expiredAtMs = host.clock.nowMs();
     // Check `days` again each time, because the rule may change while the node waits for keepers or for its disk.
-    for (const has of answers) if (this.days !== undefined) await log.expireConfirmed(this.days * DAY_MS, has);
+    for (const has of answers)
+      if (this.days !== undefined) await log.retention.expireConfirmed(this.days * DAY_MS, has);
   }
 
   /**

@@ -39,7 +39,8 @@ export async function storedHistory(topics: Topics, question: string, share: Sha
       days: limits.days,
       events: log?.held.distinctCount ?? 0,
       bytes,
-      oldBytes: days === 0 ? bytes : limits.compact ? undefined : ((await log?.bytesOlderThan(days * DAY_MS)) ?? 0),
+      oldBytes:
+        days === 0 ? bytes : limits.compact ? undefined : ((await log?.retention.bytesOlderThan(days * DAY_MS)) ?? 0),
       // A keeper that runs without its archive applies the rule to that archive once it has it again.
       archive:
         limits.archive || hasArchived(folders.of(key))

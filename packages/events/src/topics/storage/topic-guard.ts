@@ -52,7 +52,7 @@ export class TopicGuard implements DeletionGuard {
   open(log: Log): void {
     const { host, key, clock } = this.#options;
     // The age of the time 0 is the time of the log's newest event.
-    clock.witness(log.ageOf(0));
+    clock.witness(log.retention.ageOf(0));
     this.ages.open(log);
     if (!this.lacksArchive) return;
     const why = `this node has archived ${key}, and now runs without that archive, so it deletes none of the topic's events until you run mesh archive forget ${nameOf(key)}`;
