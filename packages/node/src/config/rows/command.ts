@@ -23,7 +23,6 @@ export const NODE_COMMAND = {
   MESH_TICKET_FILE: {
     kind: "paths",
     unit: "path,…",
-    default: "none",
     text: "A file that contains the node's ticket. It keeps the ticket out of the command line and the environment.",
     forgotten: "used once",
     fileOf: "MESH_TICKET",
@@ -34,7 +33,6 @@ export const NODE_COMMAND = {
   },
   MESH_BACKBONE_FILE: {
     unit: "path",
-    default: "none",
     text: "A file that contains the ticket for MESH_BACKBONE.",
     isFile: true,
     fileOf: "MESH_BACKBONE",
@@ -44,7 +42,6 @@ export const NODE_COMMAND = {
   },
   MESH_INBOX: {
     unit: "path",
-    default: "none",
     text: "The directory in which the node stores the files that members send with `mesh cp`.",
     flag: "--inbox <dir>",
     help: "store the files that members send with `mesh cp` in this directory",
@@ -62,7 +59,6 @@ export const NODE_COMMAND = {
   },
   MESH_HEALTH: {
     unit: "ip:port",
-    default: "none",
     text: "The address at which the node answers the health probes `GET /livez` and `GET /readyz`.",
     isPort: true,
     flag: "--health <ip:port>",
@@ -95,18 +91,15 @@ export const NODE_COMMAND = {
 export const SINK = {
   MESH_SINK: {
     unit: "topic[=table],…",
-    default: "none",
     text: "The topics that `mesh node` copies into PostgreSQL. See docs/how-to/postgres.md#as-a-service.",
   },
   MESH_SINK_URL: {
     unit: "URL",
-    default: "none",
     text: "The database for MESH_SINK, as `postgres://USER@HOST:PORT/DATABASE`.",
     isSecret: true,
   },
   MESH_SINK_PASSWORD_FILE: {
     unit: "path",
-    default: "none",
     text: "The file with the password for `MESH_SINK_URL`.",
     isFile: true,
     isCheckedOnUse: true,
@@ -169,7 +162,6 @@ export const CONSOLE = {
   },
   MESH_CONSOLE_REMOTE_NAMES: {
     unit: "names and origins, comma-separated",
-    default: "none",
     text: "The host names under which other machines may open the console, or the origin of its TLS proxy.",
     consoleFlag: "mesh console --allow-remote",
   },
@@ -193,12 +185,10 @@ export const CONSOLE = {
   },
   MESH_JAEGER_URL: {
     unit: "URL",
-    default: "none",
     text: "The address of your Jaeger page, such as `http://host:16686`. The console then links each trace to Jaeger. Send the traces there with OTEL_EXPORTER_OTLP_ENDPOINT.",
   },
   MESH_ALERT_WEBHOOK: {
     unit: "URL",
-    default: "none",
     text: "The console posts each alert to this URL. Treat the URL as a secret. See docs/how-to/console.md#alerts-in-a-chat.",
     isSecret: true,
   },
@@ -207,7 +197,6 @@ export const CONSOLE = {
 export const DEMO = {
   MESH_SYNTHETIC_NODES: {
     unit: "members",
-    default: "none",
     text: "For load tests of the console, `mesh up` shows this many simulated members and starts no nodes.",
     consoleFlag: "mesh up --synthetic",
   },

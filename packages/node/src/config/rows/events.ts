@@ -7,7 +7,6 @@ export const STORED_EVENTS = {
     type: "readonly string[] | Readonly<Record<string, KeepLimits>>",
     variable: "MESH_KEEP",
     unit: "name,…",
-    default: "none",
     text: "Up to 64 topics whose events this node stores for readers, or `*` for all topics of its mesh. `sales=30d`, `sales=50GB` and `prices=compact` set the retention. `sales=writers:till` and `sales=readers:office` name the node types that may use a topic. See docs/how-to/retention.md.",
     about:
       'Up to 64 topics whose events this node stores for readers, such as `["sales"]`. `"*"` stands for all topics of its mesh. An object also sets the retention: `{ sales: { days: 30 }, prices: { compact: true } }`.',
@@ -22,7 +21,6 @@ export const STORED_EVENTS = {
     type: "string | { readonly url: string; readonly keyFile?: string }",
     variable: "MESH_ARCHIVE",
     unit: "URL or path",
-    default: "none",
     text: "The S3-compatible bucket, or the existing directory, into which the node copies the topics that it keeps with `TOPIC=archive`. See docs/how-to/archive.md.",
     about:
       "Where the node copies the topics that it keeps with `archive: true`: an S3-compatible bucket as `{ url, keyFile }`, or the path of an existing directory. The variable for `keyFile` is MESH_ARCHIVE_KEY_FILE.",
@@ -52,7 +50,6 @@ export const STORED_EVENTS = {
   },
   MESH_ARCHIVE_KEY_FILE: {
     unit: "path",
-    default: "none",
     text: "The file with the access key for the bucket in MESH_ARCHIVE.",
     isFile: true,
     isCheckedOnUse: true,
@@ -81,7 +78,6 @@ export const LEAVES = {
     kind: "tags",
     variable: "MESH_HOME_TAGS",
     unit: "key=value,…",
-    default: "none",
     text: "A leaf prefers keepers with these tags as its home.",
     flag: "--home-tag <key=value>",
     help: "a leaf prefers keepers with this tag; repeat it for several",

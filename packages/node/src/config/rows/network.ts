@@ -3,7 +3,6 @@ import type { Rows } from "./row.js";
 
 export const NETWORK = {
   bind: {
-    kind: "text",
     variable: "MESH_BIND_ADDR",
     unit: "ip:port",
     default: "127.0.0.1:0 and [::1]:0",
@@ -27,10 +26,8 @@ export const NETWORK = {
     init: "address at which other sites reach the node; repeat it for several",
   },
   relay: {
-    kind: "text",
     variable: "MESH_RELAY_LISTEN",
     unit: "ip:port",
-    default: "none",
     text: "The address (`ip:port`) at which the node serves as a relay for nodes that cannot reach each other directly. The mesh must be closed. See docs/how-to/across-networks.md.",
     isPort: true,
     flag: "--relay <ip:port>",
@@ -38,7 +35,6 @@ export const NETWORK = {
     helpOrder: 320,
   },
   relayUrl: {
-    kind: "text",
     variable: "MESH_RELAY_PUBLIC_URL",
     unit: "URL",
     default: "http://<first published host>:<port>",
@@ -64,14 +60,12 @@ export const NETWORK = {
     type: "readonly string[]",
     variable: "MESH_RELAY_CA_FILE",
     unit: "path",
-    default: "none",
     text: "A PEM or DER file with your own CA certificates, which the node trusts for relays and pkarr servers. This needs the native library. The option takes PEM strings instead of a path.",
     about:
       "Your own CA certificates as PEM strings, which the node trusts for relays and pkarr servers. This needs the native library.",
     isFile: true,
   },
   compress: {
-    kind: "text",
     type: '"auto" | "on" | "off"',
     variable: "MESH_COMPRESS",
     unit: "auto, on or off",
@@ -90,7 +84,6 @@ export const OTHER_MESHES = {
     kind: "names",
     variable: "MESH_OBSERVE",
     unit: "name,…",
-    default: "none",
     text: "Up to 32 other meshes that the node watches without becoming a member. The node's seeds must include a node of each of these meshes.",
     flag: "--observe <mesh>",
     help: "another mesh that the node watches without becoming a member; repeat it for several",
@@ -102,16 +95,13 @@ export const OTHER_MESHES = {
     type: "Readonly<Record<string, string | readonly string[]>>",
     variable: "MESH_CONTACTS",
     unit: "name=<seed>,…",
-    default: "none",
     text: "Open meshes that the node can call without joining them, each with some of its seeds: `shop=<seed>,<seed>,lima=<seed>`.",
     about:
       'Open meshes that the node can call without joining them, such as `{ shop: ["<seed>"] }`. You choose the names, and can give up to 64 seeds. See docs/how-to/connect-meshes.md.',
   },
   backbone: {
-    kind: "text",
     variable: "MESH_BACKBONE",
     unit: "ticket",
-    default: "none",
     text: "A ticket for a backbone, which is a mesh through which other meshes find each other. A second node then runs beside this node, and announces this mesh in the backbone. See docs/how-to/connect-meshes.md.",
     isSecret: true,
     flag: "--backbone <ticket>",
@@ -136,7 +126,6 @@ export const MEMBERSHIP = {
     variable: "MESH_STALENESS_MS",
     unit: "ms",
     min: 1_000,
-    default: "none",
     isInherited: true,
     text: "The node drops a member that has not renewed its record for this long. Without a value, the limit is three of that member's refresh intervals.",
   },

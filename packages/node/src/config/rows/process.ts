@@ -75,7 +75,6 @@ export const TELEMETRY = {
   },
   MESH_TELEMETRY_URL: {
     unit: "URL",
-    default: "none",
     text: "The URL of the console that receives the node's traces and metrics. `mesh up` sets it for its nodes.",
     nestedOption: "telemetry.url",
   },
@@ -86,7 +85,6 @@ export const TELEMETRY = {
   },
   MESH_TELEMETRY_TOKEN: {
     unit: "text",
-    default: "none",
     text: "The token for MESH_TELEMETRY_URL. It is the `telemetryToken` in the console's file `console.json`.",
     isSecret: true,
     nestedOption: "telemetry.token",
@@ -98,12 +96,10 @@ export const TELEMETRY = {
   },
   OTEL_EXPORTER_OTLP_ENDPOINT: {
     unit: "URL",
-    default: "none",
     text: "An OTLP/HTTP collector that receives traces and metrics, in addition to the console.",
   },
   OTEL_EXPORTER_OTLP_HEADERS: {
     unit: "key=value,…",
-    default: "none",
     text: "The HTTP headers that the node sends to the collector. Encode special characters as in a URL, such as `%20` for a space.",
     isSecret: true,
   },
@@ -134,7 +130,6 @@ export const TELEMETRY = {
   },
   OTEL_RESOURCE_ATTRIBUTES: {
     unit: "key=value,…",
-    default: "none",
     text: "Additional attributes for the node's telemetry. They cannot replace the attributes that identify the node.",
   },
   OTEL_METRIC_EXPORT_INTERVAL: {

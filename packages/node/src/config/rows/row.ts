@@ -34,7 +34,7 @@ export interface Row extends Partial<Flag> {
   readonly variable?: string;
   /** The manual shows this string as the value's type. For a number, it also selects the parser (`quantityOf`). */
   readonly unit?: string;
-  /** A number is the default value itself. A string only describes the default, for the manual. */
+  /** A number is the default value itself. A string only describes it, and the manual says `none` if it is absent. */
   readonly default?: number | string;
   /** The manual shows this string in place of a numeric default. */
   readonly defaultText?: string;
