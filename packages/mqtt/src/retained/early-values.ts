@@ -52,7 +52,7 @@ export class EarlyValues {
     if (this.#values.size <= MAX_VALUES && this.#bytes <= MAX_BYTES) return;
     for (const oldest of this.#values.keys()) {
       if (this.#values.size <= MAX_VALUES / 2 && this.#bytes <= MAX_BYTES / 2) return;
-      this.#due(oldest);
+      this.release(oldest);
     }
   }
 
@@ -75,12 +75,13 @@ export class EarlyValues {
     for (const [topic, { value, atMs }] of this.#values) {
       const progress = this.#progress.get(writerOfId(value.id));
       const isComing = progress !== undefined && progress.atMs > sinceMs && progress.writtenMs <= value.changedAtMs;
-      if (atMs <= sinceMs && !isComing) this.#due(topic);
+      if (atMs <= sinceMs && !isComing) this.release(topic);
     }
     if (this.#values.size === 0) this.close();
   }
 
-  #due(topic: string): void {
+  /** Ends the wait of a value, which is then sent to subscribers. */
+  release(topic: string): void {
     const value = this.get(topic)!;
     this.delete(topic);
     this.#onDue(topic, value);

@@ -78,7 +78,7 @@ export class Faults {
       drive.setFull(true);
       this.#last(() => {
         drive.setFull(false);
-        mesh.clock.after(STEP_BACK_MS, recovered);
+        recovered(STEP_BACK_MS);
       });
     },
     "lost-file": () => void this.#loseFile(),

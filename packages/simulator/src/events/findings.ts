@@ -1,5 +1,5 @@
 /**
- * The checks of the events simulation. Each entry is a guarantee from the manual, with a list of the ways in which that
+ * The checks of the simulations of events and of hubs. Each entry is a guarantee from the manual, with a list of the ways in which that
  * guarantee can be violated.
  */
 export const JUDGES = {
@@ -64,6 +64,20 @@ export const JUDGES = {
    * home. A revoked leaf cannot rejoin.
    */
   leaves: ["homeless", "confirmed-lost", "uploaded-again", "revoked-got-in"],
+  /**
+   * An MQTT message that a hub has acknowledged reaches every persistent session that had subscribed to it, and one
+   * member of a shared subscription. A message that a hub has refused reaches nobody.
+   */
+  delivery: ["lost", "lost-in-group", "session-lost", "refused-but-delivered", "never-acknowledged", "hub-stays-down"],
+  /**
+   * An MQTT message with QoS 2 arrives once, and no message arrives again after its acknowledgement. The messages of
+   * one publisher keep their order.
+   */
+  once: ["twice", "twice-in-group", "overtook"],
+  /** All hubs and their subscribers end with the same retained messages, and the latest change wins. */
+  retained: ["hubs-differ", "subscriber-differs", "outdated", "went-back"],
+  /** A will is published if its connection ends without a DISCONNECT and its delay passes, and at no other time. */
+  wills: ["without-cause", "early", "cancelled-but-sent", "missing"],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
   /**

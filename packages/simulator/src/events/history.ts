@@ -43,12 +43,12 @@ export class History {
     this.#clock = clock;
   }
 
-  /** Returns a function that records the end of the disturbance. */
-  begin(kind: Disturbance["kind"], machine?: string, side?: readonly string[]): () => void {
+  /** Returns a function that records that the disturbance ends now, or after `inMs`. */
+  begin(kind: Disturbance["kind"], machine?: string, side?: readonly string[]): (inMs?: number) => void {
     const disturbance = { kind, machine, side, fromMs: this.#clock.nowMs(), toMs: Number.POSITIVE_INFINITY };
     this.#disturbances.push(disturbance);
-    return () => {
-      disturbance.toMs = Math.min(disturbance.toMs, this.#clock.nowMs());
+    return (inMs = 0) => {
+      disturbance.toMs = Math.min(disturbance.toMs, this.#clock.nowMs() + inMs);
     };
   }
 

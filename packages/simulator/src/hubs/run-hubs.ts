@@ -7,6 +7,7 @@ import { Faults } from "../events/faults.js";
 import type { Finding } from "../events/findings.js";
 import { RECOVERY_MS } from "../events/history.js";
 import { catchingRejections, stackOf } from "../events/run-events.js";
+import { Devices } from "./devices.js";
 import type { HubPlan } from "./plan.js";
 import { HUB_FAULTS, type HubFault } from "./planted-faults.js";
 import { HubWorld } from "./world.js";
@@ -39,15 +40,16 @@ export interface HubsResult {
 export async function runHubs({ seed, omit, traced, plan }: HubsOptions): Promise<HubsResult> {
   const world = new HubWorld(seed, traced !== undefined, plan);
   const faults = new Faults(world, new Damages(world, seed));
+  world.workloads.push(new Devices(world));
   const { clock, uncaught } = world.mesh;
   const onUncaught = (error: unknown) => world.find("ends/uncaught", stackOf(error));
-  const restore = omit && HUB_FAULTS[omit]!();
+  const restore = omit && HUB_FAULTS[omit]();
   await catchingRejections(onUncaught, () =>
     clock
       .runUntil(play(world, faults), MAX_RUN_MS)
       .catch((error) => world.find("ends/unsettled", `the schedule has not ended: ${stackOf(error)}`)),
   );
-  if (restore) restore();
+  restore?.();
   for (const { error } of uncaught) onUncaught(error);
   const { findings, trace, counts } = world;
   const failure = findings[0] && `${findings[0].verdict}: ${findings[0].detail}`;

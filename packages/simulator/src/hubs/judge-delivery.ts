@@ -1,0 +1,48 @@
+/**
+ * Judges the promise "a sleeping client misses nothing". A message that a hub has acknowledged must reach every
+ * persistent session that had subscribed with QoS 1 or 2 before the message was sent, and has not unsubscribed since.
+ */
+import { WRITE_MS } from "./hub.js";
+import { mayBeReplaced } from "./judge-retained.js";
+import { describe, FILTERS, type Message, matches, NEVER, type Subscription } from "./ledger.js";
+import { type Case, isLostToDamage } from "./verdicts.js";
+
+export function judgeDelivery(trial: Case): void {
+  const { ledger, clients, report } = trial;
+  for (const { name, hub, lostSessions, inFlight, isAwake } of clients) {
+    // A hub sends the CONNACK before it has stored a new session.
+    for (const { begunMs, atMs } of lostSessions)
+      if (!hub.mayHaveLost(begunMs, WRITE_MS)) report.wrong("delivery/session-lost", `${name} at ${atMs} ms`);
+    for (const message of isAwake ? inFlight.values() : [])
+      report.missing("delivery/never-acknowledged", describe(message));
+  }
+  const lasting = ledger.subscriptions.filter(isLasting);
+  for (const message of ledger.messages) {
+    if (message.isRefused && message.wires.length === 1 && message.receipts.length > 0)
+      report.wrong("delivery/refused-but-delivered", describe(message));
+    if (message.acknowledgedMs === NEVER || message.isDeletion) continue;
+    const owed = lasting.filter(({ filter, fromMs }) => fromMs <= message.sentMs && matches(filter, message.topic));
+    if (owed[0]?.filter === FILTERS.shared) judgeShared(trial, message);
+    else for (const subscription of owed) judgeOne(trial, message, subscription);
+  }
+}
+
+/** Whether the subscription makes messages wait, and has lasted until the end of the run. */
+export function isLasting({ client, qos, askedMs, fromMs, untilMs }: Subscription): boolean {
+  // While its disk is full, a hub acknowledges a subscription that it has not stored.
+  return client.habits.isPersistent && qos > 0 && untilMs === NEVER && !client.hub.endedFull(askedMs, fromMs);
+}
+
+function judgeOne({ world, ledger, report }: Case, message: Message, { client }: Subscription): void {
+  report.count("deliveries");
+  if (message.receipts.some((receipt) => receipt.client === client)) return;
+  if (isLostToDamage(world, message) || mayBeReplaced(world, ledger, message)) report.count("excused losses");
+  else report.missing("delivery/lost", `${client.name} lacks ${describe(message)}`);
+}
+
+function judgeShared({ world, report }: Case, message: Message): void {
+  report.count("shared deliveries");
+  if (message.receipts.length > 0) return;
+  if (isLostToDamage(world, message)) report.count("excused losses");
+  else report.missing("delivery/lost-in-group", `no member has got ${describe(message)}`);
+}

@@ -1,0 +1,74 @@
+/**
+ * Judges that no client gets a message more often than its QoS allows, and that each client gets the messages of one
+ * publisher in order. The retained messages that a client gets when it subscribes are not judged here.
+ */
+import type { Client } from "./client.js";
+import { CHECKPOINT_MS, WRITE_MS } from "./hub.js";
+import { mayBeReplaced } from "./judge-retained.js";
+import { describe, FILTERS, type Message, matches, NEVER, type Receipt } from "./ledger.js";
+import { type Case, isDamaged } from "./verdicts.js";
+
+export function judgeOnce(trial: Case): void {
+  const { ledger, report } = trial;
+  /** For each subscriber and publisher, the latest message that the subscriber has got. */
+  const newest = new Map<string, Message>();
+  for (const receipt of ledger.receipts) {
+    const { message, client, isStored } = receipt;
+    if (message === undefined || isStored) continue;
+    const isShared = matches(FILTERS.shared, message.topic);
+    const before = message.receipts.slice(0, message.receipts.indexOf(receipt));
+    const earlier = before.findLast((each) => !each.isStored && (isShared || each.client === client));
+    report.count(receipt.qos === 2 ? "receipts with QoS 2" : "other receipts");
+    if (earlier !== undefined) judgeRepeat(trial, message, earlier, receipt);
+    if (earlier !== undefined || isShared || message.delayMs !== undefined) continue;
+    const pair = `${client.name} ${message.from.name}`;
+    const later = newest.get(pair);
+    if (later === undefined || later.serial < message.serial) newest.set(pair, message);
+    else judgeOvertaking(trial, client, message, later);
+  }
+}
+
+function judgeRepeat(trial: Case, message: Message, first: Receipt, second: Receipt): void {
+  const { world, ledger, report } = trial;
+  // The standard lets a sender repeat a message with QoS 1 until the acknowledgement has arrived.
+  if ((message.qos === 1 && message.wires.length > 1) || (first.qos === 1 && first.confirmedMs === NEVER)) return;
+  const isShared = matches(FILTERS.shared, message.topic);
+  const isExcused =
+    wasPublishedAgain(message) ||
+    isForgotten(first, second) ||
+    (isShared && !world.history.isCalmSince(first.atMs)) ||
+    // A client that returns gets the latest value of an MQTT topic that several sites have changed.
+    (message.qos === 0 && first.wire !== second.wire && mayBeReplaced(world, ledger, message, "or replace"));
+  const detail = `${second.client.name} gets ${describe(message)} at ${second.atMs} ms, after ${first.atMs} ms`;
+  if (isExcused) report.count("excused repeats");
+  else report.wrong(isShared ? "once/twice-in-group" : "once/twice", detail);
+}
+
+/** Whether the publisher's hub may have lost its record of having published the message. */
+function wasPublishedAgain({ from: { hub }, wires, sentMs, lastSentMs, delayMs, receipts }: Message): boolean {
+  if (delayMs === undefined) return wires.length > 1 && hub.endedFull(sentMs, lastSentMs);
+  const dueMs = wires[0]!.endedMs;
+  return hub.ends.some(({ atMs }) => atMs >= dueMs) && hub.mayHaveLost(dueMs + 1, receipts[0]!.atMs - dueMs + WRITE_MS);
+}
+
+/** Whether the subscriber's hub may have lost its record of the first delivery before the second one. */
+function isForgotten({ client: { hub }, qos, atMs, confirmedMs }: Receipt, second: Receipt): boolean {
+  const recordedMs = qos === 1 ? confirmedMs : atMs;
+  return (
+    hub.ends.some((end) => end.atMs >= atMs && end.atMs <= second.atMs) && hub.mayHaveLost(recordedMs, CHECKPOINT_MS)
+  );
+}
+
+function judgeOvertaking({ world, ledger, report }: Case, client: Client, message: Message, later: Message): void {
+  const { hub } = message.from;
+  const wasFull = (each: Message) => hub.had("full", each.sentMs, hub.after(each.lastSentMs, 2_000 + WRITE_MS));
+  const isExcused =
+    // A full disk refuses a message, and the publisher sends it again after later messages.
+    (message.lastSentMs > later.sentMs && wasFull(message)) ||
+    // Other sites get the last retained message when the disk has room again.
+    (message.retain && message.qos === 0 && client.hub !== hub && wasFull(message)) ||
+    (later.qos === 0 && mayBeReplaced(world, ledger, later, "or replace")) ||
+    isDamaged(world, message);
+  if (isExcused) report.count("excused overtakings");
+  else report.wrong("once/overtook", `${client.name} gets ${describe(message)} after ${describe(later)}`);
+}

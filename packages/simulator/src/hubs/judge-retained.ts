@@ -1,0 +1,122 @@
+/**
+ * Judges the promise "all sites agree on retained messages". The judge does not know the timestamps that the hubs gave
+ * to the changes. It knows only that one change is earlier than another if its hub had taken it before the other
+ * change was sent.
+ */
+import type { Client } from "./client.js";
+import { isLasting } from "./judge-delivery.js";
+import { describe, FILTERS, type Ledger, type Message, NEVER, type Receipt } from "./ledger.js";
+import { type Case, hasWrongClock, isDamaged, isLostToDamage } from "./verdicts.js";
+import type { HubWorld } from "./world.js";
+
+/** A hub dates a change up to this much after its clock, so that the change follows the changes that it knows. */
+const DATING_MS = 20;
+
+const changesOf = ({ messages }: Ledger, topic: string): Message[] =>
+  messages.filter((each) => each.retain && each.topic === topic);
+
+/** Whether `one` has certainly lost against `other`. */
+function isEarlier(world: HubWorld, one: Message, other: Message): boolean {
+  const isSameHub = one.from.hub === other.from.hub;
+  const [wire] = one.wires;
+  if (!isSameHub && hasWrongClock(world)) return false;
+  // A will follows the earlier changes at its own hub. Otherwise it is dated by its device's last activity there.
+  if (one.delayMs !== undefined) {
+    const publishedMs = one.receipts.findLast(({ isStored }) => !isStored)?.atMs ?? NEVER;
+    const wires = one.from.wires.filter(({ accepted }) => accepted !== undefined && accepted.writtenMs < publishedMs);
+    const activeMs = Math.max(wire!.heardMs, ...wires.map(({ heardMs }) => Math.min(heardMs, publishedMs)));
+    return (isSameHub ? publishedMs : activeMs) + DATING_MS < other.sentMs;
+  }
+  if (one.wires.length === 1 && other.wires.length === 1 && wire === other.wires[0] && other.delayMs === undefined)
+    return one.serial < other.serial;
+  const seenMs = one.wires.length === 1 ? (one.receipts[0]?.atMs ?? NEVER) : NEVER;
+  const takenMs = Math.min(one.acknowledgedMs, seenMs, Math.max(...one.wires.map(({ finishedMs }) => finishedMs)));
+  return takenMs + DATING_MS < other.sentMs;
+}
+
+/**
+ * Whether a change at another hub may have replaced this retained message, so that clients need not get it. With "or
+ * replace", the message may also be the one that has replaced the other hub's change.
+ */
+export function mayBeReplaced(world: HubWorld, ledger: Ledger, message: Message, also?: "or replace"): boolean {
+  const isRival = (other: Message) =>
+    other.from.hub !== message.from.hub && (also !== undefined || !isEarlier(world, other, message));
+  return message.retain && changesOf(ledger, message.topic).some(isRival);
+}
+
+/** `probes` has one new client for each hub. */
+export function judgeRetained(trial: Case, probes: readonly Client[]): void {
+  const { world, ledger, clients, report } = trial;
+  for (const topic of new Set(ledger.messages.filter(({ retain }) => retain).map(({ topic }) => topic))) {
+    const changes = changesOf(ledger, topic);
+    const receipts = ledger.receipts.filter((each) => each.topic === topic);
+    const valueAt = (client: Client, sinceMs = 0) =>
+      receipts.findLast((each) => each.client === client && each.atMs >= sinceMs)?.message;
+    judgeSteps(trial, changes, receipts);
+    // "If a retained message is lost, subscribers may get the previous retained message of its MQTT topic, or none."
+    if (changes.some((change) => isLostToDamage(world, change) && !isBeaten(world, change, changes))) continue;
+    const value = valueAt(probes[0]!);
+    const differs = (client: Client, found: Message | undefined) =>
+      `${client.name} has ${shown(found)} for ${topic}, but ${probes[0]!.name} has ${shown(value)}`;
+    report.count("retained topics");
+    for (const probe of probes)
+      if (valueAt(probe) !== value) report.missing("retained/hubs-differ", differs(probe, valueAt(probe)));
+    // Without a value, either a deletion has won, or no change was stored.
+    const winners = value === undefined ? changes.filter(({ isDeletion }) => isDeletion) : [value];
+    const possible = winners.filter((winner) => !isBeaten(world, winner, changes));
+    if (possible.length === 0 && (value !== undefined || changes.some(isStored)))
+      report.missing("retained/outdated", `${topic} ends with ${shown(value)}`);
+    for (const client of clients) {
+      const sinceMs = followsSince(ledger, client, possible);
+      if (sinceMs === undefined) continue;
+      report.count("retained views");
+      const found = valueAt(client, sinceMs);
+      if (found !== value) report.missing("retained/subscriber-differs", differs(client, found));
+    }
+  }
+}
+
+/** Whether the change is certainly on a disk. A message with QoS 0 is on a disk if it has reached another hub. */
+const isStored = ({ acknowledgedMs, receipts, from }: Message): boolean =>
+  acknowledgedMs !== NEVER || receipts.some(({ qos, client }) => qos > 0 || client.hub !== from.hub);
+
+const isBeaten = (world: HubWorld, change: Message, changes: readonly Message[]): boolean =>
+  changes.some((other) => isStored(other) && !isLostToDamage(world, other) && isEarlier(world, change, other));
+
+/**
+ * If the client must know the final value, returns since when its subscription has told it of the values. A client
+ * that was away has missed the changes with QoS 0, so it must know only a value that has waited for it.
+ */
+function followsSince({ subscriptions }: Ledger, client: Client, winners: readonly Message[]): number | undefined {
+  const own = subscriptions.findLast((each) => each.client === client && each.filter === FILTERS.retained);
+  if (own?.untilMs !== NEVER || !client.isReady) return undefined;
+  if (own.wire === client.visit!.wire) return own.askedMs;
+  const hasWaited = isLasting(own) && winners.length > 0 && winners.every(({ qos }) => qos > 0);
+  return hasWaited ? own.askedMs : undefined;
+}
+
+/** Checks that a hub gives no new subscriber an older value than one that it had stored and delivered before. */
+function judgeSteps({ world, ledger, report }: Case, changes: readonly Message[], receipts: readonly Receipt[]): void {
+  if (changes.some((change) => isDamaged(world, change))) return;
+  for (const { client, wire, message, isStored, atMs } of receipts) {
+    if (!isStored || message === undefined) continue;
+    const askedMs = ledger.subscriptions.findLast(
+      (each) => each.wire === wire && each.filter === FILTERS.retained && each.fromMs <= atMs,
+    )?.askedMs;
+    // A resumed session may still get the retained messages of an earlier SUBSCRIBE.
+    if (askedMs === undefined || client.habits.isPersistent) continue;
+    report.count("retained at subscribing");
+    const newer = receipts.find(
+      (each) =>
+        each.client.hub === client.hub &&
+        each.atMs < askedMs &&
+        each.message !== undefined &&
+        (each.message.qos > 0 || each.message.from.hub !== client.hub) &&
+        isEarlier(world, message, each.message),
+    );
+    const detail = `${client.name} gets ${describe(message)} at ${atMs} ms, although its hub had ${shown(newer?.message)}`;
+    if (newer !== undefined && !world.history.has("lost-file")) report.wrong("retained/went-back", detail);
+  }
+}
+
+const shown = (message: Message | undefined): string => (message === undefined ? "nothing" : describe(message));
