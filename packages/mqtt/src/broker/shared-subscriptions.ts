@@ -8,7 +8,7 @@
  * `Broker` owns this object, whose size is bounded by the hub's limit on shared subscriptions. The hub leaves a group
  * when the group's last subscriber at this hub has gone.
  */
-import { type Groups, type HostClock, type Joining, type Membership, type Topic, withTimeout } from "@meshwork/events";
+import { type Groups, type HostClock, type Joining, type Membership, sleep, type Topic, withTimeout } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { type GroupJob, type GroupResult, type Hold, headersForHub, type Share, WORK_LIMITS } from "@meshwork/protocol";
 import { LimitError, noRoom } from "../limits.js";
@@ -215,9 +215,9 @@ export class SharedSubscriptions {
     }
   }
 
-  /** Waits without keeping the process alive. */
+  /** Waits, but not beyond the hub's end. */
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.#options.clock.inBackground(ms, resolve));
+    return sleep(this.#options.clock, ms, this.#options.signal);
   }
 
   #offer(group: Group, job: GroupJob, content: Omit<KeyedEvent, "expiresAtMs">, answer: Answer): void {
