@@ -67,11 +67,10 @@ export class Dispatcher {
   /** The numbers of this node's events that were already delivered directly, without waiting for the log. */
   readonly #passedOn = new Queue<number>();
   /**
-   * When a session catches up on missed messages, the hub may offer it an MQTT topic's newest retained message in place
-   * of the outdated ones. For each session, this map holds the MQTT topics for which the hub has done so, so that the
-   * offer is not repeated.
+   * A resumed session may get an MQTT topic's newest retained message in place of the outdated ones that it has missed.
+   * `changes` counts the retained changes before the session resumed, and `topics` lists what it has been offered.
    */
-  readonly #replacements = new WeakMap<Session, Set<string>>();
+  readonly #replacements = new WeakMap<Session, { readonly changes: number; readonly topics: Set<string> }>();
 
   constructor(options: DispatcherOptions) {
     const { topic, retainedTopic, clock, lifetimes, onError } = options;
@@ -203,9 +202,7 @@ export class Dispatcher {
       // closed session. The message is not lost, because the class `Mailboxes` buffers messages for offline clients.
       if (session.isClosed) return;
       session.offer(delivery, origin.event);
-      if (session.behind === undefined) return;
-      if (message.retain && message.qos === 0) this.#noteReplacement(session, message.topic);
-      this.catchUps.add(session);
+      if (session.behind !== undefined) this.catchUps.add(session);
     });
   }
 
@@ -231,24 +228,15 @@ export class Dispatcher {
   /**
    * Offers the session an MQTT topic's newest retained message in place of an outdated one. This is needed only if the
    * newest message has QoS 0. A session that catches up from the log gets the messages with QoS 1 and 2 anyway, but
-   * skips those with QoS 0.
+   * skips those with QoS 0. A message that has arrived during the client's connection was already offered to it.
    */
   #offerReplacement(session: Session, topic: string): void {
-    const message = this.retained.latest(topic);
-    if (message?.qos !== 0 || !this.#noteReplacement(session, topic)) return;
+    const offered = this.#replacements.get(session);
+    const message = offered && this.retained.latest(topic, offered.changes);
+    if (message?.qos !== 0 || offered!.topics.has(topic)) return;
+    offered!.topics.add(topic);
     const origin = { isOwn: this.retained.isChangedHere(topic) };
     this.subscriptions.match(message, origin, (each, delivery) => each === session && session.offer(delivery));
-  }
-
-  /**
-   * Records that the session was offered the topic's newest retained message. Returns false if that was already
-   * recorded.
-   */
-  #noteReplacement(session: Session, topic: string): boolean {
-    const offered = this.#replacements.get(session) ?? new Set();
-    const isNew = !offered.has(topic);
-    this.#replacements.set(session, offered.add(topic));
-    return isNew;
   }
 
   /**
@@ -261,6 +249,7 @@ export class Dispatcher {
 
   /** Queues the messages that a session has missed while its client was offline. */
   resume(session: Session, { passed, letters, since }: Missed): void {
+    this.#replacements.set(session, { changes: this.retained.changes, topics: new Set() });
     if (!includes(passed, this.feed.position)) session.behind = passed;
     else session.outbox.queue.release();
     const replaced: string[] = [];

@@ -219,9 +219,18 @@ export class RetainedMessages {
     return this.#values.lastOf(topic)?.id.startsWith(`${this.#options.self}/`) === true;
   }
 
-  /** Returns the retained message of an MQTT topic. If the message was deleted, the result has an empty payload. */
-  latest(topic: string): Message | undefined {
-    return this.#messageOf(topic, this.#values.lastOf(topic));
+  /** Counts the changes of retained messages since the hub's start. */
+  get changes(): number {
+    return this.#values.changes;
+  }
+
+  /**
+   * Returns the retained message of an MQTT topic, unless it has changed since the count of changes was `changes`. If
+   * the message was deleted, the result has an empty payload.
+   */
+  latest(topic: string, changes: number): Message | undefined {
+    const value = this.#values.lastOf(topic);
+    return value !== undefined && value.order <= changes ? this.#messageOf(topic, value) : undefined;
   }
 
   #valueArrived(topic: string, value: Value): void {

@@ -192,7 +192,7 @@ export class StoredValues {
    * Returns the key's latest entry. Unlike `get`, it returns the entry even if it marks the key as deleted, or has
    * expired.
    */
-  lastOf(key: string): Value | undefined {
+  lastOf(key: string): TakenValue | undefined {
     return this.#latest.lastOf(key);
   }
 
