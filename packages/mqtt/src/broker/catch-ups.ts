@@ -156,3 +156,7 @@ function sharedBy(sessions: ReadonlySet<Session>): Position {
  */
 export const includes = (position: Position, other: Position): boolean =>
   position.rebasedOn(new Incarnations(other.incarnations)).contains(other);
+
+/** Returns the events of `position` that `followed` lacks, or undefined if there are none. */
+export const beyond = (position: Position, followed: Position): Position | undefined =>
+  includes(followed, position) ? undefined : position.without(followed);

@@ -21,7 +21,7 @@ import { EventContents } from "../topics/large-events.js";
 import type { Lifetimes } from "../topics/lifetimes.js";
 import { isRetained, type Message, messageOf } from "../topics/message.js";
 import type { Value } from "../topics/stored-values.js";
-import { CatchUps, includes } from "./catch-ups.js";
+import { beyond, CatchUps, includes } from "./catch-ups.js";
 import { Mailboxes, type Missed } from "./mailboxes.js";
 import { type Origin, Subscriptions } from "./subscriptions.js";
 
@@ -250,6 +250,7 @@ export class Dispatcher {
   /** Queues the messages that a session has missed while its client was offline. */
   resume(session: Session, { passed, letters, since }: Missed): void {
     this.#replacements.set(session, { changes: this.retained.changes, topics: new Set() });
+    session.ahead = beyond(passed, this.feed.position);
     if (!includes(passed, this.feed.position)) session.behind = passed;
     else session.outbox.queue.release();
     const replaced: string[] = [];

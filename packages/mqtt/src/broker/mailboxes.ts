@@ -17,7 +17,7 @@ import { Incarnations, Position, positionFromText } from "@meshwork/log";
 import { clientUser, type Hold, invariant, type Shares } from "@meshwork/protocol";
 import { parseShared } from "../packets/filters.js";
 import { userOf } from "../sessions/client-id.js";
-import { bytesOf, type Delivery } from "../sessions/delivery.js";
+import { bytesOf, type Delivery, hasEvent } from "../sessions/delivery.js";
 import type { StoredSubscription } from "../sessions/session-record.js";
 import { memoryOfFilter, type Subscribed } from "../sessions/subscription-set.js";
 import type { Message } from "../topics/message.js";
@@ -181,7 +181,11 @@ export class Mailboxes {
     // current position (`followed`).
     const passed = new Position(new Incarnations(followed.incarnations));
     passed.merge(positionFromText(stored));
-    const { letters = [], since = followed, until = followed, hasLeftovers = false } = box ?? {};
+    // The stored position includes a new letter if the disk had lost its event, and another hub has sent it back.
+    const isMissed = ({ delivery, changedAtMs }: Letter) =>
+      changedAtMs === undefined || !hasEvent(passed, delivery.eventId!);
+    const letters = box?.letters.filter(isMissed) ?? [];
+    const { since = followed, until = followed, hasLeftovers = false } = box ?? {};
     passed.merge(hasLeftovers ? until : until.without(since));
     return { passed, letters, since, hasLeftovers };
   }

@@ -5,7 +5,7 @@
  */
 
 import { every, type HostClock, SharedWrite, sleep } from "@meshwork/events";
-import { positionToText } from "@meshwork/log";
+import { Incarnations, Position, positionFromText, positionToText } from "@meshwork/log";
 import type { Shares } from "@meshwork/protocol";
 import { type HubLimits, noRoom } from "../limits.js";
 import { parseShared } from "../packets/filters.js";
@@ -16,6 +16,7 @@ import { type Parts, pagePart, readShares, sharePart } from "../sessions/session
 import { fromStored, type SessionRecord, sentBefore } from "../sessions/session-record.js";
 import type { SessionStore } from "../sessions/session-store.js";
 import { memoryOfFilter, type Subscribed, subscribedOf } from "../sessions/subscription-set.js";
+import { beyond } from "./catch-ups.js";
 import type { Dispatcher } from "./dispatcher.js";
 import { Handover } from "./handover.js";
 import { letsMessagesWait } from "./mailboxes.js";
@@ -63,6 +64,8 @@ export class SessionRegistry {
   readonly #handover: Handover;
   #stopCheckpoints = () => {};
   #checkpoints = 0;
+  /** The events that the hub dispatched before its restart, and that its disk has lost. New sessions skip them. */
+  #lost: Position | undefined;
   /**
    * The counts of messages, acknowledgements and events at the last checkpoint. The next checkpoint compares them to
    * see whether there is progress to store.
@@ -79,11 +82,14 @@ export class SessionRegistry {
   start(): void {
     const { store, dispatcher } = this.#options;
     for (const record of store.unfinished()) this.#endEarlier(record);
+    const dispatched = new Position(new Incarnations(dispatcher.feed.position.incarnations));
     for (const record of store.records()) {
+      dispatched.merge(positionFromText(record.position));
       const subscriptions = (store.pagesOf(record) ?? []).flat().map(subscribedOf);
       if (store.isResumable(record))
         dispatcher.mailboxes.open(record.clientId, subscriptions, dispatcher.feed.position);
     }
+    this.#lost = beyond(dispatched, dispatcher.feed.position);
     this.#stopCheckpoints = every(this.#options.clock, CHECKPOINT_MS, () => this.#checkpoint());
   }
 
@@ -124,6 +130,7 @@ export class SessionRegistry {
     if (bytes > 0 && !options.share.hasRoom("overhead", bytes)) throw noRoom(options.share, "overhead", bytes);
     this.wills.returned(clientId, record !== undefined);
     const session = new Session({ ...options, clock, limits, record, feed: dispatcher.feed });
+    session.ahead = this.#lost;
     this.connected.add(session);
     this.#handover.accept(pages);
     for (const [page, subscriptions] of pages?.entries() ?? [])

@@ -8,7 +8,15 @@
  * `Broker` owns this object, whose size is bounded by the hub's limit on shared subscriptions. The hub leaves a group
  * when the group's last subscriber at this hub has gone.
  */
-import { type Groups, type HostClock, type Joining, type Membership, sleep, type Topic, withTimeout } from "@meshwork/events";
+import {
+  type Groups,
+  type HostClock,
+  type Joining,
+  type Membership,
+  sleep,
+  type Topic,
+  withTimeout,
+} from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { type GroupJob, type GroupResult, type Hold, headersForHub, type Share, WORK_LIMITS } from "@meshwork/protocol";
 import { LimitError, noRoom } from "../limits.js";

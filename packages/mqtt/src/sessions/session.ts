@@ -87,6 +87,11 @@ export class Session {
   will: Will | undefined;
   /** The session's position while it is catching up from the log. Undefined while it receives live messages. */
   behind: Position | undefined;
+  /**
+   * The events that the session has passed, but the feed has not. The hub's disk has lost these events. If another hub
+   * sends them back, the feed dispatches them again, and the session must skip them.
+   */
+  ahead: Position | undefined;
   /** The client's QoS 2 messages that await their PUBREL, by packet id. */
   readonly received = new Map<number, ReceivedMessage>();
   releasedN: number;
@@ -161,6 +166,7 @@ export class Session {
   offer(delivery: Delivery, event?: ReadEvent): void {
     const { queue } = this.outbox;
     const { message, eventId, share } = delivery;
+    if (this.ahead !== undefined && event?.isIn(this.ahead)) return;
     if (message.retain && share === undefined) queue.cancelLatest(message.topic);
     if (eventId === undefined) this.#queue(delivery);
     else if (this.behind !== undefined) return;
@@ -170,6 +176,7 @@ export class Session {
     } else {
       this.behind = event!.reached;
       event!.removeFrom(this.behind);
+      if (this.ahead !== undefined) this.behind.merge(this.ahead);
     }
     this.outbox.pump();
   }
@@ -285,6 +292,7 @@ export class Session {
   record(endedAtMs: number | undefined): SessionRecord {
     invariant(!this.isClosed, "a closed MQTT session is not stored");
     const position = (this.behind ?? this.#feed.position).copy();
+    if (this.ahead !== undefined) position.merge(this.ahead);
     const { unconfirmed, packetIds, unreleased, lastId, queue } = this.outbox;
     const retained = new Set(queue.filters);
     const searches = new FilterTree<string>();

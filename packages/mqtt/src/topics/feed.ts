@@ -100,7 +100,8 @@ export class Feed {
   };
 
   #passed(n: number): void {
-    this.#ownN = n;
+    // An event that another hub sends back after damage has a lower number than the events before it.
+    this.#ownN = Math.max(this.#ownN, n);
     for (let next = this.#waiting.first; next !== undefined && next.n <= n; next = this.#waiting.first) {
       this.#waiting.shift();
       next.run();
