@@ -9,6 +9,8 @@ import { type HubWorld, TOPICS } from "./world.js";
 
 /** A write that has begun is on the disk after this time. */
 export const WRITE_MS = 100;
+/** A busy hub writes a message with QoS 0 within this time. */
+export const BATCH_MS = USUAL_LIMITS.batchMs + WRITE_MS;
 /** A hub stores the progress of its sessions, and retries failed writes, at least this often. */
 export const CHECKPOINT_MS = 5_000 + WRITE_MS;
 

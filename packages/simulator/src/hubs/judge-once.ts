@@ -2,8 +2,7 @@
  * Judges that no client gets a message more often than its QoS allows, and that each client gets the messages of one
  * publisher in order. The retained messages that a client gets when it subscribes are not judged here.
  */
-import type { Client } from "./client.js";
-import { CHECKPOINT_MS, WRITE_MS } from "./hub.js";
+import { BATCH_MS, CHECKPOINT_MS, WRITE_MS } from "./hub.js";
 import { mayBeReplaced } from "./judge-retained.js";
 import { describe, FILTERS, type Message, matches, NEVER, type Receipt } from "./ledger.js";
 import { type Case, isDamaged } from "./verdicts.js";
@@ -24,7 +23,7 @@ export function judgeOnce(trial: Case): void {
     const pair = `${client.name} ${message.from.name}`;
     const later = newest.get(pair);
     if (later === undefined || later.serial < message.serial) newest.set(pair, message);
-    else judgeOvertaking(trial, client, message, later);
+    else judgeOvertaking(trial, message, receipt, later);
   }
 }
 
@@ -59,16 +58,24 @@ function isForgotten({ client: { hub }, qos, atMs, confirmedMs }: Receipt, secon
   );
 }
 
-function judgeOvertaking({ world, ledger, report }: Case, client: Client, message: Message, later: Message): void {
+function judgeOvertaking({ world, ledger, report }: Case, message: Message, receipt: Receipt, later: Message): void {
+  const { client, wire, atMs } = receipt;
+  // The client may get the second copy of a message with QoS 1, although it had not subscribed to the first copy.
+  if (message.qos === 1 && message.wires.length > 1 && message.wires[1]!.accepted!.writtenMs < atMs) return;
   const { hub } = message.from;
-  const wasFull = (each: Message) => hub.had("full", each.sentMs, hub.after(each.lastSentMs, 2_000 + WRITE_MS));
+  const wasFull = (each: Message) => hub.had("full", each.sentMs, hub.after(each.lastSentMs, BATCH_MS));
   const isExcused =
     // A full disk refuses a message, and the publisher sends it again after later messages.
     (message.lastSentMs > later.sentMs && wasFull(message)) ||
     // Other sites get the last retained message when the disk has room again.
     (message.retain && message.qos === 0 && client.hub !== hub && wasFull(message)) ||
-    (later.qos === 0 && mayBeReplaced(world, ledger, later, "or replace")) ||
-    isDamaged(world, message);
+    // A client that returns gets the latest value of an MQTT topic that several sites have changed.
+    (message.qos === 0 &&
+      wire.accepted!.writtenMs > message.sentMs &&
+      mayBeReplaced(world, ledger, message, "or replace")) ||
+    // A message that the disk has lost comes when another hub has sent it back.
+    isDamaged(world, message) ||
+    client.hub.had("lost-file", message.sentMs, atMs);
   if (isExcused) report.count("excused overtakings");
   else report.wrong("once/overtook", `${client.name} gets ${describe(message)} after ${describe(later)}`);
 }

@@ -4,6 +4,7 @@
  * change was sent.
  */
 import type { Client } from "./client.js";
+import { BATCH_MS } from "./hub.js";
 import { isLasting } from "./judge-delivery.js";
 import { describe, FILTERS, type Ledger, type Message, NEVER, type Receipt } from "./ledger.js";
 import { type Case, hasWrongClock, isDamaged, isLostToDamage } from "./verdicts.js";
@@ -71,10 +72,25 @@ export function judgeRetained(trial: Case, probes: readonly Client[]): void {
       if (sinceMs === undefined) continue;
       report.count("retained views");
       const found = valueAt(client, sinceMs);
-      if (found !== value) report.missing("retained/subscriber-differs", differs(client, found));
+      if (found !== value && !isLostInCrash(client, found, changes))
+        report.missing("retained/subscriber-differs", differs(client, found));
     }
   }
 }
+
+/** Whether the client may have got a change with QoS 0 that its hub has lost before storing it. */
+function isLostInCrash({ hub }: Client, found: Message | undefined, changes: readonly Message[]): boolean {
+  return (found === undefined ? changes.filter(({ isDeletion }) => isDeletion) : [found]).some(
+    (change) =>
+      change.from.hub === hub &&
+      mayLackEvent(change) &&
+      hub.mayHaveLost(change.receipts[0]?.atMs ?? change.sentMs, BATCH_MS),
+  );
+}
+
+/** Whether the hub passes the message on without storing it first. It does so with a will that its disk refuses. */
+const mayLackEvent = ({ qos, delayMs, from, sentMs }: Message): boolean =>
+  qos === 0 || (delayMs !== undefined && from.hub.had("full", sentMs, NEVER));
 
 /** Whether the change is certainly on a disk. A message with QoS 0 is on a disk if it has reached another hub. */
 const isStored = ({ acknowledgedMs, receipts, from }: Message): boolean =>
@@ -91,7 +107,7 @@ function followsSince({ subscriptions }: Ledger, client: Client, winners: readon
   const own = subscriptions.findLast((each) => each.client === client && each.filter === FILTERS.retained);
   if (own?.untilMs !== NEVER || !client.isReady) return undefined;
   if (own.wire === client.visit!.wire) return own.askedMs;
-  const hasWaited = isLasting(own) && winners.length > 0 && winners.every(({ qos }) => qos > 0);
+  const hasWaited = isLasting(own) && winners.length > 0 && !winners.some(mayLackEvent);
   return hasWaited ? own.askedMs : undefined;
 }
 

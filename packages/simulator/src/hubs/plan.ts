@@ -39,7 +39,7 @@ export function drawPlan(random: Random, seed: number, changes: Partial<HubPlan>
     queuedBytes: random.pick([1_024, 2 ** 20, 2 ** 20]),
     fileBytes: random.pick([2, 8, 32]) * 1024,
     hasShared: random.chance(0.3),
-    faultChance: random.pick([0.1, 0.2, 0.4]),
+    faultChance: random.pick([0.15, 0.3, 0.5]),
     faults: FAULTS.filter(() => random.chance(share)),
     damages: seed % 7 === 3 ? DAMAGES.filter(() => random.chance(0.6)) : [],
     ...changes,
