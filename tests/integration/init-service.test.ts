@@ -17,9 +17,16 @@ function machineIn(namespace: string) {
   const { cwd, env } = emptyMachine();
   const root = join(cwd, "root");
   const prefix = ["ip", "netns", "exec", namespace];
-  const run = async (...args: string[]) => {
+  const runNode = async (...args: string[]) => {
     const options = { cwd, env: { ...process.env, ...env } };
-    return (await promisify(execFile)("ip", [...prefix.slice(1), process.execPath, MESH_BIN, ...args], options)).stdout;
+    return (await promisify(execFile)("ip", [...prefix.slice(1), process.execPath, ...args], options)).stdout;
+  };
+  const run = (...args: string[]) => runNode(MESH_BIN, ...args);
+  /** Calls the console's service, which listens only inside the machine's namespace. */
+  const askConsole = (path: string) => {
+    const { url, token } = JSON.parse(readFileSync(join(root, "var/lib/meshwork/shop.console/console.json"), "utf8"));
+    const request = JSON.stringify([new URL(path, url), { headers: { authorization: `Bearer ${token}` } }]);
+    return runNode("--input-type=module", "-e", `process.stdout.write(await (await fetch(...${request})).text())`);
   };
   /**
    * Runs the command of a systemd unit. As under systemd, the command gets a different working directory and HOME than
@@ -44,7 +51,7 @@ function machineIn(namespace: string) {
     onTestFinished(() => service.stop());
     return service;
   };
-  return { cwd, root, run, startUnit };
+  return { cwd, root, run, askConsole, startUnit };
 }
 
 test("three commands and one ticket make a closed mesh with a keeper, a till and a console", async ({ skip }) => {
@@ -72,6 +79,13 @@ test("three commands and one ticket make a closed mesh with a keeper, a till and
   const stateOf = async (wanted: string): Promise<string | undefined> =>
     JSON.parse(await office.run("describe", wanted, ...ofConsole)).state;
   await eventually("the console sees the till", async () => (await stateOf(writer.name)) === "alive");
+  // No node of this mesh sends telemetry, so the metrics of its topics come from the console's queries.
+  const sales = await eventually("the console lists the sales", async () => {
+    const { topics } = JSON.parse(await office.askConsole("/api/topics"));
+    return topics.find(({ topic, keepers }) => topic === "sales" && keepers.length > 0);
+  });
+  const series = `meshwork_topic_events{node="${keeper.name}",mesh="shop",type="office",topic="sales"}`;
+  expect((await office.askConsole("/metrics")).split("\n")).toContain(`${series} ${sales.events}`);
   await keeper.stop("SIGKILL");
   await eventually("the console reports the office's death", async () => (await stateOf(keeper.name)) === "dead");
   expect(await stateOf(writer.name)).toBe("alive");
