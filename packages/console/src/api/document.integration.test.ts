@@ -328,13 +328,18 @@ test("the check finds answers that do not conform", () => {
   const at = (path: string, body: unknown, status = 200, contentType = "application/json") =>
     contract.complaints({ method: "GET", path, status, contentType, body: JSON.stringify(body) });
   expect(at("/api/health", { status: "ok" })).toEqual([]);
-  expect(at("/api/health", { status: "ok", more: 1 })).toEqual([".more: the document does not name this field"]);
-  expect(at("/api/health", {})).toEqual(["the value: status is missing"]);
+  expect(at("/api/health", { status: "ok", more: 1 })).toEqual(["/more: the document does not name this field"]);
+  expect(at("/api/health", {})).toEqual(["the value: must have required property 'status'"]);
   expect(at("/api/health", { status: "ok" }, 418)).toEqual(["the status 418 is not declared"]);
   expect(at("/api/health", "x", 200, "text/html")).toEqual(["the content type text/html is not declared for 200"]);
-  expect(at("/api/nodes", { atMs: 1, nodes: [{}] })[0]).toContain("nodes[0]: ");
+  expect(at("/api/nodes", { atMs: 1, nodes: [{}] })[0]).toContain("/nodes/0: ");
   const error = { code: "MESH_E_NO_SUCH_TRACE", message: "", hint: "" };
-  expect(at("/api/nodes/x", error, 404)).toEqual(['.code: "MESH_E_NO_SUCH_TRACE" is none of the values']);
+  expect(at("/api/nodes/x", error, 404)).toEqual(["/code: must be equal to one of the allowed values"]);
   expect(at("/api/nothing", error, 500)).toEqual(["500 for an unknown endpoint"]);
-  expect(() => contract.check.complaints({ oneOf: [] }, 1)).toThrow("the schema keyword oneOf is not checked");
+  expect(() => contract.check.complaints({ minimun: 2 }, 1)).toThrow("unknown keyword");
+  const extended = { allOf: [{ $ref: "#/components/schemas/Error" }, { properties: { own: {} } }] };
+  const nested = (item: object) =>
+    contract.check.complaints({ properties: { list: { items: extended } } }, { list: [item] });
+  expect(nested({ ...error, own: 1 })).toEqual([]);
+  expect(nested({ ...error, more: 1 })).toEqual(["/list/0/more: the document does not name this field"]);
 });
