@@ -12,6 +12,7 @@ test("the names of events that come back after a restored backup are known again
   const repeats = new Repeats(shares);
   const topic = {
     key: "m/sales",
+    mayRegainOwnEvents: async () => false,
     onOwnEventsRestored: (listener: () => void) => {
       onRestored = listener;
       return () => {};
@@ -30,7 +31,12 @@ test("the names of events that come back after a restored backup are known again
 test("one client's names do not push out those of another, in the same topic or by using many topics", async () => {
   const shares = new Shares();
   const repeats = new Repeats(shares);
-  const topic = (key: string) => ({ key, onOwnEventsRestored: () => () => {}, async *ownEvents() {} });
+  const topic = (key: string) => ({
+    key,
+    mayRegainOwnEvents: async () => false,
+    onOwnEventsRestored: () => () => {},
+    async *ownEvents() {},
+  });
   const progressOf = (key: string, request = name) => repeats.inTurn(topic(key), request, shares.own, async (it) => it);
   const first = await progressOf("m/sales");
   for (let n = 0; n < 10_100; n++) await progressOf("m/sales", { client: "greedy", name: `${n}` });

@@ -15,6 +15,7 @@ import {
   decodeEvent,
   type Hold,
   isLabelled,
+  MeshError,
   PRODUCT_HEADER,
   requestNameOf,
   type Share,
@@ -56,6 +57,8 @@ export class Progress {
    * been stored. Undefined if the request has no Idempotency-Key.
    */
   #digest: string | undefined;
+  /** The number of first lines that the hash does not cover, because their events are no longer known. */
+  #unknownLines = 0;
 
   constructor(isNamed: boolean) {
     if (isNamed) this.#digest = "";
@@ -64,12 +67,19 @@ export class Progress {
   /** Throws MESH_E_OTHER_REQUEST if an earlier request with the same Idempotency-Key had different content. */
   async check(key: string | undefined, lines: readonly Uint8Array[], share: Share): Promise<void> {
     let digest = "";
-    for (const line of lines.slice(0, this.lines)) {
+    for (const line of lines.slice(this.#unknownLines, this.lines)) {
       const turn = share.step();
       if (turn !== undefined) await turn;
       digest = digestOf(digest, key, line);
     }
     if (lines.length < this.lines || digest !== this.#digest) throw new ClientError("MESH_E_OTHER_REQUEST");
+  }
+
+  /** Counts the first `lines` lines as stored, although their content is not known. */
+  skipTo(lines: number): void {
+    this.lines = lines;
+    this.#unknownLines = lines;
+    this.#digest = "";
   }
 
   add(key: string | undefined, line: Uint8Array, name: EventName, copies: number): void {
@@ -81,7 +91,7 @@ export class Progress {
 }
 
 interface Request {
-  readonly progress: Progress;
+  progress: Progress;
   running: Promise<unknown>;
 }
 
@@ -162,7 +172,7 @@ export class Repeats {
 
   /**
    * Runs requests with the same Idempotency-Key one at a time. Each request stores only those lines of its body that
-   * the earlier requests have not stored.
+   * the earlier requests have not stored. Throws MESH_E_DATA_DIR while the node cannot read its earlier requests.
    */
   async inTurn<T>(
     topic: Topic,
@@ -170,7 +180,10 @@ export class Repeats {
     share: Share,
     work: (progress: Progress) => Promise<T>,
   ): Promise<T> {
-    const own = this.#requestsOf(await this.#of(topic, client, share), client);
+    let all = await this.#of(topic, client, share);
+    // The search may have passed the place of events that have come back meanwhile.
+    while (this.#known.get(topic.key)?.isStale) all = await this.#of(topic, client, share);
+    const own = this.#requestsOf(all, client);
     const request = own.get(name) ?? newRequest();
     own.set(name, request);
     const done = request.running.then(() => work(request.progress));
@@ -231,9 +244,9 @@ export class Repeats {
     for (const key of [...this.#known.keys()]) this.#forget(key);
   }
 
-  async #read(topic: Topic, share: Share, before: TopicRequests = new Map()): Promise<TopicRequests> {
+  async #read(topic: Topic, share: Share, before: TopicRequests | undefined): Promise<TopicRequests> {
     const known: TopicRequests = new Map();
-    release(before);
+    if (before !== undefined) release(before);
     try {
       // Charge this read to the node's own share, not to a client's share. All clients of the topic wait for the read,
       // so one client's limit must not delay it.
@@ -242,15 +255,26 @@ export class Repeats {
         if (turn !== undefined) await turn;
         if (isLabelled(event)) this.#recall(known, name, event);
       }
+      if (before === undefined && (await topic.mayRegainOwnEvents()))
+        throw new MeshError(
+          "MESH_E_DATA_DIR",
+          `the node cannot read some of its events of ${topic.key} now, so it cannot recognise a repeated Idempotency-Key; repeat the request`,
+        );
     } catch (error) {
       release(known);
       throw error;
     }
     // Keep the requests that are already in memory, because they may still be running.
-    for (const [client, requests] of before) {
+    for (const [client, requests] of before ?? []) {
       const own = this.#requestsOf(known, client);
-      for (const [name, request] of requests.entries())
-        if (request.progress.lines >= (own.get(name)?.progress.lines ?? 0)) own.set(name, request);
+      for (const [name, request] of requests.entries()) {
+        const { progress } = own.get(name) ?? request;
+        own.set(name, request);
+        if (progress.lines <= request.progress.lines) continue;
+        request.running = request.running.then(() => {
+          if (progress.lines > request.progress.lines) request.progress = progress;
+        });
+      }
     }
     return known;
   }
@@ -262,9 +286,11 @@ export class Repeats {
     if (client === undefined || given === undefined) return;
     const own = this.#requestsOf(known, client);
     const request = own.get(unquoted(given)) ?? newRequest();
-    // Each event holds one line of a request's body. Skip this event unless all earlier lines of its request were
-    // found. They can be missing because only the latest `OWN_EVENTS` events are searched.
-    if (Number(line) !== request.progress.lines + 1) return;
+    const earlierLines = Number(line) - 1;
+    if (earlierLines < request.progress.lines) return;
+    // Lines are stored in order, so this line proves that all earlier lines were stored too. Their events can be missing
+    // because the disk has lost them, or because only the latest `OWN_EVENTS` events are searched.
+    if (earlierLines > request.progress.lines) request.progress.skipTo(earlierLines);
     // Assume 0 copies, because the log does not record how many keepers confirmed the event.
     request.progress.add(key, body, name, 0);
     own.set(unquoted(given), request);

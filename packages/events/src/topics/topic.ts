@@ -81,6 +81,11 @@ export interface Topic {
   /** Returns the last events that this node has appended and still has on its disk. */
   ownEvents(last: number, share?: Share): AsyncIterable<OwnEvent>;
   /**
+   * Resolves with true if this node's disk lacks some of the node's own events, and these events may be back soon. That
+   * is the case while read errors are recent, and while other keepers repair the log.
+   */
+  mayRegainOwnEvents(): Promise<boolean>;
+  /**
    * Calls the listener whenever this node gets events back from other nodes that it had written itself and then lost,
    * for example by being restored from a backup. If this process has already got such events back, the listener is
    * called at once.
@@ -214,6 +219,13 @@ export class TopicHandle implements Topic {
       // because other writers can append faster than it reads.
       if (position.contains(all)) return;
     }
+  }
+
+  async mayRegainOwnEvents(): Promise<boolean> {
+    const { log, replicator } = await this.#parts.replicas.open(this.key);
+    await log.integrity.countLosses();
+    if (!log.integrity.mayRecover && !replicator.losses.isRepairing) return false;
+    return !log.isEndKnown || log.missing.onlyWriter(writerOf(this.#parts.self)).count > 0;
   }
 
   onOwnEventsRestored(listener: () => void): () => void {

@@ -118,7 +118,8 @@ export class Losses {
     const own = writerOf(this.#parts.host.self.id);
     // A former keeper may also miss the events of other writers.
     const about = log.missing.onlyWriter(own).count === log.missing.count ? "own events" : "all events";
-    for (const { id } of replicator.keepers) {
+    // Keep waiting for events that this disk may still read again, because they can hold the keys of repeated appends.
+    for (const { id } of log.integrity.mayRecover ? [] : replicator.keepers) {
       const reply = log.losses.length > 0 ? await askKeeper(replicator, id, about) : undefined;
       const confirmed = reply?.has?.seen ?? new Position();
       const events = log.missing.sharedWith(confirmed);
