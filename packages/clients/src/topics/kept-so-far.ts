@@ -8,6 +8,9 @@ import { Position } from "@meshwork/log";
 import { keepsTopic, MeshError, type Share } from "@meshwork/protocol";
 import type { HttpHost } from "../host.js";
 
+export const noKeeper = (mesh: string, topic: string): MeshError =>
+  new MeshError("MESH_E_TIMEOUT", `no keeper of ${topic} in ${mesh} answers`);
+
 /** Throws MESH_E_TIMEOUT if no keeper answers. */
 export async function keptSoFar(host: HttpHost, mesh: string, topic: string, share: Share): Promise<Position> {
   const keepers = host.members.entries(mesh).filter(({ record }) => keepsTopic(record.keeps, topic));
@@ -16,7 +19,7 @@ export async function keptSoFar(host: HttpHost, mesh: string, topic: string, sha
   const slot = await share.queue("topicFigures", 1);
   share.checkOpen();
   const { answers } = await askForStatus(host, keepers, topic).finally(() => slot.release());
-  if (answers.length === 0) throw new MeshError("MESH_E_TIMEOUT", `no keeper of ${topic} in ${mesh} answers`);
+  if (answers.length === 0) throw noKeeper(mesh, topic);
   const all = new Position();
   for (const { position } of answers) all.merge(position);
   return all;

@@ -15,7 +15,7 @@ import { formatFor, MEDIA_TYPES } from "./event-lines.js";
 import type { EventStreams } from "./event-streams.js";
 import { beginningOf, firstIdOf } from "./first-id.js";
 import { givenEvent } from "./given-event.js";
-import { keptSoFar } from "./kept-so-far.js";
+import { keptSoFar, noKeeper } from "./kept-so-far.js";
 import type { ReaderName, Readers } from "./readers.js";
 import { sendEvents } from "./send-events.js";
 
@@ -79,18 +79,23 @@ export function readRoutes({ host, clients, streams, readers, groups }: ReadRout
    * event if `last=0`.
    */
   const begin = async ({ params, query, share }: Exchange, reader: ReaderName) => {
-    const known = await readers.positionOf(reader);
-    if (known !== undefined || textIn(query, "last") === undefined) return known ?? new Position();
-    if (quantityIn(query, "last", "whole") !== 0)
-      throw new ClientError(
-        "MESH_E_INVALID_INPUT",
-        "a named reader begins with the first event, or with last=0 at the next one",
-      );
-    // Store the new reader's starting position now. Otherwise, if the client were killed before it confirmed an event,
-    // it would start again at the topic's new end, and miss the events in between.
-    const now = await keptSoFar(host, textIn(query, "mesh") ?? host.self.mesh, params.topic!, share);
-    await readers.confirm(reader, now, KEEPERS_WORD);
-    return now;
+    const atEnd = async (mayExist: boolean) => {
+      const [mesh, topic] = [textIn(query, "mesh") ?? host.self.mesh, params.topic!];
+      if (quantityIn(query, "last", "whole") !== 0)
+        throw new ClientError(
+          "MESH_E_INVALID_INPUT",
+          "a named reader begins with the first event, or with last=0 at the next one",
+        );
+      // Some keeper might still tell the topic's end. A reader that is not new would then skip its backlog.
+      if (mayExist) throw noKeeper(mesh, topic);
+      const end = await keptSoFar(host, mesh, topic, share);
+      // A client that has left may have begun to read at another node.
+      share.checkOpen();
+      return end;
+    };
+    return (
+      (await readers.positionOf(reader, textIn(query, "last") === undefined ? undefined : atEnd)) ?? new Position()
+    );
   };
 
   /**

@@ -12,7 +12,7 @@ import {
   type Events,
   MAX_POSITION_CHARS,
 } from "@meshwork/events";
-import { type Disk, memoryOf, type Position, type PositionGate, positionToText } from "@meshwork/log";
+import { type Disk, KEEPERS_WORD, memoryOf, type Position, type PositionGate, positionToText } from "@meshwork/log";
 import { clientUser, DecodeError, MeshError, type Shares } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
@@ -70,10 +70,17 @@ export class Readers {
   /**
    * Resolves with the reader's position, or with undefined if the reader has confirmed nothing yet. Throws
    * MESH_E_OVERLOADED if the node has no room for the reader.
+   *
+   * `start` supplies the first position of a reader that has none. That position is stored at once. Otherwise a client
+   * that is killed before its first confirmation would start again at the topic's new end, and miss the events in
+   * between. `mayExist` tells `start` that the keepers have not answered, so that the reader may not be new.
    */
-  positionOf(name: ReaderName): Promise<Position | undefined> {
+  positionOf(name: ReaderName, start?: (mayExist: boolean) => Promise<Position>): Promise<Position | undefined> {
     return this.#with(name, async (reader) => {
       await reader.load();
+      const first = reader.hasPosition ? undefined : await start?.(reader.mayBeInMesh);
+      // Another request may have begun the reader meanwhile. A later start would skip events of that request's stream.
+      if (first !== undefined && !reader.hasPosition) await this.confirm(name, first, KEEPERS_WORD);
       return reader.hasPosition ? reader.cursor.position : undefined;
     });
   }
@@ -110,6 +117,8 @@ export class Readers {
     reader.users++;
     try {
       return await work(reader);
+    } catch (error) {
+      throw isOfSystem(error) ? diskError(error) : error;
     } finally {
       reader.users--;
     }
@@ -136,7 +145,7 @@ export class Readers {
   #load(): Promise<void> {
     this.#loading ??= this.#read().catch((error) => {
       this.#loading = undefined;
-      throw new MeshError("MESH_E_DATA_DIR", `the positions of readers: ${(error as Error).message}`, { cause: error });
+      throw diskError(error);
     });
     return this.#loading;
   }
@@ -160,6 +169,12 @@ export class Readers {
 }
 
 const idOf = ({ client, topic, name }: ReaderName): string => `${client} ${topic} ${name}`;
+
+/** Whether the operating system has reported the error, as it does with ENOSPC for a full disk. */
+const isOfSystem = (error: unknown): boolean => /^E[A-Z]+$/.test((error as NodeJS.ErrnoException).code ?? "");
+
+const diskError = (cause: unknown) =>
+  new MeshError("MESH_E_DATA_DIR", `the positions of readers: ${(cause as Error).message}`, { cause });
 
 const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", detail);
 

@@ -46,14 +46,14 @@ export class ClientReader {
   hasPosition: boolean;
   /** Counts the requests that use the reader now. */
   users = 0;
+  /** Whether the mesh has a cursor for this reader, or the keepers have not answered the last `load`. */
+  mayBeInMesh = false;
   readonly #options: ClientReaderOptions;
   #record: ReaderRecord["store"] | undefined;
   #lastStore: RecordStore | undefined;
   #loading: Promise<void> | undefined;
   #wasLoaded = false;
   #isOfThisNode = false;
-  /** Whether the mesh may have stored a cursor for this reader. */
-  #isInMesh = false;
   #cancelLoad = () => {};
   #isClosed = false;
 
@@ -102,7 +102,7 @@ export class ClientReader {
     this.#lastStore = record?.inner;
     this.#wasLoaded = true;
     if (record === undefined) return;
-    this.#isInMesh = record.done !== undefined || !record.isCurrent;
+    this.mayBeInMesh = record.done !== undefined || !record.isCurrent;
     if (!record.isCurrent) this.#loadLater();
     if (this.isEarlier && !record.isCurrent) return;
     // Earlier versions of meshwork stored a reader's cursor only at its node, so two nodes could have separate readers
@@ -176,13 +176,13 @@ export class ClientReader {
   async forget(): Promise<void> {
     await this.load();
     const { hasPosition } = this;
-    if (this.#isInMesh && this.#record === undefined && !this.#isOfThisNode)
+    if (this.mayBeInMesh && this.#record === undefined && !this.#isOfThisNode)
       throw new MeshError("MESH_E_TIMEOUT", "no keeper answers, so the mesh cannot forget the reader now");
     await this.#reset();
     // If this reader's cursor is stored only at this node, write an empty cursor file again. Without that file, the
     // reader would adopt the cursor that another node's reader has stored in the mesh under the same name.
     if (this.#isOfThisNode) await this.confirm(new Position());
-    else if (hasPosition || this.#isInMesh) await this.#record?.remove();
+    else if (hasPosition || this.mayBeInMesh) await this.#record?.remove();
   }
 }
 
