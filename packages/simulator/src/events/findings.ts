@@ -78,6 +78,11 @@ export const JUDGES = {
   retained: ["hubs-differ", "subscriber-differs", "outdated", "went-back"],
   /** A will is published if its connection ends without a DISCONNECT and its delay passes, and at no other time. */
   wills: ["without-cause", "early", "cancelled-but-sent", "missing"],
+  /**
+   * An HTTP reader skips no event, and an export that ends without an error has its node's events. A repeated
+   * Idempotency-Key stores nothing twice, and gets the same answer. No valid request fails for ever.
+   */
+  http: ["skipped", "short-export", "stored-twice", "repeat-refused", "wrong-id", "lost", "failed"],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
   /**

@@ -33,7 +33,7 @@ export function drawPlan(random: Random, seed: number, changes: Partial<HubPlan>
   const plan: HubPlan = {
     hubs,
     lastHubStarts: hubs === 1 ? "together" : lastHubStarts,
-    hasHttp: seed % 4 === 1,
+    hasHttp: seed % 8 === 1,
     devices: random.intBetween(3, 6),
     copies: needsCopy && hubs - Number(lastHubStarts !== "together") > 1 ? 1 : 0,
     queuedBytes: random.pick([1_024, 2 ** 20, 2 ** 20]),

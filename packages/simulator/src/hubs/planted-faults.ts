@@ -14,8 +14,10 @@ import {
   SessionRegistry,
   Wills,
 } from "@meshwork/mqtt/hub";
+import { HTTP_FAULTS } from "./http-faults.js";
 
 export const HUB_FAULTS = {
+  ...HTTP_FAULTS,
   // The session skips the part of the log that it had not read when its client left.
   "read-missed-messages": () =>
     replace(Mailboxes, "take", (take) => (clientId, stored, followed) => ({

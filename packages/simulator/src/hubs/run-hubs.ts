@@ -8,6 +8,7 @@ import type { Finding } from "../events/findings.js";
 import { RECOVERY_MS } from "../events/history.js";
 import { catchingRejections, stackOf } from "../events/run-events.js";
 import { Devices } from "./devices.js";
+import { HttpClients } from "./http-clients.js";
 import type { HubPlan } from "./plan.js";
 import { HUB_FAULTS, type HubFault } from "./planted-faults.js";
 import { HubWorld } from "./world.js";
@@ -39,6 +40,7 @@ export interface HubsResult {
 
 export async function runHubs({ seed, omit, traced, plan }: HubsOptions): Promise<HubsResult> {
   const world = new HubWorld(seed, traced !== undefined, plan);
+  if (world.plan.hasHttp) world.workloads.push(new HttpClients(world));
   const faults = new Faults(world, new Damages(world, seed));
   world.workloads.push(new Devices(world));
   const { clock, uncaught } = world.mesh;

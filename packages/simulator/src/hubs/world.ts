@@ -7,7 +7,7 @@ import { drawPlan, type HubPlan } from "./plan.js";
 export const TOPICS = { mqtt: "devices", http: "sales" } as const;
 
 export class HubWorld extends Stage<HubPlan> {
-  readonly mainTopic = TOPICS.mqtt;
+  readonly mainTopic: string;
   /** Counts what the judges have checked, to show that they had something to judge. */
   readonly counts: Record<string, number> = {};
 
@@ -15,6 +15,7 @@ export class HubWorld extends Stage<HubPlan> {
     const random = new Random(seed, "hubs");
     super(seed, random, drawPlan(random, seed, changes), isTraced);
     const { hubs, hasHttp, fileBytes } = this.plan;
+    this.mainTopic = hasHttp && seed % 16 === 1 ? TOPICS.http : TOPICS.mqtt;
     const keep = {
       [TOPICS.mqtt]: { days: 30 },
       [`${TOPICS.mqtt}.retained`]: { compact: true },

@@ -1,0 +1,95 @@
+import { damageText, textsOf } from "@meshwork/events/testing";
+import { expect, test } from "vitest";
+import { HttpPorts, type HttpRequest } from "./http-port.js";
+import { runHubs } from "./run-hubs.js";
+import { HubWorld } from "./world.js";
+
+test.each([
+  ["confirm-only-what-was-sent", 1, "http/skipped"],
+  ["recall-keys", 1, "http/stored-twice"],
+] as const)("without the rule %s, seed %i shows %s", async (omit, seed, verdict) => {
+  const plan = { hasHttp: true, faults: ["crash"], damages: [], faultChance: 0.4 } as const;
+  const { findings } = await runHubs({ seed, omit, plan });
+  expect(findings.map((finding) => finding.verdict)).toContain(verdict);
+  expect((await runHubs({ seed, plan })).failure).toBeUndefined();
+});
+
+/** Runs a test with the keepers `hub1` and `hub2`, the member `node1` and the leaf `leaf1`, which all serve HTTP. */
+async function withPorts(body: (world: HubWorld, ports: HttpPorts) => Promise<void>): Promise<void> {
+  const world = new HubWorld(1, false, { hasHttp: true, hubs: 2 });
+  const ports = new HttpPorts(world, world.random);
+  world.addMachine("leaf1", { leaf: {} });
+  world.phase = "healed";
+  world.workloads.push({ onStart: (node) => ports.open(node), step: () => {}, finish: async () => {} });
+  for (const machine of world.mesh.machines) world.start(machine);
+  const testing = world.mesh.sleep(10_000).then(() => body(world, ports));
+  await world.mesh.clock.runUntil(testing, 600_000);
+  expect([world.findings, world.mesh.uncaught]).toEqual([[], []]);
+}
+
+async function statusOf(ports: HttpPorts, machine: string, request: HttpRequest): Promise<number | undefined> {
+  const connection = ports.send(machine, request);
+  await connection.body();
+  return connection.status;
+}
+
+const FROM_NOW: HttpRequest = { method: "GET", url: "/topics/sales?reader=billing&last=0&live=0" };
+const order = (key: string, ...lines: string[]): HttpRequest => ({
+  method: "POST",
+  url: "/topics/sales?copies=1",
+  headers: { "idempotency-key": key, "content-type": "application/x-ndjson" },
+  body: lines.join("\n"),
+});
+
+test("a new reader can begin with last=0 at a leaf", () =>
+  withPorts(async (_, ports) => {
+    await statusOf(ports, "hub1", order("first", '"old"'));
+    expect(await ports.send("leaf1", FROM_NOW).body()).toBe("");
+    await statusOf(ports, "node1", order("second", '"new"'));
+    expect(await ports.send("leaf1", FROM_NOW).body()).toContain("new");
+  }));
+
+test("a reader with last=0 keeps its backlog at a new node while one of two keepers does not answer", () =>
+  withPorts(async ({ mesh }, ports) => {
+    await statusOf(ports, "hub1", FROM_NOW);
+    await statusOf(ports, "node1", order("first", '"backlog"'));
+    const [node, keeper] = [mesh.machine("node1").node!, mesh.machine("hub2").node!];
+    mesh.setLatency(node, keeper, 20_000);
+    const status = await statusOf(ports, "node1", FROM_NOW);
+    expect(await ports.send("hub1", FROM_NOW).body()).toContain("backlog");
+    expect(status).toBe(504);
+  }));
+
+test("a confirmation on a full disk gets 507", () =>
+  withPorts(async ({ mesh }, ports) => {
+    await statusOf(ports, "node1", order("first", "1"));
+    const line = await ports.send("node1", { method: "GET", url: "/topics/sales?reader=billing&live=0" }).body();
+    mesh.machine("node1").drive.setFull(true);
+    const confirmation = { method: "PUT", url: "/topics/sales/readers/billing", body: line! } as const;
+    expect(await statusOf(ports, "node1", confirmation)).toBe(507);
+  }));
+
+test("a node that cannot read its log refuses idempotency keys until it knows the earlier ones again", () =>
+  withPorts(async ({ mesh }, ports) => {
+    const { drive, node } = mesh.machine("node1");
+    await statusOf(ports, "node1", order("first", "1"));
+    drive.setFailingReads((path) => path.endsWith(".log"));
+    node!.crash();
+    await mesh.sleep(10_000);
+    expect(await statusOf(ports, "node1", order("first", "1"))).toBe(507);
+    drive.setFailingReads(false);
+    await mesh.until(async () => (await statusOf(ports, "node1", order("first", "1")))! < 300);
+    expect(await textsOf(mesh.machine("node1").node!, "sales")).toEqual(["1"]);
+  }));
+
+test("a repeated request stores nothing twice if the node has lost only its first line", () =>
+  withPorts(async ({ mesh }, ports) => {
+    await statusOf(ports, "node1", order("first", '"tea"'));
+    await statusOf(ports, "node1", order("first", '"tea"', '"cake"'));
+    await damageText(mesh, "node1", "sales", "tea");
+    mesh.machine("node1").node!.crash();
+    await mesh.sleep(10_000);
+    expect(await statusOf(ports, "node1", order("first", '"tea"', '"other"'))).toBe(422);
+    await statusOf(ports, "node1", order("first", '"tea"', '"cake"', '"milk"'));
+    expect(await textsOf(mesh.machine("node1").node!, "sales")).toEqual(['"tea"', '"cake"', '"milk"']);
+  }));
