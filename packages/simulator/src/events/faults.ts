@@ -85,6 +85,7 @@ export class Faults {
     clock: ({ name }) => {
       const { mesh, random } = this.#world;
       mesh.machine(name).clockErrorMs = random.pick([-1, 1]) * random.pick([500, 60_000, 400 * 86_400_000]);
+      this.#world.log(`the clock of ${name} is ahead by ${mesh.machine(name).clockErrorMs} ms`);
     },
   };
 
