@@ -50,8 +50,9 @@ export async function sharedFilters(
       // can append events with any key, and could otherwise overwrite another hub's sessions.
       if (!key?.startsWith(`${from.id}/`) || from.id === except) continue;
       const expiresAtMs = labels?.expiresAtMs;
-      const hasExpired = expiresAtMs !== undefined && expiresAtMs <= events.retentionClock.timeFor(changedAtMs);
-      const record = hasExpired ? undefined : readSession(labels?.body);
+      const stored = readSession(labels?.body);
+      const nowMs = events.retentionClock.timeFor(stored?.endedAtMs ?? changedAtMs);
+      const record = expiresAtMs !== undefined && expiresAtMs <= nowMs ? undefined : stored;
       const filters =
         record?.subscriptions.map(({ filter }) => ({ filter, expirySeconds: record.expirySeconds })) ?? [];
       sessions.apply(key, {

@@ -9,7 +9,7 @@ import { type Position, positionToText } from "@meshwork/log";
 import { clientUser, type MeshError, type Share, type Shares, type User } from "@meshwork/protocol";
 import { LimitError, noRoom } from "../limits.js";
 import { Reason, type Will } from "../packets/packet.js";
-import { StoredValues, type StoredValuesOptions } from "../topics/stored-values.js";
+import { StoredValues, type StoredValuesOptions, type Value } from "../topics/stored-values.js";
 import { userOf } from "./client-id.js";
 import type { Session } from "./session.js";
 import { SessionIndex } from "./session-index.js";
@@ -57,13 +57,18 @@ interface Saving {
   hasFailed: boolean;
 }
 
+interface SessionStoreOptions extends Omit<StoredValuesOptions, "timeFor"> {
+  /** Returns the present time, to be compared with a deadline that was set at `setAtMs`. */
+  readonly timeFor: (setAtMs: number) => number;
+}
+
 export class SessionStore {
   /**
    * Whether the sessions' records were found on this node's own disk at startup. It is false on a new disk, and if the
    * records were copied back from other nodes.
    */
   isOfThisDisk = false;
-  readonly #options: StoredValuesOptions;
+  readonly #options: SessionStoreOptions;
   readonly #values: StoredValues;
   readonly #saving = new Map<string, Saving>();
   readonly #shares: Shares;
@@ -71,7 +76,7 @@ export class SessionStore {
   readonly #recordKeys = new Set<string>();
   readonly #partKeys = new Set<string>();
 
-  constructor(options: StoredValuesOptions, shares: Shares) {
+  constructor(options: SessionStoreOptions, shares: Shares) {
     const onKey = (key: string, isPresent: boolean) => {
       const levels = key.split("/").length;
       const keys = levels === RECORD_LEVELS ? this.#recordKeys : levels > RECORD_LEVELS ? this.#partKeys : undefined;
@@ -83,7 +88,17 @@ export class SessionStore {
     this.#shares = shares;
     this.#index = new SessionIndex(shares);
     const owners = { of: ownerOf, bytes: shares.pool("mqttSessionBytes") };
-    this.#values = new StoredValues({ ...options, filter: `${options.self}/#`, isPrivate: true, owners, onKey });
+    // A session's expiry counts from the end of its connection. The record may have been written again since then,
+    // after the clock has jumped.
+    const timeFor = ({ body, changedAtMs }: Value) => options.timeFor(readSession(body)?.endedAtMs ?? changedAtMs);
+    this.#values = new StoredValues({
+      ...options,
+      timeFor,
+      filter: `${options.self}/#`,
+      isPrivate: true,
+      owners,
+      onKey,
+    });
   }
 
   /**
@@ -157,7 +172,7 @@ export class SessionStore {
 
   /** Whether the session has not expired. An expired session stays stored until its will has been sent. */
   isResumable({ expirySeconds, endedAtMs = this.nowMs }: SessionRecord): boolean {
-    const nowMs = this.#options.timeFor?.(endedAtMs) ?? this.#options.clock.wallMs();
+    const nowMs = this.#options.timeFor(endedAtMs);
     return expirySeconds > 0 && endedAtMs + expirySeconds * 1_000 > nowMs;
   }
 

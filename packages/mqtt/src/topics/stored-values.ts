@@ -62,7 +62,7 @@ export interface StoredValuesOptions {
   readonly topic: Topic;
   readonly clock: HostClock;
   /** If this option is set, it must confirm that a value has expired. It returns the present time for that value. */
-  readonly timeFor?: (changedAtMs: number) => number;
+  readonly timeFor?: (value: Value) => number;
   /** The id of this node. */
   readonly self: string;
   /** The store reads only the keys that match this filter. */
@@ -305,7 +305,7 @@ export class StoredValues {
   #isGone(value: Value): boolean {
     const { clock, timeFor } = this.#options;
     if (value.body === undefined) return true;
-    return isExpired(value, clock) && (timeFor === undefined || value.expiresAtMs! <= timeFor(value.changedAtMs));
+    return isExpired(value, clock) && (timeFor === undefined || value.expiresAtMs! <= timeFor(value));
   }
 
   async close(): Promise<void> {
