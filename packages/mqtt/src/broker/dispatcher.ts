@@ -40,7 +40,7 @@ export interface DispatcherOptions {
   readonly limits: HubLimits;
   readonly shares: Shares;
   readonly lifetimes: Lifetimes;
-  readonly history: Pick<History, "has" | "isBefore">;
+  readonly history: Pick<History, "has" | "covers">;
   /** Returns the hub's own topics below `$SYS` that match the filter. */
   readonly systemTopics: (filter: string) => readonly Message[];
   /** Whether a rule has deleted the topic. */
@@ -83,7 +83,7 @@ export class Dispatcher {
     this.retained = new RetainedMessages({
       ...options,
       topic: retainedTopic,
-      isHistory: (timeMs) => options.history.isBefore(timeMs),
+      isHistory: (node, timeMs) => options.history.covers(node, timeMs),
       announce: (message) => this.announce(message),
     });
     this.catchUps = new CatchUps({

@@ -37,8 +37,8 @@ export interface RetainedOptions extends Pick<StoredValuesOptions, "topic" | "cl
   readonly lifetimes: Lifetimes;
   readonly shares: Shares;
   readonly limits: Pick<HubLimits, "retainedMessages" | "retainedBytes">;
-  /** Whether the time is before the hub's first start. Events from that period are not delivered to clients. */
-  readonly isHistory: (timeMs: number) => boolean;
+  /** Whether the hub would not deliver an event that this node has written at this time (`History`). */
+  readonly isHistory: (node: string, timeMs: number) => boolean;
   /**
    * Delivers a retained message to subscribers. Called if the message has arrived only in `<topic>.retained`, and not
    * in the topic that stores all MQTT messages.
@@ -235,7 +235,7 @@ export class RetainedMessages {
 
   #valueArrived(topic: string, value: Value): void {
     if (!isNews(value, this.#values.lastOf(topic)) || !isNews(value, this.early.get(topic))) return;
-    if (this.#options.isHistory(value.changedAtMs)) this.#announce(topic, value);
+    if (this.#options.isHistory(writerOfId(value.id), value.changedAtMs)) this.#announce(topic, value);
     else this.early.set(topic, value);
   }
 

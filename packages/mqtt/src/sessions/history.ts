@@ -129,8 +129,13 @@ export class History {
     this.#begin(this.#begunMs);
   }
 
+  /** Whether an event that arrives now is history, if the node `id` has written it at `timeMs`. */
+  covers(id: string, timeMs: number): boolean {
+    return !this.#met.has(id) && this.#isBefore(timeMs);
+  }
+
   /** Whether this time is before the hub's first start. */
-  isBefore(timeMs: number): boolean {
+  #isBefore(timeMs: number): boolean {
     if (timeMs >= this.#begunMs) return false;
     const { clock } = this.#options;
     // The hub's first start cannot be later than the start of this process. If the stored time of the first start is
@@ -142,7 +147,7 @@ export class History {
 
   has(event: ReadEvent): boolean {
     const { id } = event.from;
-    if (!this.isBefore(event.time)) return false;
+    if (!this.#isBefore(event.time)) return false;
     if (!this.#met.has(id)) this.#meetIfProgram(id);
     return !this.#met.has(id) || event.isIn(this.#events);
   }
