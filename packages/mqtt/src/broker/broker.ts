@@ -104,7 +104,7 @@ export class Broker {
           : dispatcher.lifetimes.limit(message, timeMs),
       unwanted: (filter, share) => this.#unwantedBy(filter, share),
     });
-    const publishWill = (last: LastWill) => this.#publishWill(last);
+    const publishWill = (last: LastWill, done: () => void) => this.#publishWill(last, done);
     this.#options = options;
     this.#startedAtMs = clock.nowMs();
     this.clock = clock;
@@ -230,21 +230,22 @@ export class Broker {
     return isOwn || elsewhere.has(groupOf(filter)) ? undefined : before;
   }
 
-  #publishWill({ clientId, will, heardAtMs }: LastWill): void {
+  #publishWill({ clientId, will, heardAtMs }: LastWill, done: () => void): void {
     const { warn, mayPublish } = this.#options;
     const { willDelayInterval: _, ...properties } = will.properties;
     const message = { ...will, packetId: undefined, properties };
     const user = userOf(clientId);
     // Check again that the client may publish its will, because it may have lost that right since it connected.
-    if (isReserved(will.topic) || !mayPublish(user, will.topic, clientId.slice(user.length + 1))) return;
-    const publish = (qos: typeof will.qos) => {
+    if (isReserved(will.topic) || !mayPublish(user, will.topic, clientId.slice(user.length + 1))) return void done();
+    const publish = (qos: typeof will.qos): void => {
       // If the will cannot be stored, publish it again with QoS 0. This hub's clients then get it although it is not
       // stored, and still learn that the device is gone.
-      const onDone = (error: unknown, n: number) => error !== undefined && n === 0 && qos > 0 && publish(0);
+      const onDone = (error: unknown, n: number) => (error !== undefined && n === 0 && qos > 0 ? publish(0) : done());
       try {
         this.intake.publish(clientId, { ...message, qos }, { heardAtMs, onDone });
       } catch (error) {
         warn(error);
+        done();
       }
     };
     publish(will.qos);

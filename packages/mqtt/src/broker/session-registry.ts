@@ -47,7 +47,8 @@ export interface SessionRegistryOptions {
   readonly dispatcher: Dispatcher;
   readonly shared: SharedSubscriptions;
   readonly limits: HubLimits;
-  readonly publishWill: (last: LastWill) => void;
+  /** Calls `done` when the will is stored, or cannot be stored. */
+  readonly publishWill: (last: LastWill, done: () => void) => void;
   readonly onError: (error: unknown) => void;
 }
 
@@ -95,7 +96,7 @@ export class SessionRegistry {
 
   /**
    * Ends a session that the hub's previous process left unfinished. Either the hub crashed while the client was
-   * connected, or it stopped while the client's will was still delayed.
+   * connected, or it ended before it had published the client's will.
    */
   #endEarlier({ will: stored, heardAtMs = 0, ...record }: SessionRecord): void {
     const { store } = this.#options;
@@ -111,8 +112,8 @@ export class SessionRegistry {
     const will = stored && fromStored(stored);
     const delayMs = will === undefined ? 0 : delayMsOf(will, expirySeconds);
     const waitMs = Math.min(delayMs, Math.max(RETURN_MS, endedAtMs + delayMs - store.nowMs));
-    const waits = will !== undefined && this.wills.send({ clientId, will, heardAtMs }, waitMs);
-    store.save(waits ? { ...ended, will: stored, heardAtMs } : ended);
+    store.save(will === undefined ? ended : { ...ended, will: stored, heardAtMs });
+    if (will !== undefined) this.wills.send({ clientId, will, heardAtMs }, waitMs);
   }
 
   /**
@@ -259,13 +260,14 @@ export class SessionRegistry {
     };
     const last = hasWill && will !== undefined ? { clientId, will, heardAtMs: client.heardAtMs } : undefined;
     const delayMs = last === undefined ? 0 : delayMsOf(last.will, expirySeconds);
-    if (delayMs === 0) session.will = undefined;
+    session.will = last?.will;
     if (isLasting) {
       const shares = [...pinned].map(([packetId, delivery]) => sharePart(packetId, delivery));
       store.save(session.record(store.nowMs), settle, new Map([...changedPages(session), ...shares]));
       dispatcher.mailboxes.open(clientId, subscriptions, dispatcher.feed.position, session.leftovers);
     } else {
-      store.forget(clientId);
+      if (last === undefined) store.forget(clientId);
+      else store.save({ ...session.record(store.nowMs), subscriptions: [], shares: undefined });
       settle();
     }
     this.#handover.offer(session);
@@ -274,13 +276,19 @@ export class SessionRegistry {
     if (last !== undefined) this.wills.send(last, delayMs);
   }
 
+  /**
+   * A will stays in its session's record until it is stored as a message. If the hub crashes in between, it publishes
+   * the will when it starts.
+   */
   #publishWill(last: LastWill): void {
     const { store, publishWill } = this.#options;
-    publishWill(last);
-    // If the client's last will was published after a delay, the stored session still contains it. Remove the will from
-    // the stored session, so that the hub does not publish it again after a restart.
-    const record = store.get(last.clientId);
-    if (record?.will !== undefined && record.endedAtMs !== undefined) store.save({ ...record, will: undefined });
+    const endedAtMs = store.get(last.clientId)?.endedAtMs;
+    publishWill(last, () => {
+      const record = store.get(last.clientId);
+      if (endedAtMs === undefined || record?.endedAtMs !== endedAtMs) return;
+      if (record.expirySeconds === 0) store.forget(last.clientId);
+      else store.save({ ...record, will: undefined });
+    });
   }
 
   #save(session: Session, done?: (error?: unknown) => void): void {

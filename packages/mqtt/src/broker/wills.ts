@@ -56,22 +56,18 @@ export class Wills {
     return this.#waiting.size;
   }
 
-  /** Publishes or schedules a will. Returns true if the will has to wait for its delay. */
-  send(last: LastWill, delayMs: number): boolean {
+  /** Publishes or schedules a will. */
+  send(last: LastWill, delayMs: number): void {
     const { clientId } = last;
     const share = this.#shares.open(clientUser(userOf(clientId)));
     const turn = delayMs > 0 ? undefined : share.step();
-    if (delayMs <= 0 && turn === undefined) {
-      this.#publish(last);
-      return false;
-    }
+    if (delayMs <= 0 && turn === undefined) return void this.#publish(last);
     const waitMs = Math.min(delayMs, MAX_TIMER_MS);
     const goOn = () => this.send(this.#take(clientId)!, delayMs - waitMs);
     const cancel = delayMs > 0 ? this.#clock.inBackground(waitMs, goOn) : undefined;
     const waiting = { last, cancel, memory: share.count("stored", memoryOfWill(last.will)) };
     this.#waiting.set(clientId, waiting);
     void turn?.then(() => this.#waiting.get(clientId) === waiting && this.#end(clientId, false));
-    return delayMs > 0;
   }
 
   /**
