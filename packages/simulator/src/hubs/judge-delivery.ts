@@ -5,7 +5,7 @@
 import { WRITE_MS } from "./hub.js";
 import { mayBeReplaced } from "./judge-retained.js";
 import { describe, FILTERS, type Message, matches, NEVER, type Subscription } from "./ledger.js";
-import { type Case, isLostToDamage } from "./verdicts.js";
+import { type Case, isLostToDamage, mayBeHistory } from "./verdicts.js";
 
 export function judgeDelivery(trial: Case): void {
   const { ledger, clients, report } = trial;
@@ -36,7 +36,12 @@ export function isLasting({ client, qos, askedMs, fromMs, untilMs }: Subscriptio
 function judgeOne({ world, ledger, report }: Case, message: Message, { client }: Subscription): void {
   report.count("deliveries");
   if (message.receipts.some((receipt) => receipt.client === client)) return;
-  if (isLostToDamage(world, message) || mayBeReplaced(world, ledger, message)) report.count("excused losses");
+  if (
+    isLostToDamage(world, message) ||
+    mayBeReplaced(world, ledger, message) ||
+    mayBeHistory(world, message, client.hub)
+  )
+    report.count("excused losses");
   else report.missing("delivery/lost", `${client.name} lacks ${describe(message)}`);
 }
 

@@ -2,7 +2,7 @@
  * Judges that no client gets a message more often than its QoS allows, and that each client gets the messages of one
  * publisher in order. The retained messages that a client gets when it subscribes are not judged here.
  */
-import { BATCH_MS, CHECKPOINT_MS, WRITE_MS } from "./hub.js";
+import { BATCH_MS, CHECKPOINT_MS } from "./hub.js";
 import { mayBeReplaced } from "./judge-retained.js";
 import { describe, FILTERS, type Message, matches, NEVER, type Receipt } from "./ledger.js";
 import { type Case, isDamaged } from "./verdicts.js";
@@ -33,7 +33,7 @@ function judgeRepeat(trial: Case, message: Message, first: Receipt, second: Rece
   if ((message.qos === 1 && message.wires.length > 1) || (first.qos === 1 && first.confirmedMs === NEVER)) return;
   const isShared = matches(FILTERS.shared, message.topic);
   const isExcused =
-    wasPublishedAgain(message) ||
+    wasPublishedAgain(trial, message) ||
     isForgotten(first, second) ||
     (isShared && !world.history.isCalmSince(first.atMs)) ||
     // A client that returns gets the latest value of an MQTT topic that several sites have changed.
@@ -44,10 +44,18 @@ function judgeRepeat(trial: Case, message: Message, first: Receipt, second: Rece
 }
 
 /** Whether the publisher's hub may have lost its record of having published the message. */
-function wasPublishedAgain({ from: { hub }, wires, sentMs, lastSentMs, delayMs, receipts }: Message): boolean {
-  if (delayMs === undefined) return wires.length > 1 && hub.endedFull(sentMs, lastSentMs);
-  const dueMs = wires[0]!.endedMs;
-  return hub.ends.some(({ atMs }) => atMs >= dueMs) && hub.mayHaveLost(dueMs + 1, receipts[0]!.atMs - dueMs + WRITE_MS);
+function wasPublishedAgain({ world }: Case, message: Message): boolean {
+  const { from, wires, sentMs, lastSentMs, delayMs, receipts } = message;
+  const { hub } = from;
+  // After a crash, the hub recognises a resent message by its event.
+  const lacksEvent = isDamaged(world, message) || hub.had("lost-file", sentMs, lastSentMs);
+  if (delayMs === undefined) return wires.length > 1 && (lacksEvent || hub.endedFull(sentMs, lastSentMs));
+  // The hub first stores a will, and then removes it from its session. The will may be stored just after a start.
+  const publishedMs = receipts[0]!.atMs;
+  const endedMs = wires[0]!.endedMs;
+  return [endedMs, ...hub.ends.map(({ atMs }) => atMs + 1)].some(
+    (fromMs) => fromMs >= endedMs && fromMs <= publishedMs && hub.mayHaveLost(fromMs, publishedMs - fromMs + BATCH_MS),
+  );
 }
 
 /** Whether the subscriber's hub may have lost its record of the first delivery before the second one. */

@@ -7,7 +7,7 @@ import type { Client } from "./client.js";
 import { BATCH_MS } from "./hub.js";
 import { isLasting } from "./judge-delivery.js";
 import { describe, FILTERS, type Ledger, type Message, NEVER, type Receipt } from "./ledger.js";
-import { type Case, hasWrongClock, isDamaged, isLostToDamage } from "./verdicts.js";
+import { type Case, hasWrongClock, isDamaged, isLostToDamage, mayBeHistory } from "./verdicts.js";
 import type { HubWorld } from "./world.js";
 
 /** A hub dates a change up to this much after its clock, so that the change follows the changes that it knows. */
@@ -68,7 +68,7 @@ export function judgeRetained(trial: Case, probes: readonly Client[]): void {
     if (possible.length === 0 && (value !== undefined || changes.some(isStored)))
       report.missing("retained/outdated", `${topic} ends with ${shown(value)}`);
     for (const client of clients) {
-      const sinceMs = followsSince(ledger, client, possible);
+      const sinceMs = followsSince(trial, client, possible);
       if (sinceMs === undefined) continue;
       report.count("retained views");
       const found = valueAt(client, sinceMs);
@@ -103,11 +103,14 @@ const isBeaten = (world: HubWorld, change: Message, changes: readonly Message[])
  * If the client must know the final value, returns since when its subscription has told it of the values. A client
  * that was away has missed the changes with QoS 0, so it must know only a value that has waited for it.
  */
-function followsSince({ subscriptions }: Ledger, client: Client, winners: readonly Message[]): number | undefined {
-  const own = subscriptions.findLast((each) => each.client === client && each.filter === FILTERS.retained);
+function followsSince({ world, ledger }: Case, client: Client, winners: readonly Message[]): number | undefined {
+  const own = ledger.subscriptions.findLast((each) => each.client === client && each.filter === FILTERS.retained);
   if (own?.untilMs !== NEVER || !client.isReady) return undefined;
   if (own.wire === client.visit!.wire) return own.askedMs;
-  const hasWaited = isLasting(own) && winners.length > 0 && !winners.some(mayLackEvent);
+  const hasWaited =
+    isLasting(own) &&
+    winners.length > 0 &&
+    winners.every((each) => !mayLackEvent(each) && each.sentMs >= own.fromMs && !mayBeHistory(world, each, client.hub));
   return hasWaited ? own.askedMs : undefined;
 }
 

@@ -57,6 +57,8 @@ function judgeUnsent(trial: Case, { client, wire, goodbyeMs }: Visit, will: Mess
     hub.mayHaveLost(accepted.writtenMs, WRITE_MS) ||
     // A will that the disk refuses reaches only the clients that are connected to its hub.
     hub.had("full", endedMs, hasRestarted ? world.nowMs : hub.after(dueMs, WRITE_MS)) ||
+    // A client that returns replaces its session's record, and with it a will that still waits for the disk.
+    (next !== undefined && hub.mayHaveLost(next.wire.accepted!.writtenMs, WRITE_MS)) ||
     isLostToDamage(world, will);
   if (isExcused) report.count("excused losses");
   else report.missing("wills/missing", `nobody has got ${describe(will)}, whose connection ended at ${endedMs} ms`);

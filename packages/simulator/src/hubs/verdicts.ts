@@ -1,8 +1,12 @@
 /** What the judges of MQTT get, and what they report. */
 import type { Finding, Verdict } from "../events/findings.js";
 import type { Client } from "./client.js";
+import type { Hub } from "./hub.js";
 import type { Ledger, Message } from "./ledger.js";
 import { type HubWorld, TOPICS } from "./world.js";
+
+/** Two hubs that can reach each other have exchanged their messages after this time. */
+const MEETING_MS = 3_000;
 
 export interface Case {
   readonly world: HubWorld;
@@ -45,3 +49,17 @@ export const isLostToDamage = (world: HubWorld, message: Message): boolean =>
 
 export const hasWrongClock = ({ mesh }: HubWorld): boolean =>
   mesh.machines.some(({ clockErrorMs }) => clockErrorMs !== 0);
+
+/**
+ * Whether `hub` may take the message for one from before its own first start. Only the clocks can tell that, until the
+ * hub has first exchanged messages with the publisher's hub.
+ */
+export function mayBeHistory(world: HubWorld, { from, sentMs }: Message, hub: Hub): boolean {
+  if (from.hub === hub || !hasWrongClock(world)) return false;
+  let calmMs = 0;
+  for (const { kind, machine, fromMs, toMs } of world.history.since(0)) {
+    const isElsewhere = kind === "off" && machine !== hub.name && machine !== from.hub.name;
+    if (!isElsewhere && fromMs < calmMs + MEETING_MS) calmMs = Math.max(calmMs, toMs);
+  }
+  return sentMs < calmMs + MEETING_MS;
+}
