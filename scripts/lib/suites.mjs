@@ -27,7 +27,7 @@
  * | other suite | tests | minutes on two cores |
  * | --- | --- | --- |
  * | `unit-full`, `integration-full`, `browser-full`, `lab-full` | like `test`, `integration`, `browser` and `lab`, but
- * with more random seeds, cases and nodes, and a soak of stored events | 18, 11, over 20, 38 |
+ * with more random seeds, cases and nodes | 18, 11, over 20, 38 |
  * | `networks` | a mesh between networks | 8 |
  * | `manual` | all commands and programs of the manual, except those in `tests/integration/manual-notes.ts` | 15 |
  * | `native-check` | that the prebuilt native library matches its sources; its Rust tests, and those of the patched

@@ -7,6 +7,7 @@ import { join, resolve } from "node:path";
 import { Lab } from "meshwork/chaos";
 import { expect, onTestFinished, test } from "vitest";
 import { packageOfCommit } from "../kit/earlier-version.mjs";
+import { MESH_BIN } from "../kit/mesh-command.mjs";
 import { Chain } from "./week/chain.js";
 import { finalChecks } from "./week/checks.js";
 import { Journal } from "./week/journal.js";
@@ -21,7 +22,10 @@ import { Watch } from "./week/watch.js";
 const MINUTES = Number(process.env.MESH_WEEK_MINUTES ?? 60);
 const SEED = Number(process.env.MESH_WEEK_SEED ?? 1);
 const LEAVES = Number(process.env.MESH_WEEK_LEAVES ?? 20);
-const COMMAND = `MESH_WEEK_MINUTES=${MINUTES} MESH_WEEK_SEED=${SEED} MESH_WEEK_LEAVES=${LEAVES} npm run test:week`;
+/** The kinds of faults that strike, as the report names them. Default: all. */
+const FAULTS = process.env.MESH_WEEK_FAULTS?.split(",").map((kind) => kind.trim());
+const ONLY = FAULTS === undefined ? "" : ` MESH_WEEK_FAULTS="${FAULTS}"`;
+const COMMAND = `MESH_WEEK_MINUTES=${MINUTES} MESH_WEEK_SEED=${SEED} MESH_WEEK_LEAVES=${LEAVES}${ONLY} npm run test:week`;
 const EARLIER_COMMIT = "45e3e005";
 
 test("a chain of shops survives a week's faults", { timeout: (MINUTES + 60) * 60_000 }, async ({ skip }) => {
@@ -34,7 +38,10 @@ test("a chain of shops survives a week's faults", { timeout: (MINUTES + 60) * 60
   const lap = stopwatch();
 
   journal.say(`setting up in ${directory}`);
-  const earlierBin = join(await packageOfCommit(EARLIER_COMMIT), "packages/meshwork/bin/mesh.js");
+  const earlierBin =
+    FAULTS?.includes("upgrade") === false
+      ? MESH_BIN
+      : join(await packageOfCommit(EARLIER_COMMIT), "packages/meshwork/bin/mesh.js");
   const lab = await Lab.up();
   onTestFinished(async () => void (await lab.down()));
   const network = new Network(lab, LEAVES);
@@ -53,7 +60,7 @@ test("a chain of shops survives a week's faults", { timeout: (MINUTES + 60) * 60
   const running = { chain, traffic, journal, watch: new Watch(chain, traffic, journal) };
   const setup = lap();
 
-  const schedule = new Schedule(running, MINUTES, SEED);
+  const schedule = new Schedule(running, MINUTES, SEED, FAULTS);
   await schedule.run();
   const faults = lap();
 
@@ -62,7 +69,7 @@ test("a chain of shops survives a week's faults", { timeout: (MINUTES + 60) * 60
     for (const ledger of ["sent", "history"])
       for (const entry of (await traffic.askDevices<object[]>(ledger)).flat()) journal.record(`mqtt-${ledger}`, entry);
   });
-  const checks = await finalChecks(running, schedule.outages, MINUTES);
+  const checks = await finalChecks(running, schedule, MINUTES);
   writeReport(running, {
     command: COMMAND,
     commit,

@@ -3,7 +3,10 @@ import { expect, test } from "vitest";
 import {
   agree,
   atLeastOnce,
+  bodyOf,
   exactlyOnce,
+  hasNotGrown,
+  idOfBody,
   neverGreen,
   newestWins,
   oftenGreen,
@@ -68,4 +71,21 @@ test("a console that is rarely green does not pass", () => {
   const samples = [true, false, false, false].map((isGreen) => ({ isGreen }));
   expect(passes(oftenGreen(samples, 1 / 4))).toBe(true);
   expect(oftenGreen(samples, 1 / 2).problems).toEqual(["green only 1 of 4 times"]);
+});
+
+test("a body with any changed byte no longer counts as its event", () => {
+  const text = JSON.stringify(bodyOf("old", "abc"));
+  expect(idOfBody(text)).toBe("old");
+  for (let at = 0; at < text.length; at++)
+    expect(idOfBody(`${text.slice(0, at)}~${text.slice(at + 1)}`)).not.toBe("old");
+});
+
+test("a process leaks if its memory or its handles grow beyond the margin", () => {
+  const first = { memoryBytes: 20e6, handles: 25 };
+  const passesWith = (now: object) => passes(hasNotGrown("office", first, { ...first, ...now }));
+  expect([{ memoryBytes: 50e6, handles: 55 }, { memoryBytes: 51e6 }, { handles: 56 }].map(passesWith)).toEqual([
+    true,
+    false,
+    false,
+  ]);
 });

@@ -122,6 +122,14 @@ export class Chain {
     this.depot = successor;
   }
 
+  /** Replaces a till that is already off by a new one, with an empty disk and a new identity. */
+  async replaceTill(till: Site): Promise<Site> {
+    const successor = this.#add(`new-${till.name}`, till.host);
+    await this.#join(successor, "till", [], {});
+    this.tills = this.tills.map((each) => (each === till ? successor : each));
+    return successor;
+  }
+
   /**
    * Keepers hold only 8 MiB of sales on disk, which is the lowest possible limit. The test writes more than that within
    * an hour, and the oldest sales are then only in the archive's bucket.

@@ -8,16 +8,18 @@ import {
   agree,
   atLeastOnce,
   exactlyOnce,
+  hasNotGrown,
   neverGreen,
   newestWins,
-  type Outage,
   oftenGreen,
   passes,
+  together,
   type Verdict,
 } from "./judges.js";
-import type { Running } from "./schedule.js";
+import type { Running, Schedule } from "./schedule.js";
 import type { Site } from "./site.js";
 import { idsInArchive, idsInDatabase } from "./stores.js";
+import { idsOnDisk } from "./topic-files.js";
 import { readIds } from "./watch.js";
 
 /**
@@ -36,10 +38,11 @@ export interface Check extends Verdict {
   readonly unit: string;
 }
 
-type Row = readonly [claim: string, unit: string, judge: () => Verdict | Promise<Verdict>];
+/** If a row names a kind of fault, it is left out of a run without that kind. */
+type Row = readonly [claim: string, unit: string, judge: () => Verdict | Promise<Verdict>, fault?: string];
 type Values = Record<string, string>;
 
-export async function finalChecks(running: Running, outages: readonly Outage[], minutes: number): Promise<Check[]> {
+export async function finalChecks(running: Running, schedule: Schedule, minutes: number): Promise<Check[]> {
   const { chain, watch, journal } = running;
   const check = async ([claim, unit, judge]: Row, limitMs = 0): Promise<Check> => {
     for (let attempt = 0; ; attempt++) {
@@ -54,18 +57,15 @@ export async function finalChecks(running: Running, outages: readonly Outage[], 
     }
   };
   const limitMs = Date.now() + CATCH_UP_MS;
-  const rows = [...databaseRows(running), ...meshRows(running), ...deviceRows(running)];
+  const rows = [...databaseRows(running), ...meshRows(running), ...diskRows(running), ...deviceRows(running)];
   const live = (await Promise.all(rows.map((row) => check(row, limitMs)))).slice(TOPICS.length);
   await watch.stop();
   // Stop the keepers, so that they upload their newest events to the archive. Then check the events in the sink's
   // database a second time, because a duplicate may have arrived there since the check above.
   for (const keeper of chain.keepers) await keeper.node.stop("SIGTERM");
   const database = await Promise.all(databaseRows(running).map((row) => check(row)));
-  return [
-    ...database,
-    ...live,
-    ...(await Promise.all(historyRows(running, outages, minutes).map((row) => check(row)))),
-  ];
+  const history = historyRows(running, schedule, minutes).filter(([, , , fault]) => !fault || schedule.includes(fault));
+  return [...database, ...live, ...(await Promise.all(history.map((row) => check(row))))];
 }
 
 function databaseRows({ chain, traffic }: Running): Row[] {
@@ -95,6 +95,19 @@ function meshRows({ chain, traffic, watch }: Running): Row[] {
           ),
       ],
     ),
+    ...watch.followers.map(
+      ({ name, ids }): Row => [`The ${name} got each confirmed sale once.`, "events", () => exactlyOnce(sales, ids)],
+    ),
+    [
+      "No node has leaked memory or handles.",
+      "nodes",
+      async () => {
+        const measured = [...watch.firstUsage].filter(([site]) => chain.sites.includes(site));
+        return together(
+          await Promise.all(measured.map(async ([site, first]) => hasNotGrown(site.name, first, await site.usage()))),
+        );
+      },
+    ],
     ["A Python worker has run the job of each confirmed sale.", "jobs", () => atLeastOnce(sales, traffic.jobs())],
     [
       "The table has the newest confirmed value of each key.",
@@ -122,6 +135,32 @@ function meshRows({ chain, traffic, watch }: Running): Row[] {
       "In the end, the console is green.",
       "answer",
       () => ({ judged: 1, problems: watch.isGreen ? [] : [watch.sentence] }),
+    ],
+  ];
+}
+
+/** These checks look at the log files themselves, because a keeper may answer a read with the help of other nodes. */
+function diskRows({ chain, traffic }: Running): Row[] {
+  return [
+    [
+      "The files of each keeper have each confirmed reading.",
+      "events",
+      () =>
+        together(chain.keepers.map((keeper) => atLeastOnce(traffic.ledgers.readings, idsOnDisk(keeper, "readings")))),
+    ],
+    [
+      "Each keeper returns each event that any disk has, even if it was never confirmed.",
+      "events",
+      async () => {
+        const verdicts: Verdict[] = [];
+        for (const topic of TOPICS) {
+          const stored = new Set(chain.sites.flatMap((site) => idsOnDisk(site, topic)));
+          const due = traffic.ledgers[topic].filter(({ id }) => stored.has(id));
+          const writes = due.map(({ id, sentMs }) => ({ id, confirmedMs: sentMs }));
+          for (const keeper of chain.keepers) verdicts.push(atLeastOnce(writes, await readIds(keeper, topic)));
+        }
+        return together(verdicts);
+      },
     ],
   ];
 }
@@ -166,7 +205,7 @@ function deviceRows({ chain, traffic }: Running): Row[] {
   ];
 }
 
-function historyRows({ chain, traffic, watch, journal }: Running, outages: readonly Outage[], minutes: number): Row[] {
+function historyRows({ chain, traffic, watch, journal }: Running, { outages }: Schedule, minutes: number): Row[] {
   const { stores } = chain.ground;
   const { answers } = watch;
   const services = chain.machines.flatMap((machine) => machine.services);
@@ -187,7 +226,9 @@ function historyRows({ chain, traffic, watch, journal }: Running, outages: reado
           problems: stolen.filter(({ id }) => stored.has(id)).map(({ id }) => `${id} is stored`),
         };
       },
+      "revoked till",
     ],
+    ["A sale that was confirmed with copies was in the files of that many keepers.", "events", () => traffic.copies],
     [
       '"Complete" was never wrong.',
       "answers",
@@ -207,11 +248,13 @@ function historyRows({ chain, traffic, watch, journal }: Running, outages: reado
       "The console was never green during a fault that it had to know of.",
       "answers",
       () => neverGreen(outages, watch.samples),
+      "cut uplink",
     ],
     [
       "The console was green just before at least three quarters of those faults.",
       "faults",
       () => oftenGreen(watch.beforeFaults, 3 / 4),
+      "cut uplink",
     ],
     ["The console was green in at least a tenth of its answers.", "answers", () => oftenGreen(watch.samples, 1 / 10)],
     [

@@ -2,7 +2,8 @@
  * The faults of the soak test in this directory. Each fault is injected, lasts for a while, and is then repaired as the
  * manual says.
  */
-import { renameSync } from "node:fs";
+import { cpSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
 import { sleep } from "../../kit/wait.mjs";
 import type { Chain } from "./chain.js";
 import { atLeastOnce } from "./judges.js";
@@ -19,6 +20,8 @@ export interface Fault {
    * the fault.
    */
   readonly noticeMs?: number | undefined;
+  /** True if the fault takes events from a disk. */
+  readonly changesDisk?: true;
   strike(): unknown;
   repair(): unknown;
 }
@@ -30,6 +33,32 @@ const NOTICE_MS = { member: 30_000, disk: 75_000, leafDisk: 90_000, archive: 135
  * duration, so that the till can start and try to connect even in a short test run.
  */
 const THEFT_MS = 10_000;
+
+/**
+ * The ways to back up a node: with `mesh backup`, or by copying its data directory while the node runs or is dead.
+ */
+export type Backup = "command" | "copy while running" | "copy while dead";
+
+const copyOf = ({ home }: Site): string => join(home, "backup-copy");
+
+/** Copies a data directory without its sockets. */
+function copy(from: string, to: string): void {
+  rmSync(to, { recursive: true, force: true });
+  cpSync(from, to, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+}
+
+/** Lets several faults last at the same time. They strike in the given order, and are repaired in the reverse order. */
+export const overlapping = (...faults: readonly Fault[]): Fault => ({
+  kind: "overlapping faults",
+  target: faults.map(({ kind, target }) => `${kind} at ${target}`).join(" + "),
+  changesDisk: true,
+  strike: async () => {
+    for (const fault of faults) await fault.strike();
+  },
+  repair: async () => {
+    for (const fault of faults.toReversed()) await fault.repair();
+  },
+});
 
 export class Faults {
   readonly #chain: Chain;
@@ -46,6 +75,11 @@ export class Faults {
 
   kill(site: Site): Fault {
     return { ...this.#absence("kill", site), strike: () => site.node.stop(), repair: () => site.start() };
+  }
+
+  /** Stops a node gracefully. */
+  stop(site: Site): Fault {
+    return { kind: "stop", target: site.name, strike: () => site.node.stop("SIGTERM"), repair: () => site.start() };
   }
 
   freeze(site: Site): Fault {
@@ -73,6 +107,28 @@ export class Faults {
       noticeMs,
       strike: () => site.disk.fill(),
       repair: () => site.disk.free(),
+    };
+  }
+
+  /** Kills a node whose disk is full, and starts it again before the disk has room. */
+  restartOnFullDisk(site: Site): Fault {
+    const { node, disk } = site;
+    let crashes = 0;
+    return {
+      kind: "restart on a full disk",
+      target: site.name,
+      strike: async () => {
+        await disk.fill();
+        await node.stop();
+        crashes = node.crashes.length;
+        node.start();
+      },
+      repair: async () => {
+        disk.free();
+        await retry(() => site.http.call("GET", "/tables/prices"));
+        // A node may refuse to start on a full disk, so these exits do not count as crashes.
+        node.crashes.length = crashes;
+      },
     };
   }
 
@@ -107,21 +163,27 @@ export class Faults {
     };
   }
 
-  /** Makes the backup of a running node that `restore` uses. */
-  async backUp(site: Site): Promise<void> {
-    await site.mesh("backup", "backup.tar", "--node", site.dataDir);
+  /** Makes the backup that `restore` uses. */
+  async backUp(site: Site, how: Backup): Promise<void> {
+    if (how === "command") return void (await site.mesh("backup", "backup.tar", "--node", site.dataDir));
+    if (how === "copy while dead") await site.node.stop();
+    // The copy fails if a running node deletes a file meanwhile.
+    await retry(async () => copy(site.dataDir, copyOf(site)));
+    if (how === "copy while dead") await site.start();
   }
 
-  restore(site: Site): Fault {
+  restore(site: Site, how: Backup): Fault {
     const isTill = this.#chain.tills.includes(site);
     return {
-      kind: "restored backup",
+      kind: how === "command" ? "restored backup" : "restored copy",
+      changesDisk: true,
       target: site.name,
       noticeMs: isTill ? undefined : NOTICE_MS.member,
       strike: async () => {
         await (isTill ? this.#closeTill(site) : site.node.stop());
-        renameSync(site.dataDir, `${site.dataDir}.before-restore`);
-        await site.mesh("restore", "backup.tar", site.dataDir);
+        renameSync(site.dataDir, `${site.dataDir}.until-${Date.now()}`);
+        if (how === "command") await site.mesh("restore", "backup.tar", site.dataDir);
+        else copy(copyOf(site), site.dataDir);
       },
       repair: async () => {
         if (isTill) this.#traffic.resume(site, "sales");
@@ -135,11 +197,25 @@ export class Faults {
     const { depot, office } = this.#chain;
     return {
       ...this.#absence("replaced keeper", depot),
+      changesDisk: true,
       strike: () => depot.node.stop(),
       repair: async () => {
         await this.#chain.replaceDepot();
         await retry(() => office.ask("sites", "retire", depot.name));
         await this.#keepersCaughtUp();
+      },
+    };
+  }
+
+  /** A till loses its whole disk, and a new till takes its place. */
+  replaceTill(till: Site): Fault {
+    return {
+      kind: "replaced till",
+      target: till.name,
+      strike: () => this.#closeTill(till, "SIGKILL"),
+      repair: async () => {
+        this.#traffic.resume(await this.#chain.replaceTill(till), "sales");
+        await retry(() => this.#chain.office.ask("sites", "retire", till.name));
       },
     };
   }
@@ -184,13 +260,13 @@ export class Faults {
    * Waits until all sales of a till are in the database, and then stops the till. Otherwise, a sale that exists only on
    * the till's disk would be lost when a fault takes that disk away.
    */
-  async #closeTill(till: Site): Promise<void> {
+  async #closeTill(till: Site, signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
     await this.#traffic.pause(till);
     const sales = this.#traffic.ledgers.sales.filter(({ key }) => key === till.name);
     await retry(async () => {
       const [problem] = atLeastOnce(sales, await idsInDatabase(this.#chain.ground.stores, "sales")).problems;
       if (problem !== undefined) throw new Error(problem);
     });
-    await till.node.stop("SIGTERM");
+    await till.node.stop(signal);
   }
 }

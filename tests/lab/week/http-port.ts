@@ -16,17 +16,23 @@ export class HttpPort {
 
   /** Returns the body of a successful answer, and throws for any other answer. */
   async call(method: string, path: string, body?: unknown): Promise<string> {
+    return text(await this.open(method, path, body));
+  }
+
+  /** Like `call`, but resolves as soon as the answer begins. */
+  async open(method: string, path: string, body?: unknown): Promise<IncomingMessage> {
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
     const headers = {
       host: `127.0.0.1:${this.#port}`,
       authorization: `Bearer ${this.token}`,
       "content-type": "application/json",
     };
-    const options = { socketPath: this.#socketPath, method, path, headers, signal: AbortSignal.timeout(TIMEOUT_MS) };
+    const options = { socketPath: this.#socketPath, method, path, headers, signal };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request(options, resolve).on("error", reject).end(JSON.stringify(body));
     });
-    const answer = await text(response);
-    if (response.statusCode! >= 300) throw new Error(`${method} ${path}: ${response.statusCode} ${answer}`);
-    return answer;
+    if (response.statusCode! >= 300)
+      throw new Error(`${method} ${path}: ${response.statusCode} ${await text(response)}`);
+    return response;
   }
 }

@@ -3,6 +3,8 @@
  * console has reported.
  */
 
+import { createHash } from "node:crypto";
+
 /** One attempt to append an event, or to set a key of a table. No id is sent twice. */
 export interface Write {
   readonly id: string;
@@ -34,11 +36,39 @@ export interface Outage {
   readonly untilMs: number;
 }
 
+/** What a node's process uses after a garbage collection. */
+export interface Usage {
+  readonly memoryBytes: number;
+  readonly handles: number;
+}
+
+/** A process may use this much more than at its first measurement. */
+const MARGIN: Usage = { memoryBytes: 30e6, handles: 30 };
+
 type Values = Readonly<Record<string, string>>;
 type Confirmation = Pick<Write, "id" | "confirmedMs">;
 
 export const timeOf = (ms: number): string => new Date(ms).toISOString().slice(11, 19);
 export const passes = ({ judged, problems }: Verdict): boolean => judged > 0 && problems.length === 0;
+
+const sumOf = (id: string, filler: string): string => createHash("md5").update(id).update(filler).digest("hex");
+
+/** Returns the body of a sale or a reading. Its checksum lets a reader notice any changed byte. */
+export const bodyOf = (id: string, filler: string): object => ({ id, filler, sum: sumOf(id, filler) });
+
+/** Returns the id in a body of `bodyOf`. For a damaged body, it returns an id that nobody has sent. */
+export function idOfBody(text: string): string {
+  try {
+    const { id, filler, sum } = JSON.parse(text);
+    if (sum === sumOf(id, filler)) return id;
+  } catch {
+    // The body is not even JSON with these fields.
+  }
+  return `the damaged body ${text.slice(0, 40)}`;
+}
+
+/** Returns the ids of all bodies in some bytes of a log. */
+export const idsIn = (bytes: Buffer): string[] => bytes.toString("latin1").match(/(?<=\{"id":")[\w-]+/g) ?? [];
 
 /** Each write that was confirmed before `untilMs` must be among `found`. */
 export function atLeastOnce(writes: readonly Confirmation[], found: readonly string[], untilMs = Infinity): Verdict {
@@ -58,6 +88,17 @@ export function exactlyOnce(writes: readonly Confirmation[], found: readonly str
   const surplus = found.filter((id) => !unseen.delete(id));
   return { judged, problems: [...problems, ...surplus.map((id) => `${id} is duplicated, or no member has sent it`)] };
 }
+
+/** Checks that a process has leaked neither memory nor handles since its first measurement. */
+export function hasNotGrown(name: string, first: Usage, now: Usage): Verdict {
+  const grown = (["memoryBytes", "handles"] as const).filter((key) => now[key] > first[key] + MARGIN[key]);
+  return { judged: 1, problems: grown.map((key) => `${key} of ${name} has grown from ${first[key]} to ${now[key]}`) };
+}
+
+export const together = (verdicts: readonly Verdict[]): Verdict => ({
+  judged: verdicts.reduce((sum, { judged }) => sum + judged, 0),
+  problems: verdicts.flatMap(({ problems }) => problems),
+});
 
 /** Checks that each site's copy of a table equals `expected`. */
 export function agree(expected: Values, copies: Readonly<Record<string, Values>>): Verdict {

@@ -1,14 +1,16 @@
 /**
  * Decides which fault strikes when. Each run injects a fixed list of faults, which includes every kind, and fills the
  * remaining time with random faults. A run of less than an hour shortens the faults and the pauses between them, but
- * still injects every fault on the list.
+ * still injects every fault on the list. A run can also be limited to some kinds of faults.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { sleep } from "../../kit/wait.mjs";
 import type { Chain } from "./chain.js";
-import { type Fault, Faults } from "./faults.js";
+import { DAMAGES, type Damage, damage } from "./damage.js";
+import { type Backup, type Fault, Faults, overlapping } from "./faults.js";
 import type { Journal } from "./journal.js";
 import type { Outage } from "./judges.js";
+import type { Site } from "./site.js";
 import type { Traffic } from "./traffic.js";
 import type { Watch } from "./watch.js";
 
@@ -37,11 +39,14 @@ export class Schedule {
   readonly #running: Running;
   readonly #faults: Faults;
   readonly #random: Random;
+  readonly #kinds: readonly string[] | undefined;
   readonly #scale: number;
   readonly #endMs: number;
   #isOver = false;
 
-  constructor(running: Running, minutes: number, seed: number) {
+  /** If `kinds` is given, only these kinds of faults strike. */
+  constructor(running: Running, minutes: number, seed: number, kinds?: readonly string[]) {
+    this.#kinds = kinds;
     this.#running = running;
     this.#faults = new Faults(running.chain, running.traffic);
     this.#random = new Random(seed);
@@ -49,18 +54,53 @@ export class Schedule {
     this.#endMs = Date.now() + minutes * 60_000;
   }
 
+  includes(kind: string): boolean {
+    return this.#kinds?.includes(kind) ?? true;
+  }
+
   async run(): Promise<void> {
-    void this.#restartNowAndThen(this.#random.fork());
+    if (this.includes("kill and immediate restart")) void this.#restartNowAndThen(this.#random.fork());
     await sleep(PAUSE_MS);
     await this.#everyKind();
-    const { chain } = this.#running;
+    const { chain, journal } = this.#running;
     const random = this.#random;
+    const groups = [chain.keepers, chain.hubs, chain.tills];
+    // One node of each group is no longer restarted, so that a leak has time to show.
+    const steady = groups.map((sites) => random.pick(sites.filter((site) => this.#running.watch.firstUsage.has(site))));
     while (Date.now() < this.#endMs) {
-      const site = random.pick(random.pick([chain.keepers, chain.hubs, chain.tills]));
-      const kind = random.pick(["kill", "freeze", "cut", "fillDisk"] as const);
-      await this.#inflict(this.#faults[kind](site), random.intBetween(1_000, FAULT_MS));
+      const site = random.pick(random.pick(groups));
+      const faults = (["freeze", "cut", "fillDisk"] as const).map((kind) => this.#faults[kind](site));
+      if (!steady.includes(site)) faults.push(this.#faults.kill(site), this.#faults.stop(site));
+      if (!chain.hubs.includes(site))
+        faults.push(this.#damage(random.pick(DAMAGES), site, !steady.includes(site) && random.chance(0.5)));
+      const chosen = faults.filter(({ kind }) => this.includes(kind));
+      await (chosen.length > 0
+        ? this.#inflict(random.pick(chosen), random.intBetween(1_000, FAULT_MS))
+        : sleep(PAUSE_MS));
     }
     this.#isOver = true;
+    for (const kind of this.#kinds ?? [])
+      if (!(kind in this.struck)) journal.failures.push(`no fault is called ${kind}`);
+  }
+
+  #damage(kind: Damage, site: Site, isKilled: boolean): Fault {
+    return damage(this.#running, kind, site, isKilled, this.#random.fork());
+  }
+
+  /** Upgrades the nodes one by one. In a run without upgrades, they only restart with their final settings. */
+  async #upgrade(): Promise<void> {
+    const { chain, journal, watch } = this.#running;
+    const { office, depot, hubs, tills } = chain;
+    const sites = [depot, ...this.#random.sample([...hubs, ...tills], hubs.length + tills.length)];
+    if (this.includes("upgrade"))
+      for (const site of sites) {
+        await journal.step(this.#count("upgrade", site.name), () => chain.upgrade(site));
+        await sleep(PAUSE_MS * this.#scale);
+      }
+    else await journal.step("restarting", () => Promise.all([depot, ...hubs].map((site) => chain.upgrade(site))));
+    await journal.step("measuring the nodes", () =>
+      Promise.all([office, ...sites].map(async (site) => watch.firstUsage.set(site, await site.usage()))),
+    );
   }
 
   async #everyKind(): Promise<void> {
@@ -68,14 +108,20 @@ export class Schedule {
     const { office, hubs, tills, trucks } = chain;
     const faults = this.#faults;
     const random = this.#random;
-    const [restored, stolen] = random.sample(tills, 2);
+    const [restored, copied, stolen, lost] = random.sample(tills, 4);
     await this.#inflict(faults.kill(random.pick(hubs)));
     await this.#inflict(faults.freeze(random.pick(tills)));
-    for (const site of [chain.depot, ...random.sample([...hubs, ...tills], hubs.length + tills.length)]) {
-      await journal.step(this.#count("upgrade", site.name), () => chain.upgrade(site));
-      await sleep(PAUSE_MS * this.#scale);
-    }
-    for (const site of [office, restored!]) await journal.step(`backup: ${site.name}`, () => faults.backUp(site));
+    await this.#upgrade();
+    const copies = random.sample<Backup>(["copy while running", "copy while dead"], 2);
+    const backups: (readonly [Site, Backup])[] = [
+      [office, "command"],
+      [restored!, "command"],
+      [office, copies[0]!],
+      [copied!, copies[1]!],
+    ];
+    for (const [site, how] of backups)
+      if (this.includes(faults.restore(site, how).kind))
+        await journal.step(`backup: ${site.name}, ${how}`, () => faults.backUp(site, how));
     // Even a short run keeps this fault at its full length, so that every run checks whether the console notices a
     // fault.
     await this.#inflict(faults.cut(random.pick(hubs)), FAULT_MS);
@@ -90,16 +136,35 @@ export class Schedule {
       () => faults.fillDisk(trucks[0]!),
       () => faults.crashDatabase(),
       () => faults.crashBucket(),
-      () => faults.restore(office),
-      () => faults.restore(restored!),
+      () => faults.stop(random.pick([...chain.keepers, ...chain.tills])),
+      () => faults.restartOnFullDisk(random.pick([...chain.keepers, ...chain.tills])),
+      // Each of the four kinds of damage strikes once. They are spread over keepers and tills that run or are dead.
+      ...random
+        .sample(DAMAGES, DAMAGES.length)
+        .map(
+          (kind, index) => () =>
+            this.#damage(kind, random.pick(index < 2 ? chain.keepers : chain.tills), index % 2 === 0),
+        ),
+      () => {
+        const [damaged, killed] = random.sample(chain.keepers, 2);
+        const first = this.#damage(random.pick(DAMAGES), damaged!, random.chance(0.5));
+        return overlapping(first, faults.kill(killed!), faults.freeze(random.pick(chain.tills)));
+      },
+      ...backups.map(
+        ([site, how]) =>
+          () =>
+            faults.restore(site, how),
+      ),
       () => faults.replaceKeeper(),
+      () => faults.replaceTill(lost!),
       () => faults.revoke(stolen!),
     ];
     for (const next of random.sample(list, list.length)) await this.#inflict(next());
   }
 
   async #inflict(fault: Fault, lastsMs = this.#lengthOf(fault)): Promise<void> {
-    const { journal, watch } = this.#running;
+    if (!this.includes(fault.kind)) return;
+    const { journal, traffic, watch } = this.#running;
     const what = this.#count(fault.kind, fault.target);
     const { noticeMs = Infinity } = fault;
     const isJudged = lastsMs > noticeMs;
@@ -108,6 +173,7 @@ export class Schedule {
     const limitMs = Date.now() + GREEN_WAIT_MS * (isJudged ? 1 : this.#scale);
     while (!watch.isGreen && Date.now() < limitMs) await sleep(500);
     if (isJudged) watch.beforeFaults.push({ isGreen: watch.isGreen });
+    if (fault.changesDisk) traffic.disksChangedAtMs = Infinity;
     await journal.step(`${what}, for ${Math.round(lastsMs / 1_000)} s`, async () => {
       await fault.strike();
       const fromMs = Date.now() + noticeMs;
@@ -115,6 +181,7 @@ export class Schedule {
       this.outages.push({ what, fromMs, untilMs: Date.now() });
     });
     await journal.step(`  repair ${fault.target}`, async () => fault.repair());
+    if (fault.changesDisk) traffic.disksChangedAtMs = Date.now();
     await sleep(PAUSE_MS * this.#scale);
   }
 

@@ -1,7 +1,8 @@
 /** A program that runs as systemd would run it: its output goes to a log, and it starts again if it ends by itself. */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, closeSync, openSync } from "node:fs";
+import { appendFileSync, closeSync, openSync, readFileSync } from "node:fs";
+import { eventually } from "../../kit/wait.mjs";
 
 /** These values match `RestartSec` and `TimeoutStopSec` of the systemd units in deploy/. */
 const RESTART_MS = 2_000;
@@ -42,6 +43,13 @@ export class Service {
   signal(signal: NodeJS.Signals): void {
     this.#note(signal);
     this.#child?.kill(signal);
+  }
+
+  /** Resolves when the process has stopped running, so that it no longer changes its files. */
+  async freeze(): Promise<void> {
+    const { pid } = this.#child!;
+    this.signal("SIGSTOP");
+    await eventually("the process is frozen", () => /^State:\s+T/m.test(readFileSync(`/proc/${pid}/status`, "utf8")));
   }
 
   async stop(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {

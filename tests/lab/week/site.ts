@@ -4,7 +4,7 @@
  */
 import type { ChildProcess, SpawnOptions } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { getPriority, setPriority } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -14,11 +14,13 @@ import { MESH_BIN } from "../../kit/mesh-command.mjs";
 import { startOnHost } from "../support/start-on-host.js";
 import { Disk } from "./disk.js";
 import { HttpPort } from "./http-port.js";
+import type { Usage } from "./judges.js";
 import { retry } from "./retry.js";
 import { Service } from "./service.js";
 
 export const HTTP_PORT = 7400;
 const COMMAND_MS = 120_000;
+const PROBE = ["--import", join(import.meta.dirname, "usage-probe.mjs")];
 
 export class Site {
   readonly name: string;
@@ -77,7 +79,11 @@ export class Site {
       const cwd = join(this.home, "var/lib/meshwork", name);
       mkdirSync(cwd, { recursive: true, mode: 0o700 });
       const env = { ...parseEnv(readFileSync(this.#settingsOf(name), "utf8")), MESH_CONFIG: "off" };
-      return this.spawn(process.execPath, [this.bin, ...args], { cwd, env, stdio: ["ignore", output, output] });
+      return this.spawn(process.execPath, [...PROBE, this.bin, ...args], {
+        cwd,
+        env,
+        stdio: ["ignore", output, output],
+      });
     });
   }
 
@@ -112,6 +118,14 @@ export class Site {
     await retry(async () => {
       if (!output().includes("ready in", before)) throw new Error(`the node is not ready; see ${this.node.log}`);
     });
+  }
+
+  /** Measures the node, which must be running. */
+  usage(): Promise<Usage> {
+    const file = join(this.home, "usage.json");
+    rmSync(file, { force: true });
+    this.node.signal("SIGUSR2");
+    return retry(async () => JSON.parse(readFileSync(file, "utf8")));
   }
 
   /** Runs a command on this machine, and adds it to `commands.log`. */

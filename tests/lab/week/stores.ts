@@ -7,6 +7,7 @@ import { killOnExit } from "../../kit/leftovers.mjs";
 import { startPostgres } from "../../kit/postgres.mjs";
 import { SeaweedFs } from "../../seaweedfs/seaweedfs.js";
 import { startOnHost } from "../support/start-on-host.js";
+import { idsIn } from "./judges.js";
 import type { Site } from "./site.js";
 
 export interface Stores {
@@ -44,7 +45,7 @@ export async function idsInArchive(keeper: Site, topic: string): Promise<string[
   const folder = join(keeper.home, "restored/topics/shop", topic);
   return readdirSync(folder)
     .filter((name) => name.endsWith(".log"))
-    .flatMap((name) => readFileSync(join(folder, name), "latin1").match(/(?<=\{"id":")[\w-]+/g) ?? []);
+    .flatMap((name) => idsIn(readFileSync(join(folder, name))));
 }
 
 /**

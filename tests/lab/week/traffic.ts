@@ -5,14 +5,16 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { Random } from "@meshwork/protocol/testing";
 import { sleep } from "../../kit/wait.mjs";
 import type { Chain } from "./chain.js";
 import { Devices } from "./devices.js";
 import type { Journal } from "./journal.js";
-import type { Write } from "./judges.js";
+import { bodyOf, type Write } from "./judges.js";
 import type { Service } from "./service.js";
 import type { Site } from "./site.js";
+import { idsOnDisk } from "./topic-files.js";
 
 const MEAN_PAUSE_MS = { sales: 5_000, readings: 10_000 };
 const FILLER_CHARACTERS = { sales: 4_000, readings: 160 };
@@ -21,6 +23,8 @@ const FILLER_CHARACTERS = { sales: 4_000, readings: 160 };
  * the table.
  */
 const TABLE_SHARE = 0.1;
+/** A till waits for the copies of one or two keepers with this probability. */
+const COPIES_SHARE = 0.2;
 const PRODUCTS = 100;
 
 export type Topic = keyof typeof MEAN_PAUSE_MS;
@@ -30,6 +34,10 @@ export class Traffic {
   readonly ledgers: Record<Ledger, Write[]> = { sales: [], readings: [], prices: [], stolen: [] };
   readonly devices: readonly Devices[];
   readonly workers: readonly Service[];
+  /** Counts the sales that were confirmed with copies, and lists those that too few keepers had in their files. */
+  readonly copies = { judged: 0, problems: [] as string[] };
+  /** A fault may have destroyed the copies of the sales that were sent up to this time. */
+  disksChangedAtMs = 0;
   readonly #chain: Chain;
   readonly #journal: Journal;
   readonly #seed: number;
@@ -83,7 +91,8 @@ export class Traffic {
     const writing = (async () => {
       while (!isPaused) {
         const filler = randomBytes(FILLER_CHARACTERS[topic] / 2).toString("hex");
-        await this.#write(ledger, site, site.name, (id) => site.http.call("POST", `/topics/${topic}`, { id, filler }));
+        const copies = ledger === "sales" && random.chance(COPIES_SHARE) ? random.pick([1, 2]) : 0;
+        await this.#write(ledger, site, site.name, (id) => this.#append(site, topic, id, filler, copies));
         if (ledger !== "stolen" && random.chance(TABLE_SHARE)) {
           const key = `product${random.int(PRODUCTS)}`;
           if (topic === "readings") await site.http.call("GET", "/tables/prices").catch(() => {});
@@ -96,6 +105,19 @@ export class Traffic {
       isPaused = true;
       return writing;
     });
+  }
+
+  async #append(site: Site, topic: Topic, id: string, filler: string, copies: number): Promise<string> {
+    const sentMs = Date.now();
+    const path = `/topics/${topic}${copies > 0 ? `?copies=${copies}` : ""}`;
+    const response = await site.http.open("POST", path, bodyOf(id, filler));
+    const answer = await text(response);
+    // The status 202 means that too few keepers have answered. The node still promises to deliver the event.
+    if (copies === 0 || response.statusCode === 202 || sentMs <= this.disksChangedAtMs) return answer;
+    const { length } = this.#chain.keepers.filter((keeper) => idsOnDisk(keeper, topic).includes(id));
+    this.copies.judged++;
+    if (length < copies) this.copies.problems.push(`${id} was confirmed with ${copies} copies, and had ${length}`);
+    return answer;
   }
 
   async #write(ledger: Ledger, site: Site, key: string, send: (id: string) => Promise<unknown>): Promise<void> {

@@ -6,8 +6,9 @@
 import { MESH_BIN } from "../../kit/mesh-command.mjs";
 import { sleep } from "../../kit/wait.mjs";
 import type { Chain } from "./chain.js";
+import { Follower } from "./follower.js";
 import type { Journal } from "./journal.js";
-import { atLeastOnce, type ConsoleSample, timeOf } from "./judges.js";
+import { atLeastOnce, type ConsoleSample, idOfBody, timeOf, type Usage } from "./judges.js";
 import type { Site } from "./site.js";
 import type { Topic, Traffic } from "./traffic.js";
 
@@ -33,7 +34,7 @@ export async function readIds(site: Site, topic: Topic, sinceMs?: number): Promi
   return lines
     .split("\n")
     .filter(Boolean)
-    .map((line) => JSON.parse(JSON.parse(line).text).id);
+    .map((line) => idOfBody(JSON.parse(line).text));
 }
 
 export class Watch {
@@ -51,6 +52,9 @@ export class Watch {
    */
   readonly answers = { no: 0, unverified: 0, sales: 0, readings: 0 };
   readonly wrongAnswers: string[] = [];
+  readonly followers: readonly Follower[];
+  /** What the nodes have used when they began to run the current version. */
+  readonly firstUsage = new Map<Site, Usage>();
   readonly #chain: Chain;
   readonly #traffic: Traffic;
   readonly #journal: Journal;
@@ -61,6 +65,8 @@ export class Watch {
     this.#chain = chain;
     this.#traffic = traffic;
     this.#journal = journal;
+    const { office, hubs } = chain;
+    this.followers = [new Follower(office, true), new Follower(hubs[0]!, true), new Follower(hubs[1]!, false)];
     this.#loops = Promise.all([this.#watchConsole(), this.#watchTopic("sales"), this.#watchTopic("readings")]);
   }
 
@@ -70,7 +76,7 @@ export class Watch {
 
   async stop(): Promise<void> {
     this.#isOver = true;
-    await this.#loops;
+    await Promise.all([this.#loops, ...this.followers.map((follower) => follower.stop())]);
   }
 
   async #watchConsole(): Promise<void> {
