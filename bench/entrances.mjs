@@ -6,7 +6,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import { limitsFor, POOLS, SMALL_MACHINE_BYTES, shareOf } from "@meshwork/protocol";
+import { limitsFor, POOLS, SMALL_MACHINE_BYTES, shareOf } from "@meshwork/base";
 import { build } from "esbuild";
 import { eventually } from "../tests/kit/wait.mjs";
 import { round } from "./lib/stats.mjs";

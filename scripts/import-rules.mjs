@@ -85,7 +85,7 @@ function selfTest() {
       const entry = join("packages", packageName, "dist", "index.js");
       for (const file of [entry, entry.replace(/\.js$/, ".d.ts")]) write(copy, file, "export {};\n");
     }
-    write(copy, "packages/protocol/src/errors.ts", "export const errors = 1;\n");
+    write(copy, "packages/base/src/errors.ts", "export const errors = 1;\n");
     write(copy, "packages/protocol/src/gossip/errors.ts", "export const errors = 1;\n");
     write(copy, "packages/protocol/src/gossip/planted.ts", 'import "../wire/planted.js";\n');
     for (const file of [".dependency-cruiser.cjs", "tsconfig.base.json", "package.json"])

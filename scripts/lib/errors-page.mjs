@@ -1,7 +1,8 @@
 /** Generates docs/errors.md from the error definitions in the source code, such as `MESH_ERRORS`. */
+
+import { MESH_ERRORS } from "@meshwork/base";
 import { CLIENT_ERRORS } from "@meshwork/clients";
 import { CONSOLE_ERRORS } from "@meshwork/console";
-import { MESH_ERRORS } from "@meshwork/protocol";
 import { SUPERVISOR_ERRORS } from "@meshwork/supervisor";
 import { code, prose, required, sentence, table } from "./markdown.mjs";
 

@@ -22,7 +22,7 @@ export function nodeOptionsSource() {
   return [
     "// Written by `node scripts/generate-docs.mjs` from config/option-table.ts.",
     'import type { KeepLimits } from "@meshwork/events/types";',
-    'import type { MeshError } from "@meshwork/protocol";',
+    'import type { MeshError } from "@meshwork/base";',
     'import type { Logger, TelemetryOptions } from "./reporting-types.js";',
     "",
     "/**",

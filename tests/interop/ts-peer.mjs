@@ -13,8 +13,8 @@
  */
 import { randomBytes } from "node:crypto";
 import { createInterface } from "node:readline";
+import { DecodeError } from "@meshwork/base";
 import {
-  DecodeError,
   decodeAddrInfo,
   decodeTopicMessage,
   encodeAddrInfo,

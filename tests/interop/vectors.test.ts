@@ -5,7 +5,8 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { decodeTopicMessage, encodeTopicMessage, hexToBytes } from "@meshwork/protocol";
+import { hexToBytes } from "@meshwork/base";
+import { decodeTopicMessage, encodeTopicMessage } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { messageOf, type RustVector } from "../../packages/protocol/src/wire/testing/rust-notation.js";
 import { rustBinary } from "./peer-process.js";

@@ -12,7 +12,7 @@ export function editsOf({ pool, remove = [] }) {
   if (pool === undefined) return [remove].flat();
   // Tests often configure their own limits, so the edits change the decisions and not the table of defaults.
   const returnIf = (file, from, statement) => ({
-    in: `packages/protocol/src/shares/${file}`,
+    in: `packages/base/src/shares/${file}`,
     from,
     to: `${from} ${statement}`,
   });

@@ -7,7 +7,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { Worker } from "node:worker_threads";
-import { peerUser, Shares } from "@meshwork/protocol";
+import { peerUser, Shares } from "@meshwork/base";
 import { bindIrohEndpoint, type LinkConnection, type LinkEndpoint } from "@meshwork/transport";
 import { afterEach, expect, test } from "vitest";
 import { killOnExit } from "../kit/leftovers.mjs";

@@ -2,7 +2,7 @@
  * Writes the table of limits in docs/security.md. It lists all pools, and the limits that apply before a peer or client
  * has its own share.
  */
-import { limitsFor, POOLS, type PoolLimits, SMALL_MACHINE_BYTES, shareOf } from "@meshwork/protocol";
+import { limitsFor, POOLS, type PoolLimits, SMALL_MACHINE_BYTES, shareOf } from "@meshwork/base";
 import { INBOX_FILES } from "../../packages/cli/src/inbox/stored-files.js";
 import { MAX_CONNECTIONS as MAX_PROBES } from "../../packages/cli/src/process/health-server.js";
 import { MAX_STRANGERS } from "../../packages/clients/src/http/connections.js";

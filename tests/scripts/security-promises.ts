@@ -34,7 +34,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
       "packages/transport/src/connections/duplicates.test.ts",
       "nodes of a linked mesh take a quarter of the connections, so members find room",
     ],
-    ["packages/protocol/src/shares/shares.test.ts", "one linked mesh gets a quarter of a total"],
+    ["packages/base/src/shares/shares.test.ts", "one linked mesh gets a quarter of a total"],
     [
       "packages/transport/src/streams/frame-room.test.ts",
       "long frames of a linked mesh with many nodes leave half of the room to members",

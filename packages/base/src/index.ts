@@ -1,5 +1,25 @@
 /** Errors, shares, quantities and small helpers. Nothing here knows of meshes or uses an API of Node.js. */
 export { backOffMs } from "./back-off.js";
+export * from "./drop-oldest.js";
+export * from "./edit-distance.js";
+export * from "./errors.js";
+export * from "./for-each-limited.js";
+export * from "./ids.js";
+export * from "./lists.js";
 export { isLoopback } from "./loopback.js";
 export { attempt, defined } from "./optional.js";
+export * from "./promises.js";
+export * from "./quantities.js";
+export * from "./read-switch.js";
 export { RepeatLimit } from "./repeat-limit.js";
+export { sameBytes } from "./same-bytes.js";
+export * from "./semaphore.js";
+export { Hold } from "./shares/hold.js";
+export * from "./shares/pool.js";
+export * from "./shares/pools.js";
+export { Share } from "./shares/share.js";
+export * from "./shares/shares.js";
+export * from "./shares/time-slices.js";
+export * from "./socket-address.js";
+export { TokenBuckets } from "./token-buckets.js";
+export * from "./tokens.js";

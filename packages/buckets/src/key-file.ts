@@ -3,8 +3,8 @@
  * messages never quote the file's content.
  */
 import { statSync } from "node:fs";
+import { MeshError } from "@meshwork/base";
 import { readTextFile } from "@meshwork/base/system";
-import { MeshError } from "@meshwork/protocol";
 
 export interface AccessKey {
   readonly accessKeyId: string;

@@ -1,8 +1,8 @@
 /** Opens an archive's bucket. Its address decides whether it is a directory or an S3 bucket. */
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { MeshError } from "@meshwork/base";
 import { userPath } from "@meshwork/base/system";
-import { MeshError } from "@meshwork/protocol";
 import { DirectoryBucket } from "./directory-bucket.js";
 import type { OpenedBucket } from "./opened-bucket.js";
 import { parseS3Address } from "./s3-address.js";

@@ -1,6 +1,7 @@
 /** The interface, limits and helper functions that `DirectoryBucket` and `S3Bucket` share. */
+
+import { MeshError } from "@meshwork/base";
 import type { Bucket } from "@meshwork/events";
-import { MeshError } from "@meshwork/protocol";
 
 export interface OpenedBucket extends Bucket {
   /** Returns the figures that the bucket adds to `NodeStats.sizes`. */

@@ -2,7 +2,7 @@
  * Parses the address of an S3 bucket. Error messages never quote the address, because users sometimes put access keys
  * into it by mistake.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 
 export interface S3Address {
   /** The bucket's address as it is shown to the user. */

@@ -2,8 +2,9 @@
  * Implements an archive's bucket on S3, with put, get, list and delete. The HTTP client, including `aws4` and TLS, is
  * loaded lazily at the first request.
  */
+
+import { DecodeError } from "@meshwork/base";
 import type { ListedObject, Listing } from "@meshwork/events";
-import { DecodeError } from "@meshwork/protocol";
 import type { Answer } from "./http-exchange.js";
 import { type AccessKey, readKeyFile } from "./key-file.js";
 import {

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import type { Agent } from "node:http";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import type { MeshError } from "@meshwork/protocol";
+import type { MeshError } from "@meshwork/base";
 import aws4 from "aws4";
 import { type Answer, agentFor, exchange, SLICE_BYTES } from "./http-exchange.js";
 import { type AccessKey, readKeyFile } from "./key-file.js";

@@ -1,5 +1,5 @@
 /** Classifies a failed request to S3: whether it should be retried, and what the user can do about it. */
-import { DecodeError } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
 
 export interface Failure {
   readonly why: string;

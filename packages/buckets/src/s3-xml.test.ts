@@ -1,4 +1,4 @@
-import { DecodeError } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parsePage } from "./s3-xml.js";

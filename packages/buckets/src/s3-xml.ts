@@ -1,6 +1,7 @@
 /** Reads the XML of S3's listings and errors. Amazon warns that even an answer with status 200 can have invalid XML. */
+
+import { DecodeError } from "@meshwork/base";
 import type { ListedObject } from "@meshwork/events";
-import { DecodeError } from "@meshwork/protocol";
 
 interface Element {
   readonly name: string;

@@ -3,8 +3,8 @@
  * Nothing here uses `process`.
  */
 
+import { MeshError } from "@meshwork/base";
 import { readEnvironment, VERSION } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
 import { Command, CommanderError } from "commander";
 import { addAdmit } from "./commands/admit.js";
 import { addAppend } from "./commands/append.js";

@@ -3,7 +3,7 @@
  * `MeshError` from the node keeps its own code, which `STATUS_OF_NODE_CODE` maps to a status. docs/errors.md lists all
  * errors.
  */
-import { type LostEvents, MeshError } from "@meshwork/protocol";
+import { type LostEvents, MeshError } from "@meshwork/base";
 
 export const CLIENT_ERRORS = {
   MESH_E_UNAUTHORIZED: {

@@ -6,9 +6,9 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import type { PoolName } from "@meshwork/base";
 import { type MeshNode, startNode } from "@meshwork/node";
 import { runtimeOf } from "@meshwork/node/parts";
-import type { PoolName } from "@meshwork/protocol";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { addClient, serveClients } from "./index.js";
 

@@ -1,8 +1,7 @@
 /** Derives the HTTP server's configuration from the node's settings, such as `--http` and `--serve`. */
 
-import { isLoopback } from "@meshwork/base";
+import { isLoopback, listItems, MeshError } from "@meshwork/base";
 import type { Settings } from "@meshwork/node/parts";
-import { listItems, MeshError } from "@meshwork/protocol";
 import type { TlsFiles } from "./http/certificate.js";
 
 export interface HttpAddress {

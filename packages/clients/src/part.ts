@@ -1,6 +1,8 @@
 /** Connects the HTTP server and the local programs of `--serve` with a node. */
+
+import { MeshError } from "@meshwork/base";
 import type { AttachedPart, NodePart, RealHost } from "@meshwork/node/parts";
-import { isReservedOperation, MeshError } from "@meshwork/protocol";
+import { isReservedOperation } from "@meshwork/protocol";
 import { KnownClients } from "./access/clients-file.js";
 import { callRoute } from "./calls/call.js";
 import { LocalPrograms } from "./calls/local-programs.js";

@@ -1,5 +1,5 @@
 /** Parses the query parameters of HTTP requests. */
-import { type Quantity, readQuantity } from "@meshwork/protocol";
+import { type Quantity, readQuantity } from "@meshwork/base";
 import { ClientError } from "./errors.js";
 
 const bad = (name: string, value: string, wanted: string): ClientError =>

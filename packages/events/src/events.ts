@@ -5,8 +5,9 @@
  * The node shuts `Events` down in three steps: `drain`, `endLiveReads` and `close`.
  */
 
+import type { Share, Shares } from "@meshwork/base";
 import type { Appended, Series } from "@meshwork/log";
-import { type Share, type Shares, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
+import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import type { AppendHooks } from "@meshwork/replicator";
 import type { Completeness, CompleteOptions, Sites } from "./api/site-types.js";
 import type {

@@ -2,8 +2,10 @@
  * Defines the services that this package needs from its node. A real node passes in its clock, disk and network. The
  * simulator passes in virtual versions of them, and so runs the same code.
  */
+
+import type { Shares } from "@meshwork/base";
 import type { Clock, Folder } from "@meshwork/log";
-import type { Admission, DirectoryChange, DirectoryEntry, MeshLinks, Rules, Shares, Verify } from "@meshwork/protocol";
+import type { Admission, DirectoryChange, DirectoryEntry, MeshLinks, Rules, Verify } from "@meshwork/protocol";
 import type { Channel, Network } from "@meshwork/replicator";
 import type { TopicEvent } from "./api/types.js";
 import type { Bucket } from "./archive/bucket.js";

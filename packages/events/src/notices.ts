@@ -2,7 +2,7 @@
  * A notice reports a problem that cannot be returned to any caller. The node that uses this package turns the notice
  * into a message, and decides how often to show it. Each `topic` includes the mesh's name, as in `shop/sales`.
  */
-import type { MeshError } from "@meshwork/protocol";
+import type { MeshError } from "@meshwork/base";
 
 type Types = readonly string[];
 

@@ -1,13 +1,6 @@
 /** Tests that a keeper limits each peer to its share of the pools in docs/security.md, and still serves other peers. */
-import {
-  clientUser,
-  encodeEvent,
-  encodeTopicAppend,
-  POOLS,
-  type PoolName,
-  peerUser,
-  TOPIC_OPERATIONS,
-} from "@meshwork/protocol";
+import { clientUser, POOLS, type PoolName, peerUser } from "@meshwork/base";
+import { encodeEvent, encodeTopicAppend, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, test, vi } from "vitest";
 import { listEachOther, textsOf } from "./testing/topic-helpers.js";
 import { type MachineOptions, VirtualMesh } from "./testing/virtual-mesh.js";

@@ -10,8 +10,9 @@
  *
  * `Topics` owns the clock and ends it with `close`.
  */
+
+import { MeshError } from "@meshwork/base";
 import { SmallFile } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "./host.js";
 
 const HOUR_MS = 3_600_000;

@@ -1,5 +1,5 @@
 /** Tests how positions, batches and files are decoded if their bytes are damaged or random. */
-import { DecodeError } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
 import { Random } from "@meshwork/protocol/testing";
 import fc from "fast-check";
 import { expect, test } from "vitest";

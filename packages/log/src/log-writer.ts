@@ -4,7 +4,7 @@
  *
  * Each `Log` owns one instance. At most `MAX_WAITING_BYTES` wait in its queue, which `close` drains.
  */
-import { invariant, MeshError } from "@meshwork/protocol";
+import { invariant, MeshError } from "@meshwork/base";
 import {
   type Batch,
   countIn,

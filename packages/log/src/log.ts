@@ -15,7 +15,7 @@
  * The caller that opens a log must call `close`, and must make sure that no other process uses the directory.
  */
 
-import type { MeshError } from "@meshwork/protocol";
+import type { MeshError } from "@meshwork/base";
 import { type Batch, type PackedEvents, writerOf } from "./batches/batch.js";
 import type { MayGrow } from "./files/batch-admission.js";
 import { sequenceOf } from "./files/file-names.js";

@@ -1,6 +1,7 @@
 /** Defines the options of a log, fills in their defaults, and opens the log's files. */
 import { randomBytes } from "node:crypto";
-import { MeshError, type Verify } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import type { Verify } from "@meshwork/protocol";
 import { type Batch, isSigned, signAgain, writerOf } from "./batches/batch.js";
 import { BadSectors } from "./disk/bad-sectors.js";
 import type { Disk } from "./disk/disk.js";

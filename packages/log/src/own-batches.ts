@@ -2,7 +2,8 @@
  * Numbers the events that this node appends, and signs them in batches. It chooses the incarnation, so that no event id
  * is used twice. Each `Log` owns one instance.
  */
-import { invariant, isLabelled, likelyKeyOf } from "@meshwork/protocol";
+import { invariant } from "@meshwork/base";
+import { isLabelled, likelyKeyOf } from "@meshwork/protocol";
 import {
   BATCH_BYTES,
   type Batch,

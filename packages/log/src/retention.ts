@@ -2,7 +2,7 @@
  * The ways in which a log deletes events, and the ages and sizes on which its owner bases that. `files/deletions.ts`
  * does the work. Each `Log` owns one instance.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Proof } from "./files/deletion-gate.js";
 import type { Confirmed } from "./files/deletions.js";
 import type { LogArchive } from "./files/history.js";

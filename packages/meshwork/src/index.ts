@@ -4,7 +4,7 @@
  * @module meshwork
  */
 
+export { MESH_ERRORS, MeshError, type MeshErrorCode } from "@meshwork/base";
 export { COMMAND_VARIABLES, startNode } from "@meshwork/cli/library";
 export type * from "@meshwork/node";
 export { DELETION, NODE_VARIABLES, stopOnSignals, VERSION } from "@meshwork/node";
-export { MESH_ERRORS, MeshError, type MeshErrorCode } from "@meshwork/protocol";

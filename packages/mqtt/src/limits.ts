@@ -2,7 +2,7 @@
  * The limits of a hub. An operator changes them with `--mqtt-limit`. When a limit is exceeded, the hub's error message
  * names that limit.
  */
-import { listItems, MeshError, type PoolName, type Quantity, readQuantity, type Share } from "@meshwork/protocol";
+import { listItems, MeshError, type PoolName, type Quantity, readQuantity, type Share } from "@meshwork/base";
 import { PacketError, Reason } from "./packets/packet.js";
 
 const MIB = 2 ** 20;

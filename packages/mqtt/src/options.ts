@@ -1,14 +1,11 @@
 /** Derives a hub's configuration from the node's settings, and checks the rules that only the hub knows. */
-import { isLoopback } from "@meshwork/base";
+import { isLoopback, listItems, MeshError, readQuantity } from "@meshwork/base";
 import { type TlsFiles, tlsFiles } from "@meshwork/clients";
 import type { Settings } from "@meshwork/node/parts";
 import {
   DEFAULT_MQTT_TOPIC,
   isOperationName,
   isReservedOperation,
-  listItems,
-  MeshError,
-  readQuantity,
   retainedTopicOf,
   sessionsTopicOf,
 } from "@meshwork/protocol";

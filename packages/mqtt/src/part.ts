@@ -1,7 +1,8 @@
 /** Connects the hub's broker and its listeners with a node. */
+
+import { MeshError } from "@meshwork/base";
 import { Certificate, hasExpired, KnownClients, mayPublish } from "@meshwork/clients";
 import type { NodePart, RealHost } from "@meshwork/node/parts";
-import { MeshError } from "@meshwork/protocol";
 import { Broker } from "./broker/broker.js";
 import { Logins } from "./connection/logins.js";
 import { RefusalLog } from "./connection/refusal-log.js";

@@ -1,7 +1,7 @@
 /** Tests that a hub keeps each MQTT user within its share of those pools that no option configures. */
 
 import { Duplex } from "node:stream";
-import { addressUser, clientUser, type PoolName } from "@meshwork/protocol";
+import { addressUser, clientUser, type PoolName } from "@meshwork/base";
 import { afterEach, expect, test, vi } from "vitest";
 import { Connection } from "./connection/connection.js";
 import { encodePacket } from "./packets/encode.js";

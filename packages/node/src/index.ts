@@ -2,10 +2,10 @@
  * @module @meshwork/node: a node of a mesh. Users import it from `meshwork`, which re-exports this module.
  */
 
+export { readSwitch } from "@meshwork/base";
 export { authorityList, decoderFor, decodeText, pathList, readTextFile, userPath } from "@meshwork/base/system";
 export { DELETION } from "@meshwork/events";
 export { makeDirectory } from "@meshwork/log";
-export { readSwitch } from "@meshwork/protocol";
 export { Authority } from "./admission/authority.js";
 export { AUTHORITY_SUFFIX } from "./admission/authority-files.js";
 export { createInvitation, MAX_USES } from "./admission/invitations.js";

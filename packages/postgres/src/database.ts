@@ -5,9 +5,8 @@
 import { userInfo } from "node:os";
 import { resolve } from "node:path";
 import type { ConnectionOptions } from "node:tls";
-import { attempt } from "@meshwork/base";
+import { attempt, MeshError } from "@meshwork/base";
 import { readTextFile, userPath } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
 
 const SSL_MODES = ["disable", "prefer", "require", "verify-ca", "verify-full"] as const;
 const PARAMETERS = ["sslmode", "sslrootcert", "sslcert", "sslkey", "host"];

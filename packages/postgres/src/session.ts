@@ -6,8 +6,8 @@
  */
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { MeshError } from "@meshwork/base";
 import { allowSlowHandshakes } from "@meshwork/node/parts";
-import { MeshError } from "@meshwork/protocol";
 import pg from "pg";
 import { badSetting, type Database } from "./database.js";
 

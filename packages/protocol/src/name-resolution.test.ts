@@ -1,6 +1,6 @@
+import { MeshError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { MeshError } from "./errors.js";
 import { type Named, NameIndex, resolveName, suggestNames } from "./name-resolution.js";
 
 const pad = (prefix: string) => prefix.padEnd(64, "0");

@@ -3,8 +3,7 @@
  * six digits of its id. If several nodes match, the error lists their longer names. If no node matches, the error lists
  * similar names. The code never guesses a node.
  */
-import { editDistance } from "./edit-distance.js";
-import { MeshError } from "./errors.js";
+import { editDistance, MeshError } from "@meshwork/base";
 import { longerName, NAME_ID_DIGITS, parseName } from "./names.js";
 
 export interface Named {

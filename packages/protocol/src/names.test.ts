@@ -1,5 +1,5 @@
+import { MeshError } from "@meshwork/base";
 import { expect, test } from "vitest";
-import { MeshError } from "./errors.js";
 import {
   isKeepName,
   isMeshName,

@@ -3,7 +3,7 @@
  * It is derived from the node's key and cannot be chosen. Six digits (24 bits) can collide. Any longer prefix of the id
  * is also a valid name of the node.
  */
-import { MeshError } from "./errors.js";
+import { MeshError } from "@meshwork/base";
 
 /** How many digits of its id a node uses in its own name. */
 export const NAME_ID_DIGITS = 6;

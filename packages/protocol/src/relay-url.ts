@@ -2,7 +2,7 @@
  * Parses the URLs of relays, such as `http://relay.example.org:3340/` or `https://relay.example.org/`. Wherever a node
  * stores or sends a peer's socket addresses, a relay URL can appear with them.
  */
-import { isHostName, parseHostAddress } from "./socket-address.js";
+import { isHostName, parseHostAddress } from "@meshwork/base";
 
 const MAX_CHARACTERS = 128;
 

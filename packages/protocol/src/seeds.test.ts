@@ -1,6 +1,6 @@
+import { MeshError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { MeshError } from "./errors.js";
 import { formatSeed, parseSeed, parseSeedList } from "./seeds.js";
 
 const ID = "0123456789abcdef".repeat(4);

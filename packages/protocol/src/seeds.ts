@@ -4,10 +4,8 @@
  * holds the private key. The host is an IP address or a host name. An optional `+<URL>` at the end specifies the node's
  * relay.
  */
-import { MeshError } from "./errors.js";
-import { isNodeId } from "./ids.js";
+import { isNodeId, MeshError, parseHostAddress } from "@meshwork/base";
 import { relayUrl } from "./relay-url.js";
-import { parseHostAddress } from "./socket-address.js";
 
 export interface Seed {
   /** The node's id, as 64 lower-case hex digits. */

@@ -5,6 +5,8 @@
  *
  * Each replicator owns one instance. Its waits and timers belong to the replicator, and end when the replicator stops.
  */
+
+import { MeshError } from "@meshwork/base";
 import {
   type Appended,
   type Batch,
@@ -16,7 +18,6 @@ import {
   type Series,
   writerOf,
 } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { askKeeper } from "./ask-keeper.js";
 import { addStored, Copies, type CopyGroup, endWait } from "./copies.js";
 import type { KeeperHas } from "./core-types.js";

@@ -2,6 +2,8 @@
  * Defines the byte stream that replication uses between two nodes. This file also encodes and reads the stream's
  * messages (docs/protocol/topics.proto).
  */
+
+import { type Hold, MeshError, type Share } from "@meshwork/base";
 import {
   areDecodable,
   type Batch,
@@ -17,7 +19,7 @@ import {
   Position,
   QUESTION,
 } from "@meshwork/log";
-import { encodeTopicSeen, type Hold, MeshError, type Share, type TopicSeen, takeTopicSeen } from "@meshwork/protocol";
+import { encodeTopicSeen, type TopicSeen, takeTopicSeen } from "@meshwork/protocol";
 import type { KeeperHas } from "./core-types.js";
 import { Expansion, type ExpansionOptions } from "./expansion.js";
 

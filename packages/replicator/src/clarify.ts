@@ -1,6 +1,8 @@
 /** Enforces the rule `clarify-incarnations` of docs/topic-logs.md, so that a reader gets no event twice. */
+
+import type { MeshError } from "@meshwork/base";
 import { encodePosition, Incarnations, type Position } from "@meshwork/log";
-import { encodeTopicStarts, type MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicStarts, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { decodeHas } from "./channel.js";
 import type { Keeper } from "./core-types.js";
 import type { Replication } from "./replication.js";

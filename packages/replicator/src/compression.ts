@@ -2,7 +2,8 @@
  * Decides which streams carry compressed frames. The decision depends on the round-trip time, which the node that opens
  * a stream does not know until it is connected. That node therefore only offers compression, and the keeper decides.
  */
-import { FRAMES, type Share } from "@meshwork/protocol";
+import type { Share } from "@meshwork/base";
+import { FRAMES } from "@meshwork/protocol";
 import type { Channel, Network } from "./channel.js";
 import { Expansion, type ExpansionOptions } from "./expansion.js";
 import { DICTIONARY_BYTES } from "./frames.js";

@@ -5,8 +5,9 @@
  * The code that reads the stream owns this object. The object holds only the output of one step and the buffers of its
  * `FrameDecoder`.
  */
+
+import type { Share } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
-import type { Share } from "@meshwork/protocol";
 import { FRAME_BYTES, type FrameCounts, FrameDecoder } from "./frames.js";
 
 /** One step of decompression ends as soon as its output reaches this many bytes, or `PORTION_FRAMES` frames. */

@@ -1,7 +1,7 @@
 import { deflateRawSync } from "node:zlib";
+import { DecodeError } from "@meshwork/base";
 import { QUESTION } from "@meshwork/log";
 import { VirtualClock } from "@meshwork/log/testing";
-import { DecodeError } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { Expansion } from "./expansion.js";

@@ -5,8 +5,8 @@
  * used, because it would hold about 256 KiB between frames, and a keeper has thousands of streams.
  */
 import { deflateRawSync, inflateRawSync } from "node:zlib";
+import { DecodeError } from "@meshwork/base";
 import { QUESTION } from "@meshwork/log";
-import { DecodeError } from "@meshwork/protocol";
 
 export const FRAME_BYTES = 64 * 1024;
 export const DICTIONARY_BYTES = 4 * 1024;

@@ -6,8 +6,9 @@
  * Each `TopicServer` owns one instance. The instance holds token buckets only for the peers that have recently added a
  * branch or an incarnation.
  */
+
+import { TokenBuckets } from "@meshwork/base";
 import type { Clock, MayGrow } from "@meshwork/log";
-import { TokenBuckets } from "@meshwork/protocol";
 
 export const GROWTH = {
   /**

@@ -2,8 +2,9 @@
  * The operations of a keeper's archive that replication uses. Other keepers send only the events on their disks, so
  * older events have to come from the archive.
  */
+
+import { MESH_ERRORS, MeshError } from "@meshwork/base";
 import type { Batch } from "@meshwork/log";
-import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
 
 export interface KeeperArchive {
   /**

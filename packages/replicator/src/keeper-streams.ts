@@ -2,6 +2,8 @@
  * Reads from one keeper on one stream. Each `TopicReader` owns one instance, which remembers the streams of live reads
  * until they end.
  */
+
+import { DecodeError, type MeshError } from "@meshwork/base";
 import {
   type Batch,
   decodeLosses,
@@ -11,7 +13,7 @@ import {
   MAX_WRITERS,
   Position,
 } from "@meshwork/log";
-import { DecodeError, encodeTaken, encodeTopicRead, type MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTaken, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { type Channel, Chunks, readAnswer } from "./channel.js";
 import { offerOf } from "./compression.js";
 import type { DiskReader } from "./disk-reader.js";

@@ -12,8 +12,9 @@
  * A replicator owns this object and ends it with `stop`. The object has one timer, and counts the failures of at most
  * `MAX_TROUBLES` keepers.
  */
+
+import { type MeshError, setNewest } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
-import { type MeshError, setNewest } from "@meshwork/protocol";
 import type { Keeper } from "./core-types.js";
 
 /**

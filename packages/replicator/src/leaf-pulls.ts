@@ -6,7 +6,7 @@
  * Each `TopicServer` owns one instance. At most one round runs and one round waits, and both end when the replicator
  * stops.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Replicator } from "./replicator.js";
 
 /**

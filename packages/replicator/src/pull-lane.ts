@@ -2,8 +2,10 @@
  * Compares this keeper's log with the log of another keeper, and stores the events that this keeper lacks. `Unpulled`
  * remembers the events that the pulls could not get.
  */
+
+import type { MeshError } from "@meshwork/base";
 import { type Beginning, encodePosition, type Log, Position } from "@meshwork/log";
-import { encodeTopicCompare, encodeTopicRead, type MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicCompare, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { adoptIncarnations, adoptIncarnationsOf, decodeHas, readAnswer } from "./channel.js";
 import { offerOf } from "./compression.js";
 import type { Keeper, OpenLane } from "./core-types.js";

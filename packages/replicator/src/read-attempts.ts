@@ -2,8 +2,7 @@
  * Decides which keeper a read that is not live asks next, how long a read pauses after a failure, and when it gives up.
  * Each `TopicReader` owns one instance. A pause is removed when it ends.
  */
-import { backOffMs } from "@meshwork/base";
-import { MeshError } from "@meshwork/protocol";
+import { backOffMs, MeshError } from "@meshwork/base";
 import type { KeeperState } from "./core-types.js";
 import type { DiskReader } from "./disk-reader.js";
 import { IdleTimeout } from "./idle-timeout.js";

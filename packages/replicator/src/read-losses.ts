@@ -5,8 +5,9 @@
  *
  * Each read owns one instance, which holds the last answer of each keeper that the read has asked.
  */
+
+import { MESH_ERRORS, MeshError } from "@meshwork/base";
 import { type Beginning, type End, joinLosses, type Loss, lossesWithout, mayConcern, Position } from "@meshwork/log";
-import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
 
 /** A range of one writer's events. */
 export type LostRange = readonly [writer: string, incarnation: string, first: number, last: number];

@@ -1,6 +1,7 @@
 /** Defines one read of a program, and the small functions that all ways of reading share. */
+
+import type { MeshError } from "@meshwork/base";
 import type { Batch, Beginning, Clock, Pacing, Position, ReadOffset, Span } from "@meshwork/log";
-import type { MeshError } from "@meshwork/protocol";
 import type { ReadLosses } from "./read-losses.js";
 import type { Replicator } from "./replicator.js";
 import type { TopicServer } from "./topic-server.js";

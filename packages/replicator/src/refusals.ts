@@ -4,7 +4,7 @@
  *
  * Each replicator owns one instance, which holds up to three entries (query, push and pull) for each current keeper.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Keeper, LaneKind } from "./core-types.js";
 
 const CODE = "MESH_E_NOT_ADMITTED";

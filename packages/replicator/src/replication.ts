@@ -1,6 +1,8 @@
 /** Defines what the owner of a `Replicator` passes in, and what the replicator offers to its parts. */
+
+import type { MeshError } from "@meshwork/base";
 import type { Batch, Clock, Log, Position } from "@meshwork/log";
-import type { MeshError, TopicLimits } from "@meshwork/protocol";
+import type { TopicLimits } from "@meshwork/protocol";
 import type { CatchUp } from "./catch-up.js";
 import type { Network } from "./channel.js";
 import type { CoreEvent, Decision, Keeper, Wait } from "./core-types.js";

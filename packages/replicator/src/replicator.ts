@@ -16,8 +16,9 @@
  * streams (query, push and pull) to each keeper.
  */
 
+import { MeshError } from "@meshwork/base";
 import { type Batch, type MayGrow, type Position, writerOf } from "@meshwork/log";
-import { encodeTopicCompare, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicCompare, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { Appender } from "./appender.js";
 import { CatchUp } from "./catch-up.js";
 import type { CoreEvent, Decision, Keeper, KeeperState, OpenLane, Wait } from "./core-types.js";

@@ -40,9 +40,8 @@
  * 9. `rest-without-change`: No lane opens unless something has changed.
  */
 
-import { backOffMs } from "@meshwork/base";
+import { backOffMs, invariant } from "@meshwork/base";
 import type { Position } from "@meshwork/log";
-import { invariant } from "@meshwork/protocol";
 import type {
   CoreEvent,
   Decision,

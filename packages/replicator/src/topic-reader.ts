@@ -19,9 +19,9 @@
  * reads from one keeper, and `read-attempts.ts` tries the keepers in turn.
  */
 
+import type { MeshError } from "@meshwork/base";
 import { backOffMs } from "@meshwork/base";
 import { Incarnations, type Log, Position } from "@meshwork/log";
-import type { MeshError } from "@meshwork/protocol";
 import { DiskReader } from "./disk-reader.js";
 import { archiveErrorIn } from "./keeper-archive.js";
 import { KeeperStreams } from "./keeper-streams.js";

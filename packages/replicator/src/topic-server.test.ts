@@ -1,8 +1,9 @@
 /** Tests what a keeper accepts from a node that pushes events, and what it sends to a reader with a key filter. */
 
+import { MeshError } from "@meshwork/base";
 import { encodeBatch, NO_HASH, Position, QUESTION, REAL_CLOCK } from "@meshwork/log";
 import { openLog, SimulatedDisk } from "@meshwork/log/testing";
-import { encodeEvent, encodeTopicRead, MeshError } from "@meshwork/protocol";
+import { encodeEvent, encodeTopicRead } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { type Channel, readAnswer } from "./channel.js";
 import { Deadlines } from "./deadlines.js";

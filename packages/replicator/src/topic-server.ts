@@ -6,6 +6,7 @@
  * the node limits.
  */
 
+import { invariant, isThenable, MeshError, type Share } from "@meshwork/base";
 import {
   addSpan,
   type Batch,
@@ -28,12 +29,8 @@ import {
   decodeTopicCompare,
   decodeTopicRead,
   decodeTopicStarts,
-  invariant,
-  isThenable,
   keyMatcher,
   keyOf,
-  MeshError,
-  type Share,
   TakenReader,
   type TopicRead,
 } from "@meshwork/protocol";

@@ -10,8 +10,9 @@
  * Each read owns one `Unproven`. The replicator owns the `Unproven` of a pull, and keeps it until the next pull from
  * the same keeper. An `Unproven` holds the metadata of at most `MAX_WRITERS` batches.
  */
+
+import { MESH_ERRORS, MeshError } from "@meshwork/base";
 import { type Batch, MAX_WRITERS, type Position } from "@meshwork/log";
-import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
 
 const CODE = "MESH_E_UNPROVEN_EVENTS";
 

@@ -2,7 +2,7 @@
  * Binds iroh endpoints without discovery or DNS: all addresses and relays come from the caller. After binding, this
  * module checks that iroh has opened only the requested sockets.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import {
   type BindPlan,
   localFamilies,

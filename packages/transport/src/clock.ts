@@ -2,7 +2,7 @@
  * The clock of the transport: monotonic time and one-shot timers. Tests and the simulator pass in their own. Apart from the
  * system clock below, nothing in this package reads the time or sets a timer.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 
 export type TimerHandle = unknown;
 

@@ -7,7 +7,7 @@
  * Connections with the protocol `/iroh-gossip/1` use no tags. There, every unidirectional stream is gossip, and a
  * bidirectional stream violates the protocol.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { withTimeout } from "./clock.js";
 import type { PeerConnection } from "./connections/peer-connection.js";
 import type { GossipStreams } from "./gossip/gossip-streams.js";

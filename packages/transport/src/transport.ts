@@ -6,7 +6,8 @@
  * The node owns the transport. `close()` takes at most 2 s and leaves no timer or handle behind.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { type Hello, MeshError, Shares, type UplinkCounters } from "@meshwork/protocol";
+import { MeshError, Shares } from "@meshwork/base";
+import type { Hello, UplinkCounters } from "@meshwork/protocol";
 import { type Gatekeeper, OPEN_GATE } from "./admission/gatekeeper.js";
 import { Guests } from "./admission/guests.js";
 import { refusedPeer } from "./admission/refusals.js";

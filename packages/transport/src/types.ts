@@ -2,7 +2,8 @@
  * The public interface of the transport. Callers name a peer by its id and never hold a connection. The transport
  * dials, accepts, replaces, limits and closes connections internally (`transport.ts`, `connections/`).
  */
-import type { Hello, Refusal, Share } from "@meshwork/protocol";
+import type { Share } from "@meshwork/base";
+import type { Hello, Refusal } from "@meshwork/protocol";
 import type { LinkedPeer } from "./admission/gatekeeper.js";
 
 export const ALPN_MESHWORK = "/meshwork/1";

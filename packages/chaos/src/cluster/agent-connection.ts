@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { AgentCall, AgentInput, AgentMessage, AgentOutput, AgentRequest, Told } from "./agent-protocol.js";
 
 const CONNECT_TIMEOUT_MS = 5_000;

@@ -14,7 +14,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { type LabHost, onHost } from "../lab/host.js";
 import { LabFaultInjector } from "../lab/host-fault-injector.js";
 import { HubProcess } from "../lab/hub-process.js";

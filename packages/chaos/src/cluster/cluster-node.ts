@@ -5,7 +5,7 @@
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { NodeProcess } from "@meshwork/supervisor";
 import { monotonicMs } from "../clock.js";
 import type { LabHost } from "../lab/host.js";

@@ -11,7 +11,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { compareListing, forEachLimited, MeshError, mustList } from "@meshwork/protocol";
+import { forEachLimited, MeshError } from "@meshwork/base";
+import { compareListing, mustList } from "@meshwork/protocol";
 import { monotonicMs } from "../clock.js";
 import type { LabHost } from "../lab/host.js";
 import type { HostFaultInjector } from "../lab/host-fault-injector.js";

@@ -8,7 +8,7 @@
  */
 import { cpSync, lstatSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { baseEnvironment, NodeProcess, nodeEnvironment } from "@meshwork/supervisor";
 import { entryPath } from "../entries.js";
 import type { Abilities } from "../lab/abilities.js";

@@ -1,5 +1,5 @@
 /** All faults by name, in the order in which `--all` runs them. */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Fault } from "./fault.js";
 import { flappingLink, lossyLink, partitionPair, partitionSubset, slowLink } from "./links.js";
 import { collectorGone, collectorHanging, dnsGone, identityTwice, inboundFirewall, natShift } from "./network.js";

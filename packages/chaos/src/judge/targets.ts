@@ -2,7 +2,7 @@
  * Picks the targets of a fault at random among the members of a single mesh. The run's random seed makes the choice
  * repeatable.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Random } from "@meshwork/protocol/testing";
 import type { Cluster } from "../cluster/cluster.js";
 import type { ClusterNode } from "../cluster/cluster-node.js";

@@ -1,6 +1,6 @@
 /** Runs the system's tools (`ip`, `nft`, `tc`, …). The calls are synchronous, because they take milliseconds and must run in order. */
 import { spawnSync } from "node:child_process";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 
 const TIMEOUT_MS = 20_000;
 

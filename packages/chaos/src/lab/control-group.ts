@@ -5,8 +5,8 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { MeshError } from "@meshwork/base";
 import { findControlGroup } from "@meshwork/node/parts";
-import { MeshError } from "@meshwork/protocol";
 import { limitFile } from "./abilities.js";
 import { type Ledger, labPrefix } from "./ledger.js";
 

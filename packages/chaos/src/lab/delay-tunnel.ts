@@ -11,7 +11,7 @@
  */
 import { spawn } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { run, tryRun } from "./command.js";
 import { type LabHost, onHost } from "./host.js";
 import { HubProcess } from "./hub-process.js";

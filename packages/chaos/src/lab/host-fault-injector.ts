@@ -12,7 +12,7 @@
  */
 import { appendFileSync, mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { faketimeLibrary } from "./abilities.js";
 import { run as runCommand, tryRun } from "./command.js";
 import { ControlGroup } from "./control-group.js";

@@ -5,7 +5,7 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { entryPath } from "../entries.js";
 import { type LabHost, onHost } from "./host.js";
 

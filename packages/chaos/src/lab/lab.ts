@@ -11,7 +11,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { type Abilities, detectAbilities } from "./abilities.js";
 import { run } from "./command.js";
 import { DelayTunnel } from "./delay-tunnel.js";

@@ -7,7 +7,7 @@
  *
  * The lab owns this object, which holds one entry per impaired link.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Abilities } from "./abilities.js";
 import { run, tryRun } from "./command.js";
 import { type DelayTunnel, TUNNEL_DEVICE } from "./delay-tunnel.js";

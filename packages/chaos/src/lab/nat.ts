@@ -5,7 +5,7 @@
  * The lab owns its NATs, and removes each router's namespace when the lab ends.
  */
 import { randomInt } from "node:crypto";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Abilities } from "./abilities.js";
 import { run } from "./command.js";
 import { type BridgePort, connectToBridge, type LabHost, setAddress } from "./host.js";

@@ -2,7 +2,8 @@
  * Tests the code that encodes frames into a byte stream and decodes them again. The frames must come out unchanged, no
  * matter how the stream is cut into chunks. A stream that ends inside a frame must be reported as truncated.
  */
-import { DecodeError, encodeFrame, FrameDecoder } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
+import { encodeFrame, FrameDecoder } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { type EndpointPair, openPair, type RawPeer, TEST_TAG } from "./endpoint-pair.js";
 import { expectNone, type TestStage } from "./mesh-test.js";

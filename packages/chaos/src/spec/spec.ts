@@ -4,7 +4,8 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { MeshError, readQuantity, toName } from "@meshwork/protocol";
+import { MeshError, readQuantity } from "@meshwork/base";
+import { toName } from "@meshwork/protocol";
 import type { Fault } from "../faults/fault.js";
 import { faultNamed } from "../faults/index.js";
 

@@ -11,11 +11,11 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { attempt } from "@meshwork/base";
+import { attempt, isNodeId } from "@meshwork/base";
 import { type KnownMesh, OPEN } from "@meshwork/events";
 import { Authority, authorityList, RulesFile, readMembership, Verifier } from "@meshwork/node";
 import { readStoredRules } from "@meshwork/node/parts";
-import { Admission, isNodeId, MeshLinks, parseTopicKey, toName } from "@meshwork/protocol";
+import { Admission, MeshLinks, parseTopicKey, toName } from "@meshwork/protocol";
 import { authorityHere } from "../authority/find-authority.js";
 import { undecided } from "../terminal/failure.js";
 

@@ -9,10 +9,10 @@
  */
 import { appendFile, rename, rm, rmdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { MeshError } from "@meshwork/base";
 import type { RestoredObject } from "@meshwork/events";
 import { boundPlaceOf, makeDirectory, NodeDisk, PRIVATE_FOLDER, syncName } from "@meshwork/log";
 import { takeLock } from "@meshwork/node/parts";
-import { MeshError } from "@meshwork/protocol";
 import { entriesOf, isInUse } from "../control/node-directories.js";
 import { undecided } from "../terminal/failure.js";
 

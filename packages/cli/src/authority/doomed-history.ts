@@ -1,8 +1,9 @@
 /** Finds out for `mesh rules` which history a change of the rules deletes, and describes it. */
+
+import { forEachLimited } from "@meshwork/base";
 import type { MeshNode } from "@meshwork/node";
 import {
   classify,
-  forEachLimited,
   isOperationName,
   keepsTopic,
   type Rule,

@@ -12,8 +12,9 @@
  */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { isNodeId, MeshError } from "@meshwork/base";
 import { AUTHORITY_SUFFIX, Authority, authorityList } from "@meshwork/node";
-import { isMeshName, isNodeId, MeshError, toName } from "@meshwork/protocol";
+import { isMeshName, toName } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { entriesOf } from "../control/node-directories.js";
 import { undecided } from "../terminal/failure.js";

@@ -4,9 +4,9 @@
  */
 
 import { join, resolve, sep } from "node:path";
-import { isLoopback } from "@meshwork/base";
+import { isLoopback, parseHostAddress } from "@meshwork/base";
 import { readMembership, type StoredMembership, storedNodeId } from "@meshwork/node";
-import { formatSeed, nodeName, parseHostAddress, type Seed } from "@meshwork/protocol";
+import { formatSeed, nodeName, type Seed } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
 import { directoriesOfNodes, isInUse } from "../control/node-directories.js";

@@ -9,9 +9,10 @@
  */
 import { createHash } from "node:crypto";
 import { join } from "node:path";
+import { DecodeError, MeshError } from "@meshwork/base";
 import { smallFileAt } from "@meshwork/log";
 import { makeDirectory, readMembership, secretKeyFileId, storedNodeId, Verifier } from "@meshwork/node";
-import { DecodeError, decodePass, MeshError, type Ticket, verifyPass } from "@meshwork/protocol";
+import { decodePass, type Ticket, verifyPass } from "@meshwork/protocol";
 import { isInUse } from "../control/node-directories.js";
 import { ReportedError } from "../terminal/failure.js";
 

@@ -2,6 +2,8 @@
  * Helpers of `mesh revoke`. They find the node to revoke, and any other nodes that joined with the same ticket. They
  * also wait until the members have dropped the node, and notify the linked meshes.
  */
+
+import { isNodeId, MeshError } from "@meshwork/base";
 import {
   type Authority,
   askAdmittedWith,
@@ -14,9 +16,7 @@ import {
 import {
   type DirectoryEntry,
   formatSeed,
-  isNodeId,
   isRefusalCode,
-  MeshError,
   NAME_ID_DIGITS,
   parseName,
   type Seed,

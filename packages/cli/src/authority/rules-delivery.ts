@@ -2,6 +2,8 @@
  * Synchronises signed rules and revocations between the authority's files on this machine and the running mesh. Each
  * side receives the documents that are newer on the other side.
  */
+
+import { forEachLimited, MeshError } from "@meshwork/base";
 import { type AskRules, type Authority, type MeshNode, pushRules, RulesFile } from "@meshwork/node";
 import {
   areRules,
@@ -10,10 +12,8 @@ import {
   decodeRulesExchange,
   encodeRulesExchange,
   fingerprintOf,
-  forEachLimited,
   MAX_EXCHANGED_DOCUMENTS,
   MAX_HELD_DOCUMENTS,
-  MeshError,
   RULES_OPERATION,
   type SignedBytes,
 } from "@meshwork/protocol";

@@ -3,8 +3,9 @@
  * members. The mesh may be unreachable during the query or the delivery. The signed charter then stays in the
  * authority's file, and the next command or node that uses the file delivers it.
  */
+
+import { MeshError } from "@meshwork/base";
 import { type Authority, exchangeLinks, LinksFile, type MeshNode, type RemoteDirectoryEntry } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
 import { isLive, type Member, membersOf } from "./members.js";
 import { bringRules } from "./rules-delivery.js";
 import { asTemporaryNode } from "./temporary-node.js";

@@ -2,11 +2,12 @@
  * Finds out for `mesh rules` how the topics under a rule are used. It reports their keepers, the types of their
  * writers, and whether MQTT hubs use them.
  */
+
+import { forEachLimited } from "@meshwork/base";
 import type { MeshNode } from "@meshwork/node";
 import {
   classifyName,
   type DirectoryEntry,
-  forEachLimited,
   isNodeType,
   isOperationName,
   keepsTopic,

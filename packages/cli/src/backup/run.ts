@@ -1,9 +1,8 @@
 /** Runs `mesh backup`, `mesh backup --check` and `mesh restore`, and prints their results. */
 import { createReadStream, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { attempt } from "@meshwork/base";
+import { attempt, MeshError } from "@meshwork/base";
 import { isNoSpace } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { withConfiguredNode } from "../settings/configured-node.js";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { EXIT, ReportedError, undecided } from "../terminal/failure.js";

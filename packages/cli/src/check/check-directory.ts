@@ -1,7 +1,7 @@
 /** Reads all that a node has stored for `mesh topics check`, without changing a file. */
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { attempt } from "@meshwork/base";
+import { attempt, MeshError } from "@meshwork/base";
 import { ArchivedWriters } from "@meshwork/events";
 import {
   type Audited,
@@ -14,7 +14,7 @@ import {
   NodeDisk,
 } from "@meshwork/log";
 import { hasStaleBounds, storedNodeId } from "@meshwork/node";
-import { isTopicName, MeshError } from "@meshwork/protocol";
+import { isTopicName } from "@meshwork/protocol";
 import { knownMesh } from "../archive/known-mesh.js";
 
 /** A running node may delete or compact files during a check, so a topic that seems to lack events is read again. */

@@ -2,15 +2,8 @@
  * `mesh admit` prints a ticket for the node with a given id, or admits another mesh to a backbone. The command needs no
  * running node.
  */
-import {
-  formatLinkLine,
-  formatTicket,
-  isNodeId,
-  isNodeType,
-  MeshError,
-  parseLinkLine,
-  parseSeedList,
-} from "@meshwork/protocol";
+import { isNodeId, MeshError } from "@meshwork/base";
+import { formatLinkLine, formatTicket, isNodeType, parseLinkLine, parseSeedList } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { openAuthority } from "../authority/find-authority.js";
 import { findSeeds } from "../authority/find-seeds.js";

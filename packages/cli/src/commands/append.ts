@@ -1,6 +1,8 @@
 /** `mesh append TOPIC`: stores events in a topic. */
+
+import type { MeshError } from "@meshwork/base";
 import type { AppendAllOptions, MeshNode } from "@meshwork/node";
-import { isKey, type MeshError } from "@meshwork/protocol";
+import { isKey } from "@meshwork/protocol";
 import { type Command, InvalidArgumentError } from "commander";
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
 import { describeFailure, EXIT, ReportedError, usage } from "../terminal/failure.js";

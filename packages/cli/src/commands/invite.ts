@@ -1,6 +1,8 @@
 /** `mesh invite`: prints a ticket with which another node can join. */
+
+import { MeshError } from "@meshwork/base";
 import { MAX_USES } from "@meshwork/node";
-import { isNodeType, MeshError } from "@meshwork/protocol";
+import { isNodeType } from "@meshwork/protocol";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { checkedMesh } from "../authority/find-authority.js";
 import { inviteNode } from "../authority/invitation.js";

@@ -3,14 +3,13 @@
  * call.
  */
 
+import { listItems, MeshError } from "@meshwork/base";
 import { type Authority, LinksFile, Verifier } from "@meshwork/node";
 import {
   Admission,
   formatLinkLine,
   type Link,
   type LinkLine,
-  listItems,
-  MeshError,
   parseLinkLine,
   parseOffer,
   parseSeedList,

@@ -1,5 +1,6 @@
 /** `mesh revoke`: removes a node from its mesh for good. */
-import { isNodeId, isSiteLabel, MeshError, parseLinkLine, parseName } from "@meshwork/protocol";
+import { isNodeId, MeshError } from "@meshwork/base";
+import { isSiteLabel, parseLinkLine, parseName } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { openAuthority } from "../authority/find-authority.js";
 import { findSeeds } from "../authority/find-seeds.js";

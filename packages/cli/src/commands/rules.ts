@@ -2,6 +2,8 @@
  * `mesh rules`: shows or changes the signed rules of a mesh. A rule says who may write, read and keep a topic, and how
  * long its events are retained.
  */
+
+import { listItems, MeshError } from "@meshwork/base";
 import { type Authority, RulesFile } from "@meshwork/node";
 import {
   classifyName,
@@ -9,8 +11,6 @@ import {
   isNodeType,
   isReservedOperation,
   isRulePattern,
-  listItems,
-  MeshError,
   type Rule,
   SITES_TOPIC,
   toName,

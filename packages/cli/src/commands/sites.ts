@@ -2,8 +2,9 @@
  * `mesh sites`: shows and edits the roster of a mesh (docs/how-to/sites.md). The roster lists each site with its label,
  * and says how long the site may be offline.
  */
+
+import { readQuantity } from "@meshwork/base";
 import type { Expectation, ExpectationChange, MeshNode, Site } from "@meshwork/node";
-import { readQuantity } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { type CommandContext, collect, examples, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";

@@ -1,7 +1,9 @@
 /** The operator's commands for a group or named reader, such as `mesh topics sales --retry fraud`. */
+
+import { MeshError, readQuantity } from "@meshwork/base";
 import { askForStatus, forEachFailed } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
-import { FAILED_HEADER, type GroupFigures, MeshError, readQuantity } from "@meshwork/protocol";
+import { FAILED_HEADER, type GroupFigures } from "@meshwork/protocol";
 import { isLeaf } from "../control/leaf-commands.js";
 import { changeGroup, type GroupRef, targetOf } from "../repairs/group-changes.js";
 import { type CommandContext, printJson } from "../terminal/command.js";

@@ -7,7 +7,7 @@
  * If the console cannot be found or reached, the error is MESH_E_NO_CONSOLE.
  */
 import { join, resolve } from "node:path";
-import { defined } from "@meshwork/base";
+import { checkedToken, defined, MeshError } from "@meshwork/base";
 import {
   type Answer,
   ApiFailure,
@@ -18,7 +18,6 @@ import {
   type InputArguments,
 } from "@meshwork/console/client";
 import { readVariable } from "@meshwork/node/parts";
-import { checkedToken, MeshError } from "@meshwork/protocol";
 import type { Command } from "commander";
 import {
   answeredBy,

@@ -4,8 +4,8 @@
  * process removes the file.
  */
 import { rmSync } from "node:fs";
+import { MeshError } from "@meshwork/base";
 import { smallFileAt } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { type ProcessMark, parseMark } from "@meshwork/telemetry/process";
 
 /** The content of `console.json`. The inherited `pid` and `start` identify the launcher's process. */

@@ -1,6 +1,7 @@
 /** Chooses seeds from the console's list of nodes. */
+
+import { MeshError } from "@meshwork/base";
 import type { NodeView } from "@meshwork/console/api-types";
-import { MeshError } from "@meshwork/protocol";
 
 /**
  * Returns up to `count` nodes as seeds. It prefers the nodes that the console has known longest, because they are

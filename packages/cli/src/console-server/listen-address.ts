@@ -9,8 +9,7 @@
  */
 
 import { isIP } from "node:net";
-import { isLoopback } from "@meshwork/base";
-import { MeshError, withLoopback } from "@meshwork/protocol";
+import { isLoopback, MeshError, withLoopback } from "@meshwork/base";
 import { usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 

@@ -3,10 +3,10 @@
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { resolve } from "node:path";
-import { isLoopback } from "@meshwork/base";
+import { checkedToken, isLoopback, listItems, MeshError } from "@meshwork/base";
 import { type MeshNode, readTextFile } from "@meshwork/node";
 import { readVariable } from "@meshwork/node/parts";
-import { checkedToken, isMeshName, listItems, MeshError, parseSeedList } from "@meshwork/protocol";
+import { isMeshName, parseSeedList } from "@meshwork/protocol";
 import { authorityHere, dataDirectories } from "../authority/find-authority.js";
 import { localSeeds, nodesNear } from "../authority/local-nodes.js";
 import { orUsageError, usage } from "../terminal/failure.js";

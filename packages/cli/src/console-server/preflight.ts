@@ -4,9 +4,8 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import { attempt } from "@meshwork/base";
+import { attempt, MeshError } from "@meshwork/base";
 import { makeDirectory } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
 import { findPortOwner, isRunning } from "@meshwork/telemetry/process";
 import { readConsoleFile, removeConsoleFile } from "../console-client/console-file.js";
 

@@ -5,8 +5,8 @@
  */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
+import { MeshError } from "@meshwork/base";
 import { smallFileAt } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { isOfOtherUser } from "../console-client/file-owner.js";
 
 /** `token` allows everything, `readToken` only reads, and `telemetryToken` only sends telemetry. */

@@ -1,6 +1,6 @@
 /** Sends a command to a running node, which executes it, and relays the command's output. */
 
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { relayed } from "../terminal/clean-output.js";
 import type { Io } from "../terminal/io.js";
 import { type FromCommand, type FromNode, write } from "./messages.js";

@@ -2,8 +2,8 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer, isIPv4 } from "node:net";
+import { MeshError, parseServiceAddress } from "@meshwork/base";
 import type { PartPort, Settings } from "@meshwork/node/parts";
-import { MeshError, parseServiceAddress } from "@meshwork/protocol";
 
 /**
  * Throws MESH_E_PORT_TAKEN if another program uses one of the node's ports. Other problems with an address are reported

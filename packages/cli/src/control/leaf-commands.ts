@@ -1,6 +1,7 @@
 /** Says which commands a leaf cannot answer, and why. */
+
+import { MeshError } from "@meshwork/base";
 import type { MeshNode } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { answererOf } from "../terminal/command.js";
 

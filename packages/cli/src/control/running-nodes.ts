@@ -20,8 +20,8 @@
 import { setMaxListeners } from "node:events";
 import { connect, type Socket } from "node:net";
 import { resolve } from "node:path";
+import { MeshError } from "@meshwork/base";
 import { readVariable } from "@meshwork/node/parts";
-import { MeshError } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
 import { configuredMesh } from "../settings/configured-node.js";

@@ -5,9 +5,9 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { MeshError } from "@meshwork/base";
 import { type MeshNode, type NodeOptions, readSwitch, startNode as startMeshNode } from "@meshwork/node";
 import { settingsOf } from "@meshwork/node/parts";
-import { MeshError } from "@meshwork/protocol";
 import type { Beside, RunCommand } from "../terminal/command.js";
 import type { Io } from "../terminal/io.js";
 import { serveCommands } from "./command-server.js";

@@ -7,8 +7,8 @@ import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import { MeshError } from "@meshwork/base";
 import type { MeshNode, StreamHandler } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
 import { FILE_OPERATION } from "../inbox/inbox.js";
 import type { Operation } from "./traffic.js";
 

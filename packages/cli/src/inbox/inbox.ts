@@ -7,10 +7,10 @@ import { constants } from "node:fs";
 import { copyFile, link, mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { Duplex } from "node:stream";
+import { MeshError } from "@meshwork/base";
 import { checkReserve } from "@meshwork/events";
 import { NodeFolder } from "@meshwork/log";
 import type { IncomingStream, MeshNode } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
 import { numbered, safeFileName } from "./file-name.js";
 import { StoredFiles } from "./stored-files.js";
 

@@ -7,7 +7,7 @@
  * file leaves the list when somebody moves or deletes it.
  */
 import { appendFile, readFile, stat, writeFile } from "node:fs/promises";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 
 export const INBOX_FILES = { perPeer: 5, total: 10 };
 /** Each file counts as at least this size, because even an empty file takes space on the disk. */

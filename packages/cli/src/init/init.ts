@@ -1,8 +1,8 @@
 /** Runs `mesh init`. All checks come before the first file is written. */
 import { resolve } from "node:path";
+import { listItems, MeshError, parseListenAddress, withLoopback } from "@meshwork/base";
 import { ticketOptions } from "@meshwork/node";
 import { checkLeafOptions, resolveOptions } from "@meshwork/node/parts";
-import { listItems, MeshError, parseListenAddress, withLoopback } from "@meshwork/protocol";
 import { checkedMesh } from "../authority/find-authority.js";
 import { ticketInFile, ticketOf } from "../authority/ticket-source.js";
 import { DEFAULT_PORT } from "../console-server/listen-address.js";

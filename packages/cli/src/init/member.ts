@@ -3,10 +3,10 @@
  * so the ticket does not have to be stored.
  */
 import { realpathSync } from "node:fs";
-import { defined } from "@meshwork/base";
+import { defined, MeshError } from "@meshwork/base";
 import { readMembership, Verifier } from "@meshwork/node";
 import { isRedeemed, REMOVED_NODE, readStoredRules, replacePass, resolveOptions } from "@meshwork/node/parts";
-import { Admission, MeshError, parseTicket } from "@meshwork/protocol";
+import { Admission, parseTicket } from "@meshwork/protocol";
 import type { Values } from "../settings/flags.js";
 import { saysLeaf, wasLeaf } from "../settings/last-start.js";
 import { ReportedError, undecided } from "../terminal/failure.js";

@@ -4,8 +4,9 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { listItems, parseListenAddress } from "@meshwork/base";
 import { AUTHORITY_SUFFIX, Authority, RulesFile, readMembership, storedNodeId } from "@meshwork/node";
-import { formatSeed, formatTicket, listItems, parseListenAddress, type Seed, SITES_TOPIC } from "@meshwork/protocol";
+import { formatSeed, formatTicket, type Seed, SITES_TOPIC } from "@meshwork/protocol";
 import { checkPorts } from "../control/free-ports.js";
 import { isInUse } from "../control/node-directories.js";
 import { CONSOLE_TYPE } from "../process/node-types.js";

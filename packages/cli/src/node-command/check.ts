@@ -3,10 +3,10 @@
  * opens no port and writes no file.
  */
 import { accessSync, constants, statSync } from "node:fs";
+import { listItems, MeshError, parseListenAddress, withLoopback } from "@meshwork/base";
 import { readMembership } from "@meshwork/node";
 import { warnOfUnknownVariables } from "@meshwork/node/known-variables";
 import { checkLeafOptions, openBucket, resolveOptions, variablesWhere } from "@meshwork/node/parts";
-import { listItems, MeshError, parseListenAddress, withLoopback } from "@meshwork/protocol";
 import { planParts } from "../control/parts.js";
 import { logEnvironment } from "../process/log.js";
 import { isSecret } from "../settings/secrets.js";

@@ -3,10 +3,9 @@
  * real start.
  */
 
-import { attempt, defined } from "@meshwork/base";
+import { attempt, defined, listItems } from "@meshwork/base";
 import { readEnvironment } from "@meshwork/node";
 import { readVariable } from "@meshwork/node/parts";
-import { listItems } from "@meshwork/protocol";
 import { findSeeds } from "../authority/find-seeds.js";
 import { readLocalNode } from "../authority/local-nodes.js";
 import { type Choice, chooseNode } from "../authority/node-choice.js";

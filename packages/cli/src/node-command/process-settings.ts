@@ -3,10 +3,9 @@
  * directory that receives files from `mesh cp`.
  */
 
-import { defined } from "@meshwork/base";
+import { defined, MeshError } from "@meshwork/base";
 import type { NodeOptions } from "@meshwork/node";
 import { settingsOf } from "@meshwork/node/parts";
-import { MeshError } from "@meshwork/protocol";
 import { findConsoleIfAny } from "../console-client/console-client.js";
 import { saysLeaf } from "../settings/last-start.js";
 import type { Plan } from "./plan.js";

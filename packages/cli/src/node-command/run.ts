@@ -3,9 +3,8 @@
  * settings.
  */
 
-import { defined } from "@meshwork/base";
+import { defined, MeshError } from "@meshwork/base";
 import { awaitHandover, type MeshNode } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
 import { startNodeWith } from "../control/start-node.js";
 import { behave } from "../demo/index.js";
 import { FILE_OPERATION, inbox } from "../inbox/inbox.js";

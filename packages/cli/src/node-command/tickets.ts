@@ -1,7 +1,8 @@
 /** Reads the tickets for `mesh node` from its settings, or from the files that the settings point to. */
+
+import { listItems } from "@meshwork/base";
 import { pathList } from "@meshwork/node";
 import { readVariable } from "@meshwork/node/parts";
-import { listItems } from "@meshwork/protocol";
 import { ticketInFile, ticketOf } from "../authority/ticket-source.js";
 import type { Io } from "../terminal/io.js";
 

@@ -11,8 +11,8 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { Socket } from "node:net";
+import { MeshError, parseListenAddress } from "@meshwork/base";
 import { OpenConnections } from "@meshwork/node/parts";
-import { MeshError, parseListenAddress } from "@meshwork/protocol";
 
 export const MAX_CONNECTIONS = 16;
 const REQUEST_TIMEOUT_MS = 5_000;

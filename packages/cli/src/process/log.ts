@@ -4,9 +4,9 @@
  */
 
 import { subscribe } from "node:diagnostics_channel";
+import { MeshError } from "@meshwork/base";
 import { LOG_CHANNEL, LOG_LEVELS, type LogEntry } from "@meshwork/node";
 import { LOG_FORMATS, readVariable } from "@meshwork/node/parts";
-import { MeshError } from "@meshwork/protocol";
 import { cleanWarnings, printToStderr } from "../terminal/clean-output.js";
 import { plainJson, plainText } from "../terminal/plain-text.js";
 

@@ -1,5 +1,6 @@
 /** The default meshes and node types of a cluster that is started on this machine. */
-import { isNodeType, MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { isNodeType } from "@meshwork/protocol";
 import { usage } from "../terminal/failure.js";
 
 /** The console is an ordinary node of this type in the first mesh. */

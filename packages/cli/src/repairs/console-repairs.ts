@@ -2,11 +2,13 @@
  * Implements the repair actions of the console's page, such as retrying failed events. They share their code with `mesh
  * topics`, `mesh table` and `mesh client`.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { Repairs } from "@meshwork/console";
 import { askForStatus, forEachFailed, textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { runtimeOf } from "@meshwork/node/parts";
-import { keepsTopic, MeshError, newestGroups, retainedTopicOf } from "@meshwork/protocol";
+import { keepsTopic, newestGroups, retainedTopicOf } from "@meshwork/protocol";
 import { changeGroup, copiesFor, type GroupRef, targetOf } from "./group-changes.js";
 
 /** Most consoles never need these two packages, so each is loaded at its first use. */

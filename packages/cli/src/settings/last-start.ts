@@ -6,10 +6,9 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { attempt } from "@meshwork/base";
+import { attempt, listItems, readSwitch } from "@meshwork/base";
 import { smallFileAt } from "@meshwork/log";
 import { keptTopics, listField, readPrivateJson, rowOf, variablesWhere } from "@meshwork/node/parts";
-import { listItems, readSwitch } from "@meshwork/protocol";
 import { flagOf, flagsOf, type Values } from "./flags.js";
 import { isSecret } from "./secrets.js";
 import type { Setting } from "./settings.js";

@@ -2,10 +2,11 @@
  * Runs the sink of `mesh sink`. A wrong setting at the start ends the command without retries, because the user is
  * there to correct it.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { MeshNode } from "@meshwork/node";
 import { runtimeOf } from "@meshwork/node/parts";
 import { codeOf, postgresTarget, SetupError, type SinkSettings } from "@meshwork/postgres";
-import { MeshError } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { Progress } from "../terminal/progress.js";
 import { inWords, type SinkMessage } from "./messages.js";

@@ -1,9 +1,9 @@
 /** Formats a sink's reports as log messages, and limits how often a message is repeated. */
 
+import type { LostEvents } from "@meshwork/base";
 import { RepeatLimit } from "@meshwork/base";
 import type { HostClock } from "@meshwork/events";
 import type { SinkReport } from "@meshwork/events/sink";
-import type { LostEvents } from "@meshwork/protocol";
 import { describeFailure } from "../terminal/failure.js";
 
 /**

@@ -5,10 +5,11 @@
  * Attach this object to the node, so that all sinks end when the node closes. The number of sinks is bounded: apart
  * from the configured sinks, each sink needs a running command, and the node limits how many commands it runs.
  */
+
+import { allSettled } from "@meshwork/base";
 import type { Events } from "@meshwork/events";
 import { type ConnectToTarget, Sink, type SinkOptions } from "@meshwork/events/sink";
 import type { AttachedPart } from "@meshwork/node/parts";
-import { allSettled } from "@meshwork/protocol";
 
 /**
  * A sink's label is cut to this length, because it becomes part of the name under which the sink reads. That name has

@@ -2,9 +2,10 @@
  * Runs the PostgreSQL sinks that the settings of `mesh node` configure. These sinks retry after every error, so a
  * database problem never stops the node.
  */
+
+import { listItems } from "@meshwork/base";
 import type { NodePart, Settings } from "@meshwork/node/parts";
 import { badSetting, parseDatabase, postgresTarget, type SinkSettings, sinkSettings } from "@meshwork/postgres";
-import { listItems } from "@meshwork/protocol";
 import { inWords, type SinkMessage } from "./messages.js";
 import { NodeSinks } from "./node-sinks.js";
 

@@ -1,7 +1,8 @@
 /** Defines the context that every command receives, and shared parsers for option values. */
+
+import { listItems, type Quantity, readQuantity } from "@meshwork/base";
 import type { startConsole } from "@meshwork/console";
 import { type MeshNode, pathList } from "@meshwork/node";
-import { listItems, type Quantity, readQuantity } from "@meshwork/protocol";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type pc from "picocolors";
 import type { Io } from "./io.js";

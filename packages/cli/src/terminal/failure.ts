@@ -1,7 +1,7 @@
 /**
  * Describes and prints a command's failure. Each failure has a stable error code, a message, a hint and an exit code.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { ownLines, plainStack, plainText, unmarked } from "./plain-text.js";
 
 /** The exit codes of all commands. `mesh --help` lists them, so scripts may rely on them. */

@@ -6,8 +6,7 @@ import { fchmodSync, fstatSync, fsyncSync, readFileSync, writeFileSync } from "n
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
 import { isatty } from "node:tty";
-import { attempt } from "@meshwork/base";
-import { MeshError } from "@meshwork/protocol";
+import { attempt, MeshError } from "@meshwork/base";
 import { isFile, stopSignals } from "@meshwork/telemetry/process";
 import { cleanIo } from "./clean-output.js";
 import { asksForJson, EXIT, printFailure } from "./failure.js";

@@ -2,7 +2,7 @@
  * Parses and formats times such as `yesterday 18:00`. The time zone comes from the environment in which the user typed
  * the command. This process may have a different time zone, because a command can be executed by a running node.
  */
-import { readQuantity } from "@meshwork/protocol";
+import { readQuantity } from "@meshwork/base";
 import type { Place } from "./io.js";
 
 const DAY_MS = 86_400_000;

@@ -1,7 +1,7 @@
 /** An in-memory mesh of fake nodes for tests, with the handlers, selectors and directories that the demo needs. */
 import { PassThrough } from "node:stream";
+import { MeshError } from "@meshwork/base";
 import type { DirectoryChange, DirectoryEntry, Handler, MeshNode, Reply, Target, TopicMessage } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
 
 export interface FakeCall {
   readonly from: string;

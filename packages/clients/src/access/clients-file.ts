@@ -13,9 +13,9 @@
 import { hash, randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
+import { MeshError } from "@meshwork/base";
 import { smallFileAt } from "@meshwork/log";
 import { listField, readPrivateJson } from "@meshwork/node/parts";
-import { MeshError } from "@meshwork/protocol";
 import { hashPassword } from "./passwords.js";
 
 export interface Client {

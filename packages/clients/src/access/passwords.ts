@@ -5,7 +5,7 @@
  */
 import { createHash, randomBytes, scrypt, scryptSync } from "node:crypto";
 import { promisify } from "node:util";
-import { type Share, setNewest } from "@meshwork/protocol";
+import { type Share, setNewest } from "@meshwork/base";
 
 const SALT_BYTES = 16;
 const HASH_BYTES = 32;

@@ -7,8 +7,8 @@
  */
 import { Agent, request as httpRequest, type IncomingMessage } from "node:http";
 import { Agent as TlsAgent, request as tlsRequest } from "node:https";
+import { MeshError, peerUser, type Shares } from "@meshwork/base";
 import type { IncomingRequest, MeshNode } from "@meshwork/node";
-import { MeshError, peerUser, type Shares } from "@meshwork/protocol";
 import { injectHeaders } from "@meshwork/telemetry";
 import { mediaTypeOf } from "../http/answer.js";
 import { readBody } from "../http/body.js";

@@ -6,7 +6,8 @@
  * number of connected workers.
  */
 
-import { isEventId, isGroupName, MAX_BODY_BYTES, type Share } from "@meshwork/protocol";
+import type { Share } from "@meshwork/base";
+import { isEventId, isGroupName, MAX_BODY_BYTES } from "@meshwork/protocol";
 import { type ClientList, checkOfEvents, checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";

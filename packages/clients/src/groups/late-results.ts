@@ -6,8 +6,10 @@
  * `ClientGroups` owns this object. Each queued result belongs to a waiting HTTP request, so the limits on requests also
  * bound the queue.
  */
+
+import { MeshError, type Share } from "@meshwork/base";
 import { type Events, recordKey } from "@meshwork/events";
-import { groupsTopicOf, MeshError, type Share, WORK_LIMITS } from "@meshwork/protocol";
+import { groupsTopicOf, WORK_LIMITS } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
 const ASK_MS = 5_000;

@@ -9,8 +9,9 @@
  * A `Program` lives as long as its stream, and holds at most `parallel` events.
  */
 
+import type { Share } from "@meshwork/base";
 import type { Groups, HostClock, Joining, Topic } from "@meshwork/events";
-import type { GroupJob, GroupResult, Share } from "@meshwork/protocol";
+import type { GroupJob, GroupResult } from "@meshwork/protocol";
 import type { EventCheck } from "../access/permissions.js";
 import { framed, lineOf } from "../topics/event-lines.js";
 import type { EventStream } from "../topics/event-streams.js";

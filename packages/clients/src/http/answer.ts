@@ -4,7 +4,7 @@ import { isUtf8 } from "node:buffer";
 import { type ServerResponse, STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
 import { TLSSocket } from "node:tls";
-import type { Hold, Share } from "@meshwork/protocol";
+import type { Hold, Share } from "@meshwork/base";
 import { answerOf, ClientError } from "../errors.js";
 
 /**

@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { clientUser, Shares } from "@meshwork/protocol";
+import { clientUser, Shares } from "@meshwork/base";
 import { expect, test } from "vitest";
 import { readBody } from "./body.js";
 

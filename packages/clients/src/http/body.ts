@@ -7,8 +7,8 @@ import { isUtf8 } from "node:buffer";
 import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
+import type { Hold, Share } from "@meshwork/base";
 import { decoderFor, decodeText } from "@meshwork/node";
-import type { Hold, Share } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
 const MAX_BODY_BYTES = 8 * 1024 * 1024;

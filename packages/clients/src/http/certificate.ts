@@ -5,7 +5,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { createSecureContext, type Server } from "node:tls";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 
 export interface TlsFiles {
   readonly certificate: string;

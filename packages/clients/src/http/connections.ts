@@ -8,8 +8,8 @@
 
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { addressUser, clientUser, type Hold, POOLS, type Share, type Shares } from "@meshwork/base";
 import { clientOfAddress, OpenConnections } from "@meshwork/node/parts";
-import { addressUser, clientUser, type Hold, POOLS, type Share, type Shares } from "@meshwork/protocol";
 import { bytesAhead } from "./body.js";
 import { answerAfterHalfClose } from "./half-close.js";
 

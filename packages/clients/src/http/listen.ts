@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import type { Server } from "node:net";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 
 /**
  * Starts listening, and resolves with the port. `option` is the flag that set the address, such as `--http

@@ -3,7 +3,7 @@
  */
 
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Share } from "@meshwork/protocol";
+import type { Share } from "@meshwork/base";
 import type { Client } from "../access/clients-file.js";
 import { ClientError } from "../errors.js";
 

@@ -9,8 +9,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import type { Server as TlsServer } from "node:tls";
+import { type Share, type Shares, TokenBuckets } from "@meshwork/base";
 import { clientOfAddress, ownServers } from "@meshwork/node/parts";
-import { type Share, type Shares, TokenBuckets } from "@meshwork/protocol";
 import { continueTrace } from "@meshwork/telemetry";
 import { type Client, expiryOf, type KnownClients, withoutTokens } from "../access/clients-file.js";
 import { LimitedLog } from "../access/limited-log.js";

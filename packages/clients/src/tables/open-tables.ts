@@ -5,9 +5,10 @@
  * `ClientTables` owns this cache and closes it. The pools `httpTables` and `stored` limit the number of tables and
  * their memory. A table is also closed after `IDLE_MS` without use.
  */
+
+import type { MeshError, Share, User } from "@meshwork/base";
 import { type Events, every } from "@meshwork/events";
 import type { TopicTable } from "@meshwork/node";
-import type { MeshError, Share, User } from "@meshwork/protocol";
 
 const IDLE_MS = 600_000;
 

@@ -5,9 +5,10 @@
  */
 
 import type { ServerResponse } from "node:http";
+import { MeshError } from "@meshwork/base";
 import { type HostClock, isJson, textsOf, withoutSpaces } from "@meshwork/events";
 import type { TopicTable } from "@meshwork/node";
-import { isKeyFilter, keyMatcher, MeshError } from "@meshwork/protocol";
+import { isKeyFilter, keyMatcher } from "@meshwork/protocol";
 import { checkOfEvents, checkTopic, forbidden } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";

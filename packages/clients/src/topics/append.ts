@@ -1,8 +1,8 @@
 /** `POST /topics/{topic}`: stores events. */
 
+import { allSettled, type Hold, isThenable, MeshError, type Share } from "@meshwork/base";
 import { checkWritable, HAS_OWN_REQUEST_NAME } from "@meshwork/events";
 import { type EventName, MAX_EVENT_BYTES } from "@meshwork/log";
-import { allSettled, type Hold, isThenable, MeshError, type Share } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";

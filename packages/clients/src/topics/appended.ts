@@ -4,8 +4,10 @@
  * `HttpService` owns this object. It holds at most `MAX_PAIRS` pairs of client and topic, and evicts the least
  * recently used pair first.
  */
+
+import { setNewest } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
-import { setNewest, type TopicClientFigures } from "@meshwork/protocol";
+import type { TopicClientFigures } from "@meshwork/protocol";
 
 const MAX_PAIRS = 2_000;
 

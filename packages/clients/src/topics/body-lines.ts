@@ -1,8 +1,8 @@
 /** Splits a request's body into lines, one per event. It works in chunks, so that other clients can run in between. */
 
+import { MeshError, type Share } from "@meshwork/base";
 import { MAX_EVENT_BYTES } from "@meshwork/log";
 import { TextLines } from "@meshwork/node";
-import { MeshError, type Share } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 import { noRoom } from "../http/body.js";
 

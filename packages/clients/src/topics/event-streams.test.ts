@@ -1,7 +1,7 @@
 import type { ServerResponse } from "node:http";
 import { Writable } from "node:stream";
+import { Shares } from "@meshwork/base";
 import { VirtualMesh } from "@meshwork/events/testing";
-import { Shares } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { EventStreams } from "./event-streams.js";
 

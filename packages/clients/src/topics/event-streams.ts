@@ -8,8 +8,8 @@
 
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
+import { MeshError } from "@meshwork/base";
 import { every, type HostClock, within } from "@meshwork/events";
-import { MeshError } from "@meshwork/protocol";
 import { CLIENT_LEFT } from "../errors.js";
 import { COMMON_HEADERS } from "../http/answer.js";
 import { cancelAtHalfClose } from "../http/half-close.js";

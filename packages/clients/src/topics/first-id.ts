@@ -5,9 +5,9 @@
  * the absolute starting point.
  */
 
+import type { Share } from "@meshwork/base";
 import { positionToText } from "@meshwork/log";
 import type { ReadTopicOptions } from "@meshwork/node";
-import type { Share } from "@meshwork/protocol";
 import type { HttpHost } from "../host.js";
 import { keptSoFar } from "./kept-so-far.js";
 

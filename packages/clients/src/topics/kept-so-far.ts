@@ -3,9 +3,10 @@
  * only new events starts at that position.
  */
 
+import { MeshError, type Share } from "@meshwork/base";
 import { askForStatus } from "@meshwork/events";
 import { Position } from "@meshwork/log";
-import { keepsTopic, MeshError, type Share } from "@meshwork/protocol";
+import { keepsTopic } from "@meshwork/protocol";
 import type { HttpHost } from "../host.js";
 
 export const noKeeper = (mesh: string, topic: string): MeshError =>

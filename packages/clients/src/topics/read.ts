@@ -3,8 +3,8 @@
  * /topics/{topic}/readers/{reader}`, a program confirms the events that it has processed.
  */
 
+import { DecodeError, type Hold, MeshError, type Share } from "@meshwork/base";
 import { KEEPERS_WORD, memoryOf, Position, type PositionGate } from "@meshwork/log";
-import { DecodeError, type Hold, MeshError, type Share } from "@meshwork/protocol";
 import { type ClientList, checkOfEvents, checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";

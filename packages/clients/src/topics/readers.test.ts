@@ -1,6 +1,6 @@
+import { MeshError } from "@meshwork/base";
 import { VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import { KEEPERS_WORD, positionFromText } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { Readers, type ReadersOptions } from "./readers.js";
 

@@ -4,6 +4,8 @@
  * `HttpService` owns this object and closes it. The pool `httpReaders` limits the number of readers, and the pool
  * `stored` limits their memory.
  */
+
+import { clientUser, DecodeError, MeshError, type Shares } from "@meshwork/base";
 import {
   ClientReader,
   type ClientReaderOptions,
@@ -13,7 +15,6 @@ import {
   MAX_POSITION_CHARS,
 } from "@meshwork/events";
 import { type Disk, KEEPERS_WORD, memoryOf, type Position, type PositionGate, positionToText } from "@meshwork/log";
-import { clientUser, DecodeError, MeshError, type Shares } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
 export type ReaderName = CursorName;

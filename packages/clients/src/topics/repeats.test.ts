@@ -1,5 +1,6 @@
+import { Shares } from "@meshwork/base";
 import { VirtualClock } from "@meshwork/log/testing";
-import { encodeEvent, Shares } from "@meshwork/protocol";
+import { encodeEvent } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { headerOf, type Progress, Repeats } from "./repeats.js";
 

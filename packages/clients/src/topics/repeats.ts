@@ -8,19 +8,10 @@
  * pool `stored`, so one client cannot evict another client's requests.
  */
 import { createHash } from "node:crypto";
+import { clientUser, type Hold, MeshError, type Share, type Shares } from "@meshwork/base";
 import type { Events, Topic } from "@meshwork/events";
 import type { EventName } from "@meshwork/log";
-import {
-  clientUser,
-  decodeEvent,
-  type Hold,
-  isLabelled,
-  MeshError,
-  PRODUCT_HEADER,
-  requestNameOf,
-  type Share,
-  type Shares,
-} from "@meshwork/protocol";
+import { decodeEvent, isLabelled, PRODUCT_HEADER, requestNameOf } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
 export const NAME_HEADER = PRODUCT_HEADER.requestName;

@@ -1,9 +1,9 @@
 /** Writes the events of a read to a client's stream, as fast as the client takes them. */
 
+import type { Share } from "@meshwork/base";
 import { type ReadEvent, sleep } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import type { TopicEvent } from "@meshwork/node";
-import type { Share } from "@meshwork/protocol";
 import type { EventCheck } from "../access/permissions.js";
 import type { HttpHost } from "../host.js";
 import { framed, lineOf } from "./event-lines.js";

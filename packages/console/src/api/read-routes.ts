@@ -1,8 +1,8 @@
 /** Routes that read live state: cluster, nodes, links, directory, messages, events, convergence. */
 import type { IncomingMessage } from "node:http";
 import type { OpenAPIHono } from "@hono/zod-openapi";
+import { forEachLimited } from "@meshwork/base";
 import type { MeshNode, RemoteDirectoryEntry } from "@meshwork/node";
-import { forEachLimited } from "@meshwork/protocol";
 import { mayOnlyRead } from "../access/tokens.js";
 import { locationOf, type NodeRow } from "../live/node-row.js";
 import { checkConvergence } from "../model/convergence.js";

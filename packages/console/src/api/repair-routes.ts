@@ -3,7 +3,7 @@
  * is recorded in the console's event log. The log entry never contains a stored value or a token.
  */
 import type { OpenAPIHono } from "@hono/zod-openapi";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Repairs, TopicRef } from "../ports/repairs.js";
 import { ConsoleError } from "../schemas/errors.js";
 import * as endpoints from "../schemas/repair-schemas.js";

@@ -3,8 +3,8 @@
  * the roster, and is recorded in the console's own event log.
  */
 import type { OpenAPIHono } from "@hono/zod-openapi";
+import { MeshError } from "@meshwork/base";
 import type { Site } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
 import { isWell } from "../live/deaths.js";
 import * as endpoints from "../schemas/site-schemas.js";
 import { byUrgency, rosterViewOf, siteViewOf } from "../sites/site-views.js";

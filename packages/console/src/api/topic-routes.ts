@@ -3,8 +3,9 @@
  * keepers do not list it as a reader.
  */
 import type { OpenAPIHono } from "@hono/zod-openapi";
+import { MeshError } from "@meshwork/base";
 import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
-import { DESPITE_LOSS, FAILED_HEADER, MeshError } from "@meshwork/protocol";
+import { DESPITE_LOSS, FAILED_HEADER } from "@meshwork/protocol";
 import type { Table, TableTexts } from "../ports/repairs.js";
 import type * as api from "../schemas/api-types.js";
 import { ConsoleError } from "../schemas/errors.js";

@@ -4,7 +4,7 @@
  * `ConsoleModel` owns the log. When the log is full, the oldest events are dropped.
  */
 
-import { dropOldest } from "@meshwork/protocol";
+import { dropOldest } from "@meshwork/base";
 import type { ConsoleClock } from "../ports/clock.js";
 import type { EventView } from "../schemas/api-types.js";
 import type { VersionClock } from "../store/version-clock.js";

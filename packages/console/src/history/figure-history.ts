@@ -5,7 +5,7 @@
  * `ConsoleModel` owns this history, which holds at most 1,440 points for each of 256 nodes. The node that reported
  * least recently is evicted first.
  */
-import { setNewest } from "@meshwork/protocol";
+import { setNewest } from "@meshwork/base";
 import type { FigurePoint, HistoryMark } from "../schemas/api-types.js";
 import type { PastEntry } from "./history.js";
 

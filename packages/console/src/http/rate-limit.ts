@@ -9,8 +9,8 @@
  * seen client first.
  */
 
+import { TokenBuckets } from "@meshwork/base";
 import { clientOfAddress } from "@meshwork/node/parts";
-import { TokenBuckets } from "@meshwork/protocol";
 import { ConsoleError } from "../schemas/errors.js";
 
 export type RequestKind = "page" | "read" | "act" | "intake" | "refused";

@@ -13,8 +13,9 @@
  * `ConsoleModel` owns the poller, which holds one schedule for each node that is well.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { forEachLimited } from "@meshwork/base";
 import type { MeshNode, NodeStats } from "@meshwork/node";
-import { forEachLimited, mayHideTrouble, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
+import { mayHideTrouble, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import type { ConsoleClock } from "../ports/clock.js";
 import { areStats, topicFiguresOf } from "../schemas/member-answers.js";
 import { isLive } from "../schemas/node-states.js";

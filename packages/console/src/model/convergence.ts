@@ -2,8 +2,10 @@
  * Checks whether the cluster has converged. It asks every node for its directory, and looks for missing or surplus
  * members. The result depends on the nodes' answers, and not on the supervisor's list of processes.
  */
+
+import { forEachLimited } from "@meshwork/base";
 import type { MeshNode, RemoteDirectoryEntry } from "@meshwork/node";
-import { compareListing, forEachLimited, type Lister } from "@meshwork/protocol";
+import { compareListing, type Lister } from "@meshwork/protocol";
 import type { Convergence } from "../schemas/api-types.js";
 
 /** How many nodes are asked for their directories at the same time. */

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { MeshError } from "@meshwork/base";
 import type { Site } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
 import { expect, onTestFinished, test } from "vitest";
 import { entryOf, FakeNode, idOf } from "../../test/fake-node.js";
 import { LAST_CONTACT_MS, siteOf } from "../../test/fake-sites.js";

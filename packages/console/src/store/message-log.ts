@@ -2,7 +2,8 @@
  * Holds the most recent messages between nodes, with one row per message. `ConsoleModel` owns this log. Above
  * `MAX_MESSAGES` rows, the oldest row is removed.
  */
-import { dropOldest, parseName } from "@meshwork/protocol";
+import { dropOldest } from "@meshwork/base";
+import { parseName } from "@meshwork/protocol";
 import type { IntakeSpan } from "@meshwork/telemetry";
 import type { MessageView } from "../schemas/api-types.js";
 import type { StoredTrace } from "./trace-buffer.js";

@@ -10,7 +10,8 @@
  * only increments the counter `uncounted`. When the edges between nodes reach their limit, a new edge evicts the least
  * recently used one, because such edges go out of use whenever a node is replaced.
  */
-import { parseName, setNewest } from "@meshwork/protocol";
+import { setNewest } from "@meshwork/base";
+import { parseName } from "@meshwork/protocol";
 import type { IntakeSpan } from "@meshwork/telemetry";
 import type { NodeEdge, ServiceEdge, ServiceGraph, ServiceRef } from "../schemas/api-types.js";
 import { sentAgoMs } from "./message-log.js";

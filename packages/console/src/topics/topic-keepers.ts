@@ -1,11 +1,12 @@
 /** Finds the keepers of a topic, and asks them about the topic's past when a client opens its charts. */
+
+import { MeshError } from "@meshwork/base";
 import type { MeshNode } from "@meshwork/node";
 import {
   type CountAt,
   type DirectoryEntry,
   encodeTopicActivityRequest,
   keepsTopic,
-  MeshError,
   TOPIC_OPERATIONS,
   type TopicActivity,
 } from "@meshwork/protocol";

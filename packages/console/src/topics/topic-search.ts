@@ -8,8 +8,9 @@
  * `topicRoutes` owns the searches. At most `MAX_SEARCHES` run at once, and each returns up to `MAX_EVENTS` matches.
  */
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
+import { MeshError } from "@meshwork/base";
 import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
-import { DESPITE_LOSS, MeshError } from "@meshwork/protocol";
+import { DESPITE_LOSS } from "@meshwork/protocol";
 
 export const MAX_EVENTS = 100;
 /**

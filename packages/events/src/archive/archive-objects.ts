@@ -1,6 +1,7 @@
 /** Downloads and decodes an archive's objects for `mesh archive`, without a running node. */
+
+import { DecodeError } from "@meshwork/base";
 import type { Batch } from "@meshwork/log";
-import { DecodeError } from "@meshwork/protocol";
 import type { Bucket } from "./bucket.js";
 import type { ArchiveObject } from "./names.js";
 import { batchesIn, type ObjectHead, openObject } from "./object-format.js";

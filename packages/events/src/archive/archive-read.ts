@@ -5,8 +5,9 @@
  * Each read of the log has its own `ArchiveRead`, which holds a few positions and runs one scan of the objects at a
  * time.
  */
+
+import { MeshError } from "@meshwork/base";
 import { addSpan, type Batch, type HistoryOptions, type OwedEvents, Position } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { Unproven } from "@meshwork/replicator";
 import { unlessAborted } from "../timers.js";
 import type { Catalog } from "./catalog.js";

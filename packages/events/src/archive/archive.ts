@@ -11,6 +11,7 @@
  * the bucket are active at a time.
  */
 import { setMaxListeners } from "node:events";
+import { MeshError } from "@meshwork/base";
 import {
   addSpan,
   type Batch,
@@ -20,7 +21,7 @@ import {
   type LogArchive,
   Position,
 } from "@meshwork/log";
-import { type ArchiveFigures, MeshError } from "@meshwork/protocol";
+import type { ArchiveFigures } from "@meshwork/protocol";
 import type { KeeperArchive } from "@meshwork/replicator";
 import { sleep, unlessAborted, within } from "../timers.js";
 import { ArchiveRead, type ReadSource } from "./archive-read.js";

@@ -4,6 +4,8 @@
  *
  * Each check of an archive owns one instance, which holds the passes of at most `MAX_WRITERS` writers.
  */
+
+import { isNodeId, setNewest } from "@meshwork/base";
 import { type Batch, eventsOf } from "@meshwork/log";
 import {
   type Admission,
@@ -11,9 +13,7 @@ import {
   decodeEvent,
   decodePass,
   FAILED_HEADER,
-  isNodeId,
   rightsRuleFor,
-  setNewest,
 } from "@meshwork/protocol";
 import { typesThatKept, typesThatWrote, WITHOUT_TYPE } from "../rule-rights.js";
 import { nameOf, tenantOf } from "../topic-keys.js";

@@ -8,8 +8,10 @@
  * An `Archive` owns the catalog. The catalog's memory use is a few positions, plus one position for each range of lost
  * objects.
  */
+
+import { MeshError } from "@meshwork/base";
 import { Incarnations, Position } from "@meshwork/log";
-import { MeshError, parseTopicKey } from "@meshwork/protocol";
+import { parseTopicKey } from "@meshwork/protocol";
 import { Chain, type Hole, isIn } from "./chain.js";
 import type { ArchiveContext } from "./context.js";
 import { Downloads, type Requester, roomFor } from "./downloads.js";

@@ -5,8 +5,10 @@
  * The check's memory is bounded. It holds the list of the bucket's objects, a few faults for each object, the
  * writers' passes, and the content of at most four objects.
  */
+
+import { DecodeError, isNodeId } from "@meshwork/base";
 import { addSpan, type Batch, encodeFileHead, isSigned, Position } from "@meshwork/log";
-import { Admission, DecodeError, isNodeId } from "@meshwork/protocol";
+import { Admission } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
 import { meshOf, tenantOf } from "../topic-keys.js";
 import { type ArchivePlace, contentsOf } from "./archive-objects.js";

@@ -5,8 +5,9 @@
  * A `Catalog` owns each instance. The instance holds at most `CACHE_BYTES` of headers, and the names of the archive's
  * damaged objects.
  */
+
+import { DecodeError, type Hold, type Share } from "@meshwork/base";
 import { memoryOf } from "@meshwork/log";
-import { DecodeError, type Hold, type Share } from "@meshwork/protocol";
 import type { ArchiveContext } from "./context.js";
 import type { ArchiveObject } from "./names.js";
 import { OBJECT_BYTES, type ObjectHead, type OpenObject, openObject } from "./object-format.js";

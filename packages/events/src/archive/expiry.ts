@@ -6,8 +6,10 @@
  *
  * Each `Archive` owns one `Expiry`.
  */
+
+import { MeshError } from "@meshwork/base";
 import { deleteEvents, type Proof } from "@meshwork/log";
-import { groupsTopicOf, MeshError } from "@meshwork/protocol";
+import { groupsTopicOf } from "@meshwork/protocol";
 import { isPlausible } from "../retention-clock.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";

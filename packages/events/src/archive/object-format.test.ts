@@ -3,8 +3,8 @@
  * bucket's credentials can store arbitrary bytes under a name with the matching hash.
  */
 import { hash, randomBytes } from "node:crypto";
+import { DecodeError } from "@meshwork/base";
 import { addSpan, encodeBatch, NO_HASH, Position, positionToText } from "@meshwork/log";
-import { DecodeError } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { NO_PARENT, type ObjectName, objectsIn } from "./names.js";

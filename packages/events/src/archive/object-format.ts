@@ -4,6 +4,8 @@
  * Anyone with the bucket's credentials can store arbitrary bytes there. So the decoder checks each length before it
  * allocates, and throws only `DecodeError`. It does not check signatures or passes.
  */
+
+import { DecodeError } from "@meshwork/base";
 import {
   type Batch,
   batchLength,
@@ -18,7 +20,6 @@ import {
   type Position,
   timeOfBatchAt,
 } from "@meshwork/log";
-import { DecodeError } from "@meshwork/protocol";
 import { HASH_CHARS, type ObjectName, objectName } from "./names.js";
 import { type Packer, THREAD_PACKER } from "./packer.js";
 

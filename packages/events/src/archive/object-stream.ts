@@ -8,8 +8,9 @@
  * A read owns its stream and ends it with `close`. The stream holds at most two objects and one chunk, which are
  * charged to the reader's share.
  */
+
+import { DecodeError, type Hold } from "@meshwork/base";
 import { type Batch, type Pacing, ReadPace } from "@meshwork/log";
-import { DecodeError, type Hold } from "@meshwork/protocol";
 import { every } from "../timers.js";
 import type { ArchiveContext } from "./context.js";
 import { type Downloads, MAX_WANTED_BYTES, type Requester, roomFor } from "./downloads.js";

@@ -1,5 +1,5 @@
 /** Finds and changes the owner of an archive for `mesh archive`, without a running node. */
-import { DecodeError, MeshError } from "@meshwork/protocol";
+import { DecodeError, MeshError } from "@meshwork/base";
 import { tenantOf } from "../topic-keys.js";
 import { type ArchivePlace, contentsOf } from "./archive-objects.js";
 import type { ListedObject } from "./bucket.js";

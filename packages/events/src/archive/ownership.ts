@@ -10,8 +10,10 @@
  *
  * A `Catalog` owns one instance, and other callers create one for each use. An instance caches `MAX_SAMPLES` samples.
  */
+
+import { DecodeError, MeshError, setNewest } from "@meshwork/base";
 import { isSigned, type Log, type Position } from "@meshwork/log";
-import { DecodeError, MeshError, parseTopicKey, setNewest } from "@meshwork/protocol";
+import { parseTopicKey } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
 import { meshOf, nameOf, tenantOf } from "../topic-keys.js";
 import type { Bucket, ListedObject, Listing } from "./bucket.js";

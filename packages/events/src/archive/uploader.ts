@@ -9,8 +9,9 @@
  * An `Archive` owns the uploader. The uploader holds one object at a time, whose memory is charged to the node's own
  * share.
  */
+
+import { MeshError } from "@meshwork/base";
 import { addSpan, Incarnations, type Position } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { within } from "../timers.js";
 import { learnArchivedPasses } from "./archived-passes.js";
 import type { Catalog, View } from "./catalog.js";

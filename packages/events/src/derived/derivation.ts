@@ -10,17 +10,9 @@
  * `DerivedTopics` owns each derivation and ends it with `close`. The callback processes one event at a time, and an
  * `Outbox` limits the buffered results.
  */
-import { RepeatLimit } from "@meshwork/base";
+import { isThenable, MeshError, RepeatLimit } from "@meshwork/base";
 import { type Clock, encodePosition, MAX_EVENT_BYTES } from "@meshwork/log";
-import {
-  type EventLabels,
-  type EventSource,
-  encodeEvent,
-  isThenable,
-  labelsForHeaders,
-  MAX_EARLIER,
-  MeshError,
-} from "@meshwork/protocol";
+import { type EventLabels, type EventSource, encodeEvent, labelsForHeaders, MAX_EARLIER } from "@meshwork/protocol";
 import type { DeriveFunction, DeriveOptions } from "../api/types.js";
 import type { Groups } from "../groups/groups.js";
 import { acquireLease } from "../groups/lease.js";

@@ -4,7 +4,7 @@
  * `Events` owns this object, and closes it before closing the node's groups. The object holds one entry for each
  * running `derive` of the program.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { DerivedTopic, DeriveFunction, DeriveOptions } from "../api/types.js";
 import type { Groups } from "../groups/groups.js";
 import { hasRoomForLease } from "../groups/lease.js";

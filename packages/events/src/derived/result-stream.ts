@@ -4,8 +4,10 @@
  *
  * A `ResultWriter` owns the stream and ends it with `fail`. The caller must send only one batch of results at a time.
  */
+
+import { MeshError } from "@meshwork/base";
 import { type Batch, decodePosition, Incarnations, joined, type Log, Position, QUESTION } from "@meshwork/log";
-import { encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { type Channel, encodeForRequest, type Network, readSeen } from "@meshwork/replicator";
 
 export interface ResultStreamOptions {

@@ -16,8 +16,9 @@
  * A `Derivation` owns the writer while it holds its lease, and then calls `close`. The writer has one stream to each
  * keeper.
  */
+
+import { MeshError } from "@meshwork/base";
 import { type Batch, type EventName, Position, writerOf } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import type { Keeper } from "@meshwork/replicator";
 import type { EventsHost } from "../host.js";
 import type { Claim } from "../topics/storage/claims.js";

@@ -1,5 +1,6 @@
 /** Special cases for deriving from a table. They make the derived table end up with the same values as its source. */
-import { type ChangeStamp, isLaterChange, setNewest } from "@meshwork/protocol";
+import { setNewest } from "@meshwork/base";
+import { type ChangeStamp, isLaterChange } from "@meshwork/protocol";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { eventBody } from "../values/arguments.js";
 

@@ -13,8 +13,7 @@
  * 5. A job can crash the leader together with its worker. After such a crash, the next leader stores the attempt counts
  *    of its first jobs before it hands them out, so that rule 2 holds across leaders.
  */
-import { backOffMs } from "@meshwork/base";
-import { invariant } from "@meshwork/protocol";
+import { backOffMs, invariant } from "@meshwork/base";
 import type { JobAttempts } from "../state/record-format.js";
 import { Queue } from "./queue.js";
 

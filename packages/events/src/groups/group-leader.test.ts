@@ -1,5 +1,5 @@
+import { peerUser, Shares } from "@meshwork/base";
 import { Position } from "@meshwork/log";
-import { peerUser, Shares } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { GroupPosition } from "../state/group-position.js";
 import { VirtualMesh } from "../testing/index.js";

@@ -10,15 +10,13 @@
  * `GroupLeaders` owns each leader, limits the number of its workers, and ends it with `stop`. `GroupMemory` limits the
  * memory of its jobs.
  */
+import { MeshError, type Share, setNewest } from "@meshwork/base";
 import {
   decodeResults,
   encodeJobs,
   FrameSplitter,
   type GroupJob,
   type JoinGroup,
-  MeshError,
-  type Share,
-  setNewest,
   WORK_LIMITS,
 } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";

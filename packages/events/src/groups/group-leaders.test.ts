@@ -1,4 +1,4 @@
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { VirtualMesh } from "../testing/index.js";
 import { GroupLeader } from "./group-leader.js";

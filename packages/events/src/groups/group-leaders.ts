@@ -5,7 +5,8 @@
  * `Groups` owns this class. The pools `groups` and `groupMembers` limit the number of groups and workers. Of the groups
  * that one peer or client has started, at most `MAX_IDLE` keep their `GroupLeader` while they have no workers.
  */
-import { type DirectoryChange, decodeJoinGroup, type JoinGroup, MeshError, type Share } from "@meshwork/protocol";
+import { MeshError, type Share } from "@meshwork/base";
+import { type DirectoryChange, decodeJoinGroup, type JoinGroup } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 import type { SharedCall } from "../topics/peer-share.js";
 import type { Topics } from "../topics/topics.js";

@@ -1,4 +1,4 @@
-import { peerUser, Shares } from "@meshwork/protocol";
+import { peerUser, Shares } from "@meshwork/base";
 import { expect, test } from "vitest";
 import { GroupMemory } from "./group-memory.js";
 

@@ -6,7 +6,7 @@
  * and otherwise `GROUP_BYTES.least`. A group may always hold one job, so that other groups in the same share cannot
  * starve it.
  */
-import type { Hold, Share } from "@meshwork/protocol";
+import type { Hold, Share } from "@meshwork/base";
 
 const MAX_JOBS_PER_GROUP = 10_000;
 const MIB = 1024 * 1024;

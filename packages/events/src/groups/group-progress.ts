@@ -6,8 +6,10 @@
  * `Groups` owns this object, which has one size-limited cache of records for each topic that this node keeps. A result
  * lists at most `MAX_SHOWN` groups.
  */
+
+import type { Share } from "@meshwork/base";
 import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
-import { failedTopicOf, type GroupFigures, groupsTopicOf, type Share } from "@meshwork/protocol";
+import { failedTopicOf, type GroupFigures, groupsTopicOf } from "@meshwork/protocol";
 import { RecordStore } from "../state/record-store.js";
 import { type GroupRecord, recordKey } from "../state/records.js";
 import { isLate } from "../topics/figures/topic-figures.js";

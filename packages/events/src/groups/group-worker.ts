@@ -6,11 +6,10 @@
  * The caller that joins the group must call `close`. The worker runs at most `parallel` jobs, and remembers the ids of
  * the last `WORK_LIMITS.finished` finished jobs.
  */
-import { backOffMs } from "@meshwork/base";
+import { backOffMs, dropOldest } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
 import {
   decodeJobs,
-  dropOldest,
   encodeJoinGroup,
   encodeResults,
   FrameSplitter,

@@ -4,15 +4,14 @@
  *
  * `Events` owns this class and ends it with `close`. The pool `memberships` limits the number of local workers.
  */
+import { MeshError, type User } from "@meshwork/base";
 import {
   decodeJoinGroup,
   type GroupFigures,
   type GroupJob,
   type GroupResult,
   hasRoomForGroup,
-  MeshError,
   TOPIC_OPERATIONS,
-  type User,
   writerOfId,
 } from "@meshwork/protocol";
 import { type Channel, refusalIn } from "@meshwork/replicator";

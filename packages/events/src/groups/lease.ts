@@ -3,8 +3,9 @@
  * computes the results.
  */
 import { createHash } from "node:crypto";
+import { MeshError } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
-import { hasRoomForGroup, MeshError } from "@meshwork/protocol";
+import { hasRoomForGroup } from "@meshwork/protocol";
 import type { Topic } from "../topics/topic.js";
 import type { Groups } from "./groups.js";
 import { LEASE_JOB } from "./lease-source.js";

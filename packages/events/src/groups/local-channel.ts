@@ -3,7 +3,7 @@
  *
  * The stream has no flow control, because a leader sends no more jobs than the worker can run.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Channel } from "@meshwork/replicator";
 
 export class LocalChannel implements Channel {

@@ -8,8 +8,9 @@
  * `GroupProgress` owns one instance for each topic. The cache holds at most one entry per group, and only for the
  * groups that were last passed to the method `of()`.
  */
+
+import type { Share } from "@meshwork/base";
 import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
-import type { Share } from "@meshwork/protocol";
 
 export interface Unfinished {
   /** The id differs from the ids of other groups, and from the id of an earlier group with the same name. */

@@ -1,5 +1,5 @@
+import { Shares, SMALL_MACHINE_BYTES } from "@meshwork/base";
 import { KEEPERS_WORD } from "@meshwork/log";
-import { Shares, SMALL_MACHINE_BYTES } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { MAX_DELETED, RecordAccounts, RecordCache } from "./record-cache.js";

@@ -9,8 +9,9 @@
  * `GroupProgress` owns the cache and ends it with `close`. A writer's records may use half of that writer's share of
  * the memory pool `stored`. The cache remembers the keys of at most `MAX_DELETED` deleted records.
  */
+
+import { type Hold, peerUser, type Share, type Shares } from "@meshwork/base";
 import { memoryOf, type PositionGate } from "@meshwork/log";
-import { type Hold, peerUser, type Share, type Shares } from "@meshwork/protocol";
 import type { RecordContent } from "../state/record-format.js";
 import { type GroupRecord, GroupRecords, recordKeyOf } from "../state/records.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";

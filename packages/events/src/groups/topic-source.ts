@@ -1,6 +1,8 @@
 /** Reads the jobs of a group from this node's topics, and stores the group's state and its failed events. */
+
+import { MeshError, type Share } from "@meshwork/base";
 import { Incarnations, Position, type ReadOffset, writerOf } from "@meshwork/log";
-import { failedTopicOf, groupsTopicOf, MeshError, type Share } from "@meshwork/protocol";
+import { failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
 import { GroupPosition } from "../state/group-position.js";
 import { othersReadIncrements } from "../state/increments.js";
 import type { WorkerRef } from "../state/record-format.js";

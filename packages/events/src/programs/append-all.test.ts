@@ -1,4 +1,4 @@
-import type { MeshError } from "@meshwork/protocol";
+import type { MeshError } from "@meshwork/base";
 import { expect, test, vi } from "vitest";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
 

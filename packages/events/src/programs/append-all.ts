@@ -4,8 +4,10 @@
  * 1. An event from an async iterable is passed to the log within `LINGER_MS`, even if no further event follows.
  * 2. After a failure, exactly the first n events are stored, and the error reports n.
  */
+
+import { MeshError } from "@meshwork/base";
 import { type Appended, EventPacker, isLarge, MAX_EVENT_BYTES, type PackedEvents, type Series } from "@meshwork/log";
-import { encodeEvent, isLabelled, MeshError } from "@meshwork/protocol";
+import { encodeEvent, isLabelled } from "@meshwork/protocol";
 import type { AppendAllOptions } from "../api/types.js";
 import { unlessAborted } from "../timers.js";
 import { checkWritable } from "../topics/topic.js";

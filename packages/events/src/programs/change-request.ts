@@ -3,14 +3,13 @@
  * The request is needed if the topic has a rule, because only keepers may then write that progress. A keeper accepts
  * such requests from other keepers and from the authority (`mesh.topic.change` in docs/protocol/topics.proto).
  */
+import { MeshError, NotOffered } from "@meshwork/base";
 import {
   type DirectoryEntry,
   decodeTopicChange,
   encodeTopicChange,
   isGroupName,
   keepsTopic,
-  MeshError,
-  NotOffered,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
 import { meshOf } from "../topic-keys.js";

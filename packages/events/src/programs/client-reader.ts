@@ -5,8 +5,9 @@
  *
  * `Readers` in the package `clients` owns each `ClientReader`, which holds only one position in memory.
  */
+
+import { type Hold, MeshError, type Share } from "@meshwork/base";
 import { memoryOf, Position } from "@meshwork/log";
-import { type Hold, MeshError, type Share } from "@meshwork/protocol";
 import type { HostClock } from "../host.js";
 import { Cursor } from "../state/cursor.js";
 import type { CursorFiles, Epoch } from "../state/cursor-files.js";

@@ -1,7 +1,8 @@
 /** Loads the cursor that the mesh stores for an HTTP client's named reader. */
 import { createHash } from "node:crypto";
+import type { MeshError, Share } from "@meshwork/base";
 import type { Position } from "@meshwork/log";
-import { groupsTopicOf, isGroupName, isOperationName, type MeshError, type Share } from "@meshwork/protocol";
+import { groupsTopicOf, isGroupName, isOperationName } from "@meshwork/protocol";
 import type { CursorName, Epoch } from "../state/cursor-files.js";
 import type { RecordStore } from "../state/record-store.js";
 import type { Topics } from "../topics/topics.js";

@@ -6,8 +6,9 @@
  *
  * Each read holds one cursor, for as long as the program iterates.
  */
+
+import { MeshError } from "@meshwork/base";
 import { Position } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/types.js";
 import { checkGroupOf } from "../groups/groups.js";
 import { Cursor } from "../state/cursor.js";

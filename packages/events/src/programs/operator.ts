@@ -3,8 +3,9 @@
  * changes the stored state of the group or reader in `mesh.groups.<topic>`. It uses the same API as any other program.
  */
 
+import { MeshError } from "@meshwork/base";
 import { Position, positionToText, writerOf } from "@meshwork/log";
-import { DESPITE_LOSS, FAILED_HEADER, failedTopicOf, groupsTopicOf, isEventId, MeshError } from "@meshwork/protocol";
+import { DESPITE_LOSS, FAILED_HEADER, failedTopicOf, groupsTopicOf, isEventId } from "@meshwork/protocol";
 import type { ReadTopicOptions, TableOptions, TopicEvent, TopicEvents, TopicTable } from "../api/types.js";
 import { isFailedEvent } from "../groups/jobs.js";
 import { GroupPosition } from "../state/group-position.js";

@@ -1,7 +1,8 @@
 /** Implements `node.read`, by turning the caller's options into a query on the topic. */
 
+import type { Share } from "@meshwork/base";
 import type { Position, ReadOffset } from "@meshwork/log";
-import { DESPITE_LOSS, type Share } from "@meshwork/protocol";
+import { DESPITE_LOSS } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
 import { BatchIterator } from "../topics/reading/batch-iterator.js";

@@ -4,8 +4,9 @@
  */
 import { setMaxListeners } from "node:events";
 import { isDate } from "node:util/types";
+import { MeshError } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
-import { type GroupJob, type GroupResult, MeshError, WORK_LIMITS } from "@meshwork/protocol";
+import { type GroupJob, type GroupResult, WORK_LIMITS } from "@meshwork/protocol";
 import type { GroupWork, WorkHandler, WorkOptions } from "../api/types.js";
 import type { Groups } from "../groups/groups.js";
 import type { EventsHost } from "../host.js";

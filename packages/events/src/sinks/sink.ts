@@ -13,9 +13,10 @@
  *
  * @module @meshwork/events/sink
  */
+
+import type { MeshError } from "@meshwork/base";
 import { backOffMs } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
-import type { MeshError } from "@meshwork/protocol";
 import { sleep } from "../timers.js";
 import type { Topic } from "../topics/topic.js";
 import { ReadAhead } from "./read-ahead.js";

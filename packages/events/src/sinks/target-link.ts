@@ -4,8 +4,9 @@
  *
  * A `Sink` owns this class, which has at most one connection open.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { unlessAborted } from "../timers.js";
 import type { ConnectToTarget, SinkConnection } from "./target.js";
 

@@ -2,8 +2,10 @@
  * Applies requested changes to the roster. A change adds, labels or retires a site, or sets the site's allowed offline
  * time and the topics that it writes.
  */
+
+import { MeshError } from "@meshwork/base";
 import { writerOf } from "@meshwork/log";
-import { MeshError, SITE_LIMITS } from "@meshwork/protocol";
+import { SITE_LIMITS } from "@meshwork/protocol";
 import type { Expectation, ExpectationChange, Site } from "../api/site-types.js";
 import type { RosterParts } from "./completeness.js";
 import { EXPECTATION_FIELDS, isSiteKey } from "./records.js";

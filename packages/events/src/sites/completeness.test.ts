@@ -1,5 +1,6 @@
+import { MeshError } from "@meshwork/base";
 import { positionFromText, positionToText } from "@meshwork/log";
-import { encodeTopicStatusRequest, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicStatusRequest, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { listEachOther, restore, textsOf } from "../testing/topic-helpers.js";
 import { VirtualMesh } from "../testing/virtual-mesh.js";

@@ -1,6 +1,8 @@
 /** Answers whether all writers of a topic have delivered their events up to a time. */
+
+import { MeshError, type Share } from "@meshwork/base";
 import { Incarnations, type Position, positionToText, writerOf } from "@meshwork/log";
-import { MeshError, type Share, SITES_TOPIC } from "@meshwork/protocol";
+import { SITES_TOPIC } from "@meshwork/protocol";
 import type { Completeness, EventLoss, MissingKeeper, MissingWriter } from "../api/site-types.js";
 import { sleep } from "../timers.js";
 import type { Topics } from "../topics/topics.js";

@@ -2,14 +2,10 @@
  * Finds out which events of a topic the mesh has stored. This code runs on a node that keeps the roster. If that node
  * does not keep the topic itself, it asks the topic's keepers.
  */
+
+import { allSettled } from "@meshwork/base";
 import { type Position, positionFromText } from "@meshwork/log";
-import {
-  allSettled,
-  classifyName,
-  encodeTopicStatusRequest,
-  TOPIC_OPERATIONS,
-  type TopicStatus,
-} from "@meshwork/protocol";
+import { classifyName, encodeTopicStatusRequest, TOPIC_OPERATIONS, type TopicStatus } from "@meshwork/protocol";
 import { within } from "../timers.js";
 import { meshOf, tenantOf } from "../topic-keys.js";
 import { reclaimedOf } from "../topics/losses/inquiry.js";

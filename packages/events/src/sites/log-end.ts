@@ -4,8 +4,10 @@
  * log's end and its clock's time. A writer that runs an earlier version ignores that byte. It answers with a position
  * that lists all events it has of the topic, and with no time.
  */
+
+import { MeshError } from "@meshwork/base";
 import { gateOf, Position, positionToText, writerOf } from "@meshwork/log";
-import { encodeTopicStatusRequest, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicStatusRequest, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { LOG_END } from "../topics/losses/messages.js";
 import { ownLogEnd } from "../topics/status.js";
 import type { Topics } from "../topics/topics.js";

@@ -1,10 +1,9 @@
+import { DecodeError, MeshError } from "@meshwork/base";
 import { Position, writerOf } from "@meshwork/log";
 import {
-  DecodeError,
   decodeTopicStatusRequest,
   encodeTopicLosses,
   encodeTopicStatusRequest,
-  MeshError,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
 import { expect, test } from "vitest";

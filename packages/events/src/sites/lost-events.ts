@@ -3,8 +3,10 @@
  * missing events. The roster adds the writers and keepers that are switched off, and the events count as lost only if
  * nobody is left.
  */
+
+import type { Share } from "@meshwork/base";
 import { Incarnations, joinLosses, type Loss, Position } from "@meshwork/log";
-import { type Share, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { EventLoss, MissingKeeper } from "../api/site-types.js";
 import { within } from "../timers.js";
 import {

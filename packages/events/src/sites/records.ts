@@ -13,8 +13,10 @@
  *
  * Each field of an `Expectation` has its own key, so that concurrent changes to different fields do not conflict.
  */
+
+import { isNodeId } from "@meshwork/base";
 import { writerOf } from "@meshwork/log";
-import { isNodeId, isNodeType, isOperationName, isSiteLabel, RECORD_LIMITS, SITE_LIMITS } from "@meshwork/protocol";
+import { isNodeType, isOperationName, isSiteLabel, RECORD_LIMITS, SITE_LIMITS } from "@meshwork/protocol";
 import type { Expectation } from "../api/site-types.js";
 
 /** What one witness knows of one site. All times are by the clock of the witness. */

@@ -2,15 +2,8 @@
  * Defines the JSON requests of the operation `mesh.topic.sites` (docs/protocol/topics.proto). Both the sender and the
  * keeper validate them with this module.
  */
-import {
-  isNodeId,
-  isNodeType,
-  isSiteLabel,
-  isTopicName,
-  MeshError,
-  SITE_LABEL_RULE,
-  SITE_LIMITS,
-} from "@meshwork/protocol";
+import { isNodeId, MeshError } from "@meshwork/base";
+import { isNodeType, isSiteLabel, isTopicName, SITE_LABEL_RULE, SITE_LIMITS } from "@meshwork/protocol";
 import type { ExpectationChange } from "../api/site-types.js";
 import { expectationIn, isTime } from "./records.js";
 import { type LastWords, MAX_LAST_END_CHARS, MAX_TOPICS } from "./rounds.js";

@@ -2,7 +2,8 @@
  * Implements `node.sites` and `node.complete`. Only the keepers of the roster have a copy of it, so each call sends a
  * request to one of those keepers.
  */
-import { isErrorCode, MeshError, SITE_LIMITS, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { isErrorCode, MeshError } from "@meshwork/base";
+import { SITE_LIMITS, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { Completeness, CompletenessOptions, CompleteOptions, Sites, SitesOptions } from "../api/site-types.js";
 import type { PeerCall } from "../host.js";
 import { sleep, unlessAborted, within } from "../timers.js";

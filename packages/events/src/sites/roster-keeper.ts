@@ -5,8 +5,9 @@
  * `SiteService` owns this class, and ends it by aborting the signal that it passes to `open`.
  */
 
+import type { Share } from "@meshwork/base";
 import { writerOf } from "@meshwork/log";
-import { type DirectoryChange, type Share, SITES_TOPIC } from "@meshwork/protocol";
+import { type DirectoryChange, SITES_TOPIC } from "@meshwork/protocol";
 import type { Site, SiteList } from "../api/site-types.js";
 import { every } from "../timers.js";
 import type { Topics } from "../topics/topics.js";

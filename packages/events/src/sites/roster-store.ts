@@ -1,6 +1,8 @@
 /** Reads the topic `mesh.sites` into a `Roster`, and appends records to it. `RosterKeeper` owns the store. */
+
+import { MeshError } from "@meshwork/base";
 import { Position } from "@meshwork/log";
-import { encodeEvent, MeshError, nextChangeTime } from "@meshwork/protocol";
+import { encodeEvent, nextChangeTime } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import { appendTo, type Topic } from "../topics/topic.js";

@@ -7,8 +7,9 @@
  * `RosterKeeper` owns this class, which holds at most two timestamps for each site of the roster.
  */
 
+import type { Share } from "@meshwork/base";
 import { memoryOf, writerOf } from "@meshwork/log";
-import { type Share, SITES_TOPIC } from "@meshwork/protocol";
+import { SITES_TOPIC } from "@meshwork/protocol";
 import { nameOf } from "../topic-keys.js";
 import type { Topics } from "../topics/topics.js";
 import type { RosterParts } from "./completeness.js";

@@ -5,7 +5,8 @@
  * `Events` owns this service, and ends it with `stop` and `close`.
  */
 import { setMaxListeners } from "node:events";
-import { MeshError, SITES_TOPIC } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { SITES_TOPIC } from "@meshwork/protocol";
 import type { Peer } from "../host.js";
 import { inSlot, type SharedCall } from "../topics/peer-share.js";
 import type { Topics } from "../topics/topics.js";

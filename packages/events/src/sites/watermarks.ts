@@ -17,8 +17,8 @@
  */
 
 import { setMaxListeners } from "node:events";
+import { type Hold, type MeshError, type Share, setNewest } from "@meshwork/base";
 import { type Position, positionToText, writerOf } from "@meshwork/log";
-import { type Hold, type MeshError, type Share, setNewest } from "@meshwork/protocol";
 import { sleep, within } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
 import { storedEventsOf } from "./holdings.js";

@@ -2,8 +2,9 @@
  * Checks that a cursor does not crash, whatever position is confirmed. This matters because an HTTP client can confirm
  * any string that decodes to a position.
  */
+
+import { DecodeError } from "@meshwork/base";
 import { Incarnations, Position, positionFromText, positionToText } from "@meshwork/log";
-import { DecodeError } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { Cursor } from "./cursor.js";

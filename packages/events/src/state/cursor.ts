@@ -8,8 +8,9 @@
  *
  * Each reader owns its cursor, which holds a single position.
  */
+
+import { DecodeError } from "@meshwork/base";
 import { Incarnations, Position } from "@meshwork/log";
-import { DecodeError } from "@meshwork/protocol";
 import { SharedWrite } from "./shared-write.js";
 
 /** `RecordStore` stores a cursor in the mesh, and `CursorFiles` stores it on this node. */

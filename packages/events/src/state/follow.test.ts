@@ -1,6 +1,6 @@
+import { MeshError } from "@meshwork/base";
 import { Position } from "@meshwork/log";
 import { VirtualClock } from "@meshwork/log/testing";
-import { MeshError } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { VirtualMesh } from "../testing/index.js";
 import type { ReadQuery } from "../topics/reading/query.js";

@@ -2,8 +2,10 @@
  * Stores the cursor of one group or named reader in the mesh, as a record in `mesh.groups.<topic>`. The group or reader
  * can then resume on another machine.
  */
+
+import { MeshError, type Share } from "@meshwork/base";
 import type { Position } from "@meshwork/log";
-import { encodeEvent, MAX_TIME_MS, MeshError, nextChangeTime, type Share } from "@meshwork/protocol";
+import { encodeEvent, MAX_TIME_MS, nextChangeTime } from "@meshwork/protocol";
 import type { HostClock } from "../host.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";

@@ -5,8 +5,9 @@
  * `Tables` owns this object, and calls `close` when the table's last handle closes.
  */
 
+import { MeshError, type Share } from "@meshwork/base";
 import { type EventName, Position, positionFromText, positionToText } from "@meshwork/log";
-import { encodeEvent, isReservedKey, MeshError, type Share } from "@meshwork/protocol";
+import { encodeEvent, isReservedKey } from "@meshwork/protocol";
 import type { TableOptions, TableSetOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
 import { AS_OPERATOR } from "../programs/operator.js";

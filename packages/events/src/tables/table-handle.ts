@@ -2,7 +2,7 @@
  * A table handle is the object that a program gets from `node.table`. All handles of a topic share one `OpenTable`,
  * which keeps the table's values up to date.
  */
-import { MeshError, type Share } from "@meshwork/protocol";
+import { MeshError, type Share } from "@meshwork/base";
 import type { TableSetOptions, TopicTable } from "../api/types.js";
 import { describe, toBody } from "../values/user-values.js";
 import type { Change } from "./change.js";

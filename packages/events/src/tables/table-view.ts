@@ -6,7 +6,7 @@
  * also limits how many deleted keys the table remembers.
  */
 
-import { type Hold, isThenable, MeshError, type Share } from "@meshwork/protocol";
+import { type Hold, isThenable, MeshError, type Share } from "@meshwork/base";
 import type { EventsHost } from "../host.js";
 import { LatestValues, type ReadonlyValueMap } from "../state/latest-values.js";
 import { realmOf } from "../topic-keys.js";

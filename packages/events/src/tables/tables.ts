@@ -3,7 +3,7 @@
  *
  * `Events` owns this class and ends it with `close`. There is one entry for each open table.
  */
-import { MeshError, type Share } from "@meshwork/protocol";
+import { MeshError, type Share } from "@meshwork/base";
 import type { TableOptions, TopicTable } from "../api/types.js";
 import { checkWritable } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";

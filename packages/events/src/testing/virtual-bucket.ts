@@ -2,8 +2,9 @@
  * A simulated archive bucket that runs on virtual time. Each request takes effect atomically, at some moment between
  * the call and the reply.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { VirtualClock } from "@meshwork/log/testing";
-import { MeshError } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
 import type { Bucket, ListedObject, Listing } from "../archive/bucket.js";
 import type { VirtualProcess } from "./virtual-process.js";

@@ -3,8 +3,8 @@
  * between real nodes.
  */
 import { setMaxListeners } from "node:events";
+import { MeshError } from "@meshwork/base";
 import type { VirtualClock } from "@meshwork/log/testing";
-import { MeshError } from "@meshwork/protocol";
 import type { Channel, Network } from "@meshwork/replicator";
 import { ChannelEnd, type Link } from "@meshwork/replicator/testing";
 import type { Peer, PeerHandlers } from "../host.js";

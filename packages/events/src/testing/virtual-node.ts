@@ -2,15 +2,10 @@
  * One run of a node on a simulated machine. It uses the same `Events` class as a real node, and offers programs the
  * same API.
  */
+
+import { MeshError, Shares } from "@meshwork/base";
 import { testSign, testVerify, type VirtualClock } from "@meshwork/log/testing";
-import {
-  type Admission,
-  type DirectoryEntry,
-  MeshError,
-  type NodeRecord,
-  type Rules,
-  Shares,
-} from "@meshwork/protocol";
+import type { Admission, DirectoryEntry, NodeRecord, Rules } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
 import type { AppendOptions, Content } from "../api/types.js";
 import { INLINE_PACKER } from "../archive/packer.js";

@@ -6,7 +6,8 @@
  *
  * `Topics` owns this class. Its size is limited by the number of members in the node's meshes.
  */
-import { type DirectoryChange, type DirectoryEntry, dropOldest, keptWith, patternOf } from "@meshwork/protocol";
+import { dropOldest } from "@meshwork/base";
+import { type DirectoryChange, type DirectoryEntry, keptWith, patternOf } from "@meshwork/protocol";
 import type { Keeper } from "@meshwork/replicator";
 import type { EventsHost } from "../host.js";
 import type { TopicRights } from "./access/rights.js";

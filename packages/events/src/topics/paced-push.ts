@@ -7,8 +7,9 @@
  *
  * When the writer's stream ends, any bytes that are still counted for the stream are released.
  */
+
+import { isThenable, type Share } from "@meshwork/base";
 import { type Batch, type Log, MAX_BATCH_BYTES, POSITION_LIMITS, type Position, QUESTION } from "@meshwork/log";
-import { isThenable, type Share } from "@meshwork/protocol";
 import type { Channel, Receiver } from "@meshwork/replicator";
 
 /**

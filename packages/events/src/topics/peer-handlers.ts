@@ -4,6 +4,8 @@
  *
  * `Events` owns the handlers. The node (`EventsHost`) is responsible for ending the streams that the handlers serve.
  */
+
+import { MeshError, NotOffered, type Share } from "@meshwork/base";
 import { encodePosition, memoryOf, Position, writerOf } from "@meshwork/log";
 import {
   decodeEvent,
@@ -19,9 +21,6 @@ import {
   encodeEvent,
   isLabelled,
   labelsForHeaders,
-  MeshError,
-  NotOffered,
-  type Share,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
 import { agreesToFrames, type Channel, digestOf, expandedPush, type Receiver } from "@meshwork/replicator";

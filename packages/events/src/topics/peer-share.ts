@@ -1,5 +1,5 @@
 /** Charges each incoming call to a share of the calling node. */
-import { type PoolName, peerUser, type Share, type Shares } from "@meshwork/protocol";
+import { type PoolName, peerUser, type Share, type Shares } from "@meshwork/base";
 import type { PeerCall } from "../host.js";
 
 export interface SharedCall extends PeerCall {

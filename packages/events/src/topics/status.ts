@@ -3,14 +3,14 @@
  *
  * `Events` owns this class. It has at most three `StatusSource`s: one each for groups, HTTP and MQTT.
  */
+
+import { MeshError, type Share } from "@meshwork/base";
 import { joinLosses, type Log, type Position, positionToText, writerOf } from "@meshwork/log";
 import {
   classify,
   classifyName,
   isRulePattern,
-  MeshError,
   ruleFor,
-  type Share,
   type TopicFigures,
   type TopicStatus,
 } from "@meshwork/protocol";

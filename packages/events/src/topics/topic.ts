@@ -1,5 +1,6 @@
 /** Defines the internal interface through which tables, groups, HTTP and MQTT append to a topic and read it. */
 
+import { MeshError, type Share } from "@meshwork/base";
 import {
   type Appended,
   type EventName,
@@ -10,7 +11,7 @@ import {
   type PositionGate,
   writerOf,
 } from "@meshwork/log";
-import { classifyName, MeshError, parseTopicKey, type Share, type TopicKind } from "@meshwork/protocol";
+import { classifyName, parseTopicKey, type TopicKind } from "@meshwork/protocol";
 import type { Appending } from "@meshwork/replicator";
 import { tenantOf } from "../topic-keys.js";
 import type { TopicRights } from "./access/rights.js";

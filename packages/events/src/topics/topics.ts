@@ -7,8 +7,8 @@
  * `Events` owns this class and ends it with `close`.
  */
 
+import { type MeshError, type Share, setNewest } from "@meshwork/base";
 import { IndexCache, isDiskFault } from "@meshwork/log";
-import { type MeshError, type Share, setNewest } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/types.js";
 import { hasArchived } from "../archive/state-file.js";
 import type { EventsHost } from "../host.js";

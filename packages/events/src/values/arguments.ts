@@ -1,8 +1,8 @@
 /** Checks what programs pass to `append`, `read` and `table`. An error names the value and what is expected instead. */
 import { isAnyArrayBuffer } from "node:util/types";
+import { DecodeError, MeshError } from "@meshwork/base";
 import { MAX_EVENT_BYTES, Position, positionFromText } from "@meshwork/log";
 import {
-  DecodeError,
   EVENT_LIMITS,
   type EventLabels,
   isGroupName,
@@ -11,7 +11,6 @@ import {
   isReservedKey,
   labelsForHeaders,
   MAX_TIME_MS,
-  MeshError,
 } from "@meshwork/protocol";
 import type { AppendOptions } from "../api/types.js";
 import type { EventsHost, HostClock } from "../host.js";

@@ -5,7 +5,7 @@
 import { setMaxListeners } from "node:events";
 import { Stream } from "node:stream";
 import { inspect, types } from "node:util";
-import { isThenable, MeshError } from "@meshwork/protocol";
+import { isThenable, MeshError } from "@meshwork/base";
 
 const MAX_SHOWN_CHARS = 120;
 const EMPTY = new Uint8Array(0);

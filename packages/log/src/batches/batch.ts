@@ -19,7 +19,8 @@
  * The signature covers the topic and the hash.
  */
 import { hash as digest } from "node:crypto";
-import { DecodeError, FIRST_LABEL_BYTE, type Verify } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
+import { FIRST_LABEL_BYTE, type Verify } from "@meshwork/protocol";
 import type { Origin } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
 import {

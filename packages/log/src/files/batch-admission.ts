@@ -5,7 +5,7 @@
  *
  * Each log has one `BatchAdmission`, which holds one entry for each writer with unwritten batches.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Batch } from "../batches/batch.js";
 import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";

@@ -7,7 +7,7 @@
  *
  * Each log has one queue, which holds at most `maxWaitingBytes`.
  */
-import { MeshError, setNewest } from "@meshwork/protocol";
+import { MeshError, setNewest } from "@meshwork/base";
 import type { BatchHead } from "../batches/batch.js";
 import type { Clock } from "../time/clock.js";
 

@@ -16,7 +16,7 @@
  *       32      4  length of the first position
  *       36   rest  the position `events`, then the position `deleted`
  */
-import { DecodeError } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
 import { isDiskFault } from "../disk/bad-sectors.js";
 import { type BufferingDisk, type Disk, withFile } from "../disk/disk.js";
 import type { Position } from "../positions/position.js";

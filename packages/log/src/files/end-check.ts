@@ -1,5 +1,5 @@
 /** Decides whether the end of a log is intact, is an interrupted write, or has lost events. */
-import { DecodeError } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
 import {
   type Batch,
   batchLength,

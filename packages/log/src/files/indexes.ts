@@ -11,7 +11,7 @@
  * `LogFiles` owns this object and calls `close`. The object holds the header of each file's index, and at most
  * `MAX_UNSTORED` indexes that could not be stored. Other index data is cached in an `IndexCache`.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Batch } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
 import type { Blocks, FileIndex } from "../indexes/file-index.js";

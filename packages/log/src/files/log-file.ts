@@ -4,7 +4,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { DecodeError } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
 import {
   BATCH_BYTES,
   BATCH_MARKER,

@@ -5,7 +5,7 @@
  * Each `Log` owns one instance.
  */
 
-import { invariant } from "@meshwork/protocol";
+import { invariant } from "@meshwork/base";
 import { type Batch, joined } from "../batches/batch.js";
 import type { DiskFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";

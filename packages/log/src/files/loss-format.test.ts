@@ -1,4 +1,4 @@
-import { DecodeError } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { Position } from "../positions/position.js";

@@ -7,7 +7,7 @@
  *
  * `Absences` owns one instance. Each list has at most `MAX_LOSSES` entries.
  */
-import { DecodeError } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
 import { type Disk, withFile } from "../disk/disk.js";
 import type { Position } from "../positions/position.js";
 import { decodePosition } from "../positions/position-text.js";

@@ -4,7 +4,7 @@
  *
  * Each `Log` owns one instance. It holds one handle for each read, and a timer for each handle whose file was deleted.
  */
-import { allSettled } from "@meshwork/protocol";
+import { allSettled } from "@meshwork/base";
 import type { Disk, DiskFile } from "../disk/disk.js";
 import type { Clock } from "../time/clock.js";
 

@@ -1,4 +1,4 @@
-import { peerUser, type Share, Shares, SMALL_MACHINE_BYTES } from "@meshwork/protocol";
+import { peerUser, type Share, Shares, SMALL_MACHINE_BYTES } from "@meshwork/base";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { Position } from "../positions/position.js";

@@ -5,7 +5,7 @@
  * therefore allowed to fill only a part of the share. Once that part is full, each further read loads only one batch at
  * a time. A batch takes little memory, so even hundreds of slow readers do not use up the share.
  */
-import type { Hold, Share } from "@meshwork/protocol";
+import type { Hold, Share } from "@meshwork/base";
 import { BATCH_BYTES, type Batch, HEAD_BYTES } from "../batches/batch.js";
 import { CHUNK_BYTES, type ChunkPace } from "./log-file.js";
 

@@ -11,7 +11,7 @@
  * A string names the last three incarnations of each branch. A keeper must know one of them to tell which events the
  * reader has read. If a string named only two, a keeper that has lost its disk would more often know neither.
  */
-import { DecodeError } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
 import { Gaps } from "./gaps.js";
 import { Incarnations, incarnationOf, type Lineage } from "./incarnations.js";
 import { type End, Position } from "./position.js";

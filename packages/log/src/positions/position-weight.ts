@@ -7,7 +7,7 @@
  * log lacks. The reader may have read those events elsewhere, and would silently get them again when they reach this
  * log.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Incarnations } from "./incarnations.js";
 import type { Position } from "./position.js";
 import { bytesOfPosition, decodePosition, type EndShape } from "./position-text.js";

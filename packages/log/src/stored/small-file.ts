@@ -10,7 +10,7 @@
  * A damaged file that is moved aside gets the ending `.damaged`, and replaces an earlier file of that name.
  */
 import { join } from "node:path";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { isDiskFault } from "../disk/bad-sectors.js";
 import type { Folder } from "../disk/folder.js";
 import { canonicalJson, decodeChecked, withChecksum } from "./checksum.js";

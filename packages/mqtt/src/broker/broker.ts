@@ -9,10 +9,10 @@
  * `mqttPart` owns the broker and stops it with `end`. Each of the modules above describes its own memory limits.
  */
 
+import type { Share, Shares } from "@meshwork/base";
 import type { Events, HostClock, Randomness } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { VERSION } from "@meshwork/node";
-import type { Share, Shares } from "@meshwork/protocol";
 import { retainedTopicOf, sessionsTopicOf } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
 import { isReserved, SystemTopics, type SystemTopicsOptions } from "../retained/system-topics.js";

@@ -11,9 +11,9 @@
  * clients. A session whose send queue is full leaves the read, and joins a later read.
  */
 
+import { invariant } from "@meshwork/base";
 import { backOff, type HostClock, type ReadEvent, type Topic } from "@meshwork/events";
 import { Incarnations, type Position, type ReadOffset } from "@meshwork/log";
-import { invariant } from "@meshwork/protocol";
 import type { Delivery } from "../sessions/delivery.js";
 import type { Session } from "../sessions/session.js";
 import { inSlices } from "../topics/in-slices.js";

@@ -8,9 +8,11 @@
  * `Broker` owns the dispatcher and calls `close`. The classes that the dispatcher uses describe their own memory
  * limits.
  */
+
+import { MeshError, type Shares } from "@meshwork/base";
 import { type HostClock, isExpired, Queue, type ReadEvent, type Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
-import { MeshError, type Shares, writerOfId } from "@meshwork/protocol";
+import { writerOfId } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
 import { RetainedMessages, retainedValue } from "../retained/retained-messages.js";
 import { type Delivery, deliveryOf } from "../sessions/delivery.js";

@@ -11,9 +11,11 @@
  *
  * `Broker` owns the intake and calls `close`. Each connection limits how many of its messages can wait here.
  */
+
+import { invariant } from "@meshwork/base";
 import { type HostClock, Queue, type Topic } from "@meshwork/events";
 import type { Appended } from "@meshwork/log";
-import { decodeEvent, encodeEvent, headersForHub, invariant } from "@meshwork/protocol";
+import { decodeEvent, encodeEvent, headersForHub } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
 import type { Publish } from "../packets/packet.js";
 import { retainedValue } from "../retained/retained-messages.js";

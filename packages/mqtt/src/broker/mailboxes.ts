@@ -12,9 +12,9 @@
  * most `ONE_BOX_BYTES` of new messages.
  */
 
+import { clientUser, type Hold, invariant, type Shares } from "@meshwork/base";
 import type { ReadEvent } from "@meshwork/events";
 import { Incarnations, Position, positionFromText } from "@meshwork/log";
-import { clientUser, type Hold, invariant, type Shares } from "@meshwork/protocol";
 import { parseShared } from "../packets/filters.js";
 import { userOf } from "../sessions/client-id.js";
 import { bytesOf, type Delivery, hasEvent } from "../sessions/delivery.js";

@@ -4,8 +4,10 @@
  * `Broker` owns this object. It remembers at most `MAX_CLIENTS` clients that disconnected before their messages were
  * stored.
  */
+
+import { setNewest } from "@meshwork/base";
 import type { Topic } from "@meshwork/events";
-import { decodeEvent, headersForHub, setNewest } from "@meshwork/protocol";
+import { decodeEvent, headersForHub } from "@meshwork/protocol";
 import type { ReceivedMessage, Session } from "../sessions/session.js";
 import type { SessionStore } from "../sessions/session-store.js";
 import { senderOf } from "../topics/message.js";

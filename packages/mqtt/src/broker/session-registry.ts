@@ -4,9 +4,9 @@
  * `Broker` owns the registry and calls `stop`. The registry holds one session for each connection.
  */
 
+import type { Shares } from "@meshwork/base";
 import { every, type HostClock, SharedWrite, sleep } from "@meshwork/events";
 import { Incarnations, Position, positionFromText, positionToText } from "@meshwork/log";
-import type { Shares } from "@meshwork/protocol";
 import { type HubLimits, noRoom } from "../limits.js";
 import { parseShared } from "../packets/filters.js";
 import { type Delivery, removeEvent } from "../sessions/delivery.js";

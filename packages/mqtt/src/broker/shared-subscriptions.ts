@@ -8,6 +8,8 @@
  * `Broker` owns this object, whose size is bounded by the hub's limit on shared subscriptions. The hub leaves a group
  * when the group's last subscriber at this hub has gone.
  */
+
+import type { Hold, Share } from "@meshwork/base";
 import {
   type Groups,
   type HostClock,
@@ -18,7 +20,7 @@ import {
   withTimeout,
 } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
-import { type GroupJob, type GroupResult, type Hold, headersForHub, type Share, WORK_LIMITS } from "@meshwork/protocol";
+import { type GroupJob, type GroupResult, headersForHub, WORK_LIMITS } from "@meshwork/protocol";
 import { LimitError, noRoom } from "../limits.js";
 import { topicMatcher } from "../packets/filters.js";
 import { Reason } from "../packets/packet.js";

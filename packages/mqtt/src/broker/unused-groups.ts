@@ -6,8 +6,9 @@
  * `Broker` owns this object and calls `close`. The object holds the topic's groups and sessions in memory only while it
  * looks for unused groups.
  */
+
+import { MeshError } from "@meshwork/base";
 import { type Events, every, type HostClock } from "@meshwork/events";
-import { MeshError } from "@meshwork/protocol";
 import { isSharedGroup, sharedFilters } from "./shared-groups.js";
 
 /**

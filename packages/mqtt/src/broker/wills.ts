@@ -6,8 +6,9 @@
  * `SessionRegistry` owns this object and calls `close`. This object holds at most one will for each client, and charges
  * the wills' memory to the pool `stored`.
  */
+
+import { clientUser, type Hold, type Shares } from "@meshwork/base";
 import type { HostClock } from "@meshwork/events";
-import { clientUser, type Hold, type Shares } from "@meshwork/protocol";
 import type { Will } from "../packets/packet.js";
 import { propertiesSize } from "../packets/properties.js";
 import { userOf } from "../sessions/client-id.js";

@@ -9,8 +9,9 @@
  *
  * Each `Connection` owns one instance and calls `close`.
  */
+
+import type { Hold, Share } from "@meshwork/base";
 import type { HostClock } from "@meshwork/events";
-import type { Hold, Share } from "@meshwork/protocol";
 
 /**
  * A buffer of at least this size is charged only once, even if several messages refer to it. Smaller buffers come from

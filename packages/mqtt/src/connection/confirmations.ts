@@ -7,7 +7,7 @@
  * Each connection has one instance. The number of pending acknowledgements is limited by the MQTT property Receive
  * Maximum, which the hub announces to the client.
  */
-import { invariant } from "@meshwork/protocol";
+import { invariant } from "@meshwork/base";
 import type { Ack } from "../packets/packet.js";
 
 type Kind = Extract<Ack["type"], "puback" | "pubrec">;

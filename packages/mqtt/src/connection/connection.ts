@@ -7,7 +7,7 @@
  */
 
 import type { Duplex } from "node:stream";
-import { clientUser, POOLS, type Share, type User } from "@meshwork/protocol";
+import { clientUser, POOLS, type Share, type User } from "@meshwork/base";
 import type { Broker } from "../broker/broker.js";
 import { memoryOfWill } from "../broker/wills.js";
 import { type Fault, noRoom } from "../limits.js";

@@ -1,7 +1,7 @@
 /** Tests a hub that requires a second hub to confirm each message (`--mqtt-copies`), while no other hub is running. */
 
 import { Duplex } from "node:stream";
-import { addressUser } from "@meshwork/protocol";
+import { addressUser } from "@meshwork/base";
 import { afterEach, expect, test } from "vitest";
 import { encodePacket } from "../packets/encode.js";
 import { type Packet, Reason } from "../packets/packet.js";

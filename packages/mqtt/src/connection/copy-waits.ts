@@ -6,7 +6,7 @@
  *
  * A connection's `Publications` owns this object. The pool `mqttCopyWaits` limits the memory of the waiting messages.
  */
-import { type Hold, isThenable, type Share } from "@meshwork/protocol";
+import { type Hold, isThenable, type Share } from "@meshwork/base";
 
 /**
  * The approximate memory cost of a message that waits to be copied to another hub. Only the message's callbacks count,

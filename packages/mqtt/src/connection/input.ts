@@ -10,8 +10,8 @@
  */
 
 import type { Duplex } from "node:stream";
+import type { Hold } from "@meshwork/base";
 import type { HostClock } from "@meshwork/events";
-import type { Hold } from "@meshwork/protocol";
 import type { ClientPacket } from "../packets/packet.js";
 import type { PacketSplitter } from "../packets/packet-splitter.js";
 import { propertiesSize } from "../packets/properties.js";

@@ -3,6 +3,7 @@
  * the queue of password checks, and the cache of their results. `PasswordChecks` limits both.
  */
 
+import { MeshError, type Share } from "@meshwork/base";
 import {
   type Client,
   expiryOf,
@@ -12,7 +13,6 @@ import {
   mayUseId,
   PasswordChecks,
 } from "@meshwork/clients";
-import { MeshError, type Share } from "@meshwork/protocol";
 import type { Incoming } from "../listeners/incoming.js";
 import { type Connect, PacketError, Reason } from "../packets/packet.js";
 import type { Access } from "./access.js";

@@ -3,8 +3,8 @@
  * instead of disconnecting them.
  */
 
+import type { Hold, Share } from "@meshwork/base";
 import { withTimeout } from "@meshwork/events";
-import type { Hold, Share } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
 
 /**

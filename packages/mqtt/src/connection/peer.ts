@@ -1,4 +1,4 @@
-import type { Share } from "@meshwork/protocol";
+import type { Share } from "@meshwork/base";
 import type { Broker } from "../broker/broker.js";
 import type { Fault } from "../limits.js";
 import type { Packet, Version } from "../packets/packet.js";

@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { nextTick } from "node:process";
 import { PassThrough } from "node:stream";
-import { addressUser } from "@meshwork/protocol";
+import { addressUser } from "@meshwork/base";
 import { afterEach, expect, test } from "vitest";
 import { encodePacket } from "../packets/encode.js";
 import { type Packet, Reason } from "../packets/packet.js";

@@ -5,7 +5,7 @@
  * aliases bound its memory. At most 65,535 messages with QoS 2 can await their PUBREL, one for each packet id.
  */
 
-import type { MeshError } from "@meshwork/protocol";
+import type { MeshError } from "@meshwork/base";
 import { memoryOfWill } from "../broker/wills.js";
 import { LimitError, noRoom } from "../limits.js";
 import { type Ack, type ClientPacket, PacketError, type Publish, Reason } from "../packets/packet.js";

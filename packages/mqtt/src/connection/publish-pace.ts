@@ -6,7 +6,7 @@
  * Each connection has one instance, which the connection's `Publications` object owns. Messages can still be pending
  * after their connection has closed, so they are charged to the user's share and not to the connection's share.
  */
-import { type Hold, isThenable, type Share } from "@meshwork/protocol";
+import { type Hold, isThenable, type Share } from "@meshwork/base";
 import type { Broker } from "../broker/broker.js";
 
 /**

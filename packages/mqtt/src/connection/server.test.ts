@@ -1,8 +1,8 @@
 /** Tests connections whose packets the hub cannot handle immediately. */
 
 import { duplexPair } from "node:stream";
+import { addressUser, clientUser } from "@meshwork/base";
 import type { KnownClients } from "@meshwork/clients";
-import { addressUser, clientUser } from "@meshwork/protocol";
 import { afterEach, expect, test } from "vitest";
 import { encodePacket } from "../packets/encode.js";
 import { type Connect, type Packet, Reason } from "../packets/packet.js";

@@ -6,10 +6,11 @@
  * accept them.
  */
 
+import { addressUser, setNewest } from "@meshwork/base";
 import { withoutTokens } from "@meshwork/clients";
 import { every } from "@meshwork/events";
 import { clientOfAddress } from "@meshwork/node/parts";
-import { addressUser, type MqttFigures, setNewest } from "@meshwork/protocol";
+import type { MqttFigures } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
 import { LimitError } from "../limits.js";
 import type { Incoming } from "../listeners/incoming.js";

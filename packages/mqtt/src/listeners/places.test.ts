@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, Socket } from "node:net";
-import { Shares } from "@meshwork/protocol";
+import { Shares } from "@meshwork/base";
 import { expect, onTestFinished, test } from "vitest";
 import { Places } from "./places.js";
 

@@ -7,8 +7,8 @@
 
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { clientUser, type Shares } from "@meshwork/base";
 import { OpenConnections } from "@meshwork/node/parts";
-import { clientUser, type Shares } from "@meshwork/protocol";
 import { type Fault, LimitError } from "../limits.js";
 import { Reason } from "../packets/packet.js";
 

@@ -8,16 +8,8 @@
  * `Dispatcher` owns this object and calls `close`. The limits `retainedMessages` and `retainedBytes` bound its size.
  */
 
-import {
-  clientUser,
-  type Hold,
-  isKeyFilter,
-  isLaterChange,
-  MAX_TIME_MS,
-  type Shares,
-  type User,
-  writerOfId,
-} from "@meshwork/protocol";
+import { clientUser, type Hold, type Shares, type User } from "@meshwork/base";
+import { isKeyFilter, isLaterChange, MAX_TIME_MS, writerOfId } from "@meshwork/protocol";
 import { type HubLimits, LimitError, noRoom } from "../limits.js";
 import { topicMatcher } from "../packets/filters.js";
 import { Reason } from "../packets/packet.js";

@@ -8,8 +8,8 @@
  * number of unacknowledged messages, and the hub's `queuedBytes` limits their size.
  */
 
+import { invariant } from "@meshwork/base";
 import type { HostClock } from "@meshwork/events";
-import { invariant } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
 import { bytesOf, type Delivery } from "./delivery.js";
 import { SendQueue } from "./send-queue.js";

@@ -4,7 +4,7 @@
  *
  * `SessionStore` owns the index, which has one entry for each stored session.
  */
-import { clientUser, type Hold, type Shares } from "@meshwork/protocol";
+import { clientUser, type Hold, type Shares } from "@meshwork/base";
 import { parseShared } from "../packets/filters.js";
 import { userOf } from "./client-id.js";
 import type { SessionRecord } from "./session-record.js";

@@ -5,8 +5,8 @@
  * size of the sessions.
  */
 
+import { clientUser, type MeshError, type Share, type Shares, type User } from "@meshwork/base";
 import { type Position, positionToText } from "@meshwork/log";
-import { clientUser, type MeshError, type Share, type Shares, type User } from "@meshwork/protocol";
 import { LimitError, noRoom } from "../limits.js";
 import { Reason, type Will } from "../packets/packet.js";
 import { StoredValues, type StoredValuesOptions, type Value } from "../topics/stored-values.js";

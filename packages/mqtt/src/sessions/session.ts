@@ -13,9 +13,9 @@
  * memory.
  */
 
+import { invariant, type Share } from "@meshwork/base";
 import type { HostClock, ReadEvent, SharedWrite } from "@meshwork/events";
 import { type Position, positionToText } from "@meshwork/log";
-import { invariant, type Share } from "@meshwork/protocol";
 import { type Fault, type HubLimits, LimitError } from "../limits.js";
 import { FilterTree } from "../packets/filters.js";
 import { Reason, type Will } from "../packets/packet.js";

@@ -7,8 +7,8 @@
  * `AVERAGE_BYTES` bounds their average size.
  */
 
+import type { Hold } from "@meshwork/base";
 import { type Position, positionFromText, positionToText } from "@meshwork/log";
-import type { Hold } from "@meshwork/protocol";
 import { LimitError } from "../limits.js";
 import { isTopicFilter, parseShared } from "../packets/filters.js";
 import { PacketError, Reason } from "../packets/packet.js";

@@ -1,8 +1,9 @@
 /** A hub and its MQTT clients for tests, in one process and without ports. A test can make the hub's disk full. */
 import { duplexPair } from "node:stream";
+import { addressUser } from "@meshwork/base";
 import { appendTo, type Events, type KeepLimits, sleep, type Topic } from "@meshwork/events";
 import type { Clock } from "@meshwork/log";
-import { addressUser, encodeEvent, type LabelledEvent } from "@meshwork/protocol";
+import { encodeEvent, type LabelledEvent } from "@meshwork/protocol";
 import { Broker, type BrokerOptions } from "../broker/broker.js";
 import type { Access } from "../connection/access.js";
 import { Connection } from "../connection/connection.js";

@@ -1,7 +1,7 @@
 /** Creates a session without a hub, for tests. */
 
+import { Shares } from "@meshwork/base";
 import { Position } from "@meshwork/log";
-import { Shares } from "@meshwork/protocol";
 import { USUAL_LIMITS } from "../limits.js";
 import { Session, type SessionClient, type SessionOptions } from "../sessions/session.js";
 import { TestClock } from "./test-clock.js";

@@ -1,5 +1,5 @@
+import { SLICE_MS } from "@meshwork/base";
 import type { HostClock } from "@meshwork/events";
-import { SLICE_MS } from "@meshwork/protocol";
 
 /**
  * Handles the items in array order, and pauses every `SLICE_MS` to let other work run. `afterSlice` gets the last item

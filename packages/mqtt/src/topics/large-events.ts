@@ -9,9 +9,11 @@
  * 1. A head is stored only if all its parts are stored. Otherwise the hub would acknowledge a message that nobody can
  *    read.
  */
+
+import { invariant, MeshError } from "@meshwork/base";
 import type { ReadEvent, Topic } from "@meshwork/events";
 import { type Appended, MAX_EVENT_BYTES, writerOf } from "@meshwork/log";
-import { encodeEvent, headersForHub, invariant, type LabelledEvent, MeshError } from "@meshwork/protocol";
+import { encodeEvent, headersForHub, type LabelledEvent } from "@meshwork/protocol";
 import { HEAD_HEADER, isRetained, type KeyedEvent, PART_HEADER } from "./message.js";
 
 export const PART_BYTES = 512 * 1024;

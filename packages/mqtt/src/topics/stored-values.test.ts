@@ -1,5 +1,5 @@
+import { clientUser, Shares } from "@meshwork/base";
 import { VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
-import { clientUser, Shares } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { StoredValues, type StoredValuesOptions } from "./stored-values.js";
 

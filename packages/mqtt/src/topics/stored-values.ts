@@ -6,6 +6,8 @@
  * The code that creates a store must call `close`. A store holds at most `maxKeys` keys and `maxBytes` bytes. When it
  * is full, it refuses changes by this node and ignores changes by other nodes.
  */
+
+import { MeshError, type Pool, type User } from "@meshwork/base";
 import {
   follow,
   type HostClock,
@@ -17,7 +19,7 @@ import {
   WITHOUT_COPIES,
 } from "@meshwork/events";
 import type { Appended, Position } from "@meshwork/log";
-import { MAX_TIME_MS, MeshError, type Pool, type User } from "@meshwork/protocol";
+import { MAX_TIME_MS } from "@meshwork/protocol";
 import { appendParts } from "./large-events.js";
 import { LargeValues } from "./large-values.js";
 

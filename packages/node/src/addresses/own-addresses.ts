@@ -6,7 +6,7 @@
  * lookup fails, the previous addresses stay in use. The node's seed contains the host name itself. The node owns this
  * object, and calls `stop` to end the lookups.
  */
-import { allSettled, isSocketAddress } from "@meshwork/protocol";
+import { allSettled, isSocketAddress } from "@meshwork/base";
 import { advertisedAddresses, MAX_ADDRESSES } from "./advertised-addresses.js";
 import { type LookUp, lookUpHost, lookUpSockets } from "./host-lookup.js";
 

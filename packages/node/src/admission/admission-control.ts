@@ -1,5 +1,6 @@
 /** Implements `MeshNode.admission`, with which a program inspects passes and charters, and invites nodes. */
-import { formatTicket, isNodeId, MeshError, type PassRole, RULES_LEAD } from "@meshwork/protocol";
+import { isNodeId, MeshError } from "@meshwork/base";
+import { formatTicket, type PassRole, RULES_LEAD } from "@meshwork/protocol";
 import type { AdmissionControl, InviteOptions, PassInfo } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";
 import type { AdmissionParts } from "./admission-parts.js";

@@ -2,8 +2,9 @@
  * Helper functions that name, read and write the authority's key file (`mesh1.authority`) and its companion files, such as
  * `mesh1.links`.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { ParseContent, SmallFile } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { readPrivateJson } from "../identity/private-json.js";
 
 export const AUTHORITY_SUFFIX = ".authority";

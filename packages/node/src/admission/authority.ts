@@ -4,6 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { MeshError } from "@meshwork/base";
 import { smallFileAt } from "@meshwork/log";
 import {
   type Charter,
@@ -14,7 +15,6 @@ import {
   MAX_ISSUERS,
   MAX_REVOCATIONS,
   MAX_REVOKED,
-  MeshError,
   type PassHolder,
   type PassRole,
   REVOKED_DIGITS,

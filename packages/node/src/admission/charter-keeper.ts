@@ -7,13 +7,12 @@
  * documents. For each mesh, it also holds a `CharterRepeats`, which decides when to broadcast the charter again.
  */
 
+import { MeshError, parseHostAddress } from "@meshwork/base";
 import {
   CHARTER_LEAD,
   CharterRepeats,
   formatSeed,
   LINKS_LEAD,
-  MeshError,
-  parseHostAddress,
   parseSeed,
   RULES_LEAD,
   VOUCHER_LEAD,

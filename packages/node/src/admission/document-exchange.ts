@@ -6,7 +6,7 @@
  * `CharterKeeper` owns the `DocumentExchange`. That object runs one pull at a time for each mesh, and pauses for 10 s
  * after a pull that found nothing new.
  */
-import { DecodeError } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
 import type { Handler } from "../api/types.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import type { MeshAdmissions } from "./mesh-admissions.js";

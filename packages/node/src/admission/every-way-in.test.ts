@@ -3,6 +3,7 @@
  * and a revoked node try each entry point. The tested node accepts their connections only because it also observes an
  * open mesh. A member tries each entry point too, to prove that the entry point works.
  */
+import { hexToBytes } from "@meshwork/base";
 import {
   decodeReply,
   encodeFrame,
@@ -13,7 +14,6 @@ import {
   encodeTelemetryBatch,
   encodeTopicHeader,
   encodeTopicMessage,
-  hexToBytes,
 } from "@meshwork/protocol";
 import { ALPN_GOSSIP, type LinkConnection, StreamTag, type Transport } from "@meshwork/transport";
 import { afterEach, expect, test } from "vitest";

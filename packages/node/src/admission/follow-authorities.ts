@@ -7,8 +7,10 @@
  * 2. If the node has a ticket that it has not used yet, it exchanges the ticket for a pass.
  * 3. Otherwise the node uses the pass in its data directory, provided that this pass is from the same authority.
  */
+
+import { isNodeId, MeshError } from "@meshwork/base";
 import { isUnwritable } from "@meshwork/log";
-import { isNodeId, MAX_ISSUERS, MeshError, type Ticket } from "@meshwork/protocol";
+import { MAX_ISSUERS, type Ticket } from "@meshwork/protocol";
 import type { Swarm } from "../config/meshes.js";
 import type { ResolvedOptions } from "../config/options.js";
 import { readMembership, type StoredMesh, writeMembership } from "../identity/stored-membership.js";

@@ -4,7 +4,8 @@
  * mesh could.
  */
 import { join } from "node:path";
-import { MeshError, REFUSAL_CODE } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { REFUSAL_CODE } from "@meshwork/protocol";
 import type { Transport } from "@meshwork/transport";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import type { IncomingRequest, MeshNode } from "../api/types.js";

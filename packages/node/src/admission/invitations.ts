@@ -9,8 +9,9 @@
 import { createHash, randomBytes } from "node:crypto";
 import { chownSync, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { MeshError } from "@meshwork/base";
 import { COPY_SUFFIX, giveTo, makeDirectory, smallFileAt } from "@meshwork/log";
-import { isSiteLabel, MeshError, type PassRole, SITE_LABEL_RULE, TICKET_SECRET_BYTES } from "@meshwork/protocol";
+import { isSiteLabel, type PassRole, SITE_LABEL_RULE, TICKET_SECRET_BYTES } from "@meshwork/protocol";
 import { readAuthorityFile } from "./authority-files.js";
 
 export interface InvitationTerms {

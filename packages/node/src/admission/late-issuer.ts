@@ -6,8 +6,9 @@
  * The node owns this object. The object opens the authority's files only briefly, and does not keep the key.
  */
 
+import { isNodeId, MeshError } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
-import { isNodeId, MAX_ISSUERS, MeshError, type SignedCharter } from "@meshwork/protocol";
+import { MAX_ISSUERS, type SignedCharter } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { Authority } from "./authority.js";

@@ -10,10 +10,10 @@
  * `MeshAdmissions` owns this object. The object holds one set of links (`MeshLinks`) for each mesh that has an
  * authority.
  */
+import { invariant } from "@meshwork/base";
 import {
   type Admission,
   type Hello,
-  invariant,
   isOffered,
   isReservedOperation,
   MeshLinks,

@@ -3,17 +3,11 @@
  * and has the same permissions. The links need their own file, because earlier versions of meshwork drop unknown fields
  * when they rewrite the authority's file.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { SmallFile } from "@meshwork/log";
 import { smallFileAt } from "@meshwork/log";
-import {
-  decodeLinks,
-  LINKS_LEAD,
-  type Link,
-  MeshError,
-  type SignedLinks,
-  signLinks,
-  verifyLinks,
-} from "@meshwork/protocol";
+import { decodeLinks, LINKS_LEAD, type Link, type SignedLinks, signLinks, verifyLinks } from "@meshwork/protocol";
 import { bytesField } from "../identity/private-json.js";
 import { Verifier } from "../identity/verifier.js";
 import type { Authority } from "./authority.js";

@@ -9,6 +9,7 @@
  * The node owns this object. Each `Admission` limits its own size.
  */
 
+import { invariant, MeshError } from "@meshwork/base";
 import {
   Admission,
   type AdmissionMode,
@@ -18,11 +19,9 @@ import {
   HELLO_LIMITS,
   type Hello,
   type HelloCredential,
-  invariant,
   isRevocationPage,
   KEY_PREFIX_DIGITS,
   LINKS_LEAD,
-  MeshError,
   type MeshLinks,
   parseName,
   type Refusal,

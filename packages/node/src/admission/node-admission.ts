@@ -3,15 +3,8 @@
  * calls that a peer has no right to make. It also tells the operator if the mesh refuses this node. The node owns this
  * object and ends it with `stop`.
  */
-import {
-  formatSeed,
-  MESH_ERRORS,
-  MeshError,
-  type MeshErrorCode,
-  REFUSAL_CODE,
-  type Refusal,
-  RULES_OPERATION,
-} from "@meshwork/protocol";
+import { MESH_ERRORS, MeshError, type MeshErrorCode } from "@meshwork/base";
+import { formatSeed, REFUSAL_CODE, type Refusal, RULES_OPERATION } from "@meshwork/protocol";
 import { CloseCode, type InboundStream, type TransportEvent } from "@meshwork/transport";
 import type { AdmissionControl, Handler } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";

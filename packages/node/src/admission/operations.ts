@@ -9,7 +9,7 @@
  *   that node needs this list, because the same person may have started the other nodes. Only nodes with a pass that
  *   the authority itself signed get an answer. To answer, the issuer reads all its invitations.
  */
-import { isNodeId, MeshError } from "@meshwork/protocol";
+import { isNodeId, MeshError } from "@meshwork/base";
 import type { Handler, MeshNode } from "../api/types.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { DOCUMENTS_OPERATION, documentsHandler } from "./document-exchange.js";

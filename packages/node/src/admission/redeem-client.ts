@@ -1,16 +1,8 @@
 /** Redeems a ticket at its issuer, before the node joins. */
 
+import { MeshError, parseHostAddress } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
-import {
-  decodeRedeemAnswer,
-  encodeRedeem,
-  formatSeed,
-  isRelayUrl,
-  MeshError,
-  parseHostAddress,
-  type Seed,
-  type Ticket,
-} from "@meshwork/protocol";
+import { decodeRedeemAnswer, encodeRedeem, formatSeed, isRelayUrl, type Seed, type Ticket } from "@meshwork/protocol";
 import { lookUpHost, lookUpSockets } from "../addresses/host-lookup.js";
 import type { StoredMesh } from "../identity/stored-membership.js";
 import { hashOfSecret } from "./invitations.js";

@@ -3,12 +3,11 @@
  * also redeems the peer's ticket, and returns a pass signed with the issuer's own key.
  */
 
+import { DecodeError, invariant } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import {
-  DecodeError,
   decodeRedeem,
   encodeRedeemAnswer,
-  invariant,
   KEY_PREFIX_DIGITS,
   nodeName,
   type RedeemAnswer,

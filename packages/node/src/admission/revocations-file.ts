@@ -4,10 +4,11 @@
  *
  * `Authority` owns this object. The class `Revocations` limits the number of entries.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { SmallFile } from "@meshwork/log";
 import { smallFileAt } from "@meshwork/log";
 import {
-  MeshError,
   REVOCATIONS_PER_PAGE,
   REVOKED_DIGITS,
   Revocations,

@@ -3,17 +3,11 @@
  * same file permissions. It is a separate file because earlier versions of meshwork drop unknown fields when they
  * rewrite the authority's file.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { SmallFile } from "@meshwork/log";
 import { smallFileAt } from "@meshwork/log";
-import {
-  Admission,
-  areRules,
-  MeshError,
-  type Rule,
-  type SignedBytes,
-  type SignedRules,
-  signRules,
-} from "@meshwork/protocol";
+import { Admission, areRules, type Rule, type SignedBytes, type SignedRules, signRules } from "@meshwork/protocol";
 import { bytesField } from "../identity/private-json.js";
 import { Verifier } from "../identity/verifier.js";
 import type { Authority } from "./authority.js";

@@ -8,6 +8,7 @@
  * `CharterKeeper` owns this object and ends it with `stop`. At most `MAX_PULLS` pulls run at once, and at most one push
  * for each link. The object remembers the last `MAX_ASKED` pulls and pushes, so that it does not repeat them too soon.
  */
+import { MeshError, setNewest } from "@meshwork/base";
 import {
   decodeRulesExchange,
   digestOfDocuments,
@@ -18,10 +19,8 @@ import {
   isRevocationPage,
   lackedDocuments,
   MAX_EXCHANGED_DOCUMENTS,
-  MeshError,
   RULES_OPERATION,
   type RulesVersion,
-  setNewest,
 } from "@meshwork/protocol";
 import type { Handler } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";

@@ -1,6 +1,7 @@
 // Written by `node scripts/generate-docs.mjs` from config/option-table.ts.
+
+import type { MeshError } from "@meshwork/base";
 import type { KeepLimits } from "@meshwork/events/types";
-import type { MeshError } from "@meshwork/protocol";
 import type { Logger, TelemetryOptions } from "./reporting-types.js";
 
 /**

@@ -4,6 +4,7 @@
  */
 
 import type { Duplex } from "node:stream";
+import type { MeshError } from "@meshwork/base";
 import type {
   AppendAllOptions,
   AppendOptions,
@@ -27,7 +28,6 @@ import type {
   Departure,
   DirectoryChange,
   DirectoryEntry,
-  MeshError,
   SignedCharter,
   SignedLinks,
   SignedRules,

@@ -6,7 +6,8 @@
  * `Speaker` owns this object and calls its method `check` regularly. A charter is sent to at most `TOLD_AT_ONCE` meshes
  * in parallel, with at most `MAX_ATTEMPTS` attempts per mesh.
  */
-import { forEachLimited, isRefusalCode, MeshError } from "@meshwork/protocol";
+import { forEachLimited, MeshError } from "@meshwork/base";
+import { isRefusalCode } from "@meshwork/protocol";
 import { CHARTER_OPERATION } from "../admission/linked-meshes.js";
 import type { MeshNode } from "../api/types.js";
 

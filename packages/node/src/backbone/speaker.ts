@@ -7,8 +7,8 @@
  * timer and one `CharterNews`, which passes new charters on.
  */
 import { join } from "node:path";
+import { MeshError } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
-import { MeshError } from "@meshwork/protocol";
 import type { MeshNode, NodeOptions } from "../api/types.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { Environment } from "../config/variables.js";

@@ -3,8 +3,8 @@
  * and key file are validated later, by `openBucket`.
  */
 
+import { MeshError } from "@meshwork/base";
 import type { BucketOptions } from "@meshwork/buckets";
-import { MeshError } from "@meshwork/protocol";
 import { warnOfUnknown } from "../values/unknown-names.js";
 import { textOption } from "./known-options.js";
 import type { Settings } from "./settings.js";

@@ -3,8 +3,9 @@
  * the user's choice to each mesh's seeds.
  */
 
+import { listItems, MeshError } from "@meshwork/base";
 import { describe } from "@meshwork/events/values";
-import { isMeshName, listItems, MeshError, parseSeedList, type Seed, toName } from "@meshwork/protocol";
+import { isMeshName, parseSeedList, type Seed, toName } from "@meshwork/protocol";
 import type { NodeOptions } from "../api/types.js";
 
 const MAX_CONTACTS = 64;

@@ -2,8 +2,7 @@
  * Parses the entries of the option `discovery`, and determines whether an entry publishes addresses beyond this
  * machine.
  */
-import { isLoopback } from "@meshwork/base";
-import { isHostName, parseHostAddress, parseSocketAddressParts } from "@meshwork/protocol";
+import { isHostName, isLoopback, parseHostAddress, parseSocketAddressParts } from "@meshwork/base";
 
 export type DiscoverySetting =
   | { readonly kind: "mdns" }

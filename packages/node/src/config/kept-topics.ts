@@ -4,9 +4,10 @@
  * a type that may write.
  */
 
+import { listItems, MeshError, readQuantity } from "@meshwork/base";
 import type { KeepLimits } from "@meshwork/events/types";
 import { describe } from "@meshwork/events/values";
-import { isKeepName, isNodeType, listItems, MeshError, readQuantity } from "@meshwork/protocol";
+import { isKeepName, isNodeType } from "@meshwork/protocol";
 import type { NodeOptions } from "../api/types.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 

@@ -3,9 +3,10 @@
  * name would otherwise be silently ignored.
  */
 import { fileURLToPath } from "node:url";
+import { listItems, MeshError } from "@meshwork/base";
 import { pathList, userPath } from "@meshwork/base/system";
 import { describe } from "@meshwork/events/values";
-import { listItems, MeshError, toName } from "@meshwork/protocol";
+import { toName } from "@meshwork/protocol";
 import type { NodeOptions } from "../api/types.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 import { ROWS } from "./option-table.js";

@@ -2,7 +2,8 @@
  * Throws if a leaf has an option that only full members support, or a full member has an option that only leaves
  * support.
  */
-import { LABEL_LIMITS, MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { LABEL_LIMITS } from "@meshwork/protocol";
 import type { ResolvedOptions } from "./options.js";
 import { LEAVES } from "./rows/events.js";
 

@@ -1,18 +1,10 @@
 /** Resolves the settings of relays and discovery. */
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { isLoopback } from "@meshwork/base";
+import { isLoopback, MeshError, parseListenAddress, withLoopback } from "@meshwork/base";
 import { decodeText } from "@meshwork/base/system";
 import { textOf } from "@meshwork/events/values";
-import {
-  isRelayUrl,
-  MeshError,
-  parseListenAddress,
-  parseSeedList,
-  relayUrl,
-  type Ticket,
-  withLoopback,
-} from "@meshwork/protocol";
+import { isRelayUrl, parseSeedList, relayUrl, type Ticket } from "@meshwork/protocol";
 import { readMembership } from "../identity/stored-membership.js";
 import { DISCOVERY_FORMS, type DiscoverySetting, parseDiscovery } from "./discovery-settings.js";
 import type { Settings } from "./settings.js";

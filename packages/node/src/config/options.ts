@@ -3,19 +3,16 @@
  * The result contains every setting of the node, so no other code needs to read the environment.
  */
 import { join, resolve } from "node:path";
+import { checkedToken, MeshError, parseHostAddress, withLoopback } from "@meshwork/base";
 import { describe } from "@meshwork/events/values";
 import {
-  checkedToken,
   isMeshName,
   isNodeType,
   isTagKey,
   isTagValue,
   LABEL_LIMITS,
-  MeshError,
-  parseHostAddress,
   parseSeedList,
   parseTicket,
-  withLoopback,
 } from "@meshwork/protocol";
 import { publicUrl, type TelemetrySink } from "@meshwork/telemetry";
 import { MAX_ADDRESSES } from "../addresses/advertised-addresses.js";

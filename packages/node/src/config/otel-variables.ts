@@ -4,7 +4,7 @@
  * These variables are often set for all programs of a machine, and may not be meant for meshwork. An invalid value
  * therefore never stops a node. It causes a warning, and the default applies.
  */
-import { MeshError, readQuantity } from "@meshwork/protocol";
+import { MeshError, readQuantity } from "@meshwork/base";
 import { publicUrl, type TelemetrySink } from "@meshwork/telemetry";
 import { warnOnce } from "../logging/warn.js";
 import { quantityOf } from "./settings.js";

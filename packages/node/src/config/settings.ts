@@ -2,9 +2,10 @@
  * Merges the options of `startNode`, the variables and the defaults into typed settings. An option takes precedence
  * over its variable. `mesh node` first converts its flags, `mesh.env` and the remembered flags to variables.
  */
+
+import { listItems, MeshError, parseServiceAddress, type Quantity, readQuantity, readSwitch } from "@meshwork/base";
 import { authorityList, pathList } from "@meshwork/base/system";
 import { describe } from "@meshwork/events/values";
-import { listItems, MeshError, parseServiceAddress, type Quantity, readQuantity, readSwitch } from "@meshwork/protocol";
 import type { NodeOptions } from "../api/types.js";
 import { checkedOptions } from "./known-options.js";
 import { ROWS, type Table, type TableRow } from "./option-table.js";

@@ -1,5 +1,6 @@
 /** Derives a node's options from its tickets, or from the membership that an earlier run stored. */
-import { MeshError, parseTicket, type Ticket } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { parseTicket, type Ticket } from "@meshwork/protocol";
 import { readMembership } from "../identity/stored-membership.js";
 
 export interface GivenNames {

@@ -4,13 +4,13 @@
  * `changed`. This class owns the listeners and the index of names.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
+import { MeshError } from "@meshwork/base";
 import { describe, textOf } from "@meshwork/events/values";
 import {
   type Departure,
   type Directory,
   type DirectoryChange,
   type DirectoryEntry,
-  MeshError,
   type Named,
   NameIndex,
   toName,

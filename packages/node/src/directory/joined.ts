@@ -1,7 +1,8 @@
 /** Implements `node.joined()`, which waits until the directory lists enough matching members. */
 
+import { MeshError } from "@meshwork/base";
 import { checkedSignal, describe } from "@meshwork/events/values";
-import { type DirectoryEntry, MeshError } from "@meshwork/protocol";
+import type { DirectoryEntry } from "@meshwork/protocol";
 import type { DirectoryFilter, JoinedOptions, NodeDirectory } from "../api/types.js";
 import { cancelled, deadlineOf, promiseWithin } from "../timers/shared-timer.js";
 import { warnOfUnknown } from "../values/unknown-names.js";

@@ -8,6 +8,7 @@
  * lists only a few matching members.
  */
 
+import { MeshError } from "@meshwork/base";
 import { describe } from "@meshwork/events/values";
 import {
   type DepartedEntry,
@@ -15,7 +16,6 @@ import {
   type DirectoryEntry,
   isNodeType,
   MAX_BODY_BYTES,
-  MeshError,
   parseKeptName,
 } from "@meshwork/protocol";
 import type { RemoteAccuser, RemoteDirectoryEntry } from "../api/types.js";

@@ -2,7 +2,8 @@
  * Encodes the tags that tell the members of a backbone how to reach a speaker's mesh. The tags hold the seed of the
  * node that started the speaker. A tag has at most 64 bytes, so the seed is split across several tags.
  */
-import { isNodeId, isTagValue, parseSeed, type Seed } from "@meshwork/protocol";
+import { isNodeId } from "@meshwork/base";
+import { isTagValue, parseSeed, type Seed } from "@meshwork/protocol";
 
 const [ID, ADDRESS, RELAY] = ["home-id", "home", "home-relay"] as const;
 

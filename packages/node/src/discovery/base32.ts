@@ -2,7 +2,7 @@
  * Encodes node ids in the two alphabets that iroh uses: base32 (RFC 4648) for mDNS, and z-base-32 for pkarr. Both
  * encodings use lower case and no padding.
  */
-import { bytesToHex, nodeIdToBytes } from "@meshwork/protocol";
+import { bytesToHex, nodeIdToBytes } from "@meshwork/base";
 
 const BASE32 = "abcdefghijklmnopqrstuvwxyz234567";
 const Z_BASE32 = "ybndrfg8ejkmcpqxot1uwisza345h769";

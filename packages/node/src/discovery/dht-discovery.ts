@@ -6,7 +6,7 @@
  * `NodeDiscovery` owns this object. `LIMITS` bounds how much the DHT client stores.
  */
 import { createHash } from "node:crypto";
-import { nodeIdToBytes } from "@meshwork/protocol";
+import { nodeIdToBytes } from "@meshwork/base";
 import { Client, type DhtValue } from "bittorrent-dht";
 import type { Discovery, Reach } from "./discovery.js";
 import { type NodeKey, readPacket, signPacket } from "./signed-packet.js";

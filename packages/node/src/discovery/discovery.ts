@@ -5,7 +5,8 @@
  * Discovery only finds addresses. A peer proves its id with its key when it is dialled, so a wrong address costs only
  * one failed connection attempt.
  */
-import { isSocketAddress, relayUrl } from "@meshwork/protocol";
+import { isSocketAddress } from "@meshwork/base";
+import { relayUrl } from "@meshwork/protocol";
 import { MAX_ADDRESSES } from "../addresses/advertised-addresses.js";
 
 /** How a node can be reached. */

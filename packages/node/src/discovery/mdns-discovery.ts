@@ -12,7 +12,7 @@
  * `NodeDiscovery` owns this object, which has two timers. It remembers at most `MAX_NODES` nodes, and runs at most
  * `MAX_LOOK_UPS` lookups at a time.
  */
-import { setNewest } from "@meshwork/protocol";
+import { setNewest } from "@meshwork/base";
 import type { Packet } from "dns-packet";
 import type { Discovery, Member, Reach } from "./discovery.js";
 import {

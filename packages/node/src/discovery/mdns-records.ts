@@ -9,7 +9,8 @@
  * | answers    | `TXT ID._irohv1._udp.local` → `relay=URL`, `user-data=TEXT`                 |
  * | additional | `A` or `AAAA ID-PORT.local` → the addresses with this port                  |
  */
-import { isNodeId, isSocketAddress, parseSocketAddressParts, relayUrl } from "@meshwork/protocol";
+import { isNodeId, isSocketAddress, parseSocketAddressParts } from "@meshwork/base";
+import { relayUrl } from "@meshwork/protocol";
 import type { Answer, Packet } from "dns-packet";
 import { MAX_ADDRESSES } from "../addresses/advertised-addresses.js";
 import { base32Id, idOfBase32 } from "./base32.js";

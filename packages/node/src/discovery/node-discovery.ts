@@ -10,9 +10,8 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { isLoopback } from "@meshwork/base";
+import { allSettled, isLoopback, setNewest } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
-import { allSettled, setNewest } from "@meshwork/protocol";
 import { type DiscoverySetting, staysOnMachine } from "../config/discovery-settings.js";
 import { isLocalNode } from "../config/network-options.js";
 import { log } from "../logging/log.js";

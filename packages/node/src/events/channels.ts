@@ -1,7 +1,7 @@
 /** Adapts a byte stream between two nodes to the `Channel` interface of the events package. */
 import type { Duplex } from "node:stream";
 import { finished } from "node:stream/promises";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Channel } from "@meshwork/replicator";
 import { ByteStream } from "../streams/byte-stream.js";
 

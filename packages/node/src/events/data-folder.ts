@@ -1,8 +1,8 @@
 /** Opens a folder inside the node's data directory, in which the node stores events, tables or cursors. */
 import { basename, join, relative } from "node:path";
+import { MeshError } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import { DeferredFolder, type Folder, NodeFolder, syncLog, type Text } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import { HOST_CLOCK } from "./clock.js";
 

@@ -1,7 +1,8 @@
 /** Tests that a closed mesh can offer topics to a linked mesh, which may then read them. */
 import { join } from "node:path";
+import { nodeIdToBytes } from "@meshwork/base";
 import { encodePosition, Position } from "@meshwork/log";
-import { encodeTopicGive, encodeTopicRead, nodeIdToBytes, parseSeed, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicGive, encodeTopicRead, parseSeed, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Authority } from "../admission/authority.js";
 import { LinksFile } from "../admission/links-file.js";

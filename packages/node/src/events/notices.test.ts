@@ -1,5 +1,5 @@
+import { MeshError } from "@meshwork/base";
 import type { Notice } from "@meshwork/events";
-import { MeshError } from "@meshwork/protocol";
 import { afterEach, expect, test, vi } from "vitest";
 import { peerWarnings } from "../logging/peer-warnings.js";
 import { warnOnce } from "../logging/warn.js";

@@ -1,9 +1,11 @@
 /**
  * The events package reports problems as `Notice` objects. This file turns them into process warnings and log entries.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { Notice } from "@meshwork/events";
 import { textOf } from "@meshwork/events/values";
-import { MeshError, parseTopicKey } from "@meshwork/protocol";
+import { parseTopicKey } from "@meshwork/protocol";
 import { refusalIn } from "@meshwork/replicator";
 import { type Directories, isAloneIn } from "../directory/directories.js";
 import { log } from "../logging/log.js";

@@ -14,8 +14,8 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { MeshError } from "@meshwork/base";
 import { isDiskFault, isNoSpace, isReadOnly, overwriteFile } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { isRunning, ownMark, type ProcessMark, parseMark } from "@meshwork/telemetry/process";
 import { SOCKETS_FILE } from "./last-sockets.js";
 

@@ -3,7 +3,7 @@
  * new process before they stop the old one. The old process may then need several seconds to finish its requests.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { isRunning, type ProcessMark } from "@meshwork/telemetry/process";
 import { warn } from "../logging/warn.js";
 import { STOP_GRACE_MS } from "../timers/stop-time.js";

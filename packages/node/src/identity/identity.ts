@@ -20,8 +20,8 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { access } from "node:fs/promises";
 import { join } from "node:path";
+import { allSettled, MeshError } from "@meshwork/base";
 import { BOUNDS_FOLDER, isUnwritable, makeDirectory, overwriteFile, RESTORING, withChecksum } from "@meshwork/log";
-import { allSettled, MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import { takeLock } from "./directory-lock.js";
 import { RetriedWrite } from "./retried-write.js";

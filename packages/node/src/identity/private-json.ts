@@ -1,8 +1,9 @@
 /**
  * Reads the small files of nodes and authorities. Each file's format is described in the module that writes the file.
  */
+
+import { MeshError, type MeshErrorCode } from "@meshwork/base";
 import { DamagedFile, type ParseContent, type SmallFile } from "@meshwork/log";
-import { MeshError, type MeshErrorCode } from "@meshwork/protocol";
 
 export interface ReadOptions {
   /** The code of the error for a damaged file. Default: MESH_E_DATA_DIR. */

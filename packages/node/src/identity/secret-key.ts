@@ -7,9 +7,9 @@
  * letters. A key in only one case, or in base64, has no checksum.
  */
 import { createPrivateKey, createPublicKey, hash, type KeyObject, randomBytes } from "node:crypto";
+import { MeshError } from "@meshwork/base";
 import { readTextFile } from "@meshwork/base/system";
 import { createFile } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 
 /** The ASN.1 header that turns the 32 bytes of an Ed25519 secret key into a PKCS #8 key (RFC 8410 §7). */

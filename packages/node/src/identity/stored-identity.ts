@@ -15,8 +15,8 @@
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { isNodeId, MeshError } from "@meshwork/base";
 import { decodeChecked, type SmallFile, smallFileAt } from "@meshwork/log";
-import { isNodeId, MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import { SOCKETS_FILE } from "./last-sockets.js";
 import { hexField, readPrivateJson } from "./private-json.js";

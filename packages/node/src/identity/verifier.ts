@@ -3,7 +3,8 @@
  * verification. A cached key takes half a kilobyte. `forget` removes the key of a departed node. Above `MAX_KEYS`, the
  * least recently used key is removed.
  */
-import { setNewest, type Verify } from "@meshwork/protocol";
+import { setNewest } from "@meshwork/base";
+import type { Verify } from "@meshwork/protocol";
 import { type VerifyingKey, verifyingKeyOf } from "./signatures.js";
 
 const MAX_KEYS = 4_096;

@@ -7,6 +7,7 @@
  * their memory by the pool `overhead`.
  */
 import { createHash } from "node:crypto";
+import { peerUser, type Share } from "@meshwork/base";
 import {
   encodeRecord,
   keepersFor,
@@ -17,8 +18,6 @@ import {
   type LeafReport,
   type LeafVisit,
   type NodeRecord,
-  peerUser,
-  type Share,
   stableRecord,
 } from "@meshwork/protocol";
 import type { TransportEvent } from "@meshwork/transport";

@@ -7,6 +7,7 @@
  * search per name at a time.
  */
 import { randomBytes } from "node:crypto";
+import { MeshError, setNewest } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import {
   LEAF_DIAL,
@@ -15,11 +16,9 @@ import {
   LEAF_STATUS,
   LEAF_STATUS_REPLY,
   LEAVES_FOUND,
-  MeshError,
   nodeName,
   parseNameQuery,
   resolveName,
-  setNewest,
 } from "@meshwork/protocol";
 import { CloseCode } from "@meshwork/transport";
 import { introduce } from "../addresses/reachable-at.js";

@@ -5,7 +5,8 @@
  *
  * `Leaf` owns this object, which stores the addresses of the leaf's seeds, and one entry for each running dial.
  */
-import { isRelayUrl, MeshError, type Seed, setNewest } from "@meshwork/protocol";
+import { MeshError, setNewest } from "@meshwork/base";
+import { isRelayUrl, type Seed } from "@meshwork/protocol";
 import { CloseCode } from "@meshwork/transport";
 import type { AskIssuer } from "../admission/redeem-client.js";
 import { SeedAddresses } from "../mesh/seed-addresses.js";

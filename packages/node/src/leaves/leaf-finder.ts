@@ -4,16 +4,10 @@
  *
  * `NodeRuntime` owns this object, which caches the home's last `MAX_ANSWERS` answers.
  */
+
+import { MeshError, setNewest } from "@meshwork/base";
 import { describe } from "@meshwork/events/values";
-import {
-  type DirectoryEntry,
-  MeshError,
-  type Named,
-  parseNameQuery,
-  resolveName,
-  setNewest,
-  toName,
-} from "@meshwork/protocol";
+import { type DirectoryEntry, type Named, parseNameQuery, resolveName, toName } from "@meshwork/protocol";
 import type { Target } from "../api/types.js";
 import { decodeRemoteDirectory, type MemberFilter, matchesFilter } from "../directory/remote-directory.js";
 import type { Callee } from "../messages/calls.js";

@@ -1,5 +1,6 @@
 /** Defines a leaf's handlers for the requests that its home sends. */
-import { isSocketAddress, LEAF_DIAL, LEAF_OPERATIONS, LEAF_STATUS, LEAF_STATUS_REPLY } from "@meshwork/protocol";
+import { isSocketAddress } from "@meshwork/base";
+import { LEAF_DIAL, LEAF_OPERATIONS, LEAF_STATUS, LEAF_STATUS_REPLY } from "@meshwork/protocol";
 import { CloseCode } from "@meshwork/transport";
 import type { Handler, IncomingRequest } from "../api/types.js";
 import type { Leaf } from "./leaf.js";

@@ -5,8 +5,10 @@
  * `Leaf` owns this object, which lists at most `LEAF_LIMITS.keepers` keepers. Code that adds a listener for changes of
  * the list must also remove that listener.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { EventsHost } from "@meshwork/events";
-import { type DirectoryChange, type DirectoryEntry, MeshError, type NodeRecord, toName } from "@meshwork/protocol";
+import { type DirectoryChange, type DirectoryEntry, type NodeRecord, toName } from "@meshwork/protocol";
 import type { NodeDirectory } from "../api/types.js";
 import { matchesFilter } from "../directory/remote-directory.js";
 import { deadlineOf, promiseWithin, type TimeLimit } from "../timers/shared-timer.js";

@@ -5,18 +5,16 @@
  * roster.
  */
 import type { Duplex } from "node:stream";
+import { type Hold, MeshError, peerUser } from "@meshwork/base";
 import {
   type DirectoryEntry,
   encodeFrame,
   FrameDecoder,
-  type Hold,
   keepsTopic,
   LEAF_LIMITS,
   LEAF_OPERATIONS,
   LEAF_REPORT,
   type LeafReport,
-  MeshError,
-  peerUser,
   SITES_TOPIC,
 } from "@meshwork/protocol";
 import { introduce } from "../addresses/reachable-at.js";

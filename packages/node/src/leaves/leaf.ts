@@ -6,6 +6,8 @@
  *
  * `NodeRuntime` owns this object and ends it with `stop`. `HomeChoice` limits the number of known keepers.
  */
+
+import { MeshError } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import type { Folder } from "@meshwork/log";
 import {
@@ -15,7 +17,6 @@ import {
   LEAF_VISIT,
   LEAF_WELCOME,
   type LeafWelcome,
-  MeshError,
   type Seed,
   type UplinkVerdict,
 } from "@meshwork/protocol";

@@ -2,8 +2,9 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { MeshError } from "@meshwork/base";
 import { NodeFolder } from "@meshwork/log";
-import { encodeRecord, LEAF_OPERATIONS, LEAF_STATUS, LEAF_VISIT, LEAF_WELCOME, MeshError } from "@meshwork/protocol";
+import { encodeRecord, LEAF_OPERATIONS, LEAF_STATUS, LEAF_VISIT, LEAF_WELCOME } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { RulesFile } from "../admission/rules-file.js";
 import { ClosedMesh, listEachOther } from "../admission/testing/closed-mesh.js";

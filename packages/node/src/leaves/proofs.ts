@@ -3,12 +3,12 @@
  * leaf's answers to status queries. The leaf signs both kinds. A home can therefore neither report a leaf that never
  * connected to it, nor forge a leaf's answer.
  */
+import { MeshError } from "@meshwork/base";
 import {
   type DirectoryEntry,
   decodeRecord,
   encodeRecord,
   type LeafPresence,
-  MeshError,
   type NodeRecord,
   nodeName,
   stableRecord,

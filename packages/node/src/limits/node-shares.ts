@@ -5,7 +5,7 @@
 import { performance } from "node:perf_hooks";
 import { memoryUsage, nextTick } from "node:process";
 import { setImmediate } from "node:timers";
-import { type ShareClock, Shares } from "@meshwork/protocol";
+import { type ShareClock, Shares } from "@meshwork/base";
 import { findCollector, scaleNativeWindows, trimNativeMemory } from "@meshwork/transport";
 import { MemoryWatch } from "./memory-watch.js";
 

@@ -1,6 +1,8 @@
 /** Tests that a running node refuses the calls that exceed a peer's share of a pool. */
+
+import { Shares } from "@meshwork/base";
 import { encodePosition, Position } from "@meshwork/log";
-import { encodeTopicRead, Shares, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import type { MeshNode } from "../api/types.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";

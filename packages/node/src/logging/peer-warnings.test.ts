@@ -1,4 +1,4 @@
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { PeerWarnings } from "./peer-warnings.js";
 

@@ -6,7 +6,7 @@
  * together with the count. Text from other nodes cannot inject line breaks into the log. Memory is bounded, because the
  * kinds are constants in the code, and `warnOnce` remembers only the last 1,000 keys.
  */
-import { dropOldest, type MeshError } from "@meshwork/protocol";
+import { dropOldest, type MeshError } from "@meshwork/base";
 import { warn } from "./warn.js";
 
 const HOUR_MS = 3_600_000;

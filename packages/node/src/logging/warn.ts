@@ -1,4 +1,4 @@
-import type { MeshError } from "@meshwork/protocol";
+import type { MeshError } from "@meshwork/base";
 
 /**
  * The maximum number of distinct warnings per kind, because a faulty program could cause a new warning with every call.

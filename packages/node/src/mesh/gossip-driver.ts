@@ -3,8 +3,8 @@
  * received frames, lost peers and due timers, and carries out the actions that the router returns. The driver owns the
  * timers, but only the router decides which peers are neighbours.
  */
+import { DecodeError } from "@meshwork/base";
 import {
-  DecodeError,
   decodeAddrInfo,
   decodeTopicMessage,
   encodeAddrInfo,

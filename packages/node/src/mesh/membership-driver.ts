@@ -4,13 +4,13 @@
  *
  * `MeshMember` owns the driver, and ends it by calling `leave` and `stop`.
  */
+import type { MeshError } from "@meshwork/base";
 import {
   type Directory,
   type DirectoryChange,
   type LoadClass,
   type MembershipEvent,
   type MembershipOptions,
-  type MeshError,
   MeshPeer,
   nextLoadClass,
   type PeerReport,

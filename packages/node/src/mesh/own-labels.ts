@@ -1,5 +1,6 @@
 /** Holds the tags and topics that this node publishes in its record. `NodeRuntime` owns this object. */
-import { excessOf, type Labels, MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { excessOf, type Labels } from "@meshwork/protocol";
 
 export class OwnLabels {
   #labels: Labels = {};

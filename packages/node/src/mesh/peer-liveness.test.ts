@@ -1,4 +1,5 @@
-import { type DirectoryChange, MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import type { DirectoryChange } from "@meshwork/protocol";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { PeerLiveness } from "./peer-liveness.js";
 

@@ -17,7 +17,8 @@
  * one entry for each connected peer that no mesh watches.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { type DirectoryChange, MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import type { DirectoryChange } from "@meshwork/protocol";
 import { CloseCode, type Transport } from "@meshwork/transport";
 
 /**

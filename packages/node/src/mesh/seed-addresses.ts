@@ -8,8 +8,9 @@
  * The node owns this object. There are at most `MAX_SEEDS` entries, and they stay until the node closes.
  */
 
+import { allSettled, MeshError, parseHostAddress } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
-import { allSettled, MeshError, parseHostAddress, type Seed } from "@meshwork/protocol";
+import type { Seed } from "@meshwork/protocol";
 import type { ConnectOptions, PeerInfo, Transport } from "@meshwork/transport";
 import { type LookUp, lookUpHost, lookUpSockets } from "../addresses/host-lookup.js";
 import { sample } from "../values/sample.js";

@@ -6,8 +6,8 @@
  * The node owns the dialer. The dialer stops dialling a seed after a success, after the last attempt, or when `stop` is
  * called.
  */
-import { backOffMs } from "@meshwork/base";
-import { formatSeed, MeshError, type Seed } from "@meshwork/protocol";
+import { backOffMs, MeshError } from "@meshwork/base";
+import { formatSeed, type Seed } from "@meshwork/protocol";
 import type { PeerInfo } from "@meshwork/transport";
 import type { Swarm } from "../config/meshes.js";
 import type { NodeReports } from "../telemetry/node-reports.js";

@@ -4,8 +4,9 @@
  * even across processes and meshes.
  */
 
+import { MeshError } from "@meshwork/base";
 import { readersOf } from "@meshwork/events/values";
-import { encodeOneWay, MeshError, type ReplyFrame } from "@meshwork/protocol";
+import { encodeOneWay, type ReplyFrame } from "@meshwork/protocol";
 import { ATTR, SPAN, type Telemetry } from "@meshwork/telemetry";
 import type { Transport } from "@meshwork/transport";
 import { type Attributes, type Span, SpanKind, SpanStatusCode } from "@opentelemetry/api";

@@ -3,18 +3,9 @@
  * return value or error is converted into the outcome of the reply.
  */
 
+import { isThenable, MeshError, NotOffered } from "@meshwork/base";
 import { codeOf, describe, readersOf, textOf } from "@meshwork/events/values";
-import {
-  type Hello,
-  isThenable,
-  MAX_BODY_BYTES,
-  MeshError,
-  NotOffered,
-  nodeName,
-  type OneWayFrame,
-  parseName,
-  type ReplyFrame,
-} from "@meshwork/protocol";
+import { type Hello, MAX_BODY_BYTES, nodeName, type OneWayFrame, parseName, type ReplyFrame } from "@meshwork/protocol";
 import { ATTR, SPAN, type Telemetry } from "@meshwork/telemetry";
 import type { LinkedPeer, Transport } from "@meshwork/transport";
 import { type Attributes, context, SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";

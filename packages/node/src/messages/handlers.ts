@@ -1,5 +1,6 @@
 /** Maps operation names to handlers. A node has one instance for requests and messages, and another for streams. */
-import { isReservedOperation, MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { isReservedOperation } from "@meshwork/protocol";
 import { checkFunction, checkOperation } from "../values/arguments.js";
 
 const MAX_HANDLERS = 1_024;

@@ -3,7 +3,7 @@
  * this object. A stream is removed when its peer is lost, and an ended stream is replaced when the next message is
  * sent.
  */
-import { isThenable } from "@meshwork/protocol";
+import { isThenable } from "@meshwork/base";
 import { type FramedWriter, StreamTag, type Transport } from "@meshwork/transport";
 import { type Deadline, within } from "../timers/shared-timer.js";
 

@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers/promises";
-import { encodeOneWay, peerUser, Shares } from "@meshwork/protocol";
+import { peerUser, Shares } from "@meshwork/base";
+import { encodeOneWay } from "@meshwork/protocol";
 import type { InboundStream } from "@meshwork/transport";
 import { expect, test } from "vitest";
 import type { HandlerRunner } from "./handler-runner.js";

@@ -9,17 +9,9 @@
  * its stream is lost. A stream ends when the connection to its peer closes.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
+import { MeshError, POOLS, shareOf } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
-import {
-  decodeReply,
-  encodeCancel,
-  encodeRequest,
-  MeshError,
-  POOLS,
-  type ReplyFrame,
-  type RequestFrame,
-  shareOf,
-} from "@meshwork/protocol";
+import { decodeReply, encodeCancel, encodeRequest, type ReplyFrame, type RequestFrame } from "@meshwork/protocol";
 import { type BiChannel, StreamTag, type Transport } from "@meshwork/transport";
 import { cancelled, type Deadline, deadlineOf, NO_REPLY, promiseWithin, within } from "../timers/shared-timer.js";
 import { SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";

@@ -1,4 +1,5 @@
-import { encodeRequest, peerUser, Shares } from "@meshwork/protocol";
+import { peerUser, Shares } from "@meshwork/base";
+import { encodeRequest } from "@meshwork/protocol";
 import type { InboundStream } from "@meshwork/transport";
 import { expect, test } from "vitest";
 import type { HandlerRunner } from "./handler-runner.js";

@@ -7,7 +7,8 @@
  * once.
  */
 
-import { decodeRequestOrCancel, encodeReply, MeshError, type RequestFrame } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { decodeRequestOrCancel, encodeReply, type RequestFrame } from "@meshwork/protocol";
 import type { FramedWriter, InboundStream } from "@meshwork/transport";
 import type { HandlerRunner, ReplyOutcome } from "./handler-runner.js";
 import { SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";

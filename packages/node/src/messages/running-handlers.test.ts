@@ -1,4 +1,4 @@
-import { peerUser, type Share, Shares } from "@meshwork/protocol";
+import { peerUser, type Share, Shares } from "@meshwork/base";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { RunningHandlers } from "./running-handlers.js";
 

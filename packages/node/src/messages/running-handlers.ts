@@ -12,7 +12,7 @@
  * When the node closes, it calls `drain` on both trackers to finish or abort the remaining handlers.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { isThenable, MeshError, POOLS, type Share } from "@meshwork/protocol";
+import { isThenable, MeshError, POOLS, type Share } from "@meshwork/base";
 import { type Linked, LinkedList } from "../limits/linked-list.js";
 import { type Limit, SharedTimer } from "../timers/shared-timer.js";
 

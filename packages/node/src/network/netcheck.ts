@@ -9,9 +9,9 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { isLoopback } from "@meshwork/base";
+import { allSettled, isLoopback, isSocketAddress, MeshError } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
-import { allSettled, decodeRedeemAnswer, isSocketAddress, MeshError, type Seed } from "@meshwork/protocol";
+import { decodeRedeemAnswer, type Seed } from "@meshwork/protocol";
 import {
   askAsGuest,
   bindIrohEndpoint,

@@ -9,7 +9,7 @@
  * `NodeNetwork` owns this object, which holds at most `MAX_PEERS` reports and `MAX_OBSERVED` addresses. Each peer is
  * asked at most once every `ASK_AGAIN_MS`.
  */
-import { isSocketAddress } from "@meshwork/protocol";
+import { isSocketAddress } from "@meshwork/base";
 
 const MAX_OBSERVED = 4;
 const MAX_PEERS = 8;

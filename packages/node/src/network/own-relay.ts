@@ -2,7 +2,8 @@
  * Starts this node's relay if the option `relay` is set. This file decides which peers may use the relay, under which
  * URL the relay is published, and at which local URL this node reaches it.
  */
-import { isHostName, MeshError, relayUrl } from "@meshwork/protocol";
+import { isHostName, MeshError } from "@meshwork/base";
+import { relayUrl } from "@meshwork/protocol";
 import { splitAddress } from "../addresses/host-lookup.js";
 import type { MeshAdmissions } from "../admission/mesh-admissions.js";
 import { staysOnMachine } from "../config/discovery-settings.js";

@@ -2,8 +2,7 @@
  * Implements the operation `mesh.profile`, which takes a CPU profile of another node's process. The section "Profiles"
  * in docs/security.md explains which nodes may request a profile.
  */
-import { isLoopback } from "@meshwork/base";
-import { MeshError } from "@meshwork/protocol";
+import { isLoopback, MeshError } from "@meshwork/base";
 import type { Transport } from "@meshwork/transport";
 import type { NodeProfile } from "../api/profile-types.js";
 import type { Handler, MeshNode, NodeOptions } from "../api/types.js";

@@ -5,7 +5,8 @@
  */
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
-import { MAX_BODY_BYTES, MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { MAX_BODY_BYTES } from "@meshwork/protocol";
 import type { NodeProfile } from "../api/profile-types.js";
 import { CPU_PROFILE_LIMITS, isCount, isObject, profileFault } from "./cpu-profile.js";
 

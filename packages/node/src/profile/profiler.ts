@@ -11,7 +11,7 @@
 import type { Profiler } from "node:inspector";
 import type { Session } from "node:inspector/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { NodeProfile, ProfileWindow } from "../api/profile-types.js";
 import type { NodeStats } from "../api/types.js";
 import { type CpuProfile, profileTakesMs } from "./cpu-profile.js";

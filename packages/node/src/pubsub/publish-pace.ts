@@ -3,7 +3,7 @@
  * neighbours' connections would lose messages. `Topics` owns this object.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 
 const BYTES_PER_MS = 4_096;
 /**

@@ -5,8 +5,9 @@
  * `Topics` owns this object. `LABEL_LIMITS` limits the number of subscribed topics, and thereby the number of swarms.
  */
 
+import { MeshError } from "@meshwork/base";
 import { describe } from "@meshwork/events/values";
-import { type DirectoryChange, type DirectoryEntry, isTopicName, MeshError, parseTopicKey } from "@meshwork/protocol";
+import { type DirectoryChange, type DirectoryEntry, isTopicName, parseTopicKey } from "@meshwork/protocol";
 import type { Transport, TransportEvent } from "@meshwork/transport";
 import { reachableAt } from "../addresses/reachable-at.js";
 import { type Hash, type Swarm, swarmOf } from "../config/meshes.js";

@@ -4,7 +4,7 @@
  *
  * `Topics` holds the subscription until `close` is called.
  */
-import { isThenable } from "@meshwork/protocol";
+import { isThenable } from "@meshwork/base";
 import { type Context, context } from "@opentelemetry/api";
 import type { Subscription, TopicListener, TopicMessage } from "../api/topic-types.js";
 import { inOwnScope } from "../values/own-scope.js";

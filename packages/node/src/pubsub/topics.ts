@@ -14,15 +14,13 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { randomBytes } from "node:crypto";
+import { DecodeError, dropOldest, MeshError } from "@meshwork/base";
 import { readersOf } from "@meshwork/events/values";
 import {
-  DecodeError,
   type DirectoryEntry,
   decodePublished,
-  dropOldest,
   encodePublished,
   isTopicName,
-  MeshError,
   parseTopicKey,
   type SignedPublished,
   verifyPublished,

@@ -8,7 +8,7 @@
 import { randomBytes } from "node:crypto";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { type WebSocket, WebSocketServer } from "ws";
 import type { RelayStats } from "../api/types.js";
 import { OpenConnections } from "../limits/open-connections.js";

@@ -4,7 +4,7 @@
  *
  * `NodeRuntime` owns this object. A part stays in it until the node has closed.
  */
-import { allSettled } from "@meshwork/protocol";
+import { allSettled } from "@meshwork/base";
 import type { AttachedPart } from "./part.js";
 
 type Figures = Readonly<Record<string, number>>;

@@ -6,9 +6,10 @@
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
+import { MeshError } from "@meshwork/base";
 import { openBucket } from "@meshwork/buckets";
 import { COPY_SUFFIX } from "@meshwork/log";
-import { type Hello, MeshError, nodeName, PROTOCOL_VERSION } from "@meshwork/protocol";
+import { type Hello, nodeName, PROTOCOL_VERSION } from "@meshwork/protocol";
 import { ATTR, BootTrace, createTelemetry, SPAN } from "@meshwork/telemetry";
 import {
   ALPN_GOSSIP,

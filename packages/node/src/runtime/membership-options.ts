@@ -2,7 +2,8 @@
  * Builds the options of each mesh's membership protocol. The node is a member of its own mesh, and an observer of the
  * other meshes.
  */
-import { type MembershipOptions, MeshError, type RecordDescription } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import type { MembershipOptions, RecordDescription } from "@meshwork/protocol";
 import { VERSION } from "../api/version.js";
 import type { Swarm } from "../config/meshes.js";
 import { warn } from "../logging/warn.js";

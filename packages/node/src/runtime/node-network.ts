@@ -4,7 +4,8 @@
  *
  * `MeshMember` owns this object and ends it with `stop`.
  */
-import { formatSeed, isRelayUrl, MeshError, type Seed } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { formatSeed, isRelayUrl, type Seed } from "@meshwork/protocol";
 import { CloseCode } from "@meshwork/transport";
 import { MAX_ADDRESSES } from "../addresses/advertised-addresses.js";
 import { OwnAddresses } from "../addresses/own-addresses.js";

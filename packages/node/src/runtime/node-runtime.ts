@@ -6,9 +6,10 @@
  * step has a time limit.
  */
 import type { Duplex } from "node:stream";
+import { allSettled, MeshError } from "@meshwork/base";
 import type { Events } from "@meshwork/events";
 import { checkedSignal, codeOf, describe, textOf } from "@meshwork/events/values";
-import { allSettled, type DirectoryEntry, MeshError, parseSeedList, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { type DirectoryEntry, parseSeedList, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { StreamTag, type TransportEvent } from "@meshwork/transport";
 import type { NodeProfile } from "../api/profile-types.js";

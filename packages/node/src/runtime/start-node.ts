@@ -1,4 +1,4 @@
-import { allSettled } from "@meshwork/protocol";
+import { allSettled } from "@meshwork/base";
 import { restoreDefaultSignals, stopSignals } from "@meshwork/telemetry/process";
 import type { MeshNode, NodeOptions } from "../api/types.js";
 import { type BootHooks, bootNode } from "./boot.js";

@@ -5,7 +5,7 @@
  * the native library, the whole process even aborts.
  */
 import { isMainThread } from "node:worker_threads";
-import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
+import { MESH_ERRORS, MeshError } from "@meshwork/base";
 import type { LinkEndpoint } from "@meshwork/transport";
 import type { Identity } from "../identity/identity.js";
 import { warnOnce } from "../logging/warn.js";

@@ -1,5 +1,5 @@
 /** Tests the server for stats subscriptions with streams that all arrive at once, as they do on one connection. */
-import { peerUser, Shares } from "@meshwork/protocol";
+import { peerUser, Shares } from "@meshwork/base";
 import type { InboundStream } from "@meshwork/transport";
 import { expect, test } from "vitest";
 import type { NodeStats } from "../api/types.js";

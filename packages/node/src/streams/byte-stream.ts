@@ -15,8 +15,8 @@
  */
 import { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { MeshError } from "@meshwork/base";
 import { codeOf, textOf } from "@meshwork/events/values";
-import { MeshError } from "@meshwork/protocol";
 import type { FramedReader, FramedWriter } from "@meshwork/transport";
 import { NOT_TOLD, tellsGuests } from "../values/told-to-guests.js";
 import { Sources } from "./sources.js";

@@ -5,6 +5,7 @@
  * The node owns this object, and ends all streams with `drain`.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
+import { isThenable, MeshError, type Share } from "@meshwork/base";
 import { asError, readersOf } from "@meshwork/events/values";
 import {
   decodeReply,
@@ -12,10 +13,7 @@ import {
   encodeReply,
   encodeRequest,
   isReservedOperation,
-  isThenable,
-  MeshError,
   type RequestFrame,
-  type Share,
 } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { type FramedWriter, type InboundStream, StreamTag } from "@meshwork/transport";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { PassThrough, pipeline, Readable, Transform } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { MeshNode, StreamHandler } from "../api/types.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";

@@ -1,7 +1,7 @@
 /** Tests which error each end of a byte stream receives when the other end's program gives up, or its node closes. */
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { MeshError, Share } from "@meshwork/protocol";
+import { MeshError, Share } from "@meshwork/base";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { MeshNode, StreamHandler } from "../api/types.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";

@@ -2,7 +2,7 @@
  * Tracks the open byte streams, for the node's stats and for its shutdown. `ByteStreams` owns this object. An entry is
  * removed when its stream closes.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { StreamStats } from "../api/stream-types.js";
 import { RateWindow } from "../stats/rate-window.js";
 import type { ByteStream } from "./byte-stream.js";

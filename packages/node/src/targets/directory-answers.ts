@@ -2,7 +2,8 @@
  * Answers `mesh.directory`, with which another node asks for this node's whole directory, or for the members that match
  * a filter.
  */
-import { type DirectoryEntry, keepsTopic, NotOffered, parseKeptName } from "@meshwork/protocol";
+import { NotOffered } from "@meshwork/base";
+import { type DirectoryEntry, keepsTopic, parseKeptName } from "@meshwork/protocol";
 import type { LinkedPeer } from "@meshwork/transport";
 import type { LinkedMeshes } from "../admission/linked-meshes.js";
 import type { Handler } from "../api/types.js";

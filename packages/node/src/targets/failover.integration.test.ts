@@ -4,7 +4,8 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { type DirectoryEntry, MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import type { DirectoryEntry } from "@meshwork/protocol";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { MeshNode, RequestOptions } from "../api/types.js";
 import { PeerLiveness, SILENT_MS } from "../mesh/peer-liveness.js";

@@ -8,7 +8,7 @@
  *
  * Each node is tried at most once, and no state outlives the call.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { PeerLiveness } from "../mesh/peer-liveness.js";
 import { asMeshError } from "../messages/request-client.js";
 

@@ -4,7 +4,8 @@
  * `RemoteMeshes` owns the cache. An answer is removed when it has expired, when calls to all nodes in it have failed,
  * or when the cache is full.
  */
-import { type Seed, setNewest } from "@meshwork/protocol";
+import { setNewest } from "@meshwork/base";
+import type { Seed } from "@meshwork/protocol";
 
 export interface RemoteNode {
   readonly id: string;

@@ -2,7 +2,8 @@
  * Tests how `RemoteMeshes` finds and dials nodes of other meshes. The nodes are fakes, whose answers each test
  * controls.
  */
-import { formatSeed, MeshError, type Seed } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { formatSeed, type Seed } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
 import type { ConnectOptions, PeerInfo, Transport } from "@meshwork/transport";
 import { afterEach, expect, test, vi } from "vitest";

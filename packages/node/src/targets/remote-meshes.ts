@@ -17,15 +17,13 @@
  * also remembers up to `MAX_HELPERS` members to ask.
  */
 
+import { dropOldest, MeshError, nearestWord } from "@meshwork/base";
 import { describe } from "@meshwork/events/values";
 import {
-  dropOldest,
   formatSeed,
   isRefusalCode,
   longerName,
-  MeshError,
   NAME_ID_DIGITS,
-  nearestWord,
   parseName,
   resolveName,
   type Seed,

@@ -2,7 +2,7 @@
  * Tests the failover of a request to another mesh. The first node that is tried is unreachable, and the second node has
  * no pass for that mesh.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { expect, test, vi } from "vitest";
 import type { PeerLiveness } from "../mesh/peer-liveness.js";
 import type { Calls } from "../messages/calls.js";

@@ -3,7 +3,8 @@
  * A target can match several nodes, for example by type or tag. If the chosen node fails, the request is then sent to
  * another matching node.
  */
-import { type DirectoryEntry, isNodeId, isThenable, type MeshError, parseName, toName } from "@meshwork/protocol";
+import { isNodeId, isThenable, type MeshError } from "@meshwork/base";
+import { type DirectoryEntry, parseName, toName } from "@meshwork/protocol";
 import { ATTR } from "@meshwork/telemetry";
 import type { Transport } from "@meshwork/transport";
 import { SpanKind } from "@opentelemetry/api";

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { POOLS } from "@meshwork/protocol";
+import { POOLS } from "@meshwork/base";
 import { INVALID_SPAN_CONTEXT, type Span, type SpanOptions, trace } from "@opentelemetry/api";
 import { afterAll, expect, test } from "vitest";
 import { MemoryNodes } from "../testing/memory-nodes.js";

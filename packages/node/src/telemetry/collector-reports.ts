@@ -2,7 +2,7 @@
  * Tells the operator which collector does not accept telemetry, and what to check. The fault would otherwise stay
  * unnoticed until the traces are needed.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { ExportReport } from "@meshwork/telemetry";
 import { warn } from "../logging/warn.js";
 

@@ -3,8 +3,8 @@
  * also a process warning if the operator has to act. The spans have no duration. They only record when something
  * happened and why.
  */
-import { isLoopback } from "@meshwork/base";
-import { type DirectoryChange, formatSeed, MeshError, type Seed } from "@meshwork/protocol";
+import { isLoopback, MeshError } from "@meshwork/base";
+import { type DirectoryChange, formatSeed, type Seed } from "@meshwork/protocol";
 import { ATTR, SPAN, type Telemetry } from "@meshwork/telemetry";
 import type { PeerInfo, TransportEvent } from "@meshwork/transport";
 import { type Attributes, SpanKind, SpanStatusCode } from "@opentelemetry/api";

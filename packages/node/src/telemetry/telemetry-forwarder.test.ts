@@ -2,13 +2,8 @@
  * Tests the delivery of telemetry batches over an in-process network: directly to the console, through another node,
  * and from nodes of other meshes.
  */
-import {
-  decodeTelemetryAnswer,
-  encodeTelemetryBatch,
-  peerUser,
-  Shares,
-  type TelemetryAnswer,
-} from "@meshwork/protocol";
+import { peerUser, Shares } from "@meshwork/base";
+import { decodeTelemetryAnswer, encodeTelemetryBatch, type TelemetryAnswer } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
 import { createMemoryTransport, type InboundStream, MemoryNetwork, type Transport } from "@meshwork/transport";
 import { SteadyClock } from "@meshwork/transport/testing";

@@ -6,7 +6,7 @@
  * can reuse it.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import { type Linked, LinkedList } from "../limits/linked-list.js";
 
 /** A timeout counts as expired this long before it is due, because Node.js timers may fire early. */

@@ -1,7 +1,8 @@
 /** Checks what programs pass to a node's methods. An error names the value and what is expected instead. */
 
+import { MeshError } from "@meshwork/base";
 import { checkedSignal, describe, toBody } from "@meshwork/events/values";
-import { isOperationName, MAX_BODY_BYTES, MeshError } from "@meshwork/protocol";
+import { isOperationName, MAX_BODY_BYTES } from "@meshwork/protocol";
 import type { RequestOptions, Target } from "../api/types.js";
 import { warnOfUnknown } from "./unknown-names.js";
 

@@ -2,7 +2,8 @@
  * A guest may call only what its link offers. This file builds and recognises the refusal of any other call. The
  * handler does not run, and the guest receives MESH_E_NOT_ADMITTED.
  */
-import { type MeshErrorCode, OUTCOME_ERRORS, type ReplyFrame } from "@meshwork/protocol";
+import type { MeshErrorCode } from "@meshwork/base";
+import { OUTCOME_ERRORS, type ReplyFrame } from "@meshwork/protocol";
 
 const CODE = "MESH_E_NOT_ADMITTED";
 

@@ -3,8 +3,8 @@
  * without loss is refused, because stored events cannot be corrected.
  */
 
+import { MeshError } from "@meshwork/base";
 import { decoderFor } from "@meshwork/base/system";
-import { MeshError } from "@meshwork/protocol";
 
 /** How many bytes are needed to detect the encoding. */
 const MARK_BYTES = 2;

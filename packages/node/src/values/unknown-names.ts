@@ -1,5 +1,5 @@
 /** Warns about unknown options and environment variables. A misspelt name would otherwise be silently ignored. */
-import { MeshError, nearestWord } from "@meshwork/protocol";
+import { MeshError, nearestWord } from "@meshwork/base";
 import { warnOnce } from "../logging/warn.js";
 
 /** Strips the common prefix, which would make all variables look similar. */

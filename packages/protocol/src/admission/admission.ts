@@ -17,9 +17,9 @@
  * A node owns one `Admission` for each mesh whose authority it trusts. An instance holds at most one charter, one list
  * of rules, the mesh's pages of revoked nodes, and `maxProven` verified passes.
  */
-import { setNewest } from "../drop-oldest.js";
-import type { MeshErrorCode } from "../errors.js";
-import { sameBytes } from "../same-bytes.js";
+
+import type { MeshErrorCode } from "@meshwork/base";
+import { sameBytes, setNewest } from "@meshwork/base";
 import { readable } from "../wire/broadcast.js";
 import type { NodeRecord } from "../wire/record.js";
 import type { Verify } from "../wire/signed.js";

@@ -2,10 +2,10 @@
  * Tests the encoding and the limits of passes and charters, and of the frames with which a node exchanges a ticket for
  * a pass.
  */
+
+import { bytesToHex, DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
-import { bytesToHex } from "../ids.js";
 import { testId } from "../membership/testing/records.js";
 import { testSigner, testVerify } from "../membership/testing/signatures.js";
 import { MAX_PASS_BYTES } from "../wire/hello.js";

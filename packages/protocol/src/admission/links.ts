@@ -3,7 +3,7 @@
  * call in return. The mesh's authority signs the list, and every member keeps the newest list. The list is distributed
  * like the charter (docs/protocol/admission.proto), but is a separate document.
  */
-import { DecodeError, MeshError } from "../errors.js";
+import { DecodeError, MeshError } from "@meshwork/base";
 import type { Seed } from "../seeds.js";
 import {
   bytes,

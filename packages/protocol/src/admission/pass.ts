@@ -3,7 +3,7 @@
  * copied pass is worthless to any other node. Nodes show their pass in their record, and in the hello message that
  * begins a connection (docs/protocol/admission.proto).
  */
-import { nodeIdToBytes } from "../ids.js";
+import { nodeIdToBytes } from "@meshwork/base";
 import { isNodeType } from "../names.js";
 import { choice, hex, list, Message, nodeType, orElse, uint } from "../wire/fields.js";
 import { MAX_PASS_BYTES } from "../wire/hello.js";

@@ -4,7 +4,7 @@
  * People paste these strings from chats and terminals. The parser therefore accepts line breaks, spaces, quotes and
  * upper case, and a checksum detects missing characters.
  */
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 import { isMeshName } from "../names.js";
 import { decodeProto, type ProtoReader } from "../wire/protobuf.js";
 

@@ -4,8 +4,7 @@
  * A page fits into a broadcast and carries its own signature, so a node can apply it without having any other page. To
  * revoke a node, the authority signs the last page again with one more id (docs/protocol/admission.proto).
  */
-import { DecodeError } from "../errors.js";
-import { bytesToHex, hexToBytes } from "../ids.js";
+import { bytesToHex, DecodeError, hexToBytes } from "@meshwork/base";
 import { readable } from "../wire/broadcast.js";
 import { bytes, Message, mapped, meshName, nodeId, uint } from "../wire/fields.js";
 import { hasSigned, openSigned, type Sign, type SignedBytes, type SignedKind, type Verify } from "../wire/signed.js";

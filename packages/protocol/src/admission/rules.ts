@@ -6,7 +6,7 @@
  * are not part of another signed document, such as the charter, because earlier versions of meshwork would drop the
  * fields that they do not know.
  */
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 import { ALL_TOPICS, isOperationName } from "../names.js";
 import {
   flag,

@@ -1,7 +1,8 @@
 /** Tests tickets as people paste them: wrapped, quoted, in upper case, or damaged. */
+
+import { MeshError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { MeshError } from "../errors.js";
 import { testId } from "../membership/testing/records.js";
 import { MAX_PASS_BYTES } from "../wire/hello.js";
 import { toBase32 } from "./pasted-line.js";

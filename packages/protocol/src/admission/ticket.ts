@@ -3,10 +3,9 @@
  * and contains either an invitation or a pass that was issued offline. An invitation is a secret that the node
  * exchanges for a pass at an issuer.
  */
-import { MeshError } from "../errors.js";
+import { MeshError, parseHostAddress } from "@meshwork/base";
 import { relayUrl } from "../relay-url.js";
 import type { Seed } from "../seeds.js";
-import { parseHostAddress } from "../socket-address.js";
 import {
   bytes,
   choice,

@@ -12,8 +12,7 @@
  * evicts the least recently changed charter first. It also holds up to `MAX_EARLY` charters whose voucher has not
  * arrived yet.
  */
-import { dropOldest, setNewest } from "../drop-oldest.js";
-import { DecodeError } from "../errors.js";
+import { DecodeError, dropOldest, setNewest } from "@meshwork/base";
 import { readable } from "../wire/broadcast.js";
 import { bytes, copied, Message, nodeId } from "../wire/fields.js";
 import { MAX_PASS_BYTES } from "../wire/hello.js";

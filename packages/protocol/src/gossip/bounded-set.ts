@@ -1,4 +1,4 @@
-import { dropOldest } from "../drop-oldest.js";
+import { dropOldest } from "@meshwork/base";
 
 /**
  * A set of ids that drops its oldest entry when it is full. Use it for entries that are normally removed when a peer

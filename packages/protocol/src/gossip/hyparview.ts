@@ -10,7 +10,7 @@
  *
  * Each joined gossip swarm has one instance, which `TopicState` owns until the node leaves the swarm.
  */
-import { invariant } from "../errors.js";
+import { invariant } from "@meshwork/base";
 import type { PeerInfo, TopicMessage } from "../wire/gossip-codec.js";
 import { ActiveView, type RoleOf } from "./active-view.js";
 import { answerTimeoutMs } from "./answer-timeout.js";

@@ -9,7 +9,7 @@
  * `TopicState` owns the instance until the node leaves the swarm.
  */
 
-import { dropOldest } from "../drop-oldest.js";
+import { dropOldest } from "@meshwork/base";
 import type { GossipConfig } from "./config.js";
 import type { GossipOutput } from "./events.js";
 

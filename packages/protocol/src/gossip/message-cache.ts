@@ -7,7 +7,7 @@
  * exceeds its bound, the oldest entry is removed early. The node may then deliver a message twice, or a peer has to
  * request the message from another node.
  */
-import { setNewest } from "../drop-oldest.js";
+import { setNewest } from "@meshwork/base";
 import type { TopicMessage } from "../wire/gossip-codec.js";
 import type { GossipConfig } from "./config.js";
 

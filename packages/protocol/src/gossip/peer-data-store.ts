@@ -5,8 +5,7 @@
  * `HyParView` owns the store. An entry is kept while its peer is a neighbour (active view), is a candidate for a
  * neighbour (passive view), or has a pending request. If the store exceeds `capacity`, the oldest entry is removed.
  */
-import { dropOldest } from "../drop-oldest.js";
-import { sameBytes } from "../same-bytes.js";
+import { dropOldest, sameBytes } from "@meshwork/base";
 import { MAX_MESSAGE_SIZE, type PeerInfo } from "../wire/gossip-codec.js";
 
 /** A frame must stay one byte below `MAX_MESSAGE_SIZE`, because the receiver rejects a frame of exactly that size. */

@@ -1,7 +1,6 @@
+import { bytesToHex, MeshError } from "@meshwork/base";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { MeshError } from "../errors.js";
-import { bytesToHex } from "../ids.js";
 import { testHash } from "../membership/testing/records.js";
 import { idOf as peer } from "../testing/ids.js";
 import { BROADCAST_MAX_BYTES } from "../wire/gossip-codec.js";

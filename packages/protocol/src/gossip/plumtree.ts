@@ -11,9 +11,7 @@
  * Each joined gossip swarm has one instance, which `TopicState` owns until the node leaves the swarm.
  */
 
-import { dropOldest } from "../drop-oldest.js";
-import { invariant, MeshError } from "../errors.js";
-import { bytesToHex } from "../ids.js";
+import { bytesToHex, dropOldest, invariant, MeshError } from "@meshwork/base";
 import { type GossipScope, IHAVE_MAX_PER_FRAME, type TopicMessage } from "../wire/gossip-codec.js";
 import { answerTimeoutMs } from "./answer-timeout.js";
 import { BoundedSet } from "./bounded-set.js";

@@ -12,7 +12,7 @@
  *
  * A real or simulated node owns one router for as long as it runs.
  */
-import { dropOldest } from "../drop-oldest.js";
+import { dropOldest } from "@meshwork/base";
 import type { NeighborRole } from "./active-view.js";
 import { BoundedSet } from "./bounded-set.js";
 import { type GossipConfig, gossipConfig } from "./config.js";

@@ -1,8 +1,8 @@
 import { fileURLToPath } from "node:url";
+import { DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import protobuf from "protobufjs";
 import { expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
 import { stableRecord } from "./keeper-list.js";
 import * as messages from "./leaf-messages.js";
 

@@ -6,7 +6,7 @@
  * `Directory` owns the list. An entry is removed when the member returns, or after 24 hours. If the list is full, the
  * oldest entry is removed.
  */
-import { setNewest } from "../drop-oldest.js";
+import { setNewest } from "@meshwork/base";
 import { longerName, NAME_ID_DIGITS } from "../names.js";
 import type { NodeRecord } from "../wire/record.js";
 import type { DirectoryEntry } from "./types.js";

@@ -11,7 +11,7 @@
  *
  * `Members` owns the digest, which takes 2 KiB per directory.
  */
-import { hexInto } from "../ids.js";
+import { hexInto } from "@meshwork/base";
 import { DIGEST_BYTES, type DigestBits } from "../wire/sync.js";
 import type { RecordVersion } from "../wire/version-order.js";
 

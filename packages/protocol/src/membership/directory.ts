@@ -16,7 +16,7 @@
  * tombstones, 256 departed members, and 8,192 changes that wait for `takeChanges`. It also holds up to 256 token
  * buckets, which limit how fast each neighbour may introduce new members.
  */
-import { invariant } from "../errors.js";
+import { invariant, TokenBuckets } from "@meshwork/base";
 import type { SignedRecord } from "../wire/envelope.js";
 import type { Obituary } from "../wire/obituary.js";
 import type { NodeRecord } from "../wire/record.js";
@@ -39,7 +39,6 @@ import { bucketOf, type Hash } from "./directory-digest.js";
 import { entryOf, type Member, Members } from "./members.js";
 import { compareOwn } from "./own-record.js";
 import { refreshIntervalMs, stalenessLimitMs } from "./staleness.js";
-import { TokenBuckets } from "./token-buckets.js";
 import { buries, type Tombstone, Tombstones, tombstoneTtlMs } from "./tombstones.js";
 import type { DirectoryChange, DirectoryEntry } from "./types.js";
 

@@ -24,8 +24,9 @@
  * that verify obituaries have a separate limit of 64, because a member can send any number of obituaries. Further
  * suspects are ignored until the next check or sync finds them again.
  */
+
+import { invariant } from "@meshwork/base";
 import { HELPER_BUDGET_MS, STALL_MS, TICK_MS } from "../detection-times.js";
-import { invariant } from "../errors.js";
 import type { Accusation, Obituary } from "../wire/obituary.js";
 import type { IndirectReply } from "../wire/probe.js";
 import type { Directory } from "./directory.js";

@@ -14,7 +14,7 @@
  * The class does no I/O, and `Membership` owns it. It remembers up to 1,024 lost members, each for 24 hours. It also
  * remembers up to 64 members that have left, and up to 64 seeds.
  */
-import { dropOldest, setNewest } from "../drop-oldest.js";
+import { dropOldest, setNewest } from "@meshwork/base";
 import { BoundedSet } from "../gossip/bounded-set.js";
 import { isBuriedIn, type MergedDigest } from "../wire/merged.js";
 import { jittered } from "./jitter.js";

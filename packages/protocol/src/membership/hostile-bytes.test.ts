@@ -1,7 +1,8 @@
 /** Tests broadcasts, probe frames and syncs with damaged and random bytes. */
+
+import { DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
 import { decodeBroadcast } from "../wire/broadcast.js";
 import { buriedBitmap, signMerged, verifyMerged } from "../wire/merged.js";
 import { verifyObituary } from "../wire/obituary.js";

@@ -5,7 +5,7 @@
  * A simulation holds millions of `Member` objects in total. To save memory, `Member` has few fields, and the larger
  * `DirectoryEntry` objects are created on demand.
  */
-import { invariant } from "../errors.js";
+import { invariant } from "@meshwork/base";
 import { longerName, NAME_ID_DIGITS } from "../names.js";
 import type { SignedRecord } from "../wire/envelope.js";
 import type { DigestBits } from "../wire/sync.js";

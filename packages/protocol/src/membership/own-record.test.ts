@@ -1,6 +1,6 @@
+import { MeshError } from "@meshwork/base";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { MeshError } from "../errors.js";
 import { verifyEnvelope } from "../wire/envelope.js";
 import { compareVersions } from "../wire/version-order.js";
 import { compareOwn, OwnRecord } from "./own-record.js";

@@ -8,8 +8,7 @@
  *
  * `Membership` owns the instance. An observer has no instance, because it publishes no record.
  */
-import { invariant } from "../errors.js";
-import { sameBytes } from "../same-bytes.js";
+import { invariant, sameBytes } from "@meshwork/base";
 import type { SignedRecord } from "../wire/envelope.js";
 import { signRecord } from "../wire/envelope.js";
 import type { LoadClass, NodeRecord } from "../wire/record.js";

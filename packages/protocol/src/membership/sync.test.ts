@@ -1,6 +1,6 @@
+import { DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
 import { encodeSyncFrame, MAX_SYNC_FRAME_BYTES } from "../wire/sync.js";
 import { Directory } from "./directory.js";
 import { readSyncOpening, SYNC_LIMITS, type SyncOutput, SyncSession } from "./sync.js";

@@ -18,8 +18,7 @@
  * are left to the next sync.
  */
 
-import { DecodeError } from "../errors.js";
-import { sameBytes } from "../same-bytes.js";
+import { DecodeError, sameBytes } from "@meshwork/base";
 import { decodeBroadcast, readable } from "../wire/broadcast.js";
 import type { SignedRecord } from "../wire/envelope.js";
 import type { RulesVersion } from "../wire/hello.js";

@@ -10,13 +10,14 @@
  * `Membership` owns the instance. It runs at most 64 attempts to reach a suspect, each for at most 5 s. It accepts 16
  * questions per second from each member.
  */
+
+import { TokenBuckets } from "@meshwork/base";
 import { LIFE_SIGN_MS } from "../detection-times.js";
 import { type Accusation, decodeObituary, obituarySignatureInput } from "../wire/obituary.js";
 import type { IndirectReply } from "../wire/probe.js";
 import { compareVersions } from "../wire/version-order.js";
 import type { Directory } from "./directory.js";
 import type { MembershipEvent, MembershipOutput } from "./membership-events.js";
-import { TokenBuckets } from "./token-buckets.js";
 import { buries } from "./tombstones.js";
 
 const MAX_ATTEMPTS = 64;

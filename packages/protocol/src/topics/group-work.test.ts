@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
+import { DecodeError } from "@meshwork/base";
 import protobuf from "protobufjs";
 import { expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
 import { Random } from "../testing/random.js";
 import {
   decodeJobs,

@@ -3,7 +3,7 @@
  * A worker opens a byte stream to the keeper, and reports which events it is still processing or has finished. Then
  * both sides send length-prefixed messages.
  */
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 import { isOperationName } from "../names.js";
 import {
   bytes,

@@ -3,8 +3,9 @@
  * answers with a position that lists the events that it has. Batches of events follow, in the same format as on disk.
  * This file treats positions and batches as opaque bytes.
  */
+
+import { DecodeError } from "@meshwork/base";
 import { MAX_CHARTER_BYTES } from "../admission/charter.js";
-import { DecodeError } from "../errors.js";
 import { bytes, flag, Message, optional, uint } from "../wire/fields.js";
 import { MAX_PASS_BYTES } from "../wire/hello.js";
 import { MAX_BODY_BYTES } from "../wire/message.js";

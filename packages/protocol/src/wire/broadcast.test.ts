@@ -1,6 +1,6 @@
+import { DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
 import { testId, testSigned } from "../membership/testing/records.js";
 import { testObituary, testSigner } from "../membership/testing/signatures.js";
 import { decodeBroadcast } from "./broadcast.js";

@@ -7,7 +7,7 @@
  * 0x08. The other kinds start with a byte from 0x00 to 0x07, which is never a valid field tag. A node that can decode
  * only records therefore rejects the other kinds.
  */
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 import type { SignedRecord } from "./envelope.js";
 import { decodeEnvelope } from "./envelope.js";
 import { decodeMerged, MERGED_LEAD, type SignedMerged } from "./merged.js";

@@ -1,8 +1,8 @@
 import { createPrivateKey, createPublicKey, sign, verify } from "node:crypto";
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
+import { DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
 import { fakeSign, testId, testRecord } from "../membership/testing/records.js";
 import { decodeEnvelope, MAX_ENVELOPE_BYTES, signRecord, verifyEnvelope } from "./envelope.js";
 

@@ -5,7 +5,7 @@
  * Decoding does not verify the signature, because verifying takes 67 µs and decoding only 3 µs. A node verifies only
  * the records that its directory would accept (`Directory.wants`).
  */
-import { MeshError } from "../errors.js";
+import { MeshError } from "@meshwork/base";
 import { decodeRecord, encodeRecord, type NodeRecord } from "./record.js";
 import {
   hasSigned,

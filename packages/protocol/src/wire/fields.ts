@@ -4,8 +4,7 @@
  * fields. If a scalar field occurs several times, its last value wins.
  */
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
-import { DecodeError } from "../errors.js";
-import { bytesToHex, hexToBytes, nodeIdFromBytes, nodeIdToBytes } from "../ids.js";
+import { bytesToHex, DecodeError, hexToBytes, nodeIdFromBytes, nodeIdToBytes } from "@meshwork/base";
 import { isMeshName, isNodeType } from "../names.js";
 import {
   bytesTag,

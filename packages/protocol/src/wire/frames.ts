@@ -9,7 +9,7 @@
  *
  * The code that reads a stream owns one decoder, until the stream ends.
  */
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 
 const HEADER_BYTES = 4;
 const FIRST_BUFFER_BYTES = 1024;

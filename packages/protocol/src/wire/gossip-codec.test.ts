@@ -1,6 +1,6 @@
+import { DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
 import { encodeFrame } from "./frames.js";
 import {
   BROADCAST_MAX_BYTES,

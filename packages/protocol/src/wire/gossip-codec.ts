@@ -7,7 +7,7 @@
  * fields at the end. Decoders throw only `DecodeError`, and allocate memory only in proportion to the input's size.
  * Encoders throw RangeError for numbers out of range and DecodeError for malformed ids.
  */
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 import { PostcardReader, PostcardWriter } from "./postcard.js";
 
 export type GossipScope = { readonly kind: "swarm"; readonly round: number } | { readonly kind: "neighbors" };

@@ -1,8 +1,7 @@
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
+import { bytesToHex, DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
-import { bytesToHex } from "../ids.js";
 import type { Hello } from "./hello.js";
 import { decodeHello, encodeHello } from "./hello.js";
 

@@ -3,7 +3,7 @@
  * a boot nonce, which changes with each start. It also names the sender's mesh, gossip swarms and role. Hellos of later
  * protocol versions stay readable, because unknown fields are skipped.
  */
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 import { isMeshName } from "../names.js";
 import {
   bytes,

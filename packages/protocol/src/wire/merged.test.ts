@@ -1,7 +1,6 @@
+import { bytesToHex, DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
-import { bytesToHex } from "../ids.js";
 import { testId } from "../membership/testing/records.js";
 import { testSigner, testVerify } from "../membership/testing/signatures.js";
 import {

@@ -9,7 +9,7 @@
  *
  * Deadlines are relative: the milliseconds left when the frame was made. Clocks of two machines are never compared.
  */
-import { DecodeError, MeshError, type MeshErrorCode } from "../errors.js";
+import { DecodeError, MeshError, type MeshErrorCode } from "@meshwork/base";
 import { isOperationName } from "../names.js";
 import { bytesTag, decodeProto, PRINTABLE, type ProtoReader, required, varintTag } from "./protobuf.js";
 

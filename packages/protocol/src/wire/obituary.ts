@@ -15,8 +15,7 @@
  * The mesh is included so that the obituary is not valid in another mesh. Decoding does not verify signatures;
  * membership/obituary-rules.ts decides who may sign.
  */
-import { DecodeError } from "../errors.js";
-import { hexInto } from "../ids.js";
+import { DecodeError, hexInto } from "@meshwork/base";
 import { exactBytes, Message, meshName, nodeId, optional, uint } from "./fields.js";
 import { SIGNATURE_BYTES, type Sign, type Verify } from "./signed.js";
 import type { RecordVersion } from "./version-order.js";

@@ -3,7 +3,7 @@
  * port). The text has the form that Rust's `SocketAddr` prints (RFC 5952). Zones (`%eth0`) are dropped, because the
  * wire format has none.
  */
-import { octetsOfIpv4, octetsOfIpv6 } from "../socket-address.js";
+import { octetsOfIpv4, octetsOfIpv6 } from "@meshwork/base";
 
 export interface SocketAddress {
   /** The IP address, as 4 octets for IPv4 or 16 octets for IPv6. */

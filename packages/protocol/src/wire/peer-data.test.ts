@@ -1,6 +1,6 @@
+import { DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
 import { PEER_DATA_MAX_BYTES } from "./gossip-codec.js";
 import { decodeAddrInfo, encodeAddrInfo } from "./peer-data.js";
 import { compareSocketAddresses, formatSocketAddress, parseSocketAddress } from "./peer-data-address.js";

@@ -1,6 +1,6 @@
+import { DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
 import { PostcardReader, PostcardWriter } from "./postcard.js";
 
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");

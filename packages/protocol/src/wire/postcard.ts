@@ -10,8 +10,7 @@
  * prefix does not exceed the remaining input. It returns copies of bytes, because a gossip message that is cached for
  * 30 s would otherwise keep its network buffer in memory.
  */
-import { DecodeError } from "../errors.js";
-import { bytesToHex, NODE_ID_BYTES, nodeIdToBytes } from "../ids.js";
+import { bytesToHex, DecodeError, NODE_ID_BYTES, nodeIdToBytes } from "@meshwork/base";
 
 const U16_MAX = 0xffff;
 const U32_MAX = 0xffff_ffff;

@@ -9,7 +9,7 @@
  * - 4 delivers an obituary directly. It is sent to the accused member, which can refute it, and to members that might
  *   otherwise issue a second obituary.
  */
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 import { copied, duration, exactBytes, Message, meshName, nodeId, optional, uint } from "./fields.js";
 import { type Accusation, decodeObituary, MAX_OBITUARY_BYTES, type Obituary } from "./obituary.js";
 import { required } from "./protobuf.js";

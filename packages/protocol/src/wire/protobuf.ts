@@ -7,7 +7,7 @@
  * wins.
  */
 import { BinaryReader, type BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 
 /** Tags as on the wire: (field number << 3) | wire type. */
 export const varintTag = (field: number): number => (field << 3) | WireType.Varint;

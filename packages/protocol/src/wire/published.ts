@@ -5,7 +5,7 @@
  * on the same topic. The publisher signs the message, so that the subscribers that pass it on cannot alter it. Each
  * message has a random nonce, so that gossip does not drop a repeated body as a duplicate.
  */
-import { MeshError } from "../errors.js";
+import { MeshError } from "@meshwork/base";
 import { bytes, hex64, Message, nodeId, optional, orElse, printableText } from "./fields.js";
 import { BROADCAST_MAX_BYTES } from "./gossip-codec.js";
 import { MESSAGE_LIMITS } from "./message.js";

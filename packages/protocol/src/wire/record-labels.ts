@@ -4,7 +4,7 @@
  *
  * Every member stores every record, so these parts are limited to 1,024 bytes together.
  */
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 import { isOperationName } from "../names.js";
 import { type Field, Message, mapped, nested, orElse, text } from "./fields.js";
 

@@ -1,8 +1,7 @@
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
+import { bytesToHex, DecodeError, MeshError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { DecodeError, MeshError } from "../errors.js";
-import { bytesToHex } from "../ids.js";
 import { testId, testRecord } from "../membership/testing/records.js";
 import type { NodeRecord } from "./record.js";
 import { decodeRecord, encodeRecord } from "./record.js";

@@ -6,10 +6,8 @@
  * later version is decoded as `alive`, and an unknown load class as `normal`. Addresses that cannot be parsed are
  * skipped, because later versions may add other kinds of address.
  */
-import { DecodeError, MeshError } from "../errors.js";
-import { isBootNonce, isNodeId } from "../ids.js";
+import { DecodeError, isBootNonce, isNodeId, isSocketAddress, MeshError } from "@meshwork/base";
 import { ALL_TOPICS, isKeepName, isMeshName, isNodeType } from "../names.js";
-import { isSocketAddress } from "../socket-address.js";
 import {
   bytes,
   choice,

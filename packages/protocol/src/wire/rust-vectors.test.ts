@@ -4,8 +4,8 @@
  * `interop/` generates both files, and `npm run test:interop` checks that the crate still produces the first file.
  */
 import { readFileSync } from "node:fs";
+import { bytesToHex, hexToBytes } from "@meshwork/base";
 import { expect, test } from "vitest";
-import { bytesToHex, hexToBytes } from "../ids.js";
 import { decodeTopicHeader, decodeTopicMessage, encodeTopicHeader, encodeTopicMessage } from "./gossip-codec.js";
 import { decodeAddrInfo, encodeAddrInfo } from "./peer-data.js";
 import { messageOf, type RustVector } from "./testing/rust-notation.js";

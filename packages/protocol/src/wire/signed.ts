@@ -6,7 +6,7 @@
  * signed but not sent. For example, the context of a pass includes the mesh's name, so the pass is not valid for
  * another mesh.
  */
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 import { bytes, exactBytes, Message } from "./fields.js";
 
 export type Sign = (message: Uint8Array) => Uint8Array;

@@ -1,8 +1,7 @@
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
+import { bytesToHex, DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
-import { bytesToHex } from "../ids.js";
 import { decodeSyncFrame, encodeSyncFrame, MAX_IDS_PER_FRAME, MAX_SYNC_FRAME_BYTES, type SyncFrame } from "./sync.js";
 
 const id = fc.uint8Array({ minLength: 32, maxLength: 32 }).map(bytesToHex);

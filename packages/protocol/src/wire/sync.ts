@@ -3,7 +3,7 @@
  * one byte for its kind, followed by protobuf (docs/protocol/sync.proto). membership/sync.ts defines who sends which
  * frame. This file checks the sizes of frames (at most 64 KiB), digests, ids and signed records.
  */
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 import { MAX_ENVELOPE_BYTES } from "./envelope.js";
 import {
   bytes,

@@ -1,6 +1,6 @@
+import { DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { DecodeError } from "../errors.js";
 import {
   decodeTelemetryAnswer,
   decodeTelemetryBatch,

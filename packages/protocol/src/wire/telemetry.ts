@@ -9,7 +9,7 @@
  * An answer is one byte: 1 accepted, 2 retry later, 3 refused, 4 the receiver does not know where to deliver telemetry.
  * An unknown answer from a later version is decoded as `refused`.
  */
-import { DecodeError } from "../errors.js";
+import { DecodeError } from "@meshwork/base";
 
 /** The maximum size of a telemetry batch. For comparison, a batch of 512 spans has about 130 kB. */
 export const MAX_TELEMETRY_BATCH_BYTES = 768 * 1_024;

@@ -3,8 +3,8 @@
  * network between the machines fails, or if one of the two processes dies.
  */
 
+import { MeshError } from "@meshwork/base";
 import { forever, type Life, type VirtualClock } from "@meshwork/log/testing";
-import { MeshError } from "@meshwork/protocol";
 import type { Channel } from "../channel.js";
 
 /** QUIC gives up on a connection after this time without an answer. */

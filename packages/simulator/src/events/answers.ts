@@ -2,10 +2,11 @@
  * Checks that no answer claims to be complete while an event is missing, and that the mesh calls events lost only if
  * a fault has destroyed them. When the faults are over, an operator accepts the losses, and the other checks follow.
  */
+
+import type { MeshError } from "@meshwork/base";
 import { acceptTopicLoss, type Completeness, type EventLoss } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import { Incarnations, positionFromText } from "@meshwork/log";
-import type { MeshError } from "@meshwork/protocol";
 import { batchesOn } from "./damages.js";
 import type { Workload } from "./stage.js";
 import { isKeeper, TOPICS, type World } from "./world.js";

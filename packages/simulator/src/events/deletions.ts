@@ -2,8 +2,9 @@
  * Simulates programs that use a topic which the authority deletes and later allows again. Checks that the deleted
  * events are gone, and that no other events are lost.
  */
+
+import type { MeshError } from "@meshwork/base";
 import type { VirtualNode } from "@meshwork/events/testing";
-import type { MeshError } from "@meshwork/protocol";
 import { type Authority, serialAt } from "./authority.js";
 import { heldOn } from "./faults.js";
 import type { Workload } from "./stage.js";

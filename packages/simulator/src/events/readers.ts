@@ -1,7 +1,8 @@
 /** Simulates a named reader that moves from node to node, as the manual describes, and checks its cursor. */
+
+import type { MeshError } from "@meshwork/base";
 import type { TopicEvents } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
-import type { MeshError } from "@meshwork/protocol";
 import { isUsable, type Workload } from "./stage.js";
 import { TOPICS, type World } from "./world.js";
 import type { Sale } from "./writers.js";

@@ -2,10 +2,11 @@
  * The machines of one simulated run, and the helpers that all checks share. The simulations of events and of hubs both
  * extend this class, so they have the same faults.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { TopicEvent } from "@meshwork/events";
 import { type MachineOptions, type VirtualMachine, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import type { Batch } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
 import type { Finding, Verdict } from "./findings.js";
 import { History } from "./history.js";

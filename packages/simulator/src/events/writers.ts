@@ -2,8 +2,9 @@
  * Simulates programs that append events. Checks that the results of their calls agree with the events that the mesh
  * holds in the end.
  */
+
+import type { MeshError } from "@meshwork/base";
 import type { VirtualNode } from "@meshwork/events/testing";
-import type { MeshError } from "@meshwork/protocol";
 import type { Workload } from "./stage.js";
 import { isKeeper, TOPICS, type World } from "./world.js";
 

@@ -2,9 +2,10 @@
  * Runs HTTP programs at keepers, at another member and at a leaf. Checks that a reader never skips an event, and that a
  * repeated Idempotency-Key stores nothing twice (docs/how-to/clients.md).
  */
+
+import type { MeshError } from "@meshwork/base";
 import type { TopicEvent } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
-import type { MeshError } from "@meshwork/protocol";
 import { FIND_HOME_MS } from "../events/leaves.js";
 import type { Workload } from "../events/stage.js";
 import type { Sale } from "../events/writers.js";

@@ -3,6 +3,7 @@
  * run outside the node's process, so they outlive its crashes.
  */
 import { EventEmitter } from "node:events";
+import { clientUser } from "@meshwork/base";
 import {
   answerOf,
   type Client,
@@ -14,7 +15,6 @@ import {
   Router,
 } from "@meshwork/clients/service";
 import type { VirtualNode } from "@meshwork/events/testing";
-import { clientUser } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
 import type { HubWorld } from "./world.js";
 

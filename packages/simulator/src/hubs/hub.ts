@@ -1,8 +1,8 @@
 /** Runs the real broker in each process of one machine, and tells the judges when faults have hindered it. */
 import type { Duplex } from "node:stream";
+import { MeshError } from "@meshwork/base";
 import type { VirtualMachine, VirtualNode } from "@meshwork/events/testing";
 import { Broker, RefusalLog, Server, USUAL_LIMITS } from "@meshwork/mqtt/hub";
-import { MeshError } from "@meshwork/protocol";
 import { type Disturbance, STEP_BACK_MS } from "../events/history.js";
 import { stackOf } from "../events/run-events.js";
 import { type HubWorld, TOPICS } from "./world.js";

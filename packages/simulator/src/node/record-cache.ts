@@ -1,4 +1,5 @@
-import { type Broadcast, decodeBroadcast, dropOldest, type SignedRecord } from "@meshwork/protocol";
+import { dropOldest } from "@meshwork/base";
+import { type Broadcast, decodeBroadcast, type SignedRecord } from "@meshwork/protocol";
 
 const RECORDS_CAPACITY = 65_536;
 

@@ -3,8 +3,9 @@
  * the connection. `networkOf` returns the interface through which a simulated node pushes and pulls events.
  */
 
+import { MeshError } from "@meshwork/base";
 import { forever, type Life } from "@meshwork/log/testing";
-import { decodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { decodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { Network } from "@meshwork/replicator";
 import { ChannelEnd, type Link, SILENCE_MS } from "@meshwork/replicator/testing";
 import type { Surroundings, TopicMachine } from "./topic-machine.js";

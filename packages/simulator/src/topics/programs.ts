@@ -3,8 +3,8 @@
  * with the values that it has read.
  */
 
+import type { MeshError } from "@meshwork/base";
 import { type EventName, positionFromText, positionToText } from "@meshwork/log";
-import type { MeshError } from "@meshwork/protocol";
 import type { EventLedger } from "./event-ledger.js";
 import { readLive } from "./event-reader.js";
 import type { Links } from "./links.js";

@@ -3,6 +3,7 @@
  * which exchanges the topic's events with other nodes.
  */
 
+import { MeshError } from "@meshwork/base";
 import {
   type Batch,
   type Disk,
@@ -18,7 +19,6 @@ import {
 } from "@meshwork/log";
 import type { VirtualClock } from "@meshwork/log/testing";
 import { diskOf, type Life, type SimulatedDisk, testSign, testVerify } from "@meshwork/log/testing";
-import { MeshError } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
 import type { Invariant } from "@meshwork/replicator";
 import {

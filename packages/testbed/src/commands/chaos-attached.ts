@@ -1,7 +1,7 @@
 /** `mesh chaos … --attach`: injects faults into a running `mesh up --chaos` through the API of its console. */
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { defined } from "@meshwork/base";
+import { defined, MeshError } from "@meshwork/base";
 import { planOf, type Verdict } from "@meshwork/chaos";
 import {
   type CommandContext,
@@ -16,7 +16,6 @@ import {
   readConsoleFile,
 } from "@meshwork/cli";
 import type { ChaosSpec as ApiSpec, ChaosRun, ChaosVerdict } from "@meshwork/console/api-types";
-import { MeshError } from "@meshwork/protocol";
 import type { ChaosOrder } from "./chaos-order.js";
 import { finishChaos, originOf, printFaults, printVerdict, type ReportFlags } from "./chaos-report.js";
 

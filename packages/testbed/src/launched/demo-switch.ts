@@ -6,9 +6,9 @@
  * The switch runs in the console's process, and ends when the console's node closes.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { forEachLimited } from "@meshwork/base";
 import type { DemoSwitch } from "@meshwork/console";
 import type { MeshNode } from "@meshwork/node";
-import { forEachLimited } from "@meshwork/protocol";
 import type { Link } from "@meshwork/supervisor";
 
 /**

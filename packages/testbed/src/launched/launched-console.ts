@@ -3,12 +3,11 @@
  * tests and turn the demo traffic on or off.
  */
 import type { Socket } from "node:net";
-import { defined } from "@meshwork/base";
+import { defined, MeshError } from "@meshwork/base";
 import { ConsoleService, DEFAULT_TYPES, defaultBudgets, parseTypes } from "@meshwork/cli";
 import { type ConsoleOptions, supervisorClientOf } from "@meshwork/console";
 import type { MeshNode } from "@meshwork/node";
 import { readVariable } from "@meshwork/node/parts";
-import { MeshError } from "@meshwork/protocol";
 import type { Link, SupervisorOperations } from "@meshwork/supervisor";
 import type { Telemetry } from "@meshwork/telemetry";
 import type { ChaosOperations } from "./chaos-processes.js";

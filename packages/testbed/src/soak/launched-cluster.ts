@@ -9,6 +9,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { MeshError } from "@meshwork/base";
 import {
   abilitiesOf,
   type ChaosEnvironment,
@@ -17,7 +18,6 @@ import {
   removeLeftOvers,
   type SoakCluster,
 } from "@meshwork/chaos";
-import { MeshError } from "@meshwork/protocol";
 import { connectSupervisor, type SupervisorOperations } from "@meshwork/supervisor";
 import { type ChaosOperations, ownerOf } from "../launched/chaos-processes.js";
 import { programPath } from "../launched/program-path.js";

@@ -6,6 +6,7 @@
 import { randomInt } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import { MeshError } from "@meshwork/base";
 import {
   buildReport,
   commitOf,
@@ -35,7 +36,6 @@ import {
   printJson,
   usage,
 } from "@meshwork/cli";
-import { MeshError } from "@meshwork/protocol";
 import { launchCluster } from "./launched-cluster.js";
 
 interface Output {

@@ -22,9 +22,10 @@
 import { randomBytes } from "node:crypto";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { bytesToHex } from "@meshwork/base";
 import { bootNode, type MeshNode } from "@meshwork/node";
 import type { Hash, Swarm } from "@meshwork/node/parts";
-import { bytesToHex, encodeTopicMessage, PROTOCOL_VERSION } from "@meshwork/protocol";
+import { encodeTopicMessage, PROTOCOL_VERSION } from "@meshwork/protocol";
 import { Cluster } from "@meshwork/simulator";
 import { createMemoryTransport, type MemoryNetwork, type Transport } from "@meshwork/transport";
 import { SyntheticMember } from "./member.js";

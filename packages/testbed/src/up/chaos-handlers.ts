@@ -7,9 +7,10 @@
  * `pendingUndos` has one entry for each node that a fault has killed, frozen or added. The entry is removed when the
  * console reverts the fault or when the console's process ends.
  */
+
+import { MeshError } from "@meshwork/base";
 import { type ChaosResources, callFaultInjector } from "@meshwork/chaos";
 import { budgetOf } from "@meshwork/cli";
-import { MeshError } from "@meshwork/protocol";
 import type { Supervisor, SupervisorEvent } from "@meshwork/supervisor";
 import type { ChaosOperations, LauncherChaos } from "../launched/chaos-processes.js";
 

@@ -1,6 +1,7 @@
 /** Checks the options of `mesh up` before it starts anything. */
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
+import { MeshError, withLoopback } from "@meshwork/base";
 import {
   consoleAddress,
   DEFAULT_MESHES,
@@ -9,7 +10,7 @@ import {
   type ServerFlags,
   usage,
 } from "@meshwork/cli";
-import { HELLO_LIMITS, isMeshName, MeshError, withLoopback } from "@meshwork/protocol";
+import { HELLO_LIMITS, isMeshName } from "@meshwork/protocol";
 
 export type UpOptions = ReturnType<typeof resolveUpOptions>;
 

@@ -5,7 +5,8 @@
  * `Transport` owns this object. At most `maxGuests` guests are served at a time, each for at most `guestMs`. At the
  * limit, a new guest replaces the guest that has been idle longest.
  */
-import { encodeFrame, MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { encodeFrame } from "@meshwork/protocol";
 import { type Clock, withTimeout } from "../clock.js";
 import { closeToken } from "../close-tokens.js";
 import type { TransportLimits } from "../limits.js";

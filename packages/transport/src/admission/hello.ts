@@ -9,7 +9,8 @@
  * A connection whose hello is malformed is closed with `protocolViolation`. If no hello arrives in time, the connection
  * is closed with `helloTimeout`.
  */
-import { DecodeError, decodeHello, encodeFrame, encodeHello, type Hello, MeshError } from "@meshwork/protocol";
+import { DecodeError, MeshError } from "@meshwork/base";
+import { decodeHello, encodeFrame, encodeHello, type Hello } from "@meshwork/protocol";
 import { type Clock, withTimeout } from "../clock.js";
 import { closeToken } from "../close-tokens.js";
 import type { TransportCounters } from "../counters.js";

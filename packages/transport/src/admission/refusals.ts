@@ -2,7 +2,8 @@
  * A node refuses a peer by closing the connection with a reason. This module converts such reasons into the errors that
  * callers get.
  */
-import { isRefusalCode, MeshError, REFUSAL_CODE, type Refusal } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { isRefusalCode, REFUSAL_CODE, type Refusal } from "@meshwork/protocol";
 import type { LinkCloseReason } from "../link/link.js";
 import { CloseCode } from "../types.js";
 

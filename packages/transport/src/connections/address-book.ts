@@ -5,7 +5,8 @@
  * recently. Addresses do not expire. An outdated address costs one failed attempt, but without any address the peer
  * cannot be reached.
  */
-import { isNodeId, isRelayUrl, isSocketAddress, setNewest } from "@meshwork/protocol";
+import { isNodeId, isSocketAddress, setNewest } from "@meshwork/base";
+import { isRelayUrl } from "@meshwork/protocol";
 
 export class AddressBook {
   readonly #maxPeers: number;

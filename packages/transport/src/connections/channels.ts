@@ -2,7 +2,7 @@
  * Opens and accepts framed streams other than gossip. Counts the open streams of each connection. The count keeps a
  * connection in use from being closed as idle, and lets a closing connection wait for its last stream.
  */
-import { MeshError, peerUser, type Share, type Shares } from "@meshwork/protocol";
+import { MeshError, peerUser, type Share, type Shares } from "@meshwork/base";
 import { type Clock, withTimeout } from "../clock.js";
 import { kindOfTag, type TransportCounters } from "../counters.js";
 import type { TransportLimits } from "../limits.js";

@@ -24,7 +24,8 @@
  * `Transport` owns the dialer. The dialer tracks only the newest dial to each peer, until that dial succeeds or fails.
  * A dial lasts at most twice `dialTimeoutMaxMs`, plus the timeouts of the look-up and the handshake.
  */
-import { DialTimes, MeshError, setNewest } from "@meshwork/protocol";
+import { MeshError, setNewest } from "@meshwork/base";
+import { DialTimes } from "@meshwork/protocol";
 import { isRefusal } from "../admission/refusals.js";
 import { type Clock, Deferred } from "../clock.js";
 import { closeToken } from "../close-tokens.js";

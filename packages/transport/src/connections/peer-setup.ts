@@ -6,7 +6,8 @@
  *
  * `Transport` owns this object. The number of handshakes in progress is bounded, and each has a time limit.
  */
-import { type Hello, invariant, MeshError, peerUser, type Shares } from "@meshwork/protocol";
+import { invariant, MeshError, peerUser, type Shares } from "@meshwork/base";
+import type { Hello } from "@meshwork/protocol";
 import type { Gatekeeper, Judgement } from "../admission/gatekeeper.js";
 import { type Guests, refuse } from "../admission/guests.js";
 import { exchangeHello, type Greeting } from "../admission/hello.js";

@@ -22,7 +22,7 @@
  * `hold` for the peer keeps all of them open.
  */
 
-import { LINKED_MESH_SHARES } from "@meshwork/protocol";
+import { LINKED_MESH_SHARES } from "@meshwork/base";
 import type { Clock, TimerHandle } from "../clock.js";
 import type { TransportLimits } from "../limits.js";
 import { ALPN_MESHWORK, CloseCode } from "../types.js";

@@ -7,7 +7,8 @@
  * `Transport` owns this object. If there is no connection to a peer, a bounded number of frames wait while the peer is
  * dialled. A send stream is removed when it ends or when its connection ends.
  */
-import { bytesToHex, DecodeError, decodeTopicHeader, hexToBytes, type Shares } from "@meshwork/protocol";
+import { bytesToHex, DecodeError, hexToBytes, type Shares } from "@meshwork/base";
+import { decodeTopicHeader } from "@meshwork/protocol";
 import { withTimeout } from "../clock.js";
 import type { PeerConnection } from "../connections/peer-connection.js";
 import { LinkError, type LinkRecvStream } from "../link/link.js";

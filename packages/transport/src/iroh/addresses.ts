@@ -8,7 +8,7 @@
  * is bound for that family.
  */
 import { networkInterfaces } from "node:os";
-import { MeshError, parseListenAddress, type SocketAddressParts } from "@meshwork/protocol";
+import { MeshError, parseListenAddress, type SocketAddressParts } from "@meshwork/base";
 
 export type SocketAddress = SocketAddressParts;
 

@@ -6,7 +6,7 @@
  * close the connection.
  */
 
-import { bytesToHex } from "@meshwork/protocol";
+import { bytesToHex } from "@meshwork/base";
 import type { Connection } from "@number0/iroh/index.js";
 import { asciiToNative, fromNative, nativeToAscii, toNative } from "../link/bytes.js";
 import type { LinkBiStream, LinkCloseReason, LinkConnection, LinkRecvStream, LinkSendStream } from "../link/link.js";

@@ -1,5 +1,6 @@
 /** Checks the arguments of a dial, and finds the addresses to use. */
-import { isNodeId, isRelayUrl, isSocketAddress } from "@meshwork/protocol";
+import { isNodeId, isSocketAddress } from "@meshwork/base";
+import { isRelayUrl } from "@meshwork/protocol";
 import { LinkError } from "../link/link.js";
 import { ownSockets } from "./addresses.js";
 import type { IrohNetwork } from "./network.js";

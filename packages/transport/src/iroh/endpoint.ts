@@ -9,7 +9,7 @@
  *   garbage-collected.
  */
 import { isMainThread } from "node:worker_threads";
-import { bytesToHex, hexToBytes, MeshError, setNewest } from "@meshwork/protocol";
+import { bytesToHex, hexToBytes, MeshError, setNewest } from "@meshwork/base";
 import type { Endpoint, EndpointAddr } from "@number0/iroh/index.js";
 import { type Clock, systemClock, withTimeout } from "../clock.js";
 import { asciiToNative, fromNative, toNative } from "../link/bytes.js";

@@ -12,7 +12,7 @@
  * - Writes on one stream keep their order. Each write must be awaited before the next, and a stream has one reader.
  * - Connections and streams stay alive until they are closed, even if nothing refers to them.
  */
-import type { Share } from "@meshwork/protocol";
+import type { Share } from "@meshwork/base";
 
 /** How and why a connection ended, as seen from the local end. */
 export interface LinkCloseReason {

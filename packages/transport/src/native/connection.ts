@@ -3,7 +3,7 @@
  *
  * The caller of `connect` or `accept` owns the connection. In a transport, the owner is `Registry`.
  */
-import { bytesToHex, type Share } from "@meshwork/protocol";
+import { bytesToHex, type Share } from "@meshwork/base";
 import { Deferred } from "../clock.js";
 import { retained } from "../iroh/retained.js";
 import {

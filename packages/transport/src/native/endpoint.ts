@@ -1,7 +1,7 @@
 /** Implements `LinkEndpoint` with the native library of `packages/iroh-native`. */
 
 import { X509Certificate } from "node:crypto";
-import { hexToBytes, MeshError } from "@meshwork/protocol";
+import { hexToBytes, MeshError } from "@meshwork/base";
 import { type Clock, systemClock, withTimeout } from "../clock.js";
 import type { Backend, IrohEndpointOptions } from "../iroh/backend.js";
 import { dialTarget } from "../iroh/dial-target.js";

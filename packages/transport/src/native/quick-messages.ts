@@ -1,5 +1,5 @@
 /** Whether the native library may do its network I/O on JavaScript's thread (docs/how-to/install.md). */
-import { MeshError, readSwitch } from "@meshwork/protocol";
+import { MeshError, readSwitch } from "@meshwork/base";
 
 export function sharesEventLoop(): boolean {
   const setting = process.env.MESH_QUICK_MESSAGES?.trim() || "on";

@@ -6,7 +6,7 @@
  * the peer stops it. The receiving half ends when this node has read it to its end, or stops it. When a connection
  * ends, all its streams are released.
  */
-import type { Hold } from "@meshwork/protocol";
+import type { Hold } from "@meshwork/base";
 import { Deferred } from "../clock.js";
 import { retained } from "../iroh/retained.js";
 import { type LinkBiStream, LinkError, type LinkRecvStream, type LinkSendStream } from "../link/link.js";

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { peerUser, Shares, SMALL_MACHINE_BYTES } from "@meshwork/protocol";
+import { peerUser, Shares, SMALL_MACHINE_BYTES } from "@meshwork/base";
 import { expect, test } from "vitest";
 import { LinkError } from "../link/link.js";
 import { ArrivedBytes } from "../link/link-rules.js";

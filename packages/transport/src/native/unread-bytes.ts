@@ -9,7 +9,7 @@
  * other streams, so the connection widens the window for each such stream. The added memory is charged to the pool
  * `unreadWindows`. If that pool is exhausted, the window is not widened.
  */
-import type { Hold, Share } from "@meshwork/protocol";
+import type { Hold, Share } from "@meshwork/base";
 
 /** Unread bytes are charged to the peer's share in steps of this size, so that a short request needs no accounting. */
 const STEP_BYTES = 256 * 1024;

@@ -11,7 +11,8 @@
  * direction, a stream carries at most `maxProbeFrames` frames of up to MAX_PROBE_FRAME_BYTES. A stream is removed when
  * both halves have ended, when its connection ends, or after `probeStreamMs`.
  */
-import { DecodeError, MAX_PROBE_FRAME_BYTES, type Share } from "@meshwork/protocol";
+import { DecodeError, type Share } from "@meshwork/base";
+import { MAX_PROBE_FRAME_BYTES } from "@meshwork/protocol";
 import { type Clock, type TimerHandle, withTimeout } from "../clock.js";
 import type { Channels, OpenStream, StreamOptions } from "../connections/channels.js";
 import type { PeerConnection } from "../connections/peer-connection.js";

@@ -7,7 +7,7 @@
  * `Transport` owns the `Prober`. A pending probe is removed when its pong arrives, on timeout, or when the peer is
  * lost.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 import type { Clock, TimerHandle } from "../clock.js";
 import { StreamTag } from "../types.js";
 

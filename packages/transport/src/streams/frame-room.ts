@@ -10,7 +10,7 @@
  * `Transport` owns this object. A frame is removed when it is complete, or when its stream or connection ends.
  */
 
-import { LINKED_MESH_SHARES } from "@meshwork/protocol";
+import { LINKED_MESH_SHARES } from "@meshwork/base";
 import { type Clock, Deferred, type TimerHandle } from "../clock.js";
 
 /** Identifies the peer's connection. */

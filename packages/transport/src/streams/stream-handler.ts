@@ -2,7 +2,7 @@
  * Calls the handler of an incoming stream. An error in the handler ends that stream, but never the loop that reads from
  * the connection.
  */
-import { DecodeError, MeshError } from "@meshwork/protocol";
+import { DecodeError, MeshError } from "@meshwork/base";
 import { LinkError } from "../link/link.js";
 import { CloseCode, type InboundStream } from "../types.js";
 

@@ -1,6 +1,7 @@
 /** Tests that the streams of a peer take only its share of the pools in docs/security.md. */
 import { setImmediate } from "node:timers/promises";
-import { encodeFrame, peerUser, Shares } from "@meshwork/protocol";
+import { peerUser, Shares } from "@meshwork/base";
+import { encodeFrame } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { createMemoryTransport } from "../create.js";

@@ -1,4 +1,5 @@
-import { DecodeError, encodeFrame, FrameTooLargeError } from "@meshwork/protocol";
+import { DecodeError } from "@meshwork/base";
+import { encodeFrame, FrameTooLargeError } from "@meshwork/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { LinkError, type LinkRecvStream } from "../link/link.js";

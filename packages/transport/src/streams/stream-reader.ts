@@ -8,7 +8,8 @@
  * The code that opened or accepted the stream owns the reader. The reader ends when the stream ends or fails, or when
  * `stop` is called.
  */
-import { DecodeError, FrameDecoder, type Hold, LINKED_MESH_SHARES, type Share } from "@meshwork/protocol";
+import { DecodeError, type Hold, LINKED_MESH_SHARES, type Share } from "@meshwork/base";
+import { FrameDecoder } from "@meshwork/protocol";
 import { LinkError, type LinkRecvStream } from "../link/link.js";
 import { CloseCode, type FramedReader, type OnFrame } from "../types.js";
 import type { FrameRoom } from "./frame-room.js";

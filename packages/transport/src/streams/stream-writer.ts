@@ -9,7 +9,7 @@
  * The code that opened or accepted the stream owns the writer. The writer ends when `finish` or `reset` is called, when
  * a write fails, or when the connection ends.
  */
-import { type Hold, isThenable, MeshError } from "@meshwork/protocol";
+import { type Hold, isThenable, MeshError } from "@meshwork/base";
 import { Deferred } from "../clock.js";
 import { MAX_WRITE_BYTES } from "../link/bytes.js";
 import { LinkError, type LinkSendStream } from "../link/link.js";

@@ -6,7 +6,7 @@
  * An instance belongs to a peer's connection, or to other code that needs to limit its concurrent work. A permit is
  * released when the frame, stream or work that holds it ends.
  */
-import { Semaphore } from "@meshwork/protocol";
+import { Semaphore } from "@meshwork/base";
 import type { FrameRoom } from "./frame-room.js";
 
 export interface TurnsRoom {

@@ -6,9 +6,10 @@
  * updates, this module fetches them separately. If the console no longer stores them, this module reports how many were
  * missed. After a restart, the console has a new `run` id and numbers its events from 1 again.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { EventView } from "@meshwork/console/api-types";
 import { streamEvents } from "@meshwork/console/client";
-import { MeshError } from "@meshwork/protocol";
 import type { ConsoleClient } from "../../console-client/console-client.js";
 import { ReportedError } from "../../terminal/failure.js";
 

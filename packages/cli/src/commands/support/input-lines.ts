@@ -1,7 +1,8 @@
 /** Reads the lines of `mesh append --lines` as they arrive. */
+
+import { MeshError } from "@meshwork/base";
 import { MAX_EVENT_BYTES } from "@meshwork/log";
 import { TextLines } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
 
 /** Splits a command's input into lines. It buffers at most one chunk of the input and one unfinished line. */
 export class InputLines implements AsyncIterable<string> {

@@ -1,12 +1,11 @@
 /** Finds the nodes that keep a topic, for commands that append to it or read it. */
 import { inspect } from "node:util";
+import { MeshError, nearestWord } from "@meshwork/base";
 import type { DirectoryEntry, MeshNode } from "@meshwork/node";
 import {
   encodeEvent,
   encodeTopicAppend,
   keepsTopic,
-  MeshError,
-  nearestWord,
   parseKeptName,
   SITES_TOPIC,
   TOPIC_OPERATIONS,

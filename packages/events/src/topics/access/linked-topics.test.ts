@@ -1,5 +1,5 @@
+import { MeshError, type MeshErrorCode } from "@meshwork/base";
 import { VirtualClock } from "@meshwork/log/testing";
-import { MeshError, type MeshErrorCode } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import type { EventsHost } from "../../host.js";
 import { LinkedTopics } from "./linked-topics.js";

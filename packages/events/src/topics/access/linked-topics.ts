@@ -10,8 +10,10 @@
  *
  * `Topics` owns this class. It caches at most `MAX_OWN` names, and holds no other state except for the waiting reads.
  */
+
+import { dropOldest, MeshError } from "@meshwork/base";
 import { encodePosition, Incarnations, Position } from "@meshwork/log";
-import { dropOldest, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { readHas } from "@meshwork/replicator";
 import type { EventsHost, KeeperRef } from "../../host.js";
 import { sleep } from "../../timers.js";

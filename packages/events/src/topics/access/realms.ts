@@ -14,14 +14,8 @@
  * In the last row, `@peru` is the name that the linked mesh calls itself. Its members use that name in their
  * signatures.
  */
-import {
-  type Admission,
-  type DirectoryEntry,
-  decodePass,
-  isTopicName,
-  MeshError,
-  parseKeptName,
-} from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { type Admission, type DirectoryEntry, decodePass, isTopicName, parseKeptName } from "@meshwork/protocol";
 import type { EventsHost, Peer, TopicAccess } from "../../host.js";
 import { meshOf, nameOf, tenantOf } from "../../topic-keys.js";
 import { describe } from "../../values/user-values.js";

@@ -3,8 +3,8 @@
  * limit, and each event needs a valid signature from a writer with a pass.
  */
 
+import { MeshError, peerUser, type Share } from "@meshwork/base";
 import { areSigned, type Batch } from "@meshwork/log";
-import { MeshError, peerUser, type Share } from "@meshwork/protocol";
 import type { Receiver } from "@meshwork/replicator";
 import type { EventsHost, KeeperRef } from "../../host.js";
 import { realmOf, tenantOf } from "../../topic-keys.js";

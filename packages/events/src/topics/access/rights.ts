@@ -8,7 +8,8 @@
  *    read, because other keepers need to replicate the topic. In an open mesh, a list of types in these options locks
  *    out all other nodes.
  */
-import { classifyName, type DirectoryEntry, MeshError, type Rule, type TopicKind } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
+import { classifyName, type DirectoryEntry, type Rule, type TopicKind } from "@meshwork/protocol";
 import type { EventsHost, Peer } from "../../host.js";
 import { RIGHTS, type Right, typesThatKept, typesThatWrote, typesWith } from "../../rule-rights.js";
 import { meshOf, realmOf } from "../../topic-keys.js";

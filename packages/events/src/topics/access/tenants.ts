@@ -5,8 +5,9 @@
  * `Topics` owns this class. There are at most 16 links, and each tenant may run `MAX_RUNNING` writes at a time. Further
  * writes wait.
  */
+
+import { MeshError, Semaphore } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
-import { MeshError, Semaphore } from "@meshwork/protocol";
 import type { KeepLimits } from "../../api/types.js";
 import type { EventsHost } from "../../host.js";
 import { sleep, unlessAborted } from "../../timers.js";

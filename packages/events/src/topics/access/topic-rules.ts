@@ -4,15 +4,8 @@
  *
  * `Topics` owns this object. The object caches the rules of up to `MAX_CACHED` recent topics.
  */
-import {
-  classify,
-  classifyName,
-  ORDINARY_TOPIC,
-  type Rule,
-  rightsRuleFor,
-  setNewest,
-  type TopicClass,
-} from "@meshwork/protocol";
+import { setNewest } from "@meshwork/base";
+import { classify, classifyName, ORDINARY_TOPIC, type Rule, rightsRuleFor, type TopicClass } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import { meshOf, nameOf, tenantOf } from "../../topic-keys.js";
 

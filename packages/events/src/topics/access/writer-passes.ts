@@ -12,21 +12,18 @@
  */
 
 import { join } from "node:path";
+import { dropOldest, isNodeId, MeshError, nodeIdToBytes } from "@meshwork/base";
 import { areSigned, type Batch, eventsOf, type Folder, isSigned, writerOf } from "@meshwork/log";
 import {
   classifyName,
   decodeEvent,
   decodePass,
   decodeWriterPass,
-  dropOldest,
   encodeTopicPass,
   encodeWriterPass,
   FAILED_HEADER,
   hasForeignHeaders,
-  isNodeId,
   type LabelledEvent,
-  MeshError,
-  nodeIdToBytes,
   TOPIC_OPERATIONS,
   type WriterPass,
 } from "@meshwork/protocol";

@@ -10,8 +10,9 @@
  * `Topics` owns this class, which has one `WriterBytes` for each open compacted companion.
  */
 
+import { MeshError } from "@meshwork/base";
 import { type Batch, eventsOf, type Log, Position, type ReadOffset } from "@meshwork/log";
-import { decodeEvent, isReservedKey, MeshError, recordKey } from "@meshwork/protocol";
+import { decodeEvent, isReservedKey, recordKey } from "@meshwork/protocol";
 import type { Receiver } from "@meshwork/replicator";
 import type { EventsHost, Peer } from "../../host.js";
 import { TopicRefusal } from "../access/refusal.js";

@@ -18,7 +18,8 @@
  * time for each topic.
  */
 import { setMaxListeners } from "node:events";
-import { classifyName, groupsTopicOf, keptWith, MeshError, type Share, setNewest } from "@meshwork/protocol";
+import { MeshError, type Share, setNewest } from "@meshwork/base";
+import { classifyName, groupsTopicOf, keptWith } from "@meshwork/protocol";
 import { adoptIncarnationsOf, digestOf } from "@meshwork/replicator";
 import type { Bucket } from "../../archive/bucket.js";
 import { deleteObject } from "../../archive/delete-object.js";

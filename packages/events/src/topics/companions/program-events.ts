@@ -10,8 +10,9 @@
  * `Topics` owns this class, which has at most one queue for each topic to which programs are appending.
  */
 
+import { MeshError } from "@meshwork/base";
 import type { Appended, PackedEvents } from "@meshwork/log";
-import { decodeEvent, encodeEvent, isLabelled, MeshError, requestNameOf } from "@meshwork/protocol";
+import { decodeEvent, encodeEvent, isLabelled, requestNameOf } from "@meshwork/protocol";
 import type { Appending } from "@meshwork/replicator";
 import type { TopicRights } from "../access/rights.js";
 import { hasGroup } from "../access/stored-kinds.js";

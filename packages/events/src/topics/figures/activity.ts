@@ -7,15 +7,9 @@
  * `MAX_WRITERS` writers, the least recently active entries are evicted.
  */
 import { createHash } from "node:crypto";
+import { dropOldest, setNewest } from "@meshwork/base";
 import { type Folder, type Log, type Position, SmallFile } from "@meshwork/log";
-import {
-  type CountAt,
-  dropOldest,
-  type TopicActivity as Figures,
-  readerName,
-  setNewest,
-  type TopicReaderFigures,
-} from "@meshwork/protocol";
+import { type CountAt, type TopicActivity as Figures, readerName, type TopicReaderFigures } from "@meshwork/protocol";
 import type { ReaderHooks } from "@meshwork/replicator";
 import type { HostClock } from "../../host.js";
 import { Growth, KEPT_MS } from "./growth.js";

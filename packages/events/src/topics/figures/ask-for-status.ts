@@ -1,10 +1,11 @@
 /** Asks other nodes for their status of a topic, such as its size and position. */
+
+import { forEachLimited } from "@meshwork/base";
 import { type Position, positionFromText } from "@meshwork/log";
 import {
   type ArchiveFigures,
   type DirectoryEntry,
   encodeTopicStatusRequest,
-  forEachLimited,
   type GroupFigures,
   type KeeperTrouble,
   type ScrubFigures,

@@ -1,6 +1,8 @@
 /** Asks nodes to accept the loss of a topic's events, for `mesh topics NAME --accept-loss`. */
+
+import type { MeshError } from "@meshwork/base";
 import { type Loss, type Period, Position } from "@meshwork/log";
-import { type MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { KeeperRef } from "../../host.js";
 import type { Requester } from "../figures/ask-for-status.js";
 import { encodeLossRequest, keeperLossesIn } from "./messages.js";

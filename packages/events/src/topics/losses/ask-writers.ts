@@ -6,8 +6,10 @@
  *
  * Each `Inquiry` owns one instance, which remembers the last query to at most `MAX_REMEMBERED` writers.
  */
+
+import { setNewest } from "@meshwork/base";
 import { type Log, Position, writerOf } from "@meshwork/log";
-import { encodeTopicStatusRequest, setNewest, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeTopicStatusRequest, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import { jsonIn, LOG_END, reportIn, type WriterReport } from "./messages.js";
 

@@ -9,8 +9,10 @@
  *
  * `Topics` owns this class. Its state for a topic ends with that topic's replica.
  */
+
+import { MeshError, NotOffered, type Share } from "@meshwork/base";
 import { type Loss, Position, writerOf } from "@meshwork/log";
-import { decodeTopicLosses, MeshError, NotOffered, type Share, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { decodeTopicLosses, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { askKeeper } from "@meshwork/replicator";
 import type { EventsHost, Peer } from "../../host.js";
 import { meshOf, nameOf } from "../../topic-keys.js";

@@ -2,6 +2,8 @@
  * The JSON in which nodes tell each other about lost events (`mesh.topic.losses` in docs/protocol/topics.proto).
  * Positions and lists of losses travel as base64url. The decoders throw if a field is not valid.
  */
+
+import { isNodeId, MeshError } from "@meshwork/base";
 import {
   decodeLosses,
   encodeLosses,
@@ -13,7 +15,7 @@ import {
   type Period,
   Position,
 } from "@meshwork/log";
-import { encodeTopicLosses, isNodeId, MeshError } from "@meshwork/protocol";
+import { encodeTopicLosses } from "@meshwork/protocol";
 
 /** The values of the byte with which `mesh.topic.status` asks a writer where its log ends. */
 export const LOG_END = {

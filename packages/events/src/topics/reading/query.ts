@@ -1,5 +1,5 @@
+import type { MeshError } from "@meshwork/base";
 import type { Pacing, Position, ReadOffset } from "@meshwork/log";
-import type { MeshError } from "@meshwork/protocol";
 
 /** Says which events of a topic to read. An empty query reads what the keepers and this node have now, and ends. */
 export interface ReadQuery extends Pacing {

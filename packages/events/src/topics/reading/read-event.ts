@@ -6,15 +6,10 @@
  * demand. The computation takes the reader's position from before the batches arrived, and adds the events up to and
  * including that event.
  */
+
+import { MeshError } from "@meshwork/base";
 import { type Batch, eventsOf, type Position, positionToText } from "@meshwork/log";
-import {
-  APPENDED_FOR_HEADER,
-  decodeEvent,
-  isLabelled,
-  keyMatcher,
-  type LabelledEvent,
-  MeshError,
-} from "@meshwork/protocol";
+import { APPENDED_FOR_HEADER, decodeEvent, isLabelled, keyMatcher, type LabelledEvent } from "@meshwork/protocol";
 import type { LostRange, Reading } from "@meshwork/replicator";
 import type { TopicEvent } from "../../api/types.js";
 import type { EventsHost, HostClock } from "../../host.js";

@@ -6,8 +6,8 @@
  * final positions of the last `MAX_REMEMBERED` topics that were read.
  */
 
+import { MeshError, type Share, setNewest } from "@meshwork/base";
 import { isDiskFault, Position } from "@meshwork/log";
-import { MeshError, type Share, setNewest } from "@meshwork/protocol";
 import { askForLosses, type KeeperLoss, type Reading, ReadLosses } from "@meshwork/replicator";
 import type { EventsHost } from "../../host.js";
 import { checkedSignal } from "../../values/user-values.js";

@@ -6,8 +6,9 @@
  * A `Scrub` owns this class. It holds the ids of the writers whose passes nobody could supply, until their topic is
  * checked again.
  */
+
+import { MeshError } from "@meshwork/base";
 import { Incarnations, type Log, writerOf } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { learnArchivedPasses } from "../../archive/archived-passes.js";
 import { FreshRun } from "../../archive/fresh-run.js";
 import type { EventsHost } from "../../host.js";

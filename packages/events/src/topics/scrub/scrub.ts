@@ -7,8 +7,9 @@
  * findings of the check commands. It holds one counter for each topic in which it has found damage.
  */
 import { join } from "node:path";
+import { MeshError } from "@meshwork/base";
 import { SmallFile } from "@meshwork/log";
-import { MeshError, type ScrubFigures } from "@meshwork/protocol";
+import type { ScrubFigures } from "@meshwork/protocol";
 import { isIn } from "../../archive/chain.js";
 import { FreshRun } from "../../archive/fresh-run.js";
 import { sleep, unlessAborted } from "../../timers.js";

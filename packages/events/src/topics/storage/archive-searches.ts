@@ -5,7 +5,7 @@
  *
  * `Topics` owns this class and ends it with `close`. The pool `archiveSearches` sets the limit.
  */
-import type { Share } from "@meshwork/protocol";
+import type { Share } from "@meshwork/base";
 import type { EventsHost } from "../../host.js";
 
 const COUNTS_MS = 10_000;

@@ -6,7 +6,7 @@
  * `Topics` owns the claims. There is at most one claim for each stream on which another node sends results, and one for
  * each derivation that runs on this node.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError } from "@meshwork/base";
 
 export class Claim {
   readonly #onReplaced: (error: MeshError) => void;

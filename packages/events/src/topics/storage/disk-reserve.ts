@@ -6,7 +6,7 @@
  * `Topics` owns this object. The object runs one round of deletions at a time. It holds one listener for each remote
  * reader, so that live readers can be sent to another keeper when this node refuses events.
  */
-import { allSettled, type MeshError } from "@meshwork/protocol";
+import { allSettled, type MeshError } from "@meshwork/base";
 import type { EventsHost } from "../../host.js";
 import { CHECK_MS, checkReserve, diskOf, reserveError } from "./disk-space.js";
 import type { Replica } from "./replica.js";

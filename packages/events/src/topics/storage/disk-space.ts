@@ -3,8 +3,9 @@
  * less than the reserve is free, the node refuses events and files from other nodes. The smaller "floor" is the space
  * that the node itself needs to run. If less than the floor is free, the node also refuses its own events.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { DiskSpace, Folder } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 
 const RESERVE_BYTES = 1024 ** 3;

@@ -10,8 +10,9 @@
  *
  * `Topics` owns this class and ends it with `close`. Its size is limited by the number of rules and of local topics.
  */
+
+import { MeshError } from "@meshwork/base";
 import { deleteEvents, ignoreMissing, type Proof, SmallFile } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import { erase } from "../../archive/expiry.js";
 import { rulesMarkerOf } from "../../archive/rules-marker.js";
 import type { EventsHost } from "../../host.js";

@@ -5,8 +5,9 @@
  */
 
 import { join } from "node:path";
+import { MeshError } from "@meshwork/base";
 import { INCARNATION_BYTES, type IndexCache, type Log, Position, writerOf } from "@meshwork/log";
-import { type KeeperTrouble, MeshError, parseTopicKey } from "@meshwork/protocol";
+import { type KeeperTrouble, parseTopicKey } from "@meshwork/protocol";
 import { type Keeper, type Receiver, Replicator, TopicReader, TopicServer } from "@meshwork/replicator";
 import type { KeepLimits } from "../../api/types.js";
 import type { Archive } from "../../archive/archive.js";

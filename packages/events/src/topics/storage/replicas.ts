@@ -5,7 +5,7 @@
  * `Topics` owns this class and ends it with `close`. The pools `topics` and `companionTopics` limit the number of
  * replicas. Beyond that limit, each open stream may borrow one replica of an empty topic.
  */
-import { allSettled, type Hold, MeshError, type Share, type Shares } from "@meshwork/protocol";
+import { allSettled, type Hold, MeshError, type Share, type Shares } from "@meshwork/base";
 import type { TopicRealms } from "../access/realms.js";
 import type { ArchiveSearches } from "./archive-searches.js";
 import type { Replica } from "./replica.js";

@@ -1,5 +1,6 @@
 /** Tells `mesh rules` how much of this keeper's history a new rule would delete, on its disk and in its archive. */
-import { classifyName, isRulePattern, MeshError, ruleFor, type Share, type StoredHistory } from "@meshwork/protocol";
+import { MeshError, type Share } from "@meshwork/base";
+import { classifyName, isRulePattern, ruleFor, type StoredHistory } from "@meshwork/protocol";
 import { hasArchived } from "../../archive/state-file.js";
 import { nameOf } from "../../topic-keys.js";
 import type { Topics } from "../topics.js";

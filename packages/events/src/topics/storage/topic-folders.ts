@@ -5,6 +5,8 @@
  * The lower bound of a log's end is outside `topics`, in a file such as `ends/shop/sales.end`. A topic with a bound
  * counts as stored even without its folder, so that the node opens its log and notices the loss.
  */
+
+import { MeshError } from "@meshwork/base";
 import {
   BOUNDS_FOLDER,
   boundedNames,
@@ -18,7 +20,7 @@ import {
   syncLog,
   withFile,
 } from "@meshwork/log";
-import { classifyName, isTopicName, MeshError } from "@meshwork/protocol";
+import { classifyName, isTopicName } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import { realmOf, tenantOf } from "../../topic-keys.js";
 import { textOf } from "../../values/user-values.js";

@@ -5,8 +5,9 @@
  *
  * A `Replica` owns the guard.
  */
+
+import { MeshError } from "@meshwork/base";
 import type { DeletionGuard, Folder, Log, LogFile, Position } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
 import type { Archive } from "../../archive/archive.js";
 import { hasArchived } from "../../archive/state-file.js";
 import type { EventsHost } from "../../host.js";

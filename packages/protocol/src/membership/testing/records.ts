@@ -1,5 +1,5 @@
 /** Small, numbered records for tests. Their signatures are dummies, for code that does not verify them. */
-import { bytesToHex } from "../../ids.js";
+import { bytesToHex } from "@meshwork/base";
 import type { SignedRecord } from "../../wire/envelope.js";
 import { signRecord } from "../../wire/envelope.js";
 import type { NodeRecord } from "../../wire/record.js";

@@ -2,7 +2,7 @@
  * Fake signatures for tests, which show who signed what without cryptography. The key and the message are hashed
  * together, and the signature consists of two copies of that 32-byte hash.
  */
-import { hexInto } from "../../ids.js";
+import { hexInto } from "@meshwork/base";
 import type { SignedRecord } from "../../wire/envelope.js";
 import { signRecord } from "../../wire/envelope.js";
 import {

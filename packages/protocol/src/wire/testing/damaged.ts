@@ -2,9 +2,10 @@
  * Generates damaged messages for the property tests of decoders. A damaged message is either random bytes or a valid
  * message with random edits.
  */
+
+import { DecodeError } from "@meshwork/base";
 import fc from "fast-check";
 import { expect } from "vitest";
-import { DecodeError } from "../../errors.js";
 
 type Edit = (bytes: Uint8Array) => Uint8Array;
 const place = fc.nat(2_000);

@@ -2,7 +2,7 @@
  * Converts messages that the Rust program in `interop/` wrote as JSON into meshwork's own types. The JSON uses serde's
  * names for variants and fields, and hex for byte strings.
  */
-import { hexToBytes } from "../../ids.js";
+import { hexToBytes } from "@meshwork/base";
 import type { PeerInfo, TopicMessage } from "../gossip-codec.js";
 
 export interface RustVector {

@@ -1,4 +1,4 @@
-import { setNewest } from "../drop-oldest.js";
+import { setNewest } from "./drop-oldest.js";
 
 /**
  * Limits how often each peer may do something, with one token bucket per peer.
