@@ -134,13 +134,10 @@ function wellDatedOf(objects: readonly ArchiveObject[], latestMs: number): Archi
     .filter((each) => !isReplacement(each) && isPlausible(each.storedAtMs) && each.storedAtMs <= latestMs)
     .map((each) => {
       latestSoFarMs = Math.max(latestSoFarMs, each.storedAtMs);
-      return latestSoFarMs - each.storedAtMs <= LATE_UPLOAD_MS ? { ...each, storedAtMs: latestSoFarMs } : each;
+      // An upload that is only a little late counts from the latest time so far. A larger step backwards gets no date.
+      return latestSoFarMs - each.storedAtMs <= LATE_UPLOAD_MS ? { ...each, storedAtMs: latestSoFarMs } : undefined;
     });
-  let highestMs = 0;
-  return dated.filter(({ storedAtMs }, at) => {
-    highestMs = Math.max(highestMs, storedAtMs);
-    return storedAtMs === highestMs && storedAtMs <= (dated[at + 1]?.storedAtMs ?? storedAtMs);
-  });
+  return dated.flatMap((each, at) => (each && (at + 1 === dated.length || dated[at + 1]) ? each : []));
 }
 
 /**

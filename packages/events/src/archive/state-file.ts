@@ -5,7 +5,7 @@
  */
 import { type Folder, SmallFile } from "@meshwork/log";
 
-const FILE = "archive";
+const fileIn = (folder: Folder): SmallFile => new SmallFile(folder, "archive-state", "archive");
 
 export interface ArchiveState {
   /** The highest object number that the keeper has seen in the archive. */
@@ -24,7 +24,7 @@ export class StateFile {
   state: ArchiveState = { highest: 0, isBehind: false };
 
   constructor(folder: Folder) {
-    this.#file = new SmallFile(folder, "archive-state", FILE);
+    this.#file = fileIn(folder);
     try {
       this.state = this.#file.read(parseState) ?? this.state;
     } catch {
@@ -45,18 +45,17 @@ export class StateFile {
   }
 }
 
+/** Returns the highest object number that the node has seen, without changing a file. Throws if the file is damaged. */
+export const highestArchived = (folder: Folder): number | undefined => fileIn(folder).peek(parseState)?.highest;
+
 /** Whether the node has archived the topic in this folder. A damaged file counts as a yes. */
 export function hasArchived(folder: Folder): boolean {
   try {
-    return new SmallFile(folder, "archive-state", FILE).peek(({ highest }) => highest !== 0) ?? false;
+    return (highestArchived(folder) ?? 0) > 0;
   } catch {
     return true;
   }
 }
 
-/** Returns the highest object number that the node has seen, without changing a file. Throws if the file is damaged. */
-export const highestArchived = (folder: Folder): number | undefined =>
-  new SmallFile(folder, "archive-state", FILE).peek(parseState)?.highest;
-
 /** Lets the node delete the topic's events without an archive again. */
-export const forgetArchive = (folder: Folder): void => new SmallFile(folder, "archive-state", FILE).remove();
+export const forgetArchive = (folder: Folder): void => fileIn(folder).remove();
