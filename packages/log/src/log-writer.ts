@@ -2,6 +2,9 @@
  * Writes events to a log's files: those that this node appends, and the batches of other nodes. Events that wait at the
  * same time go to the disk in one write. `Log` documents the methods.
  *
+ * 1. The appends of a write get the numbers of its batches, in the order of the calls.
+ * 2. An append succeeds only after its events have been written.
+ *
  * Each `Log` owns one instance. At most `MAX_WAITING_BYTES` wait in its queue, which `close` drains.
  */
 import { invariant, MeshError } from "@meshwork/base";
@@ -87,6 +90,7 @@ class OwnItem implements Queued {
   }
 
   done(error: unknown = this.#withdrawnBy): void {
+    invariant(this.n > 0 || error !== undefined, "an append succeeds only after its events have been written");
     this.#appended(error, this.incarnation, this.n);
   }
 }

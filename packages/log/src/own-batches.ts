@@ -1,6 +1,11 @@
 /**
  * Numbers the events that this node appends, and signs them in batches. It chooses the incarnation, so that no event id
- * is used twice. Each `Log` owns one instance.
+ * is used twice.
+ *
+ * 1. A batch continues the numbers of the previous batch of its incarnation.
+ * 2. No event gets a number while earlier numbers are being written.
+ *
+ * Each `Log` owns one instance.
  */
 import { invariant } from "@meshwork/base";
 import { isLabelled, likelyKeyOf } from "@meshwork/protocol";
@@ -80,7 +85,9 @@ export class OwnBatches {
   stored({ incarnation, origin, last, hash }: Batch): void {
     // Do not update `#run` if the log has abandoned this incarnation during the write. That happens when
     // `leaveCopiedIncarnation` detects a clone of this process.
-    if (this.#run?.incarnation === incarnation) this.#run = { incarnation, origin, last, hash };
+    if (this.#run?.incarnation !== incarnation) return;
+    invariant(last === this.#writtenLast, "no event gets a number while earlier numbers are being written");
+    this.#run = { incarnation, origin, last, hash };
   }
 
   /**

@@ -3,10 +3,12 @@
  * those that the keepers have, that the keepers accept this node's events, and that the log has space. After an append,
  * it waits for the keepers' confirmations (`copies.ts`).
  *
+ * A keeper never deletes events because another keeper has them. Two keepers could otherwise both delete them.
+ *
  * Each replicator owns one instance. Its waits and timers belong to the replicator, and end when the replicator stops.
  */
 
-import { MeshError } from "@meshwork/base";
+import { invariant, MeshError } from "@meshwork/base";
 import {
   type Appended,
   type Batch,
@@ -272,6 +274,7 @@ export class Appender {
 
   /** Deletes old log files whose events the keeper has. */
   trim(kept: KeeperHas): void {
+    invariant(!this.#options.keeps, "a keeper does not delete events because another keeper has them");
     this.#trimming = this.#trimming.then(() => this.#trim(kept));
   }
 

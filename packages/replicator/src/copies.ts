@@ -2,8 +2,13 @@
  * Tracks appends that wait until keepers have confirmed copies of their events. Events that are written together share
  * one wait, because one confirmation request to the keepers covers all of them.
  *
+ * 1. Within one incarnation, the events of a wait get growing numbers, so that one range covers them all.
+ * 2. A wait is met only after all its events are on the local disk.
+ *
  * Each replicator owns one instance. An append is tracked only while it is queued for the disk or waits for its copies.
  */
+
+import { invariant } from "@meshwork/base";
 import type { EventName } from "@meshwork/log";
 import type { EventNames, Wait } from "./core-types.js";
 
@@ -31,12 +36,15 @@ export interface CopyGroup {
  * event, and `name` identifies its last event.
  */
 export function addStored(group: CopyGroup, name: EventName, first: number, done: (isMet: boolean) => void): void {
-  group.names = { incarnation: name.incarnation, n: name.n, first: Math.min(first, group.names?.first ?? first) };
+  const { names } = group;
+  invariant(names?.incarnation !== name.incarnation || first > names.n, "the numbers of appended events only grow");
+  group.names = { incarnation: name.incarnation, n: name.n, first: Math.min(first, names?.first ?? first) };
   if (group.isMet === undefined) group.waiting.push(done);
   else done(group.isMet);
 }
 
 export function endWait(group: CopyGroup, isMet: boolean): void {
+  invariant(!isMet || group.unnamed === 0, "copies are confirmed only for events that are on the local disk");
   group.isMet = isMet;
   for (const done of group.waiting.splice(0)) done(isMet);
 }

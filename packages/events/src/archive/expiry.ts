@@ -4,10 +4,12 @@
  * objects as missing. If a delayed upload later creates an object with one of those numbers, the keepers ignore that
  * object.
  *
+ * A settled object always stays after the expired objects, because its header records which events have expired.
+ *
  * Each `Archive` owns one `Expiry`.
  */
 
-import { MeshError } from "@meshwork/base";
+import { invariant, MeshError } from "@meshwork/base";
 import { deleteEvents, type Proof } from "@meshwork/log";
 import { groupsTopicOf } from "@meshwork/protocol";
 import { isPlausible } from "../retention-clock.js";
@@ -114,6 +116,7 @@ export class Expiry {
       const staying = objects.find(({ number }) => number > object.number);
       if (staying === undefined || (await downloads.head(staying, own)) === undefined) continue;
       const last = staying.number - 1;
+      invariant(last < chain.settled, "a settled object stays after the expired objects");
       const put = () => bucket.put(key, markerName("expired", last), new Uint8Array(0), signal);
       const proof = { reason: "age", ...agesOf(object), maxAgeMs } as const;
       return last > marked && (await deleteEvents({ proofs: [proof] }, put)) ? last : marked;

@@ -2,7 +2,11 @@
  * The file `archive` beside a topic's log stores two facts that a restarted keeper cannot learn from the bucket: the
  * highest object number that the keeper has seen, and whether the archive may hold old events that the keeper's log
  * lacks. The file also keeps a node that runs without the archive from deleting events, so it has a second copy.
+ *
+ * The stored number only grows. A lower number would hide that the bucket has lost its newest objects.
  */
+
+import { invariant } from "@meshwork/base";
 import { type Folder, SmallFile } from "@meshwork/log";
 
 const fileIn = (folder: Folder): SmallFile => new SmallFile(folder, "archive-state", "archive");
@@ -35,6 +39,7 @@ export class StateFile {
   }
 
   store(state: ArchiveState): void {
+    invariant(state.highest >= this.state.highest, "the highest number of an archive only grows");
     if (state.highest === this.state.highest && state.isBehind === this.state.isBehind) return;
     try {
       this.#file.write(state);

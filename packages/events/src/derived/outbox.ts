@@ -1,12 +1,17 @@
 /**
  * The Outbox buffers the results of a derivation until they are stored. It stores them in batches, one batch at a time.
- * After a failure, such as a full disk, it starts no further batch, so that no batch is stored after a missing result.
+ *
+ * 1. After a failure, such as a full disk, it starts no further batch, so that no batch is stored after a missing
+ *    result.
+ * 2. Within one incarnation, each batch gets higher numbers than the batch before it. A checkpoint covers all results
+ *    up to the last number.
  *
  * A `Derivation` owns the outbox. The outbox holds the batch that is being stored, and the next batch. The next batch
  * is full once it reaches `MAX_EVENTS` or `MAX_BYTES`. The outbox then relies on the caller to await `room()` before
  * adding more results.
  */
 
+import { invariant } from "@meshwork/base";
 import type { EventName } from "@meshwork/log";
 
 const MAX_EVENTS = 1_000;
@@ -56,6 +61,8 @@ export class Outbox {
       this.#signalRoom();
       try {
         const last = await this.#store(batch);
+        const before = this.stored?.last;
+        invariant(before?.incarnation !== last.incarnation || last.n > before.n, "results are stored in their order");
         this.stored = { first: this.stored?.first ?? last.n - batch.length + 1, last };
       } catch (error) {
         this.#error = error;

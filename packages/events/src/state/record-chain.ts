@@ -9,9 +9,12 @@
  *    overwritten increments.
  * 4. An increment omits the events that the group skipped when it began, because another leader of the group may not
  *    have skipped them.
+ * 5. Each increment builds on the record before it. No state is extended twice.
  *
  * A `RecordStore` owns the chain, which holds one copy of the last state.
  */
+
+import { invariant } from "@meshwork/base";
 import { Position } from "@meshwork/log";
 import { changedWriters, IncrementBudget, onlyWriters } from "./increments.js";
 import { type RecordDraft, recordToJson } from "./record-format.js";
@@ -34,6 +37,7 @@ export class RecordChain {
    */
   readonly state: RecordDraft;
   readonly #budget: IncrementBudget;
+  #isExtended = false;
 
   private constructor(state: RecordDraft, budget: IncrementBudget) {
     const { position, skipped, again } = state;
@@ -57,10 +61,14 @@ export class RecordChain {
    */
   extend(state: RecordDraft): EncodedRecord | undefined {
     const budget = this.#budget;
+    invariant(!this.#isExtended, "an increment builds on the record before it");
     if (!budget.hasRoom() || !hasSameFrame(this.state, state)) return undefined;
     const body = bodyOf(incrementOf(this.state, state));
     const slot = budget.count;
-    return budget.spend(body.length) ? { body, slot, chain: new RecordChain(state, budget) } : undefined;
+    if (!budget.spend(body.length)) return undefined;
+    const chain = new RecordChain(state, budget);
+    this.#isExtended = true;
+    return { body, slot, chain };
   }
 }
 

@@ -1,8 +1,13 @@
 /**
  * Deletes events from the files of a log: by size, by age, and by compaction. Each deletion passes `deleteEvents`.
  *
+ * 1. The newest file is never deleted. Its header tells a restarted log which event numbers are taken.
+ * 2. A file is deleted only with the name and the size for which its deletion was proven.
+ *
  * Each `LogFiles` owns one instance.
  */
+
+import { invariant } from "@meshwork/base";
 import type { Batch } from "../batches/batch.js";
 import { addSpan } from "../indexes/spans.js";
 import { Incarnations } from "../positions/incarnations.js";
@@ -179,7 +184,7 @@ export class Deletions {
       this.#delete(async () => {
         if (confirmed !== undefined && isOldest()) await this.#log.absences().rememberElsewhere();
         isDeleted = isOldest();
-        if (isDeleted) await this.#removeOldest();
+        if (isDeleted) await this.#removeOldest({ name, size });
       }),
     );
     return isDeleted;
@@ -318,13 +323,15 @@ export class Deletions {
     }
   }
 
-  async #removeOldest(): Promise<void> {
-    // Remove the file from the list first, so that readers no longer try to open it.
+  async #removeOldest(proven: LogFile): Promise<void> {
     const [file, ...left] = this.#log.files();
+    invariant(left.length > 0, "a log never deletes its newest file");
+    invariant(file?.name === proven.name && file.size === proven.size, "a deleted file is the one that was proven");
+    // Remove the file from the list first, so that readers no longer try to open it.
     this.#log.setFiles(left);
-    void this.#log.indexes.remove(file!.name);
+    void this.#log.indexes.remove(file.name);
     const absences = this.#log.absences();
-    const removing = absences.deleteOldest(file!, left, () => this.#log.setFiles([file!, ...this.#log.files()]));
+    const removing = absences.deleteOldest(file, left, () => this.#log.setFiles([file, ...this.#log.files()]));
     this.interruptions++;
     this.removed = removing.catch(() => {});
     await removing;

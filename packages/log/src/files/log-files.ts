@@ -2,6 +2,9 @@
  * Manages the files of a log, from the oldest file to the file that is being written. It detects lost and damaged
  * files, even while the log is open. `DamageScans` finds out what they have lost, and `Deletions` deletes old files.
  *
+ * 1. Events count as stored only at the offset where they were written.
+ * 2. While events are written to a file, it stays the log's newest file.
+ *
  * Each `Log` owns one instance.
  */
 
@@ -194,6 +197,7 @@ export class LogFiles {
       throw error;
     }
     invariant(entry.size === newest.at, "events count as stored only at the offset where they were written");
+    invariant(entry === this.#files.at(-1), "a file stays the newest file while events are written to it");
     let at = entry.size;
     for (const batch of batches) {
       this.#sums?.add(at, batch);

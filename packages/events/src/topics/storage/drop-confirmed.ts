@@ -1,7 +1,9 @@
 /**
  * Frees space on the nearly full disk of a writer that does not keep the topic. The writer deletes the events that a
- * keeper has already stored.
+ * keeper has already stored. A keeper must never do that, because two keepers could then both delete an event.
  */
+
+import { invariant } from "@meshwork/base";
 import { askKeeper, type Replicator } from "@meshwork/replicator";
 
 /**
@@ -15,7 +17,8 @@ const MIN_BYTES = 256 * 1024;
  * let it delete all or nearly all events. An unresponsive keeper then does not delay the appends that wait for space.
  */
 export async function dropConfirmed(replicator: Replicator): Promise<void> {
-  const { log } = replicator.options;
+  const { log, keeps } = replicator.options;
+  invariant(!keeps, "a keeper does not delete events because another keeper has them");
   if (log.bytes < MIN_BYTES || replicator.keepers.length === 0) return;
   const dropAfterAnswer = async (keeper: string) => {
     const { has } = await askKeeper(replicator, keeper, "own events");
