@@ -34,7 +34,8 @@ function positionOf(writers: number): Position {
 }
 
 async function open({ events }: VirtualNode, key = KEY) {
-  const { clock, mayIncrement } = events;
+  const { clock, host } = events;
+  const mayIncrement = () => othersReadIncrements(host);
   const store = new RecordStore({ records: events.topic("mesh.groups.sales"), key, clock, copies: 0, mayIncrement });
   return { store, known: await store.load() };
 }
