@@ -42,7 +42,7 @@ const PLANTED = [
   ["a forbidden import between packages", "packages/telemetry/src/planted.ts", "@meshwork/node", "package-telemetry"],
   ["a Node API in the core", "packages/protocol/src/planted.ts", "node:fs", "protocol-is-pure"],
   ["a file system call in events", "packages/events/src/planted.ts", "node:fs", "events-use-their-host"],
-  ["a deep import", "packages/node/src/planted.ts", "../../protocol/src/errors.js", "no-deep-imports"],
+  ["a deep import", "packages/node/src/planted.ts", "../../protocol/src/gossip/errors.js", "no-deep-imports"],
   ["a loop between folders", "packages/protocol/src/wire/planted.ts", "../gossip/errors.js", "no-folder-loops"],
   ["a Node API in the client", "packages/console/src/client/planted.ts", "node:fs", "client-is-browser-safe"],
   [
@@ -85,7 +85,6 @@ function selfTest() {
       const entry = join("packages", packageName, "dist", "index.js");
       for (const file of [entry, entry.replace(/\.js$/, ".d.ts")]) write(copy, file, "export {};\n");
     }
-    write(copy, "packages/base/src/errors.ts", "export const errors = 1;\n");
     write(copy, "packages/protocol/src/gossip/errors.ts", "export const errors = 1;\n");
     write(copy, "packages/protocol/src/gossip/planted.ts", 'import "../wire/planted.js";\n');
     for (const file of [".dependency-cruiser.cjs", "tsconfig.base.json", "package.json"])

@@ -21,8 +21,9 @@ const WIDTH = 150;
 export function nodeOptionsSource() {
   return [
     "// Written by `node scripts/generate-docs.mjs` from config/option-table.ts.",
-    'import type { KeepLimits } from "@meshwork/events/types";',
+    "",
     'import type { MeshError } from "@meshwork/base";',
+    'import type { KeepLimits } from "@meshwork/events/types";',
     'import type { Logger, TelemetryOptions } from "./reporting-types.js";',
     "",
     "/**",

@@ -9,6 +9,7 @@
  * If `SHARES_ONLY` is set to a pattern, only the matching floods run.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { POOLS, shareOf } from "@meshwork/base";
 import * as protocol from "@meshwork/protocol";
 import { StreamTag } from "@meshwork/transport";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -33,8 +34,8 @@ const UNCHANGED = ["mqttRetained", "mqttDeliveries", "memberships"];
 const LIMITS = {
   memory: { perUser: SHARE_BYTES },
   ...Object.fromEntries(
-    Object.entries(protocol.POOLS)
-      .filter(([name, pool]) => !pool.isBytes && protocol.shareOf(pool) > SHARE_ITEMS && !UNCHANGED.includes(name))
+    Object.entries(POOLS)
+      .filter(([name, pool]) => !pool.isBytes && shareOf(pool) > SHARE_ITEMS && !UNCHANGED.includes(name))
       .map(([name]) => [name, { perUser: SHARE_ITEMS }]),
   ),
   // The node sends the calls of all HTTP clients as its own requests. As with the real limits, one client's calls must

@@ -3,6 +3,7 @@
  * and each built-in operation.
  */
 import { randomBytes } from "node:crypto";
+import { bytesToHex } from "@meshwork/base";
 import {
   decodePosition,
   encodeBatch,
@@ -102,7 +103,7 @@ function gossip({ link }: GreedyPeer, name: string, message: (n: number) => wire
 
 const gossipOf = (content: Uint8Array): wire.TopicMessage => ({
   kind: "gossip",
-  id: wire.bytesToHex(hash(content)),
+  id: bytesToHex(hash(content)),
   content,
   scope: { kind: "swarm", round: 1 },
 });

@@ -32,6 +32,7 @@ export {
 export { exitOnNodeFailure, onShutdown, printError } from "./process/shutdown.js";
 export { processTelemetry } from "./process/telemetry.js";
 export { commandReference, type MoreCommands, runCommand } from "./program.js";
+export { hideSecrets } from "./settings/hide-secrets.js";
 export { cleanWarnings, printToStderr } from "./terminal/clean-output.js";
 export type { Beside } from "./terminal/command.js";
 export {
@@ -46,7 +47,6 @@ export {
 } from "./terminal/command.js";
 export { describeFailure, EXIT, orUsageError, ReportedError, usage } from "./terminal/failure.js";
 export { duration } from "./terminal/format.js";
-export { hideSecrets } from "./terminal/hide-secrets.js";
 export { type Io, processIo } from "./terminal/io.js";
 export { ownLines, unmarked } from "./terminal/plain-text.js";
 export { Progress } from "./terminal/progress.js";

@@ -4,8 +4,8 @@ import { ROWS, type Settings, settingsOf, type TableRow } from "@meshwork/node/p
 import { Command } from "commander";
 import { expect, test } from "vitest";
 import { givenFlags, withFlags } from "../commands/support/node-flags.js";
-import { withoutSecrets } from "../terminal/hide-secrets.js";
 import { FLAGS, flagsOf } from "./flags.js";
+import { withoutSecrets } from "./hide-secrets.js";
 import { startOf } from "./last-start.js";
 import { isSecret } from "./secrets.js";
 import { mergeSettings, pathsIn } from "./settings.js";

@@ -9,7 +9,6 @@ import { Empty, FailureNote } from "../parts/section.js";
 import { PATIENT, RepairDialog } from "../repairs/repair-dialog.js";
 import { useRepairs } from "../repairs/use-repairs.js";
 import { ACTIONS_HEAD, ActionsCell, Table } from "../tables/table.js";
-import { isInternal } from "../topics/topic-kinds.js";
 import { ValueDialog } from "./value-dialog.js";
 
 /** The console needs some time to load a large table. Until it has finished, the page polls at this interval. */
@@ -25,7 +24,7 @@ export function KeyTable({ table }: { readonly table: TopicView }) {
   const { data, receivedAtMs, failure, refresh } = useSlowApi(targetOf("GET /api/topics/table", { query }), version);
   const { mayRepair: mayWrite, asked, ask, handlers, note } = useRepairs<Asked>(refresh);
   // Internal topics cannot be edited, because meshwork ignores the keys that a program sets in them.
-  const mayRepair = mayWrite && !isInternal(table);
+  const mayRepair = mayWrite && table.kind === "ordinary";
   useEffect(() => {
     if (data?.isCurrent !== false) return;
     const timer = setTimeout(refresh, LOADING_MS);

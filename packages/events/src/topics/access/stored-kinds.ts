@@ -17,7 +17,16 @@ import {
   recordKey,
   type TopicKind,
 } from "@meshwork/protocol";
-import type { Topics } from "../topics.js";
+import type { KeptSet } from "../kept-set.js";
+import type { ReadEvent } from "../reading/read-event.js";
+
+/** What this file needs of `Topics`. */
+interface StoredTopics {
+  readonly kept: KeptSet;
+  readonly readings: { events(key: string, query: { key: string; from: "disk" }): AsyncIterable<ReadEvent> };
+  readonly replicas: { ready(key: string): { readonly log: Log } | undefined };
+  at(key: string): { readonly kind: TopicKind };
+}
 
 /** Says who has written a log's oldest event. Resolves with undefined if the log is empty. */
 async function oldestAuthorOf(log: Log): Promise<"leader" | "hub" | "program" | undefined> {
@@ -37,7 +46,7 @@ export async function holdsFailedEvents(log: Log): Promise<boolean | undefined> 
 
 /** Whether the topic `owner` has this group. Only the keepers of `owner` know its groups; other nodes say false. */
 export async function hasGroup(
-  { kept, readings }: Pick<Topics, "kept" | "readings">,
+  { kept, readings }: Pick<StoredTopics, "kept" | "readings">,
   owner: string,
   group: string,
 ): Promise<boolean> {
@@ -54,10 +63,10 @@ export async function hasGroup(
  * retention. `Status` owns this object, which remembers one author for each log for as long as that log exists.
  */
 export class StoredKinds {
-  readonly #topics: Topics;
+  readonly #topics: StoredTopics;
   readonly #authors = new WeakMap<Log, string>();
 
-  constructor(topics: Topics) {
+  constructor(topics: StoredTopics) {
     this.#topics = topics;
   }
 

@@ -6,7 +6,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { attempt } from "@meshwork/base";
-import { FLAGS } from "../settings/flags.js";
+import { FLAGS } from "./flags.js";
 
 const SECRET_OPTIONS = FLAGS.filter(({ row }) => row.isSecret).map(({ long }) => long);
 const DATABASE_WITH_PASSWORD = /^\s*postgres(ql)?:\/\/.*(:.*@|password=)/is;
