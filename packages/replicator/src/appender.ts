@@ -71,6 +71,8 @@ export class Appender {
   readonly #copies = new Copies();
   /** The number of appends that are waiting in `#prepare` for a keeper's answer or for free space. */
   #preparing = 0;
+  /** Resolves when each of these appends has been passed to the log or has failed. A later append waits for that. */
+  #prepared: Promise<void> = Promise.resolve();
 
   constructor(replicator: Replication) {
     this.#replicator = replicator;
@@ -112,14 +114,20 @@ export class Appender {
     // order.
     if (log.hasWritten && hasSpace && !isRefused && this.#preparing === 0) return void this.#store(events, how, done);
     this.#preparing++;
-    this.#prepare(how.timeoutMs)
-      .finally(() => {
-        this.#preparing--;
-      })
+    const earlier = this.#prepared;
+    const ended = this.#prepare(how.timeoutMs)
+      .then(() => earlier)
       .then(
-        () => this.#store(events, how, done),
-        (error) => done(error, "", 0),
+        () => {
+          this.#preparing--;
+          this.#store(events, how, done);
+        },
+        (error) => {
+          this.#preparing--;
+          done(error, "", 0);
+        },
       );
+    this.#prepared = earlier.then(() => ended);
   }
 
   /**
