@@ -60,6 +60,9 @@ export async function openFiles(options: LogFilesOptions, log: OpeningLog): Prom
     if (onlyCopies.count > 0) for (const name of stale) rescue.add(name, 0, true);
     await rescue.resume();
     await removeStale(options, log.files, stale, onlyCopies).catch(() => {});
+    // Store the markers before the new bound. That bound leaves out the events that an unreadable end hides, so after a
+    // crash only a marker could tell of them.
+    await rescue.mark().catch(() => {});
     // A log without files gives its bound up, unless that bound is the only record of lost events.
     const isOnlyRecord = log.files.all.length === 0 && log.files.lost.count > 0;
     if (options.bound !== undefined) await log.keepBound(options.bound, isOnlyRecord ? undefined : bound);
