@@ -10,7 +10,7 @@
 import { createHash } from "node:crypto";
 import { clientUser, type Hold, MeshError, type Share, type Shares } from "@meshwork/base";
 import type { Events, Topic } from "@meshwork/events";
-import type { EventName } from "@meshwork/log";
+import { type EventName, isDiskFault } from "@meshwork/log";
 import { decodeEvent, isLabelled, PRODUCT_HEADER, requestNameOf } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
@@ -253,7 +253,8 @@ export class Repeats {
         );
     } catch (error) {
       release(known);
-      throw error;
+      if (error instanceof MeshError || !isDiskFault(error)) throw error;
+      throw new MeshError("MESH_E_DATA_DIR", `topic ${topic.key}: ${(error as Error).message}`, { cause: error });
     }
     // Keep the requests that are already in memory, because they may still be running.
     for (const [client, requests] of before ?? []) {

@@ -201,7 +201,7 @@ export class Readings {
         losses: this.#lossesOf(running.key, query, position),
         awaitsRepair: query.awaitsRepair || query.failsOnLoss || query.onLoss !== undefined,
       };
-      if (!signal.aborted) yield* this.#readReplica(running.key, reading, from);
+      if (!signal.aborted) yield* this.#readReplica(running.key, reading, query);
       // Fail an aborted read, or the program would believe that it has read the whole topic.
       if (isFailure(signal.reason) || (!live && signal.reason !== LOOP_LEFT)) signal.throwIfAborted();
     } catch (error) {
@@ -226,7 +226,7 @@ export class Readings {
     return new ReadLosses({ name, position, sinceMs, key, live, onLoss });
   }
 
-  async *#readReplica(key: string, reading: Reading, from: ReadQuery["from"]): Batches {
+  async *#readReplica(key: string, reading: Reading, { from, failsOnLoss }: ReadQuery): Batches {
     const { host, kept, tenants, replicas } = this.#options;
     if (kept.has(key)) tenants.check(key);
     const waiting = this.#options.beforeRead(key, reading.signal, reading.share);
@@ -239,6 +239,9 @@ export class Readings {
     tracker?.onStart(position);
     try {
       const { beginning, signal } = reading;
+      // The read has to include this node's own events, and an unreadable end of the log may hide some of them.
+      if (failsOnLoss && !live && from !== "disk" && !replica.log.isEndKnown)
+        throw new MeshError("MESH_E_DATA_DIR", `the disk cannot read the end of the log of ${key}`);
       const lacksArchive = !live && from !== "disk" && replica.archiveFailure !== undefined;
       // A read with `last` or `since` adds the events that it skips to its position, so it is checked first. Any other
       // read is checked at its end, because another keeper may supply the archived events.
