@@ -1,13 +1,17 @@
-import { damageText, textsOf } from "@meshwork/events/testing";
-import { expect, test } from "vitest";
+import { damageText, replace, textsOf } from "@meshwork/events/testing";
+import { expect, onTestFinished, test } from "vitest";
+import { Devices } from "./devices.js";
 import { HttpPorts, type HttpRequest } from "./http-port.js";
 import { runHubs } from "./run-hubs.js";
 import { HubWorld } from "./world.js";
 
 test.each([
-  ["confirm-only-what-was-sent", 1, "http/skipped"],
-  ["recall-keys", 1, "http/stored-twice"],
+  ["confirm-only-what-was-sent", 3, "http/skipped"],
+  ["recall-keys", 3, "http/stored-twice"],
 ] as const)("without the rule %s, seed %i shows %s", async (omit, seed, verdict) => {
+  // Run no MQTT devices, so that a change of the hub does not change what these seeds do.
+  for (const name of ["onStart", "step", "finish"] as const)
+    onTestFinished(replace(Devices, name, () => async () => {}));
   const plan = { hasHttp: true, faults: ["crash"], damages: [], faultChance: 0.4 } as const;
   const { findings } = await runHubs({ seed, omit, plan });
   expect(findings.map((finding) => finding.verdict)).toContain(verdict);
@@ -92,4 +96,20 @@ test("a repeated request stores nothing twice if the node has lost only its firs
     expect(await statusOf(ports, "node1", order("first", '"tea"', '"other"'))).toBe(422);
     await statusOf(ports, "node1", order("first", '"tea"', '"cake"', '"milk"'));
     expect(await textsOf(mesh.machine("node1").node!, "sales")).toEqual(['"tea"', '"cake"', '"milk"']);
+  }));
+
+test("an export fails while an unreadable log may hide the node's own events, also after a second crash", () =>
+  withPorts(async ({ mesh }, ports) => {
+    const machine = mesh.machine("hub1");
+    mesh.split("hub1");
+    await statusOf(ports, "hub1", { ...order("first", "1"), url: "/topics/sales" });
+    machine.drive.setFailingReads((path) => path.endsWith(".log"));
+    for (let crashes = 0; crashes < 2; crashes++) {
+      machine.node!.crash();
+      await mesh.until(() => machine.isRunning);
+      await mesh.sleep(300);
+    }
+    mesh.heal();
+    expect(await statusOf(ports, "hub1", { method: "GET", url: "/topics/sales?live=0" })).toBe(507);
+    expect(await statusOf(ports, "hub1", order("first", "1"))).toBe(507);
   }));
