@@ -277,8 +277,7 @@ export class Publications {
   release({ packetId }: Ack): void {
     const { broker, session, write, fail } = this.#peer;
     const known = session.received.get(packetId);
-    session.received.delete(packetId);
-    session.releasedN = Math.max(session.releasedN, known?.n ?? 0);
+    const hasChanged = session.release(packetId);
     // Answer with success even if the session does not have this packet id. In that case the client is repeating its
     // PUBREL because it has missed the first PUBCOMP. Some clients would treat any other reason code as a failed
     // message.
@@ -286,7 +285,7 @@ export class Publications {
     // Send the PUBCOMP only after the message has been dispatched. A client that subscribes to the topic to which it
     // publishes expects the message before the PUBCOMP.
     const afterOffer = () => (known?.n ? broker.dispatcher.feed.afterOwn(known.n, complete) : complete());
-    if (session.isLasting && known !== undefined) broker.sessions.saved(session).then(afterOffer, fail);
+    if (session.isLasting && hasChanged) broker.sessions.saved(session).then(afterOffer, fail);
     else afterOffer();
   }
 }

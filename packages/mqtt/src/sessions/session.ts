@@ -245,6 +245,17 @@ export class Session {
     });
   }
 
+  /** Handles a PUBREL. Returns whether the session has changed, and so must be stored before the PUBCOMP. */
+  release(packetId: number): boolean {
+    const known = this.received.get(packetId);
+    this.received.delete(packetId);
+    // After a crash, the id may belong to an event that the disk could not read. A later search must not find that
+    // event, because the hub would take the client's next message with this id for a repeat.
+    const isUnread = known === undefined && this.hasCrashed && [...this.received.values()].every(isListed);
+    this.releasedN = Math.max(this.releasedN, isUnread ? this.#feed.ownN : (known?.n ?? 0));
+    return known !== undefined || isUnread;
+  }
+
   notePublished(topic: string): void {
     this.published.count++;
     this.published.topic = topic;
@@ -325,8 +336,8 @@ export class Session {
       released: this.releasedN,
       // List the QoS 2 messages from the client that await their PUBREL. Leave out a message if the hub may not have
       // acknowledged it with a PUBREC yet, because the client resends such a message.
-      received: [...this.received].flatMap(([packetId, { n, isRecalled }]) =>
-        n === undefined || isRecalled ? [] : [[packetId, n] as const],
+      received: [...this.received].flatMap(([packetId, each]) =>
+        isListed(each) ? [[packetId, each.n!] as const] : [],
       ),
       // If the stored session has the flag `hasCrashed`, it may not list all QoS 2 messages that the client has sent.
       // The hub then searches the log for them when the client resumes. The flag is set after a crash. It is also set
@@ -347,5 +358,7 @@ export class Session {
     this.pump();
   }
 }
+
+const isListed = ({ n, isRecalled }: ReceivedMessage): boolean => n !== undefined && !isRecalled;
 
 const tooSlow = (how: string) => new LimitError(Reason.quotaExceeded, `it reads too slowly ${how}`, "queuedMessages");
