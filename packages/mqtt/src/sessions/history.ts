@@ -46,6 +46,9 @@ export class History {
   readonly #startedAtMs: number;
   #begunMs = 0;
   #events = new Position();
+  /** The events that were on the local disk at startup. */
+  #stored = new Position();
+  #isRestored = false;
   #met = new Set<string>();
   #isPulling = false;
   #stopListening = () => {};
@@ -58,7 +61,7 @@ export class History {
 
   /** `stored` holds the events that were on the local disk at startup, before any replication. */
   start(stored: Position): void {
-    const { clock, store, self, directory } = this.#options;
+    const { topic, clock, store, self, directory } = this.#options;
     const note = store.readNote<Note>(BEGUN);
     // The hub has run before if it finds any of these: the stored time of its first start (`note`), stored sessions, or
     // events that it wrote. Checking only `note` would miss a hub that ran an earlier version or was killed during its
@@ -72,7 +75,15 @@ export class History {
       this.#events.merge(positionFromText(note.history));
       this.#met = new Set(Array.isArray(note.met) ? note.met : []);
     }
-    this.#stopListening = directory.onChange(() => void this.#pull());
+    this.#stored = stored;
+    const stopRestores = topic.onOwnEventsRestored(() => {
+      this.#isRestored = true;
+    });
+    const stopChanges = directory.onChange(() => void this.#pull());
+    this.#stopListening = () => {
+      stopRestores();
+      stopChanges();
+    };
     void this.#pull();
   }
 
@@ -148,6 +159,8 @@ export class History {
   has(event: ReadEvent): boolean {
     const { id } = event.from;
     if (!this.#isBefore(event.time)) return false;
+    // Unless other nodes have sent this node's events back, the hub has written the event while its clock was behind.
+    if (id === this.#options.self && !this.#isRestored) return event.isIn(this.#stored);
     if (!this.#met.has(id)) this.#meetIfProgram(id);
     return !this.#met.has(id) || event.isIn(this.#events);
   }
