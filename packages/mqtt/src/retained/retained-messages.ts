@@ -83,7 +83,7 @@ export class RetainedMessages {
         onValue: (owner, count, topic) => shares.pool("stored").add(owner, count * memoryOfLevels(topic)),
       },
       onKey: (topic, isPresent) => (isPresent ? this.#index.add(topic) : this.#index.remove(topic)),
-      onChange: (topic, value) => this.#valueArrived(topic, value),
+      onChange: (topic, value, writtenMs) => this.#valueArrived(topic, value, writtenMs),
     });
     this.writes = new ValueWrites(clock, this.#values, options.onError);
     this.early = new EarlyValues(clock, (topic, value) => this.#announce(topic, value));
@@ -225,9 +225,10 @@ export class RetainedMessages {
     return value !== undefined && value.order <= changes ? this.#messageOf(topic, value) : undefined;
   }
 
-  #valueArrived(topic: string, value: Value): void {
+  /** A value is written after its event, whereas the `changedAtMs` of a will can be much earlier than its event. */
+  #valueArrived(topic: string, value: Value, writtenMs: number): void {
     if (!isNews(value, this.#values.lastOf(topic)) || !isNews(value, this.early.get(topic))) return;
-    if (this.#options.isHistory(writerOfId(value.id), value.changedAtMs)) this.#announce(topic, value);
+    if (this.#options.isHistory(writerOfId(value.id), writtenMs)) this.#announce(topic, value);
     else this.early.set(topic, value);
   }
 

@@ -86,7 +86,7 @@ export interface StoredValuesOptions {
    * Called with each change that arrives after the store has started. If this callback is set, the store does not apply
    * the change by itself. To apply the change, pass it to the store's method `take`.
    */
-  readonly onChange?: (key: string, value: Value) => void;
+  readonly onChange?: (key: string, value: Value, writtenMs: number) => void;
   readonly onError: (error: unknown) => void;
 }
 
@@ -168,7 +168,10 @@ export class StoredValues {
     return last?.reached;
   }
 
-  #takeAll(events: readonly ReadEvent[], take = (key: string, value: Value): unknown => this.take(key, value)): void {
+  #takeAll(
+    events: readonly ReadEvent[],
+    take: StoredValuesOptions["onChange"] = (key, value) => this.take(key, value),
+  ): void {
     const { isPrivate = false, self } = this.#options;
     for (const event of events) {
       const { key, labels, changedAtMs, id, from } = event;
@@ -176,7 +179,7 @@ export class StoredValues {
       const counts = !isPrivate || (from.id === self && labels?.changedAtMs !== undefined);
       const content = counts ? this.#large.decode(event) : undefined;
       if (key !== undefined && content !== undefined)
-        take(key, { ...content, expiresAtMs: labels?.expiresAtMs, changedAtMs, id });
+        take(key, { ...content, expiresAtMs: labels?.expiresAtMs, changedAtMs, id }, event.time);
     }
   }
 
