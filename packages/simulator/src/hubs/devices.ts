@@ -47,7 +47,8 @@ export class Devices implements Workload {
     const { plan, random, keepers } = world;
     this.#world = world;
     this.#hubs = keepers.map((machine) => new Hub(world, machine));
-    const filters = { [FILTERS.plain]: 2, [FILTERS.retained]: 2, [FILTERS.wills]: 2 } as const;
+    const qos = random.pick([1, 2] as const);
+    const filters = { [FILTERS.plain]: qos, [FILTERS.retained]: qos, [FILTERS.wills]: qos };
     for (const hub of this.#hubs) this.#add(hub, { ...STEADY, id: "monitor", isPersistent: true, filters });
     for (let n = 1; n <= plan.devices; n++) {
       const current = this.#add(random.pick(this.#hubs), this.#drawHabits(`d${n}`));

@@ -9,6 +9,8 @@ import { type HubWorld, TOPICS } from "./world.js";
 
 /** A write that has begun is on the disk after this time. */
 export const WRITE_MS = 100;
+/** Before its first write to a topic, a node waits up to this long for keepers that may have events that it has lost. */
+export const FIRST_WRITE_MS = 6_000;
 /** A busy hub writes a message with QoS 0 within this time. */
 export const BATCH_MS = USUAL_LIMITS.batchMs + WRITE_MS;
 /** A hub stores the progress of its sessions, and retries failed writes, at least this often. */
@@ -28,8 +30,9 @@ export class Hub {
   readonly machine: VirtualMachine;
   /** Undefined while the hub is off, starts or has closed its port. */
   port: Port | undefined;
-  /** The times at which the hub's processes have ended. */
-  readonly ends: { readonly atMs: number; readonly isCrash: boolean }[] = [];
+  firstStartMs = Number.POSITIVE_INFINITY;
+  /** The times at which the broker has ended. A broker that stops begins its last writes at `stopMs`. */
+  readonly ends: { readonly atMs: number; readonly stopMs?: number }[] = [];
   readonly #world: HubWorld;
 
   constructor(world: HubWorld, machine: VirtualMachine) {
@@ -47,6 +50,8 @@ export class Hub {
       log(String(error));
       if (!(error instanceof MeshError) && !isOfDisk(error)) world.find("ends/uncaught", stackOf(error));
     };
+    this.firstStartMs = Math.min(this.firstStartMs, world.nowMs);
+    let hasStopped = false;
     const streams = new Set<Duplex>();
     const starting = Broker.start({
       ...{ events: node.events, clock, random, self: node.id, name: node.name, directory: node.members },
@@ -80,11 +85,16 @@ export class Hub {
         await node.life.sleep(1);
         for (const stream of streams) stream.destroy();
       },
-      flush: async () => (await starting).broker.end(),
+      flush: async () => {
+        const stopMs = world.nowMs;
+        await (await starting).broker.end();
+        hasStopped = true;
+        if (node.life.isAlive) this.ends.push({ atMs: world.nowMs, stopMs });
+      },
     });
     void node.ended.then(() => {
       this.port = undefined;
-      this.ends.push({ atMs: world.nowMs, isCrash: !node.hasLeft });
+      if (!hasStopped) this.ends.push({ atMs: world.nowMs });
     });
   }
 
@@ -114,14 +124,14 @@ export class Hub {
   mayHaveLost(atMs: number, withinMs: number): boolean {
     const end = this.ends.find((each) => each.atMs >= atMs);
     const dueMs = this.after(atMs, withinMs);
-    return end !== undefined && ((end.isCrash && end.atMs <= dueMs) || this.endedFull(atMs, dueMs));
+    return end !== undefined && ((end.stopMs === undefined && end.atMs <= dueMs) || this.endedFull(atMs, dueMs));
   }
 
   /** Whether the disk was full at some time from `fromMs` to `toMs`, and the process ended before it could retry. */
   endedFull(fromMs: number, toMs: number): boolean {
     const end = this.ends.find((each) => each.atMs >= fromMs);
     if (end === undefined || !this.had("full", fromMs, toMs)) return false;
-    const retryMs = end.isCrash ? CHECKPOINT_MS : WRITE_MS;
+    const retryMs = end.stopMs === undefined ? CHECKPOINT_MS : end.atMs - end.stopMs + WRITE_MS;
     return this.#faults("full").some(
       (full) => full.fromMs <= end.atMs && this.after(full.toMs - STEP_BACK_MS, retryMs) >= end.atMs,
     );

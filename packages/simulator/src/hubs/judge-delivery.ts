@@ -2,7 +2,7 @@
  * Judges the promise "a sleeping client misses nothing". A message that a hub has acknowledged must reach every
  * persistent session that had subscribed with QoS 1 or 2 before the message was sent, and has not unsubscribed since.
  */
-import { WRITE_MS } from "./hub.js";
+import { FIRST_WRITE_MS } from "./hub.js";
 import { mayBeReplaced } from "./judge-retained.js";
 import { describe, FILTERS, type Message, matches, NEVER, type Subscription } from "./ledger.js";
 import { type Case, isLostToDamage, mayBeHistory } from "./verdicts.js";
@@ -10,9 +10,15 @@ import { type Case, isLostToDamage, mayBeHistory } from "./verdicts.js";
 export function judgeDelivery(trial: Case): void {
   const { ledger, clients, report } = trial;
   for (const { name, hub, lostSessions, inFlight, isAwake } of clients) {
-    // A hub sends the CONNACK before it has stored a new session.
-    for (const { begunMs, atMs } of lostSessions)
-      if (!hub.mayHaveLost(begunMs, WRITE_MS)) report.wrong("delivery/session-lost", `${name} at ${atMs} ms`);
+    for (const { begunMs, atMs } of lostSessions) {
+      // A hub sends the CONNACK before it has stored a new session, and the SUBACK afterwards.
+      const first = ledger.subscriptions.find(
+        (each) => each.client.name === name && each.fromMs >= begunMs && each.fromMs < atMs,
+      );
+      const isExcused =
+        first === undefined ? hub.mayHaveLost(begunMs, FIRST_WRITE_MS) : hub.endedFull(begunMs, first.fromMs);
+      if (!isExcused) report.wrong("delivery/session-lost", `${name} at ${atMs} ms`);
+    }
     for (const message of isAwake ? inFlight.values() : [])
       report.missing("delivery/never-acknowledged", describe(message));
   }

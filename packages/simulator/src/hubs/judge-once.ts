@@ -5,7 +5,7 @@
 import { BATCH_MS, CHECKPOINT_MS } from "./hub.js";
 import { mayBeReplaced } from "./judge-retained.js";
 import { describe, FILTERS, type Message, matches, NEVER, type Receipt } from "./ledger.js";
-import { type Case, isDamaged } from "./verdicts.js";
+import { type Case, isDamaged, wasUnreadable } from "./verdicts.js";
 
 export function judgeOnce(trial: Case): void {
   const { ledger, report } = trial;
@@ -20,6 +20,8 @@ export function judgeOnce(trial: Case): void {
     report.count(receipt.qos === 2 ? "receipts with QoS 2" : "other receipts");
     if (earlier !== undefined) judgeRepeat(trial, message, earlier, receipt);
     if (earlier !== undefined || isShared || message.delayMs !== undefined) continue;
+    // A new hub gets the retained messages from before its first start as values, which have no order.
+    if (message.retain && message.sentMs < client.hub.firstStartMs) continue;
     const pair = `${client.name} ${message.from.name}`;
     const later = newest.get(pair);
     if (later === undefined || later.serial < message.serial) newest.set(pair, message);
@@ -35,6 +37,7 @@ function judgeRepeat(trial: Case, message: Message, first: Receipt, second: Rece
   const isExcused =
     wasPublishedAgain(trial, message) ||
     isForgotten(first, second) ||
+    (message.retain && wasUnreadable(world, message, second.atMs)) ||
     (isShared && !world.history.isCalmSince(first.atMs)) ||
     // A client that returns gets the latest value of an MQTT topic that several sites have changed.
     (message.qos === 0 && first.wire !== second.wire && mayBeReplaced(world, ledger, message, "or replace"));
@@ -83,6 +86,7 @@ function judgeOvertaking({ world, ledger, report }: Case, message: Message, rece
       mayBeReplaced(world, ledger, message, "or replace")) ||
     // A message that the disk has lost comes when another hub has sent it back.
     isDamaged(world, message) ||
+    wasUnreadable(world, message, atMs) ||
     client.hub.had("lost-file", message.sentMs, atMs);
   if (isExcused) report.count("excused overtakings");
   else report.wrong("once/overtook", `${client.name} gets ${describe(message)} after ${describe(later)}`);

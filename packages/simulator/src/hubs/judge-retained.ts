@@ -7,7 +7,7 @@ import type { Client } from "./client.js";
 import { BATCH_MS } from "./hub.js";
 import { isLasting } from "./judge-delivery.js";
 import { describe, FILTERS, type Ledger, type Message, NEVER, type Receipt } from "./ledger.js";
-import { type Case, hasWrongClock, isDamaged, isLostToDamage, mayBeHistory } from "./verdicts.js";
+import { type Case, hasWrongClock, isDamaged, isLostToDamage, mayBeHistory, wasUnreadable } from "./verdicts.js";
 import type { HubWorld } from "./world.js";
 
 /** A hub dates a change up to this much after its clock, so that the change follows the changes that it knows. */
@@ -63,8 +63,7 @@ export function judgeRetained(trial: Case, probes: readonly Client[]): void {
     for (const probe of probes)
       if (valueAt(probe) !== value) report.missing("retained/hubs-differ", differs(probe, valueAt(probe)));
     // Without a value, either a deletion has won, or no change was stored.
-    const winners = value === undefined ? changes.filter(({ isDeletion }) => isDeletion) : [value];
-    const possible = winners.filter((winner) => !isBeaten(world, winner, changes));
+    const possible = candidatesFor(value, changes).filter((winner) => !isBeaten(world, winner, changes));
     if (possible.length === 0 && (value !== undefined || changes.some(isStored)))
       report.missing("retained/outdated", `${topic} ends with ${shown(value)}`);
     for (const client of clients) {
@@ -72,7 +71,7 @@ export function judgeRetained(trial: Case, probes: readonly Client[]): void {
       if (sinceMs === undefined) continue;
       report.count("retained views");
       const found = valueAt(client, sinceMs);
-      if (found !== value && !isLostInCrash(client, found, changes))
+      if (found !== value && !isLostInCrash(client, found, changes) && !isRepairedLate(world, client, found, changes))
         report.missing("retained/subscriber-differs", differs(client, found));
     }
   }
@@ -80,13 +79,30 @@ export function judgeRetained(trial: Case, probes: readonly Client[]): void {
 
 /** Whether the client may have got a change with QoS 0 that its hub has lost before storing it. */
 function isLostInCrash({ hub }: Client, found: Message | undefined, changes: readonly Message[]): boolean {
-  return (found === undefined ? changes.filter(({ isDeletion }) => isDeletion) : [found]).some(
+  return candidatesFor(found, changes).some(
     (change) =>
       change.from.hub === hub &&
       mayLackEvent(change) &&
       hub.mayHaveLost(change.receipts[0]?.atMs ?? change.sentMs, BATCH_MS),
   );
 }
+
+/** Whether the client may have got an outdated change last, because its event came back after damage. */
+function isRepairedLate(
+  world: HubWorld,
+  { hub }: Client,
+  found: Message | undefined,
+  changes: readonly Message[],
+): boolean {
+  return candidatesFor(found, changes).some(
+    (change) =>
+      isDamaged(world, change) || wasUnreadable(world, change, NEVER) || hub.had("lost-file", change.sentMs, NEVER),
+  );
+}
+
+/** Returns the changes that may have caused this value. Deletions cannot be told apart. */
+const candidatesFor = (value: Message | undefined, changes: readonly Message[]): Message[] =>
+  value === undefined ? changes.filter(({ isDeletion }) => isDeletion) : [value];
 
 /** Whether the hub passes the message on without storing it first. It does so with a will that its disk refuses. */
 const mayLackEvent = ({ qos, delayMs, from, sentMs }: Message): boolean =>

@@ -26,7 +26,7 @@ export interface HubPlan extends FaultPlan {
 
 /** Draws a random plan. The fields of `changes` override the drawn values. */
 export function drawPlan(random: Random, seed: number, changes: Partial<HubPlan>): HubPlan {
-  const hubs = random.pick([1, 2, 2, 2, 3]);
+  const hubs = random.pick([1, 1, 2, 2, 2, 2, 3]);
   const share = random.pick([0.1, 0.25, 0.25, 0.6]);
   const lastHubStarts = random.pick(["together", "together", "together", "during", "after"] as const);
   const needsCopy = random.chance(0.2);
@@ -34,10 +34,10 @@ export function drawPlan(random: Random, seed: number, changes: Partial<HubPlan>
     hubs,
     lastHubStarts: hubs === 1 ? "together" : lastHubStarts,
     hasHttp: seed % 8 === 1,
-    devices: random.intBetween(3, 6),
+    devices: random.intBetween(2, 5),
     copies: needsCopy && hubs - Number(lastHubStarts !== "together") > 1 ? 1 : 0,
     queuedBytes: random.pick([1_024, 2 ** 20, 2 ** 20]),
-    fileBytes: random.pick([2, 8, 32]) * 1024,
+    fileBytes: random.pick([4, 32, 64]) * 1024,
     hasShared: random.chance(0.3),
     faultChance: random.pick([0.15, 0.3, 0.5]),
     faults: FAULTS.filter(() => random.chance(share)),

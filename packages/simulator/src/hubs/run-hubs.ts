@@ -13,7 +13,7 @@ import type { HubPlan } from "./plan.js";
 import { HUB_FAULTS, type HubFault } from "./planted-faults.js";
 import { HubWorld } from "./world.js";
 
-const STEPS = 24;
+const STEPS = 20;
 const MAX_RUN_MS = 3_600_000;
 /** A hub with an empty disk waits 5 s for the values of other keepers. */
 const FIRST_START_MS = 7_000;

@@ -47,6 +47,10 @@ export const isLostToDamage = (world: HubWorld, message: Message): boolean =>
   world.casualtiesOf(TOPICS.mqtt).destroyed.has(message.isDeletion ? -1 : message.serial) ||
   (isDamaged(world, message) && !world.history.isCalmSince(message.sentMs));
 
+/** Whether any hub has failed to read its log between the sending of the message and `untilMs`. */
+export const wasUnreadable = ({ history }: HubWorld, { sentMs }: Message, untilMs: number): boolean =>
+  history.since(sentMs).some(({ kind, fromMs }) => kind === "unreadable" && fromMs <= untilMs);
+
 export const hasWrongClock = ({ mesh }: HubWorld): boolean =>
   mesh.machines.some(({ clockErrorMs }) => clockErrorMs !== 0);
 
