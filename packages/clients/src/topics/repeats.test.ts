@@ -29,6 +29,29 @@ test("the names of events that come back after a restored backup are known again
   expect(await linesOf()).toBe(1);
 });
 
+test("all waiting requests know the names of events that come back during the search", async () => {
+  let [onRestored, events] = [() => {}, [] as Uint8Array[]];
+  const shares = new Shares();
+  const repeats = new Repeats(shares);
+  const topic = {
+    key: "m/sales",
+    onOwnEventsRestored: (listener: () => void) => {
+      onRestored = listener;
+      return () => {};
+    },
+    async *ownEvents() {
+      for (const event of events) yield { name: { incarnation: "a", n: 1 }, event };
+    },
+    mayRegainOwnEvents: async () => {
+      events = [encodeEvent({ headers: { "idempotency-key": headerOf(name) }, body })];
+      onRestored();
+      return false;
+    },
+  };
+  const linesOf = () => repeats.inTurn(topic, name, shares.own, async ({ lines }: Progress) => lines);
+  expect(await Promise.all([linesOf(), linesOf()])).toEqual([1, 1]);
+});
+
 test("one client's names do not push out those of another, in the same topic or by using many topics", async () => {
   const shares = new Shares();
   const repeats = new Repeats(shares);

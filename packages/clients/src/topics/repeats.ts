@@ -171,15 +171,24 @@ export class Repeats {
     share: Share,
     work: (progress: Progress) => Promise<T>,
   ): Promise<T> {
-    let all = await this.#of(topic, client, share);
-    // The search may have passed the place of events that have come back meanwhile.
-    while (this.#known.get(topic.key)?.isStale) all = await this.#of(topic, client, share);
+    let search: Promise<TopicRequests>;
+    let all: TopicRequests;
+    do {
+      search = this.#of(topic, client, share);
+      all = await search;
+    } while (this.#isOutdated(topic.key, search));
     const own = this.#requestsOf(all, client);
     const request = own.get(name) ?? newRequest();
     own.set(name, request);
     const done = request.running.then(() => work(request.progress));
     request.running = done.then(ignore, ignore);
     return done;
+  }
+
+  /** Whether events have come back since this search of the log began, so that it may have missed their keys. */
+  #isOutdated(key: string, search: Promise<TopicRequests>): boolean {
+    const known = this.#known.get(key);
+    return known !== undefined && (known.isStale || known.requests !== search);
   }
 
   #requestsOf(all: TopicRequests, client: string): ClientRequests {
