@@ -79,14 +79,15 @@ const OWN_COMMANDS: CommandGroups = {
   "Help:": [addManual, addCompletion],
 };
 
+const HELP_COMMAND = ["help [command]", "show help for a command"] as const;
+
 /** Builds the command tree for a command line that begins with `name`. */
 async function createProgram(context: CommandContext, moreCommands: MoreCommands, name?: string): Promise<Command> {
   const program = new Command("mesh");
   program
     .description("meshwork: a peer-to-peer mesh that stores and streams events")
     .version(VERSION, "-V, --version", "print the version")
-    .commandsGroup("Help:")
-    .helpCommand("help [command]", "show help for a command")
+    .helpCommand(...HELP_COMMAND)
     .configureOutput({
       writeOut: (text) => context.io.out(ownLines(text)),
       writeErr: (text) => context.io.err(ownLines(text)),
@@ -108,6 +109,8 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
   // `mesh completion` lists all commands. So do the help and the error for an unknown command.
   const isOwn = name !== "completion" && program.commands.some((command) => command.name() === name);
   if (!isOwn) addCommands(program, context, await moreCommands());
+  // Subcommands have inherited the first `help` command, which has no heading. Only the program's own gets one.
+  program.commandsGroup("Help:").helpCommand(...HELP_COMMAND);
   readAsTyped(program);
   return program;
 }

@@ -45,6 +45,7 @@ test.each(COMMANDS)("mesh %s --help exits 0 and shows examples", async (command)
   expect(exitCode).toBe(0);
   expect(out).toContain(`Usage: mesh ${command}`);
   expect(out).toContain(`  $ `);
+  expect(out).not.toContain("\nHelp:");
   expect(err).toBe("");
 });
 
