@@ -1,20 +1,16 @@
 /** Makes docs/commands.md from the help texts of the `mesh` command. */
-import { code, prose, required, sentence, table, underHeadings } from "./markdown.mjs";
-
-const HEADINGS = {
-  "Run nodes": /^mesh (init|node|console|up|key|seed|backup|restore)\b/,
-  "Events and tables": /^mesh (append|read|table|topics|sink|archive)\b/,
-  "Requests and live messages": /^mesh (send|publish|subscribe|cp)\b/,
-  "Access control": /^mesh (authority|invite|admit|revoke|rules|link|unlink|client)\b/,
-  "Inspect a mesh": /^mesh (status|members|sites|meshes|events|describe|ping|netcheck|trace|profile)\b/,
-  "Test a mesh": /^mesh (lab|chaos|soak|test)\b/,
-  Help: /^mesh (manual|completion)\b/,
-};
+import { code, prose, required, sentence, table } from "./markdown.mjs";
 
 /** @param {import("../../packages/cli/src/reference.js").CommandReference[]} reference */
 export function commandsPage([, ...commands]) {
   const byName = new Map(commands.map((command) => [command.name, command]));
-  const sections = underHeadings(HEADINGS, byName.keys());
+  // The page has the same headings as `mesh --help`. A subcommand stands under the heading of its command.
+  const groupOf = (name) => byName.get(name.split(" ", 2).join(" ")).group;
+  const names = [...byName.keys()];
+  const sections = [...new Set(names.map(groupOf))].map((group) => [
+    group.replace(/:$/, ""),
+    names.filter((name) => groupOf(name) === group),
+  ]);
   const link = (name) => `[${name.slice("mesh ".length)}](#${name.replaceAll(" ", "-")})`;
   const overview = sections.map(([heading, names]) => [
     heading,

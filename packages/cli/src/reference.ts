@@ -16,6 +16,8 @@ export interface ParameterReference {
 export interface CommandReference {
   /** The whole name, such as `mesh client add`. */
   readonly name: string;
+  /** The heading under which `mesh --help` lists the command. It is empty for a subcommand. */
+  readonly group: string;
   readonly usage: string;
   readonly text: string;
   readonly parameters: readonly ParameterReference[];
@@ -39,6 +41,7 @@ export function referenceOf(command: Command, name: string = command.name()): Co
   return [
     {
       name,
+      group: command.helpGroup(),
       usage: help.commandUsage(command),
       text: command.description(),
       parameters: [...args, ...flags],
