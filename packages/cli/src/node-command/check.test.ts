@@ -128,6 +128,8 @@ test.each<[string | Uint8Array, string]>([
   ["MESH_BIND_ADDR=everywhere", "MESH_BIND_ADDR"],
   ["MESH_HTTP=everywhere", "MESH_HTTP"],
   ["MESH_MQTT=192.0.2.1:1883", "unencrypted"],
+  ["MESH_MQTT_KEY=gone.pem\nMESH_MQTT=1883", "must be given together"],
+  ["MESH_HTTP_CERTIFICATE=gone.pem\nMESH_HTTP_KEY=gone.pem\nMESH_HTTP=8080", "MESH_HTTP_CERTIFICATE: ENOENT"],
   ["MESH_DEMO=maybe", "must be 0 or 1"],
   ["MESH_TICKET_FILE=gone.txt", "ENOENT"],
   ["MESH_AUTHORITY=gone.authority", "gone.authority"],

@@ -30,16 +30,17 @@ const COLUMNS: readonly Column<Row>[] = [
   { title: "VALUE", cell: ({ value }) => (value === "" ? "(empty, so the default applies)" : (value ?? "(secret)")) },
 ];
 
-const FILES = variablesWhere(({ isFile, isCheckedOnUse }) => isFile && !isCheckedOnUse);
-
 export async function checkNode(context: CommandContext, plan: Plan, isJson: boolean): Promise<void> {
   const { env } = plan.io;
   warnOfUnknownVariables(env);
   const { options } = processSettings(plan);
   const { mesh, type, dataDir, authorities, isLeaf, archive } = resolveOptions(options, env);
   if (archive !== undefined) openBucket(archive).close();
-  for (const variable of FILES) checkFile(variable, env[variable]);
-  const parts = await planParts(options, env, plan.io);
+  const parts = await planParts(options, env, plan.io).catch((error: Error) => {
+    // If a part cannot read one of its files, prefer the error that names the file's variable.
+    if (error.cause !== undefined) checkFiles(env);
+    throw error;
+  });
   checkLeafOptions(resolveOptions(parts.options, env));
   const getsPass = options.ticket !== undefined || authorities.length > 0;
   if (isLeaf && !getsPass && readMembership(dataDir)?.meshes.get(mesh)?.pass === undefined)
@@ -50,6 +51,7 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
   logEnvironment({}, env);
   for (const address of listItems(withLoopback(env.MESH_BIND_ADDR ?? ""))) checkAddress("MESH_BIND_ADDR", address);
   if (env.MESH_HEALTH !== undefined) checkAddress("MESH_HEALTH", env.MESH_HEALTH);
+  checkFiles(env);
   for (const path of authorities.filter((one) => !/^[0-9a-f]{64}$/.test(one))) checkFile("MESH_AUTHORITY", path);
 
   const suitsSystemd = checkForSystemd(plan);
@@ -90,6 +92,11 @@ function checkAddress(variable: string, address: string): void {
   const parsed = parseListenAddress(address);
   if ("why" in parsed)
     throw new MeshError("MESH_E_BAD_OPTION", `${variable} has ${JSON.stringify(address)}: ${parsed.why}`);
+}
+
+function checkFiles(env: Plan["io"]["env"]): void {
+  for (const variable of variablesWhere(({ isFile, isCheckedOnUse }) => isFile && !isCheckedOnUse))
+    checkFile(variable, env[variable]);
 }
 
 function checkFile(variable: string, path: string | undefined): void {
