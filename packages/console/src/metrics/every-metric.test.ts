@@ -156,6 +156,18 @@ test("with telemetry, each reported figure is served", async () => {
   }
 });
 
+test("the frames sent and received of one kind stand together", async () => {
+  const { harness, scrape } = await start();
+  const reporter = startReporter(harness, office);
+  onTestFinished(reporter.stop);
+  await reporter.report({ frames: { gossip: [1, 2, 3, 4], probe: [5, 6, 7, 8] } });
+  const families = await scrape();
+  for (const name of ["meshwork_node_frames_total", "meshwork_mesh_frames_total"]) {
+    const directions = families.get(name)?.samples.map(({ labels }) => labels.direction);
+    expect(directions, name).toEqual(["sent", "received", "sent", "received"]);
+  }
+});
+
 test("a deleted topic disappears with the next answer, even if an old report still lists it", async () => {
   const { harness, answers, polled, pass } = await start();
   const reporter = startReporter(harness, office);

@@ -58,8 +58,11 @@ export class MeshTotals {
     };
     const restarted = before !== undefined && before.startedAtMs !== report.startedAtMs;
     const since = restarted ? undefined : (before ?? report);
-    for (const [name, field, direction] of TRAFFIC)
-      for (const [kind, now] of report[field] ?? []) count(name, { kind, direction }, now, since?.[field]?.get(kind));
+    for (const kind of new Set(TRAFFIC.flatMap(([, field]) => [...(report[field]?.keys() ?? [])])))
+      for (const [name, field, direction] of TRAFFIC) {
+        const now = report[field]?.get(kind);
+        if (now !== undefined) count(name, { kind, direction }, now, since?.[field]?.get(kind));
+      }
     for (const [direction, now] of report.connectionsOpened ?? [])
       count("meshwork_mesh_connections_opened_total", { direction }, now, since?.connectionsOpened?.get(direction));
     for (const [reason, now] of report.connectionsClosed ?? [])

@@ -27,20 +27,28 @@ export function writeNode(out: Exposition, name: string, node: KnownNode, nowMs:
   out.add("meshwork_node_record_age_seconds", labels, seconds(ageOf(record, nowMs)));
   out.add("meshwork_node_report_age_seconds", labels, seconds(ageOf(report, nowMs)));
   out.add("meshwork_node_stats_age_seconds", labels, seconds(ageOf(stats, nowMs)));
-  for (const [field, row] of NODE_ROWS)
-    write(out, row, labels, status.last(field) ?? (record && row.estimate?.(record.value)));
   if (report?.value.peerRtt) out.summary(METRIC.peerRtt.prometheus as MetricName, labels, report.value.peerRtt);
+  write(out, labels, NODE_ROWS, (field, row) => status.last(field) ?? (record && row.estimate?.(record.value)));
   for (const [topic, { figures }] of [...status.lastTopics()].slice(0, MAX_LABEL_VALUES))
-    for (const [field, row] of TOPIC_ROWS) write(out, row, { ...labels, topic }, figures[field]);
+    write(out, { ...labels, topic }, TOPIC_ROWS, (field) => figures[field]);
 }
 
-function write(out: Exposition, row: Metric, labels: Labels, figure: Figure | undefined): void {
-  if (figure === undefined || row.prometheus === "") return;
-  const add = (value: number, own?: Labels) => {
+function write<Field, Row extends Metric>(
+  out: Exposition,
+  labels: Labels,
+  rows: readonly (readonly [Field, Row])[],
+  read: (field: Field, row: Row) => Figure | undefined,
+): void {
+  const series = rows.flatMap(([field, row]) => {
+    const figure = row.prometheus === "" ? undefined : read(field, row);
+    if (typeof figure !== "object") return figure === undefined ? [] : { row, at: 0, value: figure, own: {} };
+    return [...figure].slice(0, MAX_LABEL_VALUES).map(([label, value], at) => {
+      return { row, at, value, own: { [row.label![1]]: label } };
+    });
+  });
+  // The rows of one family take turns, so that the frames sent and received of one kind stand together.
+  for (const { row, value, own } of series.sort((one, other) => one.at - other.at))
     if (value > 0 || !row.omitsZero) out.add(row.prometheus as MetricName, { ...labels, ...own, ...row.labels }, value);
-  };
-  if (typeof figure === "number") add(figure);
-  else for (const [label, value] of [...figure].slice(0, MAX_LABEL_VALUES)) add(value, { [row.label![1]]: label });
 }
 
 function seconds(ms: number | undefined): number | undefined {

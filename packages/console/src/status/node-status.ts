@@ -118,20 +118,16 @@ export class NodeStatus {
 
   /** Returns the newest value of a figure, however old it is. */
   last<Field extends NodeField>(field: Field): NodeFigures[Field] | undefined {
-    return this.#newest(readersOf(field), Number.NEGATIVE_INFINITY)?.value;
+    return this.computed(readersOf(field), Number.NEGATIVE_INFINITY)?.value;
   }
 
   /** Returns the newest value of a figure among the sources that are current. */
   current<Field extends NodeField>(field: Field, nowMs: number): Aged<NonNullable<NodeFigures[Field]>> | undefined {
-    return this.#newest(readersOf(field), nowMs);
+    return this.computed(readersOf(field), nowMs);
   }
 
   /** Like `current`, for a figure that is computed from several fields of one source. */
   computed<T>(readers: Readers<T>, nowMs: number): Aged<T> | undefined {
-    return this.#newest(readers, nowMs);
-  }
-
-  #newest<T>(readers: Readers<T>, nowMs: number): Aged<T> | undefined {
     let newest: { value: T; atMs: number } | undefined;
     const consider = <S>(source: Arrived<S> | undefined, read: ((source: S) => T | undefined) | undefined) => {
       if (source === undefined || currentOf(source, nowMs) === undefined) return;
