@@ -51,7 +51,7 @@ interface PlannedParts {
 }
 
 /**
- * Checks the settings of all wanted parts, and opens nothing. `command` is set for `mesh node`. Throws the error of the
+ * Checks the settings of all wanted parts, and opens no port. `command` is set for `mesh node`. Throws the error of the
  * first invalid setting.
  */
 export async function planParts(

@@ -14,9 +14,7 @@ import { serveCommands } from "./command-server.js";
 import { checkPorts } from "./free-ports.js";
 import { planParts } from "./parts.js";
 
-/**
- * The exports of `commands.js`, the built file that contains the `mesh` commands. Their source is ../cli/program.ts.
- */
+/** The exports of `commands.js`, the built file of all `mesh` commands. Its source is meshwork/src/commands.ts. */
 interface Commands {
   runCommand(args: readonly string[], io: Io, bundleUrl: string, beside: Beside): Promise<number>;
 }

@@ -1,7 +1,7 @@
 /**
  * Defines a part, which is an optional service of a node, such as the HTTP server, the MQTT hub or the sinks.
  *
- * A part is first planned, which opens nothing, and is then started on a running node. It ends when that node closes.
+ * A part is first planned, which opens no port, and is then started on a running node. It ends when that node closes.
  */
 import type { Events, EventsHost, Members } from "@meshwork/events";
 import type { KeepLimits, MeshNode } from "../api/types.js";
