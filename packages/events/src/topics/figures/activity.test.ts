@@ -63,6 +63,24 @@ test("a program on the keeper itself is a reader, too", () =>
     await reading.return?.();
   }));
 
+test.for([false, true])("a live reader keeps up after another read of its node has ended (live: %s)", (live) =>
+  VirtualMesh.test(async (mesh) => {
+    const { till, page, readers, readersBecome } = await startShop(mesh);
+    const reading = (async () => {
+      for await (const _ of page.read("sales"));
+    })();
+    await till.append("sales", "first", { copies: 1 });
+    await readersBecome([{ id: page.id, behind: 0 }]);
+    for await (const _ of page.read("sales", { live })) break;
+    await mesh.sleep(1_000);
+    await till.append("sales", "second", { copies: 1 });
+    await readersBecome([{ id: page.id, behind: 0, isConstant: true }]);
+    expect((await readers())[0]).not.toHaveProperty("awayMs");
+    await page.close();
+    await reading;
+  }),
+);
+
 test("a keeper that restarts still knows how far an absent reader had got, and who has written", () =>
   VirtualMesh.test(async (mesh) => {
     const { office, till, page, readers, activity, readersBecome } = await startShop(mesh);

@@ -27,8 +27,8 @@ const [LEAST_RATE_MS, RATE_MS] = [60_000, 300_000];
 const CONSTANT_MS = 60_000;
 
 /**
- * A node, or a client of a node, that reads the topic or has read it. If it has several streams, only the newest is
- * tracked.
+ * A node, or a client of a node, that reads the topic or has read it. If it has several open streams, `trackedOf`
+ * chooses the stream that stands for it.
  */
 interface Reader {
   readonly id: string;
@@ -75,6 +75,10 @@ interface Session {
   timeMs: number;
 }
 
+/** Returns the newest live stream of a reader, or its newest stream if none is live. */
+const trackedOf = (sessions: readonly Session[] = []): Session | undefined =>
+  sessions.findLast(({ isLive }) => isLive) ?? sessions.at(-1);
+
 /** How far a reader has got. */
 export interface ReaderProgress extends Omit<TopicReaderFigures, "isLate"> {
   readonly file: string;
@@ -99,7 +103,8 @@ export class TopicActivity {
   readonly #events: Growth;
   readonly #writers: Map<string, Writer>;
   readonly #readers = new Map<string, Reader>();
-  readonly #sessions = new Map<string, Session>();
+  /** The open streams of each connected reader, the oldest first. */
+  readonly #sessions = new Map<Reader, Session[]>();
   #hasChanged = false;
   #storedAtMs: number;
 
@@ -159,15 +164,21 @@ export class TopicActivity {
     Object.assign(reader, { name: name ?? reader.name, leftAtMs: undefined });
     setNewest(this.#readers, id, reader, MAX_READERS);
     const session = { ...how, reader, sinceMs: this.#clock.wallMs(), file: "", timeMs: 0 };
-    this.#sessions.set(id, session);
+    const sessions = this.#sessions.get(reader) ?? [];
+    sessions.push(session);
+    this.#sessions.set(reader, sessions);
     return session;
   }
 
   #end(session: Session): void {
     const { reader } = session;
-    // The reader may already have opened a newer stream, which must stay tracked.
-    if (this.#sessions.get(reader.id) !== session) return;
-    this.#sessions.delete(reader.id);
+    const others = this.#sessions.get(reader)?.filter((other) => other !== session) ?? [];
+    // The reader has left only when its last stream has ended.
+    if (others.length > 0) {
+      this.#sessions.set(reader, others);
+      return;
+    }
+    this.#sessions.delete(reader);
     this.#sampleReader(session);
     reader.leftAtMs = this.#clock.wallMs();
     this.#hasChanged = true;
@@ -187,7 +198,7 @@ export class TopicActivity {
     const [nowMs, events] = [this.#clock.wallMs(), this.#events.last?.[1] ?? 0];
     return [...this.#readers.values()].map((reader) => {
       const { id, name, client, leftAtMs, isConstant } = reader;
-      const session = this.#sessions.get(id);
+      const session = trackedOf(this.#sessions.get(reader));
       const taken = reader.taken.last?.[1] ?? 0;
       const behind = Math.max(0, events - taken);
       return {
@@ -227,7 +238,7 @@ export class TopicActivity {
   #update(): void {
     const nowMs = this.#clock.wallMs();
     const { seen } = this.#log;
-    for (const session of this.#sessions.values()) this.#sampleReader(session);
+    for (const sessions of this.#sessions.values()) this.#sampleReader(trackedOf(sessions)!);
     for (const [id, { leftAtMs }] of this.#readers)
       if (leftAtMs !== undefined && leftAtMs < nowMs - KEPT_MS) this.#readers.delete(id);
     const events = seen.distinctCount;
