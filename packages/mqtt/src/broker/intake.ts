@@ -202,6 +202,8 @@ export class MessageIntake {
     const done: Appended = (error, _, n) => {
       if (error === undefined) dispatcher.leaveOut(n);
       else if (this.#lost !== undefined) this.#lost[heardAtMs === undefined ? "others" : "wills"]++;
+      // Without its event, a retained message survives a crash and reaches other hubs only through `<topic>.retained`.
+      if (error !== undefined && value !== undefined) dispatcher.retained.writes.add(event.key, value, true);
       this.#written(error);
       onStored?.();
       onDone(error, n);

@@ -93,6 +93,24 @@ test("with a full disk, QoS 0 and wills still reach connected clients, and the s
   await eventually(() => expect(late.got).toEqual(["lamp/set on"]));
 });
 
+// A write to the full disk fails after 20 ms, so the second message arrives while the first retained value is in flight.
+test.each([1, 2])("%i retained messages with QoS 0 are stored seconds after a full disk has room", async (count) => {
+  const hub = await hubs.start();
+  const wall = await hub.connect({ clientId: "wall", properties: {} });
+  await hubs.sleep(10_000);
+  hub.isDiskFull = true;
+  for (let n = 0; n < count; n++) {
+    wall.publish(`lamp/${n}`, "on", { qos: 0, retain: true });
+    await hubs.sleep(30);
+  }
+  await hubs.sleep(100);
+  hub.isDiskFull = false;
+  await hubs.sleep(4_000);
+  const keys = [];
+  for await (const { key } of hub.node.read("devices.retained", { live: false, from: "disk" })) keys.push(key);
+  expect(keys.sort()).toEqual(["lamp/0", "lamp/1"].slice(0, count));
+});
+
 test("the packets before the end of a stream count, also behind a SUBSCRIBE that waits for the disk", async () => {
   const hub = await hubs.start();
   const watcher = await hub.connect({ clientId: "watcher" });

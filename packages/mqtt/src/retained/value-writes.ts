@@ -56,15 +56,23 @@ export class ValueWrites {
     this.#unwritten.clear();
   }
 
-  #write(): void {
-    const changes = [...this.#unwritten];
+  #stopTimer(): void {
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
+  }
+
+  #write(): void {
+    const changes = [...this.#unwritten];
+    this.#stopTimer();
     this.#isDue = false;
     this.#unwritten = new Map();
     for (const [topic, value] of changes)
       this.#values.write(topic, value, (error) => {
-        if (error !== undefined && !this.#isFailing) this.#onError(error);
+        if (error !== undefined && !this.#isFailing) {
+          this.#onError(error);
+          // A change that came during this write has begun the long delay, for which the retry must not wait.
+          this.#stopTimer();
+        }
         this.#isFailing = error !== undefined;
         if (this.#isFailing) this.add(topic, value, false);
       });
