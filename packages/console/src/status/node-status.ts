@@ -81,6 +81,8 @@ export class NodeStatus {
   takeStats(stats: NodeStats, atMs: number): void {
     this.cpuMeanCores = meanOf(this.cpuMeanCores, stats.cpuUsedCores, ageOf(this.stats, atMs) ?? 0);
     this.stats = { value: stats, atMs, currentMs: STATS_CURRENT_MS };
+    // The disk's figures stay current longer than the stats. Otherwise an older value would return when these expire.
+    if (stats.disk) this.takeDisk(stats.disk, atMs);
   }
 
   takeDisk(disk: NodeStats["disk"], atMs: number): void {
