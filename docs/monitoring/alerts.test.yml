@@ -211,6 +211,15 @@ tests:
         values: "10x35"
       - series: 'meshwork_mesh_reporting_nodes{mesh="mesh1"}'
         values: "8x35"
+      - series: 'meshwork_node_report_age_seconds{node="mesh1.broker.aaaaaa",mesh="mesh1",type="broker"}'
+        values: "30x35"
+      # A mesh without telemetry, in which only the console's own node reports.
+      - series: 'meshwork_mesh_live_nodes{mesh="shop"}'
+        values: "3x35"
+      - series: 'meshwork_mesh_reporting_nodes{mesh="shop"}'
+        values: "1x35"
+      - series: 'meshwork_node_report_age_seconds{node="shop.console.bbbbbb",mesh="shop",type="console"}'
+        values: "30x35"
       - series: "meshwork_console_nodes_left_out"
         values: "3x35"
     alert_rule_test:

@@ -110,7 +110,10 @@ groups:
           description: "{{ printf \"%.0f\" $value }} spans within ten minutes: a collector is slow or gone, or the node makes more than its queue holds."
 
       - alert: MeshworkNodesNotReporting
-        expr: meshwork_mesh_live_nodes - meshwork_mesh_reporting_nodes > 0 and meshwork_mesh_reporting_nodes > 0
+        # The console's own node always reports, so a mesh uses telemetry only if another node reports too.
+        expr: >-
+          meshwork_mesh_live_nodes - meshwork_mesh_reporting_nodes > 0
+          and on (mesh, instance) (meshwork_node_report_age_seconds{type!="console"} < 180)
         for: 15m
         labels:
           severity: info
