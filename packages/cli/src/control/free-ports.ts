@@ -18,6 +18,19 @@ export async function checkPorts(
   for (const port of [...portOf(relay ?? "", "--relay (MESH_RELAY_LISTEN)"), ...ofParts]) await check("tcp", port);
 }
 
+/** Returns the ports. Throws MESH_E_PORT_TAKEN if two settings name the same address. */
+export function distinct(ports: readonly PartPort[]): readonly PartPort[] {
+  for (const one of ports) {
+    const first = ports.find(({ ip, port }) => ip === one.ip && port === one.port)!;
+    if (one.port !== 0 && first !== one)
+      throw new MeshError(
+        "MESH_E_PORT_TAKEN",
+        `${one.ip}:${one.port} is given to ${first.option} and to ${one.option}`,
+      );
+  }
+  return ports;
+}
+
 function portOf(text: string, option: string): PartPort[] {
   const address = parseServiceAddress(text);
   return "why" in address ? [] : [{ ...address, option }];

@@ -223,3 +223,10 @@ test("a node keeps the topics of its parts, with the user's own limits if there 
   const fromVariables = (await planParts({}, env)).options.keep;
   expect(fromVariables).toMatchObject({ orders: { days: 30 }, things: {}, "things.retained": { days: 1 } });
 });
+
+test("two parts cannot be planned on one address", async () => {
+  await expect(planParts({ http: "8080", mqtt: "8080" }, {})).rejects.toThrow(
+    /127.0.0.1:8080 is given to --http.*--mqtt/,
+  );
+  await expect(planParts({ http: "0", mqtt: "0" }, {})).resolves.toMatchObject({ ports: { length: 2 } });
+});

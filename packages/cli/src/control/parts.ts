@@ -16,6 +16,7 @@ import {
   settingsOf,
 } from "@meshwork/node/parts";
 import type { Place } from "../terminal/io.js";
+import { distinct } from "./free-ports.js";
 
 interface PartEntry {
   /** Names the part in the reason for which a failed start closes the node. */
@@ -71,7 +72,7 @@ export async function planParts(
   const keep = needed.length > 0 && Object.fromEntries([...needed, ...keptTopics(settings.keep ?? [])]);
   return {
     options: keep ? { ...options, keep } : options,
-    ports: planned.flatMap(({ plan }) => plan.ports ?? []),
+    ports: distinct(planned.flatMap(({ plan }) => plan.ports ?? [])),
     start: async (node) => {
       for (const { name, part, plan } of planned) {
         try {
