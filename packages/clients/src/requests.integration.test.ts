@@ -370,7 +370,7 @@ test("the log says why a page got no WebSocket", async () => {
   const note = ({ level, message }) => void logged.push(`${level} ${message}`);
   subscribe("meshwork:log", note);
   onTestFinished(() => void unsubscribe("meshwork:log", note));
-  serveWebSockets(node, { path: "/sockets", serve: () => expect.fail("the page may not do that") });
+  serveWebSockets(runtimeOf(node).host, { path: "/sockets", serve: () => expect.fail("the page may not do that") });
   const headers = { connection: "upgrade", upgrade: "websocket", origin: "https://other.example" };
   const status = await new Promise((resolve) => {
     httpRequest({ port, path: "/sockets", headers }, ({ statusCode }) => resolve(statusCode)).end();
