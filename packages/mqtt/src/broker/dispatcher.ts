@@ -10,7 +10,7 @@
  */
 
 import { MeshError, type Shares } from "@meshwork/base";
-import { type HostClock, isExpired, Queue, type ReadEvent, type Topic } from "@meshwork/events";
+import { type HostClock, isExpired, Queue, type ReadEvent, sleep, type Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { writerOfId } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
@@ -33,6 +33,8 @@ import { type Origin, Subscriptions } from "./subscriptions.js";
  * events.
  */
 const RECALLED_EVENTS = 4_000;
+/** The feed normally dispatches a stored event within this time. */
+const DISPATCH_MS = 500;
 
 export interface DispatcherOptions {
   readonly topic: Topic;
@@ -42,7 +44,7 @@ export interface DispatcherOptions {
   readonly limits: HubLimits;
   readonly shares: Shares;
   readonly lifetimes: Lifetimes;
-  readonly history: Pick<History, "has" | "covers">;
+  readonly history: Pick<History, "has" | "covers" | "pull">;
   /** Returns the hub's own topics below `$SYS` that match the filter. */
   readonly systemTopics: (filter: string) => readonly Message[];
   /** Whether a rule has deleted the topic. */
@@ -86,6 +88,7 @@ export class Dispatcher {
       ...options,
       topic: retainedTopic,
       isHistory: (node, timeMs) => options.history.covers(node, timeMs),
+      pull: () => this.#pull(),
       announce: (message) => this.announce(message),
     });
     this.catchUps = new CatchUps({
@@ -124,6 +127,14 @@ export class Dispatcher {
         if (message?.retain) this.retained.take(message, retainedValue(content, event.changedAtMs, event.id));
       }
     }
+  }
+
+  async #pull(): Promise<readonly string[]> {
+    const { history, topic, clock } = this.#options;
+    const nodes = await history.pull();
+    const pulled = await topic.position();
+    await sleep(clock, DISPATCH_MS, this.signal);
+    return includes(this.feed.position, pulled) ? nodes : [];
   }
 
   /** Starts the live feed, which dispatches all events that are not in `position`. */

@@ -31,6 +31,8 @@ export interface RetainedOptions extends Pick<StoredValuesOptions, "topic" | "cl
   readonly limits: Pick<HubLimits, "retainedMessages" | "retainedBytes">;
   /** Whether the hub would not deliver an event that this node has written at this time (`History`). */
   readonly isHistory: (node: string, timeMs: number) => boolean;
+  /** Fetches and dispatches the events of all keepers. Resolves with the ids of the nodes that were reachable. */
+  readonly pull: () => Promise<readonly string[]>;
   /**
    * Delivers a retained message to subscribers. Called if the message has arrived only in `<topic>.retained`, and not
    * in the topic that stores all MQTT messages.
@@ -86,7 +88,7 @@ export class RetainedMessages {
       onChange: (topic, value, writtenMs) => this.#valueArrived(topic, value, writtenMs),
     });
     this.writes = new ValueWrites(clock, this.#values, options.onError);
-    this.early = new EarlyValues(clock, (topic, value) => this.#announce(topic, value));
+    this.early = new EarlyValues(clock, options.pull, (topic, value) => this.#announce(topic, value));
   }
 
   start(): Promise<void> {

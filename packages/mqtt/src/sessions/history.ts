@@ -79,12 +79,12 @@ export class History {
     const stopRestores = topic.onOwnEventsRestored(() => {
       this.#isRestored = true;
     });
-    const stopChanges = directory.onChange(() => void this.#pull());
+    const stopChanges = directory.onChange(() => void this.#meetKeepers());
     this.#stopListening = () => {
       stopRestores();
       stopChanges();
     };
-    void this.#pull();
+    void this.#meetKeepers();
   }
 
   #begin(begunMs: number): void {
@@ -93,7 +93,16 @@ export class History {
     this.#options.store.writeNote(BEGUN, note);
   }
 
-  async #pull(): Promise<void> {
+  /** Fetches the events of all keepers. Resolves with the ids of the nodes that were members all the time. */
+  async pull(): Promise<readonly string[]> {
+    const { topic, directory } = this.#options;
+    const members = () => directory.entries({ mesh: topic.mesh }).map(({ id }) => id);
+    const before = new Set(members());
+    for await (const _ of topic.read({ last: 0, signal: this.#end.signal }));
+    return members().filter((id) => before.has(id));
+  }
+
+  async #meetKeepers(): Promise<void> {
     const { topic, clock } = this.#options;
     const { signal } = this.#end;
     if (this.#met.size >= MAX_MET || this.#isPulling || signal.aborted) return;
@@ -102,14 +111,14 @@ export class History {
     this.#isPulling = true;
     this.#cancelRetry();
     try {
-      for await (const _ of topic.read({ last: 0, signal }));
-      this.#meet(others.slice(0, MAX_MET), await topic.position());
+      const members = new Set(await this.pull());
+      this.#meet(others.filter(({ id }) => members.has(id)).slice(0, MAX_MET), await topic.position());
     } catch {
       // The pull fails if a keeper does not answer. The timer below retries it.
     }
     this.#isPulling = false;
     // Look for new keepers again even after a successful pull, because one may have joined during the pull.
-    if (!signal.aborted) this.#cancelRetry = clock.inBackground(RETRY_MS, () => void this.#pull());
+    if (!signal.aborted) this.#cancelRetry = clock.inBackground(RETRY_MS, () => void this.#meetKeepers());
   }
 
   #unmet() {
