@@ -206,6 +206,7 @@ export class Client {
     };
     const what = `${retain ? "stored " : ""}${message ? `#${message.serial}` : "a deletion"} (${topic}, QoS ${qos})`;
     this.#log(`${isRepeat ? "ignores" : "gets"} ${what} as ${packetId}`);
+    this.#ledger.arrivals.push(receipt);
     if (!isRepeat) for (const list of [this.#ledger.receipts, message?.receipts]) list?.push(receipt);
     if (qos === 0) return;
     if (qos === 2) this.#received.add(packetId);

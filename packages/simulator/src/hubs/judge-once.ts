@@ -37,7 +37,7 @@ function judgeRepeat(trial: Case, message: Message, first: Receipt, second: Rece
   const isExcused =
     wasPublishedAgain(trial, message) ||
     isForgotten(first, second) ||
-    (message.retain && wasUnreadable(world, message, second.atMs)) ||
+    cameAsValue(message, first) ||
     (isShared && !world.history.isCalmSince(first.atMs)) ||
     // A client that returns gets the latest value of an MQTT topic that several sites have changed.
     (message.qos === 0 && first.wire !== second.wire && mayBeReplaced(world, ledger, message, "or replace"));
@@ -69,6 +69,10 @@ function isForgotten({ client: { hub }, qos, atMs, confirmedMs }: Receipt, secon
   );
 }
 
+/** Whether the hub may have sent the message's retained value, because its event has not come within a minute. */
+const cameAsValue = ({ retain, from, sentMs }: Message, { client, atMs }: Receipt): boolean =>
+  retain && from.hub !== client.hub && atMs >= sentMs + 60_000;
+
 function judgeOvertaking({ world, ledger, report }: Case, message: Message, receipt: Receipt, later: Message): void {
   const { client, wire, atMs } = receipt;
   // The client may get the second copy of a message with QoS 1, although it had not subscribed to the first copy.
@@ -87,6 +91,7 @@ function judgeOvertaking({ world, ledger, report }: Case, message: Message, rece
     // A message that the disk has lost comes when another hub has sent it back.
     isDamaged(world, message) ||
     wasUnreadable(world, message, atMs) ||
+    later.receipts.some((each) => each.client === client && cameAsValue(later, each)) ||
     client.hub.had("lost-file", message.sentMs, atMs);
   if (isExcused) report.count("excused overtakings");
   else report.wrong("once/overtook", `${client.name} gets ${describe(message)} after ${describe(later)}`);

@@ -50,7 +50,8 @@ export function judgeRetained(trial: Case, probes: readonly Client[]): void {
   const { world, ledger, clients, report } = trial;
   for (const topic of new Set(ledger.messages.filter(({ retain }) => retain).map(({ topic }) => topic))) {
     const changes = changesOf(ledger, topic);
-    const receipts = ledger.receipts.filter((each) => each.topic === topic);
+    // MQTT lets an old message with QoS 1 come again while a newer one with QoS 2 is ignored, so repeats count here.
+    const receipts = ledger.arrivals.filter((each) => each.topic === topic);
     const valueAt = (client: Client, sinceMs = 0) =>
       receipts.findLast((each) => each.client === client && each.atMs >= sinceMs)?.message;
     judgeSteps(trial, changes, receipts);
@@ -146,7 +147,7 @@ function judgeSteps({ world, ledger, report }: Case, changes: readonly Message[]
         each.client.hub === client.hub &&
         each.atMs < askedMs &&
         each.message !== undefined &&
-        (each.message.qos > 0 || each.message.from.hub !== client.hub) &&
+        (!mayLackEvent(each.message) || each.message.from.hub !== client.hub) &&
         isEarlier(world, message, each.message),
     );
     const detail = `${client.name} gets ${describe(message)} at ${atMs} ms, although its hub had ${shown(newer?.message)}`;

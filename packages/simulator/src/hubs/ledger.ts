@@ -75,6 +75,8 @@ export class Ledger {
   /** The index of a message is its serial number. */
   readonly messages: Message[] = [];
   readonly receipts: Receipt[] = [];
+  /** The receipts, and the repeated messages with QoS 2 that a client has ignored. */
+  readonly arrivals: Receipt[] = [];
   readonly subscriptions: Subscription[] = [];
   readonly visits: Visit[] = [];
 
