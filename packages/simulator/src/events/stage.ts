@@ -4,7 +4,7 @@
  */
 
 import { MeshError } from "@meshwork/base";
-import type { TopicEvent } from "@meshwork/events";
+import type { Notice, TopicEvent } from "@meshwork/events";
 import { type MachineOptions, type VirtualMachine, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import type { Batch } from "@meshwork/log";
 import type { Random } from "@meshwork/protocol/testing";
@@ -126,12 +126,15 @@ export abstract class Stage<Settings extends FaultPlan = FaultPlan> {
     if (isRunning || this.phase === "over") return;
     this.log(`${name} starts`);
     const node = this.mesh.start(name);
-    if (this.trace !== undefined)
-      node.onNotice = (notice) => this.log(`${name} reports ${Object.values(notice).join(", ").slice(0, 200)}`);
+    node.onNotice = (notice) => this.noticed(node, notice);
     this.#calls.set(node, new Set());
     this.#downtimes.get(name)?.();
     this.#downtimes.delete(name);
     for (const workload of this.workloads) workload.onStart?.(node);
+  }
+
+  protected noticed({ name }: VirtualNode, notice: Notice): void {
+    if (this.trace !== undefined) this.log(`${name} reports ${Object.values(notice).join(", ").slice(0, 200)}`);
   }
 
   /**

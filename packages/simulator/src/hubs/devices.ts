@@ -11,7 +11,7 @@ import { judgeDelivery } from "./judge-delivery.js";
 import { judgeOnce } from "./judge-once.js";
 import { judgeRetained } from "./judge-retained.js";
 import { judgeWills } from "./judge-wills.js";
-import { type Content, FILTERS, Ledger } from "./ledger.js";
+import { type Content, FILTERS, Ledger, type Probe } from "./ledger.js";
 import { type Case, Report } from "./verdicts.js";
 import type { HubWorld } from "./world.js";
 
@@ -19,6 +19,7 @@ import type { HubWorld } from "./world.js";
 const QUIET_MS = 8_000;
 /** The judges wait this long for late messages. After its disk was full, a hub leads no group for a minute. */
 const PATIENCE_MS = 150_000;
+const PROBE_MS = 20;
 const JUDGE_EVERY_MS = 15_000;
 
 const STEADY = {
@@ -46,7 +47,7 @@ export class Devices implements Workload {
   constructor(world: HubWorld) {
     const { plan, random, keepers } = world;
     this.#world = world;
-    this.#hubs = keepers.map((machine) => new Hub(world, machine));
+    this.#hubs = keepers.map(({ name }) => new Hub(world, name));
     const qos = random.pick([1, 2] as const);
     const filters = { [FILTERS.plain]: qos, [FILTERS.retained]: qos, [FILTERS.wills]: qos };
     for (const hub of this.#hubs) this.#add(hub, { ...STEADY, id: "monitor", isPersistent: true, filters });
@@ -93,7 +94,8 @@ export class Devices implements Workload {
   }
 
   onStart(node: VirtualNode): void {
-    this.#hubs.find(({ name }) => name === node.name)?.start(node);
+    const hub = this.#hubs.find(({ name }) => name === node.name);
+    hub?.start(node, () => hub.ends.length > 0 && void this.#probe(hub));
   }
 
   step(): void {
@@ -109,7 +111,8 @@ export class Devices implements Workload {
   #drawContent(): Content {
     const { random, plan } = this.#world;
     const kind = random.weighted({ m: 5, r: 3, s: plan.hasShared ? 3 : 0 });
-    const topic = `${kind}/${random.int(kind === "r" ? 3 : 2)}`;
+    // Some retained topics are rarely changed again, so that a lost change shows at the end.
+    const topic = `${kind}/${random.int(kind === "r" ? random.pick([2, 2, 12]) : 2)}`;
     return { topic, qos: this.#qos(), retain: kind === "r", isDeletion: kind === "r" && random.chance(0.15) };
   }
 
@@ -118,7 +121,7 @@ export class Devices implements Workload {
     const client = device.current;
     const leave = () => client.leave(random.pick(["goodbye", "close", "reset", "silence"] as const));
     if (!client.isAwake) return void (random.chance(0.6) && client.wake());
-    const change = random.weighted({ none: 8, break: 4, sleep: 3, move: 1, toggle: 2, clean: 0.4 });
+    const change = random.weighted({ none: 8, break: 4, sleep: 3, move: 2, toggle: 2, clean: 0.4 });
     if (change === "break") leave();
     else if (change === "toggle") client.toggle(random.pick(["m/0", "m/1", FILTERS.retained]), this.#qos());
     else if (change === "clean") client.startClean();
@@ -153,22 +156,32 @@ export class Devices implements Workload {
 
   async #judge(): Promise<Report> {
     const world = this.#world;
-    // A probe is a new client, which gets the retained messages that its hub has now.
-    const habits = { ...STEADY, id: "probe", isPersistent: false, filters: { [FILTERS.retained]: 0 } } as const;
-    const probes = this.#hubs.map((hub) => new Client(world, this.#ledger, hub, habits));
-    for (const probe of probes) probe.wake();
-    await world.mesh.sleep(100);
+    const probes = await Promise.all(this.#hubs.map((hub) => this.#probe(hub)));
     const trial: Case = { world, ledger: this.#ledger, clients: this.#clients, report: new Report() };
-    for (const { isReady, hub } of probes)
-      if (!isReady) trial.report.missing("delivery/hub-stays-down", `${hub.name} serves no new client`);
+    for (const { client, isComplete } of probes)
+      if (!isComplete) trial.report.missing("delivery/hub-stays-down", `${client.hub.name} serves no new client`);
     judgeDelivery(trial);
     judgeOnce(trial);
-    judgeRetained(trial, probes);
+    judgeRetained(
+      trial,
+      probes.map(({ client }) => client),
+    );
     judgeWills(trial);
-    for (const probe of probes) {
-      probe.isAwake = false;
-      probe.leave("goodbye");
-    }
     return trial.report;
+  }
+
+  /** Connects a new client, which gets the retained messages that its hub has now. */
+  async #probe(hub: Hub): Promise<Probe> {
+    const world = this.#world;
+    const habits = { ...STEADY, id: "probe", isPersistent: false, filters: { [FILTERS.retained]: 0 } } as const;
+    const client = new Client(world, this.#ledger, hub, habits);
+    const atMs = world.nowMs;
+    client.wake();
+    await world.mesh.sleep(PROBE_MS);
+    const probe = { client, atMs, isComplete: client.isReady };
+    this.#ledger.probes.push(probe);
+    client.isAwake = false;
+    client.leave("goodbye");
+    return probe;
   }
 }

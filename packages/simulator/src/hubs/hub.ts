@@ -1,7 +1,7 @@
 /** Runs the real broker in each process of one machine, and tells the judges when faults have hindered it. */
 import type { Duplex } from "node:stream";
 import { MeshError } from "@meshwork/base";
-import type { VirtualMachine, VirtualNode } from "@meshwork/events/testing";
+import type { VirtualNode } from "@meshwork/events/testing";
 import { Broker, RefusalLog, Server, USUAL_LIMITS } from "@meshwork/mqtt/hub";
 import { type Disturbance, STEP_BACK_MS } from "../events/history.js";
 import { stackOf } from "../events/run-events.js";
@@ -27,7 +27,6 @@ export interface Port {
 
 export class Hub {
   readonly name: string;
-  readonly machine: VirtualMachine;
   /** Undefined while the hub is off, starts or has closed its port. */
   port: Port | undefined;
   firstStartMs = Number.POSITIVE_INFINITY;
@@ -35,13 +34,12 @@ export class Hub {
   readonly ends: { readonly atMs: number; readonly stopMs?: number }[] = [];
   readonly #world: HubWorld;
 
-  constructor(world: HubWorld, machine: VirtualMachine) {
+  constructor(world: HubWorld, name: string) {
     this.#world = world;
-    this.machine = machine;
-    this.name = machine.name;
+    this.name = name;
   }
 
-  start(node: VirtualNode): void {
+  start(node: VirtualNode, onOpen: () => void): void {
     const world = this.#world;
     const { clock, random } = node.host;
     const { copies, queuedBytes } = world.plan;
@@ -65,8 +63,11 @@ export class Hub {
           streams.add(stream.once("close", () => streams.delete(stream)));
           server.accept({ stream, address: "127.0.0.1", isLocal: true, isOpenTo: () => true, trust: () => true });
         };
-        if (node.life.isAlive) this.port = { node, accept };
-        log("the port is open");
+        if (node.life.isAlive) {
+          log("the port is open");
+          this.port = { node, accept };
+          onOpen();
+        }
         return { broker, server };
       },
       (error) => {

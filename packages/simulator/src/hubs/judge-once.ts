@@ -51,7 +51,8 @@ function wasPublishedAgain({ world }: Case, message: Message): boolean {
   const { from, wires, sentMs, lastSentMs, delayMs, receipts } = message;
   const { hub } = from;
   // After a crash, the hub recognises a resent message by its event.
-  const lacksEvent = isDamaged(world, message) || hub.had("lost-file", sentMs, lastSentMs);
+  const lacksEvent =
+    isDamaged(world, message) || hub.had("lost-file", sentMs, lastSentMs) || wasUnreadable(world, message, lastSentMs);
   if (delayMs === undefined) return wires.length > 1 && (lacksEvent || hub.endedFull(sentMs, lastSentMs));
   // The hub first stores a will, and then removes it from its session. The will may be stored just after a start.
   const publishedMs = receipts[0]!.atMs;

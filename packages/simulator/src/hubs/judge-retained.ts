@@ -54,7 +54,7 @@ export function judgeRetained(trial: Case, probes: readonly Client[]): void {
     const receipts = ledger.arrivals.filter((each) => each.topic === topic);
     const valueAt = (client: Client, sinceMs = 0) =>
       receipts.findLast((each) => each.client === client && each.atMs >= sinceMs)?.message;
-    judgeSteps(trial, changes, receipts);
+    judgeRestarts(trial, changes, receipts);
     // "If a retained message is lost, subscribers may get the previous retained message of its MQTT topic, or none."
     if (changes.some((change) => isLostToDamage(world, change) && !isBeaten(world, change, changes))) continue;
     const value = valueAt(probes[0]!);
@@ -131,27 +131,28 @@ function followsSince({ world, ledger }: Case, client: Client, winners: readonly
   return hasWaited ? own.askedMs : undefined;
 }
 
-/** Checks that a hub gives no new subscriber an older value than one that it had stored and delivered before. */
-function judgeSteps({ world, ledger, report }: Case, changes: readonly Message[], receipts: readonly Receipt[]): void {
-  if (changes.some((change) => isDamaged(world, change))) return;
-  for (const { client, wire, message, isStored, atMs } of receipts) {
-    if (!isStored || message === undefined) continue;
-    const askedMs = ledger.subscriptions.findLast(
-      (each) => each.wire === wire && each.filter === FILTERS.retained && each.fromMs <= atMs,
-    )?.askedMs;
-    // A resumed session may still get the retained messages of an earlier SUBSCRIBE.
-    if (askedMs === undefined || client.habits.isPersistent) continue;
-    report.count("retained at subscribing");
-    const newer = receipts.find(
-      (each) =>
-        each.client.hub === client.hub &&
-        each.atMs < askedMs &&
-        each.message !== undefined &&
-        (!mayLackEvent(each.message) || each.message.from.hub !== client.hub) &&
-        isEarlier(world, message, each.message),
+/** Checks that a restarted hub has no older value than one that it had stored and delivered before. */
+function judgeRestarts(
+  { world, ledger, report }: Case,
+  changes: readonly Message[],
+  receipts: readonly Receipt[],
+): void {
+  const isIntact = (change: Message) => !isDamaged(world, change) && !wasUnreadable(world, change, NEVER);
+  if (!changes.every(isIntact) || world.history.has("lost-file")) return;
+  for (const { client, atMs, isComplete } of ledger.probes) {
+    const { hub } = client;
+    const known = receipts.flatMap(({ message, ...each }) =>
+      each.client.hub === hub && each.atMs < atMs && message && (!mayLackEvent(message) || message.from.hub !== hub)
+        ? message
+        : [],
     );
-    const detail = `${client.name} gets ${describe(message)} at ${atMs} ms, although its hub had ${shown(newer?.message)}`;
-    if (newer !== undefined && !world.history.has("lost-file")) report.wrong("retained/went-back", detail);
+    if (!isComplete || known.length === 0) continue;
+    report.count("retained probes");
+    const value = receipts.find((each) => each.client === client && each.isStored)?.message;
+    const isCurrent = (change: Message) =>
+      change.sentMs <= atMs + DATING_MS && !known.some((other) => isEarlier(world, change, other));
+    if (candidatesFor(value, changes).some(isCurrent)) continue;
+    report.wrong("retained/went-back", `${hub.name} has ${shown(value)} at ${atMs} ms, after ${shown(known.at(-1))}`);
   }
 }
 

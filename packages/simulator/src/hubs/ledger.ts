@@ -71,6 +71,14 @@ export interface Visit {
   goodbyeMs: number;
 }
 
+/** A client that has connected for a moment, to see which retained messages its hub has. */
+export interface Probe {
+  readonly client: Client;
+  readonly atMs: number;
+  /** False if the hub has not answered in time. */
+  readonly isComplete: boolean;
+}
+
 export class Ledger {
   /** The index of a message is its serial number. */
   readonly messages: Message[] = [];
@@ -79,6 +87,7 @@ export class Ledger {
   readonly arrivals: Receipt[] = [];
   readonly subscriptions: Subscription[] = [];
   readonly visits: Visit[] = [];
+  readonly probes: Probe[] = [];
 
   add(from: Client, content: Content, sentMs: number, delayMs?: number): Message {
     const serial = this.messages.length;

@@ -2,6 +2,7 @@
  * Runs one random schedule of MQTT hubs, their devices and HTTP clients, with the faults of the events simulation.
  * After the faults, the mesh heals and the judges run. Then all nodes close.
  */
+import type { VirtualMachine } from "@meshwork/events/testing";
 import { Damages } from "../events/damages.js";
 import { Faults } from "../events/faults.js";
 import type { Finding } from "../events/findings.js";
@@ -76,11 +77,26 @@ async function play(world: HubWorld, faults: Faults): Promise<void> {
   world.log("the faults are over");
   world.phase = "healed";
   faults.heal();
-  for (const machine of mesh.machines) if (machine !== late) world.start(machine);
+  const away = plan.lastHubStarts === "after" ? late : undefined;
+  for (const machine of mesh.machines) if (machine !== away) world.start(machine);
   await mesh.sleep(RECOVERY_MS);
-  if (late !== undefined) world.start(late);
+  if (away !== undefined) await startCutOff(world, away);
   for (const workload of workloads) await workload.finish();
   world.phase = "over";
   await Promise.all(world.nodes.map((node) => Promise.race([world.stop(node), node.ended])));
   await mesh.sleep(1);
+}
+
+/**
+ * Starts a new hub that reaches the other hubs only when it serves clients. It then gets the earlier retained messages
+ * only from `<topic>.retained`, and so shows whether that topic is complete.
+ */
+async function startCutOff(world: HubWorld, machine: VirtualMachine): Promise<void> {
+  const { mesh, history } = world;
+  const healed = history.begin("split", undefined, [machine.name]);
+  mesh.split(machine.name);
+  world.start(machine);
+  await mesh.sleep(FIRST_START_MS);
+  mesh.heal();
+  healed();
 }

@@ -2,7 +2,7 @@
 import type { Finding, Verdict } from "../events/findings.js";
 import type { Client } from "./client.js";
 import type { Hub } from "./hub.js";
-import type { Ledger, Message } from "./ledger.js";
+import { type Ledger, type Message, NEVER } from "./ledger.js";
 import { type HubWorld, TOPICS } from "./world.js";
 
 /** Two hubs that can reach each other have exchanged their messages after this time. */
@@ -42,10 +42,12 @@ export const isDamaged = (world: HubWorld, { serial, isDeletion }: Message): boo
 /**
  * Whether damage excuses that a client has not got the message. A session waits only briefly for another hub's copy, so
  * the damage of one copy is an excuse if another fault may have kept that hub from answering.
+ * Failing reads are an excuse only if a hub has warned of lost events.
  */
 export const isLostToDamage = (world: HubWorld, message: Message): boolean =>
   world.casualtiesOf(TOPICS.mqtt).destroyed.has(message.isDeletion ? -1 : message.serial) ||
-  (isDamaged(world, message) && !world.history.isCalmSince(message.sentMs));
+  (isDamaged(world, message) && !world.history.isCalmSince(message.sentMs)) ||
+  (wasUnreadable(world, message, NEVER) && world.hasWarnedOfLoss);
 
 /** Whether any hub has failed to read its log between the sending of the message and `untilMs`. */
 export const wasUnreadable = ({ history }: HubWorld, { sentMs }: Message, untilMs: number): boolean =>

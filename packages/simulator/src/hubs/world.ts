@@ -1,4 +1,6 @@
 /** The machines and topics of one run with hubs. */
+import type { Notice } from "@meshwork/events";
+import type { VirtualNode } from "@meshwork/events/testing";
 import { Random } from "@meshwork/protocol/testing";
 import { Stage } from "../events/stage.js";
 import { drawPlan, type HubPlan } from "./plan.js";
@@ -10,6 +12,9 @@ export class HubWorld extends Stage<HubPlan> {
   readonly mainTopic: string;
   /** Counts what the judges have checked, to show that they had something to judge. */
   readonly counts: Record<string, number> = {};
+
+  /** Whether a node has warned with `MESH_E_EVENTS_LOST`. */
+  hasWarnedOfLoss = false;
 
   constructor(seed: number, isTraced: boolean, changes: Partial<HubPlan> = {}) {
     const random = new Random(seed, "hubs");
@@ -32,6 +37,11 @@ export class HubWorld extends Stage<HubPlan> {
 
   topicToDamage(random: Random): string {
     return this.plan.hasHttp && random.chance(0.5) ? TOPICS.http : TOPICS.mqtt;
+  }
+
+  protected override noticed(node: VirtualNode, notice: Notice): void {
+    super.noticed(node, notice);
+    this.hasWarnedOfLoss ||= notice.kind === "events-lost";
   }
 
   count(name: string): void {
