@@ -27,6 +27,7 @@ const MESSAGE_BYTES = 500;
 const LEAST_UNCONFIRMED = 2_000;
 /** The approximate memory for tracking one message that awaits its acknowledgement or its PUBREL. */
 const OPEN_BYTES = 200;
+const RETRY_MS = 3_000;
 
 const sizeOf = ({ topic, payload, properties }: Publish): number =>
   MESSAGE_BYTES + topic.length + payload.length + 2 * propertiesSize(properties);
@@ -46,6 +47,9 @@ export class Publications {
    * confirmations.
    */
   readonly #copyWaits: CopyWaits | undefined;
+  /** The PUBCOMPs that wait for the next attempt to store the session, by packet id. */
+  readonly #unsaved = new Map<number, () => void>();
+  #cancelRetry: (() => void) | undefined;
   #aliasBytes = 0;
   /**
    * The value that `MessageIntake.count` had right after this client's last message. That counter counts the QoS 1
@@ -67,7 +71,7 @@ export class Publications {
    * the disk, for the hub's acknowledgement or for the client's PUBREL.
    */
   get bytes(): number {
-    const open = this.#confirmations.size + this.#peer.session.received.size;
+    const open = this.#confirmations.size + this.#peer.session.received.size + this.#unsaved.size;
     return this.#pace.memoryBytes + OPEN_BYTES * open + this.#aliasBytes;
   }
 
@@ -83,6 +87,7 @@ export class Publications {
 
   close(connectionBytes: number): void {
     const { outbox, will } = this.#peer.session;
+    this.#cancelRetry?.();
     this.#pace.close();
     this.#copyWaits?.close(connectionBytes + outbox.memoryBytes + (will === undefined ? 0 : memoryOfWill(will)));
   }
@@ -275,9 +280,9 @@ export class Publications {
 
   /** Handles a PUBREL. */
   release({ packetId }: Ack): void {
-    const { broker, session, write, fail } = this.#peer;
+    const { broker, session, write } = this.#peer;
     const known = session.received.get(packetId);
-    const hasChanged = session.release(packetId);
+    session.release(packetId);
     // Answer with success even if the session does not have this packet id. In that case the client is repeating its
     // PUBREL because it has missed the first PUBCOMP. Some clients would treat any other reason code as a failed
     // message.
@@ -285,8 +290,26 @@ export class Publications {
     // Send the PUBCOMP only after the message has been dispatched. A client that subscribes to the topic to which it
     // publishes expects the message before the PUBCOMP.
     const afterOffer = () => (known?.n ? broker.dispatcher.feed.afterOwn(known.n, complete) : complete());
-    if (session.isLasting && hasChanged) broker.sessions.saved(session).then(afterOffer, fail);
+    if (session.isLasting) this.#afterSaving(packetId, afterOffer);
     else afterOffer();
+  }
+
+  /**
+   * Calls `complete` when the session is stored, which waits while the disk is full. After the PUBCOMP, the client may
+   * reuse the packet id. A hub that had not stored the release would take that message for a repeat after a crash.
+   */
+  #afterSaving(packetId: number, complete: () => void): void {
+    const { broker, session } = this.#peer;
+    broker.sessions.saved(session).then(complete, (error) => {
+      broker.store.warn(error);
+      if (session.isClosed) return;
+      this.#unsaved.set(packetId, complete);
+      this.#cancelRetry ??= broker.clock.inBackground(RETRY_MS, () => {
+        this.#cancelRetry = undefined;
+        for (const [id, each] of this.#unsaved) this.#afterSaving(id, each);
+        this.#unsaved.clear();
+      });
+    });
   }
 }
 

@@ -245,15 +245,14 @@ export class Session {
     });
   }
 
-  /** Handles a PUBREL. Returns whether the session has changed, and so must be stored before the PUBCOMP. */
-  release(packetId: number): boolean {
+  /** Handles a PUBREL. */
+  release(packetId: number): void {
     const known = this.received.get(packetId);
     this.received.delete(packetId);
     // After a crash, the id may belong to an event that the disk could not read. A later search must not find that
     // event, because the hub would take the client's next message with this id for a repeat.
     const isUnread = known === undefined && this.hasCrashed && [...this.received.values()].every(isListed);
     this.releasedN = Math.max(this.releasedN, isUnread ? this.#feed.ownN : (known?.n ?? 0));
-    return known !== undefined || isUnread;
   }
 
   notePublished(topic: string): void {
