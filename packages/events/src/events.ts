@@ -114,7 +114,7 @@ export class Events {
   }
 
   /** Protects deadlines from a clock that jumps ahead. */
-  get retentionClock(): Pick<RetentionClock, "timeFor"> {
+  get retentionClock(): Pick<RetentionClock, "now" | "timeFor"> {
     return this.#topics.retentionClock;
   }
 

@@ -86,7 +86,8 @@ export class Broker {
     const topic = events.topic(options.topic);
     const sessionsTopic = events.topic(sessionsTopicOf(topic.name));
     const timeFor = (setAtMs: number) => events.retentionClock.timeFor(setAtMs);
-    const store = new SessionStore({ clock, self, onError, timeFor, topic: sessionsTopic }, shares);
+    const trustedMs = () => events.retentionClock.now().wallMs;
+    const store = new SessionStore({ clock, self, onError, timeFor, trustedMs, topic: sessionsTopic }, shares);
     const history = new History({ ...options, topic, store });
     const isDeleted = () => removals.refusalOf(topic.key) !== undefined;
     const dispatcher = new Dispatcher({

@@ -60,6 +60,8 @@ interface Saving {
 interface SessionStoreOptions extends Omit<StoredValuesOptions, "timeFor"> {
   /** Returns the present time, to be compared with a deadline that was set at `setAtMs`. */
   readonly timeFor: (setAtMs: number) => number;
+  /** Returns the time that the node has counted itself, which does not go back with the machine's clock. */
+  readonly trustedMs: () => number | undefined;
 }
 
 export class SessionStore {
@@ -133,12 +135,12 @@ export class SessionStore {
   }
 
   /**
-   * The current time, but never earlier than the timestamp of the newest record in this store. The lower bound is
-   * needed because a clock without a battery can start in 1970. If a client's disconnection were dated 1970, its
+   * The current time, but never earlier than the node's trusted time or the newest record in this store. These bounds
+   * are needed because a clock without a battery can start in 1970. If a client's disconnection were dated 1970, its
    * session would expire as soon as the clock is corrected.
    */
   get nowMs(): number {
-    return Math.max(this.#options.clock.wallMs(), this.#values.latestMs);
+    return Math.max(this.#options.clock.wallMs(), this.#options.trustedMs() ?? 0, this.#values.latestMs);
   }
 
   get size(): number {
