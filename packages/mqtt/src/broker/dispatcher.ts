@@ -18,6 +18,7 @@ import { RetainedMessages, retainedValue } from "../retained/retained-messages.j
 import { type Delivery, deliveryOf } from "../sessions/delivery.js";
 import type { History } from "../sessions/history.js";
 import type { Session } from "../sessions/session.js";
+import type { Subscribed } from "../sessions/subscription-set.js";
 import { Feed } from "../topics/feed.js";
 import { EventContents } from "../topics/large-events.js";
 import type { Lifetimes } from "../topics/lifetimes.js";
@@ -75,6 +76,8 @@ export class Dispatcher {
    * `changes` counts the retained changes before the session resumed, and `topics` lists what it has been offered.
    */
   readonly #replacements = new WeakMap<Session, { readonly changes: number; readonly topics: Set<string> }>();
+  /** The subscriptions for which a client has got the retained messages during its connection. */
+  readonly #gotRetained = new WeakSet<Subscribed>();
 
   constructor(options: DispatcherOptions) {
     const { topic, retainedTopic, clock, lifetimes, onError } = options;
@@ -185,11 +188,12 @@ export class Dispatcher {
     if (!isOwn) this.retained.early.eventArrived(from.id, time);
     const content = this.#contents.take(event);
     let message = messageOf(content);
+    const knownSince = message?.retain ? this.retained.knownSince(message.topic, event) : undefined;
     if (message?.retain) message = this.retained.take(message, retainedValue(content, changedAtMs, event.id));
     message &&= this.lifetimes.limit(message, time);
     if (message === undefined || (event.labels !== undefined && isExpired(event.labels, this.#options.clock))) return;
     const origin = { isOwn, event };
-    this.#offer(message, origin);
+    this.#offer(message, origin, knownSince);
     if (message.qos === 0) return;
     this.storedMessages++;
     this.mailboxes.offer(message, origin, event);
@@ -209,14 +213,25 @@ export class Dispatcher {
     this.#offer(message, { isOwn: false });
   }
 
-  #offer(message: Message, origin: Origin): void {
+  /** `knownSince` is set if the message's retained value, or a later value, has arrived before the message. */
+  #offer(message: Message, origin: Origin, knownSince?: number): void {
     this.subscriptions.match(message, origin, (session, delivery) => {
       // A closed session's subscriptions can still match until the client's next connection takes them over. Skip the
       // closed session. The message is not lost, because the class `Mailboxes` buffers messages for offline clients.
       if (session.isClosed) return;
+      if (knownSince !== undefined && this.#hasValue(session, message.topic, knownSince)) return;
       session.offer(delivery, origin.event);
       if (session.behind !== undefined) this.catchUps.add(session);
     });
+  }
+
+  /**
+   * Whether the client was offered the MQTT topic's current value during its connection. A late event must then neither
+   * repeat that value nor replace it with an older one.
+   */
+  #hasValue(session: Session, topic: string, knownSince: number): boolean {
+    if (knownSince > (this.#replacements.get(session)?.changes ?? 0)) return true;
+    return this.subscriptions.of(session, topic).some((subscription) => this.#gotRetained.has(subscription));
   }
 
   // The following methods dispatch messages that sessions have missed.
@@ -286,6 +301,8 @@ export class Dispatcher {
   offerRetained(session: Session, filter: string): void {
     const own = filter.startsWith("$SYS") ? this.#options.systemTopics(filter) : [];
     const deliveries = this.#deliveriesOf(session, filter, [own, this.retained.matching(filter)]);
+    const subscription = session.subscriptions.get(filter);
+    if (subscription !== undefined) this.#gotRetained.add(subscription);
     session.offerRetained({ filter, deliveries });
   }
 

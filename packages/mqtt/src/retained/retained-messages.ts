@@ -209,6 +209,15 @@ export class RetainedMessages {
     return newest !== undefined && writerOfId(newest.id) !== node && isNews(newest, { changedAtMs, id: `${node}/` });
   }
 
+  /**
+   * If the hub already has this change or a later one, returns what the count of changes was when the hub took its
+   * value. Otherwise returns undefined.
+   */
+  knownSince(topic: string, change: Stamp): number | undefined {
+    const known = this.#values.lastOf(topic);
+    return isNews(change, known) ? undefined : known!.order;
+  }
+
   isChangedHere(topic: string): boolean {
     return this.#values.lastOf(topic)?.id.startsWith(`${this.#options.self}/`) === true;
   }
