@@ -2,10 +2,11 @@
  * Judges the promise "a sleeping client misses nothing". A message that a hub has acknowledged must reach every
  * persistent session that had subscribed with QoS 1 or 2 before the message was sent, and has not unsubscribed since.
  */
+import type { Client } from "./client.js";
 import { FIRST_WRITE_MS } from "./hub.js";
 import { mayBeReplaced } from "./judge-retained.js";
-import { describe, FILTERS, type Message, matches, NEVER, type Subscription } from "./ledger.js";
-import { type Case, isLostToDamage, mayBeHistory } from "./verdicts.js";
+import { describe, FILTERS, type Message, matches, NEVER, type Receipt, type Subscription } from "./ledger.js";
+import { type Case, cameAsValue, isLostToDamage, mayBeHistory, mayComeLate } from "./verdicts.js";
 
 export function judgeDelivery(trial: Case): void {
   const { ledger, clients, report } = trial;
@@ -39,13 +40,27 @@ export function isLasting({ client, qos, askedMs, fromMs, untilMs }: Subscriptio
   return client.habits.isPersistent && qos > 0 && untilMs === NEVER && !client.hub.endedFull(askedMs, fromMs);
 }
 
-function judgeOne({ world, ledger, report }: Case, message: Message, { client }: Subscription): void {
+/** Whether the client has got a later value of the retained message's topic before the message's event came. */
+function hasLaterValue({ world, ledger }: Case, client: Client, message: Message): boolean {
+  const isEarly = (each: Receipt) =>
+    each.isStored || cameAsValue(message, each) || mayComeLate(world, message, client.hub);
+  return (
+    message.retain &&
+    ledger.receipts.some(
+      (each) => each.client === client && each.topic === message.topic && each.atMs > message.sentMs && isEarly(each),
+    )
+  );
+}
+
+function judgeOne(trial: Case, message: Message, { client }: Subscription): void {
+  const { world, ledger, report } = trial;
   report.count("deliveries");
   if (message.receipts.some((receipt) => receipt.client === client)) return;
   if (
     isLostToDamage(world, message) ||
     mayBeReplaced(world, ledger, message) ||
-    mayBeHistory(world, message, client.hub)
+    mayBeHistory(world, message, client.hub) ||
+    hasLaterValue(trial, client, message)
   )
     report.count("excused losses");
   else report.missing("delivery/lost", `${client.name} lacks ${describe(message)}`);

@@ -5,7 +5,7 @@
 import { BATCH_MS, CHECKPOINT_MS } from "./hub.js";
 import { mayBeReplaced } from "./judge-retained.js";
 import { describe, FILTERS, type Message, matches, NEVER, type Receipt } from "./ledger.js";
-import { type Case, isDamaged, wasUnreadable } from "./verdicts.js";
+import { type Case, cameAsValue, isDamaged, mayComeLate, wasUnreadable } from "./verdicts.js";
 
 export function judgeOnce(trial: Case): void {
   const { ledger, report } = trial;
@@ -38,6 +38,7 @@ function judgeRepeat(trial: Case, message: Message, first: Receipt, second: Rece
     wasPublishedAgain(trial, message) ||
     isForgotten(first, second) ||
     cameAsValue(message, first) ||
+    (message.retain && mayComeLate(world, message, first.client.hub)) ||
     (isShared && !world.history.isCalmSince(first.atMs)) ||
     // A client that returns gets the latest value of an MQTT topic that several sites have changed.
     (message.qos === 0 && first.wire !== second.wire && mayBeReplaced(world, ledger, message, "or replace"));
@@ -70,10 +71,6 @@ function isForgotten({ client: { hub }, qos, atMs, confirmedMs }: Receipt, secon
   );
 }
 
-/** Whether the hub may have sent the message's retained value, because its event has not come within a minute. */
-const cameAsValue = ({ retain, from, sentMs }: Message, { client, atMs }: Receipt): boolean =>
-  retain && from.hub !== client.hub && atMs >= sentMs + 60_000;
-
 function judgeOvertaking({ world, ledger, report }: Case, message: Message, receipt: Receipt, later: Message): void {
   const { client, wire, atMs } = receipt;
   // The client may get the second copy of a message with QoS 1, although it had not subscribed to the first copy.
@@ -90,10 +87,8 @@ function judgeOvertaking({ world, ledger, report }: Case, message: Message, rece
       wire.accepted!.writtenMs > message.sentMs &&
       mayBeReplaced(world, ledger, message, "or replace")) ||
     // A message that the disk has lost comes when another hub has sent it back.
-    isDamaged(world, message) ||
-    wasUnreadable(world, message, atMs) ||
-    later.receipts.some((each) => each.client === client && cameAsValue(later, each)) ||
-    client.hub.had("lost-file", message.sentMs, atMs);
+    mayComeLate(world, message, client.hub) ||
+    later.receipts.some((each) => each.client === client && cameAsValue(later, each));
   if (isExcused) report.count("excused overtakings");
   else report.wrong("once/overtook", `${client.name} gets ${describe(message)} after ${describe(later)}`);
 }

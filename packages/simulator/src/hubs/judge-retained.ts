@@ -7,7 +7,15 @@ import type { Client } from "./client.js";
 import { BATCH_MS } from "./hub.js";
 import { isLasting } from "./judge-delivery.js";
 import { describe, FILTERS, type Ledger, type Message, NEVER, type Receipt } from "./ledger.js";
-import { type Case, hasWrongClock, isDamaged, isLostToDamage, mayBeHistory, wasUnreadable } from "./verdicts.js";
+import {
+  type Case,
+  hasWrongClock,
+  isDamaged,
+  isLostToDamage,
+  mayBeHistory,
+  mayComeLate,
+  wasUnreadable,
+} from "./verdicts.js";
 import type { HubWorld } from "./world.js";
 
 /** A hub dates a change up to this much after its clock, so that the change follows the changes that it knows. */
@@ -89,17 +97,12 @@ function isLostInCrash({ hub }: Client, found: Message | undefined, changes: rea
 }
 
 /** Whether the client may have got an outdated change last, because its event came back after damage. */
-function isRepairedLate(
+const isRepairedLate = (
   world: HubWorld,
   { hub }: Client,
   found: Message | undefined,
   changes: readonly Message[],
-): boolean {
-  return candidatesFor(found, changes).some(
-    (change) =>
-      isDamaged(world, change) || wasUnreadable(world, change, NEVER) || hub.had("lost-file", change.sentMs, NEVER),
-  );
-}
+): boolean => candidatesFor(found, changes).some((change) => mayComeLate(world, change, hub));
 
 /** Returns the changes that may have caused this value. Deletions cannot be told apart. */
 const candidatesFor = (value: Message | undefined, changes: readonly Message[]): Message[] =>

@@ -2,7 +2,7 @@
 import type { Finding, Verdict } from "../events/findings.js";
 import type { Client } from "./client.js";
 import type { Hub } from "./hub.js";
-import { type Ledger, type Message, NEVER } from "./ledger.js";
+import { type Ledger, type Message, NEVER, type Receipt } from "./ledger.js";
 import { type HubWorld, TOPICS } from "./world.js";
 
 /** Two hubs that can reach each other have exchanged their messages after this time. */
@@ -69,3 +69,11 @@ export function mayBeHistory(world: HubWorld, { from, sentMs }: Message, hub: Hu
   }
   return sentMs < calmMs + MEETING_MS;
 }
+
+/** Whether the hub may have sent the message's retained value, because its event has not come within a minute. */
+export const cameAsValue = ({ retain, from, sentMs }: Message, { client, atMs }: Receipt): boolean =>
+  retain && from.hub !== client.hub && atMs >= sentMs + 60_000;
+
+/** Whether damage may have kept the message's event from `hub` for a while. */
+export const mayComeLate = (world: HubWorld, message: Message, hub: Hub): boolean =>
+  isDamaged(world, message) || wasUnreadable(world, message, NEVER) || hub.had("lost-file", message.sentMs, NEVER);
