@@ -94,7 +94,10 @@ export class ReceivedMessages {
    */
   async recall(session: Session): Promise<void> {
     const { clientId, received, releasedN } = session;
-    this.#own ??= this.#readOwn();
+    this.#own ??= this.#readOwn().catch((error) => {
+      this.#own = undefined;
+      throw error;
+    });
     for (const [packetId, n] of (await this.#own).get(clientId) ?? [])
       if (n > releasedN && !received.has(packetId)) received.set(packetId, { n, isRecalled: true });
     session.mustRecall = false;
