@@ -53,6 +53,11 @@ export class VirtualHubs {
     await hub.node.close();
   }
 
+  crash(hub: VirtualHub): void {
+    this.#open.delete(hub);
+    hub.node.crash();
+  }
+
   async restart(hub: VirtualHub, settings: HubSettings = {}): Promise<VirtualHub> {
     await this.stop(hub);
     return this.start(settings, hub.node.name);

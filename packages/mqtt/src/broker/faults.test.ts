@@ -1,0 +1,150 @@
+/** Tests that a hub loses and repeats no message when faults meet. `npm run sim -- hubs` tries random combinations. */
+
+import { damageText } from "@meshwork/events/testing";
+import { afterEach, expect, test } from "vitest";
+import { type VirtualHub, VirtualHubs } from "../testing/virtual-hubs.js";
+
+const YEAR_MS = 365 * 86_400_000;
+const [PUBREC, PUBCOMP] = [5, 7];
+const hubs = new VirtualHubs();
+const { eventually, sleep } = hubs;
+afterEach(() => hubs.close());
+
+const driveOf = ({ node }: VirtualHub) => hubs.mesh.machine(node.name).drive;
+
+async function subscribed(hub: VirtualHub, clientId = "lamp") {
+  const client = await hub.connect({ clientId });
+  await client.subscribe("#");
+  return client;
+}
+
+/** Adds a retained value with QoS 1 whose event does not come. */
+const addValue = (hub: VirtualHub, text: string, changedAtMs: number) =>
+  hub.add("devices.retained", {
+    key: "lamp",
+    body: Buffer.from(text),
+    headers: { mqtt: '{"q":1,"r":1}' },
+    changedAtMs,
+  });
+
+test("a repaired message goes only to the sessions that have missed it", async () => {
+  let hub = await hubs.start();
+  await hubs.start();
+  await (await subscribed(hub, "sleeper")).disconnect();
+  const lamp = await subscribed(hub);
+  await lamp.publishAndWait("lamp", "vanishes");
+  await sleep(1_000);
+  await lamp.disconnect();
+  await hubs.stop(hub);
+  await damageText(hubs.mesh, hub.node.name, "devices", "vanishes");
+  hubs.mesh.split(hub.node.name);
+  hub = await hubs.start({}, hub.node.name);
+  const clients = [await hub.connect({ clientId: "lamp" }), await subscribed(hub, "new")];
+  const sleeper = await hub.connect({ clientId: "sleeper" });
+  hubs.mesh.heal();
+  await eventually(() => expect(sleeper.got).toEqual(["lamp vanishes"]));
+  expect(clients.flatMap(({ got }) => got)).toEqual([]);
+});
+
+test("a session survives a jump of the clock although its record is written after the jump", async () => {
+  const hub = await hubs.start();
+  const lamp = await subscribed(hub);
+  hub.isDiskFull = true;
+  await lamp.disconnect();
+  await sleep(100);
+  hubs.setClockError(hub, YEAR_MS);
+  hub.isDiskFull = false;
+  await sleep(6_000);
+  expect(hub.broker.store.get("/lamp")).toBeDefined();
+});
+
+test("a will survives a crash while the hub's first append waits for another hub", async () => {
+  const [hub, other] = [await hubs.start(), await hubs.start()];
+  await subscribed(hub, "desk");
+  const will = { topic: "lamp", payload: Buffer.from("gone"), qos: 1, retain: false, properties: {} } as const;
+  const lamp = await hub.connect({ clientId: "lamp", will });
+  await sleep(1_000);
+  hubs.crash(other);
+  lamp.break();
+  await sleep(100);
+  hubs.crash(hub);
+  const desk = await (await hubs.start({}, hub.node.name)).connect({ clientId: "desk" });
+  await eventually(() => expect(desk.got).toEqual(["lamp gone"]));
+});
+
+test("a PUBCOMP waits until a full disk has stored the release", async () => {
+  const hub = await hubs.start();
+  const meter = await hub.connect({ clientId: "meter" });
+  meter.publish("meter", "7", { qos: 2 });
+  await meter.answer(PUBREC);
+  hub.isDiskFull = true;
+  for (const _ of ["first", "repeated"]) meter.send({ type: "pubrel", packetId: 1, reason: 0 });
+  await sleep(10_000);
+  expect({ answers: meter.answers, isEnded: meter.isEnded }).toEqual({ answers: [], isEnded: false });
+  hub.isDiskFull = false;
+  await meter.answer(PUBCOMP);
+});
+
+test.each([
+  ["releases its message", true],
+  ["waits", false],
+])("a client's next message with QoS 2 is stored if it %s while reads fail after a crash", async (_, releases) => {
+  let hub = await hubs.start();
+  await subscribed(hub, "desk");
+  let meter = await hub.connect({ clientId: "meter" });
+  const release = async () => {
+    meter.send({ type: "pubrel", packetId: 1, reason: 0 });
+    await meter.answer(PUBCOMP);
+  };
+  meter.publish("meter", "7", { qos: 2 });
+  await meter.answer(PUBREC);
+  hubs.crash(hub);
+  hub = await hubs.start({}, hub.node.name);
+  driveOf(hub).setFailingReads((path) => path.includes("/devices/"));
+  meter = await hub.connect({ clientId: "meter" });
+  await release().catch(() => {});
+  driveOf(hub).setFailingReads(false);
+  if (releases) hub = await hubs.restart(hub);
+  meter = await hub.connect({ clientId: "meter" });
+  if (!releases) await release();
+  meter.publish("meter", "8", { qos: 2 });
+  const desk = await hub.connect({ clientId: "desk" });
+  await eventually(() => expect(desk.got).toContain("meter 8"));
+});
+
+test("the retained message of a hub whose clock is behind arrives once and in order", async () => {
+  const [hub, other] = [await hubs.start(), await hubs.start({ clockErrorMs: -60_000 })];
+  await sleep(5_000);
+  const [lamp, desk] = [await subscribed(hub), await other.connect({ clientId: "desk" })];
+  await addValue(other, "on", other.broker.clock.wallMs());
+  await sleep(500);
+  await desk.publishAndWait("door", "open");
+  await desk.publishAndWait("lamp", "on", { retain: true });
+  await sleep(10_000);
+  expect(lamp.got).toEqual(["door open", "lamp on"]);
+});
+
+test("a retained value waits for its event while its hub is cut off", async () => {
+  const [hub, other] = [await hubs.start(), await hubs.start()];
+  const [lamp, desk] = [await subscribed(hub), await other.connect({ clientId: "desk" })];
+  await addValue(other, "on", other.broker.clock.wallMs());
+  await eventually(() => expect(hub.broker.dispatcher.retained.early.size).toBe(1));
+  hubs.mesh.split(other.node.name);
+  await desk.publishAndWait("door", "open");
+  await desk.publishAndWait("lamp", "on", { retain: true });
+  await sleep(30_000);
+  hubs.mesh.heal();
+  await eventually(() => expect(lamp.got).toEqual(["door open", "lamp on"]));
+});
+
+test("a late event does not replace the newer retained value that a subscriber has got", async () => {
+  const [hub, other] = [await hubs.start(), await hubs.start()];
+  const [lamp, desk] = [await subscribed(hub), await other.connect({ clientId: "desk" })];
+  const changedAtMs = other.broker.clock.wallMs();
+  await addValue(other, "new", changedAtMs + 1);
+  await eventually(() => expect(lamp.got).toEqual(["lamp new"]));
+  const headers = { mqtt: '{"q":1,"r":1}' };
+  await other.add("devices", { key: "lamp", body: Buffer.from("old"), headers, changedAtMs });
+  await desk.publishAndWait("door", "open");
+  await eventually(() => expect(lamp.got).toEqual(["lamp new", "door open"]));
+});
