@@ -1,0 +1,55 @@
+/** Runs simulated MQTT devices against real hubs under random faults. `npm run sim -- hubs` runs more schedules. */
+import { expect, test } from "vitest";
+import type { Verdict } from "../events/findings.js";
+import type { HubPlan } from "./plan.js";
+import type { HubFault } from "./planted-faults.js";
+import { runHubs } from "./run-hubs.js";
+
+const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 200 : 10;
+const GROUP = 5;
+
+test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP + 1))(
+  "the promises of the manual hold, and each judge has something to check: schedules from %i",
+  async (first) => {
+    const counted = new Set<string>();
+    for (let seed = first; seed < first + GROUP; seed++) {
+      const result = await runHubs({ seed });
+      expect({ seed, failure: result.failure }).toEqual({ seed, failure: undefined });
+      for (const name of Object.keys(result)) counted.add(name);
+    }
+    for (const name of ["deliveries", "receipts with QoS 2", "retained views", "wills sent", "wills not sent"])
+      expect(counted).toContain(name);
+  },
+);
+
+test("a seed always gives the same schedule", async () => {
+  const traceOf = async () => (await runHubs({ seed: 8, traced: "" })).trace;
+  expect(await traceOf()).toEqual(await traceOf());
+});
+
+/** A change of the hub can shift a schedule, so the test goes on to further seeds if the pinned seed finds nothing. */
+const MORE_SEEDS = 60;
+const SMALL: Partial<HubPlan> = {
+  ...{ hubs: 2, devices: 3, copies: 0, queuedBytes: 1_024, lastHubStarts: "together" },
+  ...{ hasHttp: false, hasShared: false, faults: [], damages: [], faultChance: 0.15 },
+};
+
+test.each<[HubFault, Verdict, seed: number, Partial<HubPlan>]>([
+  ["read-missed-messages", "delivery/lost", 3, { hubs: 1 }],
+  ["recall-received", "once/twice", 15, { hubs: 1, faults: ["crash"] }],
+  ["hold-back-while-behind", "once/overtook", 8, { hubs: 1 }],
+  ["early-values", "once/overtook", 1, {}],
+  ["restore-retained", "retained/hubs-differ", 14, { faults: ["crash"], lastHubStarts: "after" }],
+  ["recall-retained", "retained/went-back", 9, { faults: ["crash"] }],
+  ["date-wills", "retained/outdated", 2, {}],
+  ["delay-wills", "wills/early", 3, { hubs: 1 }],
+  ["cancel-wills", "wills/cancelled-but-sent", 3, { hubs: 1 }],
+  ["drop-will-at-disconnect", "wills/without-cause", 2, { hubs: 1 }],
+])("without the rule %s, the judges find %s", async (omit, verdict, first, changes) => {
+  const plan = { ...SMALL, ...changes };
+  const finds = async (seed: number) =>
+    (await runHubs({ seed, omit, plan })).findings.some((each) => each.verdict === verdict);
+  let seed = first;
+  while (!(await finds(seed))) expect(++seed).toBeLessThan(first + MORE_SEEDS);
+  expect((await runHubs({ seed, plan })).failure).toBeUndefined();
+});
