@@ -85,28 +85,27 @@ test("a PUBCOMP waits until a full disk has stored the release", async () => {
   await meter.answer(PUBCOMP);
 });
 
-test.each([
-  ["releases its message", true],
-  ["waits", false],
-])("a client's next message with QoS 2 is stored if it %s while reads fail after a crash", async (_, releases) => {
+test.each(["before", "after"])("no message with QoS 2 is lost if reads fail %s the start that follows a crash", async (when) => {
   let hub = await hubs.start();
   await subscribed(hub, "desk");
   let meter = await hub.connect({ clientId: "meter" });
+  const failReads = () => driveOf(hub).setFailingReads((path) => /\/devices\/.*\.log$/.test(path));
   const release = async () => {
+    meter = await hub.connect({ clientId: "meter" });
     meter.send({ type: "pubrel", packetId: 1, reason: 0 });
     await meter.answer(PUBCOMP);
   };
   meter.publish("meter", "7", { qos: 2 });
   await meter.answer(PUBREC);
   hubs.crash(hub);
+  if (when === "before") failReads();
   hub = await hubs.start({}, hub.node.name);
-  driveOf(hub).setFailingReads((path) => path.includes("/devices/"));
-  meter = await hub.connect({ clientId: "meter" });
-  await release().catch(() => {});
+  failReads();
+  const isReleased = await release().then(() => true, () => false);
   driveOf(hub).setFailingReads(false);
-  if (releases) hub = await hubs.restart(hub);
+  if (isReleased) hub = await hubs.restart(hub);
+  else await release();
   meter = await hub.connect({ clientId: "meter" });
-  if (!releases) await release();
   meter.publish("meter", "8", { qos: 2 });
   const desk = await hub.connect({ clientId: "desk" });
   await eventually(() => expect(desk.got).toContain("meter 8"));
