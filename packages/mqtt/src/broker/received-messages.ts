@@ -5,11 +5,13 @@
  * stored.
  */
 
+import { crc32 } from "node:zlib";
 import { setNewest } from "@meshwork/base";
 import type { Topic } from "@meshwork/events";
 import { decodeEvent, headersForHub } from "@meshwork/protocol";
 import type { ReceivedMessage, Session } from "../sessions/session.js";
 import type { SessionStore } from "../sessions/session-store.js";
+import { LARGE_KEY } from "../topics/large-events.js";
 import { senderOf } from "../topics/message.js";
 
 const MAX_CLIENTS = 1_000;
@@ -18,6 +20,10 @@ const MAX_CLIENTS = 1_000;
  * hub searches this many of its latest events. The number exceeds MQTT's 65,535 packet ids.
  */
 const OWN_EVENTS = 70_000;
+
+type Recalled = Pick<ReceivedMessage, "checksum"> & { readonly n: number };
+
+export const checksumOf = (topic: string, payload: Uint8Array): number => crc32(payload, crc32(topic));
 
 export interface ReceivedMessagesOptions {
   readonly topic: Topic;
@@ -37,7 +43,7 @@ export class ReceivedMessages {
    * The event numbers under which this hub has stored its latest QoS 2 messages. The outer key is the client id, and
    * the inner key is the packet id.
    */
-  #own: Promise<ReadonlyMap<string, ReadonlyMap<number, number>>> | undefined;
+  #own: Promise<ReadonlyMap<string, ReadonlyMap<number, Recalled>>> | undefined;
 
   constructor(options: ReceivedMessagesOptions) {
     this.#options = options;
@@ -98,8 +104,8 @@ export class ReceivedMessages {
       this.#own = undefined;
       throw error;
     });
-    for (const [packetId, n] of (await this.#own).get(clientId) ?? [])
-      if (n > releasedN && !received.has(packetId)) received.set(packetId, { n, isRecalled: true });
+    for (const [packetId, { n, checksum }] of (await this.#own).get(clientId) ?? [])
+      if (n > releasedN && !received.has(packetId)) received.set(packetId, { n, checksum, isRecalled: true });
     session.mustRecall = false;
   }
 
@@ -107,13 +113,18 @@ export class ReceivedMessages {
    * Reads the packet ids of QoS 2 messages from this hub's latest events. One read covers all clients, because all
    * clients reconnect at the same time after the hub has crashed.
    */
-  async #readOwn(): Promise<ReadonlyMap<string, ReadonlyMap<number, number>>> {
-    const found = new Map<string, Map<number, number>>();
+  async #readOwn(): Promise<ReadonlyMap<string, ReadonlyMap<number, Recalled>>> {
+    const found = new Map<string, Map<number, Recalled>>();
     for await (const { name, event } of this.#options.topic.ownEvents(OWN_EVENTS)) {
-      const { sender, packetId } = senderOf(headersForHub(decodeEvent(event)));
+      const labels = decodeEvent(event);
+      const { key = LARGE_KEY, body = new Uint8Array(0) } = labels;
+      const { sender, packetId } = senderOf(headersForHub(labels));
       if (sender === undefined || packetId === undefined) continue;
-      const own = found.get(sender) ?? new Map<number, number>();
-      found.set(sender, own.set(packetId, name.n));
+      const own = found.get(sender) ?? new Map<number, Recalled>();
+      found.set(
+        sender,
+        own.set(packetId, { n: name.n, checksum: key === LARGE_KEY ? undefined : checksumOf(key, body) }),
+      );
     }
     return found;
   }

@@ -6,6 +6,7 @@
  */
 
 import type { MeshError } from "@meshwork/base";
+import { checksumOf } from "../broker/received-messages.js";
 import { memoryOfWill } from "../broker/wills.js";
 import { LimitError, noRoom } from "../limits.js";
 import { type Ack, type ClientPacket, PacketError, type Publish, Reason } from "../packets/packet.js";
@@ -167,7 +168,7 @@ export class Publications {
     const topic = this.#topicOf(publish);
     const message = topic === publish.topic ? publish : { ...publish, topic };
     broker.traffic.messagesIn++;
-    if (message.qos === 2 && this.#answerRepeat(message.packetId!)) return;
+    if (message.qos === 2 && this.#answerRepeat(message.packetId!, message)) return;
     const { qos, packetId } = message;
     const confirm = qos === 0 ? undefined : this.#confirmations.begin(qos === 1 ? "puback" : "pubrec", packetId!);
     try {
@@ -200,8 +201,10 @@ export class Publications {
   }
 
   /** Answers a QoS 2 message that the client has resent. Returns false if the message is new. */
-  #answerRepeat(packetId: number): boolean {
+  #answerRepeat(packetId: number, { topic, payload }: Publish): boolean {
     const known = this.#peer.session.received.get(packetId);
+    // The client may have released a recalled message while its event was damaged, and now reuses the packet id.
+    if (known?.checksum !== undefined && known.checksum !== checksumOf(topic, payload)) return false;
     const confirm = known?.n === undefined ? undefined : this.#confirmations.begin("pubrec", packetId);
     if (known?.isRecalled)
       this.#peer.broker.intake.confirmCopies((error) => {

@@ -55,6 +55,8 @@ export interface ReceivedMessage {
    * Whether the hub has found the message in its log after a crash. Other hubs may not have a copy of the message yet.
    */
   readonly isRecalled?: boolean;
+  /** The checksum of a recalled message's topic and payload. Undefined if the message has several parts. */
+  readonly checksum?: number | undefined;
   /**
    * This callback is set if the client resends the message while the hub is still storing it. The callback answers the
    * resent message when the storing has succeeded or failed.
