@@ -29,14 +29,18 @@ export class Hub {
   readonly name: string;
   /** Undefined while the hub is off, starts or has closed its port. */
   port: Port | undefined;
-  firstStartMs = Number.POSITIVE_INFINITY;
   /** The times at which the broker has ended. A broker that stops begins its last writes at `stopMs`. */
   readonly ends: { readonly atMs: number; readonly stopMs?: number }[] = [];
   readonly #world: HubWorld;
+  readonly #startsMs: number[] = [];
 
   constructor(world: HubWorld, name: string) {
     this.#world = world;
     this.name = name;
+  }
+
+  get firstStartMs(): number {
+    return this.#startsMs[0] ?? Number.POSITIVE_INFINITY;
   }
 
   start(node: VirtualNode, onOpen: () => void): void {
@@ -48,7 +52,7 @@ export class Hub {
       log(String(error));
       if (!(error instanceof MeshError) && !isOfDisk(error)) world.find("ends/uncaught", stackOf(error));
     };
-    this.firstStartMs = Math.min(this.firstStartMs, world.nowMs);
+    this.#startsMs.push(world.nowMs);
     let hasStopped = false;
     const streams = new Set<Duplex>();
     const starting = Broker.start({
@@ -108,6 +112,13 @@ export class Hub {
 
   #faults(kind: Disturbance["kind"]): Disturbance[] {
     return this.#world.history.since(0).filter((fault) => fault.kind === kind && fault.machine === this.name);
+  }
+
+  /** Returns how long the write of a session can take that begins at `atMs`. */
+  writeMsAt(atMs: number): number {
+    return this.#startsMs.some((startMs) => startMs <= atMs && atMs < startMs + FIRST_WRITE_MS)
+      ? FIRST_WRITE_MS
+      : WRITE_MS;
   }
 
   /** Returns the time at which the hub has run for `ms` since `fromMs`. The time of a frozen process does not count. */

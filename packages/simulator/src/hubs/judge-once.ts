@@ -81,7 +81,10 @@ function judgeOvertaking({ world, ledger, report }: Case, message: Message, rece
     // A full disk refuses a message, and the publisher sends it again after later messages.
     (message.lastSentMs > later.sentMs && wasFull(message)) ||
     // Other sites get the last retained message when the disk has room again.
-    (message.retain && message.qos === 0 && client.hub !== hub && wasFull(message)) ||
+    (message.retain &&
+      message.qos === 0 &&
+      (client.hub !== hub || hub.mayHaveLost(message.sentMs, BATCH_MS)) &&
+      wasFull(message)) ||
     // A client that returns gets the latest value of an MQTT topic that several sites have changed.
     (message.qos === 0 &&
       wire.accepted!.writtenMs > message.sentMs &&

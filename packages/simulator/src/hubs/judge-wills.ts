@@ -54,7 +54,7 @@ function judgeUnsent(trial: Case, { client, wire, goodbyeMs }: Visit, will: Mess
   const isCancelled = will.delayMs! > 0 && returnedMs !== NEVER && (returnedMs <= dueMs || hasRestarted);
   if (!isAwaited || isCancelled) return;
   const isExcused =
-    hub.mayHaveLost(accepted.writtenMs, WRITE_MS) ||
+    hub.mayHaveLost(accepted.writtenMs, hub.writeMsAt(accepted.writtenMs)) ||
     // A will that the disk refuses reaches only the clients that are connected to its hub.
     hub.had("full", endedMs, hasRestarted ? world.nowMs : hub.after(dueMs, WRITE_MS)) ||
     // A client that returns replaces its session's record, and with it a will that still waits for the disk.
