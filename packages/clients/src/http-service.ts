@@ -4,6 +4,7 @@
  *
  * Whoever serves the routes owns the service, and shuts it down in three steps: `drain`, `endStreams` and `close`.
  */
+import { LimitedLog } from "./access/limited-log.js";
 import type { ClientList } from "./access/permissions.js";
 import { ClientGroups } from "./groups/client-groups.js";
 import type { HttpHost } from "./host.js";
@@ -16,6 +17,8 @@ import { readRoutes } from "./topics/read.js";
 import { Readers } from "./topics/readers.js";
 import { Repeats } from "./topics/repeats.js";
 
+const LINES_PER_SECOND = 20;
+
 export class HttpService {
   readonly routes: readonly Route[];
   readonly #streams: EventStreams;
@@ -25,8 +28,10 @@ export class HttpService {
   readonly #repeats: Repeats;
   readonly #appended: Appended;
 
-  constructor(host: HttpHost, clients: ClientList, warn: (what: string) => void) {
+  constructor(host: HttpHost, clients: ClientList, write: (line: string) => void) {
     const { clock, events } = host;
+    const log = new LimitedLog(write, LINES_PER_SECOND, () => clock.nowMs());
+    const warn = (what: string) => log.add(what);
     const { shares, removals } = events;
     const streams = new EventStreams(clock);
     const readers = new Readers({
@@ -40,11 +45,11 @@ export class HttpService {
     this.#readers = readers;
     this.#groups = groups;
     this.#tables = new ClientTables(host);
-    this.#repeats = new Repeats(shares, removals);
+    this.#repeats = new Repeats({ shares, clock, warn, removals });
     this.#appended = new Appended(clock);
     this.routes = [
       appendRoute(host, this.#repeats, this.#appended),
-      ...readRoutes({ host, clients, streams, readers, groups }),
+      ...readRoutes({ host, clients, streams, readers, groups, warn }),
       ...groups.routes,
       ...this.#tables.routes,
     ];

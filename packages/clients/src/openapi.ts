@@ -70,7 +70,8 @@ function documentOf(routes: readonly Route[]): object {
   };
 }
 
-function operationOf({ path, name, about, query = {}, headers = {}, takes, answers, otherTypes = [] }: Route): object {
+function operationOf(route: Route): object {
+  const { path, name, about, query = {}, headers = {}, takes, answers, answerHeaders, otherTypes = [] } = route;
   const inPath = [...path.matchAll(/\{(\w+)\}/g)].map(([, param = ""]) => ({
     name: param,
     in: "path",
@@ -94,12 +95,20 @@ function operationOf({ path, name, about, query = {}, headers = {}, takes, answe
     content: { [JSON_TYPE]: { schema: { $ref: "#/components/schemas/Error" } } },
   };
   const others = Object.fromEntries(otherTypes.map((type) => [type, { schema: { type: "string" } }]));
+  const ofSuccess = answerHeaders && {
+    headers: Object.fromEntries(
+      Object.entries(answerHeaders).map(([header, description]) => [
+        header,
+        { description, schema: { type: "string" } },
+      ]),
+    ),
+  };
   const responses = Object.entries(answers).map(([status, [description, type, schema]]) => [
     status,
     {
       description,
       ...(type !== undefined && { content: { [type]: { schema: referred(schema) }, ...others } }),
-      ...(Number(status) >= 400 && { content: failed.content }),
+      ...(Number(status) >= 400 ? { content: failed.content } : ofSuccess),
     },
   ]);
   return {

@@ -158,6 +158,7 @@ test("a client can neither move nor forget the reader of another one, nor end it
 test("a reader that begins with the next event misses none that comes while it is away", async () => {
   await ask("POST", "/topics/next", "before");
   const first = await ask("GET", "/topics/next?reader=new&last=0");
+  expect(first.headers.get("mesh-warning")).toBe("new-reader");
   await first.body!.cancel();
   await ask("POST", "/topics/next", "meanwhile");
   expect((await eventsOf("next", "&reader=new&last=0")).map(({ text }) => text)).toEqual(["meanwhile"]);

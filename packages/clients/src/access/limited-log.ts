@@ -2,7 +2,7 @@
  * Logs refused clients at a limited rate. Refused clients usually retry at once and would flood the log, so the same
  * message is logged only once a minute. No message contains a token.
  *
- * Each HTTP server or hub owns its log. The log remembers at most `MAX_REMEMBERED` lines, and writes at most
+ * Each HTTP server, HTTP service or hub owns its log. The log remembers at most `MAX_REMEMBERED` lines, and writes at most
  * `linesPerSecond` lines a second.
  */
 import { RepeatLimit } from "@meshwork/base";

@@ -57,6 +57,8 @@ export interface Route {
   readonly takes?: string;
   /** Maps each status to its meaning, and to the media type and schema of the response's body. */
   readonly answers: Readonly<Record<number, readonly [about: string, type?: string, schema?: object]>>;
+  /** Maps each header that a successful answer can have to its description. */
+  readonly answerHeaders?: Readonly<Record<string, string>>;
   /** The answer with status 200 can also have these media types. */
   readonly otherTypes?: readonly string[];
   readonly run: (exchange: Exchange) => Promise<void>;

@@ -14,6 +14,7 @@ import { quantityIn, textIn } from "../query.js";
 import type { Appended } from "./appended.js";
 import { linesOf } from "./body-lines.js";
 import { headerOf, NAME_HEADER, Progress, type Repeats, type RequestName, unquoted } from "./repeats.js";
+import { setWarnings, warningHeader } from "./warnings.js";
 
 const LINES = /^(application|text)\/(x-)?(nd-?json|jsonl|json-?lines)$/;
 /**
@@ -166,6 +167,7 @@ export function appendRoute(host: HttpHost, repeats: Repeats, appended: Appended
     if (claiming !== undefined) await claiming;
     const store = async (progress: Progress) => {
       const before = progress.lines;
+      if (progress.mayBeDuplicate) setWarnings(response, ["keys-lost"]);
       try {
         return await appendRest(wanted, lines, progress, areLines);
       } finally {
@@ -207,6 +209,7 @@ export function appendRoute(host: HttpHost, repeats: Repeats, appended: Appended
       ],
       507: ["The disk or the topic is full. With several lines, `stored` says how many are stored."],
     },
+    answerHeaders: warningHeader("keys-lost"),
     run,
   };
 }

@@ -18,6 +18,7 @@ import { givenEvent } from "./given-event.js";
 import { keptSoFar, noKeeper } from "./kept-so-far.js";
 import type { ReaderName, Readers } from "./readers.js";
 import { sendEvents } from "./send-events.js";
+import { setWarnings, warningHeader } from "./warnings.js";
 
 const READER = /^[a-z0-9][a-z0-9._-]{0,62}$/i;
 
@@ -60,9 +61,10 @@ export interface ReadRoutesOptions {
   readonly readers: Readers;
   /** The query parameters and the handler for requests with `?group=`. */
   readonly groups: { readonly query: Readonly<Record<string, Parameter>>; readonly work: Route["run"] };
+  readonly warn: (what: string) => void;
 }
 
-export function readRoutes({ host, clients, streams, readers, groups }: ReadRoutesOptions): readonly Route[] {
+export function readRoutes({ host, clients, streams, readers, groups, warn }: ReadRoutesOptions): readonly Route[] {
   const topics = host.events;
 
   const readerOf = ({ client, params, query }: Exchange, name: string): ReaderName => {
@@ -124,8 +126,10 @@ export function readRoutes({ host, clients, streams, readers, groups }: ReadRout
     const given = reader === undefined && !goesOn ? { last, since: sinceMs } : {};
     if (!handle.isKept) share.hold("keeperStreams");
     const needsId = format === "sse" && live && reader === undefined && after === undefined;
+    const wantsWarnings = switchIn(query, "warnings") ?? false;
     const firstId = needsId ? await firstIdOf(host, topic, { ...given, mesh, key }, share) : undefined;
     const { after: text, ...since } = beginningOf(firstId ?? after ?? "");
+    const isByClock = firstId !== undefined && last === 0 && Boolean(since.since);
     // Only a position that the client has sent needs checking. If `firstId` is set, this node has computed the starting
     // position itself.
     const gate = firstId === undefined && text && reader === undefined ? await handle.gate(share) : KEEPERS_WORD;
@@ -134,6 +138,11 @@ export function readRoutes({ host, clients, streams, readers, groups }: ReadRout
         ? await admitted(text ?? "", gate, share, exchange.untilDone().count("overhead"), badAfter)
         : await begin(exchange, reader);
     if (reader !== undefined) exchange.untilDone().hold("overhead", memoryOf(position));
+    if (reader !== undefined && last === 0) setWarnings(response, await readers.warningsOf(reader));
+    if (isByClock) {
+      setWarnings(response, ["start-by-clock"]);
+      warn(`no keeper of ${handle.key} answers, so a stream of ${client.name} with last=0 begins by the clock`);
+    }
     // Let other clients run now. Decoding a long position may have used up this client's time slice, and the next step,
     // which copies the position, is slow too.
     if (text) await share.turn();
@@ -158,7 +167,10 @@ export function readRoutes({ host, clients, streams, readers, groups }: ReadRout
     // A live stream sends its headers at once, because programs wait for them. A read that is not live delays its
     // headers, so that an early error can still set the HTTP status.
     if (live) stream.begin();
-    if (firstId !== undefined) await stream.write(`id: ${firstId}\n\n`);
+    // A page cannot read the headers of its `EventSource`. It has to ask for the warning as an event, because some
+    // libraries would take that event for one of the topic.
+    const warning = isByClock && wantsWarnings ? "event: warning\ndata: start-by-clock\n" : "";
+    if (firstId !== undefined) await stream.write(`id: ${firstId}\n${warning}\n`);
     await sendEvents(host, stream, {
       marks: hasOnlyMarks ? "only" : reader === undefined ? "none" : "between",
       check: checkOfEvents(host, client, "read", topic, mesh),
@@ -203,6 +215,10 @@ export function readRoutes({ host, clients, streams, readers, groups }: ReadRout
           about:
             "Only events with these keys, such as berlin/#: + stands for one level, # at the end for all that follow.",
         },
+        warnings: {
+          about: "With 1, the warning `start-by-clock` also comes as a server-sent event of the type `warning`.",
+          type: "boolean",
+        },
         live: LIVE,
         ...groups.query,
         timeout: { about: "With live=0: how long to wait for a keeper that may have more, such as 30s." },
@@ -212,6 +228,7 @@ export function readRoutes({ host, clients, streams, readers, groups }: ReadRout
       answers: {
         200: ["The events. If an answer with live=0 is incomplete, its connection breaks.", MEDIA_TYPES.lines, EVENT],
       },
+      answerHeaders: warningHeader("new-reader", "cursor-not-copied", "start-by-clock"),
       otherTypes: ["text/event-stream"],
       run: (exchange) => {
         if (exchange.request.method === "HEAD") return describe(exchange);

@@ -16,6 +16,7 @@ import {
 } from "@meshwork/events";
 import { type Disk, KEEPERS_WORD, memoryOf, type Position, type PositionGate, positionToText } from "@meshwork/log";
 import { ClientError } from "../errors.js";
+import type { Warning } from "./warnings.js";
 
 export type ReaderName = CursorName;
 
@@ -81,8 +82,24 @@ export class Readers {
       await reader.load();
       const first = reader.hasPosition ? undefined : await start?.(reader.mayBeInMesh);
       // Another request may have begun the reader meanwhile. A later start would skip events of that request's stream.
-      if (first !== undefined && !reader.hasPosition) await this.confirm(name, first, KEEPERS_WORD);
+      if (first !== undefined && !reader.hasPosition) {
+        reader.isNew = true;
+        await this.#confirm(reader, first, KEEPERS_WORD);
+      }
       return reader.hasPosition ? reader.cursor.position : undefined;
+    });
+  }
+
+  /**
+   * Call this after `positionOf` for a reader with `last=0`. A node that does not find such a reader's cursor lets the
+   * reader begin anew, and so skips its events. This method therefore waits briefly until the keepers have the cursor.
+   */
+  warningsOf(name: ReaderName): Promise<Warning[]> {
+    return this.#with(name, async (reader) => {
+      const warnings: Warning[] = reader.isNew ? ["new-reader"] : [];
+      if (await reader.spread()) return warnings;
+      this.#options.warn(`not all keepers have confirmed the reader ${name.name} of ${name.client} in ${name.topic}`);
+      return [...warnings, "cursor-not-copied"];
     });
   }
 
@@ -99,12 +116,17 @@ export class Readers {
   confirm(name: ReaderName, position: Position, gate: PositionGate): Promise<void> {
     return this.#with(name, async (reader) => {
       await reader.ready();
-      // Limit concurrent confirmations, because each of them copies the reader's position.
-      const slot = await reader.share.queue("httpConfirmations", 1);
-      reader.memory.resize(await memoryOfSum(reader, position, gate).finally(() => slot.release()));
-      await reader.share.turn();
-      await reader.confirm(position);
+      await this.#confirm(reader, position, gate);
+      reader.isNew = false;
     });
+  }
+
+  async #confirm(reader: ClientReader, position: Position, gate: PositionGate): Promise<void> {
+    // Limit concurrent confirmations, because each of them copies the reader's position.
+    const slot = await reader.share.queue("httpConfirmations", 1);
+    reader.memory.resize(await memoryOfSum(reader, position, gate).finally(() => slot.release()));
+    await reader.share.turn();
+    await reader.confirm(position);
   }
 
   /** Deletes the reader's cursor, so that it begins as a new reader at every node. */

@@ -10,7 +10,7 @@ const body = Buffer.from("tea");
 test("the names of events that come back after a restored backup are known again", async () => {
   let [onRestored, events] = [() => {}, [] as Uint8Array[]];
   const shares = new Shares();
-  const repeats = new Repeats(shares);
+  const repeats = new Repeats({ shares, clock: { wallMs: () => 0 }, warn: expect.fail });
   const topic = {
     key: "m/sales",
     mayRegainOwnEvents: async () => false,
@@ -18,6 +18,7 @@ test("the names of events that come back after a restored backup are known again
       onRestored = listener;
       return () => {};
     },
+    lastAbsentOwnEvent: async () => 0,
     async *ownEvents() {
       for (const [n, event] of events.entries()) yield { name: { incarnation: "a", n: n + 1 }, event };
     },
@@ -32,13 +33,14 @@ test("the names of events that come back after a restored backup are known again
 test("all waiting requests know the names of events that come back during the search", async () => {
   let [onRestored, events] = [() => {}, [] as Uint8Array[]];
   const shares = new Shares();
-  const repeats = new Repeats(shares);
+  const repeats = new Repeats({ shares, clock: { wallMs: () => 0 }, warn: expect.fail });
   const topic = {
     key: "m/sales",
     onOwnEventsRestored: (listener: () => void) => {
       onRestored = listener;
       return () => {};
     },
+    lastAbsentOwnEvent: async () => 0,
     async *ownEvents() {
       for (const event of events) yield { name: { incarnation: "a", n: 1 }, event };
     },
@@ -52,13 +54,34 @@ test("all waiting requests know the names of events that come back during the se
   expect(await Promise.all([linesOf(), linesOf()])).toEqual([1, 1]);
 });
 
+test("a node is unsure of idempotency keys until its absent event is a week old", async () => {
+  const [shares, warnings, dayMs] = [new Shares(), [] as string[], 86_400_000];
+  let nowMs = 7 * dayMs;
+  const repeats = new Repeats({ shares, clock: { wallMs: () => nowMs }, warn: (what) => warnings.push(what) });
+  const topic = {
+    key: "m/sales",
+    mayRegainOwnEvents: async () => false,
+    onOwnEventsRestored: () => () => {},
+    lastAbsentOwnEvent: async () => 1,
+    async *ownEvents() {
+      yield { name: { incarnation: "a", n: 2 }, timeMs: dayMs, event: encodeEvent({ body }) };
+    },
+  };
+  const isUnsureOf = (key: string) =>
+    repeats.inTurn(topic, { ...name, name: key }, shares.own, async (it: Progress) => it.mayBeDuplicate);
+  expect(await isUnsureOf("early")).toBe(true);
+  nowMs += dayMs;
+  expect([await isUnsureOf("early"), await isUnsureOf("late"), warnings.length]).toEqual([true, false, 1]);
+});
+
 test("one client's names do not push out those of another, in the same topic or by using many topics", async () => {
   const shares = new Shares();
-  const repeats = new Repeats(shares);
+  const repeats = new Repeats({ shares, clock: { wallMs: () => 0 }, warn: expect.fail });
   const topic = (key: string) => ({
     key,
     mayRegainOwnEvents: async () => false,
     onOwnEventsRestored: () => () => {},
+    lastAbsentOwnEvent: async () => 0,
     async *ownEvents() {},
   });
   const progressOf = (key: string, request = name) => repeats.inTurn(topic(key), request, shares.own, async (it) => it);

@@ -9,7 +9,7 @@
  */
 import { createHash } from "node:crypto";
 import { clientUser, type Hold, MeshError, type Share, type Shares } from "@meshwork/base";
-import type { Events, Topic } from "@meshwork/events";
+import type { Events, HostClock, Topic } from "@meshwork/events";
 import { type EventName, isDiskFault } from "@meshwork/log";
 import { decodeEvent, isLabelled, PRODUCT_HEADER, requestNameOf } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
@@ -27,6 +27,11 @@ const LEAST_REQUESTS = 100;
 const REQUEST_BYTES = 450;
 /** After a restart, the node searches this many of its own latest events for idempotency keys. */
 const OWN_EVENTS = 200_000;
+/**
+ * If the search misses an event, the node warns its clients until that event is this old. Without a limit, a topic
+ * whose old events expire would cause warnings for ever. A week is a guess that covers a program's longest outage.
+ */
+const WARN_MS = 7 * 24 * 3_600_000;
 
 /** Identifies a request by its client and its Idempotency-Key, because two clients may choose the same key. */
 export interface RequestName {
@@ -43,6 +48,8 @@ export class Progress {
   last: EventName | undefined;
   /** How many keepers have confirmed all events of this request so far, as far as this node knows. */
   copies = Number.POSITIVE_INFINITY;
+  /** Whether the node may have stored lines of this request twice, because it had lost the request's first events. */
+  mayBeDuplicate = false;
   /**
    * A hash of the request's content so far: the event key that the client gave, and the lines of the body that have
    * been stored. Undefined if the request has no Idempotency-Key.
@@ -134,13 +141,22 @@ interface KnownTopic {
   requests: Promise<TopicRequests> | undefined;
   /** True if the topic's log may contain idempotency keys that have not been loaded into `requests`. */
   isStale: boolean;
+  /** Until this Unix time, a request may repeat an earlier one whose events the search of the log has not found. */
+  unsureUntilMs: number;
   readonly stopWatching: () => void;
   /** The clients that have recently used the topic. The topic is forgotten when this set is empty. */
   readonly clients: Set<string>;
 }
 
+export interface RepeatsOptions {
+  readonly shares: Shares;
+  readonly clock: Pick<HostClock, "wallMs">;
+  readonly warn: (what: string) => void;
+  readonly removals?: Events["removals"];
+}
+
 export class Repeats {
-  readonly #shares: Shares;
+  readonly #options: RepeatsOptions;
   readonly #known = new Map<string, KnownTopic>();
   /** Maps each client's name to the topics that the client has used, from the least to the most recently used. */
   readonly #topicsOf = new Map<string, Set<string>>();
@@ -150,8 +166,9 @@ export class Repeats {
   /**
    * When a rule deletes a topic, the topic's idempotency keys are forgotten too, because their events no longer exist.
    */
-  constructor(shares: Shares, removals?: Events["removals"]) {
-    this.#shares = shares;
+  constructor(options: RepeatsOptions) {
+    const { removals } = options;
+    this.#options = options;
     this.#stopWatching = removals?.addUser(() => {
       for (const key of [...this.#known.keys()]) if (removals.refusalOf(key) !== undefined) this.#forget(key);
     });
@@ -180,7 +197,12 @@ export class Repeats {
     const own = this.#requestsOf(all, client);
     const request = own.get(name) ?? newRequest();
     own.set(name, request);
-    const done = request.running.then(() => work(request.progress));
+    const isUnsure = this.#options.clock.wallMs() < (this.#known.get(topic.key)?.unsureUntilMs ?? 0);
+    const done = request.running.then(() => {
+      // The flag stays set, because the program may lose this answer and repeat the request.
+      request.progress.mayBeDuplicate ||= isUnsure;
+      return work(request.progress);
+    });
     request.running = done.then(ignore, ignore);
     return done;
   }
@@ -192,7 +214,7 @@ export class Repeats {
   }
 
   #requestsOf(all: TopicRequests, client: string): ClientRequests {
-    const own = all.get(client) ?? new ClientRequests(this.#shares.open(clientUser(client)));
+    const own = all.get(client) ?? new ClientRequests(this.#options.shares.open(clientUser(client)));
     all.set(client, own);
     return own;
   }
@@ -204,7 +226,7 @@ export class Repeats {
     this.#noteUse(client, topic.key, share.isTight("stored") ? LEAST_TOPICS : MAX_TOPICS);
     if (known.requests !== undefined && !known.isStale) return known.requests;
     known.isStale = false;
-    known.requests = Promise.resolve(known.requests).then((before) => this.#read(topic, share, before));
+    known.requests = Promise.resolve(known.requests).then((before) => this.#read(topic, known, share, before));
     known.requests.catch(() => this.#forget(topic.key));
     return known.requests;
   }
@@ -225,7 +247,7 @@ export class Repeats {
    * after a restore from a backup. The recovered events carry idempotency keys that the node has not loaded yet.
    */
   #watch(topic: Topic): KnownTopic {
-    const state = { requests: undefined, isStale: false, clients: new Set<string>() };
+    const state = { requests: undefined, isStale: false, unsureUntilMs: 0, clients: new Set<string>() };
     const stopWatching = topic.onOwnEventsRestored(() => {
       state.isStale = true;
     });
@@ -244,15 +266,25 @@ export class Repeats {
     for (const key of [...this.#known.keys()]) this.#forget(key);
   }
 
-  async #read(topic: Topic, share: Share, before: TopicRequests | undefined): Promise<TopicRequests> {
+  async #read(
+    topic: Topic,
+    state: KnownTopic,
+    share: Share,
+    before: TopicRequests | undefined,
+  ): Promise<TopicRequests> {
     const known: TopicRequests = new Map();
+    // Holds the time of each event that does not directly follow the event that was found before it.
+    const afterGaps = new Map<number, number>();
+    let next = 1;
     if (before !== undefined) release(before);
     try {
       // Charge this read to the node's own share, not to a client's share. All clients of the topic wait for the read,
       // so one client's limit must not delay it.
-      for await (const { name, event } of topic.ownEvents(OWN_EVENTS, this.#shares.own)) {
+      for await (const { name, timeMs, event } of topic.ownEvents(OWN_EVENTS, this.#options.shares.own)) {
         const turn = share.step();
         if (turn !== undefined) await turn;
+        if (name.n !== next) afterGaps.set(name.n, timeMs);
+        next = name.n + 1;
         if (isLabelled(event)) this.#recall(known, name, event);
       }
       if (before === undefined && (await topic.mayRegainOwnEvents()))
@@ -260,6 +292,7 @@ export class Repeats {
           "MESH_E_DATA_DIR",
           `the node cannot read some of its events of ${topic.key} now, so it cannot recognise a repeated Idempotency-Key; repeat the request`,
         );
+      state.unsureUntilMs = await this.#unsureUntilMs(topic, afterGaps);
     } catch (error) {
       release(known);
       if (error instanceof MeshError || !isDiskFault(error)) throw error;
@@ -270,6 +303,7 @@ export class Repeats {
       const own = this.#requestsOf(known, client);
       for (const [name, request] of requests.entries()) {
         const { progress } = own.get(name) ?? request;
+        progress.mayBeDuplicate ||= request.progress.mayBeDuplicate;
         own.set(name, request);
         if (progress.lines <= request.progress.lines) continue;
         request.running = request.running.then(() => {
@@ -280,6 +314,17 @@ export class Repeats {
     return known;
   }
 
+  async #unsureUntilMs(topic: Topic, afterGaps: ReadonlyMap<number, number>): Promise<number> {
+    const { clock, warn } = this.#options;
+    const absent = await topic.lastAbsentOwnEvent(OWN_EVENTS);
+    if (absent === 0) return 0;
+    // The absent event is not newer than the event that follows it.
+    const untilMs = (afterGaps.get(absent + 1) ?? clock.wallMs()) + WARN_MS;
+    if (untilMs > clock.wallMs())
+      warn(`this disk lacks recent events of ${topic.key}, so a repeated Idempotency-Key may store its events again`);
+    return untilMs;
+  }
+
   #recall(known: TopicRequests, name: EventName, event: Uint8Array): void {
     const labels = decodeEvent(event);
     const { key, body = new Uint8Array(0) } = labels;
@@ -288,7 +333,10 @@ export class Repeats {
     const own = this.#requestsOf(known, client);
     const request = own.get(unquoted(given)) ?? newRequest();
     const earlierLines = Number(line) - 1;
-    if (earlierLines < request.progress.lines) return;
+    if (earlierLines < request.progress.lines) {
+      request.progress.mayBeDuplicate = true;
+      return;
+    }
     // Lines are stored in order, so this line proves that all earlier lines were stored too. Their events can be missing
     // because the disk has lost them, or because only the latest `OWN_EVENTS` events are searched.
     if (earlierLines > request.progress.lines) request.progress.skipTo(earlierLines);

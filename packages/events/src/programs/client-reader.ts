@@ -49,7 +49,13 @@ export class ClientReader {
   users = 0;
   /** Whether the mesh has a cursor for this reader, or the keepers have not answered the last `load`. */
   mayBeInMesh = false;
+  /** Whether the reader has begun at the topic's end in this process, and its program has confirmed nothing since. */
+  isNew = false;
   readonly #options: ClientReaderOptions;
+  /** Says whether all running keepers know this reader. With "wanted", the next write of the cursor waits for them. */
+  #spread: "no" | "wanted" | "done" = "no";
+  /** Whether the keepers have answered the last `load`. */
+  #isCurrent = false;
   #record: ReaderRecord["store"] | undefined;
   #lastStore: RecordStore | undefined;
   #loading: Promise<void> | undefined;
@@ -68,7 +74,7 @@ export class ClientReader {
     // Saves the cursor both to a local file and in the mesh. A failure to store it in the mesh is ignored, because the
     // next save also covers all events of this position.
     const save = async (done: Position) => {
-      const saveRecord = () => this.#record?.save(done).catch(() => {});
+      const saveRecord = () => this.#saveRecord(done).catch(() => {});
       // The cursor is saved twice: to the local file and to the mesh. Let other work run between the two saves. Each
       // save encodes the position, which can take all the CPU time that one client may use without a pause.
       const file = share.turn().then(() => files.save(done));
@@ -103,6 +109,7 @@ export class ClientReader {
     this.#lastStore = record?.inner;
     this.#wasLoaded = true;
     if (record === undefined) return;
+    this.#isCurrent = record.isCurrent;
     this.mayBeInMesh = record.done !== undefined || !record.isCurrent;
     if (!record.isCurrent) this.#loadLater();
     if (this.isEarlier && !record.isCurrent) return;
@@ -168,8 +175,29 @@ export class ClientReader {
     return this.cursor.confirm(position);
   }
 
+  /**
+   * Makes sure that all running keepers know the reader, so that it does not begin anew at another node. Resolves with
+   * false if a keeper has not confirmed that in time. A reader that the mesh never stores has nothing to wait for.
+   */
+  async spread(): Promise<boolean> {
+    if (this.#lastStore === undefined || this.#isOfThisNode) return true;
+    if (this.#spread !== "done" && this.#isCurrent && this.hasPosition) {
+      this.#spread = "wanted";
+      await this.confirm(new Position()).catch(() => {});
+    }
+    return this.#spread === "done";
+  }
+
+  async #saveRecord(done: Position): Promise<void> {
+    if (this.#spread !== "wanted" || this.#record === undefined) return this.#record?.save(done);
+    this.#spread = "no";
+    await this.#record.spread(done);
+    if (this.hasPosition) this.#spread = "done";
+  }
+
   #reset(): Promise<void> {
     this.hasPosition = false;
+    this.#spread = "no";
     this.memory.release();
     return this.cursor.reset();
   }

@@ -33,7 +33,10 @@ function meshNameOf({ client, name }: Pick<CursorName, "client" | "name">): stri
 }
 
 export interface ReaderRecord {
-  readonly store: Pick<RecordStore, "save" | "remove" | "finish">;
+  readonly store: Pick<RecordStore, "save" | "remove" | "finish"> & {
+    /** Like `save`, but rejects unless all running keepers confirm the cursor in time. */
+    spread(done: Position): Promise<void>;
+  };
   /**
    * The store that `store` wraps. It is reused when the cursor is loaded again, so that the reader can go on saving
    * only the changes to its cursor.
@@ -80,12 +83,16 @@ export function clientRecords(topics: Topics): LoadRecord {
       await records.claim(share);
       await store.save(done).catch(goOn);
     };
+    const spread = async (done: Position) => {
+      await records.claim(share);
+      await store.save(done, Math.max(topics.keepers.of(name.topic).length, reader.topic.isKept ? 0 : 1));
+    };
     const remove = async () => {
       await records.claim(share);
       await store.remove().catch(goOn);
     };
     return {
-      store: { save, remove, finish: () => store.finish() },
+      store: { save, spread, remove, finish: () => store.finish() },
       inner: store,
       done: known?.done,
       epoch: { deletedMs: store.deletedMs, rewinds: known?.rewinds ?? 0 },

@@ -140,12 +140,13 @@ export class RecordStore implements CursorStore {
     this.#latestMs = Math.max(this.#latestMs, changedAtMs);
   }
 
-  async save(done: Position): Promise<void> {
-    await this.saveGroup({ position: new GroupPosition(done) });
+  /** `copies` overrides the option of that name for this write. */
+  async save(done: Position, copies?: number): Promise<void> {
+    await this.saveGroup({ position: new GroupPosition(done) }, copies);
   }
 
   /** Stores the progress of the group or reader. Resolves with the size of the written record in bytes. */
-  async saveGroup(content: RecordDraft): Promise<number> {
+  async saveGroup(content: RecordDraft, copies?: number): Promise<number> {
     const { key, mayIncrement } = this.#options;
     const state = { ...content, begunMs: this.#begunMs, deletedMs: this.deletedMs, rewinds: this.#rewinds };
     const increment = !this.#isFinished && mayIncrement?.() ? this.#chain?.extend(state) : undefined;
@@ -156,7 +157,7 @@ export class RecordStore implements CursorStore {
     this.#chain = undefined;
     const atMs = this.#takeTime();
     if (slot === undefined) this.#wholeAtMs = atMs;
-    await this.#append(slot === undefined ? key : incrementKey(key, slot), body, atMs);
+    await this.#append(slot === undefined ? key : incrementKey(key, slot), body, atMs, copies);
     if (this.#latestMs === atMs) this.#chain = chain;
     return body.length;
   }

@@ -87,6 +87,11 @@ export interface Topic {
    */
   mayRegainOwnEvents(): Promise<boolean>;
   /**
+   * Resolves with the highest number among this node's `last` own events that its disk has lost or deleted, or with 0
+   * if the disk has all of these events.
+   */
+  lastAbsentOwnEvent(last: number): Promise<number>;
+  /**
    * Calls the listener whenever this node gets events back from other nodes that it had written itself and then lost,
    * for example by being restored from a backup. If this process has already got such events back, the listener is
    * called at once.
@@ -96,6 +101,7 @@ export interface Topic {
 
 export interface OwnEvent {
   readonly name: EventName;
+  readonly timeMs: number;
   /** The event, as encoded by `encodeEvent`. */
   readonly event: Uint8Array;
 }
@@ -214,7 +220,8 @@ export class TopicHandle implements Topic {
       for (const batch of batches) {
         if (batch.writer !== writer) continue;
         let { first: n } = batch;
-        for (const event of eventsOf(batch)) yield { name: { incarnation: batch.incarnation, n: n++ }, event };
+        const { incarnation, timeMs } = batch;
+        for (const event of eventsOf(batch)) yield { name: { incarnation, n: n++ }, timeMs, event };
       }
       // Stop once all of this node's own events have been read. The loop might never reach the end of the topic,
       // because other writers can append faster than it reads.
@@ -227,6 +234,15 @@ export class TopicHandle implements Topic {
     await log.integrity.countLosses();
     if (!log.integrity.mayRecover && !replicator.losses.isRepairing) return false;
     return !log.isEndKnown || log.missing.onlyWriter(writerOf(this.#parts.self)).count > 0;
+  }
+
+  async lastAbsentOwnEvent(last: number): Promise<number> {
+    const { log } = await this.#parts.replicas.open(this.key);
+    await log.integrity.countLosses();
+    const writer = writerOf(this.#parts.self);
+    const endOf = (events: Position) => Math.max(0, ...events.endsOf(writer).map(({ n }) => n));
+    const absent = Math.max(endOf(log.deleted), endOf(log.missing));
+    return absent > endOf(log.seen) - last ? absent : 0;
   }
 
   onOwnEventsRestored(listener: () => void): () => void {

@@ -1,3 +1,4 @@
+import { ClientReader } from "@meshwork/events";
 import { damageText, replace, textsOf } from "@meshwork/events/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { Devices } from "./devices.js";
@@ -62,6 +63,71 @@ test("a reader with last=0 keeps its backlog at a new node while one of two keep
     const status = await statusOf(ports, "node1", FROM_NOW);
     expect(await ports.send("hub1", FROM_NOW).body()).toContain("backlog");
     expect(status).toBe(504);
+  }));
+
+async function warningsOf(ports: HttpPorts, machine: string, request: HttpRequest): Promise<readonly string[]> {
+  const connection = ports.send(machine, request);
+  await connection.body();
+  expect(connection.status).toBeLessThan(300);
+  return connection.warnings;
+}
+
+test.each(["hub1", "node1", "leaf1"])("each keeper knows a reader as soon as it has begun at %s", (machine) =>
+  withPorts(async ({ mesh }, ports) => {
+    mesh.setLatency(mesh.machine(machine).node!, mesh.machine("hub2").node!, 60);
+    expect(await warningsOf(ports, machine, FROM_NOW)).toEqual(["new-reader"]);
+    mesh.split("hub2");
+    await mesh.sleep(60_000);
+    expect(await warningsOf(ports, "hub2", FROM_NOW)).toEqual([]);
+  }),
+);
+
+test("a reader is warned while a keeper lacks its cursor, and when it begins anew", () =>
+  withPorts(async ({ mesh }, ports) => {
+    const starting = warningsOf(ports, "hub1", FROM_NOW);
+    const spread = replace(ClientReader, "confirm", (confirm) => (position) => {
+      mesh.split("hub1");
+      return confirm(position);
+    });
+    expect(await starting.finally(spread)).toEqual(["new-reader", "cursor-not-copied"]);
+    await mesh.sleep(60_000);
+    expect(await warningsOf(ports, "hub2", FROM_NOW)).toEqual(["new-reader"]);
+  }));
+
+test.each(["hub1", "hub2"])("a node waits at most 10 s for a cursor while the keeper %s is frozen", (keeper) =>
+  withPorts(async (world, ports) => {
+    const { mesh, nowMs } = world;
+    mesh.setLatency(mesh.machine("node1").node!, mesh.machine(keeper).node!, 20_000);
+    expect(await statusOf(ports, "node1", FROM_NOW)).toBe(504);
+    expect(world.nowMs - nowMs).toBeLessThan(10_500);
+  }),
+);
+
+test("a browser is warned if its stream begins by the clock, with an event only if it asks for one", () =>
+  withPorts(async ({ mesh }, ports) => {
+    const open = async (query: string) => {
+      const headers = { accept: "text/event-stream" };
+      const connection = ports.send("node1", { method: "GET", url: `/topics/sales?last=0${query}`, headers });
+      const text = `${await connection.next()}${await connection.next()}`;
+      connection.leave();
+      return [connection.warnings, text.replace(/^id: .*/, "")];
+    };
+    expect(await open("&warnings=1")).toEqual([[], "\n\n"]);
+    mesh.split("node1");
+    expect(await open("")).toEqual([["start-by-clock"], "\n\n"]);
+    expect(await open("&warnings=1")).toEqual([["start-by-clock"], "\nevent: warning\ndata: start-by-clock\n\n"]);
+  }));
+
+test("a node that has lost an event warns that it may store a repeat again, also after a second restart", () =>
+  withPorts(async ({ mesh }, ports) => {
+    expect(await warningsOf(ports, "node1", order("first", '"tea"'))).toEqual([]);
+    await statusOf(ports, "node1", order("second", '"cake"'));
+    await damageText(mesh, "node1", "sales", "tea");
+    for (let crashes = 0; crashes < 2; crashes++) {
+      mesh.machine("node1").node!.crash();
+      await mesh.sleep(30_000);
+      expect(await warningsOf(ports, "node1", order("first", '"tea"'))).toEqual(["keys-lost"]);
+    }
   }));
 
 test("a confirmation on a full disk gets 507", () =>

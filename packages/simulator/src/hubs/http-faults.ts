@@ -20,6 +20,7 @@ export const HTTP_FAULTS = {
           inTurn(
             Object.assign(Object.create(topic), {
               mayRegainOwnEvents: async () => false,
+              lastAbsentOwnEvent: async () => 0,
               onOwnEventsRestored: () => () => {},
               async *ownEvents() {},
             }),

@@ -38,6 +38,8 @@ export class Connection {
   status: number | undefined;
   /** Whether the node has ended the response in an orderly way. */
   isComplete = false;
+  /** The values of the header `Mesh-Warning`. The list is empty until the response has begun. */
+  warnings: readonly string[] = [];
   readonly unread: string[] = [];
   onDrained = () => {};
   onLeft = () => {};
@@ -70,8 +72,9 @@ export class Connection {
     this.end(false);
   }
 
-  receive(text: string, status: number): void {
+  receive(text: string, status: number, warnings: readonly string[]): void {
     if (this.#isOver) return;
+    this.warnings = warnings;
     this.status = status;
     this.unread.push(text);
     this.#wake();
@@ -93,6 +96,7 @@ class VirtualResponse extends EventEmitter {
   readonly #node: VirtualNode;
   readonly #connection: Connection;
   #status = 200;
+  #warnings: readonly string[] = [];
   #needsDrain = false;
 
   constructor(node: VirtualNode, connection: Connection) {
@@ -103,6 +107,10 @@ class VirtualResponse extends EventEmitter {
       if (this.#needsDrain) node.life.after(0, () => this.emit("drain"));
       this.#needsDrain = false;
     };
+  }
+
+  setHeader(name: string, value: string): void {
+    if (name === "mesh-warning") this.#warnings = value.split(", ");
   }
 
   writeHead(status: number): this {
@@ -116,7 +124,7 @@ class VirtualResponse extends EventEmitter {
   }
 
   write(data: string | Uint8Array): boolean {
-    if (this.#node.life.isAlive) this.#connection.receive(String(data), this.#status);
+    if (this.#node.life.isAlive) this.#connection.receive(String(data), this.#status, this.#warnings);
     this.#needsDrain ||= this.#connection.unread.length > BUFFERED_WRITES;
     return !this.#needsDrain;
   }

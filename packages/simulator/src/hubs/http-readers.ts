@@ -4,8 +4,6 @@
  * its connection ends, so the next stream has to deliver them again.
  */
 import type { TopicEvent } from "@meshwork/events";
-import { groupsTopicOf } from "@meshwork/protocol";
-import { batchesOn } from "../events/damages.js";
 import type { Sale } from "../events/writers.js";
 import type { Connection, HttpPorts, HttpRequest } from "./http-port.js";
 import type { HttpWriters } from "./http-writers.js";
@@ -35,7 +33,11 @@ export class HttpReader {
   readonly #handled = new Set<number>();
   /** The program must get every event that is appended after this time. It is undefined until the read has begun. */
   #beganAtMs: number | undefined;
-  /** If no keeper answers, the node lets a browser begin at this Unix time, as with the parameter `since`. */
+  /** The machines that have told the program that its reader is new. */
+  readonly #newAt = new Set<string>();
+  /** Whether the last answer has told the program to stay with its node. */
+  #mustStay = false;
+  /** The Unix time at which a browser has begun, if the node has warned that it begins by the clock. */
   #sinceMs = 0;
   #position: string | undefined;
   #machine: string | undefined;
@@ -60,7 +62,7 @@ export class HttpReader {
   connect(): void {
     if (this.#connection !== undefined) return;
     const { world, random } = this.#ports;
-    if (this.#machine === undefined || (random.chance(0.5) && this.#mayMove()))
+    if (this.#machine === undefined || (random.chance(0.5) && !this.#mustStay))
       this.#machine = this.#ports.anyMachine();
     const isLive = this.#kind === "browser" || world.phase !== "faults" || random.chance(0.75);
     const request = this.#request(isLive);
@@ -71,22 +73,16 @@ export class HttpReader {
     });
   }
 
-  /** With `last=0`, a named reader that the answering keepers do not know yet would begin anew at another node. */
-  #mayMove(): boolean {
-    if (!this.#isNamed || !this.#wantsOnlyNew || this.#beganAtMs === undefined) return true;
-    return this.#ports.world.keepers.every(({ drive }) =>
-      batchesOn(drive.diskAt(`topics/shop/${groupsTopicOf(TOPICS.http)}`)).some(({ batch }) =>
-        batch.bytes.includes(`shop--${this.#kind}`),
-      ),
-    );
-  }
-
   #request(isLive: boolean): HttpRequest {
     const [kind, position] = [this.#kind, this.#position];
     const url = `${PATH}?live=${Number(isLive)}${this.#wantsOnlyNew ? "&last=0" : ""}`;
     if (this.#isNamed) return { method: "GET", url: `${url}&reader=${kind}&marks=${Number(kind === "marks")}` };
     if (kind === "browser")
-      return { method: "GET", url, headers: { accept: "text/event-stream", "last-event-id": position ?? "" } };
+      return {
+        method: "GET",
+        url: `${url}&warnings=1`,
+        headers: { accept: "text/event-stream", "last-event-id": position ?? "" },
+      };
     if (position === undefined) return { method: "GET", url };
     return this.#ports.random.chance(0.5)
       ? { method: "GET", url: `${url}&after=${position}` }
@@ -97,9 +93,11 @@ export class HttpReader {
     const { world, random } = this.#ports;
     const askedAtMs = world.nowMs;
     const received: Received[] = [];
+    let isFirst = true;
     for (let text = await connection.next(); text !== undefined; text = await connection.next()) {
       if (connection.status !== 200) return connection.leave();
-      if (this.#isNamed) this.#beganAtMs ??= world.nowMs;
+      if (this.#isNamed && isFirst) this.#onNamedAnswer(connection.warnings, machine);
+      isFirst = false;
       for (const message of text.split(this.#kind === "browser" ? "\n\n" : "\n")) {
         await this.#take(message, received, machine);
         if (message === "" || world.phase !== "faults") continue;
@@ -108,6 +106,16 @@ export class HttpReader {
       }
     }
     if (!isLive && connection.isComplete) this.#judgeExport(machine, askedAtMs, received);
+  }
+
+  #onNamedAnswer(warnings: readonly string[], machine: string): void {
+    const { world } = this.#ports;
+    if (warnings.length > 0) world.log(`${machine} warns the reader with ${this.#kind}: ${warnings}`);
+    this.#mustStay = warnings.includes("cursor-not-copied");
+    // A node repeats `new-reader` until the first confirmation. Only another node's warning announces a new beginning.
+    if (warnings.includes("new-reader") && !this.#newAt.has(machine)) this.#beganAtMs = undefined;
+    if (warnings.includes("new-reader")) this.#newAt.add(machine);
+    this.#beganAtMs ??= world.nowMs;
   }
 
   /** Handles one line or one server-sent event. `received` holds the stream's events that are not handled yet. */
@@ -123,6 +131,8 @@ export class HttpReader {
     received.splice(0, received.length, ...received.filter((each) => !covered.includes(each)));
     for (const { serial } of covered) this.#handled.add(serial);
     world.log(`the reader with ${this.#kind} handles [${covered.map(({ serial }) => serial)}] from ${machine}`);
+    if (message.includes("event: warning\ndata: start-by-clock"))
+      this.#sinceMs = Number(position.slice("since:".length));
     if (!this.#isNamed) return this.#keep(position);
     // After the faults, the program only has to catch up, and further confirmations would prove nothing.
     if (world.phase !== "faults") return;
@@ -138,7 +148,6 @@ export class HttpReader {
   #keep(position: string): void {
     this.#position = position;
     this.#beganAtMs ??= this.#ports.world.nowMs;
-    if (position.startsWith("since:")) this.#sinceMs = Number(position.slice("since:".length));
   }
 
   #isOwed(serial: number): boolean {

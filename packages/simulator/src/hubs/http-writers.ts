@@ -15,6 +15,8 @@ interface Order {
   readonly isBatch: boolean;
   readonly query: string;
   readonly serials: number[];
+  /** Whether an answer has told the program that the node may have stored the request twice. */
+  wasWarned?: boolean;
 }
 
 interface Offered {
@@ -97,10 +99,11 @@ export class HttpWriters {
     const text = await connection.body();
     for (const serial of intact) if (damaged.has(serial)) this.offered[serial]!.hadLostKey = true;
     if (text === undefined) return false;
-    const { status } = connection;
+    const { status, warnings } = connection;
+    order.wasWarned ||= warnings.includes("keys-lost");
     const { id, last = id, stored = 0 } = JSON.parse(text);
     const isStored = status === 201 || status === 202;
-    world.log(`${machine} answers ${key} with ${status} ${last?.slice(-20) ?? stored}`);
+    world.log(`${machine} answers ${key} with ${status} ${last?.slice(-20) ?? stored} ${warnings}`);
     // A request that a longer one has overtaken counts as another request.
     if (status === 422 && serials.length === order.serials.length)
       world.find("http/repeat-refused", `${machine} takes the repeated ${key} for another request`);
@@ -145,7 +148,7 @@ export class HttpWriters {
     for (const { id, json } of events) {
       const { serial } = json();
       const { order, hadLostKey } = this.offered[serial]!;
-      if (hadLostKey) continue;
+      if (hadLostKey && order.wasWarned) continue;
       if (ids.has(serial))
         world.find("http/stored-twice", `${order.machine} has stored ${serial} of ${order.key} twice`);
       ids.set(serial, id);

@@ -1,0 +1,27 @@
+/**
+ * The header `Mesh-Warning` tells a program that its request has succeeded, but that the node cannot keep one of its
+ * usual promises. The node does not refuse such a request, because a site has to go on working while it is offline.
+ */
+import type { ServerResponse } from "node:http";
+
+const WARNINGS = {
+  "keys-lost": "The node lacks some of its recent events and their idempotency keys, so a repeat may be stored twice.",
+  "new-reader": "The node has found no cursor, so the reader begins now. If it has read before, it skips events.",
+  "cursor-not-copied": "Not all running keepers have confirmed the reader's cursor. Stay with this node.",
+  "start-by-clock": "No keeper answers, so the stream begins by time. It skips events of writers with slow clocks.",
+} as const;
+
+export type Warning = keyof typeof WARNINGS;
+
+/** Call this before the response begins. */
+export function setWarnings(response: ServerResponse, warnings: readonly Warning[]): void {
+  if (warnings.length > 0) response.setHeader("mesh-warning", warnings.join(", "));
+}
+
+/** Describes the header for the OpenAPI document. */
+export const warningHeader = (...warnings: Warning[]): Record<string, string> => ({
+  "Mesh-Warning": [
+    "Warnings, separated by commas.",
+    ...warnings.map((warning) => `\`${warning}\`: ${WARNINGS[warning]}`),
+  ].join(" "),
+});
