@@ -68,7 +68,7 @@ const ROWS = {
   "file-ages": { place: "data", path: "topics/**/ages", recovery: "cache", skipsSync: true },
 
   // Other files about topics.
-  "retention-clock": { place: "data", path: "clock", recovery: "cache", skipsSync: true },
+  "retention-clock": { place: "data", path: "clock", recovery: "cache" },
   "writer-passes": { place: "data", path: "topics/**/.passes", recovery: "only-here" },
   "realm-owner": {
     place: "data",
