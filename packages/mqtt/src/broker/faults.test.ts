@@ -85,31 +85,37 @@ test("a PUBCOMP waits until a full disk has stored the release", async () => {
   await meter.answer(PUBCOMP);
 });
 
-test.each(["before", "after"])("no message with QoS 2 is lost if reads fail %s the start that follows a crash", async (when) => {
-  let hub = await hubs.start();
-  await subscribed(hub, "desk");
-  let meter = await hub.connect({ clientId: "meter" });
-  const failReads = () => driveOf(hub).setFailingReads((path) => /\/devices\/.*\.log$/.test(path));
-  const release = async () => {
+test.each(["before", "after"])(
+  "no message with QoS 2 is lost if reads fail %s the start that follows a crash",
+  async (when) => {
+    let hub = await hubs.start();
+    await subscribed(hub, "desk");
+    let meter = await hub.connect({ clientId: "meter" });
+    const failReads = () => driveOf(hub).setFailingReads((path) => /\/devices\/.*\.log$/.test(path));
+    const release = async () => {
+      meter = await hub.connect({ clientId: "meter" });
+      meter.send({ type: "pubrel", packetId: 1, reason: 0 });
+      await meter.answer(PUBCOMP);
+    };
+    meter.publish("meter", "7", { qos: 2 });
+    await meter.answer(PUBREC);
+    hubs.crash(hub);
+    if (when === "before") failReads();
+    hub = await hubs.start({}, hub.node.name);
+    failReads();
+    const isReleased = await release().then(
+      () => true,
+      () => false,
+    );
+    driveOf(hub).setFailingReads(false);
+    if (isReleased) hub = await hubs.restart(hub);
+    else await release();
     meter = await hub.connect({ clientId: "meter" });
-    meter.send({ type: "pubrel", packetId: 1, reason: 0 });
-    await meter.answer(PUBCOMP);
-  };
-  meter.publish("meter", "7", { qos: 2 });
-  await meter.answer(PUBREC);
-  hubs.crash(hub);
-  if (when === "before") failReads();
-  hub = await hubs.start({}, hub.node.name);
-  failReads();
-  const isReleased = await release().then(() => true, () => false);
-  driveOf(hub).setFailingReads(false);
-  if (isReleased) hub = await hubs.restart(hub);
-  else await release();
-  meter = await hub.connect({ clientId: "meter" });
-  meter.publish("meter", "8", { qos: 2 });
-  const desk = await hub.connect({ clientId: "desk" });
-  await eventually(() => expect(desk.got).toContain("meter 8"));
-});
+    meter.publish("meter", "8", { qos: 2 });
+    const desk = await hub.connect({ clientId: "desk" });
+    await eventually(() => expect(desk.got).toContain("meter 8"));
+  },
+);
 
 test("the retained message of a hub whose clock is behind arrives once and in order", async () => {
   const [hub, other] = [await hubs.start(), await hubs.start({ clockErrorMs: -60_000 })];
@@ -146,4 +152,17 @@ test("a late event does not replace the newer retained value that a subscriber h
   await other.add("devices", { key: "lamp", body: Buffer.from("old"), headers, changedAtMs });
   await desk.publishAndWait("door", "open");
   await eventually(() => expect(lamp.got).toEqual(["lamp new", "door open"]));
+});
+
+test("a client that returns while its node stops keeps its shared subscription", async () => {
+  let hub = await hubs.start();
+  const worker = await hub.connect({ clientId: "worker" });
+  await worker.subscribe("$share/checks/#");
+  await worker.disconnect();
+  await hub.node.events.groups.close(0);
+  await (await hub.connect({ clientId: "worker" })).disconnect();
+  hub = await hubs.restart(hub);
+  const back = await hub.connect({ clientId: "worker" });
+  await back.publishAndWait("door", "open");
+  await eventually(() => expect(back.got).toEqual(["door open"]));
 });

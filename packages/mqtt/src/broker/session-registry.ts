@@ -4,7 +4,7 @@
  * `Broker` owns the registry and calls `stop`. The registry holds one session for each connection.
  */
 
-import type { Shares } from "@meshwork/base";
+import type { MeshError, Shares } from "@meshwork/base";
 import { every, type HostClock, SharedWrite, sleep } from "@meshwork/events";
 import { Incarnations, Position, positionFromText, positionToText } from "@meshwork/log";
 import { type HubLimits, noRoom } from "../limits.js";
@@ -151,6 +151,8 @@ export class SessionRegistry {
   #restore(session: Session, subscription: Subscribed, page: number, maySubscribe: Opening["maySubscribe"]): void {
     const { filter } = subscription;
     const giveUp = (error: unknown) => {
+      // A closing node joins no group, but its hub still accepts clients while it waits for acknowledgements.
+      if ((error as MeshError).code === "MESH_E_CLOSED") return;
       session.client.onFault(`its subscription ${JSON.stringify(filter)} ends: ${(error as Error).message}`);
       this.unsubscribe(session, filter);
     };
