@@ -5,7 +5,7 @@
 import { BATCH_MS, CHECKPOINT_MS } from "./hub.js";
 import { mayBeReplaced } from "./judge-retained.js";
 import { describe, FILTERS, type Message, matches, NEVER, type Receipt } from "./ledger.js";
-import { type Case, cameAsValue, isDamaged, mayComeLate, wasUnreadable } from "./verdicts.js";
+import { type Case, cameAsValue, isDamaged, mayBeHistory, mayComeLate, wasUnreadable } from "./verdicts.js";
 
 export function judgeOnce(trial: Case): void {
   const { ledger, report } = trial;
@@ -91,6 +91,10 @@ function judgeOvertaking({ world, ledger, report }: Case, message: Message, rece
       mayBeReplaced(world, ledger, message, "or replace")) ||
     // A message that the disk has lost comes when another hub has sent it back.
     mayComeLate(world, message, client.hub) ||
+    (message.retain && mayBeHistory(world, message, client.hub)) ||
+    // After a crash, a session reads its last messages again, and the change that had replaced this one may be lost.
+    (mayBeReplaced(world, ledger, message) &&
+      later.receipts.some((each) => each.client === client && isForgotten(each, receipt))) ||
     later.receipts.some((each) => each.client === client && cameAsValue(later, each));
   if (isExcused) report.count("excused overtakings");
   else report.wrong("once/overtook", `${client.name} gets ${describe(message)} after ${describe(later)}`);
