@@ -6,6 +6,7 @@ import { type VirtualHub, VirtualHubs } from "../testing/virtual-hubs.js";
 
 const YEAR_MS = 365 * 86_400_000;
 const [PUBREC, PUBCOMP] = [5, 7];
+const RETAINED = { mqtt: '{"q":1,"r":1}' };
 const hubs = new VirtualHubs();
 const { eventually, sleep } = hubs;
 afterEach(() => hubs.close());
@@ -23,7 +24,7 @@ const addValue = (hub: VirtualHub, text: string, changedAtMs: number) =>
   hub.add("devices.retained", {
     key: "lamp",
     body: Buffer.from(text),
-    headers: { mqtt: '{"q":1,"r":1}' },
+    headers: RETAINED,
     changedAtMs,
   });
 
@@ -56,6 +57,43 @@ test("a session survives a jump of the clock although its record is written afte
   hub.isDiskFull = false;
   await sleep(6_000);
   expect(hub.broker.store.get("/lamp")).toBeDefined();
+});
+
+test("a session that began while the clock was far behind survives the clock's correction", async () => {
+  const starting = hubs.start({}, "hub");
+  hubs.mesh.machine("hub").clockErrorMs = -YEAR_MS;
+  const hub = await starting;
+  await (await subscribed(hub)).disconnect();
+  await sleep(100);
+  hubs.setClockError(hub, 0);
+  expect(hub.broker.store.get("/lamp")).toBeDefined();
+});
+
+test("a hub delivers a message that it has written while its clock was behind for a moment", async () => {
+  const hub = await hubs.start();
+  const lamp = await subscribed(hub);
+  await lamp.publishAndWait("lamp", "on");
+  hubs.setClockError(hub, -YEAR_MS);
+  const appended = hub.node.append("devices", "off", { key: "lamp" });
+  await sleep(0.5);
+  hubs.setClockError(hub, 0);
+  await appended;
+  await eventually(() => expect(lamp.got).toEqual(["lamp on", "lamp off"]));
+});
+
+test("a slow client gets a retained message once, although an outdated one arrives behind it", async () => {
+  const [hub, other] = [await hubs.start({ limits: { queuedBytes: 1_024 } }), await hubs.start()];
+  const lamp = await hub.connect({ clientId: "lamp", confirms: false });
+  await lamp.subscribe("#");
+  lamp.publish("lamp", "new", { qos: 0, retain: true });
+  const desk = await other.connect({ clientId: "desk" });
+  for (let n = 0; n < 20; n++) await desk.publishAndWait("door", `${n}`);
+  await other.add("devices", { key: "lamp", body: Buffer.from("old"), headers: RETAINED, changedAtMs: 1 });
+  await desk.publishAndWait("door", "last");
+  await sleep(1_000);
+  lamp.confirmAll();
+  await sleep(1_000);
+  expect(lamp.got.filter((each) => !/^door \d/.test(each))).toEqual(["lamp new", "door last"]);
 });
 
 test("a will survives a crash while the hub's first append waits for another hub", async () => {
@@ -148,8 +186,7 @@ test("a late event does not replace the newer retained value that a subscriber h
   const changedAtMs = other.broker.clock.wallMs();
   await addValue(other, "new", changedAtMs + 1);
   await eventually(() => expect(lamp.got).toEqual(["lamp new"]));
-  const headers = { mqtt: '{"q":1,"r":1}' };
-  await other.add("devices", { key: "lamp", body: Buffer.from("old"), headers, changedAtMs });
+  await other.add("devices", { key: "lamp", body: Buffer.from("old"), headers: RETAINED, changedAtMs });
   await desk.publishAndWait("door", "open");
   await eventually(() => expect(lamp.got).toEqual(["lamp new", "door open"]));
 });

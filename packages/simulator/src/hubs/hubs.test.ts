@@ -22,6 +22,10 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
   },
 );
 
+test("sessions survive schedule 998, in which a power failure follows a jump of the clock", async () => {
+  expect((await runHubs({ seed: 998 })).failure).toBeUndefined();
+});
+
 test("a seed always gives the same schedule", async () => {
   const traceOf = async () => (await runHubs({ seed: 8, traced: "" })).trace;
   expect(await traceOf()).toEqual(await traceOf());
