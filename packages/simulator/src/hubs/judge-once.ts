@@ -41,10 +41,17 @@ function judgeRepeat(trial: Case, message: Message, first: Receipt, second: Rece
     (message.retain && mayComeLate(world, message, first.client.hub)) ||
     (isShared && !world.history.isCalmSince(first.atMs)) ||
     // A client that returns gets the latest value of an MQTT topic that several sites have changed.
-    (message.qos === 0 && first.wire !== second.wire && mayBeReplaced(world, ledger, message, "or replace"));
+    (message.qos === 0 && first.wire !== second.wire && mayBeReplaced(world, ledger, message, "or replace")) ||
+    followsResentValue(trial, first, second);
   const detail = `${second.client.name} gets ${describe(message)} at ${second.atMs} ms, after ${first.atMs} ms`;
   if (isExcused) report.count("excused repeats");
   else report.wrong(isShared ? "once/twice-in-group" : "once/twice", detail);
+}
+
+/** Whether the hub has had to resend an older retained message, and repeats the latest one so that it stays the last. */
+function followsResentValue({ ledger }: Case, first: Receipt, { message, wire, topic, atMs }: Receipt): boolean {
+  const isOlder = (each: Receipt) => each.wire === wire && each.topic === topic && each.qos > 0 && each.atMs <= atMs;
+  return message!.retain && message!.qos === 0 && first.wire !== wire && ledger.arrivals.some(isOlder);
 }
 
 /** Whether the publisher's hub may have lost its record of having published the message. */
