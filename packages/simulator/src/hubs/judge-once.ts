@@ -98,7 +98,8 @@ function judgeOvertaking({ world, ledger, report }: Case, message: Message, rece
       mayBeReplaced(world, ledger, message, "or replace")) ||
     // A message that the disk has lost comes when another hub has sent it back.
     mayComeLate(world, message, client.hub) ||
-    (message.retain && mayBeHistory(world, message, client.hub)) ||
+    // A retained message that a new hub takes for history comes as a value, which has no order.
+    [message, later].some((each) => each.retain && mayBeHistory(world, each, client.hub)) ||
     // After a crash, a session reads its last messages again, and the change that had replaced this one may be lost.
     (mayBeReplaced(world, ledger, message) &&
       later.receipts.some((each) => each.client === client && isForgotten(each, receipt))) ||
