@@ -100,24 +100,24 @@ async function writerTypesAt(node: MeshNode, { id }: DirectoryEntry, pattern: st
  */
 export async function topicsAt(node: MeshNode, members: readonly DirectoryEntry[]) {
   const names = new Set(members.flatMap(({ record }) => record.keeps ?? []));
-  const [ofHubs, ordinary, others] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const ofHubs = new Set<string>();
   await forEachLimited(PARALLEL, members, async ({ id }) => {
     try {
       const reply = await node.request(id, TOPIC_OPERATIONS.figures, "", { timeoutMs: ANSWER_MS });
-      for (const { topic, kind, mqtt } of reply.json<{ topic?: unknown; kind?: unknown; mqtt?: unknown }[]>()) {
+      for (const { topic, mqtt } of reply.json<{ topic?: unknown; mqtt?: unknown }[]>()) {
         if (typeof topic !== "string" || !isOperationName(topic)) continue;
         names.add(topic);
-        (kind === "ordinary" ? ordinary : others).add(topic);
         if (mqtt !== undefined) ofHubs.add(topic);
       }
     } catch {
       // Ignore a missing or invalid answer. The topics that the member keeps are already known from its record.
     }
   });
-  // A rule that misses a hub leaves its sessions unprotected. So the name decides, unless all answers say "ordinary".
+  // A rule that misses a hub leaves its sessions unprotected. So the name decides, because a keeper cannot know of a
+  // hub that has not sent it any message yet.
   for (const name of names) {
     const { kind, owner } = classifyName(name);
-    if (kind === "retained" && (others.has(name) || !ordinary.has(name))) ofHubs.add(owner!);
+    if (kind === "retained") ofHubs.add(owner!);
   }
   return { names, ofHubs };
 }
