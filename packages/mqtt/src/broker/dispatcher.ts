@@ -188,6 +188,8 @@ export class Dispatcher {
     if (!isOwn) this.retained.early.eventArrived(from.id, time);
     const content = this.#contents.take(event);
     let message = messageOf(content);
+    // An earlier process has passed this message on, and its event has now come back after damage.
+    if (isOwn && message?.qos === 0 && !message.retain) return;
     const knownSince = message?.retain ? this.retained.knownSince(message.topic, event) : undefined;
     if (message?.retain) message = this.retained.take(message, retainedValue(content, changedAtMs, event.id));
     message &&= this.lifetimes.limit(message, time);

@@ -22,8 +22,11 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
   },
 );
 
-test("sessions survive schedule 998, in which a power failure follows a jump of the clock", async () => {
-  expect((await runHubs({ seed: 998 })).failure).toBeUndefined();
+test.each([
+  [998, "a power failure follows a jump of the clock"],
+  [2243, "a hub's own message with QoS 0 comes back after damage"],
+])("the promises of the manual hold in schedule %i, in which %s", async (seed) => {
+  expect((await runHubs({ seed })).failure).toBeUndefined();
 });
 
 test("a seed always gives the same schedule", async () => {
