@@ -6,7 +6,7 @@ import type { Client } from "./client.js";
 import { FIRST_WRITE_MS } from "./hub.js";
 import { mayBeReplaced } from "./judge-retained.js";
 import { describe, FILTERS, type Message, matches, NEVER, type Receipt, type Subscription } from "./ledger.js";
-import { type Case, cameAsValue, isLostToDamage, mayBeHistory, mayComeLate } from "./verdicts.js";
+import { type Case, cameAsValue, isLostToDamage, mayBeHistory, mayComeLate, metMs } from "./verdicts.js";
 
 export function judgeDelivery(trial: Case): void {
   const { ledger, clients, report } = trial;
@@ -29,7 +29,7 @@ export function judgeDelivery(trial: Case): void {
       report.wrong("delivery/refused-but-delivered", describe(message));
     if (message.acknowledgedMs === NEVER || message.isDeletion) continue;
     const owed = lasting.filter(({ filter, fromMs }) => fromMs <= message.sentMs && matches(filter, message.topic));
-    if (owed[0]?.filter === FILTERS.shared) judgeShared(trial, message);
+    if (owed[0]?.filter === FILTERS.shared) judgeShared(trial, message, owed[0]);
     else for (const subscription of owed) judgeOne(trial, message, subscription);
   }
 }
@@ -66,9 +66,19 @@ function judgeOne(trial: Case, message: Message, { client }: Subscription): void
   else report.missing("delivery/lost", `${client.name} lacks ${describe(message)}`);
 }
 
-function judgeShared({ world, report }: Case, message: Message): void {
+/** `oldest` is the first of the lasting subscriptions. */
+function judgeShared({ world, ledger, clients, report }: Case, message: Message, oldest: Subscription): void {
   report.count("shared deliveries");
   if (message.receipts.length > 0) return;
-  if (isLostToDamage(world, message)) report.count("excused losses");
+  // A message with QoS 2 stays with its first client, and so ends if that client begins a new session.
+  const hasEnded = ({ filter, qos, untilMs }: Subscription) =>
+    filter === FILTERS.shared && qos === 2 && message.qos === 2 && untilMs > message.sentMs && untilMs !== NEVER;
+  // A hub that has not heard of the subscription begins it anew for its own members.
+  const isUninformed = ({ hub, habits }: Client) =>
+    FILTERS.shared in habits.filters &&
+    hub !== oldest.client.hub &&
+    message.sentMs < metMs(world, [hub, oldest.client.hub], oldest.fromMs);
+  if (isLostToDamage(world, message) || ledger.subscriptions.some(hasEnded) || clients.some(isUninformed))
+    report.count("excused losses");
   else report.missing("delivery/lost-in-group", `no member has got ${describe(message)}`);
 }

@@ -61,13 +61,17 @@ export const hasWrongClock = ({ mesh }: HubWorld): boolean =>
  * hub has first exchanged messages with the publisher's hub.
  */
 export function mayBeHistory(world: HubWorld, { from, sentMs }: Message, hub: Hub): boolean {
-  if (from.hub === hub || !hasWrongClock(world)) return false;
-  let calmMs = 0;
-  for (const { kind, machine, fromMs, toMs } of world.history.since(0)) {
-    const isElsewhere = kind === "off" && machine !== hub.name && machine !== from.hub.name;
+  return from.hub !== hub && hasWrongClock(world) && sentMs < metMs(world, [hub, from.hub], 0);
+}
+
+/** Returns the time by which these hubs have certainly exchanged what they had at `sinceMs`. */
+export function metMs({ history }: HubWorld, hubs: readonly Hub[], sinceMs: number): number {
+  let calmMs = sinceMs;
+  for (const { kind, machine, fromMs, toMs } of history.since(0)) {
+    const isElsewhere = kind === "off" && !hubs.some(({ name }) => name === machine);
     if (!isElsewhere && fromMs < calmMs + MEETING_MS) calmMs = Math.max(calmMs, toMs);
   }
-  return sentMs < calmMs + MEETING_MS;
+  return calmMs + MEETING_MS;
 }
 
 /** Whether the hub may have sent the message's retained value, because its event has not come within a minute. */

@@ -22,7 +22,7 @@ export interface Answer {
   readonly writtenMs: number;
 }
 
-export interface WireOptions {
+interface WireOptions {
   readonly world: HubWorld;
   readonly port: Port;
   readonly version: 4 | 5;
