@@ -15,7 +15,7 @@ import type { Position } from "@meshwork/log";
 import { writerOfId } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
 import { RetainedMessages, retainedValue } from "../retained/retained-messages.js";
-import { type Delivery, deliveryOf } from "../sessions/delivery.js";
+import { addEvent, type Delivery, deliveryOf } from "../sessions/delivery.js";
 import type { History } from "../sessions/history.js";
 import type { Session } from "../sessions/session.js";
 import type { Subscribed } from "../sessions/subscription-set.js";
@@ -221,7 +221,8 @@ export class Dispatcher {
       // A closed session's subscriptions can still match until the client's next connection takes them over. Skip the
       // closed session. The message is not lost, because the class `Mailboxes` buffers messages for offline clients.
       if (session.isClosed) return;
-      if (knownSince !== undefined && this.#hasValue(session, message.topic, knownSince)) return;
+      if (knownSince !== undefined && this.#hasValue(session, message.topic, knownSince))
+        return void (session.behind && addEvent(session.behind, origin.event!.id));
       session.offer(delivery, origin.event);
       if (session.behind !== undefined) this.catchUps.add(session);
     });

@@ -24,6 +24,7 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
 
 test.each([
   [998, "a power failure follows a jump of the clock"],
+  [3343, "a slow client has a retained value before the older events arrive"],
   [2243, "a hub's own message with QoS 0 comes back after damage"],
 ])("the promises of the manual hold in schedule %i, in which %s", async (seed) => {
   expect((await runHubs({ seed })).failure).toBeUndefined();
