@@ -32,26 +32,37 @@ export function judgeOnce(trial: Case): void {
 function judgeRepeat(trial: Case, message: Message, first: Receipt, second: Receipt): void {
   const { world, ledger, report } = trial;
   // The standard lets a sender repeat a message with QoS 1 until the acknowledgement has arrived.
-  if ((message.qos === 1 && message.wires.length > 1) || (first.qos === 1 && first.confirmedMs === NEVER)) return;
+  if (
+    (message.qos === 1 && message.wires.length > 1) ||
+    (Math.min(first.qos, second.qos) === 1 && first.confirmedMs === NEVER)
+  )
+    return;
   const isShared = matches(FILTERS.shared, message.topic);
   const isExcused =
     wasPublishedAgain(trial, message) ||
-    isForgotten(first, second) ||
+    ledger.arrivals.some(
+      (each) =>
+        each.message === message &&
+        each.client === first.client &&
+        each.atMs >= first.atMs &&
+        each !== second &&
+        isForgotten(each, second),
+    ) ||
     cameAsValue(message, first) ||
     (message.retain && mayComeLate(world, message, first.client.hub)) ||
     (isShared && !world.history.isCalmSince(first.atMs)) ||
     // A client that returns gets the latest value of an MQTT topic that several sites have changed.
     (message.qos === 0 && first.wire !== second.wire && mayBeReplaced(world, ledger, message, "or replace")) ||
-    followsResentValue(trial, first, second);
+    (first.wire !== second.wire && followsResentValue(trial, second));
   const detail = `${second.client.name} gets ${describe(message)} at ${second.atMs} ms, after ${first.atMs} ms`;
   if (isExcused) report.count("excused repeats");
   else report.wrong(isShared ? "once/twice-in-group" : "once/twice", detail);
 }
 
 /** Whether the hub has had to resend an older retained message, and repeats the latest one so that it stays the last. */
-function followsResentValue({ ledger }: Case, first: Receipt, { message, wire, topic, atMs }: Receipt): boolean {
+function followsResentValue({ ledger }: Case, { message, wire, topic, atMs }: Receipt): boolean {
   const isOlder = (each: Receipt) => each.wire === wire && each.topic === topic && each.qos > 0 && each.atMs <= atMs;
-  return message!.retain && message!.qos === 0 && first.wire !== wire && ledger.arrivals.some(isOlder);
+  return message!.retain && message!.qos === 0 && ledger.arrivals.some(isOlder);
 }
 
 /** Whether the publisher's hub may have lost its record of having published the message. */
@@ -78,7 +89,8 @@ function isForgotten({ client: { hub }, qos, atMs, confirmedMs }: Receipt, secon
   );
 }
 
-function judgeOvertaking({ world, ledger, report }: Case, message: Message, receipt: Receipt, later: Message): void {
+function judgeOvertaking(trial: Case, message: Message, receipt: Receipt, later: Message): void {
+  const { world, ledger, report } = trial;
   const { client, wire, atMs } = receipt;
   // The client may get the second copy of a message with QoS 1, although it had not subscribed to the first copy.
   if (message.qos === 1 && message.wires.length > 1 && message.wires[1]!.accepted!.writtenMs < atMs) return;
@@ -96,6 +108,7 @@ function judgeOvertaking({ world, ledger, report }: Case, message: Message, rece
     (message.qos === 0 &&
       wire.accepted!.writtenMs > message.sentMs &&
       mayBeReplaced(world, ledger, message, "or replace")) ||
+    (wire.accepted!.writtenMs > message.sentMs && followsResentValue(trial, receipt)) ||
     // A message that the disk has lost comes when another hub has sent it back.
     mayComeLate(world, message, client.hub) ||
     // A retained message that a new hub takes for history comes as a value, which has no order.
