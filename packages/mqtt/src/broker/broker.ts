@@ -103,6 +103,7 @@ export class Broker {
         dispatcher.isReplaced(message, id, message.datedMs ?? timeMs)
           ? undefined
           : dispatcher.lifetimes.limit(message, timeMs),
+      subscribedAtMs: (filter) => store.subscribedAtMs(filter),
       unwanted: (filter, share) => this.#unwantedBy(filter, share),
     });
     const publishWill = (last: LastWill, done: () => void) => this.#publishWill(last, done);

@@ -77,6 +77,8 @@ export interface SharedSubscriptionsOptions {
    * the same subscription, the position lists all events from before the client subscribed.
    */
   readonly unwanted: (filter: string, share: Share) => Promise<Position | undefined>;
+  /** Returns the earliest time at which a stored session of this hub has made the subscription. */
+  readonly subscribedAtMs: (filter: string) => number | undefined;
   readonly onError: (error: unknown) => void;
 }
 
@@ -126,7 +128,7 @@ export class SharedSubscriptions {
   }
 
   #join(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Group {
-    const { groups, topic, clock, unwanted } = this.#options;
+    const { groups, topic, clock, unwanted, subscribedAtMs } = this.#options;
     const { account } = session.share;
     // Check the MQTT user's memory as well as its number of shared subscriptions. The number alone is not enough,
     // because a client can subscribe and unsubscribe in quick succession. The subscription then no longer counts,
@@ -146,9 +148,9 @@ export class SharedSubscriptions {
     const joining: Joining = {
       ...{ group: groupOf(subscription.filter), parallel: WORK_LIMITS.parallel, retries: RETRIES, isUnordered: true },
       // When a session resumes, the keeper may have no stored progress for the subscription's group. The group must
-      // then begin with the messages from the time at which the client first subscribed. Otherwise the client would
-      // miss the messages since then.
-      ...{ fromNow: true, fromMs: isNew ? undefined : subscription.sinceMs },
+      // then begin with the messages from the time at which the oldest session subscribed, even if a new client
+      // joins first. Otherwise that session would miss the messages since then.
+      ...{ fromNow: true, fromMs: subscribedAtMs(subscription.filter) ?? (isNew ? undefined : subscription.sinceMs) },
       user: account.user,
       onJob: (job, answer) => this.#run(group, job, answer),
       onLeft: () => void this.#joinAgain(subscription.filter, group, { ...joining, fromMs: clock.wallMs() }),

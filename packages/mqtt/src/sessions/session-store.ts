@@ -172,6 +172,16 @@ export class SessionStore {
     return [...this.#index.keysSharing(filter)].some((key) => this.#bodyOf(key) !== undefined);
   }
 
+  /** Returns the earliest time at which a stored session has made this shared subscription. */
+  subscribedAtMs(filter: string): number | undefined {
+    let earliest: number | undefined;
+    for (const key of this.#index.keysSharing(filter)) {
+      const atMs = readSession(this.#bodyOf(key))?.subscriptions.find((each) => each.filter === filter)?.sinceMs;
+      if (atMs !== undefined) earliest = Math.min(earliest ?? atMs, atMs);
+    }
+    return earliest;
+  }
+
   /** Whether the session has not expired. An expired session stays stored until its will has been sent. */
   isResumable({ expirySeconds, endedAtMs = this.nowMs }: SessionRecord): boolean {
     const nowMs = this.#options.timeFor(endedAtMs);

@@ -25,6 +25,7 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
 test.each([
   [998, "a power failure follows a jump of the clock"],
   [3343, "a slow client has a retained value before the older events arrive"],
+  [3613, "a new member joins a shared subscription whose group a full disk has never stored"],
   [2243, "a hub's own message with QoS 0 comes back after damage"],
 ])("the promises of the manual hold in schedule %i, in which %s", async (seed) => {
   expect((await runHubs({ seed })).failure).toBeUndefined();
