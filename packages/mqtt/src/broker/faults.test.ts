@@ -96,19 +96,28 @@ test("a slow client gets a retained message once, although an outdated one arriv
   expect(lamp.got.filter((each) => !/^door \d/.test(each))).toEqual(["lamp new", "door last"]);
 });
 
-test("a will survives a crash while the hub's first append waits for another hub", async () => {
-  const [hub, other] = [await hubs.start(), await hubs.start()];
-  await subscribed(hub, "desk");
-  const will = { topic: "lamp", payload: Buffer.from("gone"), qos: 1, retain: false, properties: {} } as const;
-  const lamp = await hub.connect({ clientId: "lamp", will });
-  await sleep(1_000);
-  hubs.crash(other);
-  lamp.break();
-  await sleep(100);
-  hubs.crash(hub);
-  const desk = await (await hubs.start({}, hub.node.name)).connect({ clientId: "desk" });
-  await eventually(() => expect(desk.got).toEqual(["lamp gone"]));
-});
+test.each(["stays away", "returns"])(
+  "a will survives a crash while the hub's first append waits for another hub, if its client %s",
+  async (how) => {
+    let hub = await hubs.start();
+    const other = await hubs.start();
+    await subscribed(hub, "desk");
+    const will = { topic: "lamp", payload: Buffer.from("gone"), qos: 1, retain: false, properties: {} } as const;
+    const lamp = await hub.connect({ clientId: "lamp", will });
+    await sleep(1_000);
+    hubs.crash(other);
+    lamp.break();
+    await sleep(100);
+    if (how === "returns") await hub.connect({ clientId: "lamp" });
+    await sleep(100);
+    hubs.crash(hub);
+    hub = await hubs.start({}, hub.node.name);
+    const desk = await hub.connect({ clientId: "desk" });
+    await eventually(() => expect(desk.got).toEqual(["lamp gone"]));
+    await sleep(1_000);
+    expect(hub.broker.store.keptWills()).toEqual([]);
+  },
+);
 
 test("a PUBCOMP waits until a full disk has stored the release", async () => {
   const hub = await hubs.start();

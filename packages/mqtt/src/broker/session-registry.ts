@@ -63,6 +63,8 @@ export class SessionRegistry {
   readonly wills: Wills;
   readonly #options: SessionRegistryOptions;
   readonly #handover: Handover;
+  /** The wills that are being stored as messages, and that their sessions' records still hold. Keyed by client id. */
+  readonly #unstoredWills = new Map<string, { readonly last: LastWill; remove: () => void }>();
   #stopCheckpoints = () => {};
   #checkpoints = 0;
   /** The events that the hub dispatched before its restart, and that its disk has lost. New sessions skip them. */
@@ -81,7 +83,8 @@ export class SessionRegistry {
 
   /** Restores the sessions that were stored before the hub restarted, and starts the periodic checkpoint. */
   start(): void {
-    const { store, dispatcher } = this.#options;
+    const { store, dispatcher, publishWill } = this.#options;
+    for (const { last, remove } of store.keptWills()) publishWill(last, remove);
     for (const record of store.unfinished()) this.#endEarlier(record);
     const dispatched = new Position(new Incarnations(dispatcher.feed.position.incarnations));
     for (const record of store.records()) {
@@ -130,6 +133,9 @@ export class SessionRegistry {
     for (const page of pages ?? []) for (const { filter } of page) bytes += memoryOfFilter(filter);
     if (bytes > 0 && !options.share.hasRoom("overhead", bytes)) throw noRoom(options.share, "overhead", bytes);
     this.wills.returned(clientId, record !== undefined);
+    const unstored = this.#unstoredWills.get(clientId);
+    if (unstored !== undefined) unstored.remove = store.keepWill(unstored.last);
+    this.#unstoredWills.delete(clientId);
     const session = new Session({ ...options, clock, limits, record, feed: dispatcher.feed });
     session.ahead = this.#lost;
     this.connected.add(session);
@@ -280,17 +286,21 @@ export class SessionRegistry {
 
   /**
    * A will stays in its session's record until it is stored as a message. If the hub crashes in between, it publishes
-   * the will when it starts.
+   * the will when it starts. A client that returns in between replaces the record, so `open` then stores the will
+   * separately.
    */
   #publishWill(last: LastWill): void {
     const { store, publishWill } = this.#options;
-    const endedAtMs = store.get(last.clientId)?.endedAtMs;
-    publishWill(last, () => {
-      const record = store.get(last.clientId);
-      if (endedAtMs === undefined || record?.endedAtMs !== endedAtMs) return;
-      if (record.expirySeconds === 0) store.forget(last.clientId);
-      else store.save({ ...record, will: undefined });
-    });
+    const { clientId } = last;
+    const remove = () => {
+      this.#unstoredWills.delete(clientId);
+      const record = store.get(clientId);
+      if (record?.expirySeconds === 0) store.forget(clientId);
+      else if (record !== undefined) store.save({ ...record, will: undefined });
+    };
+    const unstored = { last, remove };
+    this.#unstoredWills.set(clientId, unstored);
+    publishWill(last, () => unstored.remove());
   }
 
   #save(session: Session, done?: (error?: unknown) => void): void {

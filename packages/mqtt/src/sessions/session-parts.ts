@@ -3,7 +3,11 @@
  * record too large. Subscriptions are split into pages: the first page is in the record, and each further page is a
  * part. An unacknowledged QoS 2 message is also a part if it cannot be reread from the log. Each part is stored under
  * its own key, and the session's record lists its parts.
+ *
+ * A will becomes a part if its client returns before the will is stored as a message. No record lists such a part,
+ * because the part must outlast the session.
  */
+import type { LastWill } from "../broker/wills.js";
 import type { Delivery } from "./delivery.js";
 import {
   areSubscriptions,
@@ -21,6 +25,17 @@ type ReadPart = (name: string) => Uint8Array | undefined;
 const pageName = (index: number): string => `page-${index}`;
 const shareName = (packetId: number): string => `share-${packetId}`;
 const bytesOf = (content: object): Uint8Array => Buffer.from(JSON.stringify({ version: 1, ...content }));
+
+/** The names for one client's wills. Their number limits how many wills of the client are kept at the same time. */
+export const WILL_NAMES = Array.from({ length: 16 }, (_, index) => `will-${index}`);
+
+export const writeWill = (last: LastWill): Uint8Array => bytesOf({ ...last, will: toStored(last.will) });
+
+export function readWill(body: Uint8Array | undefined): LastWill | undefined {
+  const stored = readRecord<{ version: 1; will?: SessionRecord["will"] } & Omit<LastWill, "will">>(body);
+  if (typeof stored?.clientId !== "string" || typeof stored.will?.payload !== "string") return undefined;
+  return { clientId: stored.clientId, will: fromStored(stored.will), heardAtMs: stored.heardAtMs };
+}
 
 export function partNamesOf({ pages = 0, shares = [] }: SessionRecord): string[] {
   return [...Array.from({ length: pages }, (_, index) => pageName(index + 1)), ...shares.map(shareName)];

@@ -7,13 +7,14 @@
 
 import { clientUser, type MeshError, type Share, type Shares, type User } from "@meshwork/base";
 import { type Position, positionToText } from "@meshwork/log";
+import type { LastWill } from "../broker/wills.js";
 import { LimitError, noRoom } from "../limits.js";
 import { Reason, type Will } from "../packets/packet.js";
 import { StoredValues, type StoredValuesOptions, type Value } from "../topics/stored-values.js";
 import { userOf } from "./client-id.js";
 import type { Session } from "./session.js";
 import { SessionIndex } from "./session-index.js";
-import { type Parts, partNamesOf, readPages } from "./session-parts.js";
+import { type Parts, partNamesOf, readPages, readWill, WILL_NAMES, writeWill } from "./session-parts.js";
 import {
   CHECKPOINT,
   type Checkpoint,
@@ -44,6 +45,8 @@ function ownerOf(key: string): User | undefined {
   const levels = key.split("/");
   return levels.length >= RECORD_LEVELS ? clientUser(levels[1]!) : undefined;
 }
+
+const isOfWill = (key: string): boolean => WILL_NAMES.includes(key.slice(key.lastIndexOf("/") + 1));
 
 /** A session's record, or one of its parts, that is not on the disk yet. */
 interface Saving {
@@ -272,6 +275,24 @@ export class SessionStore {
     for (const name of partNamesOf(record)) this.#store(`${key}/${name}`, undefined, undefined);
   }
 
+  /** Stores a will outside its session's record. Returns a function that deletes the will again. */
+  keepWill(last: LastWill): () => void {
+    const owner = this.#keyOfClient(last.clientId);
+    const key = WILL_NAMES.map((name) => `${owner}/${name}`).find((each) => this.#bodyOf(each) === undefined);
+    if (key === undefined) return () => {};
+    this.#store(key, writeWill(last), undefined);
+    return () => this.#store(key, undefined, undefined);
+  }
+
+  /** Returns the wills that `keepWill` has stored, the oldest first. */
+  keptWills(): { readonly last: LastWill; readonly remove: () => void }[] {
+    const kept = [...this.#partKeys].filter(isOfWill).flatMap((key) => {
+      const last = readWill(this.#bodyOf(key));
+      return last === undefined ? [] : { last, remove: () => this.#store(key, undefined, undefined) };
+    });
+    return kept.sort((one, other) => one.last.heardAtMs - other.last.heardAtMs);
+  }
+
   /** Deletes the separately stored parts (`session-parts.ts`) that no session refers to any more. */
   removeOrphans(): void {
     const owners = new Set([...this.#partKeys].map((key) => key.slice(0, key.lastIndexOf("/"))));
@@ -280,7 +301,8 @@ export class SessionStore {
       const record = readSession(this.#bodyOf(owner));
       for (const name of record === undefined ? [] : partNamesOf(record)) named.add(`${owner}/${name}`);
     }
-    for (const key of [...this.#partKeys]) if (!named.has(key)) this.#store(key, undefined, undefined);
+    for (const key of [...this.#partKeys])
+      if (!named.has(key) && !isOfWill(key)) this.#store(key, undefined, undefined);
   }
 
   #store(key: string, body: Saving["body"], expiresAtMs: Saving["expiresAtMs"], done = this.warn): void {

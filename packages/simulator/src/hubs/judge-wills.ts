@@ -2,7 +2,7 @@
  * Judges that a hub publishes a will exactly if the connection has ended without a DISCONNECT, and the client has not
  * resumed its session within the will's delay. Each connection has a will of its own.
  */
-import { FIRST_WRITE_MS, WRITE_MS } from "./hub.js";
+import { WRITE_MS } from "./hub.js";
 import { isLasting } from "./judge-delivery.js";
 import { describe, type Message, matches, NEVER, type Visit } from "./ledger.js";
 import { type Case, isLostToDamage } from "./verdicts.js";
@@ -57,8 +57,6 @@ function judgeUnsent(trial: Case, { client, wire, goodbyeMs }: Visit, will: Mess
     hub.mayHaveLost(accepted.writtenMs, hub.writeMsAt(accepted.writtenMs)) ||
     // A will that the disk refuses reaches only the clients that are connected to its hub.
     hub.had("full", endedMs, hasRestarted ? world.nowMs : hub.after(dueMs, WRITE_MS)) ||
-    // A client that returns replaces its session's record, and with it a will that still waits for the disk.
-    (next !== undefined && hub.mayHaveLost(next.wire.accepted!.writtenMs, FIRST_WRITE_MS)) ||
     isLostToDamage(world, will);
   if (isExcused) report.count("excused losses");
   else report.missing("wills/missing", `nobody has got ${describe(will)}, whose connection ended at ${endedMs} ms`);
