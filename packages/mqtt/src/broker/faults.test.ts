@@ -5,7 +5,7 @@ import { afterEach, expect, test } from "vitest";
 import { type VirtualHub, VirtualHubs } from "../testing/virtual-hubs.js";
 
 const YEAR_MS = 365 * 86_400_000;
-const [PUBREC, PUBCOMP] = [5, 7];
+const [PUBREC, PUBREL, PUBCOMP] = [5, 6, 7];
 const RETAINED = { mqtt: '{"q":1,"r":1}' };
 const hubs = new VirtualHubs();
 const { eventually, sleep } = hubs;
@@ -163,6 +163,21 @@ test.each(["before", "after"])(
     await eventually(() => expect(desk.got).toContain("meter 8"));
   },
 );
+
+test("an unacknowledged message keeps QoS 2 after a restart, although only a subscription with QoS 1 is left", async () => {
+  let hub = await hubs.start();
+  let lamp = await hub.connect({ clientId: "lamp", confirms: false });
+  await lamp.subscribe("#", { qos: 2 });
+  await lamp.subscribe("lamp");
+  lamp.publish("lamp", "on", { qos: 2 });
+  await eventually(() => expect(lamp.got).toEqual(["lamp on"]));
+  lamp.send({ type: "unsubscribe", packetId: 2, filters: ["#"], properties: {} });
+  await lamp.disconnect();
+  hub = await hubs.restart(hub);
+  // The client answers with a PUBREC only if the message has QoS 2.
+  lamp = await hub.connect({ clientId: "lamp" });
+  await eventually(() => expect(lamp.answers.map(({ type }) => type)).toEqual([PUBREL]));
+});
 
 test("the retained message of a hub whose clock is behind arrives once and in order", async () => {
   const [hub, other] = [await hubs.start(), await hubs.start({ clockErrorMs: -60_000 })];

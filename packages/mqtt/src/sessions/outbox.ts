@@ -1,7 +1,7 @@
 /**
  * Sends the queued messages to a client, and tracks which of them the client has not acknowledged.
  *
- * 1. A message that the client has not acknowledged on an earlier connection is resent with the same packet id.
+ * 1. A message that the client has not acknowledged on an earlier connection is resent with the same packet id and QoS.
  * 2. A sent message with QoS 1 or 2 stays in the outbox until the client has said that the message has arrived.
  *
  * A `Session` owns the outbox while its client is connected. The client's Receive Maximum and `MAX_IN_FLIGHT` limit the
@@ -13,6 +13,7 @@ import type { HostClock } from "@meshwork/events";
 import type { HubLimits } from "../limits.js";
 import { bytesOf, type Delivery } from "./delivery.js";
 import { SendQueue } from "./send-queue.js";
+import type { SentEvent } from "./session-record.js";
 
 export const MAX_IN_FLIGHT = 1_000;
 const PACKET_IDS = 65_535;
@@ -61,11 +62,8 @@ export interface OutboxOptions {
   readonly clock: HostClock;
   readonly limits: Pick<HubLimits, "queuedMessages" | "queuedBytes">;
   readonly receiveMaximum: number;
-  /**
-   * Maps event ids to the packet ids with which an earlier connection sent those events. These packet ids are still in
-   * use.
-   */
-  readonly earlier: Map<string, number>;
+  /** The unacknowledged events of an earlier connection, by event id. Their packet ids are still in use. */
+  readonly earlier: Map<string, SentEvent>;
   /** The QoS 2 packet ids from an earlier connection for which the client has sent a PUBREC, but no PUBCOMP. */
   readonly unreleased: Set<number>;
   /**
@@ -137,13 +135,10 @@ export class Outbox {
     return [...this.inFlight.map(([, delivery]) => delivery), ...this.queue.deliveries()];
   }
 
-  /**
-   * The packet id of each unacknowledged event. These ids are stored, so that the events can be resent with the same
-   * ids.
-   */
-  get packetIds(): readonly (readonly [event: string, packetId: number])[] {
-    const own = this.inFlight.flatMap(([packetId, { eventId }]) => (eventId ? [[eventId, packetId] as const] : []));
-    return [...this.#options.earlier, ...own];
+  /** The unacknowledged events. The session stores this list, so that each event can be resent as it was first sent. */
+  get packetIds(): readonly SentEvent[] {
+    const own = this.inFlight.flatMap(([id, { eventId, qos }]) => (eventId ? [[eventId, id, qos] as const] : []));
+    return [...this.#options.earlier.values(), ...own];
   }
 
   get unreleased(): readonly number[] {
@@ -171,8 +166,21 @@ export class Outbox {
       if (next === "later") return void this.#pumpLater();
       if (next === undefined || (next.qos > 0 && this.#isWindowFull)) return;
       queue.shift();
-      this.#send(next);
+      this.#send(this.#options.earlier.size === 0 ? next : this.#asSentEarlier(next));
     }
+  }
+
+  /**
+   * Gives an unacknowledged event its earlier packet id and QoS. The client's subscriptions may now ask for another
+   * QoS, but the client recognises a repeated message with QoS 2 only if that message comes with QoS 2 again.
+   */
+  #asSentEarlier(delivery: Delivery): Delivery {
+    const { earlier } = this.#options;
+    const sent = earlier.get(delivery.eventId ?? "");
+    if (sent === undefined) return delivery;
+    const [eventId, packetId, qos = delivery.qos] = sent;
+    earlier.delete(eventId);
+    return { ...delivery, packetId, qos };
   }
 
   /**
@@ -194,10 +202,8 @@ export class Outbox {
   }
 
   #send(delivery: Delivery): void {
-    const { message, qos, eventId, share } = delivery;
-    const { clock, earlier } = this.#options;
-    const known = delivery.packetId ?? (eventId === undefined ? undefined : earlier.get(eventId));
-    if (known !== undefined && eventId !== undefined) earlier.delete(eventId);
+    const { message, qos, share, packetId: known } = delivery;
+    const { clock } = this.#options;
     const hasExpired = message.expiresAtMs !== undefined && message.expiresAtMs <= clock.wallMs();
     const packetId = qos === 0 || hasExpired ? undefined : (known ?? this.#nextId());
     const isSent =
@@ -209,7 +215,7 @@ export class Outbox {
 
   #nextId(): number {
     const { earlier, unreleased } = this.#options;
-    const taken = earlier.size > 0 ? new Set(earlier.values()) : undefined;
+    const taken = earlier.size > 0 ? new Set(Array.from(earlier.values(), ([, id]) => id)) : undefined;
     do this.#lastId = (this.#lastId % PACKET_IDS) + 1;
     while (this.#sent.has(this.#lastId) || unreleased.has(this.#lastId) || taken?.has(this.#lastId));
     return this.#lastId;

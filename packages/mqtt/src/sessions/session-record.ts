@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { type Position, positionFromText } from "@meshwork/log";
-import type { Subscription, Will } from "../packets/packet.js";
+import type { Qos, Subscription, Will } from "../packets/packet.js";
 import type { Value } from "../topics/stored-values.js";
 import { addEvent } from "./delivery.js";
 
@@ -23,6 +23,9 @@ export interface StoredSubscription extends Subscription {
   /** The Unix time at which the client subscribed. Only shared subscriptions have it. */
   readonly sinceMs?: number | undefined;
 }
+
+/** An event that was sent but not acknowledged. The records of earlier versions lack the QoS. */
+export type SentEvent = readonly [event: string, packetId: number, qos?: Qos];
 
 export interface SessionRecord {
   readonly version: 1;
@@ -55,8 +58,7 @@ export interface SessionRecord {
    * the client has not subscribed to them.
    */
   readonly position: string;
-  /** The events that were sent but not acknowledged, each with its packet id. */
-  readonly packetIds: readonly (readonly [event: string, packetId: number])[];
+  readonly packetIds: readonly SentEvent[];
   /** The QoS 2 packet ids for which the client has sent a PUBREC, but no PUBCOMP. */
   readonly unreleased: readonly number[];
   /** The packet id that was last assigned to an outgoing message. */

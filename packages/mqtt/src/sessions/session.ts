@@ -128,13 +128,12 @@ export class Session {
     this.will = will;
     this.#clock = clock;
     this.#feed = feed;
-    const [earlier, unreleased] = [new Map(record?.packetIds), new Set(record?.unreleased)];
     this.outbox = new Outbox(client, {
       clock,
       limits,
       receiveMaximum,
-      earlier,
-      unreleased,
+      earlier: new Map(record?.packetIds.map((sent) => [sent[0], sent])),
+      unreleased: new Set(record?.unreleased),
       lastId: record?.lastPacketId ?? 0,
     });
     this.releasedN = record?.released ?? feed.ownN;

@@ -32,11 +32,7 @@ export function judgeOnce(trial: Case): void {
 function judgeRepeat(trial: Case, message: Message, first: Receipt, second: Receipt): void {
   const { world, ledger, report } = trial;
   // The standard lets a sender repeat a message with QoS 1 until the acknowledgement has arrived.
-  if (
-    (message.qos === 1 && message.wires.length > 1) ||
-    (Math.min(first.qos, second.qos) === 1 && first.confirmedMs === NEVER)
-  )
-    return;
+  if ((message.qos === 1 && message.wires.length > 1) || (first.qos === 1 && first.confirmedMs === NEVER)) return;
   const isShared = matches(FILTERS.shared, message.topic);
   const isExcused =
     wasPublishedAgain(trial, message) ||
