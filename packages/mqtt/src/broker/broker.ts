@@ -129,7 +129,10 @@ export class Broker {
       publishWill,
       onError: store.warn,
     });
-    this.received = new ReceivedMessages({ topic, store, sessions: this.sessions.connected });
+    this.received = new ReceivedMessages({
+      ...{ topic, store, clock, signal: dispatcher.signal, tell: options.tell },
+      sessions: this.sessions.connected,
+    });
     this.unusedGroups = new UnusedGroups(options);
     this.system = new SystemTopics({
       ...{ ...options, onError, sessions: sessionsTopic },

@@ -164,6 +164,44 @@ test.each(["before", "after"])(
   },
 );
 
+test.each([
+  ["is stored once if another hub has it", true],
+  ["causes a warning if no hub has it", false],
+])("a resent message with QoS 2 whose event is damaged %s", async (_, hasCopy) => {
+  let hub = await hubs.start();
+  if (hasCopy) await hubs.start();
+  let meter = await hub.connect({ clientId: "meter" });
+  meter.publish("meter", "vanishes", { qos: 2 });
+  await meter.answer(PUBREC);
+  await meter.publishAndWait("meter", "later", { packetId: 2 });
+  await sleep(500);
+  hubs.crash(hub);
+  hub = await hubs.start({}, hub.node.name);
+  await damageText(hubs.mesh, hub.node.name, "devices", "vanishes");
+  meter = await hub.connect({ clientId: "meter" });
+  meter.publish("meter", "vanishes", { qos: 2, dup: true });
+  await meter.answer(PUBREC);
+  expect(hub.appends.devices).toBe(hasCopy ? undefined : 1);
+  expect(hub.warnings).toEqual(hasCopy ? [] : [expect.stringContaining("may be stored twice")]);
+});
+
+test("a message does not overtake one with QoS 2 whose connection ends during the search after a crash", async () => {
+  let hub = await hubs.start();
+  await subscribed(hub, "desk");
+  await hub.connect({ clientId: "meter" });
+  await sleep(500);
+  hubs.crash(hub);
+  hub = await hubs.start({}, hub.node.name);
+  const meter = await hub.connect({ clientId: "meter" });
+  hub.broker.received.recall = () => new Promise(() => {});
+  meter.publish("meter", "7", { qos: 2 });
+  meter.publish("meter", "8", { packetId: 2 });
+  const desk = await hub.connect({ clientId: "desk" });
+  await hub.connect({ clientId: "meter" });
+  await sleep(500);
+  expect(desk.got).toEqual([]);
+});
+
 test("an unacknowledged message keeps QoS 2 after a restart, although only a subscription with QoS 1 is left", async () => {
   let hub = await hubs.start();
   let lamp = await hub.connect({ clientId: "lamp", confirms: false });

@@ -7,7 +7,7 @@
 
 import { crc32 } from "node:zlib";
 import { setNewest } from "@meshwork/base";
-import type { Topic } from "@meshwork/events";
+import { type HostClock, sleep, type Topic } from "@meshwork/events";
 import { decodeEvent, headersForHub } from "@meshwork/protocol";
 import type { ReceivedMessage, Session } from "../sessions/session.js";
 import type { SessionStore } from "../sessions/session-store.js";
@@ -20,14 +20,28 @@ const MAX_CLIENTS = 1_000;
  * hub searches this many of its latest events. The number exceeds MQTT's 65,535 packet ids.
  */
 const OWN_EVENTS = 70_000;
+/** The search waits at most this long for events that the disk lacks. A repair by other hubs takes at most 10 s. */
+const REGAIN_MS = 15_000;
+const CHECK_MS = 100;
 
 type Recalled = Pick<ReceivedMessage, "checksum"> & { readonly n: number };
+
+/** The result of a search through this hub's latest events. */
+interface Search {
+  /** The stored QoS 2 messages. The outer key is the client id, and the inner key is the packet id. */
+  readonly found: ReadonlyMap<string, ReadonlyMap<number, Recalled>>;
+  /** The highest event number that the search may have missed because the disk lacks the event, or 0. */
+  readonly absentN: number;
+}
 
 export const checksumOf = (topic: string, payload: Uint8Array): number => crc32(payload, crc32(topic));
 
 export interface ReceivedMessagesOptions {
   readonly topic: Topic;
   readonly store: SessionStore;
+  readonly clock: HostClock;
+  readonly signal: AbortSignal;
+  readonly tell: (text: string) => void;
   /** The sessions of the connected clients. */
   readonly sessions: ReadonlySet<Session>;
 }
@@ -39,11 +53,8 @@ export class ReceivedMessages {
    * and the inner key is the packet id.
    */
   readonly #storing = new Map<string, Map<number, ReceivedMessage>>();
-  /**
-   * The event numbers under which this hub has stored its latest QoS 2 messages. The outer key is the client id, and
-   * the inner key is the packet id.
-   */
-  #own: Promise<ReadonlyMap<string, ReadonlyMap<number, Recalled>>> | undefined;
+  #own: Promise<Search> | undefined;
+  #hasWarned = false;
 
   constructor(options: ReceivedMessagesOptions) {
     this.#options = options;
@@ -100,20 +111,52 @@ export class ReceivedMessages {
    */
   async recall(session: Session): Promise<void> {
     const { clientId, received, releasedN } = session;
-    this.#own ??= this.#readOwn().catch((error) => {
+    this.#own ??= this.#search().catch((error) => {
       this.#own = undefined;
       throw error;
     });
-    for (const [packetId, { n, checksum }] of (await this.#own).get(clientId) ?? [])
+    const { found, absentN } = await this.#own;
+    for (const [packetId, { n, checksum }] of found.get(clientId) ?? [])
       if (n > releasedN && !received.has(packetId)) received.set(packetId, { n, checksum, isRecalled: true });
     session.mustRecall = false;
+    if (absentN <= releasedN || this.#hasWarned) return;
+    this.#hasWarned = true;
+    const { topic, tell } = this.#options;
+    tell(`this disk lacks recent events of ${topic.key}, so a resent message with QoS 2 may be stored twice`);
+  }
+
+  /** Searches the hub's latest events. If the disk lacks events that may be back soon, the search waits for them. */
+  async #search(): Promise<Search> {
+    const { topic, clock, signal } = this.#options;
+    const endMs = clock.nowMs() + REGAIN_MS;
+    let isOutdated = false;
+    const stopWatching = topic.onOwnEventsRestored(() => {
+      isOutdated = true;
+    });
+    try {
+      for (;;) {
+        isOutdated = false;
+        // The read comes first, because the log may notice damage only when it is read.
+        const found = await this.#readOwn();
+        for (; clock.nowMs() < endMs && (await topic.mayRegainOwnEvents()); isOutdated = true)
+          await sleep(clock, CHECK_MS, signal);
+        const absentN = await topic.lastAbsentOwnEvent(OWN_EVENTS);
+        if (!isOutdated) return { found, absentN };
+        if (clock.nowMs() < endMs) continue;
+        // The events may still come back, so the next session searches again.
+        this.#own = undefined;
+        return { found, absentN: Number.POSITIVE_INFINITY };
+      }
+    } finally {
+      stopWatching();
+    }
   }
 
   /**
    * Reads the packet ids of QoS 2 messages from this hub's latest events. One read covers all clients, because all
    * clients reconnect at the same time after the hub has crashed.
    */
-  async #readOwn(): Promise<ReadonlyMap<string, ReadonlyMap<number, Recalled>>> {
+  async #readOwn(): Promise<Search["found"]> {
     const found = new Map<string, Map<number, Recalled>>();
     for await (const { name, event } of this.#options.topic.ownEvents(OWN_EVENTS)) {
       const labels = decodeEvent(event);

@@ -454,6 +454,7 @@ export class Connection implements SessionClient {
   end(reason: number, why?: string): void {
     const publications = this.#parts?.publications;
     let workLeft = reason === Reason.serverShuttingDown ? Number.POSITIVE_INFINITY : REST_WORK;
+    let hasSkipped = false;
     try {
       for (const packet of publications ? this.#input.rest() : []) {
         if (workLeft < 0) break;
@@ -462,8 +463,10 @@ export class Connection implements SessionClient {
         if (packet.type === "publish") workLeft -= publications!.deliveriesFor(packet);
         // After a crash, the hub must look up which QoS 2 messages it has already stored, before it can handle a QoS 2
         // packet. A closing connection cannot wait for that lookup, so skip such a packet. The client gets no answer,
-        // and therefore resends the packet.
-        if (!publications!.needsRecall(packet)) this.#handle(packet);
+        // and therefore resends the packet. Skip the messages behind a skipped message too, or they would overtake it.
+        const needsRecall = publications!.needsRecall(packet);
+        hasSkipped ||= needsRecall && packet.type === "publish";
+        if (!(packet.type === "publish" ? hasSkipped : needsRecall)) this.#handle(packet);
       }
     } catch (error) {
       this.fail(error);

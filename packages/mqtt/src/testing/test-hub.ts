@@ -83,6 +83,8 @@ export class TestHub<Node extends { readonly id: string; readonly name: string }
         gate: () => real.gate(),
         gateOfRecords: () => real.gateOfRecords(),
         ownEvents: (last) => real.ownEvents(last),
+        mayRegainOwnEvents: () => real.mayRegainOwnEvents(),
+        lastAbsentOwnEvent: (last) => real.lastAbsentOwnEvent(last),
         onOwnEventsRestored: (listener) => real.onOwnEventsRestored(listener),
       };
     };

@@ -31,6 +31,8 @@ export class Hub {
   port: Port | undefined;
   /** The times at which the broker has ended. A broker that stops begins its last writes at `stopMs`. */
   readonly ends: { readonly atMs: number; readonly stopMs?: number }[] = [];
+  /** What the broker has told its operator. */
+  readonly told: { readonly atMs: number; readonly text: string }[] = [];
   readonly #world: HubWorld;
   readonly #startsMs: number[] = [];
 
@@ -48,6 +50,10 @@ export class Hub {
     const { clock, random } = node.host;
     const { copies, queuedBytes } = world.plan;
     const log = (text: string) => world.log(`${this.name} says: ${text}`);
+    const tell = (text: string) => {
+      log(text);
+      this.told.push({ atMs: world.nowMs, text });
+    };
     const warn = (error: unknown) => {
       log(String(error));
       if (!(error instanceof MeshError) && !isOfDisk(error)) world.find("ends/uncaught", stackOf(error));
@@ -58,7 +64,7 @@ export class Hub {
     const starting = Broker.start({
       ...{ events: node.events, clock, random, self: node.id, name: node.name, directory: node.members },
       ...{ topic: TOPICS.mqtt, limits: { ...USUAL_LIMITS, queuedBytes }, copies, expire: [] },
-      ...{ mayPublish: () => true, warn, tell: log },
+      ...{ mayPublish: () => true, warn, tell },
     }).then(
       (broker) => {
         const server = new Server({ broker, logins: LOGINS, refusals: new RefusalLog(clock, log, () => {}) });

@@ -65,10 +65,12 @@ function followsResentValue({ ledger }: Case, { message, wire, topic, atMs }: Re
 function wasPublishedAgain({ world }: Case, message: Message): boolean {
   const { from, wires, sentMs, lastSentMs, delayMs, receipts } = message;
   const { hub } = from;
-  // After a crash, the hub recognises a resent message by its event.
+  // After a crash, the hub recognises a resent message by its event. It has to warn if its disk lacks that event.
   const lacksEvent =
     isDamaged(world, message) || hub.had("lost-file", sentMs, lastSentMs) || wasUnreadable(world, message, lastSentMs);
-  if (delayMs === undefined) return wires.length > 1 && (lacksEvent || hub.endedFull(sentMs, lastSentMs));
+  const hasWarned = hub.told.some(({ atMs, text }) => atMs >= sentMs && text.includes("may be stored twice"));
+  if (delayMs === undefined)
+    return wires.length > 1 && ((lacksEvent && hasWarned) || hub.endedFull(sentMs, lastSentMs));
   // The hub first stores a will, and then removes it from its session. The will may be stored just after a start.
   const publishedMs = receipts[0]!.atMs;
   const endedMs = wires[0]!.endedMs;
