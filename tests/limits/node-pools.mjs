@@ -22,7 +22,7 @@ export const NODE_POOLS = [
   { pool: "topicOpenings", part: "appends", ...events("peer-limits", "topicOpenings, a peer's append waits") },
   { pool: "archiveSearches", ...events("peer-limits", "has used up its searches of the archive") },
   ...["groups", "groupMembers", "memberships"].map(refusing),
-  { pool: "groupJobs", ...events("groups/group-leader", "groups with slow members share a limited memory") },
+  { pool: "groupJobs", ...events("groups/group-leader", "groups with slow workers share a limited memory") },
   { pool: "requests", ...node("limits/peer-limits", "a peer's requests are refused") },
   { pool: "messages", ...node("telemetry/busy-time", "how long it waited for a place among the handlers") },
   { pool: "messageStreams", ...node("messages/message-server", "only 12 message streams") },
