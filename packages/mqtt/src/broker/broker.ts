@@ -9,9 +9,8 @@
  * `mqttPart` owns the broker and stops it with `end`. Each of the modules above describes its own memory limits.
  */
 
-import type { Share, Shares } from "@meshwork/base";
+import type { Shares } from "@meshwork/base";
 import type { Events, HostClock, Randomness } from "@meshwork/events";
-import type { Position } from "@meshwork/log";
 import { VERSION } from "@meshwork/node";
 import { retainedTopicOf, sessionsTopicOf } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
@@ -26,7 +25,7 @@ import { MessageIntake } from "./intake.js";
 import { finishWrites } from "./last-writes.js";
 import { ReceivedMessages } from "./received-messages.js";
 import { SessionRegistry } from "./session-registry.js";
-import { groupOf, sharedFilters } from "./shared-groups.js";
+import { SharedBacklog } from "./shared-backlog.js";
 import { SharedSubscriptions } from "./shared-subscriptions.js";
 import { UnusedGroups } from "./unused-groups.js";
 import type { LastWill } from "./wills.js";
@@ -97,14 +96,19 @@ export class Broker {
       history,
       systemTopics: (filter) => this.system.matching(filter),
     });
+    const reachesAllHubs = () => this.system.reachesAllHubs;
+    const backlog = new SharedBacklog({
+      ...{ ...options, reachesAllHubs, signal: dispatcher.signal },
+      hasSubscription: (filter) => store.hasSubscription(filter),
+      flush: () => this.intake.flush(),
+    });
     const shared = new SharedSubscriptions({
-      ...{ groups, topic, clock, signal: dispatcher.signal, onError },
+      ...{ groups, topic, clock, backlog, signal: dispatcher.signal, onError },
       checked: (message, { id, timeMs }) =>
         dispatcher.isReplaced(message, id, message.datedMs ?? timeMs)
           ? undefined
           : dispatcher.lifetimes.limit(message, timeMs),
       subscribedAtMs: (filter) => store.subscribedAtMs(filter),
-      unwanted: (filter, share) => this.#unwantedBy(filter, share),
     });
     const publishWill = (last: LastWill, done: () => void) => this.#publishWill(last, done);
     this.#options = options;
@@ -133,7 +137,7 @@ export class Broker {
       ...{ topic, store, clock, signal: dispatcher.signal, tell: options.tell },
       sessions: this.sessions.connected,
     });
-    this.unusedGroups = new UnusedGroups(options);
+    this.unusedGroups = new UnusedGroups({ ...options, reachesAllHubs });
     this.system = new SystemTopics({
       ...{ ...options, onError, sessions: sessionsTopic },
       figures: () => this.#systemFigures(),
@@ -219,20 +223,6 @@ export class Broker {
       "bytes/received": traffic.bytesIn,
       "bytes/sent": traffic.bytesOut,
     };
-  }
-
-  async #unwantedBy(filter: string, share: Share): Promise<Position | undefined> {
-    const { events, topic, self } = this.#options;
-    const isOwn = this.store.hasSubscription(filter);
-    await this.intake.flush();
-    const before = await events.topic(topic).position();
-    const elsewhere = await sharedFilters(events, topic, {
-      from: "disk",
-      except: self,
-      share,
-      signal: this.dispatcher.signal,
-    });
-    return isOwn || elsewhere.has(groupOf(filter)) ? undefined : before;
   }
 
   #publishWill({ clientId, will, heardAtMs }: LastWill, done: () => void): void {

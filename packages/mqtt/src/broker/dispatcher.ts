@@ -45,7 +45,7 @@ export interface DispatcherOptions {
   readonly limits: HubLimits;
   readonly shares: Shares;
   readonly lifetimes: Lifetimes;
-  readonly history: Pick<History, "has" | "covers" | "pull">;
+  readonly history: Pick<History, "has" | "covers" | "pull" | "warnOfSkipping">;
   /** Returns the hub's own topics below `$SYS` that match the filter. */
   readonly systemTopics: (filter: string) => readonly Message[];
   /** Whether a rule has deleted the topic. */
@@ -184,7 +184,8 @@ export class Dispatcher {
   readonly #offerEvent = (event: ReadEvent): void => {
     const { from, time, changedAtMs } = event;
     const isOwn = from.id === this.#options.self;
-    if ((isOwn && this.#wasPassedOn(event.n)) || this.#options.history.has(event)) return;
+    if (isOwn && this.#wasPassedOn(event.n)) return;
+    if (this.#options.history.has(event)) return void this.#skipHistory(event);
     if (!isOwn) this.retained.early.eventArrived(from.id, time);
     const content = this.#contents.take(event);
     let message = messageOf(content);
@@ -200,6 +201,13 @@ export class Dispatcher {
     this.storedMessages++;
     this.mailboxes.offer(message, origin, event);
   };
+
+  #skipHistory(event: ReadEvent): void {
+    const content = this.#contents.take(event);
+    const { key = "" } = content;
+    const isWanted = this.subscriptions.isWanted(key) || this.mailboxes.subscriptions.isWanted(key);
+    if (isWanted && messageOf(content)?.qos) this.#options.history.warnOfSkipping(event);
+  }
 
   /**
    * Delivers a message from this hub's clients directly to subscribers, without waiting for the log. `value` is set if
@@ -245,7 +253,13 @@ export class Dispatcher {
     // Skip the event without decoding it if none of these sessions subscribes to its topic. That is true of most
     // events.
     if (!this.subscriptions.isWanted(content.key ?? "", (session) => readers.has(session))) return;
-    const found = this.#options.history.has(event) ? undefined : messageOf(content);
+    const found = messageOf(content);
+    const { history } = this.#options;
+    if (history.has(event)) {
+      const lacksEvent = (session: Session) => readers.has(session) && !event.isIn(session.behind!);
+      if (found?.qos && this.subscriptions.isWanted(found.topic, lacksEvent)) history.warnOfSkipping(event);
+      return;
+    }
     const message = found && this.lifetimes.limit(found, time);
     if (message === undefined) return;
     const isReplaced = this.isReplaced(message, event.id, changedAtMs);

@@ -29,6 +29,8 @@ interface SharedFilter {
   readonly filter: string;
   /** The longest expiry interval among the sessions that have the filter. */
   readonly expirySeconds: number;
+  /** The earliest time at which one of these sessions has subscribed. Earlier versions did not store that time. */
+  readonly sinceMs: number | undefined;
 }
 
 /** Resolves with the shared subscriptions of all sessions, by group name. Rejects if other hubs do not answer. */
@@ -54,7 +56,11 @@ export async function sharedFilters(
       const nowMs = events.retentionClock.timeFor(stored?.endedAtMs ?? changedAtMs);
       const record = expiresAtMs !== undefined && expiresAtMs <= nowMs ? undefined : stored;
       const filters =
-        record?.subscriptions.map(({ filter }) => ({ filter, expirySeconds: record.expirySeconds })) ?? [];
+        record?.subscriptions.map(({ filter, sinceMs }) => ({
+          filter,
+          sinceMs,
+          expirySeconds: record.expirySeconds,
+        })) ?? [];
       sessions.apply(key, {
         changedAtMs,
         id,
@@ -62,7 +68,15 @@ export async function sharedFilters(
       });
     }
   }
-  const filters = [...sessions.values.values()].flatMap((session) => session.filters);
-  filters.sort((one, other) => one.expirySeconds - other.expirySeconds);
-  return new Map(filters.map((each) => [groupOf(each.filter), each]));
+  const found = new Map<string, SharedFilter>();
+  for (const each of [...sessions.values.values()].flatMap((session) => session.filters)) {
+    const group = groupOf(each.filter);
+    const known = found.get(group) ?? each;
+    const expirySeconds = Math.max(known.expirySeconds, each.expirySeconds);
+    found.set(group, { ...each, expirySeconds, sinceMs: earliest(known.sinceMs, each.sinceMs) });
+  }
+  return found;
 }
+
+export const earliest = (one: number | undefined, other: number | undefined): number | undefined =>
+  one === undefined ? other : Math.min(one, other ?? one);

@@ -1,7 +1,7 @@
 /** Tests that shared subscriptions behave as MQTT specifies, even where meshwork's groups behave differently. */
 
 import { afterEach, expect, test } from "vitest";
-import { VirtualHubs } from "../testing/virtual-hubs.js";
+import { type VirtualHub, VirtualHubs } from "../testing/virtual-hubs.js";
 
 const hubs = new VirtualHubs();
 const { eventually } = hubs;
@@ -56,4 +56,45 @@ test("a new subscriber gets nothing from the time in which no session had the su
   await next.subscribe(FILTER);
   await hub.node.append("devices", "new", { key: "orders" });
   await eventually(() => expect(next.got).toEqual(["orders new"]));
+});
+
+/** Starts two hubs and cuts them off from each other. A session of the first hub then subscribes, and sleeps. */
+async function withUnknownSession(before?: (hub: VirtualHub) => Promise<void>): Promise<VirtualHub> {
+  const [first, second] = [await hubs.start(), await hubs.start()];
+  await before?.(second);
+  await hubs.sleep(3_000);
+  hubs.mesh.split(second.node.name);
+  await hubs.sleep(30_000);
+  const sleeper = await first.connect({ clientId: "sleeper" });
+  await sleeper.subscribe(FILTER);
+  await sleeper.disconnect();
+  await second.node.append("devices", "early", { key: "orders" });
+  return second;
+}
+
+async function visit(hub: VirtualHub): Promise<void> {
+  const visitor = await hub.connect({ clientId: "visitor", properties: {} });
+  await visitor.subscribe(FILTER);
+  await visitor.disconnect();
+}
+
+test("a site that was cut off delivers the earlier messages when it learns of a session that waits for them", async () => {
+  const hub = await withUnknownSession();
+  const robot = await hub.connect({ clientId: "robot" });
+  await robot.subscribe(FILTER);
+  hubs.mesh.heal();
+  await eventually(() => expect(robot.got).toEqual(["orders early"]));
+  expect(hub.warnings).toEqual([]);
+});
+
+test("a site that is cut off warns when a new subscriber skips waiting messages", async () => {
+  const hub = await withUnknownSession(visit);
+  await (await hub.connect({ clientId: "robot" })).subscribe(FILTER);
+  await eventually(() => expect(hub.warnings).toEqual([expect.stringContaining("skips earlier messages")]));
+});
+
+test("a site that is cut off warns when it ends an unused subscription", async () => {
+  const hub = await withUnknownSession(visit);
+  await hub.broker.unusedGroups.look(0);
+  expect(hub.warnings).toEqual([expect.stringContaining("skips its waiting messages")]);
 });

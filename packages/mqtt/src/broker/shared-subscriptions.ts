@@ -29,7 +29,8 @@ import type { Session } from "../sessions/session.js";
 import type { Subscribed } from "../sessions/subscription-set.js";
 import { LARGE_KEY, loadLarge, PART_BYTES, readHead } from "../topics/large-events.js";
 import { type KeyedEvent, type Message, messageOf } from "../topics/message.js";
-import { groupOf } from "./shared-groups.js";
+import type { Beginning, SharedBacklog } from "./shared-backlog.js";
+import { earliest, groupOf } from "./shared-groups.js";
 
 /**
  * The maximum number of times that the group retries a message. The number is very high, because MQTT itself sets no
@@ -72,17 +73,15 @@ export interface SharedSubscriptionsOptions {
    * has replaced it.
    */
   readonly checked: (message: Message, job: GroupJob) => Message | undefined;
-  /**
-   * Resolves with a position that lists the events that a new shared subscription must skip. If no other session has
-   * the same subscription, the position lists all events from before the client subscribed.
-   */
-  readonly unwanted: (filter: string, share: Share) => Promise<Position | undefined>;
+  readonly backlog: SharedBacklog;
   /** Returns the earliest time at which a stored session of this hub has made the subscription. */
   readonly subscribedAtMs: (filter: string) => number | undefined;
   readonly onError: (error: unknown) => void;
 }
 
 interface Group {
+  /** The whole filter, with `$share/…/`. */
+  readonly filter: string;
   /**
    * The share to which the group's use of this node's resources is charged. The share belongs to the MQTT user who
    * subscribed first, and outlives that user's connection.
@@ -100,6 +99,8 @@ interface Group {
    * have since ended.
    */
   unwanted?: Position | undefined;
+  /** Resolves when the other hubs have been asked whether their sessions want the events in `unwanted`. */
+  asking?: Promise<void> | undefined;
   membership?: Membership;
   begun?: Promise<unknown>;
 }
@@ -128,7 +129,7 @@ export class SharedSubscriptions {
   }
 
   #join(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Group {
-    const { groups, topic, clock, unwanted, subscribedAtMs } = this.#options;
+    const { groups, topic, clock, backlog, subscribedAtMs } = this.#options;
     const { account } = session.share;
     // Check the MQTT user's memory as well as its number of shared subscriptions. The number alone is not enough,
     // because a client can subscribe and unsubscribe in quick succession. The subscription then no longer counts,
@@ -138,6 +139,7 @@ export class SharedSubscriptions {
     if (slot === undefined)
       throw new LimitError(Reason.quotaExceeded, "its user has too many shared subscriptions", "sharedSubscriptions");
     const group: Group = {
+      filter: subscription.filter,
       account,
       slot,
       isWanted: topicMatcher(filter),
@@ -157,12 +159,16 @@ export class SharedSubscriptions {
     };
     this.#joined.set(subscription.filter, group);
     const begin = async () => {
-      group.membership = groups.join(topic, joining);
-      const [, found] = await Promise.all([
-        group.membership.joined,
-        isNew ? unwanted(subscription.filter, account) : undefined,
-      ]);
-      group.unwanted = found;
+      let beginning: Beginning = {};
+      try {
+        if (isNew) beginning = await backlog.beginningOf(group.filter, account);
+      } finally {
+        // Join even if the sessions could not be read, because other clients may have become members meanwhile.
+        const fromMs = earliest(joining.fromMs, beginning.sinceMs);
+        if (this.#joined.get(group.filter) === group) group.membership = groups.join(topic, { ...joining, fromMs });
+      }
+      group.unwanted = beginning.unwanted;
+      await group.membership?.joined;
     };
     const memory = account.count("overhead", BEGINNING_BYTES);
     group.begun = begin().finally(() => memory.release());
@@ -235,15 +241,26 @@ export class SharedSubscriptions {
   #offer(group: Group, job: GroupJob, content: Omit<KeyedEvent, "expiresAtMs">, answer: Answer): void {
     if (group.members.size === 0) return void answer({ isBack: true });
     if (group.ready.size === 0) return void group.early.push(() => this.#offer(group, job, content, answer));
-    const found =
-      group.unwanted && hasEvent(group.unwanted, job.id)
-        ? undefined
-        : messageOf({ ...content, expiresAtMs: undefined });
+    const found = messageOf({ ...content, expiresAtMs: undefined });
     const message = found && this.#options.checked(found, job);
     if (message === undefined) return void answer({});
+    if (group.unwanted && hasEvent(group.unwanted, job.id)) {
+      group.asking ??= this.#askOtherHubs(group);
+      return void group.asking.then(() => (group.unwanted ? answer({}) : this.#offer(group, job, content, answer)));
+    }
     const session = chooseIn(group);
     const share = { onEnd: (isDone: boolean) => answer(isDone ? {} : { isBack: true }) };
     session.offer({ ...deliveryOf(message, [group.members.get(session)!], undefined), share });
+  }
+
+  /** A session of another hub may have waited for the earlier messages, although this hub had not heard of it. */
+  async #askOtherHubs(group: Group): Promise<void> {
+    const { backlog, signal } = this.#options;
+    const isWanted = await backlog.isWantedElsewhere(group.filter, group.account);
+    group.asking = undefined;
+    // If the hub has left the group meanwhile, the jobs go back to the group.
+    if (isWanted || group.members.size === 0 || signal.aborted) group.unwanted = undefined;
+    else if (isWanted === undefined) backlog.warnOfSkipping(group.filter);
   }
 
   /** Starts delivering the group's messages to the session. Call this after its SUBACK or CONNACK. */

@@ -29,6 +29,9 @@ export interface UnusedGroupsOptions {
   readonly events: Pick<Events, "groups" | "retentionClock" | "topic">;
   readonly clock: HostClock;
   readonly topic: string;
+  /** Whether this hub reaches all hubs that it knows. */
+  readonly reachesAllHubs: () => boolean;
+  readonly tell: (text: string) => void;
 }
 
 export class UnusedGroups {
@@ -44,7 +47,7 @@ export class UnusedGroups {
   }
 
   async look(unusedMs = UNUSED_MS): Promise<void> {
-    const { events } = this.#options;
+    const { events, reachesAllHubs, tell } = this.#options;
     const { groups } = events;
     const topic = events.topic(this.#options.topic);
     const idle = (await groups.idle(topic)).filter(({ name, idleMs }) => isSharedGroup(name) && idleMs >= unusedMs);
@@ -53,7 +56,13 @@ export class UnusedGroups {
     for (const { name, idleMs } of idle) {
       const use = used.get(name);
       const isUnused = use === undefined || idleMs > Math.max(ABANDONED_MS, use.expirySeconds * 1_000);
-      if (isUnused && !this.#end.signal.aborted) await groups.forget(topic, name);
+      if (!isUnused || this.#end.signal.aborted) continue;
+      if (!reachesAllHubs())
+        tell(
+          `the unused shared subscription of the group ${name} ends, and skips its waiting messages. Another hub is ` +
+            "not reachable, and its sessions may miss these messages",
+        );
+      await groups.forget(topic, name);
     }
   }
 

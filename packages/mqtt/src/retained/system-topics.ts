@@ -113,6 +113,11 @@ export class SystemTopics {
     yield [topicOf(ownName), "online"];
   }
 
+  /** Whether this hub reaches every hub that it knows. */
+  get reachesAllHubs(): boolean {
+    return [...this.#statesOfHubs()].every(([, state]) => state === "online");
+  }
+
   matching(filter: string): Message[] {
     const isMeant = keyMatcher(filter);
     return [...this.#texts].flatMap(([topic, text]) => (isMeant(topic) ? messageOf(topic, text) : []));

@@ -6,7 +6,10 @@
  * not be mistaken for history. So when this hub completes its first pull from a node, it records which of that node's
  * events it now holds. Events of that node that arrive later are never history.
  *
- * `Broker` owns this object and calls `close`. It holds one position and the ids of at most `MAX_MET` nodes.
+ * Before that pull, nothing but the clocks can tell the two kinds apart. So the hub warns if it skips a message to which
+ * a client has already subscribed.
+ *
+ * `Broker` owns this object and calls `close`. It holds one position and two sets of at most `MAX_MET` node ids.
  */
 import type { HostClock, ReadEvent, Topic } from "@meshwork/events";
 import { Incarnations, Position, positionFromText, positionToText, writerOf } from "@meshwork/log";
@@ -38,6 +41,7 @@ export interface HistoryOptions {
   readonly store: Pick<SessionStore, "readNote" | "writeNote" | "isOfThisDisk" | "count">;
   readonly self: string;
   readonly directory: Pick<NodeDirectory, "entries" | "onChange">;
+  readonly tell: (text: string) => void;
 }
 
 export class History {
@@ -50,6 +54,8 @@ export class History {
   #stored = new Position();
   #isRestored = false;
   #met = new Set<string>();
+  /** The nodes whose skipped messages have caused a warning. */
+  readonly #told = new Set<string>();
   #isPulling = false;
   #stopListening = () => {};
   #cancelRetry = () => {};
@@ -172,6 +178,18 @@ export class History {
     if (id === this.#options.self && !this.#isRestored) return event.isIn(this.#stored);
     if (!this.#met.has(id)) this.#meetIfProgram(id);
     return !this.#met.has(id) || event.isIn(this.#events);
+  }
+
+  /** Call this if the event is history, and a client has subscribed to its MQTT topic. Warns once for each node. */
+  warnOfSkipping({ from, time }: ReadEvent): void {
+    const { self, tell } = this.#options;
+    if (from.id === self || this.#told.has(from.id) || this.#told.size >= MAX_MET) return;
+    this.#told.add(from.id);
+    const seconds = Math.round((this.#begunMs + CLOCKS_MS - time) / 1_000);
+    tell(
+      `subscribers do not get the messages that ${from.name ?? from.id} published before this hub's first start. ` +
+        `The first of them is dated ${seconds} s before that start. If it is newer, check the clocks of both machines`,
+    );
   }
 
   close(): void {

@@ -43,6 +43,22 @@ test("a client that is back before the link gets what another site has published
   await eventually(() => expect(back.got).toEqual(["lamp on"]));
 });
 
+test.each(["connected", "asleep"])(
+  "a new hub warns if the clocks make it skip a message for a client that is %s",
+  async (state) => {
+    const hub = await hubs.start();
+    const lamp = await hub.connect({ clientId: "lamp" });
+    await lamp.subscribe("lamp");
+    if (state === "asleep") await lamp.disconnect();
+    hubs.mesh.machine("other");
+    hubs.mesh.split("other");
+    const other = await hubs.start({ clockErrorMs: -HOUR_MS }, "other");
+    for (const text of ["on", "off"]) await other.node.append("devices", text, { key: "lamp" });
+    hubs.mesh.heal();
+    await eventually(() => expect(hub.warnings).toEqual([expect.stringContaining("check the clocks")]));
+  },
+);
+
 test("after a full disk at the moment of a disconnect, old commands do not come again", async () => {
   const hub = await hubs.start();
   const door = await hub.connect({ clientId: "door" });

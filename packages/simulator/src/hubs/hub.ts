@@ -109,6 +109,10 @@ export class Hub {
     });
   }
 
+  hasTold(words: string): boolean {
+    return this.told.some(({ text }) => text.includes(words));
+  }
+
   /** Whether this kind of fault was active at the hub at any time from `fromMs` to `toMs`. */
   had(kind: Disturbance["kind"], fromMs: number, toMs = fromMs): boolean {
     // The history counts a full disk until the node leads groups again.

@@ -59,7 +59,7 @@ function judgeOne(trial: Case, message: Message, { client }: Subscription): void
   if (
     isLostToDamage(world, message) ||
     mayBeReplaced(world, ledger, message) ||
-    mayBeHistory(world, message, client.hub) ||
+    (mayBeHistory(world, message, client.hub) && client.hub.hasTold("before this hub's first start")) ||
     hasLaterValue(trial, client, message)
   )
     report.count("excused losses");
@@ -73,9 +73,9 @@ function judgeShared({ world, ledger, clients, report }: Case, message: Message,
   // A message with QoS 2 stays with its first client, and so ends if that client begins a new session.
   const hasEnded = ({ filter, qos, untilMs }: Subscription) =>
     filter === FILTERS.shared && qos === 2 && message.qos === 2 && untilMs > message.sentMs && untilMs !== NEVER;
-  // A hub that has not heard of the subscription begins it anew for its own members.
-  const isUninformed = ({ hub, habits }: Client) =>
-    FILTERS.shared in habits.filters &&
+  // A hub that has not heard of the subscription may skip its messages, but must warn.
+  const isUninformed = ({ hub }: Client) =>
+    hub.hasTold("its sessions may miss these messages") &&
     hub !== oldest.client.hub &&
     message.sentMs < metMs(world, [hub, oldest.client.hub], oldest.fromMs);
   if (isLostToDamage(world, message) || ledger.subscriptions.some(hasEnded) || clients.some(isUninformed))
