@@ -73,12 +73,26 @@ export class SharedBacklog {
   }
 
   warnOfSkipping(filter: string): void {
-    const { clock, tell } = this.#options;
-    if (!this.#warnings.allows(filter, clock.nowMs())) return;
-    tell(
+    this.#warn(
       `the new subscription ${JSON.stringify(filter)} skips earlier messages, because no known session has waited ` +
         "for them. Another hub is not reachable, and its sessions may miss these messages",
     );
+  }
+
+  /**
+   * Call this if a persistent session gets its SUBACK before a leader has stored the group. A hub that knows neither
+   * the group nor the session can then begin the group at a later position.
+   */
+  warnOfLateStart(filter: string): void {
+    this.#warn(
+      `no hub has stored the start of the new subscription ${JSON.stringify(filter)} yet. If a site that is cut off ` +
+        "makes the same subscription first, the messages until then may be skipped",
+    );
+  }
+
+  #warn(text: string): void {
+    const { clock, tell } = this.#options;
+    if (this.#warnings.allows(text, clock.nowMs())) tell(text);
   }
 
   async #elsewhere(filter: string, query: Parameters<typeof sharedFilters>[2]) {

@@ -98,3 +98,12 @@ test("a site that is cut off warns when it ends an unused subscription", async (
   await hub.broker.unusedGroups.look(0);
   expect(hub.warnings).toEqual([expect.stringContaining("skips its waiting messages")]);
 });
+
+test("a hub warns if it acknowledges a persistent subscription whose start no hub has stored", async () => {
+  await hubs.start();
+  const hub = await hubs.start();
+  await hubs.sleep(3_000);
+  hubs.mesh.split(hub.node.name);
+  await (await hub.connect({ clientId: "sleeper" })).subscribe(FILTER);
+  expect(hub.warnings).toEqual([expect.stringContaining("no hub has stored the start")]);
+});

@@ -168,7 +168,9 @@ export class SharedSubscriptions {
         if (this.#joined.get(group.filter) === group) group.membership = groups.join(topic, { ...joining, fromMs });
       }
       group.unwanted = beginning.unwanted;
-      await group.membership?.joined;
+      const hasJoined = await group.membership?.joined;
+      if (!hasJoined && isNew && session.isLasting && this.#joined.get(group.filter) === group)
+        backlog.warnOfLateStart(group.filter);
     };
     const memory = account.count("overhead", BEGINNING_BYTES);
     group.begun = begin().finally(() => memory.release());

@@ -73,9 +73,10 @@ function judgeShared({ world, ledger, clients, report }: Case, message: Message,
   // A message with QoS 2 stays with its first client, and so ends if that client begins a new session.
   const hasEnded = ({ filter, qos, untilMs }: Subscription) =>
     filter === FILTERS.shared && qos === 2 && message.qos === 2 && untilMs > message.sentMs && untilMs !== NEVER;
-  // A hub that has not heard of the subscription may skip its messages, but must warn.
-  const isUninformed = ({ hub }: Client) =>
-    hub.hasTold("its sessions may miss these messages") &&
+  // A hub that has not heard of the subscription may skip its messages, but one of the two hubs must warn.
+  const isUninformed = ({ hub, habits }: Client) =>
+    (hub.hasTold("its sessions may miss these messages") ||
+      (FILTERS.shared in habits.filters && oldest.client.hub.hasTold("no hub has stored the start"))) &&
     hub !== oldest.client.hub &&
     message.sentMs < metMs(world, [hub, oldest.client.hub], oldest.fromMs);
   if (isLostToDamage(world, message) || ledger.subscriptions.some(hasEnded) || clients.some(isUninformed))
