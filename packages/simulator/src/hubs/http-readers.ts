@@ -170,9 +170,12 @@ export class HttpReader {
 
   /** Returns the serial numbers of those of the `events` that the program should have handled, but has not. */
   skipped(events: readonly TopicEvent<Sale>[]): number[] {
+    const { world } = this.#ports;
+    // A log keeps its last write in memory, so `events` can include an event that damage has destroyed on every disk.
+    const isLost = (serial: number) => world.hasWarnedOfLoss && world.casualtiesOf(TOPICS.http).destroyed.has(serial);
     return events
       .flatMap(({ json, time }) => (time >= this.#sinceMs ? json().serial : []))
-      .filter((serial) => this.#isOwed(serial));
+      .filter((serial) => this.#isOwed(serial) && !isLost(serial));
   }
 
   judge(events: readonly TopicEvent<Sale>[]): void {
