@@ -79,6 +79,8 @@ export interface Topic {
    * them.
    */
   deleted(): Promise<Position>;
+  /** Resolves with a position that covers the events that this node's disk has lost, and has not got back yet. */
+  missing(): Promise<Position>;
   /** Returns the last events that this node has appended and still has on its disk. */
   ownEvents(last: number, share?: Share): AsyncIterable<OwnEvent>;
   /**
@@ -206,6 +208,12 @@ export class TopicHandle implements Topic {
     const { replica, release } = await this.#parts.replicas.borrow(this.key);
     release();
     return replica.log.deleted.copy();
+  }
+
+  async missing(): Promise<Position> {
+    const { replica, release } = await this.#parts.replicas.borrow(this.key);
+    release();
+    return replica.log.missing.copy();
   }
 
   async *ownEvents(last: number, share?: Share): AsyncGenerator<OwnEvent> {

@@ -159,8 +159,9 @@ export class Broker {
       broker.#history.start(stored);
       await intake.restoreRetained(dispatcher.signal);
       const position = await topic.position();
+      const missing = await topic.missing();
       await dispatcher.recallRetained(position);
-      dispatcher.follow(position);
+      dispatcher.follow(position, missing);
       sessions.start();
       await system.start();
     } catch (error) {

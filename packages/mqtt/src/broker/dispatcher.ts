@@ -78,6 +78,8 @@ export class Dispatcher {
   readonly #replacements = new WeakMap<Session, { readonly changes: number; readonly topics: Set<string> }>();
   /** The subscriptions for which a client has got the retained messages during its connection. */
   readonly #gotRetained = new WeakSet<Subscribed>();
+  /** The events that the disk had lost when the feed started. Undefined if it had lost none. */
+  #missing: Position | undefined;
 
   constructor(options: DispatcherOptions) {
     const { topic, retainedTopic, clock, lifetimes, onError } = options;
@@ -141,7 +143,8 @@ export class Dispatcher {
   }
 
   /** Starts the live feed, which dispatches all events that are not in `position`. */
-  follow(position: Position): void {
+  follow(position: Position, missing: Position): void {
+    this.#missing = missing.count > 0 ? missing : undefined;
     const prepare = (events: readonly ReadEvent[]) => this.#contents.load(events);
     this.feed = new Feed({ ...this.#options, signal: this.signal, prepare, onEvent: this.#offerEvent }, position);
   }
@@ -153,6 +156,7 @@ export class Dispatcher {
   topicDeleted(): void {
     this.retained.clear();
     while (this.#passedOn.size > 0) this.#passedOn.shift();
+    this.#missing = undefined;
     this.feed?.topicDeleted();
   }
 
@@ -189,8 +193,9 @@ export class Dispatcher {
     if (!isOwn) this.retained.early.eventArrived(from.id, time);
     const content = this.#contents.take(event);
     let message = messageOf(content);
-    // An earlier process has passed this message on, and its event has now come back after damage.
-    if (isOwn && message?.qos === 0 && !message.retain) return;
+    // The event has come back after damage, and an earlier process may have delivered its message. Sessions do not store
+    // their positions after each message with QoS 0, so they could not tell.
+    if (message?.qos === 0 && !message.retain && (isOwn || (this.#missing && event.isIn(this.#missing)))) return;
     const knownSince = message?.retain ? this.retained.knownSince(message.topic, event) : undefined;
     if (message?.retain) message = this.retained.take(message, retainedValue(content, changedAtMs, event.id));
     message &&= this.lifetimes.limit(message, time);

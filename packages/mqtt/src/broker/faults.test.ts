@@ -47,6 +47,26 @@ test("a repaired message goes only to the sessions that have missed it", async (
   expect(clients.flatMap(({ got }) => got)).toEqual([]);
 });
 
+test("another hub's message with QoS 0 is not delivered again when it is repaired after a crash", async () => {
+  let hub = await hubs.start();
+  const desk = await (await hubs.start()).connect({ clientId: "desk" });
+  let lamp = await subscribed(hub);
+  await sleep(6_000);
+  desk.publish("lamp", "vanishes", { qos: 0 });
+  await eventually(() => expect(lamp.got).toEqual(["lamp vanishes"]));
+  desk.publish("lamp", "stays", { qos: 0 });
+  await sleep(3_000);
+  hubs.crash(hub);
+  await damageText(hubs.mesh, hub.node.name, "devices", "vanishes");
+  hubs.mesh.split(hub.node.name);
+  hub = await hubs.start({}, hub.node.name);
+  lamp = await hub.connect({ clientId: "lamp" });
+  hubs.mesh.heal();
+  await sleep(20_000);
+  await desk.publishAndWait("door", "open");
+  await eventually(() => expect(lamp.got).toEqual(["door open"]));
+});
+
 test("a session survives a jump of the clock although its record is written after the jump", async () => {
   const hub = await hubs.start();
   const lamp = await subscribed(hub);

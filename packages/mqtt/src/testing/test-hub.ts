@@ -78,6 +78,7 @@ export class TestHub<Node extends { readonly id: string; readonly name: string }
         read: (query) => real.read(query),
         position: () => real.position(),
         deleted: () => real.deleted(),
+        missing: () => real.missing(),
         isKept: real.isKept,
         claim: (share) => real.claim(share),
         gate: () => real.gate(),
