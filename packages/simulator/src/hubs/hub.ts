@@ -35,14 +35,18 @@ export class Hub {
   readonly told: { readonly atMs: number; readonly text: string }[] = [];
   readonly #world: HubWorld;
   readonly #startsMs: number[] = [];
+  /** The times at which the port has opened, each with the start of its process. */
+  readonly #openings: { readonly atMs: number; readonly startMs: number }[] = [];
 
   constructor(world: HubWorld, name: string) {
     this.#world = world;
     this.name = name;
   }
 
+  /** The first start that the hub has certainly stored. A hub that ends before it has stored anything is new again. */
   get firstStartMs(): number {
-    return this.#startsMs[0] ?? Number.POSITIVE_INFINITY;
+    const stored = this.#openings.find(({ atMs }) => !this.mayHaveLost(atMs, this.writeMsAt(atMs)));
+    return stored?.startMs ?? Number.POSITIVE_INFINITY;
   }
 
   start(node: VirtualNode, onOpen: () => void): void {
@@ -75,6 +79,7 @@ export class Hub {
         };
         if (node.life.isAlive) {
           log("the port is open");
+          this.#openings.push({ atMs: world.nowMs, startMs: this.#startsMs.at(-1)! });
           this.port = { node, accept };
           onOpen();
         }
