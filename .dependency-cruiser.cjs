@@ -78,7 +78,7 @@ module.exports = {
         "only the hub's listeners use sockets and timers of Node; the rest of the hub also runs in the simulator",
       severity: "error",
       from: { path: "^packages/mqtt/src/", pathNot: "\\.test\\.ts$|/listeners/" },
-      to: { dependencyTypes: ["core"], pathNot: "^(node:)?(crypto|stream)$" },
+      to: { dependencyTypes: ["core"], pathNot: "^(node:)?(crypto|stream|zlib)$" },
     },
     {
       name: "no-deep-imports",

@@ -63,7 +63,7 @@ export interface Network {
  * A request to a keeper lists at most this many incarnations of a writer. That should be enough, because the keeper
  * needs only the incarnations that it has not heard of yet.
  */
-export const NAMED_INCARNATIONS = 10_000;
+const NAMED_INCARNATIONS = 10_000;
 /**
  * An encoded position lists at most this many incarnations, which take about 10 MB. That keeps an answer below 16 MB,
  * the size at which other nodes refuse it.

@@ -18,6 +18,7 @@ import { isReserved, SystemTopics, type SystemTopicsOptions } from "../retained/
 import { userOf } from "../sessions/client-id.js";
 import { History } from "../sessions/history.js";
 import type { Session } from "../sessions/session.js";
+import type { LastWill } from "../sessions/session-record.js";
 import { SessionStore } from "../sessions/session-store.js";
 import { Lifetimes } from "../topics/lifetimes.js";
 import { Dispatcher } from "./dispatcher.js";
@@ -28,7 +29,6 @@ import { SessionRegistry } from "./session-registry.js";
 import { SharedBacklog } from "./shared-backlog.js";
 import { SharedSubscriptions } from "./shared-subscriptions.js";
 import { UnusedGroups } from "./unused-groups.js";
-import type { LastWill } from "./wills.js";
 
 export interface BrokerOptions extends Pick<SystemTopicsOptions, "name" | "directory"> {
   readonly events: Pick<Events, "groups" | "removals" | "retentionClock" | "shares" | "topic">;

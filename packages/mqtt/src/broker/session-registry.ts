@@ -13,6 +13,7 @@ import { type Delivery, removeEvent } from "../sessions/delivery.js";
 import { MAX_IN_FLIGHT } from "../sessions/outbox.js";
 import { Session, type SessionOptions } from "../sessions/session.js";
 import { type Parts, pagePart, readShares, sharePart } from "../sessions/session-parts.js";
+import type { LastWill } from "../sessions/session-record.js";
 import { fromStored, type SessionRecord, sentBefore } from "../sessions/session-record.js";
 import type { SessionStore } from "../sessions/session-store.js";
 import { memoryOfFilter, type Subscribed, subscribedOf } from "../sessions/subscription-set.js";
@@ -21,7 +22,7 @@ import type { Dispatcher } from "./dispatcher.js";
 import { Handover } from "./handover.js";
 import { letsMessagesWait } from "./mailboxes.js";
 import type { SharedSubscriptions } from "./shared-subscriptions.js";
-import { delayMsOf, type LastWill, Wills } from "./wills.js";
+import { delayMsOf, Wills } from "./wills.js";
 
 /**
  * The interval at which the sessions' progress is stored. After a crash, the hub resends the QoS 1 and 2 messages that

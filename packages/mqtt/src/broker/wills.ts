@@ -12,16 +12,10 @@ import type { HostClock } from "@meshwork/events";
 import type { Will } from "../packets/packet.js";
 import { propertiesSize } from "../packets/properties.js";
 import { userOf } from "../sessions/client-id.js";
+import type { LastWill } from "../sessions/session-record.js";
 
 /** The longest delay of a Node.js timer. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
-
-export interface LastWill {
-  readonly clientId: string;
-  readonly will: Will;
-  /** The Unix time of the connection's last sign of life. */
-  readonly heardAtMs: number;
-}
 
 /** A will waits no longer than its session lasts (MQTT-3.1.3-9). */
 export const delayMsOf = (will: Will, expirySeconds: number): number =>

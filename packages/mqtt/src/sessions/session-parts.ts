@@ -7,8 +7,9 @@
  * A will becomes a part if its client returns before the will is stored as a message. No record lists such a part,
  * because the part must outlast the session.
  */
-import type { LastWill } from "../broker/wills.js";
+
 import type { Delivery } from "./delivery.js";
+import type { LastWill } from "./session-record.js";
 import {
   areSubscriptions,
   fromStored,

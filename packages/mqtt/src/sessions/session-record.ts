@@ -8,6 +8,13 @@ import type { Qos, Subscription, Will } from "../packets/packet.js";
 import type { Value } from "../topics/stored-values.js";
 import { addEvent } from "./delivery.js";
 
+export interface LastWill {
+  readonly clientId: string;
+  readonly will: Will;
+  /** The Unix time of the connection's last sign of life. */
+  readonly heardAtMs: number;
+}
+
 export interface StoredSubscription extends Subscription {
   readonly identifier?: number | undefined;
   /**

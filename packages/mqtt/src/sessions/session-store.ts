@@ -7,7 +7,6 @@
 
 import { clientUser, type MeshError, type Share, type Shares, type User } from "@meshwork/base";
 import { type Position, positionToText } from "@meshwork/log";
-import type { LastWill } from "../broker/wills.js";
 import { LimitError, noRoom } from "../limits.js";
 import { Reason, type Will } from "../packets/packet.js";
 import { StoredValues, type StoredValuesOptions, type Value } from "../topics/stored-values.js";
@@ -15,6 +14,7 @@ import { userOf } from "./client-id.js";
 import type { Session } from "./session.js";
 import { SessionIndex } from "./session-index.js";
 import { type Parts, partNamesOf, readPages, readWill, WILL_NAMES, writeWill } from "./session-parts.js";
+import type { LastWill } from "./session-record.js";
 import {
   CHECKPOINT,
   type Checkpoint,

@@ -5,29 +5,23 @@
  */
 import type { Packet, Qos } from "@meshwork/mqtt/hub";
 import type { Hub } from "./hub.js";
-import { type Content, describe, type Ledger, type Message, NEVER, type Receipt, type Visit } from "./ledger.js";
+import {
+  type Content,
+  type Device,
+  describe,
+  type Habits,
+  type Ledger,
+  type Message,
+  type Receipt,
+  type Visit,
+} from "./ledger.js";
 import { type Answer, Wire } from "./wire.js";
 import type { HubWorld } from "./world.js";
+import { NEVER } from "./world.js";
 
 const SESSION_SECONDS = 86_400;
 
-export interface Habits {
-  readonly id: string;
-  readonly version: 4 | 5;
-  readonly isPersistent: boolean;
-  readonly keepAliveSeconds: number;
-  readonly latencyMs: number;
-  /** How long the device takes to acknowledge a message. */
-  readonly slowMs: number;
-  readonly receiveMaximum: number;
-  /** Whether the device takes the lowest free packet id, instead of counting up. */
-  readonly reusesIds: boolean;
-  readonly filters: Readonly<Record<string, Qos>>;
-  /** If the will is retained, the device replaces it with another retained message each time it connects. */
-  readonly will?: (Content & { readonly delayMs: number }) | undefined;
-}
-
-export class Client {
+export class Client implements Device {
   readonly name: string;
   readonly hub: Hub;
   readonly habits: Habits;

@@ -5,12 +5,13 @@
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { Qos } from "@meshwork/mqtt/hub";
 import type { Workload } from "../events/stage.js";
-import { Client, type Habits } from "./client.js";
+import { Client } from "./client.js";
 import { Hub } from "./hub.js";
 import { judgeDelivery } from "./judge-delivery.js";
 import { judgeOnce } from "./judge-once.js";
 import { judgeRetained } from "./judge-retained.js";
 import { judgeWills } from "./judge-wills.js";
+import type { Habits } from "./ledger.js";
 import { type Content, FILTERS, Ledger, type Probe } from "./ledger.js";
 import { type Case, Report } from "./verdicts.js";
 import type { HubWorld } from "./world.js";

@@ -1,12 +1,9 @@
-/**
- * Judges the promise "a sleeping client misses nothing". A message that a hub has acknowledged must reach every
- * persistent session that had subscribed with QoS 1 or 2 before the message was sent, and has not unsubscribed since.
- */
-import type { Client } from "./client.js";
 import { FIRST_WRITE_MS } from "./hub.js";
 import { mayBeReplaced } from "./judge-retained.js";
-import { describe, FILTERS, type Message, matches, NEVER, type Receipt, type Subscription } from "./ledger.js";
-import { type Case, cameAsValue, isLostToDamage, mayBeHistory, mayComeLate, metMs } from "./verdicts.js";
+import type { Device } from "./ledger.js";
+import { describe, FILTERS, type Message, matches, type Receipt, type Subscription } from "./ledger.js";
+import { type Case, cameAsValue, isLasting, isLostToDamage, mayBeHistory, mayComeLate, metMs } from "./verdicts.js";
+import { NEVER } from "./world.js";
 
 export function judgeDelivery(trial: Case): void {
   const { ledger, clients, report } = trial;
@@ -34,14 +31,8 @@ export function judgeDelivery(trial: Case): void {
   }
 }
 
-/** Whether the subscription makes messages wait, and has lasted until the end of the run. */
-export function isLasting({ client, qos, askedMs, fromMs, untilMs }: Subscription): boolean {
-  // While its disk is full, a hub acknowledges a subscription that it has not stored.
-  return client.habits.isPersistent && qos > 0 && untilMs === NEVER && !client.hub.endedFull(askedMs, fromMs);
-}
-
 /** Whether the client has got a later value of the retained message's topic before the message's event came. */
-function hasLaterValue({ world, ledger }: Case, client: Client, message: Message): boolean {
+function hasLaterValue({ world, ledger }: Case, client: Device, message: Message): boolean {
   const isEarly = (each: Receipt) =>
     each.isStored || cameAsValue(message, each) || mayComeLate(world, message, client.hub);
   return (
@@ -74,7 +65,7 @@ function judgeShared({ world, ledger, clients, report }: Case, message: Message,
   const hasEnded = ({ filter, qos, untilMs }: Subscription) =>
     filter === FILTERS.shared && qos === 2 && message.qos === 2 && untilMs > message.sentMs && untilMs !== NEVER;
   // A hub that has not heard of the subscription may skip its messages, but one of the two hubs must warn.
-  const isUninformed = ({ hub, habits }: Client) =>
+  const isUninformed = ({ hub, habits }: Device) =>
     (hub.hasTold("its sessions may miss these messages") ||
       (FILTERS.shared in habits.filters && oldest.client.hub.hasTold("no hub has stored the start"))) &&
     hub !== oldest.client.hub &&

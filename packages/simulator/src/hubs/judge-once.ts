@@ -4,8 +4,9 @@
  */
 import { BATCH_MS, CHECKPOINT_MS } from "./hub.js";
 import { mayBeReplaced } from "./judge-retained.js";
-import { describe, FILTERS, type Message, matches, NEVER, type Receipt } from "./ledger.js";
+import { describe, FILTERS, type Message, matches, type Receipt } from "./ledger.js";
 import { type Case, cameAsValue, isDamaged, mayBeHistory, mayComeLate, wasUnreadable } from "./verdicts.js";
+import { NEVER } from "./world.js";
 
 export function judgeOnce(trial: Case): void {
   const { ledger, report } = trial;

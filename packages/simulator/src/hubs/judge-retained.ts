@@ -3,20 +3,21 @@
  * to the changes. It knows only that one change is earlier than another if its hub had taken it before the other
  * change was sent.
  */
-import type { Client } from "./client.js";
 import { BATCH_MS } from "./hub.js";
-import { isLasting } from "./judge-delivery.js";
-import { describe, FILTERS, type Ledger, type Message, NEVER, type Receipt } from "./ledger.js";
+import type { Device } from "./ledger.js";
+import { describe, FILTERS, type Ledger, type Message, type Receipt } from "./ledger.js";
 import {
   type Case,
   hasWrongClock,
   isDamaged,
+  isLasting,
   isLostToDamage,
   mayBeHistory,
   mayComeLate,
   wasUnreadable,
 } from "./verdicts.js";
 import type { HubWorld } from "./world.js";
+import { NEVER } from "./world.js";
 
 /** A hub dates a change up to this much after its clock, so that the change follows the changes that it knows. */
 const DATING_MS = 20;
@@ -54,19 +55,19 @@ export function mayBeReplaced(world: HubWorld, ledger: Ledger, message: Message,
 }
 
 /** `probes` has one new client for each hub. */
-export function judgeRetained(trial: Case, probes: readonly Client[]): void {
+export function judgeRetained(trial: Case, probes: readonly Device[]): void {
   const { world, ledger, clients, report } = trial;
   for (const topic of new Set(ledger.messages.filter(({ retain }) => retain).map(({ topic }) => topic))) {
     const changes = changesOf(ledger, topic);
     // MQTT lets an old message with QoS 1 come again while a newer one with QoS 2 is ignored, so repeats count here.
     const receipts = ledger.arrivals.filter((each) => each.topic === topic);
-    const valueAt = (client: Client, sinceMs = 0) =>
+    const valueAt = (client: Device, sinceMs = 0) =>
       receipts.findLast((each) => each.client === client && each.atMs >= sinceMs)?.message;
     judgeRestarts(trial, changes, receipts);
     // "If a retained message is lost, subscribers may get the previous retained message of its MQTT topic, or none."
     if (changes.some((change) => isLostToDamage(world, change) && !isBeaten(world, change, changes))) continue;
     const value = valueAt(probes[0]!);
-    const differs = (client: Client, found: Message | undefined) =>
+    const differs = (client: Device, found: Message | undefined) =>
       `${client.name} has ${shown(found)} for ${topic}, but ${probes[0]!.name} has ${shown(value)}`;
     report.count("retained topics");
     for (const probe of probes)
@@ -87,7 +88,7 @@ export function judgeRetained(trial: Case, probes: readonly Client[]): void {
 }
 
 /** Whether the client may have got a change with QoS 0 that its hub has lost before storing it. */
-function isLostInCrash({ hub }: Client, found: Message | undefined, changes: readonly Message[]): boolean {
+function isLostInCrash({ hub }: Device, found: Message | undefined, changes: readonly Message[]): boolean {
   return candidatesFor(found, changes).some(
     (change) =>
       change.from.hub === hub &&
@@ -99,7 +100,7 @@ function isLostInCrash({ hub }: Client, found: Message | undefined, changes: rea
 /** Whether the client may have got an outdated change last, because its event came back after damage. */
 const isRepairedLate = (
   world: HubWorld,
-  { hub }: Client,
+  { hub }: Device,
   found: Message | undefined,
   changes: readonly Message[],
 ): boolean => candidatesFor(found, changes).some((change) => mayComeLate(world, change, hub));
@@ -123,7 +124,7 @@ const isBeaten = (world: HubWorld, change: Message, changes: readonly Message[])
  * If the client must know the final value, returns since when its subscription has told it of the values. A client
  * that was away has missed the changes with QoS 0, so it must know only a value that has waited for it.
  */
-function followsSince({ world, ledger }: Case, client: Client, winners: readonly Message[]): number | undefined {
+function followsSince({ world, ledger }: Case, client: Device, winners: readonly Message[]): number | undefined {
   const own = ledger.subscriptions.findLast((each) => each.client === client && each.filter === FILTERS.retained);
   if (own?.untilMs !== NEVER || !client.isReady) return undefined;
   if (own.wire === client.visit!.wire) return own.askedMs;

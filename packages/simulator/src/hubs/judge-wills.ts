@@ -3,9 +3,9 @@
  * resumed its session within the will's delay. Each connection has a will of its own.
  */
 import { WRITE_MS } from "./hub.js";
-import { isLasting } from "./judge-delivery.js";
-import { describe, type Message, matches, NEVER, type Visit } from "./ledger.js";
-import { type Case, isLostToDamage } from "./verdicts.js";
+import { describe, type Message, matches, type Visit } from "./ledger.js";
+import { type Case, isLasting, isLostToDamage } from "./verdicts.js";
+import { NEVER } from "./world.js";
 
 export function judgeWills(trial: Case): void {
   const { ledger, report } = trial;

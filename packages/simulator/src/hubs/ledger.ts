@@ -1,9 +1,8 @@
 /** Records what the devices have sent and received. The judges read only these records, and nothing inside a hub. */
 import type { Qos } from "@meshwork/mqtt/hub";
-import type { Client } from "./client.js";
+import type { Hub } from "./hub.js";
 import type { Wire } from "./wire.js";
-
-export const NEVER = Number.POSITIVE_INFINITY;
+import { NEVER } from "./world.js";
 
 /** Each kind of message has its own first level in its MQTT topic. */
 export const FILTERS = { plain: "m/#", retained: "r/#", wills: "w/#", shared: "$share/checks/s/#" } as const;
@@ -16,10 +15,36 @@ export interface Content {
   readonly isDeletion?: boolean;
 }
 
+export interface Habits {
+  readonly id: string;
+  readonly version: 4 | 5;
+  readonly isPersistent: boolean;
+  readonly keepAliveSeconds: number;
+  readonly latencyMs: number;
+  /** How long the device takes to acknowledge a message. */
+  readonly slowMs: number;
+  readonly receiveMaximum: number;
+  /** Whether the device takes the lowest free packet id, instead of counting up. */
+  readonly reusesIds: boolean;
+  readonly filters: Readonly<Record<string, Qos>>;
+  /** If the will is retained, the device replaces it with another retained message each time it connects. */
+  readonly will?: (Content & { readonly delayMs: number }) | undefined;
+}
+
+/** What the judges know of a `Client`. */
+export interface Device {
+  readonly name: string;
+  readonly hub: Hub;
+  readonly habits: Habits;
+  readonly wires: readonly Wire[];
+  readonly visit: Visit | undefined;
+  readonly isReady: boolean;
+}
+
 export interface Message extends Content {
   readonly serial: number;
   readonly payload: string;
-  readonly from: Client;
+  readonly from: Device;
   /** When the message was first sent. For a will, it is the time of the CONNECT. */
   readonly sentMs: number;
   /** The connections on which the message was sent. */
@@ -34,7 +59,7 @@ export interface Message extends Content {
 
 /** A message that a client has passed to its application. */
 export interface Receipt {
-  readonly client: Client;
+  readonly client: Device;
   readonly wire: Wire;
   readonly topic: string;
   /** Undefined for a deletion. */
@@ -50,7 +75,7 @@ export interface Receipt {
 
 /** A subscription lasts from its SUBACK until the client asks to end it, or learns that its session is gone. */
 export interface Subscription {
-  readonly client: Client;
+  readonly client: Device;
   readonly wire: Wire;
   readonly filter: string;
   readonly qos: Qos;
@@ -63,7 +88,7 @@ export interface Subscription {
 
 /** One attempt of a client to connect. */
 export interface Visit {
-  readonly client: Client;
+  readonly client: Device;
   readonly wire: Wire;
   readonly isClean: boolean;
   readonly will: Message | undefined;
@@ -73,7 +98,7 @@ export interface Visit {
 
 /** A client that has connected for a moment, to see which retained messages its hub has. */
 export interface Probe {
-  readonly client: Client;
+  readonly client: Device;
   readonly atMs: number;
   /** False if the hub has not answered in time. */
   readonly isComplete: boolean;
@@ -89,7 +114,7 @@ export class Ledger {
   readonly visits: Visit[] = [];
   readonly probes: Probe[] = [];
 
-  add(from: Client, content: Content, sentMs: number, delayMs?: number): Message {
+  add(from: Device, content: Content, sentMs: number, delayMs?: number): Message {
     const serial = this.messages.length;
     // The faults that damage a disk recognise an event by this field.
     const payload = content.isDeletion ? "" : `{"serial":${serial}}`;

@@ -2,8 +2,8 @@
 import type { Finding, Verdict } from "../events/findings.js";
 import type { Client } from "./client.js";
 import type { Hub } from "./hub.js";
-import { type Ledger, type Message, NEVER, type Receipt } from "./ledger.js";
-import { type HubWorld, TOPICS } from "./world.js";
+import type { Ledger, Message, Receipt, Subscription } from "./ledger.js";
+import { type HubWorld, NEVER, TOPICS } from "./world.js";
 
 /** Two hubs that can reach each other have exchanged their messages after this time. */
 const MEETING_MS = 3_000;
@@ -81,3 +81,9 @@ export const cameAsValue = ({ retain, from, sentMs }: Message, { client, atMs }:
 /** Whether damage may have kept the message's event from `hub` for a while. */
 export const mayComeLate = (world: HubWorld, message: Message, hub: Hub): boolean =>
   isDamaged(world, message) || wasUnreadable(world, message, NEVER) || hub.had("lost-file", message.sentMs, NEVER);
+
+/** Whether the subscription makes messages wait, and has lasted until the end of the run. */
+export function isLasting({ client, qos, askedMs, fromMs, untilMs }: Subscription): boolean {
+  // While its disk is full, a hub acknowledges a subscription that it has not stored.
+  return client.habits.isPersistent && qos > 0 && untilMs === NEVER && !client.hub.endedFull(askedMs, fromMs);
+}

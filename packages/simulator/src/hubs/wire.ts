@@ -5,8 +5,8 @@
 import { Duplex } from "node:stream";
 import { encodePacket, FieldReader, type Packet, PacketType, type Qos } from "@meshwork/mqtt/hub";
 import type { Port } from "./hub.js";
-import { NEVER } from "./ledger.js";
 import type { HubWorld } from "./world.js";
+import { NEVER } from "./world.js";
 
 /** A packet from the hub. Fields that the packet's type lacks are 0, false or empty. */
 export interface Answer {

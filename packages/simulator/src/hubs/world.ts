@@ -5,6 +5,8 @@ import { Random } from "@meshwork/protocol/testing";
 import { Stage } from "../events/stage.js";
 import { drawPlan, type HubPlan } from "./plan.js";
 
+export const NEVER = Number.POSITIVE_INFINITY;
+
 /** The hubs store MQTT messages in `mqtt`. HTTP clients use `http`, which the hubs keep too. */
 export const TOPICS = { mqtt: "devices", http: "sales" } as const;
 
