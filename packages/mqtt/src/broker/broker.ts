@@ -122,7 +122,8 @@ export class Broker {
     this.dispatcher = dispatcher;
     this.shared = shared;
     this.#stopWatching = removals.addUser(() => isDeleted() && dispatcher.topicDeleted());
-    this.intake = new MessageIntake({ ...options, topic, dispatcher });
+    // An outdated session may hold a will that was already sent. After a crash, that will would replace newer messages.
+    this.intake = new MessageIntake({ ...options, topic, dispatcher, onRecovered: () => store.retry() });
     this.sessions = new SessionRegistry({
       clock,
       store,

@@ -139,6 +139,26 @@ test.each(["stays away", "returns"])(
   },
 );
 
+test("a will that was sent on a full disk does not replace a later message after a crash", async () => {
+  let hub = await hubs.start();
+  const will = { topic: "lamp", payload: Buffer.from("gone"), qos: 1, retain: true, properties: {} } as const;
+  let lamp = await hub.connect({ clientId: "lamp", will });
+  await sleep(100);
+  hub.isDiskFull = true;
+  lamp.break();
+  await sleep(100);
+  lamp = await hub.connect({ clientId: "lamp" });
+  await sleep(100);
+  hub.isDiskFull = false;
+  await lamp.publishAndWait("lamp", "back", { retain: true });
+  await sleep(100);
+  hubs.crash(hub);
+  hub = await hubs.start({}, hub.node.name);
+  await sleep(1_000);
+  const desk = await subscribed(hub, "desk");
+  await eventually(() => expect(desk.got).toEqual(["lamp back"]));
+});
+
 test("a PUBCOMP waits until a full disk has stored the release", async () => {
   const hub = await hubs.start();
   const meter = await hub.connect({ clientId: "meter" });

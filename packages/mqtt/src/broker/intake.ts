@@ -56,6 +56,8 @@ export interface MessageIntakeOptions {
   readonly limits: HubLimits;
   readonly dispatcher: Dispatcher;
   readonly tell: (text: string) => void;
+  /** Called when a write succeeds after the previous write has failed. */
+  readonly onRecovered: () => void;
 }
 
 export type Published = Pick<Publish, "topic" | "payload" | "qos" | "retain" | "packetId" | "properties">;
@@ -219,12 +221,14 @@ export class MessageIntake {
   }
 
   #written(error: unknown): void {
-    const { dispatcher, tell } = this.#options;
+    const { dispatcher, tell, onRecovered } = this.#options;
     invariant(this.#writing > 0, "the write of an MQTT message ends only once");
-    if (error === undefined && this.#isFailing) tell("messages are stored again");
+    const hasRecovered = error === undefined && this.#isFailing;
+    if (hasRecovered) tell("messages are stored again");
     if (error !== undefined && !this.#isFailing)
       tell(`messages cannot be stored, so only QoS 0 reaches the clients of this hub: ${(error as Error).message}`);
     this.#isFailing = error !== undefined;
+    if (hasRecovered) onRecovered();
     if (++this.#writes % WRITE_RETAINED_EVERY === 0) dispatcher.retained.writes.hurry();
     if (--this.#writing === 0 || this.#writes % WRITE_RETAINED_EVERY === 0) this.#wakeWriters();
   }
