@@ -159,6 +159,19 @@ test("a will that was sent on a full disk does not replace a later message after
   await eventually(() => expect(desk.got).toEqual(["lamp back"]));
 });
 
+test("a DISCONNECT cancels the will although it waits behind a message that a full disk refuses", async () => {
+  const hub = await hubs.start();
+  const desk = await subscribed(hub, "desk");
+  const will = { topic: "lamp", payload: Buffer.from("gone"), qos: 1, retain: false, properties: {} } as const;
+  const lamp = await hub.connect({ clientId: "lamp", version: 4, will });
+  hub.isDiskFull = true;
+  lamp.publish("lamp", "off", { qos: 1 });
+  lamp.send({ type: "unsubscribe", packetId: 9, filters: ["door"], properties: {} });
+  lamp.send({ type: "disconnect", reason: 0 });
+  await sleep(10_000);
+  expect({ got: desk.got, isEnded: lamp.isEnded }).toEqual({ got: [], isEnded: true });
+});
+
 test("a PUBCOMP waits until a full disk has stored the release", async () => {
   const hub = await hubs.start();
   const meter = await hub.connect({ clientId: "meter" });

@@ -352,7 +352,7 @@ export class Connection implements SessionClient {
 
   #partsOf(client: Omit<Peer, "write" | "fail" | "onFault">): Parts {
     const write = (packet: Packet) => this.#write(packet);
-    const peer = { ...client, write, fail: (error: unknown) => this.fail(error), onFault: this.#options.onFault };
+    const peer = { ...client, write, fail: (error: unknown) => this.#giveUp(error), onFault: this.#options.onFault };
     return { ...peer, publications: new Publications(peer), subscribing: new Subscribing(peer) };
   }
 
@@ -444,6 +444,23 @@ export class Connection implements SessionClient {
     if (this.#isClosed) return;
     this.#options.onFault(error as Error);
     this.#closeWith(error instanceof PacketError ? error.reason : Reason.unspecified);
+  }
+
+  /**
+   * Ends the connection because the work for an earlier packet has failed, for example on a full disk. The packets that
+   * still wait are dropped, but a DISCONNECT among them cancels the will.
+   */
+  #giveUp(error: unknown): void {
+    try {
+      for (const packet of this.#input.rest())
+        if (packet.type === "disconnect") {
+          this.#hasSaidGoodbye = packet.reason !== Reason.disconnectWithWill;
+          break;
+        }
+    } catch {
+      // A malformed packet comes before any DISCONNECT, so the will stays.
+    }
+    this.fail(error);
   }
 
   /**
