@@ -318,3 +318,20 @@ test("a client that returns while its node stops keeps its shared subscription",
   await back.publishAndWait("door", "open");
   await eventually(() => expect(back.got).toEqual(["door open"]));
 });
+
+test("a packet id of an outdated session does not hide a new message with QoS 2", async () => {
+  let hub = await hubs.start();
+  let desk = await hub.connect({ clientId: "desk" });
+  desk.publish("lamp", "old", { qos: 2, packetId: 1 });
+  await desk.answer(PUBREC);
+  await desk.disconnect();
+  await sleep(100);
+  hub.isDiskFull = true;
+  await hub.connect({ clientId: "desk", cleanStart: true });
+  hubs.crash(hub);
+  hub = await hubs.start({}, hub.node.name);
+  const lamp = await subscribed(hub);
+  desk = await hub.connect({ clientId: "desk" });
+  desk.publish("lamp", "new", { qos: 2, packetId: 1 });
+  await eventually(() => expect(lamp.got).toEqual(["lamp new"]));
+});

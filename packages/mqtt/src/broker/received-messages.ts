@@ -108,6 +108,9 @@ export class ReceivedMessages {
   /**
    * After a crash, restores the session's QoS 2 messages that this node had stored, but for which the client had not
    * yet sent PUBREL.
+   *
+   * It also adds checksums to the messages that the stored session lists. The client may have begun a new session that
+   * a full disk could not store, and may then use the same packet ids for other messages.
    */
   async recall(session: Session): Promise<void> {
     const { clientId, received, releasedN } = session;
@@ -116,6 +119,12 @@ export class ReceivedMessages {
       throw error;
     });
     const { found, absentN } = await this.#own;
+    for (const [packetId, known] of received) {
+      const stored = found.get(clientId)?.get(packetId);
+      if (known.needsChecksum && stored !== undefined && stored.n === known.n) known.checksum = stored.checksum;
+      known.needsChecksum = false;
+    }
+    if (!session.mustRecall) return;
     for (const [packetId, { n, checksum }] of found.get(clientId) ?? [])
       if (n > releasedN && !received.has(packetId)) received.set(packetId, { n, checksum, isRecalled: true });
     session.mustRecall = false;

@@ -137,9 +137,9 @@ export class Publications {
    * set that flag when they resend.
    */
   needsRecall(packet: ClientPacket): boolean {
-    return (
-      this.#peer.session.mustRecall && (packet.type === "pubrel" || (packet.type === "publish" && packet.qos === 2))
-    );
+    const { mustRecall, received } = this.#peer.session;
+    if (packet.type !== "publish" || packet.qos !== 2) return mustRecall && packet.type === "pubrel";
+    return mustRecall || received.get(packet.packetId!)?.needsChecksum === true;
   }
 
   /**

@@ -49,14 +49,16 @@ export interface SessionClient extends Sender {
 
 /** A message with QoS 2 from the client. */
 export interface ReceivedMessage {
+  /** True if the message is known only from the stored session, and the hub has not looked up its checksum yet. */
+  needsChecksum?: boolean;
   /** The number of the event that holds the message in this node's log. Undefined until the message is stored. */
   n: number | undefined;
   /**
    * Whether the hub has found the message in its log after a crash. Other hubs may not have a copy of the message yet.
    */
   readonly isRecalled?: boolean;
-  /** The checksum of a recalled message's topic and payload. Undefined if the message has several parts. */
-  readonly checksum?: number | undefined;
+  /** The checksum of the topic and payload, if the hub has found the message in its log and it has only one part. */
+  checksum?: number | undefined;
   /**
    * This callback is set if the client resends the message while the hub is still storing it. The callback answers the
    * resent message when the storing has succeeded or failed.
@@ -137,7 +139,7 @@ export class Session {
       lastId: record?.lastPacketId ?? 0,
     });
     this.releasedN = record?.released ?? feed.ownN;
-    for (const [packetId, n] of record?.received ?? []) this.received.set(packetId, { n });
+    for (const [packetId, n] of record?.received ?? []) this.received.set(packetId, { n, needsChecksum: true });
     this.hasCrashed = record?.hasCrashed === true;
     this.mustRecall = this.hasCrashed;
   }
