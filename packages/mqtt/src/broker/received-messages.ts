@@ -147,8 +147,10 @@ export class ReceivedMessages {
         isOutdated = false;
         // The read comes first, because the log may notice damage only when it is read.
         const found = await this.#readOwn();
-        for (; clock.nowMs() < endMs && (await topic.mayRegainOwnEvents()); isOutdated = true)
+        for (; clock.nowMs() < endMs && (await topic.mayRegainOwnEvents()); isOutdated = true) {
           await sleep(clock, CHECK_MS, signal);
+          signal.throwIfAborted();
+        }
         const absentN = await topic.lastAbsentOwnEvent(OWN_EVENTS);
         if (!isOutdated) return { found, absentN };
         if (clock.nowMs() < endMs) continue;
