@@ -3,6 +3,7 @@
  * read from the console's own node.
  */
 import type { MeshNode } from "@meshwork/node";
+import { isRevokedBy } from "@meshwork/protocol";
 import type { AuthorityFiles } from "../ports/supervisor-client.js";
 import type { AdmissionView, MeshRules, PassView } from "../schemas/api-types.js";
 import { isLive } from "../schemas/node-states.js";
@@ -29,7 +30,10 @@ export function passViewOf({ admission }: MeshNode, id: string, nameOf: NameOf):
 }
 
 export function isRevokedIn({ admission }: MeshNode, mesh: string, id: string): boolean {
-  return admission.isRevoked(id, mesh);
+  if (typeof admission.isRevoked === "function") return admission.isRevoked(id, mesh);
+  // After an upgrade, a command can run this console in a node of version 0.4 or earlier, which has only its charter.
+  const charter = admission.charterOf(mesh);
+  return charter !== undefined && isRevokedBy(charter, id);
 }
 
 export function admissionOf(
