@@ -2,7 +2,8 @@
  * Combines the routes for topics, groups and tables with the state that these routes share. The service opens no
  * socket, and takes its clock and its disk from the host. The simulator therefore runs the same code as a node.
  *
- * Whoever serves the routes owns the service, and shuts it down in three steps: `drain`, `endStreams` and `close`.
+ * The HTTP part of a node (part.ts) owns the service. To stop the service, the part calls `drain`, then `endStreams`,
+ * and then `close`. In the simulator, the virtual HTTP port owns the service.
  */
 import { LimitedLog } from "./access/limited-log.js";
 import type { ClientList } from "./access/permissions.js";
