@@ -12,7 +12,7 @@
  * One log owns this disk and closes its files. The disk holds one timer for each open file with unsynced writes.
  */
 import type { Clock } from "../time/clock.js";
-import type { BufferedFile, BufferingDisk, Disk, DiskFile } from "./disk.js";
+import type { BufferedFile, BufferingDisk, Disk, DiskFile, Written } from "./disk.js";
 
 export interface DeferredSyncOptions {
   readonly everyMs: number;
@@ -83,7 +83,7 @@ export class DeferredSyncs implements Disk {
     await this.#disk.remove(name);
   }
 
-  async #write(file: BufferedFile, bytes: Uint8Array, at: number): Promise<void> {
+  async #write(file: BufferedFile, bytes: Written, at: number): Promise<void> {
     const failure = this.#failure;
     this.#failure = undefined;
     if (failure !== undefined) throw failure;

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, onTestFinished, test } from "vitest";
+import { replaceFileFunctions } from "../testing/file-system.js";
 import { SimulatedDisk } from "../testing/simulated-disk.js";
 import { openLog, readEvents } from "../testing/test-log.js";
 import { type Disk, NodeDisk } from "./disk.js";
@@ -34,6 +35,28 @@ test.each(disks)("%s: files are created, read, written, cut and removed", async 
   await disk.remove("a");
   expect(await disk.list()).toEqual([]);
   await expect(disk.open("a")).rejects.toMatchObject({ code: "ENOENT" });
+});
+
+test.each(disks)("%s: the parts of a write are stored in their order, however many they are", async (_, newDisk) => {
+  const file = await (await newDisk()).create("a", Buffer.from("head"));
+  for (const count of [0, 1, 3, 1_500]) {
+    const parts = Array.from({ length: count }, (_, n) => Buffer.alloc((n + 1) % 7, n));
+    await file.write(parts, 4);
+    expect((await file.read(4, 10_000)).equals(Buffer.concat(parts))).toBe(true);
+  }
+  await file.close();
+});
+
+test("a write continues where the system has stopped", async () => {
+  const file = await (await nodeDisk()).create("a", Buffer.alloc(0));
+  const restore = replaceFileFunctions((real) => ({
+    writev: (fd: number, parts: Buffer[], at: number, end: () => void) =>
+      real.writev(fd, [parts[0]!, parts[1]!.subarray(0, 1)], at, end),
+  }));
+  const parts = ["one ", "two ", "three"].map((text) => Buffer.from(text));
+  await file.write(parts, 0).finally(restore);
+  expect(String(await file.read(0, 100))).toBe("one two three");
+  await file.close();
 });
 
 test.each(disks)("%s: a log can be written, read, trimmed and opened again", async (_, newDisk) => {

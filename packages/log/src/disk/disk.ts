@@ -1,6 +1,7 @@
-import { closeSync, constants, fsyncSync, openSync, write } from "node:fs";
+import { closeSync, constants, fsyncSync, openSync, write, writev } from "node:fs";
 import { type FileHandle, open, readdir, unlink } from "node:fs/promises";
 import { join } from "node:path";
+import { joined } from "../batches/batch.js";
 import { makeDirectory, syncNewParents } from "./make-directory.js";
 
 /**
@@ -18,14 +19,26 @@ export interface Disk {
   remove(name: string): Promise<void>;
 }
 
+/** The bytes of one write. A list of parts is written as if the parts were joined. */
+export type Written = Uint8Array | readonly Uint8Array[];
+
+export const partsOf = (bytes: Written): readonly Uint8Array[] => (bytes instanceof Uint8Array ? [bytes] : bytes);
+
+export function lengthOf(bytes: Written): number {
+  return bytes instanceof Uint8Array ? bytes.length : bytes.reduce((sum, part) => sum + part.length, 0);
+}
+
 export interface DiskFile {
   size(): Promise<number>;
   /** Returns the time of the last write to the file, by this machine's clock. */
   modifiedMs(): Promise<number>;
   /** Returns fewer than `length` bytes if the file ends earlier. Rejects if the disk cannot read them. */
   read(from: number, length: number): Promise<Buffer>;
-  /** Resolves when the bytes would survive a power failure. After a failed write, the range may hold anything. */
-  write(bytes: Uint8Array, at: number): Promise<void>;
+  /**
+   * Resolves when the bytes would survive a power failure. Until then, the caller must not change them. After a failed
+   * write, the range may hold anything.
+   */
+  write(bytes: Written, at: number): Promise<void>;
   truncate(size: number): Promise<void>;
   close(): Promise<void>;
 }
@@ -58,6 +71,8 @@ export async function withFile<T>(disk: Pick<Disk, "open">, name: string, work: 
  */
 const SYNCED = process.platform === "linux" ? constants.O_DSYNC : 0;
 const CREATED = constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC;
+/** One system call writes at most this many parts (`IOV_MAX`). Each further call would cause another sync. */
+const MAX_PARTS = 1_024;
 
 export const PRIVATE_FOLDER = 0o700;
 
@@ -238,9 +253,14 @@ class NodeFile implements BufferedFile {
   }
 
   /** Writes in a loop, because a nearly full disk accepts a part of the bytes and fails only on the next call. */
-  async write(bytes: Uint8Array, at: number): Promise<void> {
+  async write(bytes: Written, at: number): Promise<void> {
     if (this.#reopen !== undefined) await this.#makeWritable();
-    for (let written = 0; written < bytes.length; ) written += await this.#writePart(bytes, written, at + written);
+    const parts = partsOf(bytes);
+    const length = lengthOf(bytes);
+    for (let written = 0; written < length; ) {
+      const rest = written === 0 && parts.length <= MAX_PARTS ? parts : [joined(parts).subarray(written)];
+      written += await this.#writeOnce(rest, at + written);
+    }
     if (this.#syncsAfterWrite) await this.sync();
   }
 
@@ -257,14 +277,13 @@ class NodeFile implements BufferedFile {
    * The write is deferred to the next tick, because waking a thread for it would delay the network messages of the
    * current tick by 20 µs. Those messages should go first, because the network takes longer than the local disk.
    */
-  #writePart(bytes: Uint8Array, from: number, at: number): Promise<number> {
+  #writeOnce(parts: readonly Uint8Array[], at: number): Promise<number> {
     return new Promise((resolve, reject) => {
-      const begin = () =>
-        write(this.#handle.fd, bytes, from, bytes.length - from, at, (error, written) => {
-          if (error === null) resolve(written);
-          else reject(error);
-        });
-      process.nextTick(begin);
+      const end = (error: Error | null, written: number) => (error === null ? resolve(written) : reject(error));
+      process.nextTick(() => {
+        if (parts.length === 1) write(this.#handle.fd, parts[0]!, 0, parts[0]!.length, at, end);
+        else writev(this.#handle.fd, parts, at, end);
+      });
     });
   }
 

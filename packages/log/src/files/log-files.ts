@@ -9,8 +9,8 @@
  */
 
 import { invariant } from "@meshwork/base";
-import { type Batch, joined } from "../batches/batch.js";
-import type { DiskFile } from "../disk/disk.js";
+import type { Batch } from "../batches/batch.js";
+import { type DiskFile, lengthOf } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import type { Absences } from "./absences.js";
 import { DamageScans } from "./damage-scans.js";
@@ -176,14 +176,15 @@ export class LogFiles {
     if (this.#options.clock.nowMs() - this.#checkedAtMs > CHECK_MS) await this.#checkMissing();
     const file = this.#ready ?? (await this.#writable());
     const entry = this.#files.at(-1)!;
-    const bytes = joined(batches.map((batch) => batch.bytes));
-    const newest = { at: entry.size, read: { batches, next: entry.size + bytes.length, damagedBytes: 0 } };
+    const parts = batches.map((batch) => batch.bytes);
+    const length = lengthOf(parts);
+    const newest = { at: entry.size, read: { batches, next: entry.size + length, damagedBytes: 0 } };
     if (onEarly !== undefined) {
       entry.newest = newest;
       onEarly();
     }
     try {
-      await file.write(bytes, entry.size);
+      await file.write(parts, entry.size);
     } catch (error) {
       // The write failed, perhaps because the disk is full. Discard its bytes, so that they are not read as events.
       entry.newest = undefined;
@@ -205,8 +206,8 @@ export class LogFiles {
       at += batch.bytes.length;
     }
     entry.size = newest.read.next;
-    this.writtenBytes += bytes.length;
-    entry.newest = bytes.length <= MAX_NEWEST_BYTES ? newest : undefined;
+    this.writtenBytes += length;
+    entry.newest = length <= MAX_NEWEST_BYTES ? newest : undefined;
     const nowMs = this.#options.now();
     let events = 0;
     for (const batch of batches) {

@@ -5,7 +5,7 @@
  * Each `Log` owns one instance. It holds one handle for each read, and a timer for each handle whose file was deleted.
  */
 import { allSettled } from "@meshwork/base";
-import type { Disk, DiskFile } from "../disk/disk.js";
+import type { Disk, DiskFile, Written } from "../disk/disk.js";
 import type { Clock } from "../time/clock.js";
 
 /** After a file is deleted, a reader that has it open gets this long to finish reading it. */
@@ -58,7 +58,7 @@ class ReadHandle implements DiskFile {
   size = () => this.#use(() => this.#file.size());
   modifiedMs = () => this.#use(() => this.#file.modifiedMs());
   read = (from: number, length: number) => this.#use(() => this.#file.read(from, length));
-  write = (bytes: Uint8Array, at: number) => this.#use(() => this.#file.write(bytes, at));
+  write = (bytes: Written, at: number) => this.#use(() => this.#file.write(bytes, at));
   truncate = (size: number) => this.#use(() => this.#file.truncate(size));
 
   expire(clock: Clock): void {

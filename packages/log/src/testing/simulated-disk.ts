@@ -5,8 +5,8 @@
  * created may be missing, and a file that was being removed may return.
  */
 import type { Random } from "@meshwork/protocol/testing";
-import { BATCH_MARKER } from "../batches/batch.js";
-import type { BufferedFile, BufferingDisk, DiskFile } from "../disk/disk.js";
+import { BATCH_MARKER, joined } from "../batches/batch.js";
+import { type BufferedFile, type BufferingDisk, type DiskFile, partsOf } from "../disk/disk.js";
 
 const SECTOR_BYTES = 512;
 /**
@@ -240,8 +240,9 @@ export class SimulatedDisk implements BufferingDisk {
         this.readBytes += Math.min(length, Math.max(0, content.bytes.length - from));
         return Buffer.from(content.bytes.subarray(from, from + length));
       },
-      write: async (bytes, at) => {
+      write: async (given, at) => {
         this.#checkWritable();
+        const bytes = joined(partsOf(given));
         const others =
           [...this.#files.values()].reduce((sum, each) => sum + each.bytes.length, 0) - content.bytes.length;
         const room = Math.max(0, Math.min(bytes.length, this.capacityBytes - others - at));

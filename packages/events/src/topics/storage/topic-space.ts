@@ -10,7 +10,7 @@
  *
  * Each `Replica` owns one instance.
  */
-import type { Clock, Disk, DiskFile, DiskSpace } from "@meshwork/log";
+import { type Clock, type Disk, type DiskFile, type DiskSpace, lengthOf } from "@meshwork/log";
 import { CHECK_MS, checkFloor, floorOf, lacksInodes, type MeasuredFolder, mib, reserveOf } from "./disk-space.js";
 
 const LAST_BYTES = 256 * 1024;
@@ -142,10 +142,11 @@ export class TopicSpace {
       truncate: (size) => file.truncate(size),
       close: () => file.close(),
       write: (bytes, at) => {
-        this.#unmeasuredBytes -= bytes.length;
+        const length = lengthOf(bytes);
+        this.#unmeasuredBytes -= length;
         // Fast path: for nearly every write, the last measurement of the free space is recent and leaves enough room.
         if (this.#unmeasuredBytes >= 0 && this.isFresh) return file.write(bytes, at);
-        return this.#admit(bytes.length).then(() => file.write(bytes, at));
+        return this.#admit(length).then(() => file.write(bytes, at));
       },
     };
   }
