@@ -1,144 +1,71 @@
 /**
- * Measures the throughput of bulk appends and reads, and compares it with a Kafka broker that syncs each write to disk.
- * One producer sends events of 200 bytes to one keeper on the same machine.
+ * Compares appending and reading with Kafka and with the last release: bare bytes, JSON, keys, and JSON with keys. One
+ * program writes events of 200 bytes to a keeper or broker on the same machine, which syncs each write to disk.
+ *
+ * `--rows` and `--peers` select a part. For example, `--rows copy-keys --peers release` takes seconds and needs no
+ * Java. A peer may also be the absolute path of another built checkout.
  */
-import { join } from "node:path";
-import { startNode } from "meshwork";
-import { temporaryDirectory } from "../tests/kit/leftovers.mjs";
-import { Hosts } from "../tests/kit/node-hosts.mjs";
-import { startKafka } from "./lib/kafka.mjs";
-import { percentile, round } from "./lib/stats.mjs";
+import { isAbsolute } from "node:path";
+import { fileURLToPath } from "node:url";
+import { hasCommit, packageOfCommit } from "../tests/kit/earlier-version.mjs";
+import { hasJava, SETUPS, startKafka } from "./lib/kafka/brokers.mjs";
+import { figuresOf, goalsOf, OWN } from "./lib/kafka/figures.mjs";
+import { startNodes } from "./lib/kafka/nodes.mjs";
+import { ROWS, STAGES } from "./lib/kafka/rows.mjs";
+import { takeTurns } from "./lib/kafka/turns.mjs";
+
+export { tableOf } from "./lib/kafka/figures.mjs";
+
+const RELEASE = { version: "0.5.0", commit: "2699efa6" };
+const ROW_IDS = ROWS.map(({ id }) => id);
+const PEERS = ["release", ...Object.keys(SETUPS)];
 
 export const title = "Many events at once, beside Kafka (each write is on disk before it is confirmed)";
-/**
- * In each round, every compared setup handles `events` events. `warmups` unmeasured rounds come first, and `rounds`
- * measured rounds follow.
- */
-export const options = { warmups: 3, rounds: 5, events: 1_000_000 };
+/** In a round, each program has a turn of about `turnMs` for each row. The `warmups` rounds are not measured. */
+export const options = { warmups: 2, rounds: 5, turnMs: 500, rows: ROW_IDS, peers: PEERS };
+export const optionTypes = {
+  rows: listOf(ROW_IDS.join(", "), (word) => ROW_IDS.includes(word)),
+  peers: listOf(
+    `${PEERS.join(", ")}, none, and absolute paths of built checkouts`,
+    (word) => [...PEERS, "none"].includes(word) || isAbsolute(word),
+  ),
+};
 
-const BYTES = 200;
-const BODY = Buffer.alloc(BYTES, "x");
-const IN_FLIGHT = 5_000;
-/** The number of events in the measurements that wait for each event's confirmation before they send the next event. */
-const SINGLE_EVENTS = 2_000;
-const WITH_COPY = { copies: 1, timeoutMs: 60_000 };
-
-export async function run({ log, options: { warmups, rounds, events } }) {
-  const hosts = new Hosts();
-  const keeper = await hosts.node({ mesh: "bench", type: "keeper", keep: ["sales", "single"] });
-  const node = await startNode({ mesh: "bench", type: "till", dataDir: temporaryDirectory(), seeds: [keeper.seed] });
-  const kafka = await startKafka(join(temporaryDirectory(), "kafka"), BYTES, log);
-  const skipped = kafka === undefined ? [{ id: "Kafka", reason: "needs Java 17 and Maven" }] : [];
-  try {
-    await node.joined({ type: "keeper" });
-    await node.append("sales", BODY, WITH_COPY);
-    const contestants = { ...ownContestants(node, events), ...(kafka && kafkaContestants(kafka, events)) };
-    const rates = {};
-    for (let turn = 0; turn < warmups + rounds; turn++) {
-      log(turn < warmups ? `warming up, ${turn + 1} of ${warmups}` : `round ${turn + 1 - warmups} of ${rounds}`);
-      // The order changes with each round, so that no contestant always runs right after another contestant's writes.
-      const order = Object.entries(contestants);
-      for (const [name, measure] of turn % 2 === 1 ? order.toReversed() : order) {
-        const rate = await measure();
-        if (turn >= warmups) rates[name] = [...(rates[name] ?? []), rate];
-      }
-    }
-    const middle = Object.fromEntries(
-      Object.entries(rates).map(([name, list]) => [name, Math.round(percentile(list, 0.5))]),
-    );
-    for (const name of kafka === undefined ? [] : ["Kafka, produce", "Kafka, consume"]) {
-      const ways = Object.keys(middle).filter((way) => way.startsWith(`${name} in `));
-      middle[name] = Math.max(...ways.map((way) => middle[way]));
-    }
-    const ratio = (own, other) => round(middle[own] / middle[other], 2);
-    const ratios = kafka && {
-      appendAll: ratio("appendAll", "Kafka, produce"),
-      "appendAll, one copy": ratio("appendAll, one copy", "Kafka, produce"),
-      "one at a time": ratio("one at a time", "Kafka, one at a time"),
-      "one at a time, one copy": ratio("one at a time, one copy", "Kafka, one at a time"),
-      "read from a keeper": ratio("read from a keeper", "Kafka, consume"),
-    };
-    const peers = kafka && { Kafka: kafka.version };
-    return { figures: { perSecond: middle, ratios }, peers, checks: [], skipped, goals: goalsOf(middle, ratios) };
-  } finally {
-    kafka?.close();
-    await node.close({ drainMs: 0 });
-    await hosts.stop();
-  }
-}
-
-function ownContestants(node, events) {
-  // Each measurement uses a new topic, because a writer stores at most 1 GiB of a topic that has no keeper.
-  let topics = 0;
-  const alone = () => `alone-${topics++}`;
-  const oneAtATime = (topic, options) =>
-    perSecond(SINGLE_EVENTS, async () => {
-      for (let sent = 0; sent < SINGLE_EVENTS; sent++) await node.append(topic, BODY, options);
-    });
+function listOf(choices, isValid) {
   return {
-    appendAll: () => perSecond(events, () => node.appendAll(alone(), many(events))),
-    "appendAll, one copy": () => perSecond(events, () => node.appendAll("sales", many(events), WITH_COPY)),
-    [`append, ${IN_FLIGHT} in flight`]: () => perSecond(events / 4, () => inFlight(node, alone(), events / 4)),
-    "one at a time": () => oneAtATime(alone()),
-    "one at a time, one copy": () => oneAtATime("single", WITH_COPY),
-    "read from a keeper": () => readSome(node, events),
-    "read from a keeper, one by one": () => readEach(node, events),
+    expected: `a list with commas; there are ${choices}`,
+    parse: (list) => (list.split(",").every(isValid) ? list.split(",") : undefined),
   };
 }
 
-function kafkaContestants({ producers, consumers, produceEach }, events) {
-  return Object.fromEntries([
-    ...producers.map(([way, produce]) => [`Kafka, produce in ${way}`, () => produce(events)]),
-    ["Kafka, one at a time", () => produceEach(SINGLE_EVENTS)],
-    ...consumers.map(([way, consume]) => [`Kafka, consume in ${way}`, () => consume(events)]),
-  ]);
-}
+export async function run({ log, options: { rows: rowIds, peers: peerIds, ...plan } }) {
+  const [programs, results, skipped, peers] = [[], [], [], {}];
+  try {
+    programs.push(await startNodes(OWN, fileURLToPath(new URL("..", import.meta.url))));
+    for (const checkout of peerIds.filter(isAbsolute)) programs.push(await startNodes(checkout, checkout));
+    if (peerIds.includes("release") && hasCommit(RELEASE.commit)) {
+      programs.push(await startNodes("release", await packageOfCommit(RELEASE.commit)));
+      peers.meshwork = RELEASE.version;
+    } else if (peerIds.includes("release")) skipped.push({ id: "release", reason: "needs the history of git" });
+    const setups = peerIds.filter((id) => id in SETUPS);
+    if (setups.length > 0 && hasJava()) {
+      log("starting Kafka; the first time, it is downloaded");
+      programs.push(await startKafka(setups));
+      peers.Kafka = programs.at(-1).version;
+    } else if (setups.length > 0) skipped.push({ id: "Kafka", reason: "needs Java 17 and Maven" });
 
-function* many(count) {
-  for (let number = 0; number < count; number++) yield BODY;
-}
-
-async function perSecond(events, work) {
-  const startMs = performance.now();
-  await work();
-  return (events * 1_000) / (performance.now() - startMs);
-}
-
-async function inFlight(node, topic, count) {
-  let left = count;
-  const worker = async () => {
-    while (left-- > 0) await node.append(topic, BODY);
-  };
-  await Promise.all(Array.from({ length: IN_FLIGHT }, worker));
-}
-
-/** Reads `count` events in batches, as Kafka's consumer does, and returns the rate. */
-async function readSome(node, count) {
-  const startMs = performance.now();
-  let events = 0;
-  for await (const batch of node.read("sales").batches()) {
-    events += batch.length;
-    if (events >= count) break;
+    for (const { kind, rows: all } of STAGES) {
+      const rows = all.filter(({ id }) => rowIds.includes(id));
+      if (rows.length === 0) continue;
+      log(`measuring ${rows.map(({ id }) => id).join(", ")}`);
+      const entrants = [];
+      for (const program of programs) entrants.push(...(await program.beginStage({ kind, rows })));
+      results.push(...(await takeTurns(entrants, plan)));
+      for (const program of programs) await program.endStage(results);
+    }
+  } finally {
+    await Promise.all(programs.map((program) => program.close()));
   }
-  return (events * 1_000) / (performance.now() - startMs);
-}
-
-async function readEach(node, count) {
-  const startMs = performance.now();
-  let left = count;
-  for await (const _ of node.read("sales")) if (--left === 0) break;
-  return (count * 1_000) / (performance.now() - startMs);
-}
-
-function goalsOf(rates, ratios) {
-  return [
-    { id: "append, 5,000 in flight ≥ 150,000/s", ok: rates[`append, ${IN_FLIGHT} in flight`] >= 150_000 },
-    ...(ratios === undefined
-      ? []
-      : [
-          { id: "appendAll ≥ 2 × Kafka", ok: ratios.appendAll >= 2 },
-          { id: "appendAll, one copy ≥ Kafka", ok: ratios["appendAll, one copy"] >= 1 },
-          { id: "read from a keeper ≥ 1.5 × Kafka", ok: ratios["read from a keeper"] >= 1.5 },
-        ]),
-  ];
+  const figures = figuresOf(results);
+  return { figures, peers, checks: [], skipped, goals: goalsOf(figures) };
 }

@@ -1,0 +1,58 @@
+/** Runs a writer and a keeper of one version of meshwork, each in a process of its own (node-child.mjs). */
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { temporaryDirectory } from "../../../tests/kit/leftovers.mjs";
+import { Host } from "../../../tests/kit/node-hosts.mjs";
+
+const PROGRAM = fileURLToPath(new URL("./node-child.mjs", import.meta.url));
+/** The writer stands for a user's program, so it lacks the variables that the supervisor sets for its nodes. */
+const PLAIN_ENV = { TOKIO_WORKER_THREADS: undefined, MALLOC_ARENA_MAX: undefined };
+
+/**
+ * @param {string} side The name of this version in the figures.
+ * @param {string} checkout The directory of a built checkout.
+ * @returns {Promise<import("./turns.mjs").Program>}
+ */
+export async function startNodes(side, checkout) {
+  const env = { BENCH_LIBRARY: join(checkout, "packages/meshwork/dist/index.js") };
+  const [writer, keeper] = [{ ...env, ...PLAIN_ENV }, env].map((variables) => new Host(variables, undefined, PROGRAM));
+  const ask = (host, work, input) => host.call(work, 0, { input });
+  await Promise.all([writer, keeper].map((host) => Promise.race([host.up, host.exited])));
+  let directory;
+  return {
+    async beginStage({ kind, rows }) {
+      directory = temporaryDirectory();
+      const start = (host, type, more) =>
+        ask(host, "start", { options: { mesh: "bench", type, dataDir: join(directory, type), ...more } });
+      const { result: seed } = await start(keeper, "keeper", { keep: ["sales", "single"] });
+      await start(writer, "till", { seeds: [seed] });
+      let stored = 0;
+      const run = async (work, count) => {
+        const { result: events, ms } = await ask(writer, work, { count, kind });
+        if (work === "appendAllWithCopy") stored += events;
+        return { events, ms };
+      };
+      return rows.map(({ name, work }) => ({
+        side,
+        name,
+        clientPid: writer.pid,
+        serverPids: [keeper.pid],
+        async prepare(count) {
+          if (work.startsWith("read") && stored < count) await run("appendAllWithCopy", count - stored);
+        },
+        run: (count) => run(work, count),
+      }));
+    },
+    /** The processes go on, so their code stays compiled. */
+    async endStage() {
+      for (const host of [writer, keeper]) await ask(host, "stop");
+      rmSync(directory, { recursive: true });
+    },
+    /** The processes exit by themselves, so that `NODE_OPTIONS=--cpu-prof` gets their profiles. */
+    async close() {
+      for (const host of [writer, keeper]) if (host.child.connected) host.child.disconnect();
+      await Promise.all([writer.exited, keeper.exited]);
+    },
+  };
+}

@@ -1,0 +1,53 @@
+/**
+ * The measurements of ../../kafka.mjs. Rows that use the same kind of events form a stage. The data of a stage is
+ * deleted before the next stage begins.
+ *
+ * @typedef {"bytes" | "json" | "keys" | "json-keys"} Kind
+ *
+ * @typedef {object} Row
+ * @property {string} id The word that selects the row in `--rows`.
+ * @property {string} name The name of meshwork's figures.
+ * @property {string} work The function of node-child.mjs that meshwork runs.
+ * @property {string} [kafkaName] The name of Kafka's figures. Kafka runs only once for rows that share this name.
+ * @property {"produce" | "produce-each" | "consume"} [kafkaWork] The order that Kafka's client gets.
+ *
+ * @typedef {{ kind: Kind, rows: Row[] }} Stage
+ */
+
+/** @returns {Row} */
+const row = (id, name, work, kafkaName, kafkaWork = kafkaName) => ({ id, name, work, kafkaName, kafkaWork });
+
+/** @returns {Stage} */
+const bothDirections = (kind, title) => ({
+  kind,
+  rows: [
+    row(`copy-${kind}`, `appendAll, one copy, ${title}`, "appendAllWithCopy", `produce, ${title}`, "produce"),
+    row(`read-${kind}`, `read from a keeper, ${title}`, "read", `consume, ${title}`, "consume"),
+  ],
+});
+
+/** @type {Stage[]} */
+export const STAGES = [
+  {
+    kind: "bytes",
+    rows: [
+      row("alone", "appendAll", "appendAll", "produce"),
+      row("copy", "appendAll, one copy", "appendAllWithCopy", "produce"),
+      row("read", "read from a keeper", "read", "consume"),
+      row("read-each", "read from a keeper, one by one", "readEach"),
+    ],
+  },
+  bothDirections("json", "JSON"),
+  bothDirections("keys", "keys"),
+  bothDirections("json-keys", "JSON and keys"),
+  {
+    kind: "bytes",
+    rows: [
+      row("in-flight", "append, 5000 in flight", "appendInFlight"),
+      row("one", "one at a time", "appendEach", "one at a time", "produce-each"),
+      row("one-copy", "one at a time, one copy", "appendEachWithCopy", "one at a time", "produce-each"),
+    ],
+  },
+];
+
+export const ROWS = STAGES.flatMap(({ rows }) => rows);
