@@ -22,6 +22,7 @@ import {
 import { encodeTopicSeen, type TopicSeen, takeTopicSeen } from "@meshwork/protocol";
 import type { KeeperHas } from "./core-types.js";
 import { Expansion, type ExpansionOptions } from "./expansion.js";
+import type { Deflater } from "./frames.js";
 
 export interface Channel {
   /** Returns a promise if the caller should wait for a slow receiver. The promise rejects if the stream has failed. */
@@ -57,6 +58,8 @@ export interface Network {
   readonly compression?: "auto" | "on" | "off" | undefined;
   /** Whether a connected node is far enough away to make compression worthwhile. */
   isFar?(peer: string): boolean;
+  /** Without a deflater, all frames are compressed on the calling thread. */
+  readonly deflater?: Deflater;
 }
 
 /**

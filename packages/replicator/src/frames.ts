@@ -4,7 +4,7 @@
  * Each frame is deflated separately, with the preceding bytes of the stream as its dictionary. A zlib stream is not
  * used, because it would hold about 256 KiB between frames, and a keeper has thousands of streams.
  */
-import { deflateRawSync, inflateRawSync } from "node:zlib";
+import { deflateRawSync, inflateRawSync, type ZlibOptions } from "node:zlib";
 import { DecodeError } from "@meshwork/base";
 import { QUESTION } from "@meshwork/log";
 
@@ -45,6 +45,16 @@ export interface FrameCounts {
   framedBytes: number;
 }
 
+/** Compresses frames in the background. The host provides it, so that the simulator needs no threads. */
+export interface Deflater {
+  /** The size of the frames that are not compressed yet. */
+  readonly waitingBytes: number;
+  /** Whether the deflater takes a write of this size now. If not, the caller compresses the write itself. */
+  accepts(bytes: number): boolean;
+  /** Does what `deflateRaw` of Node.js does. Calls may finish in any order. */
+  deflate(plain: Uint8Array, options: ZlibOptions): Promise<Buffer>;
+}
+
 export class FrameEncoder {
   readonly #dictionary = new Dictionary();
   readonly #counts: FrameCounts;
@@ -59,33 +69,60 @@ export class FrameEncoder {
    * incoming data unless it finds these four bytes in the chunk. Compression would hide them.
    */
   encode(bytes: Uint8Array): Buffer {
+    const { plains, deflated } = this.#deflateEach(bytes, deflateRawSync);
+    return this.#join(plains, deflated);
+  }
+
+  /** Like `encode`, but the deflater does the work. Further bytes may be encoded before the promise resolves. */
+  async encodeWith(deflater: Deflater, bytes: Uint8Array): Promise<Buffer> {
+    // Copy the dictionary, because it changes before the deflater reads it.
+    const { plains, deflated } = this.#deflateEach(bytes, (plain, options) =>
+      deflater.deflate(plain, { ...options, dictionary: Buffer.from(this.#dictionary.bytes) }),
+    );
+    return this.#join(plains, await Promise.all(deflated));
+  }
+
+  /** Cuts the bytes into the contents of frames, and calls `deflate` for each of them except a final `QUESTION`. */
+  #deflateEach<T>(bytes: Uint8Array, deflate: (plain: Uint8Array, options: ZlibOptions) => T) {
     const asks = QUESTION.equals(bytes.subarray(-QUESTION.length));
     const events = asks ? bytes.subarray(0, -QUESTION.length) : bytes;
-    const parts: Uint8Array[] = [];
+    const plains: Uint8Array[] = [];
+    const deflated: T[] = [];
     for (let at = 0; at < events.length; at += FRAME_BYTES) {
       const plain = events.subarray(at, at + FRAME_BYTES);
       const options = { level: LEVEL, dictionary: this.#dictionary.bytes, chunkSize: chunkSizeFor(plain.length) };
-      const deflated = deflateRawSync(plain, options);
-      parts.push(...this.#frameOf(plain, deflated.length < plain.length ? deflated : undefined));
+      plains.push(plain);
+      deflated.push(deflate(plain, options));
+      this.#dictionary.add(plain);
     }
-    if (asks) parts.push(...this.#frameOf(QUESTION));
-    const frames = Buffer.concat(parts);
-    this.#counts.plainBytes += bytes.length;
-    this.#counts.framedBytes += frames.length;
-    return frames;
+    if (asks) {
+      plains.push(QUESTION);
+      this.#dictionary.add(QUESTION);
+    }
+    return { plains, deflated };
   }
 
-  #frameOf(plain: Uint8Array, deflated?: Uint8Array): Uint8Array[] {
-    const head = Buffer.allocUnsafe(HEAD_BYTES);
-    head.writeUInt32BE(deflated === undefined ? plain.length : DEFLATED + deflated.length);
-    this.#dictionary.add(plain);
-    return [head, deflated ?? plain];
+  #join(plains: readonly Uint8Array[], deflated: readonly Buffer[]): Buffer {
+    const parts: Uint8Array[] = [];
+    for (const [index, plain] of plains.entries()) {
+      const packed = deflated[index] ?? plain;
+      const hasShrunk = packed.length < plain.length;
+      const head = Buffer.allocUnsafe(HEAD_BYTES);
+      head.writeUInt32BE(hasShrunk ? DEFLATED + packed.length : plain.length);
+      parts.push(head, hasShrunk ? packed : plain);
+      this.#counts.plainBytes += plain.length;
+    }
+    const frames = Buffer.concat(parts);
+    this.#counts.framedBytes += frames.length;
+    return frames;
   }
 }
 
 /**
  * Decompresses the frames of one stream. It buffers only the compression dictionary, the latest chunk of received
  * bytes, and one incomplete frame.
+ *
+ * Frames are inflated on the calling thread, because handing a frame to another thread takes as long as inflating it.
  */
 export class FrameDecoder {
   readonly #dictionary = new Dictionary();

@@ -5,6 +5,7 @@ export { adoptIncarnationsOf, encodeForRequest, encodeWithLineages, readHas, rea
 export { agreesToFrames, expandedPush } from "./compression.js";
 export type { CoreEvent, Decision, Keeper, KeeperHas } from "./core-types.js";
 export { digestOf } from "./digest.js";
+export type { Deflater } from "./frames.js";
 export * from "./invariants.js";
 export type { KeeperArchive } from "./keeper-archive.js";
 export { askForLosses, type KeeperLoss } from "./losses.js";

@@ -11,7 +11,7 @@ import { encodeTopicGive, TOPIC_OPERATIONS, type TopicSeen } from "@meshwork/pro
 import { adoptIncarnations, decodeHas, encodeForRequest, Outbox, readSeen } from "./channel.js";
 import { offerOf } from "./compression.js";
 import type { OpenLane } from "./core-types.js";
-import { FrameEncoder } from "./frames.js";
+import { FrameWriter } from "./frame-writer.js";
 import { Lane } from "./lane.js";
 import type { OpenPush, PushPolicy } from "./push-policy.js";
 import type { Replication } from "./replication.js";
@@ -31,7 +31,6 @@ export class PushLane extends Lane {
   readonly #core: TopicCore;
   /** The events of this node that the keeper has, by its last answer. */
   #confirmed: Position | undefined;
-  #encoder: FrameEncoder | undefined;
   #mayWaitMs = 0;
 
   constructor(replicator: Replication, decision: OpenLane, core: TopicCore, policy: PushPolicy) {
@@ -46,7 +45,8 @@ export class PushLane extends Lane {
     const { keeper, has } = this.decision;
     const frames = offerOf(network);
     const channel = await this.open(TOPIC_OPERATIONS.give, this.#request(frames));
-    const write = (bytes: Uint8Array) => channel.write(this.#encoder?.encode(bytes) ?? bytes);
+    let framed: FrameWriter | undefined;
+    const write = (bytes: Uint8Array) => (framed ?? channel).write(bytes);
     const outbox = new Outbox({
       write: policy.delayWrites?.(write) ?? write,
       clock,
@@ -58,7 +58,9 @@ export class PushLane extends Lane {
       onAnswer = resolve;
     });
     const ended = readSeen(channel, (seen) => {
-      this.#onAnswer(seen, outbox, frames !== undefined);
+      if (this.#confirmed === undefined && seen.isFramed && frames !== undefined)
+        framed = new FrameWriter(channel, replicator.frameCounts, network.deflater);
+      this.#onAnswer(seen, outbox);
       onAnswer();
     }).then(() => {
       if (this.#confirmed === undefined) throw new Error("the keeper did not answer");
@@ -85,7 +87,7 @@ export class PushLane extends Lane {
     }
     await outbox.flush();
     if (policy.written !== undefined) await policy.written;
-    if (!this.#core.holdsBack(keeper)) channel.end();
+    if (!this.#core.holdsBack(keeper)) (framed ?? channel).end();
     await ended;
   }
 
@@ -100,17 +102,13 @@ export class PushLane extends Lane {
     return encodeTopicGive({ topic, position, frames, isLeaf: this.policy.isLeaf });
   }
 
-  #onAnswer(answer: TopicSeen, outbox: Outbox, offersFrames: boolean): void {
-    const {
-      options: { log, onCopied },
-      frameCounts,
-    } = this.replicator;
+  #onAnswer(answer: TopicSeen, outbox: Outbox): void {
+    const { log, onCopied } = this.replicator.options;
     const { seen, held } = decodeHas(answer, log.seen.incarnations);
     if (this.#confirmed === undefined) {
       // Learn this node's incarnations from the keeper's first answer, because later answers do not list them. A node
       // that was restored from a backup has forgotten the incarnations that it had after the backup.
       adoptIncarnations(log, seen);
-      if (answer.isFramed && offersFrames) this.#encoder = new FrameEncoder(frameCounts);
     }
     this.#confirmed = seen;
     this.#mayWaitMs = this.policy.bufferMs(answer.mayWaitMs ?? 0);

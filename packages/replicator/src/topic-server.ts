@@ -45,7 +45,8 @@ import {
 } from "./channel.js";
 import { clarify } from "./clarify.js";
 import { digestOfLog } from "./digest.js";
-import { DICTIONARY_BYTES, FrameEncoder } from "./frames.js";
+import { FrameWriter } from "./frame-writer.js";
+import { DICTIONARY_BYTES } from "./frames.js";
 import { GrowthBudget } from "./growth-budget.js";
 import { LeafPulls } from "./leaf-pulls.js";
 import { encodeLimits } from "./limits.js";
@@ -455,10 +456,10 @@ export class TopicServer {
     const { onStart, onFile = () => {}, onSent } = isKeeper || looks ? {} : hooks;
     onStart?.(position);
     const leftOut = new LeftOut(key === undefined ? new Position() : position);
-    const encoder = isFramed ? new FrameEncoder(this.#replicator.frameCounts) : undefined;
+    const { deflater } = this.#replicator.options.network;
+    const writer = isFramed ? new FrameWriter(channel, this.#replicator.frameCounts, deflater) : channel;
     const send = async (parts: readonly Uint8Array[]) => {
-      const bytes = joined(parts);
-      const isFull = channel.write(encoder?.encode(bytes) ?? bytes);
+      const isFull = writer.write(joined(parts));
       if (isFull !== undefined) await isFull;
     };
     const sendWanted = async (found: readonly Batch[], isWanted: (event: Uint8Array) => boolean) => {

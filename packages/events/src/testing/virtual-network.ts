@@ -5,11 +5,12 @@
 import { setMaxListeners } from "node:events";
 import { MeshError } from "@meshwork/base";
 import type { VirtualClock } from "@meshwork/log/testing";
-import type { Channel, Network } from "@meshwork/replicator";
+import type { Channel, Deflater, Network } from "@meshwork/replicator";
 import { ChannelEnd, type Link } from "@meshwork/replicator/testing";
 import type { Peer, PeerHandlers } from "../host.js";
 import { unlessAborted } from "../timers.js";
 import { codeOf, textOf } from "../values/user-values.js";
+import { VirtualDeflater } from "./virtual-deflater.js";
 import type { VirtualProcess } from "./virtual-process.js";
 
 const TIMEOUT_MS = 5_000;
@@ -34,12 +35,14 @@ export interface VirtualNetworkOptions {
 export class VirtualNetwork implements Network {
   /** A closing node refuses new calls. */
   refusesCalls = false;
+  readonly deflater: Deflater;
   readonly #options: VirtualNetworkOptions;
   readonly #streams = new Map<ChannelEnd, { readonly peer: VirtualNetwork; readonly isOutgoing: boolean }>();
   readonly #closed = new AbortController();
 
   constructor(options: VirtualNetworkOptions) {
     this.#options = options;
+    this.deflater = new VirtualDeflater(options.life);
     setMaxListeners(0, this.#closed.signal);
   }
 

@@ -390,6 +390,7 @@ export class Topics {
         (sum, { archive }) => sum + (archive?.catalog.downloads.cachedBytes ?? 0),
         0,
       ),
+      topicDeflatingBytes: this.host.network.deflater?.waitingBytes ?? 0,
       topicGroupCopies: this.groupCopies?.size ?? 0,
       topicClaims: this.claims.size,
       topicHeldBytes: this.host.shares.pool("memory").taken,

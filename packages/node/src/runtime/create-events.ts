@@ -15,6 +15,7 @@ import { HOST_CLOCK } from "../events/clock.js";
 import { dataFolder } from "../events/data-folder.js";
 import { onBrowserGone, watchHttpRequests } from "../events/http-clients.js";
 import { showNotice } from "../events/notices.js";
+import { ThreadDeflater } from "../events/thread-deflater.js";
 import type { Leaf } from "../leaves/leaf.js";
 import type { MemberLeaves } from "../leaves/member-leaves.js";
 import { ReadGarbage } from "../limits/read-garbage.js";
@@ -128,6 +129,7 @@ function networkOf(
       return (await outsideTraces(() => requests.request(id, operation, body, limits))).body;
     },
     compression: options.isLeaf && options.compress === "auto" ? "on" : options.compress,
+    deflater: new ThreadDeflater(),
     isFar: (id) => {
       const { path, rttMs = 0 } = transport.peer(id) ?? {};
       // Never compress over loopback, although on a busy machine its round trip can take longer than `NEAR_MS`.

@@ -1,0 +1,13 @@
+import { inflateRawSync } from "node:zlib";
+import { expect, test } from "vitest";
+import { ThreadDeflater } from "./thread-deflater.js";
+
+test("the deflater refuses small writes, and large writes while 2 MiB wait", async () => {
+  const [deflater, plain] = [new ThreadDeflater(), Buffer.alloc(65_536, "tea")];
+  expect(deflater.accepts(1_000)).toBe(false);
+  const frames: Promise<Buffer>[] = [];
+  while (deflater.accepts(plain.length)) frames.push(deflater.deflate(plain, {}));
+  expect(deflater.waitingBytes).toBe(2 * 2 ** 20);
+  for (const frame of await Promise.all(frames)) expect(inflateRawSync(frame).equals(plain)).toBe(true);
+  expect([deflater.waitingBytes, deflater.accepts(plain.length)]).toEqual([0, true]);
+});
