@@ -7,31 +7,45 @@ import { S3Server } from "../tests/kit/s3-server.mjs";
 import { eventually, sleep } from "../tests/kit/wait.mjs";
 import { repack } from "./lib/long-archive.mjs";
 import { percentile, round } from "./lib/stats.mjs";
+import { hostOf, VERSION } from "./lib/versions.mjs";
 
 export const title = "An archive in a bucket that is 50 ms away";
+const ROWS = ["history", "append", "backlog"];
 /**
- * `events` is the number of events in the archived history. In each of the `rounds`, a keeper with an archive and a
- * keeper without one each receive appends for four seconds.
+ * `events` is the number of events in the archived history, and in the backlog. In each of the `rounds`, a keeper with
+ * an archive and a keeper without one each receive appends for almost four seconds. `keeper` is the version that the
+ * keepers of the rows `append` and `backlog` run.
  */
-export const options = { objects: 10_000, events: 1_000_000, rounds: 10 };
+export const options = { only: ROWS, objects: 10_000, events: 1_000_000, rounds: 10, keeper: "this" };
+export const optionTypes = {
+  only: {
+    expected: `a list of rows with commas; there are ${ROWS.join(", ")}`,
+    parse: (word) => (word.split(",").every((row) => ROWS.includes(row)) ? word.split(",") : undefined),
+  },
+  keeper: VERSION,
+};
 
 const DELAY_MS = 50;
-/**
- * The load of one measuring period: 10,000 sales a second for four seconds. These sales fill about one archive object.
- */
-const TURN = { count: 40_000, atOnce: 50, everyMs: 5 };
+/** 10,000 sales a second fill an archive object in about 3.6 s. */
+const LOAD = { atOnce: 50, everyMs: 5 };
+/** Fewer sales than this do not fill an object, so the keeper does not upload them yet. */
+const SALES_IN_OBJECT = 40_000;
+/** After an upload, the keeper lists the bucket and reads the object back. It has finished after such a silence. */
+const SILENCE_MS = 300;
 
 export async function run({ options }) {
-  const history = await withStore((setting) => measureHistory(setting, options));
-  const append = await withStore((setting) => measureAppends(setting, options));
+  const measures = { history: measureHistory, append: measureAppends, backlog: measureBacklog };
+  const figures = {};
+  for (const row of options.only) figures[row] = await withStore((setting) => measures[row](setting, options));
+  const { history, append } = figures;
   return {
-    figures: { history, append },
-    checks: [{ id: "the keeper uploads while appends are timed", ok: append.uploads > 0 }],
+    figures,
+    checks: append ? [{ id: "the keeper uploads while appends are timed", ok: append.uploads >= options.rounds }] : [],
     goals: [
-      { id: `an empty keeper of ${options.objects} objects is ready ≤ 5 s`, ok: history.readyMs <= 5_000 },
-      { id: "history flows at ≥ 200,000 events a second", ok: history.eventsPerSecond >= 200_000 },
-      { id: "append with copies: 1 takes ≤ 1.1 × as long with an archive (p99)", ok: append.p99Ratio <= 1.1 },
-    ],
+      history && { id: `an empty keeper of ${options.objects} objects is ready ≤ 5 s`, ok: history.readyMs <= 5_000 },
+      history && { id: "history flows at ≥ 200,000 events a second", ok: history.eventsPerSecond >= 200_000 },
+      append && { id: "append with copies: 1 takes ≤ 1.2 × as long with an archive (p99)", ok: append.p99Ratio <= 1.2 },
+    ].filter(Boolean),
   };
 }
 
@@ -57,7 +71,10 @@ async function measureHistory({ server, hosts, archiving }, { objects, events })
   await first.call("appendSales", { count: events, atOnce: 100 });
   await first.call("appendSales", { count: objects, atOnce: 1 });
   await first.call("appendText", { topic: "sales", text: "newest", options: { copies: 0 } });
-  await eventually("the backlog is uploaded", async () => (await first.call("archiveFigures")).waiting < TURN.count);
+  await eventually(
+    "the backlog is uploaded",
+    async () => (await first.call("archiveFigures")).waiting < SALES_IN_OBJECT,
+  );
   await first.call("close");
   await repack(server.objects, "shop/sales/", objects);
 
@@ -72,25 +89,35 @@ async function measureHistory({ server, hosts, archiving }, { objects, events })
   return { objects, ...ready, events, eventsPerSecond: Math.round((events * 1_000) / readMs) };
 }
 
-async function measureAppends({ server, hosts, archiving }, { rounds }) {
-  const sides = [];
-  for (const options of [{ mesh: "plain", keep: ["sales"] }, archiving]) {
-    const keeper = await hosts.node(options);
-    const writer = await (await hosts.spawn()).startAndJoin({ mesh: options.mesh, seeds: [keeper.seed] });
-    // This first turn only warms up the nodes' JIT compilers.
-    await writer.call("timeSales", TURN);
-    sides.push({ writer, times: [] });
-  }
-  const before = server.objects.size;
-  for (let count = 0; count < rounds; count++) {
-    for (const { writer, times } of sides) {
-      // Wait until the uploads have finished, so that they do not slow down the measurement of the keeper without an
-      // archive.
-      await untilQuiet(server);
-      times.push(await writer.call("timeSales", TURN));
-    }
+async function startPair(hosts, options, version) {
+  const keeper = await (await hosts.spawn({}, undefined, await hostOf(version))).start(options);
+  const writer = await (await hosts.spawn()).startAndJoin({ mesh: options.mesh, seeds: [keeper.seed] });
+  return { keeper, writer, times: [] };
+}
+
+/**
+ * The two keepers take turns. The turn of the keeper with an archive lasts until that keeper has filled an object,
+ * uploaded it and read it back, so all work of the archive falls into the timed appends. The other keeper then gets a
+ * turn of the same length.
+ */
+async function measureAppends({ server, hosts, archiving }, { rounds, keeper }) {
+  const sides = [
+    await startPair(hosts, { mesh: "plain", keep: ["sales"] }, keeper),
+    await startPair(hosts, archiving, keeper),
+  ];
+  const timeUntil = async ({ writer }, end) =>
+    (await Promise.all([writer.call("timeSales", LOAD), end.then(() => writer.call("stopSales"))]))[0];
+  let before = 0;
+  // Round 0 only warms up the nodes' JIT compilers.
+  for (let count = 0; count <= rounds; count++) {
+    const startMs = performance.now();
+    const archived = await timeUntil(sides[1], untilUploaded(server));
+    const plain = await timeUntil(sides[0], sleep(performance.now() - startMs));
+    if (count === 0) before = objectsIn(server);
+    else for (const [side, times] of [plain, archived].entries()) sides[side].times.push(times);
   }
   const [plain, archived] = sides.map(({ times }) => ({
+    appends: times.flat().length,
     p50Ms: round(percentile(times.flat(), 0.5)),
     p99Ms: round(percentile(times.flat(), 0.99)),
   }));
@@ -103,11 +130,26 @@ async function measureAppends({ server, hosts, archiving }, { rounds }) {
     archived,
     p99Ratio: round(archived.p99Ms / plain.p99Ms),
     noiseRatio,
-    uploads: server.objects.size - before,
+    uploads: objectsIn(server) - before,
   };
 }
 
-async function untilQuiet({ requests }) {
-  do await sleep(400);
-  while (requests.splice(0).length > 0);
+/** Measures how fast events reach the keeper and the bucket while a writer appends at full speed. */
+async function measureBacklog({ hosts, archiving }, { events, keeper: version }) {
+  const { keeper, writer } = await startPair(hosts, archiving, version);
+  const writeMs = await writer.call("pourSales", { count: events });
+  const writtenAtMs = performance.now();
+  while ((await keeper.call("archiveFigures")).waiting >= SALES_IN_OBJECT) await sleep(50);
+  const lagMs = Math.round(performance.now() - writtenAtMs);
+  const rateIn = (ms) => Math.round((events * 1_000) / ms);
+  return { storedPerSecond: rateIn(writeMs), archivedPerSecond: rateIn(writeMs + lagMs), lagMs };
+}
+
+/** Counts the objects that hold events. The bucket also has markers, which are tiny. */
+const objectsIn = ({ objects }) => [...objects.values()].filter(({ body }) => body.length > 100_000).length;
+
+async function untilUploaded(server) {
+  const before = objectsIn(server);
+  await eventually("an object is uploaded", () => objectsIn(server) > before);
+  while (server.requests.splice(0).length > 0) await sleep(SILENCE_MS);
 }

@@ -20,6 +20,7 @@ const LONG = [
   "clients",
   "groups",
   "closing",
+  "compression",
   "console",
   "entrances",
   "kafka",

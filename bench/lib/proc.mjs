@@ -27,3 +27,8 @@ export function threads(pid) {
 export function bytesRead(pid) {
   return Number(/^rchar:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/io`, "utf8"))?.[1] ?? 0);
 }
+
+/** Returns the CPU time of the process's first thread, which runs the JavaScript of a Node.js program. */
+export function mainThreadSeconds(pid) {
+  return Number(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, "utf8").split(" ")[0]) / 1e9;
+}

@@ -96,6 +96,16 @@ export const SECTIONS = {
         ["time until a keeper with an empty disk is ready", "% ms with #2 objects in the bucket", "history.readyMs", "history.objects"],
         ["reading archived history from another node", "% events/s", "history.eventsPerSecond"],
         ["p99 of `append` with `copies: 1`", "% ms with an archive, %2 ms without an archive", "append.archived.p99Ms", "append.plain.p99Ms"],
+        ["archiving the events of a writer at full speed", "% events/s, while the keeper stores %2 events/s", "backlog.archivedPerSecond", "backlog.storedPerSecond"],
+      ],
+    },
+    compression: {
+      title: "Compression",
+      setup: "A keeper sends JSON events of about 230 bytes to a reader in compressed frames.",
+      rows: [
+        ["reading at full speed", "% events/s, with %2 bytes for each event", "this.eventsPerSecond", "this.bytesPerEvent"],
+        ["the keeper's CPU time for each event", "% ns, of which %2 ns on the JavaScript thread", "this.cpuNs", "this.threadNs"],
+        ["p99 of `append` with `copies: 1` during a read of 50,000 events/s", "% ms", "this.appendP99Ms"],
       ],
     },
     sink: {
