@@ -538,6 +538,7 @@ export class Transport {
     this.#prober.fail(new MeshError("MESH_E_CLOSED", ""));
     const deadlineMs = this.#clock.now() + this.#limits.closeMs;
     await this.#flush();
+    this.#dialer.close();
     this.#loopback.close();
     const connections = [...this.#registry.peerIds()].flatMap((peerId) => this.#registry.connections(peerId));
     const leftMs = Math.max(1, deadlineMs - this.#clock.now());

@@ -151,6 +151,11 @@ export class Dialer {
     if (dial?.forCalls || !connection.isForCalls) dial?.reached.resolve(connection);
   }
 
+  /** Fails the callers that wait for a dial. They would otherwise wait for a look-up or a timeout after the close. */
+  close(): void {
+    for (const { reached } of this.#dials.values()) reached.reject(new MeshError("MESH_E_CLOSED", ""));
+  }
+
   async #attemptAnywhere(wanted: Wanted): Promise<PeerConnection> {
     const { peerId, addresses: known } = wanted;
     const refusal = this.#refusals.get(peerId);

@@ -487,9 +487,9 @@ test("close leaves no timer behind, whatever was in progress", async () => {
   const closing = Promise.all([a.close(), b.close()]);
   await clock.advance(2_100);
   await closing;
-  // The dial to 127.0.0.1:1, where no node listens, goes on after `close`. Advance the clock until that dial times out.
+  expect(await settled(Promise.all(failures))).toMatchObject([{}, { code: "MESH_E_CLOSED" }]);
+  // No node listens at 127.0.0.1:1. The memory network keeps a timer for the attempt to connect until it times out.
   await clock.advance(3_000);
-  await Promise.all(failures);
   expect(clock.pendingTimers).toBe(0);
 });
 
