@@ -122,8 +122,8 @@ const suite = (name, seconds, processorSeconds, command, env) => ({ name, second
 
 /** The suites of `npm run check`. */
 export const CHECK_SUITES = [
-  suite("test", 135, 260, tests()),
-  suite("schedules", 125, 150, tests("unit", COMPUTING, TWO_WORKERS, ...SCHEDULES)),
+  suite("test", 115, 215, tests()),
+  suite("schedules", 150, 195, tests("unit", COMPUTING, TWO_WORKERS, ...SCHEDULES)),
   suite("types", 5, 8, npm("run", "types")),
   suite("rules", 20, 25, npm("run", "rules")),
   suite("lint", 6, 10, npm("run", "lint")),
