@@ -1,11 +1,25 @@
 """Takes part in the group `fraud`. Start it as often as you need. See docs/how-to/clients.md."""
-import os, requests, time
-sales, auth = "http://127.0.0.1:7400/topics/sales", {"Authorization": "Bearer " + os.environ["TOKEN"]}
+import os, select, time
+from http.client import HTTPConnection, HTTPException
+
+# One connection carries the events. The other connection stays open for all further requests.
+stream, node = (HTTPConnection("127.0.0.1:7400", timeout=60) for _ in range(2))
+
+def ask(connection, method, path, body=None, headers={}):
+    connection.request(method, "/topics/" + path, body, {"Authorization": "Bearer " + os.environ["TOKEN"], **headers})
+    answer = connection.getresponse()
+    if answer.status >= 300: raise HTTPException(answer.read().decode())
+    return answer
+
+def send(method, path, body, headers={}):
+    if node.sock and select.select([node.sock], [], [], 0)[0]: node.close()  # the node has closed an idle connection
+    ask(node, method, path, body, headers).read()
+
 while True:
     try:
-        work = requests.get(sales + "?group=fraud", headers=auth, stream=True, timeout=60)
-        work.raise_for_status()
-        for line in filter(None, work.iter_lines()):
+        for line in ask(stream, "GET", "sales?group=fraud"):
+            if line.isspace(): continue  # an empty line is a keep-alive
             print(line)  # the work
-            requests.put(sales + "/groups/fraud", line, headers=auth, timeout=60).raise_for_status()
-    except requests.RequestException as error: print(error); time.sleep(1)
+            send("PUT", "sales/groups/fraud", line)
+    except (OSError, HTTPException) as error: print(error)
+    stream.close(); node.close(); time.sleep(1)

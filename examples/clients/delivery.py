@@ -1,13 +1,26 @@
 """Says of each order that it is delivered, once. See docs/how-to/clients.md."""
-import json, os, requests, time
-url, auth = "http://127.0.0.1:7400/topics", {"Authorization": "Bearer " + os.environ["TOKEN"]}
+import json, os, select, time
+from http.client import HTTPConnection, HTTPException
+
+# One connection carries the events. The other connection stays open for all further requests.
+stream, node = (HTTPConnection("127.0.0.1:7400", timeout=60) for _ in range(2))
+
+def ask(connection, method, path, body=None, headers={}):
+    connection.request(method, "/topics/" + path, body, {"Authorization": "Bearer " + os.environ["TOKEN"], **headers})
+    answer = connection.getresponse()
+    if answer.status >= 300: raise HTTPException(answer.read().decode())
+    return answer
+
+def send(method, path, body, headers={}):
+    if node.sock and select.select([node.sock], [], [], 0)[0]: node.close()  # the node has closed an idle connection
+    ask(node, method, path, body, headers).read()
+
 while True:
     try:
-        orders = requests.get(url + "/orders?reader=delivery", headers=auth, stream=True, timeout=60)
-        orders.raise_for_status()
-        for line in filter(None, orders.iter_lines()):  # an empty line says that the connection lives
-            once = {**auth, "Idempotency-Key": json.loads(line)["id"]}
-            requests.post(url + "/delivered", json={"order": once["Idempotency-Key"]}, headers=once, timeout=60).raise_for_status()
-            requests.put(url + "/orders/readers/delivery", line, headers=auth, timeout=60).raise_for_status()
-    except (requests.RequestException, ValueError) as error: print(error)
-    time.sleep(1)
+        for line in ask(stream, "GET", "orders?reader=delivery"):
+            if line.isspace(): continue  # an empty line is a keep-alive
+            order = json.loads(line)["id"]
+            send("POST", "delivered", json.dumps({"order": order}), {"Idempotency-Key": order})
+            send("PUT", "orders/readers/delivery", line)
+    except (OSError, HTTPException, ValueError) as error: print(error)
+    stream.close(); node.close(); time.sleep(1)

@@ -1,26 +1,22 @@
 /** Tests the worker examples/clients/checks.py while the worker and its node are killed. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { HttpNode } from "../kit/http-node.mjs";
-import { killOnExit, temporaryDirectory } from "../kit/leftovers.mjs";
-import { ROOT } from "../kit/manual.js";
+import { killOnExit } from "../kit/leftovers.mjs";
 import { linesOf } from "../kit/processes.mjs";
 import { eventually } from "../kit/wait.mjs";
-import { PYTHON, python, store } from "./client-programs.js";
+import { exampleFor, python, store } from "./client-programs.js";
 
 const WORK = "print(line)  # the work";
 
 /** Starts the worker, which prints a line whenever it begins to process an event. */
 function startWorker(url: string, token: string, workS: number) {
-  const source = readFileSync(join(ROOT, "examples/clients/checks.py"), "utf8");
-  expect(source).toContain(WORK);
-  const file = join(temporaryDirectory(), "worker.py");
-  const work = `print(line.decode()); time.sleep(${workS})`;
-  writeFileSync(file, source.replace(WORK, work).replace("http://127.0.0.1:7400", url));
-  const child = spawn(PYTHON!, ["-u", file], {
+  const file = exampleFor(url, "checks.py", (source) => {
+    expect(source).toContain(WORK);
+    return source.replace(WORK, `print(line.decode()); time.sleep(${workS})`);
+  });
+  const child = spawn("python3", ["-u", file], {
     env: { ...process.env, TOKEN: token },
     stdio: ["ignore", "pipe", "inherit"],
   });

@@ -1,6 +1,6 @@
 /**
  * Runs the example program from examples/clients that appends a delivery event for each order. The program exists in
- * several languages, each with that language's usual HTTP client.
+ * several languages, each with an HTTP client of that language.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -9,10 +9,6 @@ import { join } from "node:path";
 import { killOnExit, temporaryDirectory } from "../kit/leftovers.mjs";
 import { ROOT } from "../kit/manual.js";
 
-/** The first Python installation that has `requests`. */
-export const PYTHON = ["python3", "/usr/bin/python3"].find(
-  (python) => spawnSync(python, ["-c", "import requests"]).status === 0,
-);
 const has = (program: string) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0;
 
 export interface Language {
@@ -26,9 +22,8 @@ export interface Language {
 export const python: Language = {
   name: "Python",
   file: "delivery.py",
-  needs: () =>
-    PYTHON === undefined ? "Python with `requests` was not found (apt-get install python3-requests)" : undefined,
-  command: (file) => [PYTHON!, "-u", file],
+  needs: () => (has("python3") ? undefined : "Python 3 was not found"),
+  command: (file) => ["python3", "-u", file],
 };
 
 export const go: Language = {
@@ -50,6 +45,14 @@ export const curl: Language = {
   command: (file) => ["bash", file],
 };
 
+/** Returns the path of a copy of an example. The copy uses the node at `url`, and `change` may edit its source. */
+export function exampleFor(url: string, name: string, change = (source: string) => source): string {
+  const file = join(temporaryDirectory(), name);
+  const source = readFileSync(join(ROOT, "examples/clients", name), "utf8");
+  writeFileSync(file, change(source).replaceAll("127.0.0.1:7400", new URL(url).host));
+  return file;
+}
+
 /** Runs the example program, which appends a delivery event for each order. */
 export class DeliveryProgram {
   readonly #command: readonly string[];
@@ -57,10 +60,7 @@ export class DeliveryProgram {
   #child: ChildProcess | undefined;
 
   constructor(language: Language, url: string, token: string) {
-    const file = join(temporaryDirectory(), language.file);
-    const source = readFileSync(join(ROOT, "examples/clients", language.file), "utf8");
-    writeFileSync(file, source.replaceAll("http://127.0.0.1:7400", url));
-    this.#command = language.command(file);
+    this.#command = language.command(exampleFor(url, language.file));
     this.#token = token;
   }
 
@@ -80,7 +80,7 @@ export class DeliveryProgram {
 }
 
 /** All events of a topic that the node has now. */
-async function eventsOf(url: string, token: string): Promise<{ id: string; text: string }[]> {
+export async function eventsOf(url: string, token: string): Promise<{ id: string; text: string }[]> {
   const response = await fetch(`${url}?live=0`, { headers: { authorization: `Bearer ${token}` } });
   if (response.status !== 200) throw new Error(await response.text());
   const lines = (await response.text()).split("\n").filter((line) => line !== "");

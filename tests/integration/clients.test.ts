@@ -1,8 +1,13 @@
 /** Tests the programs of examples/clients in other languages, while the programs and their node are killed. */
+import { execFile } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { HttpNode } from "../kit/http-node.mjs";
+import { temporaryDirectory } from "../kit/leftovers.mjs";
 import { eventually } from "../kit/wait.mjs";
-import { curl, DeliveryProgram, deliveries, go, python, store } from "./client-programs.js";
+import { curl, DeliveryProgram, deliveries, eventsOf, exampleFor, go, python, store } from "./client-programs.js";
 
 const ORDERS = 40;
 
@@ -39,3 +44,17 @@ test.for([python, go, curl])(
     await program.kill();
   },
 );
+
+test("backlog.py appends each line of a file, in order", async ({ skip }) => {
+  const missing = python.needs();
+  if (missing !== undefined) skip(missing);
+  const node = await HttpNode.start("--keep", "orders");
+  const token = await node.addClient("backlog", "--append", "orders", "--read", "orders");
+  const orders = Array.from({ length: 2_001 }, (_, order) => JSON.stringify({ order }));
+  const file = join(temporaryDirectory(), "orders.ndjson");
+  writeFileSync(file, orders.join("\n"));
+  const env = { ...process.env, TOKEN: token };
+  await promisify(execFile)("python3", [exampleFor(node.url, "backlog.py"), file], { env });
+  const events = await eventsOf(`${node.url}/topics/orders`, token);
+  expect(events.map(({ text }) => text)).toEqual(orders);
+});
