@@ -12,7 +12,7 @@ import { hasJava, SETUPS, startKafka } from "./lib/kafka/brokers.mjs";
 import { figuresOf, goalsOf, OWN } from "./lib/kafka/figures.mjs";
 import { startNodes } from "./lib/kafka/nodes.mjs";
 import { ROWS, STAGES } from "./lib/kafka/rows.mjs";
-import { takeTurns } from "./lib/kafka/turns.mjs";
+import { takeTurns } from "./lib/turns.mjs";
 
 export { tableOf } from "./lib/kafka/figures.mjs";
 
@@ -21,8 +21,11 @@ const ROW_IDS = ROWS.map(({ id }) => id);
 const PEERS = ["release", ...Object.keys(SETUPS)];
 
 export const title = "Many events at once, beside Kafka (each write is on disk before it is confirmed)";
-/** In a round, each program has a turn of about `turnMs` for each row. The `warmups` rounds are not measured. */
-export const options = { warmups: 2, rounds: 5, turnMs: 500, rows: ROW_IDS, peers: PEERS };
+/**
+ * In a round, each program has a turn of about `turnMs` for each row. Before the measured `rounds`, meshwork warms up
+ * for `warmups` rounds. Kafka warms up until its compilers are nearly idle, but for at most `javaWarmups` rounds.
+ */
+export const options = { warmups: 2, javaWarmups: 8, rounds: 5, turnMs: 500, rows: ROW_IDS, peers: PEERS };
 export const optionTypes = {
   rows: listOf(ROW_IDS.join(", "), (word) => ROW_IDS.includes(word)),
   peers: listOf(
@@ -57,7 +60,7 @@ export async function run({ log, options: { rows: rowIds, peers: peerIds, ...pla
     for (const { kind, rows: all } of STAGES) {
       const rows = all.filter(({ id }) => rowIds.includes(id));
       if (rows.length === 0) continue;
-      log(`measuring ${rows.map(({ id }) => id).join(", ")}`);
+      log(`${Math.round(process.uptime())} s: measuring ${rows.map(({ id }) => id).join(", ")}`);
       const entrants = [];
       for (const program of programs) entrants.push(...(await program.beginStage({ kind, rows })));
       results.push(...(await takeTurns(entrants, plan)));

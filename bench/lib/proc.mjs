@@ -3,12 +3,27 @@
  * the processes that use it, so the PSS of several processes can be added up.
  */
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 
 const TICKS_PER_SECOND = Number(execFileSync("getconf", ["CLK_TCK"], { encoding: "utf8" }));
 
-export function cpuSeconds(pid) {
-  const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+export const cpuSeconds = (pid) => secondsIn(readFileSync(`/proc/${pid}/stat`, "utf8"));
+
+/** Returns the CPU time of the process's running threads whose names match the pattern. */
+export function threadSeconds(pid, pattern) {
+  let seconds = 0;
+  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+    try {
+      const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, "utf8");
+      if (pattern.test(stat.slice(stat.indexOf("(") + 1))) seconds += secondsIn(stat);
+    } catch {
+      // The thread has just ended.
+    }
+  }
+  return seconds;
+}
+
+function secondsIn(stat) {
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
 }

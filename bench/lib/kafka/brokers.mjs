@@ -11,7 +11,7 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -31,6 +31,8 @@ export const SETUPS = {
 const PINNED = fileURLToPath(new URL("../../peers/kafka", import.meta.url));
 /** The heap size and the garbage collector are the same as in Kafka's own script for starting a broker. */
 const JVM = ["-server", "-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:MaxInlineLevel=15"];
+/** These options make a short-lived JVM start sooner. */
+const QUICK_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
 /** A stopped process must not look dead to the others, so all timeouts are longer than the benchmark. */
 const NEVER_MS = 3_600_000;
 const MIB = 2 ** 20;
@@ -47,16 +49,21 @@ const fetching = (bytes) => ({
 const WAYS = {
   produce: { "batches of 128 KiB": producing(128 * 1024), "batches of 1 MB": producing(1_000_000) },
   "produce-each": { "single events": { "linger.ms": 0 } },
-  consume: { "fetches of 1 MiB": fetching(MIB), "fetches of 8 MiB": fetching(8 * MIB) },
+  consume: {
+    "fetches of 1 MiB": fetching(MIB),
+    "fetches of 3 MiB": fetching(3 * MIB),
+    "fetches of 8 MiB": fetching(8 * MIB),
+  },
 };
 
+const runProgram = promisify(execFile);
 const linesOfSettings = (settings) => Object.entries(settings).map((pair) => pair.join("="));
 
-export const hasJava = () => ["java", "mvn"].every((program) => spawnSync(program, ["-version"]).status === 0);
+export const hasJava = () => ["javac", "mvn"].every((program) => spawnSync(program, ["-version"]).status === 0);
 
 /**
  * @param {string[]} setupIds Keys of `SETUPS`.
- * @returns {Promise<import("./turns.mjs").Program & { version: string }>}
+ * @returns {Promise<import("./rows.mjs").Program & { version: string }>}
  */
 export async function startKafka(setupIds) {
   const [jars, directory] = [installKafka(), temporaryDirectory()];
@@ -73,6 +80,9 @@ export async function startKafka(setupIds) {
     };
     return client.ask([...order, ...linesOfSettings({ ...connection, ...settings })]);
   };
+  // Only the listener "pair" exists at all brokers. The timeout is long enough for a slow start of the brokers.
+  const administer = (order, topic, replicas = 0) =>
+    ask("pair", [order, topic, "bytes", replicas], { "default.api.timeout.ms": 600_000 });
   const children = [client.child, ...brokers];
   /** Lets the client and the first brokers run, and stops the other processes. */
   const wake = (brokerCount) => {
@@ -95,7 +105,11 @@ export async function startKafka(setupIds) {
       Object.entries(WAYS[order])
         .filter(([way]) => way === (fastestWays.get(`${side} ${order}`) ?? way))
         .map(([way, settings]) => ({
-          ...{ side, name, way, order, rest },
+          side,
+          name,
+          way,
+          order,
+          isJava: true,
           clientPid: client.child.pid,
           serverPids: brokers.slice(0, brokerCount).map(({ pid }) => pid),
           async prepare(count) {
@@ -103,6 +117,7 @@ export async function startKafka(setupIds) {
             if (order === "consume" && stored < count) await run("produce", producing(1_000_000), count - stored);
           },
           run: (count) => run(order, settings, count),
+          rest,
         })),
     );
   };
@@ -113,7 +128,7 @@ export async function startKafka(setupIds) {
       wake(brokers.length);
       stages++;
       topics = setupIds.map((id) => [id, `${id}-${stages}`]);
-      for (const [id, topic] of topics) await ask("kafka", ["create", topic, stage.kind, SETUPS[id].brokers]);
+      for (const [id, topic] of topics) await administer("create", topic, SETUPS[id].brokers);
       rest();
       entrants = topics.flatMap(([id, topic]) => entrantsOf(id, stage, topic));
       return entrants;
@@ -124,7 +139,7 @@ export async function startKafka(setupIds) {
         if (entrant !== undefined) fastestWays.set(`${side} ${entrant.order}`, way);
       }
       wake(brokers.length);
-      for (const [, topic] of topics) await ask("kafka", ["delete", topic, "bytes", 0]);
+      for (const [, topic] of topics) await administer("delete", topic);
       rest();
     },
     async close() {
@@ -200,7 +215,7 @@ async function startBroker(jars, directory, id, ports, tls) {
   await writeFile(config, linesOfSettings(settings).join("\n"));
   const classes = ["-cp", join(jars, "*")];
   const format = ["kafka.tools.StorageTool", "format", "-t", "meshworkBenchmarkKafkA", "-c", config];
-  await promisify(execFile)("java", ["-XX:TieredStopAtLevel=1", ...classes, ...format]);
+  await runProgram("java", [...QUICK_JVM, ...classes, ...format]);
   const broker = spawn("java", [...JVM, ...classes, "kafka.Kafka", config], { stdio: ["ignore", "ignore", "pipe"] });
   killOnExit(broker);
   return broker;
@@ -209,8 +224,15 @@ async function startBroker(jars, directory, id, ports, tls) {
 async function startClient(jars, directory, brokers) {
   const sales = join(directory, "sales.ndjson");
   await writeFile(sales, BODIES.join("\n"));
-  const child = spawn("java", [...JVM, "-cp", join(jars, "*"), join(PINNED, "Client.java"), sales]);
+  const classes = ["-cp", [join(jars, "*"), directory].join(delimiter)];
+  const compile = [...classes, "-proc:none", "-d", directory, join(PINNED, "Client.java")];
+  await runProgram("javac", [...QUICK_JVM.map((option) => `-J${option}`), ...compile]);
+  const child = spawn("java", [...JVM, ...classes, "Client", sales]);
   killOnExit(child);
+  for (const broker of brokers) broker.once("exit", () => child.kill("SIGKILL"));
+  if (brokers.some(({ exitCode }) => exitCode !== null)) child.kill("SIGKILL");
+  // If the client has ended, the next read of its output reports that.
+  child.stdin.on("error", () => {});
   const errors = [child, ...brokers].map(({ stderr }) => linesOf(stderr));
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   /** @param {(string | number)[]} words */
@@ -218,7 +240,8 @@ async function startClient(jars, directory, brokers) {
     child.stdin.write(`${words.join(" ")}\n`);
     for (;;) {
       const { value, done } = await lines.next();
-      if (done) throw new Error(`Kafka's client has ended:\n${errors.flatMap((each) => each.slice(-20)).join("\n")}`);
+      if (done)
+        throw new Error(`A process of Kafka has ended:\n${errors.flatMap((each) => each.slice(-20)).join("\n")}`);
       // Kafka's library may print its own lines too.
       if (value.startsWith("done ")) return value.split(" ").slice(1).map(Number);
     }

@@ -33,15 +33,16 @@ const counterpartOf = (row, side) => nameOf(side, isKafka(side) ? row.kafkaName 
 /**
  * `ratiosTo` divides the rates of this checkout by the rates of each peer, and `ratios` repeats that for plain Kafka.
  * `rounds` has the rate of each round, and includes the settings that were not a peer's fastest.
- * @param {import("./turns.mjs").Result[]} results
+ * @param {import("../turns.mjs").Result[]} results
  */
 export function figuresOf(results) {
-  const [perSecond, cpuUs, ways, rounds, ratiosTo] = [{}, {}, {}, {}, {}];
+  const [perSecond, cpuUs, ways, compilerShares, rounds, ratiosTo] = [{}, {}, {}, {}, {}, {}];
   for (const result of results) {
     const name = nameOf(result.side, result.name);
     rounds[result.way === undefined ? name : `${name} in ${result.way}`] = result.rates;
     if (perSecond[name] >= result.perSecond) continue;
     [perSecond[name], cpuUs[name], ways[name]] = [result.perSecond, result.cpuUs, result.way];
+    compilerShares[name] = result.compilerShare;
   }
   for (const side of new Set(results.map((result) => result.side).filter((each) => each !== OWN))) {
     const compared = ROWS.filter((row) => row.name in perSecond && counterpartOf(row, side) in perSecond)
@@ -51,7 +52,7 @@ export function figuresOf(results) {
       compared.map((row) => [row.name, round(perSecond[row.name] / perSecond[counterpartOf(row, side)], 2)]),
     );
   }
-  return { perSecond, cpuUs, ratios: ratiosTo[PLAIN], ratiosTo, ways, rounds };
+  return { perSecond, cpuUs, ratios: ratiosTo[PLAIN], ratiosTo, ways, compilerShares, rounds };
 }
 
 /** Returns the goals whose row and peer were measured. */
@@ -67,7 +68,7 @@ export function goalsOf({ perSecond, ratiosTo }) {
 }
 
 /** @returns {string[]} */
-export function tableOf({ perSecond, cpuUs, ratiosTo, ways, rounds }) {
+export function tableOf({ perSecond, cpuUs, ratiosTo, ways, compilerShares, rounds }) {
   const line = (side, ...cells) =>
     `${side.padEnd(24)}${cells.map((cell, at) => `${cell}`.padStart([10, 22, 11, 11, 12][at])).join("")}`;
   const sideLine = (row, side) => {
@@ -78,7 +79,8 @@ export function tableOf({ perSecond, cpuUs, ratiosTo, ways, rounds }) {
     );
     const [client, server] = [cpuUs[name].client.toFixed(2), cpuUs[name].server.toFixed(2)];
     const ratio = ratiosTo[side]?.[row.name].toFixed(2) ?? "";
-    return `${line(`  ${side}`, median, `${least}–${most}`, client, server, ratio)}  ${ways[name] ?? ""}`.trimEnd();
+    const note = isKafka(side) ? `  ${ways[name]}, ${Math.round(100 * compilerShares[name])} % compiling` : "";
+    return `${line(`  ${side}`, median, `${least}–${most}`, client, server, ratio)}${note}`.trimEnd();
   };
   return [
     line("", "events/s", "range of the rounds", "client µs", "server µs", "ours ÷ this"),

@@ -8,11 +8,12 @@ import { Host } from "../../../tests/kit/node-hosts.mjs";
 const PROGRAM = fileURLToPath(new URL("./node-child.mjs", import.meta.url));
 /** The writer stands for a user's program, so it lacks the variables that the supervisor sets for its nodes. */
 const PLAIN_ENV = { TOKIO_WORKER_THREADS: undefined, MALLOC_ARENA_MAX: undefined };
+const BURST_EVENTS = 20_000;
 
 /**
  * @param {string} side The name of this version in the figures.
  * @param {string} checkout The directory of a built checkout.
- * @returns {Promise<import("./turns.mjs").Program>}
+ * @returns {Promise<import("./rows.mjs").Program>}
  */
 export async function startNodes(side, checkout) {
   const env = { BENCH_LIBRARY: join(checkout, "packages/meshwork/dist/index.js") };
@@ -40,6 +41,7 @@ export async function startNodes(side, checkout) {
         serverPids: [keeper.pid],
         async prepare(count) {
           if (work.startsWith("read") && stored < count) await run("appendAllWithCopy", count - stored);
+          if (work === "appendAllAfterBurst") await run("appendInFlight", BURST_EVENTS);
         },
         run: (count) => run(work, count),
       }));

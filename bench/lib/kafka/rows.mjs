@@ -12,6 +12,11 @@
  * @property {"produce" | "produce-each" | "consume"} [kafkaWork] The order that Kafka's client gets.
  *
  * @typedef {{ kind: Kind, rows: Row[] }} Stage
+ *
+ * @typedef {object} Program A version of meshwork, or Kafka.
+ * @property {(stage: Stage) => Promise<import("../turns.mjs").Entrant[]>} beginStage
+ * @property {(results: import("../turns.mjs").Result[]) => Promise<void>} endStage Deletes the data of the stage.
+ * @property {() => Promise<void>} close
  */
 
 /** @returns {Row} */
@@ -44,6 +49,9 @@ export const STAGES = [
     kind: "bytes",
     rows: [
       row("in-flight", "append, 5000 in flight", "appendInFlight"),
+      // A burst of concurrent appends changes for good how often V8 runs a full garbage collection. This stage is the
+      // last one, so that the burst affects no other stage.
+      row("alone-mixed", "appendAll, after concurrent appends", "appendAllAfterBurst"),
       row("one", "one at a time", "appendEach", "one at a time", "produce-each"),
       row("one-copy", "one at a time, one copy", "appendEachWithCopy", "one at a time", "produce-each"),
     ],

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -17,6 +18,7 @@ import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -86,8 +88,8 @@ public class Client {
         try {
           admin.createTopics(List.of(topic)).all().get();
           return;
-        } catch (java.util.concurrent.ExecutionException error) {
-          if (attempt == 300 || error.getCause() instanceof org.apache.kafka.common.errors.TimeoutException) throw error;
+        } catch (ExecutionException error) {
+          if (attempt == 300 || error.getCause() instanceof TimeoutException) throw error;
           Thread.sleep(200);
         }
       }
@@ -95,7 +97,11 @@ public class Client {
   }
 
   static void delete(Map<String, Object> settings, String topic) throws Exception {
-    for (var consumer : consumers.values()) consumer.assign(List.of());
+    // A client that stayed open would ask for the deleted topic again and again.
+    producers.values().forEach(KafkaProducer::close);
+    producers.clear();
+    consumers.values().forEach(KafkaConsumer::close);
+    consumers.clear();
     try (var admin = Admin.create(settings)) {
       admin.deleteTopics(List.of(topic)).all().get();
     }
