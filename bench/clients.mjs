@@ -1,6 +1,7 @@
 /**
  * Measures programs that use a node over HTTP, and compares the node with a plain `node:http` server and with JetStream
- * and its Python client. All three servers sync each event to disk.
+ * and its Python client. All three servers sync each event to disk. Python uses the node in several ways, and the CPU
+ * time of client and server is shown apart, so the cost of a client library can be told from the cost of the node.
  */
 import { fork } from "node:child_process";
 import { once } from "node:events";
@@ -16,18 +17,25 @@ import { PYTHON_LIBRARIES, pythonAppender, pythonLibraries } from "./lib/clients
 import { cpuSeconds } from "./lib/proc.mjs";
 import { NATS_URL, startQueues } from "./lib/queues.mjs";
 import { percentile, round } from "./lib/stats.mjs";
+import { takeTurns } from "./lib/turns.mjs";
 
 export const title = "Programs that use a node over HTTP (each event is on disk before the answer)";
-/**
- * `rounds` is how often each compared setup is measured, for one second each time. `slow` is the number of stalled or
- * idle clients.
- */
+/** `rounds` is how often each compared setup is measured. `slow` is the number of stalled or idle clients. */
 export const options = { rounds: 7, slow: 1_000 };
 
 const BODY = Buffer.alloc(200, "x");
 const READ = 500_000;
 const IN_ONE_REQUEST = 10_000;
 const CALLS = 3_000;
+const TURN_MS = 500;
+/** Maps the ways of append.py to the names of their figures. A name has no dot, because dots separate a figure's path. */
+const FROM_PYTHON = {
+  requests: "POST /topics, from Python",
+  "http.client": "POST /topics, from Python's standard library",
+  socket: "POST /topics, from a bare socket",
+  lines: "POST /topics, 1000 lines at once",
+};
+const JETSTREAM = "JetStream, from Python";
 
 export async function run({ log, options: { rounds, slow } }) {
   const hosts = new Hosts();
@@ -45,41 +53,35 @@ export async function run({ log, options: { rounds, slow } }) {
     const plain = await startPlainServer();
     children.push(plain.child);
     const url = `http://${http}/topics/sales`;
-    const contestants = {
-      "POST /topics": () => ratePerSecond(() => post(agent, url, headers)),
-      "node:http with a sync": () => ratePerSecond(() => post(agent, `http://127.0.0.1:${plain.port}/`, {})),
-    };
+    const entrants = [
+      entrant("POST /topics", process.pid, node.host.pid, oneByOne(agent, url, headers)),
+      entrant("node:http with a sync", process.pid, plain.child.pid, oneByOne(agent, plain.url, {})),
+    ];
     const libraries = pythonLibraries();
     if (libraries === undefined) skipped.push({ id: "Python", reason: "its libraries cannot be installed" });
     else {
-      const addPython = (name, ...args) => {
-        const { child, measure } = pythonAppender(libraries, ...args);
+      const addPython = (name, serverPid, way, address) => {
+        const { child, append } = pythonAppender(libraries, way, address, token);
         children.push(child);
-        contestants[name] = measure;
+        entrants.push(entrant(name, child.pid, serverPid, append));
       };
-      addPython("POST /topics, from Python", "http", url, token);
-      if (queues.contestants.JetStream !== undefined) addPython("JetStream, from Python", "nats", NATS_URL);
+      for (const [way, name] of Object.entries(FROM_PYTHON)) addPython(name, node.host.pid, way, http);
+      if (queues.pids.JetStream !== undefined) addPython(JETSTREAM, queues.pids.JetStream, "nats-py", NATS_URL);
     }
-    const rates = await compare(contestants, rounds);
-    const ratio = (one, other) =>
-      rates[other] &&
-      round(
-        percentile(
-          rates[one].map((rate, turn) => rate / rates[other][turn]),
-          0.5,
-        ),
-        2,
-      );
+    const results = await takeTurns(entrants, { warmups: 2, rounds, turnMs: TURN_MS });
+    const byName = (field) => Object.fromEntries(results.map((result) => [result.name, result[field]]));
+    const rates = byName("rates");
+    const ratio = (one, other) => rates[other] && medianRatio(rates[one], rates[other]);
     const figures = {
-      rates: Object.fromEntries(Object.entries(rates).map(([name, all]) => [name, Math.round(percentile(all, 0.5))])),
+      rates: byName("perSecond"),
+      cpuUs: byName("cpuUs"),
       ofPlain: ratio("POST /topics", "node:http with a sync"),
-      ofJetStream: ratio("POST /topics, from Python", "JetStream, from Python"),
+      ofJetStream: ratio(FROM_PYTHON.requests, JETSTREAM),
+      httpClientOfJetStream: ratio(FROM_PYTHON["http.client"], JETSTREAM),
+      socketOfJetStream: ratio(FROM_PYTHON.socket, JETSTREAM),
       readPerSecond: await readAll(`http://${http}/topics/history`, headers),
       slowClients: await beside(slow, http, token, node.host.pid, () => callTimes(caller, node)),
     };
-    for (const [name, rate] of Object.entries(figures.rates)) log(`${name}: ${rate.toLocaleString("en")}/s`);
-    log(`reading: ${figures.readPerSecond.toLocaleString("en")}/s`);
-    log(`calls beside ${slow} slow clients: p99 ${figures.slowClients} × as long`);
     const peers = { JetStream: queues.peers.JetStream, ...(libraries && PYTHON_LIBRARIES) };
     return { figures, peers, checks: [], skipped, goals: goalsOf(figures) };
   } finally {
@@ -90,8 +92,11 @@ export async function run({ log, options: { rounds, slow } }) {
   }
 }
 
-const goalsOf = ({ ofPlain, readPerSecond, slowClients }) => [
+const goalsOf = ({ ofPlain, httpClientOfJetStream, readPerSecond, slowClients }) => [
   { id: "append one by one ≥ 0.5 × a plain server with the same sync", ok: ofPlain >= 0.5 },
+  ...(httpClientOfJetStream === undefined
+    ? []
+    : [{ id: "append one by one with http.client ≥ 0.6 × JetStream", ok: httpClientOfJetStream >= 0.6 }]),
   { id: "read ≥ 100,000/s", ok: readPerSecond >= 100_000 },
   { id: "calls beside 1,000 slow or idle clients ≤ 1.2 × as long (p99)", ok: slowClients <= 1.2 },
 ];
@@ -101,32 +106,29 @@ async function startPlainServer() {
   const child = fork(program, [join(temporaryDirectory(), "events")]);
   killOnExit(child);
   const [port] = await once(child, "message");
-  return { child, port };
+  return { child, url: `http://127.0.0.1:${port}/` };
 }
 
 /**
- * Measures the rate of each compared setup in each round. The order is reversed with each round, so that a temporarily
- * slow disk affects all setups alike.
+ * @param {(count: number) => Promise<number>} append
+ * @returns {import("./lib/turns.mjs").Entrant}
  */
-async function compare(contestants, rounds) {
-  const rates = Object.fromEntries(Object.keys(contestants).map((name) => [name, []]));
-  for (let turn = 0; turn <= rounds; turn++) {
-    const order = Object.entries(contestants);
-    if (turn % 2 === 1) order.reverse();
-    for (const [name, measure] of order) {
-      const rate = await measure();
-      // The first round warms up.
-      if (turn > 0) rates[name].push(rate);
-    }
-  }
-  return rates;
+function entrant(name, clientPid, serverPid, append) {
+  const run = async (count) => {
+    const startMs = performance.now();
+    return { events: await append(count), ms: performance.now() - startMs };
+  };
+  return { name, clientPid, serverPids: [serverPid], run };
 }
 
-async function ratePerSecond(work) {
-  const startMs = performance.now();
-  let count = 0;
-  for (; performance.now() < startMs + 1_000; count++) await work();
-  return (count * 1_000) / (performance.now() - startMs);
+const oneByOne = (agent, url, headers) => async (count) => {
+  for (let sent = 0; sent < count; sent++) await post(agent, url, headers);
+  return count;
+};
+
+function medianRatio(rates, otherRates) {
+  const ratios = rates.map((rate, turn) => rate / otherRates[turn]);
+  return round(percentile(ratios, 0.5), 2);
 }
 
 function post(agent, url, headers, body = BODY) {

@@ -21,7 +21,7 @@ const TIMEOUT_MS = 30_000;
 /**
  * Starts JetStream and Redis, if they are available on this machine. Three fields of the result have one entry per
  * server. In `contestants`, the entry is a function that stores one event. In `batches`, it is a function that stores a
- * list of events with one confirmation. In `peers`, it is the server's version.
+ * list of events with one confirmation. In `peers`, it is the server's version. `pids` has the process id of JetStream.
  */
 export async function startQueues(directory, log) {
   const started = {};
@@ -39,6 +39,7 @@ export async function startQueues(directory, log) {
   return {
     contestants: byName("store"),
     batches: byName("storeBatch"),
+    pids: byName("pid"),
     peers: byName("version"),
     skipped,
     close: () => Promise.all(Object.values(started).map(({ connection }) => connection.close())),
@@ -50,6 +51,7 @@ function startServer(program, args) {
   const server = spawn(program, args, { stdio: "ignore" });
   server.unref();
   killOnExit(server);
+  return server;
 }
 
 async function startJetStream(directory) {
@@ -59,13 +61,14 @@ async function startJetStream(directory) {
     config,
     `listen: 127.0.0.1:${NATS_PORT}\njetstream { store_dir: "${directory}", sync_interval: always }\n`,
   );
-  startServer(NATS_SERVER, ["-c", config]);
+  const { pid } = startServer(NATS_SERVER, ["-c", config]);
   const connection = await eventually("NATS answers", () => connect({ servers: `127.0.0.1:${NATS_PORT}` }));
   const manager = await eventually("JetStream answers", () => jetstreamManager(connection));
   await manager.streams.add({ name: "sales", subjects: ["sales"], storage: "file", allow_atomic: true });
   const client = jetstream(connection, { timeout: TIMEOUT_MS });
   return {
     connection,
+    pid,
     version: connection.info.version,
     store: (body) => client.publish("sales", body, { timeout: TIMEOUT_MS }),
     storeBatch: (bodies) => publishBatch(connection, bodies),

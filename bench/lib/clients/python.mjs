@@ -26,8 +26,8 @@ export function pythonLibraries() {
 }
 
 /**
- * Starts a Python client. The returned function `measure` makes the client append events for a second, one by one over
- * a single connection. It resolves with the number of events per second.
+ * Starts a Python client with the arguments of append.py. The returned function `append` makes the client append a
+ * number of events, and resolves with the number that it has stored.
  */
 export function pythonAppender(libraries, ...args) {
   const child = spawn("python3", [PROGRAM, ...args], {
@@ -36,11 +36,11 @@ export function pythonAppender(libraries, ...args) {
   });
   killOnExit(child);
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  const measure = async () => {
-    child.stdin.write("go\n");
+  const append = async (count) => {
+    child.stdin.write(`${count}\n`);
     const { value, done } = await lines.next();
     if (done) throw new Error("the Python program has ended");
     return Number(value);
   };
-  return { child, measure };
+  return { child, append };
 }
