@@ -1,4 +1,5 @@
 /** Generates the README's section "Measured" from the reports of the benchmarks and the soaks. */
+import { hasAllSetups } from "./kafka-labels.mjs";
 
 /**
  * Returns the lines of the README, with the section "Measured" regenerated.
@@ -32,15 +33,33 @@ const short = (figure) => Number(figure.toPrecision(2)).toLocaleString("en", { m
 /** @param {number} ms */
 const seconds = (ms) => `${short(ms / 1_000)} s`;
 
-function eventTable({ kafka }) {
-  /** @param {string} name */
-  const rate = (name) => short(kafka.figures.perSecond[name]);
+/** A row has a label, and the names of its figures at the writer, with a keeper, and at Kafka. */
+// biome-ignore format: a table
+const EVENT_ROWS = [
+  ["one `append` at a time, as a till stores its sales", "one at a time", "one at a time, one copy", "one at a time"],
+  ["many at once, with `appendAll`", "appendAll", "appendAll, one copy", "produce"],
+  ["many at once, as JSON", undefined, "appendAll, one copy, JSON", "produce, JSON"],
+  ["many at once, with 1,000 keys", undefined, "appendAll, one copy, keys", "produce, keys"],
+  ["many at once, as JSON with 1,000 keys", undefined, "appendAll, one copy, JSON and keys", "produce, JSON and keys"],
+  ["read in batches from the keeper or broker", undefined, "read from a keeper", "consume"],
+  ["read and parse JSON with 1,000 keys", undefined, "read from a keeper, JSON and keys", "consume, JSON and keys"],
+];
+
+function eventTable({ kafka: { figures, peers } }) {
+  const { perSecond } = figures;
+  const setups = {
+    Kafka: `Kafka ${peers.Kafka}, at one broker`,
+    ...(hasAllSetups(figures) && { "Kafka with TLS": "one broker with TLS", "two brokers": "two brokers with TLS" }),
+  };
+  const line = (cells) => `|${cells.map((cell) => (cell === "" ? " " : ` ${cell} `)).join("|")}|`;
+  const headings = ["events of 200 bytes a second, each write synced", "at the writer", "at the writer and a keeper"];
   return [
-    `| events of 200 bytes a second, each write synced | at the writer | at the writer and a keeper | Kafka ${kafka.peers.Kafka}, at one broker |`,
-    "|---|---|---|---|",
-    `| one \`append\` at a time, as a till stores its sales | ${rate("one at a time")} | ${rate("one at a time, one copy")} | ${rate("Kafka, one at a time")} |`,
-    `| many at once, with \`appendAll\` | ${rate("appendAll")} | ${rate("appendAll, one copy")} | ${rate("Kafka, produce")} |`,
-    `| read in batches from the keeper or broker | | ${rate("read from a keeper")} | ${rate("Kafka, consume")} |`,
+    line([...headings, ...Object.values(setups)]),
+    `|${"---|".repeat(headings.length + Object.keys(setups).length)}`,
+    ...EVENT_ROWS.filter(([, , withKeeper]) => withKeeper in perSecond).map(([label, alone, withKeeper, atKafka]) => {
+      const names = [alone, withKeeper, ...Object.keys(setups).map((setup) => `${setup}, ${atKafka}`)];
+      return line([label, ...names.map((name) => (name in perSecond ? short(perSecond[name]) : ""))]);
+    }),
   ];
 }
 

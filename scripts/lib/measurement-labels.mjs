@@ -3,8 +3,10 @@
  * benchmark's report.
  *
  * @typedef {[label: string, template: string, ...paths: string[]]} Row
- * @typedef {{ title: string, setup?: string, rows: Row[] }} Table
+ * @typedef {{ title: string, setup?: string, rows: Row[], details?: Details }} Table
+ * @typedef {(figures: any, format: (figure: number) => string) => string[]} Details Returns the lines below a table.
  */
+import { KAFKA_TARGETS, kafkaDetails } from "./kafka-labels.mjs";
 
 /**
  * Returns a table row for the benchmark `age`, which measures how a node's costs grow with its history. The row shows
@@ -24,6 +26,15 @@ function ageRow(node, label, unit, cost) {
 }
 
 /**
+ * Returns a table row for the benchmark `clients`, which shows the CPU time of a Python client and of its server.
+ * @returns {Row}
+ */
+function pythonCpuRow(library, server, name) {
+  const paths = ["client", "server"].map((part) => `cpuUs.${name}.${part}`);
+  return [`CPU time for one event with ${library}`, `% µs in Python, %2 µs in ${server}`, ...paths];
+}
+
+/**
  * The sections of the page. Each section has one table for each of its benchmarks.
  * @type {Record<string, Record<string, Table>>}
  */
@@ -32,13 +43,15 @@ export const SECTIONS = {
   "Events": {
     kafka: {
       title: "Appending and reading, compared with Kafka",
-      setup: "Each event has 200 bytes, and each write is synced to the disk. Kafka runs as one broker.",
+      setup: "Each event has 200 bytes, and each write is synced to the disk. In this table, the events are bare bytes, and Kafka is plain: it runs as one broker without encryption.",
+      details: kafkaDetails,
       rows: [
         ["one `append` at a time, stored by the writer", "% events/s, %2 times Kafka's rate", "perSecond.one at a time", "ratios.one at a time"],
         ["one `append` at a time, stored by the writer and a keeper", "% events/s, %2 times Kafka's rate", "perSecond.one at a time, one copy", "ratios.one at a time, one copy"],
         ["Kafka's producer, one event at a time", "% events/s", "perSecond.Kafka, one at a time"],
         ["5,000 concurrent calls of `append`", "% events/s", "perSecond.append, 5000 in flight"],
         ["`appendAll`, stored by the writer", "% events/s, %2 times Kafka's rate", "perSecond.appendAll", "ratios.appendAll"],
+        ["the same in a program that also makes 5,000 concurrent calls of `append`", "% events/s", "perSecond.appendAll, after concurrent appends"],
         ["`appendAll`, stored by the writer and a keeper", "% events/s, %2 times Kafka's rate", "perSecond.appendAll, one copy", "ratios.appendAll, one copy"],
         ["Kafka's producer, in batches", "% events/s", "perSecond.Kafka, produce"],
         ["reading a long history from a keeper, in batches", "% events/s, %2 times Kafka's rate", "perSecond.read from a keeper", "ratios.read from a keeper"],
@@ -122,7 +135,14 @@ export const SECTIONS = {
       setup: "Each event has 200 bytes, and is on the disk before the node answers.",
       rows: [
         ["appending one event at a time", "% events/s, %2 times the rate of a plain `node:http` server that also syncs", "rates.POST /topics", "ofPlain"],
-        ["appending one event at a time from Python", "% events/s, %2 times the rate of JetStream's Python client", "rates.POST /topics, from Python", "ofJetStream"],
+        ["appending one event at a time from Python, with `requests`", "% events/s, %2 times the rate of JetStream's Python client", "rates.POST /topics, from Python", "ofJetStream"],
+        ["the same with `http.client`", "%2 events/s, % times the rate of JetStream's Python client", "httpClientOfJetStream", "rates.POST /topics, from Python's standard library"],
+        ["the same with a bare socket", "%2 events/s, % times the rate of JetStream's Python client", "socketOfJetStream", "rates.POST /topics, from a bare socket"],
+        ["appending 1,000 lines in each request, with `http.client`", "%2 events/s, with % µs of the node's CPU time for each event", "cpuUs.POST /topics, 1000 lines at once.server", "rates.POST /topics, 1000 lines at once"],
+        pythonCpuRow("`requests`", "the node", "POST /topics, from Python"),
+        pythonCpuRow("`http.client`", "the node", "POST /topics, from Python's standard library"),
+        pythonCpuRow("a bare socket", "the node", "POST /topics, from a bare socket"),
+        pythonCpuRow("`nats-py`", "JetStream", "JetStream, from Python"),
         ["reading", "% events/s", "readPerSecond"],
         ["p99 of a node's calls while 1,000 slow or idle clients are connected", "% times the p99 without these clients", "slowClients"],
       ],
@@ -325,9 +345,7 @@ export const TARGETS = {
   "published → all subscribers ≤ 10 ms (p50)": "a published message reaches all subscribers within 10 ms (p50)",
   "one copy, 64 in flight ≥ 4 × JetStream":
     "64 concurrent appends with a copy at a keeper reach 4 times JetStream's rate",
-  "appendAll ≥ 2 × Kafka": "`appendAll` reaches twice Kafka's rate",
-  "appendAll, one copy ≥ Kafka": "`appendAll` with a copy at a keeper reaches Kafka's rate",
-  "read from a keeper ≥ 1.5 × Kafka": "reading from a keeper reaches 1.5 times Kafka's rate",
+  ...KAFKA_TARGETS,
   "append with copies: 1 takes ≤ 1.1 × as long with an archive (p99)":
     "`append` with `copies: 1` takes at most 1.1 times as long with an archive as without an archive (p99)",
   "a linked mesh waits ≤ 2 × as long for a keeper that limits the flood of another one (p99)":

@@ -1,5 +1,6 @@
 /** Writes docs/measurements.md from the report of `npm run bench -- all`. */
 import { readFileSync } from "node:fs";
+import { kafkaMethod } from "./kafka-labels.mjs";
 import { SECTIONS, TARGETS } from "./measurement-labels.mjs";
 
 /** The path of a text file with the figures that no benchmark report contains. That file is not generated. */
@@ -62,7 +63,7 @@ export function measurementsPage({ node, machine, measured }, networks) {
  * @param {object} figures
  * @returns {string[]}
  */
-function tableLines(name, { title, setup, rows }, figures) {
+function tableLines(name, { title, setup, rows, details }, figures) {
   return [
     `### ${title}`,
     ...(setup === undefined ? [] : [setup]),
@@ -72,21 +73,24 @@ function tableLines(name, { title, setup, rows }, figures) {
     ...rows
       // Skip rows whose figure is missing from the benchmark's saved results. These rows appear once the benchmark has
       // been run again.
-      .filter(([, , path]) => path.split(".")[0] in figures)
+      .filter(([, , path]) => figureAt(path, figures) !== undefined)
       .map(([label, template, ...paths]) => `| ${label} | ${filledIn(template, paths, figures)} |`),
     "",
+    ...(details?.(figures, twoDigits) ?? []),
   ];
 }
 
-/** Describes, for each benchmark, how the other systems in the comparison are configured. */
+/**
+ * Describes, for each benchmark, how the other systems in the comparison are configured. A description may be a
+ * function of the benchmark's figures.
+ */
 const COMPARISONS = {
   wire: "`mosquitto_pub` uses TLS, QoS 1 and a keep-alive of 60 s, and may have 2,000 messages in flight. All devices run once and at the same time, each behind a NAT of its own. A month is extrapolated from a few minutes on an open connection, so it leaves out reconnections and what a leaf does hourly or daily.",
-  kafka:
-    "Kafka has one broker and one partition, `acks=all`, and a sync for each write, which it does not do by default. Its broker and its Java clients run throughout, and three rounds of a million events warm up both sides. Kafka's figures use the faster of two batch sizes (128 KiB, 1 MB) and of two fetch sizes (1 MiB, 8 MiB).",
+  kafka: kafkaMethod,
   topics:
     "JetStream has `sync_interval: always`. For 64 concurrent events, its figure is the best of three methods: single messages, and atomic batches of 32 or of 64 messages. A batch needs only one sync. Redis has `appendfsync always`; its rates are in [measurements.json](measurements.json). One round warms up all programs.",
   clients:
-    "JetStream has `sync_interval: always`, and both Python programs keep one connection. One round warms up all programs.",
+    "JetStream has `sync_interval: always`, and each Python program keeps one connection. Unmeasured rounds warm up all programs.",
   mqtt: "Mosquitto stores nothing, and has `set_tcp_nodelay`. One round warms up both brokers.",
   sink: "In this run, the sink used TLS and committed every 20,000 rows, while `COPY` committed once. Both rates vary widely on this machine: other runs gave 30,000 to 66,000 rows a second for the sink, and 62,000 to 149,000 for `COPY`.",
   transport:
@@ -96,11 +100,14 @@ const COMPARISONS = {
 function comparisonLines(measured) {
   const compared = Object.entries(COMPARISONS).filter(([name]) => measured[name]?.peers !== undefined);
   const versionsOf = (name) => Object.entries(measured[name].peers).map((peer) => peer.join(" "));
+  const methodOf = (name, method) => (typeof method === "string" ? method : method(measured[name].figures));
   return [
     "## Comparisons",
     "The programs of a comparison take turns on one machine and share its disk. Each figure is the median of the rounds. Some ratios are medians of each round's ratio, so they can differ from the quotient of two figures. A writer of meshwork stores an event in its own process, while the clients of the other programs send it to a server. In the benchmarks with a keeper, meshwork also sends the event over the network, and so stores it twice.",
     "",
-    ...compared.map(([name, method]) => `- **\`${name}\`** ran ${versionsOf(name).join(", ")}. ${method}`),
+    ...compared.map(
+      ([name, method]) => `- **\`${name}\`** ran ${versionsOf(name).join(", ")}. ${methodOf(name, method)}`,
+    ),
   ];
 }
 
@@ -109,6 +116,8 @@ function comparisonLines(measured) {
  * @returns {string}
  */
 export const twoDigits = (figure) => figure.toLocaleString("en", { maximumSignificantDigits: 2 });
+
+const figureAt = (path, figures) => path.split(".").reduce((part, key) => part?.[key], figures);
 
 /**
  * Fills in the placeholders of `template`. Each of `paths` is a dotted property path that selects a number in
@@ -121,7 +130,7 @@ export const twoDigits = (figure) => figure.toLocaleString("en", { maximumSignif
  */
 export function filledIn(template, paths, figures) {
   const values = paths.map((path) => {
-    const value = path.split(".").reduce((part, key) => part?.[key], figures);
+    const value = figureAt(path, figures);
     if (value === undefined) throw new Error(`the report has no figure ${path}`);
     return value;
   });

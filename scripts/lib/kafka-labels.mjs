@@ -1,0 +1,102 @@
+/**
+ * The part of docs/measurements.md and of the README that compares meshwork with Kafka's setups and with version 0.5.0.
+ * bench/lib/kafka/figures.mjs explains the names of the figures.
+ */
+
+const KINDS = [
+  ["bytes", ""],
+  ["JSON", ", JSON"],
+  ["bytes with keys", ", keys"],
+  ["JSON with keys", ", JSON and keys"],
+];
+/** A row has a label, the name of meshwork's figure, and the name of Kafka's figure. */
+const ROWS = [
+  ["append bytes, at the writer", "appendAll", "produce"],
+  ...KINDS.map(([kind, end]) => [`append ${kind}, with a copy`, `appendAll, one copy${end}`, `produce${end}`]),
+  ...KINDS.map(([kind, end]) => [`read ${kind}`, `read from a keeper${end}`, `consume${end}`]),
+];
+/** Maps the peers' names in the figures to their headings. */
+const PEERS = {
+  release: "meshwork 0.5.0",
+  Kafka: "plain Kafka",
+  "Kafka with TLS": "Kafka with TLS",
+  "two brokers": "two brokers with TLS",
+};
+
+/** Older reports have only bare bytes and plain Kafka. */
+export const hasAllSetups = (figures) => figures.ratiosTo !== undefined;
+
+const WHY_READING_IS_SLOWER =
+  "Reading faster than plain Kafka is not a goal. Plain Kafka does not encrypt, while a reader of meshwork decrypts each batch and checks its hash. In a profile of version 0.5.0 on a processor with SHA instructions, QUIC and SHA-256 alone took four fifths of the CPU time of Kafka's whole read. The goals for reading therefore compare with Kafka with TLS.";
+
+/**
+ * Returns the lines that follow the benchmark's first table.
+ * @param {any} figures
+ * @param {(figure: number) => string} format
+ */
+export function kafkaDetails(figures, format) {
+  if (!hasAllSetups(figures)) return [WHY_READING_IS_SLOWER, ""];
+  const { perSecond, cpuUs, ratiosTo } = figures;
+  const peers = Object.keys(PEERS).filter((peer) => peer in ratiosTo);
+  /** `cellOf` gets the name of a figure. For a peer, it also gets meshwork's rate divided by the peer's rate. */
+  const table = (heading, cellOf) => [
+    `| ${[heading, "meshwork", ...peers.map((peer) => PEERS[peer])].join(" | ")} |`,
+    `|${"---|".repeat(peers.length + 2)}`,
+    ...ROWS.map(([label, name, kafkaName]) => {
+      const cells = peers.map((peer) => {
+        const ratio = ratiosTo[peer][name];
+        return ratio === undefined ? "" : cellOf(`${peer}, ${peer === "release" ? name : kafkaName}`, ratio);
+      });
+      return `| ${[label, cellOf(name), ...cells].join(" | ")} |`;
+    }),
+    "",
+  ];
+  return [
+    WHY_READING_IS_SLOWER,
+    "",
+    "The next table adds JSON, 1,000 keys that take turns, and safer setups of Kafka. Like a writer and its keeper, two brokers with TLS encrypt each event and store it twice. The number in brackets is meshwork's rate divided by the rate of that column.",
+    "",
+    ...table("events a second", (name, ratio) => `${format(perSecond[name])}${ratio ? ` (${format(ratio)})` : ""}`),
+    "In the table of CPU time, the first number belongs to the program that writes or reads, and the second number to the keeper or to all brokers. Both numbers include all threads, and their time in the kernel.",
+    "",
+    ...table(
+      "µs of CPU time for each event",
+      (name) => `${format(cpuUs[name].client)} + ${format(cpuUs[name].server)}`,
+    ),
+  ];
+}
+
+/** Describes how the figures were measured. */
+export function kafkaMethod(figures) {
+  const setup = "Kafka has one partition, `acks=all`, and a sync for each write, which it does not do by default.";
+  if (!hasAllSetups(figures))
+    return `${setup} It has one broker, and three rounds of a million events warm up both sides. It uses the faster of two batch sizes (128 KiB, 1 MB) and of two fetch sizes (1 MiB, 8 MiB).`;
+  return [
+    setup,
+    "With bytes, each setup tries two batch sizes (128 KiB, 1 MB) and three fetch sizes (1, 3 and 8 MiB). Its figures use the fastest size, and it keeps that size for JSON and keys.",
+    "TLS is version 1.3 with AES-128-GCM. The setup with two brokers has two replicas and `min.insync.replicas=2`, and also encrypts between the brokers.",
+    "All programs write the same 4,000 invented sales again and again. In the rows with JSON, the writer turns an object into JSON, and the reader parses it. Java does both with Jackson.",
+    "Every writer, reader, keeper and broker runs outside the benchmark's own process. meshwork warms up for two rounds. Kafka warms up until Java's compilers use less than a tenth of its CPU time, but for at most eight rounds of each kind of event. A turn lasts about half a second, and the next turn begins when its processes are idle again. Kafka's processes are stopped during the turns that do not need them.",
+    "`--rows` and `--peers` select a part of the benchmark, as in `npm run bench -- kafka --rows copy-keys --peers release`.",
+  ].join(" ");
+}
+
+/** The labels of the benchmark's goals. */
+// biome-ignore format: a table
+export const KAFKA_TARGETS = {
+  "appendAll ≥ 1 × Kafka (must reach)": "`appendAll` must reach the rate of plain Kafka",
+  "appendAll ≥ 2 × Kafka (aim at)": "`appendAll` aims at twice the rate of plain Kafka",
+  "appendAll, one copy ≥ 0.75 × Kafka with TLS (must reach)": "`appendAll` with a copy must reach 0.75 times the rate of Kafka with TLS",
+  "appendAll, one copy ≥ 1 × two brokers (must reach)": "`appendAll` with a copy must reach the rate of two brokers",
+  "appendAll, one copy ≥ 1 × Kafka (aim at)": "`appendAll` with a copy aims at the rate of plain Kafka",
+  "appendAll, one copy, JSON ≥ 1.5 × release (must reach)": "`appendAll` of JSON with a copy must reach 1.5 times the rate of version 0.5.0",
+  "appendAll, one copy, JSON ≥ 1 × two brokers (aim at)": "`appendAll` of JSON with a copy aims at the rate of two brokers",
+  "appendAll, one copy, keys ≥ 3 × release (must reach)": "`appendAll` with keys and a copy must reach 3 times the rate of version 0.5.0",
+  "appendAll, one copy, keys ≥ 1 × two brokers (aim at)": "`appendAll` with keys and a copy aims at the rate of two brokers",
+  "read from a keeper ≥ 0.9 × Kafka with TLS (must reach)": "reading from a keeper must reach 0.9 times the rate of Kafka with TLS",
+  "read from a keeper ≥ 1.25 × Kafka with TLS (aim at)": "reading from a keeper aims at 1.25 times the rate of Kafka with TLS",
+  // Only older reports have these goals.
+  "appendAll ≥ 2 × Kafka": "`appendAll` reaches twice Kafka's rate",
+  "appendAll, one copy ≥ Kafka": "`appendAll` with a copy at a keeper reaches Kafka's rate",
+  "read from a keeper ≥ 1.5 × Kafka": "reading from a keeper reaches 1.5 times Kafka's rate; this goal is [withdrawn](#events)",
+};
