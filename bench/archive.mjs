@@ -31,16 +31,19 @@ const LOAD = { atOnce: 50, everyMs: 5 };
 /** Fewer sales than this do not fill an object, so the keeper does not upload them yet. */
 const SALES_IN_OBJECT = 40_000;
 /** After an upload, the keeper lists the bucket and reads the object back. It has finished after such a silence. */
-const SILENCE_MS = 300;
+const SILENCE_MS = 200;
 
-export async function run({ options }) {
+export async function run({ options, log }) {
   const measures = { history: measureHistory, append: measureAppends, backlog: measureBacklog };
   const figures = {};
-  for (const row of options.only) figures[row] = await withStore((setting) => measures[row](setting, options));
+  for (const row of options.only) figures[row] = await withStore((setting) => measures[row](setting, options, log));
   const { history, append } = figures;
   return {
     figures,
-    checks: append ? [{ id: "the keeper uploads while appends are timed", ok: append.uploads >= options.rounds }] : [],
+    checks: [
+      append && { id: "the keeper uploads only while appends are timed", ok: append.overruns === 0 },
+      append && { id: "the machine is quiet enough to compare the p99", ok: append.noiseRatio <= 1.5 },
+    ].filter(Boolean),
     goals: [
       history && { id: `an empty keeper of ${options.objects} objects is ready ≤ 5 s`, ok: history.readyMs <= 5_000 },
       history && { id: "history flows at ≥ 200,000 events a second", ok: history.eventsPerSecond >= 200_000 },
@@ -100,19 +103,26 @@ async function startPair(hosts, options, version) {
  * uploaded it and read it back, so all work of the archive falls into the timed appends. The other keeper then gets a
  * turn of the same length.
  */
-async function measureAppends({ server, hosts, archiving }, { rounds, keeper }) {
+async function measureAppends({ server, hosts, archiving }, { rounds, keeper }, log) {
   const sides = [
     await startPair(hosts, { mesh: "plain", keep: ["sales"] }, keeper),
     await startPair(hosts, archiving, keeper),
   ];
   const timeUntil = async ({ writer }, end) =>
     (await Promise.all([writer.call("timeSales", LOAD), end.then(() => writer.call("stopSales"))]))[0];
-  let before = 0;
+  let [before, overruns] = [0, 0];
   // Round 0 only warms up the nodes' JIT compilers.
   for (let count = 0; count <= rounds; count++) {
     const startMs = performance.now();
     const archived = await timeUntil(sides[1], untilUploaded(server));
-    const plain = await timeUntil(sides[0], sleep(performance.now() - startMs));
+    const turnMs = performance.now() - startMs;
+    const isIdle = async () => !(await sides[1].keeper.call("stats")).sizes["pool.archiveObjects"];
+    // If the keeper has begun its next object, that work must not slow down the turn of the other keeper.
+    if (!(await isIdle())) {
+      if (count > 0) overruns++;
+      await untilUploaded(server);
+    }
+    const plain = await timeUntil(sides[0], sleep(turnMs));
     if (count === 0) before = objectsIn(server);
     else for (const [side, times] of [plain, archived].entries()) sides[side].times.push(times);
   }
@@ -125,12 +135,18 @@ async function measureAppends({ server, hosts, archiving }, { rounds, keeper }) 
   // difference between its even and odd rounds is noise.
   const halves = [0, 1].map((half) => percentile(sides[0].times.filter((_, turn) => turn % 2 === half).flat(), 0.99));
   const noiseRatio = round(Math.max(...halves) / Math.min(...halves));
+  // One stall of the disk can decide the p99 of all appends. It hardly changes the median of the rounds.
+  const [plainP99s, archivedP99s] = sides.map(({ times }) => times.map((turn) => round(percentile(turn, 0.99), 1)));
+  log(`p99 of each round in ms: ${archivedP99s.join(" ")} with an archive, ${plainP99s.join(" ")} without`);
+  const ratios = archivedP99s.map((ms, turn) => ms / plainP99s[turn]);
   return {
     plain,
     archived,
     p99Ratio: round(archived.p99Ms / plain.p99Ms),
+    medianRoundRatio: round(percentile(ratios, 0.5)),
     noiseRatio,
     uploads: objectsIn(server) - before,
+    overruns,
   };
 }
 
@@ -151,5 +167,6 @@ const objectsIn = ({ objects }) => [...objects.values()].filter(({ body }) => bo
 async function untilUploaded(server) {
   const before = objectsIn(server);
   await eventually("an object is uploaded", () => objectsIn(server) > before);
-  while (server.requests.splice(0).length > 0) await sleep(SILENCE_MS);
+  for (let lastMs = performance.now(); performance.now() - lastMs < SILENCE_MS; await sleep(20))
+    if (server.requests.splice(0).length > 0) lastMs = performance.now();
 }
