@@ -21,5 +21,6 @@ export { Share } from "./shares/share.js";
 export * from "./shares/shares.js";
 export * from "./shares/time-slices.js";
 export * from "./socket-address.js";
+export { inThreadPool } from "./thread-pool.js";
 export { TokenBuckets } from "./token-buckets.js";
 export * from "./tokens.js";

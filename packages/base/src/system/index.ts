@@ -1,5 +1,4 @@
 /** Small helpers that use the APIs of Node.js. */
 export { allowSlowHandshakes, slowHandshakes } from "./slow-handshakes.js";
 export { decoderFor, decodeText, readTextFile } from "./text-file.js";
-export { inThreadPool } from "./thread-pool.js";
 export { authorityList, pathList, userPath } from "./user-paths.js";

@@ -3,7 +3,7 @@
  * output.
  */
 import { hash, subtle } from "node:crypto";
-import { pipeline } from "node:stream/promises";
+import { finished } from "node:stream/promises";
 import { promisify } from "node:util";
 import {
   brotliCompress,
@@ -13,6 +13,7 @@ import {
   constants,
   createBrotliCompress,
 } from "node:zlib";
+import { inThreadPool } from "@meshwork/base";
 
 export interface Packer {
   compress(bytes: Uint8Array): Promise<Buffer>;
@@ -45,16 +46,32 @@ const expanding = (maxBytes: number) => ({
   maxOutputLength: Math.max(1, maxBytes),
 });
 
-/**
- * Compresses and hashes in the thread pool of Node.js, so that packing a large archive object does not delay appends.
- */
+/** Compresses and hashes in the thread pool of Node.js, and leaves some of its threads to the logs. */
 export const THREAD_PACKER: Packer = {
-  compress: (bytes) => promisify(brotliCompress)(bytes, compressing(bytes)),
-  compressAll: (pieces) =>
-    pipeline(pieces, createBrotliCompress(compressing({ length: PIECE_BYTES })), collect<Buffer>),
-  expand: (bytes, maxBytes) => promisify(brotliDecompress)(bytes, expanding(maxBytes)),
-  sha256: async (bytes) => Buffer.from(await subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>)),
+  compress: (bytes) => inThreadPool(() => promisify(brotliCompress)(bytes, compressing(bytes))),
+  compressAll: compressPieces,
+  expand: (bytes, maxBytes) => inThreadPool(() => promisify(brotliDecompress)(bytes, expanding(maxBytes))),
+  sha256: async (bytes) =>
+    Buffer.from(await inThreadPool(() => subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>))),
 };
+
+/** Occupies a thread only while it compresses a piece, because the next piece may be a long time in coming. */
+async function compressPieces(pieces: AsyncIterable<Uint8Array>): Promise<Buffer[]> {
+  const brotli = createBrotliCompress(compressing({ length: PIECE_BYTES }));
+  const packed: Buffer[] = [];
+  const ended = finished(brotli.on("data", (piece: Buffer) => packed.push(piece)));
+  ended.catch(() => {});
+  // A failure of Brotli rejects `ended`, and may never call the callback of the write.
+  const write = (piece: Uint8Array) => Promise.race([ended, new Promise((resolve) => brotli.write(piece, resolve))]);
+  try {
+    for await (const piece of pieces) await inThreadPool(() => write(piece));
+    brotli.end();
+    await ended;
+    return packed;
+  } finally {
+    brotli.destroy();
+  }
+}
 
 /**
  * Compresses and hashes on the calling thread. Simulated nodes use this packer, because their virtual clock cannot wait

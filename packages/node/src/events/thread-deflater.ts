@@ -5,7 +5,7 @@
  */
 import { promisify } from "node:util";
 import { deflateRaw, type ZlibOptions } from "node:zlib";
-import { inThreadPool } from "@meshwork/base/system";
+import { inThreadPool } from "@meshwork/base";
 import type { Deflater } from "@meshwork/replicator";
 
 /** Handing a frame to another thread takes the JavaScript thread about as long as compressing 16 KiB. */

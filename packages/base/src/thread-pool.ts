@@ -4,7 +4,7 @@
  *
  * The limit applies to the whole process, as the pool does. Each caller has to limit how much work it queues here.
  */
-import { Semaphore } from "../semaphore.js";
+import { Semaphore } from "./semaphore.js";
 
 const THREADS = new Semaphore(2);
 

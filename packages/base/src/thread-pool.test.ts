@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { allSettled } from "../promises.js";
+import { allSettled } from "./promises.js";
 import { inThreadPool } from "./thread-pool.js";
 
 test("at most two computations run at a time, and one that fails makes room for the next", async () => {
