@@ -6,10 +6,12 @@ import { setMaxListeners } from "node:events";
 import { Stream } from "node:stream";
 import { inspect, types } from "node:util";
 import { isThenable, MeshError } from "@meshwork/base";
+import { JsonWriter, type Replacer } from "./json-writer.js";
 
 const MAX_SHOWN_CHARS = 120;
 const EMPTY = new Uint8Array(0);
 const encoder = new TextEncoder();
+const EMPTY_OBJECT = encoder.encode("{}");
 
 /** Formats a value for an error message as it would appear in source code, cut to 120 characters. */
 export function describe(value: unknown): string {
@@ -62,7 +64,7 @@ export function asError(thrown: unknown): Error {
 function isErrorLike(thrown: unknown): thrown is Error {
   try {
     const { message, name, stack } = thrown as { message?: unknown; name?: unknown; stack?: unknown };
-    return [message, name, stack].every((field) => typeof field === "string");
+    return typeof message === "string" && typeof name === "string" && typeof stack === "string";
   } catch {
     return false;
   }
@@ -76,10 +78,24 @@ function isErrorLike(thrown: unknown): thrown is Error {
 export function toBody(value: unknown): Uint8Array | string {
   const bytes = toBytes(value);
   if (bytes !== undefined) return bytes;
+  const json = borrowedJson(value);
+  return typeof json === "string" ? json : json.slice();
+}
+
+/** This is exported so that tests can compare the writer with `JSON.stringify`. */
+export const REPLACER: Replacer = {
+  replace: withContent,
+  keeps: (part) => !isThenable(part) && !isErrorLike(part) && !(part instanceof Stream),
+};
+const jsonWriter = new JsonWriter(REPLACER);
+
+/** Like `toBody` for a value that becomes JSON, but the next call of either function overwrites the returned bytes. */
+export function borrowedJson(value: unknown): Uint8Array | string {
   try {
-    const text = JSON.stringify(value, withContent);
-    if (text === undefined || (text === "{}" && hasMembers(value as object))) throw new TypeError("it has no fields");
-    return encoder.encode(text);
+    const json = jsonWriter.write(value);
+    if (json !== undefined && (json.length !== 2 || json[0] !== EMPTY_OBJECT[0])) return json;
+    if (json === undefined || hasMembers(value as object)) throw new TypeError("it has no fields");
+    return EMPTY_OBJECT;
   } catch (error) {
     const why = textOf(error).split("\n")[0];
     return `${describe(value)}; expected text, bytes or a value that JSON can express (${why})`;
