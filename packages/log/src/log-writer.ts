@@ -8,15 +8,8 @@
  * Each `Log` owns one instance. At most `MAX_WAITING_BYTES` wait in its queue, which `close` drains.
  */
 import { invariant, MeshError } from "@meshwork/base";
-import {
-  type Batch,
-  countIn,
-  HEAD_BYTES,
-  MAX_BATCH_BYTES,
-  MAX_EVENT_BYTES,
-  type PackedEvents,
-  sizeIn,
-} from "./batches/batch.js";
+import { type Batch, HEAD_BYTES, MAX_BATCH_BYTES, MAX_EVENT_BYTES } from "./batches/batch.js";
+import { countIn, type PackedEvents, sizeIn } from "./batches/event-packer.js";
 import { BatchAdmission, type MayGrow } from "./files/batch-admission.js";
 import { Arrivals, CommitQueue, type Queued } from "./files/commit-queue.js";
 import type { LogFiles } from "./files/log-files.js";
@@ -91,6 +84,8 @@ class OwnItem implements Queued {
 
   done(error: unknown = this.#withdrawnBy): void {
     invariant(this.n > 0 || error !== undefined, "an append succeeds only after its events have been written");
+    // If readers may see events before they are stored, a slow reader can still be using their memory.
+    if (this.staysUntilStored && !(this.events instanceof Uint8Array)) this.events.release();
     this.#appended(error, this.incarnation, this.n);
   }
 }
@@ -157,8 +152,13 @@ export class LogWriter {
       return void done(new MeshError("MESH_E_BODY_TOO_LARGE", why), "", 0);
     }
     if (this.isClosed) return void done(this.#closed(), "", 0);
-    if (this.#turns.isTaken) this.#addAfterTurn(events, staysUntilStored, done, series);
-    else this.#queue.add(new OwnItem(events, staysUntilStored, done, series));
+    if (this.#turns.isTaken) return void this.#addAfterTurn(events, staysUntilStored, done, series);
+    this.#queue.add(new OwnItem(events, staysUntilStored, done, series));
+    if (!(events instanceof Uint8Array)) this.#own.sealAhead(this.#waitingEvents());
+  }
+
+  *#waitingEvents(): Generator<Uint8Array | PackedEvents> {
+    for (const item of this.#queue.waiting) if (item instanceof OwnItem) yield item.events;
   }
 
   #addAfterTurn(...[events, staysUntilStored, done, series]: Parameters<LogWriter["add"]>): void {
@@ -171,7 +171,7 @@ export class LogWriter {
       // Wait for the appends that are already queued, so that their events are numbered first.
       await this.#storeOwn([]);
       if (this.#files.rescue.hidesEvents) await this.#files.rescue.attempt(true);
-      const batches = this.#own.next([...events]);
+      const batches = this.#own.next(events);
       const final = batches.at(-1)!;
       try {
         await send(batches);

@@ -16,7 +16,8 @@
  */
 
 import type { MeshError } from "@meshwork/base";
-import { type Batch, type PackedEvents, writerOf } from "./batches/batch.js";
+import { type Batch, writerOf } from "./batches/batch.js";
+import type { PackedEvents } from "./batches/event-packer.js";
 import type { MayGrow } from "./files/batch-admission.js";
 import { sequenceOf } from "./files/file-names.js";
 import { type HistoryOptions, type LogArchive, readHistory } from "./files/history.js";

@@ -3,36 +3,36 @@
  * is used twice.
  *
  * 1. A batch continues the numbers of the previous batch of its incarnation.
- * 2. No event gets a number while earlier numbers are being written.
+ * 2. No event gets a number while earlier numbers are being written. Batches that are sealed ahead are only a guess,
+ *    which nobody sees unless `next` confirms it.
  *
  * Each `Log` owns one instance.
  */
 import { invariant } from "@meshwork/base";
-import { isLabelled, likelyKeyOf } from "@meshwork/protocol";
 import {
   BATCH_BYTES,
+  BATCH_KEYS,
   type Batch,
   type BatchHead,
-  countIn,
-  encodeBatch,
+  type Draft,
+  draftOf,
   NO_HASH,
-  type PackedEvents,
+  sealBatch,
   signAgain,
-  sizeIn,
+  storedBytes,
   writerOf,
 } from "./batches/batch.js";
+import { countIn, type OwnEvents, type PackedEvents, unpack } from "./batches/event-packer.js";
+import { hashKeyOfEvent } from "./indexes/key-hashes.js";
 import type { LogOptions } from "./open-log.js";
 import type { End, Position } from "./positions/position.js";
 import { MAX_NUMBER } from "./positions/position-text.js";
 
 /**
- * The maximum number of keys in one batch. A reader with a key filter gets whole batches, because a signature covers a
- * whole batch. A write with many keys is therefore split into small batches, so that the reader gets fewer unwanted
- * events.
+ * `PackedEvents` normally become batches of their own. If they are fewer than this, they share batches with the other
+ * events of their write, because a signature would cost more than copying them.
  */
-const MAX_KEYS = 12;
-
-type Events = Uint8Array | PackedEvents;
+const FEW_EVENTS = 12;
 
 /** This process's incarnation, with the number of its last stored event and the hash of its last stored batch. */
 type Run = Pick<BatchHead, "incarnation" | "origin" | "last" | "hash">;
@@ -48,6 +48,8 @@ export class OwnBatches {
    */
   #writtenLast = 0;
   #run: Run | undefined;
+  /** Like `#run`, but including the batches that are being written. */
+  #numbered: Run | undefined;
   /**
    * For each branch of this node's log, the last event that a keeper has. If this node has lost its disk, it continues
    * numbering after these events.
@@ -61,20 +63,60 @@ export class OwnBatches {
   }
 
   /** Returns the batches of these events. Call `stored` or `failed` before the next call. */
-  next(events: Events[]): Batch[] {
-    const { topic, id, sign, now, randomIncarnation } = this.#options;
-    this.#run ??= this.#newRun(randomIncarnation());
-    const { incarnation, origin } = this.#run;
-    let { last, hash: before } = this.#run;
-    invariant(before === NO_HASH || last === this.#writtenLast, "a batch continues the numbers of the previous one");
+  next(events: readonly OwnEvents[]): Batch[] {
+    this.#run ??= this.#newRun(this.#options.randomIncarnation());
+    const { last, hash } = this.#run;
+    invariant(hash === NO_HASH || last === this.#writtenLast, "a batch continues the numbers of the previous one");
     this.#writtenLast = last + events.reduce((sum, each) => sum + countIn(each), 0);
+    const batches: Batch[] = [];
+    const loose: Uint8Array[] = [];
+    const previous = () => batches.at(-1) ?? this.#run!;
+    const sealLoose = () => {
+      for (const batch of this.#seal(groupsOf(loose.splice(0)).map(draftOf), previous())) batches.push(batch);
+    };
+    for (const part of events) {
+      if (part instanceof Uint8Array) loose.push(part);
+      else if (!hasOwnBatches(part)) loose.push(...unpack(part));
+      else {
+        sealLoose();
+        batches.push(...this.#sealPacked(part, previous()));
+      }
+    }
+    sealLoose();
+    const final = previous();
+    // Copy the fields, because the batch itself would keep its events in memory.
+    this.#numbered = { incarnation: final.incarnation, origin: final.origin, last: final.last, hash: final.hash };
+    return batches;
+  }
+
+  /**
+   * Hashes and signs waiting events now, so that this work overlaps with the disk's work on earlier events. `waiting`
+   * lists the events that `next` will get, in their order. If that turns out to be wrong, for example because a write
+   * fails, `next` seals the events again.
+   */
+  sealAhead(waiting: Iterable<OwnEvents>): void {
+    let previous = this.#run && this.#numbered;
+    for (const events of waiting) {
+      // The batches of other events are unknown until their write begins, and so is the hash that follows them.
+      if (previous === undefined || !hasOwnBatches(events)) return;
+      previous = this.#sealPacked(events, previous).at(-1);
+    }
+  }
+
+  /** The hash of `previous` covers its incarnation and its numbers, so comparing the hash is enough. */
+  #sealPacked(events: PackedEvents, previous: Run): readonly Batch[] {
+    if (events.sealed?.[0]?.before !== previous.hash) events.sealed = this.#seal(events.drafts, previous);
+    return events.sealed!;
+  }
+
+  /** Turns the drafts into the batches that follow the batch `previous`. */
+  #seal(drafts: readonly Draft[], previous: Run): Batch[] {
+    const { topic, id, sign, now } = this.#options;
+    const { incarnation, origin } = previous;
+    let { last, hash: before } = previous;
     const timeMs = Math.min(Math.max(0, Math.floor(now())), MAX_NUMBER);
-    return groupsOf(events).map((group) => {
-      const batch = encodeBatch(
-        topic,
-        { id, incarnation, origin, first: last + 1, timeMs, before, events: group },
-        sign,
-      );
+    return drafts.map((draft) => {
+      const batch = sealBatch(topic, draft, { id, incarnation, origin, first: last + 1, timeMs, before }, sign);
       last = batch.last;
       before = batch.hash;
       return batch;
@@ -147,29 +189,29 @@ export class OwnBatches {
   }
 }
 
+const hasOwnBatches = (events: OwnEvents): events is PackedEvents =>
+  !(events instanceof Uint8Array) && events.count >= FEW_EVENTS;
+
 /**
  * Splits events into groups of consecutive events, one group for each batch.
  *
- * A group has at most `MAX_KEYS` keys. All events without a key together count as one key. Events that are passed as
- * `PackedEvents` never have a key.
+ * A group has at most `BATCH_KEYS` keys, which are told apart by their hashes.
  *
  * A group is also limited to `BATCH_BYTES`, which is about how much data a network stream sends ahead of its reader.
  * The whole next batch can therefore arrive while the reader processes the current batch.
  */
-function groupsOf(events: readonly Events[]): readonly (readonly Events[])[] {
-  const hasLabels =
-    events.length > MAX_KEYS && events.some((event) => event instanceof Uint8Array && isLabelled(event));
-  const groups: Events[][] = [];
-  let keys = new Set<string | undefined>();
+function groupsOf(events: readonly Uint8Array[]): Uint8Array[][] {
+  const groups: Uint8Array[][] = [];
+  let keys: (number | undefined)[] = [];
   let bytes = Number.POSITIVE_INFINITY;
   for (const event of events) {
-    const key = hasLabels && event instanceof Uint8Array ? likelyKeyOf(event) : undefined;
-    bytes += sizeIn(event);
-    const isFull = bytes > BATCH_BYTES || (hasLabels && keys.add(key).size > MAX_KEYS);
-    if (isFull) {
+    const key = events.length > BATCH_KEYS ? hashKeyOfEvent(event, 0, event.length) : undefined;
+    if (!keys.includes(key)) keys.push(key);
+    bytes += storedBytes(event);
+    if (bytes > BATCH_BYTES || keys.length > BATCH_KEYS) {
       groups.push([]);
-      keys = new Set([key]);
-      bytes = sizeIn(event);
+      keys = [key];
+      bytes = storedBytes(event);
     }
     groups.at(-1)!.push(event);
   }

@@ -124,7 +124,7 @@ async function report(context: CommandContext, { node, mesh, topic, flags }: Tar
 
 /**
  * Returns the `labels` option of `appendAll`, which sets each event's key and expiry. The option is omitted if neither
- * is given, because `appendAll` is many times faster without it.
+ * is given, because `appendAll` is faster without it.
  */
 function labelsOf({ key, expires: expiresMs }: EventFlags): Pick<AppendAllOptions, "labels"> {
   return key === undefined && expiresMs === undefined ? {} : { labels: () => ({ key, expiresMs }) };

@@ -137,3 +137,61 @@ test("an error of the stream reaches the program only if all earlier events are 
     mesh.machine("office").drive.setFull(true);
     await expect(office.appendAll("visits", sensor())).rejects.toThrow("the first 0 events are stored");
   }));
+
+const largeEvents = (count: number) => Array<Buffer>(count).fill(Buffer.alloc(10_000));
+
+test.each([
+  ["a full member", {}, 4],
+  ["a leaf", { leaf: {} }, 2],
+])("%s takes one window of events before the call returns", (_, options, mebibytes) =>
+  VirtualMesh.test(async (mesh) => {
+    const till = mesh.start("till", options);
+    const list = largeEvents(500);
+    const call = till.appendAll("visits", list);
+    list.length = 0;
+    expect(((await call) * 10_000) / 2 ** 20).toBeCloseTo(mebibytes, 0);
+  }),
+);
+
+test("each event is stored with the same bytes as by append", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["*"] });
+    vi.spyOn(office.host.tracing, "headers").mockReturnValue({ traceparent: "00-1-2-01" });
+    const values = ["tea", "é\ud800", { item: "tea" }, 7, null, Buffer.from("e3915c0f7ad826b4ff", "hex")];
+    const labelled = [{ key: "a/b" }, { key: "köln" }, { headers: {} }, { headers: { mqtt: "1", traceparent: "own" } }];
+    const all = [undefined, {}, ...labelled].flatMap((labels) => values.map((value) => ({ value, labels })));
+    all.push({ value: "x".repeat(140_000), labels: { key: "large" } });
+    const storedIn = async (topic: string) => {
+      const events: string[] = [];
+      for await (const { event } of office.events.topic(topic).ownEvents(all.length))
+        events.push(Buffer.from(event).toString("latin1"));
+      return events;
+    };
+    // In a topic with the name of a dead-letter topic, each event with labels gets a flag.
+    for (const suffix of ["", ".checks.failed"]) {
+      let at = 0;
+      const labels = () => all[at++]!.labels!;
+      await office.appendAll(
+        `many${suffix}`,
+        all.map(({ value }) => value),
+        { labels },
+      );
+      await Promise.all(all.map(({ value, labels }) => office.append(`single${suffix}`, value, labels)));
+      expect(await storedIn(`many${suffix}`)).toEqual(await storedIn(`single${suffix}`));
+      expect(await storedIn(`many${suffix}`)).toHaveLength(all.length);
+    }
+  }));
+
+test("events with many keys reach the keeper unchanged, although the call fills its window several times", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    const till = mesh.start("till", { leaf: {}, compression: "off" });
+    const padding = "x".repeat(2_000);
+    const sales = Array.from({ length: 3_000 }, (_, n) => ({ n, padding }));
+    const labels = (sale: unknown) => ({ key: `till/${(sale as { n: number }).n % 100}` });
+    expect(await till.appendAll("visits", sales, { copies: 1, labels })).toBe(sales.length);
+    const numbers: number[] = [];
+    for await (const { json } of office.read<{ n: number }>("visits", { live: false, key: "till/7" }))
+      numbers.push(json().n);
+    expect(numbers).toEqual(Array.from({ length: 30 }, (_, at) => 7 + 100 * at));
+  }));

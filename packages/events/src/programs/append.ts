@@ -1,6 +1,6 @@
 /** A program's `append`: checks the arguments, encodes the event, and hands it to the topic. */
 import type { Appended, Series } from "@meshwork/log";
-import { encodeEvent } from "@meshwork/protocol";
+import { type EventLabels, encodeLabelled } from "@meshwork/protocol";
 import type { AppendHooks } from "@meshwork/replicator";
 import type { AppendOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
@@ -10,6 +10,7 @@ import { checkedCopies, checkedLabels, eventBody, reportUnknown } from "../value
 
 const OPTIONS = ["mesh", "copies", "timeoutMs", "key", "headers", "expiresMs"];
 const DEFAULT_COPIES = checkedCopies();
+const NO_LABELS: EventLabels = {};
 
 /** Throws if an argument is not valid. Every later error goes to `done`. */
 export function appendValue(
@@ -33,13 +34,26 @@ export function appendValue(
   );
 }
 
-/**
- * Returns the bytes that a log stores for a program's event. The trace context is included only if the event has a key,
- * headers or an expiry.
- */
+/** Returns the bytes that a log stores for a program's event. */
 export function encodeValue(host: EventsHost, value: unknown, options: AppendOptions | undefined): Uint8Array {
   const body = eventBody(value);
-  const labels = options === undefined ? {} : checkedLabels(host.clock, options);
-  if (Object.values(labels).every((label) => label === undefined)) return encodeEvent({ body });
-  return encodeEvent({ ...labels, headers: { ...host.tracing.headers(), ...labels.headers }, body });
+  return encodeLabelled(body, storedLabels(host, options, host.tracing) ?? NO_LABELS);
+}
+
+/**
+ * Checks the key, the headers and the expiry that a program has chosen, and adds the trace context to them. Returns
+ * undefined if the program has chosen none of them. Such an event is stored without the trace context.
+ */
+export function storedLabels(
+  { clock }: EventsHost,
+  options: AppendOptions | undefined,
+  tracing: Pick<EventsHost["tracing"], "headers">,
+): EventLabels | undefined {
+  if (options === undefined) return undefined;
+  const labels = checkedLabels(clock, options);
+  const { key, headers, expiresAtMs } = labels;
+  if (key === undefined && headers === undefined && expiresAtMs === undefined) return undefined;
+  // Fast path: V8 takes microseconds to make and read an object that begins with a spread and then gets more fields.
+  if (headers === undefined) return { key, headers: tracing.headers(), expiresAtMs };
+  return Object.assign(labels, { headers: { ...tracing.headers(), ...headers } });
 }

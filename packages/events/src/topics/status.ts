@@ -148,8 +148,8 @@ export async function ownLogEnd(
   const reportFor = (log?: Log) => asked === LOG_END.withReport && reportOf(log, writerOf(host.self.id));
   if (replica === undefined) return { nowMs, position: "", ...reportFor() };
   const { log, replicator } = replica;
-  // Flush first, so that the position includes all events from before `nowMs`. An event gets its timestamp when its
-  // write begins, but enters the position only when the write has ended.
+  // Flush first, so that the position includes all events from before `nowMs`. An event gets its timestamp before
+  // it is written, but enters the position only when the write has ended.
   await log.flush();
   await log.integrity.countLosses();
   if (!log.isEndKnown) throw new MeshError("MESH_E_DATA_DIR", `the disk cannot read the end of the log of ${key}`);

@@ -1,5 +1,4 @@
 /** Checks what programs pass to `append`, `read` and `table`. An error names the value and what is expected instead. */
-import { isAnyArrayBuffer } from "node:util/types";
 import { DecodeError, MeshError } from "@meshwork/base";
 import { MAX_EVENT_BYTES, Position, positionFromText } from "@meshwork/log";
 import {
@@ -14,7 +13,7 @@ import {
 } from "@meshwork/protocol";
 import type { AppendOptions } from "../api/types.js";
 import type { EventsHost, HostClock } from "../host.js";
-import { describe, toBody } from "./user-values.js";
+import { borrowedJson, describe, toBytes } from "./user-values.js";
 
 const COPIES_MS = 10_000;
 const MAX_COPIES = 3;
@@ -101,18 +100,23 @@ export function checkedTimeout(timeoutMs: number | null | undefined): number | u
 }
 
 /**
- * Converts a value to an event's body. If the program passes bytes, they are copied, because the program could modify
- * them before the write has finished.
+ * Converts a value to an event's body. The bytes are a copy, because the program could modify its own bytes before the
+ * write has finished. `Buffer.from` is a cheap way to copy, because Node.js allocates small Buffers from a shared pool.
  */
 export function eventBody(value: unknown): Uint8Array {
-  const body = toBody(value);
+  return checkedSize(Buffer.from(typeof value === "string" ? value : borrowedBody(value)));
+}
+
+/** Like `eventBody`, but without a copy. The caller must copy the bytes before it runs any code of the program. */
+export function borrowedBody(value: unknown): Uint8Array {
+  const body = toBytes(value) ?? borrowedJson(value);
   if (typeof body === "string") throw new MeshError("MESH_E_BAD_ARGUMENT", `the event is ${body}`);
-  if (body.length > MAX_EVENT_BYTES) {
-    throw new MeshError("MESH_E_BODY_TOO_LARGE", `an event of ${body.length} bytes, at most ${MAX_EVENT_BYTES}`);
-  }
-  // Copy only bytes that the program passed in. A body that was just encoded from another value needs no copy.
-  // `Buffer.from` is a cheap way to copy, because Node.js allocates small Buffers from a shared pool.
-  return ArrayBuffer.isView(value) || isAnyArrayBuffer(value) ? Buffer.from(body) : body;
+  return checkedSize(body);
+}
+
+export function checkedSize(event: Uint8Array): Uint8Array {
+  if (event.length <= MAX_EVENT_BYTES) return event;
+  throw new MeshError("MESH_E_BODY_TOO_LARGE", `an event of ${event.length} bytes, at most ${MAX_EVENT_BYTES}`);
 }
 
 /** Parses the option `after`, which is one position or the marks of several writers. */

@@ -36,6 +36,12 @@ export const MAX_EVENT_BYTES = 1024 * 1024;
 export const HEAD_BYTES = 170;
 /** The maximum total size of a batch's events. Only a batch with a single event can be larger. */
 export const BATCH_BYTES = 128 * 1024;
+/**
+ * The maximum number of keys in one batch of this node. All events without a key together count as one key. A reader
+ * with a key filter gets whole batches, because a signature covers a whole batch. A write with many keys is therefore
+ * split into small batches, so that the reader gets fewer unwanted events.
+ */
+export const BATCH_KEYS = 12;
 export const LENGTH_BYTES = 4;
 export const MAX_BATCH_BYTES = HEAD_BYTES + LENGTH_BYTES + MAX_EVENT_BYTES;
 
@@ -80,32 +86,46 @@ export interface Batch extends BatchHead {
   readonly skipped?: number;
 }
 
-/** Many events in the format of a batch: each event is prefixed with its length. */
-export interface PackedEvents {
-  readonly bytes: Uint8Array;
+/** The fields of a batch's header that its writer chooses. */
+export type NewHead = Omit<BatchHead, "writer" | "last" | "hash">;
+export type NewBatch = NewHead & { readonly events: readonly Uint8Array[] };
+type Sign = (message: Uint8Array) => Uint8Array;
+
+/** The events of a future batch. `bytes` has the batch's full length, but the header is not written yet. */
+export interface Draft {
+  readonly bytes: Buffer;
   readonly count: number;
 }
-
-export type NewBatch = Omit<BatchHead, "writer" | "last" | "hash"> & {
-  readonly events: readonly (Uint8Array | PackedEvents)[];
-};
 
 export const writerOf = (id: string): string => id.slice(0, 2 * WRITER_BYTES);
 
 /** Returns the number of bytes that an event adds to a batch. */
 export const storedBytes = (event: Uint8Array): number => LENGTH_BYTES + event.length;
 
-const isPacked = (part: Uint8Array | PackedEvents): part is PackedEvents => !(part instanceof Uint8Array);
-export const countIn = (part: Uint8Array | PackedEvents): number => (isPacked(part) ? part.count : 1);
-export const sizeIn = (part: Uint8Array | PackedEvents): number =>
-  isPacked(part) ? part.bytes.length : storedBytes(part);
+/** Reads the length that precedes an event in a valid batch. Unlike `readUInt32BE`, it does not check the offset. */
+export const lengthAt = (bytes: Uint8Array, at: number): number =>
+  ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0;
+
+/** Copies the events into a new draft. */
+export function draftOf(events: readonly Uint8Array[]): Draft {
+  const bytes = Buffer.allocUnsafeSlow(events.reduce((sum, event) => sum + storedBytes(event), HEAD_BYTES));
+  let at = HEAD_BYTES;
+  for (const event of events) {
+    bytes.writeUInt32BE(event.length, at);
+    bytes.set(event, at + LENGTH_BYTES);
+    at += storedBytes(event);
+  }
+  return { bytes, count: events.length };
+}
 
 /** Encodes and signs a batch. `sign` is called with the bytes that `signatureInput` returns. */
-export function encodeBatch(topic: string, batch: NewBatch, sign: (message: Uint8Array) => Uint8Array): Batch {
-  const { events, origin, id, incarnation, first, timeMs, before } = batch;
-  const bytes = Buffer.allocUnsafeSlow(events.reduce((sum, part) => sum + sizeIn(part), HEAD_BYTES));
-  const count = events.reduce((sum, part) => sum + countIn(part), 0);
-  BATCH_MARKER.copy(bytes);
+export const encodeBatch = (topic: string, batch: NewBatch, sign: Sign): Batch =>
+  sealBatch(topic, draftOf(batch.events), batch, sign);
+
+/** Writes the header, the hash and the signature into the draft. The batch shares its memory with the draft. */
+export function sealBatch(topic: string, { bytes, count }: Draft, head: NewHead, sign: Sign): Batch {
+  const { origin, id, incarnation, first, timeMs, before } = head;
+  bytes.set(BATCH_MARKER);
   bytes.writeUInt32BE(bytes.length, AT.length);
   bytes.write(before, AT.before, "hex");
   bytes.write(id, AT.id, "hex");
@@ -115,15 +135,6 @@ export function encodeBatch(topic: string, batch: NewBatch, sign: (message: Uint
   bytes.writeUIntBE(first, AT.first, 6);
   bytes.writeUInt32BE(count, AT.first + 6);
   bytes.writeUIntBE(timeMs, AT.first + 10, 6);
-  let at = HEAD_BYTES;
-  for (const part of events) {
-    if (isPacked(part)) bytes.set(part.bytes, at);
-    else {
-      bytes.writeUInt32BE(part.length, at);
-      bytes.set(part, at + LENGTH_BYTES);
-    }
-    at += sizeIn(part);
-  }
   const hash = hashOf(bytes);
   bytes.write(hash, AT.hash, "hex");
   bytes.set(sign(signatureInput(topic, bytes)), AT.signature);
@@ -131,7 +142,7 @@ export function encodeBatch(topic: string, batch: NewBatch, sign: (message: Uint
 }
 
 /** Returns a copy of the batch with a new signature. A writer uses it to repair a signature that its disk damaged. */
-export function signAgain(topic: string, { bytes }: Batch, sign: (message: Uint8Array) => Uint8Array): Batch {
+export function signAgain(topic: string, { bytes }: Batch, sign: Sign): Batch {
   const copy = Buffer.from(bytes);
   copy.set(sign(signatureInput(topic, copy)), AT.signature);
   return decodeBatch(copy);

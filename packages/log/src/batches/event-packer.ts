@@ -1,58 +1,167 @@
 /**
- * Packs many events into one buffer in the format of a batch, so that no object has to be kept for each event.
+ * Writes events straight into the memory of their future batches, so that an event needs no object and no further copy.
+ * One buffer holds one batch, or several small batches if the events have many keys.
  *
- * Each call of `appendAll` has its own packer, which holds at most `PACKED_BYTES`.
+ * Each `BulkAppend` has its own packer, which fills one buffer at a time, and keeps at most `MAX_FREE_BUFFERS` more.
  */
-import { LENGTH_BYTES, type PackedEvents } from "./batch.js";
+import { type EventLabels, encodeInPlace, encodeLabelled, isLabelled, sizeInPlace } from "@meshwork/protocol";
+import {
+  BATCH_BYTES,
+  BATCH_KEYS,
+  type Batch,
+  type Draft,
+  HEAD_BYTES,
+  LENGTH_BYTES,
+  lengthAt,
+  storedBytes,
+} from "./batch.js";
 
-export const PACKED_BYTES = 128 * 1024;
+const BUFFER_BYTES = HEAD_BYTES + BATCH_BYTES;
 /** One UTF-16 code unit of a string takes at most this many bytes in UTF-8. */
 const CHARACTER_BYTES = 3;
+const GROWTH = 8;
+/**
+ * If the events fill no more of a buffer than this, as with a slow stream, the packer passes on a copy. A view would
+ * keep the whole buffer in memory, because a log caches its last write up to this size.
+ */
+const MAX_COPIED_BYTES = 64 * 1024;
+/** Without the reuse of buffers, V8 would run a full garbage collection after every few megabytes of events. */
+const MAX_FREE_BUFFERS = 16;
+const NO_LABELS: EventLabels = {};
+
+/** Consecutive events in the drafts of their batches. The log writes the headers into the drafts. */
+export interface PackedEvents {
+  readonly drafts: readonly Draft[];
+  readonly count: number;
+  /** The size of all drafts. */
+  readonly byteCount: number;
+  /** The batches that the log has made of the drafts. */
+  sealed?: readonly Batch[];
+  /** Lets the packer overwrite the drafts. The log calls this once, when all readers get the events from the file. */
+  readonly release: () => void;
+}
+
+/** What a log appends in one call: one encoded event, or many. */
+export type OwnEvents = Uint8Array | PackedEvents;
+
+export const countIn = (events: OwnEvents): number => (events instanceof Uint8Array ? 1 : events.count);
+export const sizeIn = (events: OwnEvents): number =>
+  events instanceof Uint8Array ? storedBytes(events) : events.byteCount;
+
+/** Returns a view of each event. */
+export function unpack({ drafts }: PackedEvents): Uint8Array[] {
+  const events: Uint8Array[] = [];
+  for (const { bytes } of drafts)
+    for (let at = HEAD_BYTES; at < bytes.length; at += storedBytes(events.at(-1)!))
+      events.push(bytes.subarray(at + LENGTH_BYTES, at + LENGTH_BYTES + lengthAt(bytes, at)));
+  return events;
+}
 
 export class EventPacker {
-  #bytes = Buffer.allocUnsafeSlow(PACKED_BYTES);
-  #length = 0;
-  #count = 0;
+  readonly #onPacked: (events: PackedEvents) => void;
+  /** The buffer grows to `BUFFER_BYTES`, so that a few events need little memory. */
+  #buffer: Buffer = Buffer.alloc(0);
+  #usedBytes = 0;
+  readonly #free: Buffer[] = [];
+  /** For each draft in the buffer, the offset at which it begins and the number of its events. */
+  #drafts: { readonly from: number; count: number }[] = [];
+  /** The keys in the last draft. */
+  #keys: (string | undefined)[] = [];
 
-  get count(): number {
-    return this.#count;
+  /** `onPacked` gets the events of each full buffer, and the remaining events when `flush` is called. */
+  constructor(onPacked: (events: PackedEvents) => void) {
+    this.#onPacked = onPacked;
   }
 
   /**
-   * Adds an event and returns a view of its packed bytes. After `remove`, the next event overwrites these bytes.
-   * Returns undefined if there is no room; call `take` and then add the event again.
+   * Copies an event into the buffer. The result is the same as that of `encodeLabelled`. Returns false and adds nothing
+   * if the event may be too large for a buffer. Such an event must be appended on its own, after a `flush`.
    */
-  add(event: string | Uint8Array): Uint8Array | undefined {
-    const from = this.#length + LENGTH_BYTES;
-    const isString = typeof event === "string";
-    if (from + event.length * (isString ? CHARACTER_BYTES : 1) > this.#bytes.length) return undefined;
-    const length = isString ? this.#bytes.write(event, from) : event.length;
-    if (!isString) this.#bytes.set(event, from);
-    this.#bytes.writeUInt32BE(length, this.#length);
-    this.#length = from + length;
-    this.#count++;
-    return this.#bytes.subarray(from, this.#length);
+  add(body: string | Uint8Array, labels?: EventLabels): boolean {
+    // A string needs no check for the marker of labels, because the marker is not valid UTF-8.
+    if (typeof body === "string")
+      return labels === undefined ? this.#addText(body) : this.#addLabelled(Buffer.from(body), labels);
+    if (labels === undefined && !isLabelled(body)) return this.#addEncoded(body, undefined);
+    return this.#addLabelled(body, labels ?? NO_LABELS);
   }
 
-  /** Removes the event that was added last. `event` is the view that `add` returned for it. */
-  remove(event: Uint8Array): void {
-    this.#length -= LENGTH_BYTES + event.length;
-    this.#count--;
+  #addText(text: string): boolean {
+    const buffer = this.#bufferFor(CHARACTER_BYTES * text.length, undefined);
+    if (buffer !== undefined) this.#added(buffer, buffer.write(text, this.#usedBytes + LENGTH_BYTES));
+    return buffer !== undefined;
   }
 
-  take(): PackedEvents {
-    const used = this.#bytes.subarray(0, this.#length);
-    // If the events fill only a small part of the buffer, as with a slow stream, return a copy. A view would keep the
-    // whole buffer in memory.
-    const isFew = used.length < PACKED_BYTES / 8;
-    const taken = { bytes: isFew ? Buffer.from(used) : used, count: this.#count };
-    if (!isFew) this.#bytes = Buffer.allocUnsafeSlow(PACKED_BYTES);
-    this.#length = 0;
-    this.#count = 0;
-    return taken;
+  #addEncoded(event: Uint8Array, key: string | undefined): boolean {
+    const buffer = this.#bufferFor(event.length, key);
+    if (buffer === undefined) return false;
+    buffer.set(event, this.#usedBytes + LENGTH_BYTES);
+    this.#added(buffer, event.length);
+    return true;
+  }
+
+  #addLabelled(body: Uint8Array, labels: EventLabels): boolean {
+    const length = sizeInPlace(body, labels);
+    if (length === undefined) return this.#addEncoded(encodeLabelled(body, labels), labels.key);
+    const buffer = this.#bufferFor(length, labels.key);
+    if (buffer === undefined) return false;
+    encodeInPlace(buffer, this.#usedBytes + LENGTH_BYTES, body, labels);
+    this.#added(buffer, length);
+    return true;
+  }
+
+  /**
+   * Makes room for an event of up to `length` bytes at the end of the last draft, and begins a new draft or a new buffer
+   * if necessary. Returns undefined if no buffer has that much room.
+   */
+  #bufferFor(length: number, key: string | undefined): Buffer | undefined {
+    if (LENGTH_BYTES + length > BATCH_BYTES) return undefined;
+    let isNewKey = !this.#keys.includes(key);
+    let beginsDraft = this.#keys.length === 0 || (isNewKey && this.#keys.length === BATCH_KEYS);
+    if (this.#usedBytes + (beginsDraft ? HEAD_BYTES : 0) + LENGTH_BYTES + length > BUFFER_BYTES) {
+      this.flush();
+      isNewKey = beginsDraft = true;
+    }
+    if (beginsDraft) {
+      this.#drafts.push({ from: this.#usedBytes, count: 0 });
+      this.#usedBytes += HEAD_BYTES;
+      this.#keys = [];
+    }
+    if (isNewKey) this.#keys.push(key);
+    const neededBytes = this.#usedBytes + LENGTH_BYTES + length;
+    if (neededBytes > this.#buffer.length) {
+      const smaller = this.#buffer;
+      this.#buffer = Buffer.allocUnsafe(Math.min(BUFFER_BYTES, GROWTH * neededBytes));
+      this.#buffer.set(smaller);
+    }
+    return this.#buffer;
+  }
+
+  /** Completes the event of `length` bytes that has just been written. */
+  #added(buffer: Buffer, length: number): void {
+    const at = this.#usedBytes;
+    buffer[at] = length >>> 24;
+    buffer[at + 1] = length >>> 16;
+    buffer[at + 2] = length >>> 8;
+    buffer[at + 3] = length;
+    this.#usedBytes = at + LENGTH_BYTES + length;
+    this.#drafts[this.#drafts.length - 1]!.count++;
+  }
+
+  /** Passes the events that are in the buffer to `onPacked`. */
+  flush(): void {
+    const [places, byteCount] = [this.#drafts, this.#usedBytes];
+    if (places.length === 0) return;
+    const buffer = this.#buffer;
+    const isCopied = byteCount <= MAX_COPIED_BYTES;
+    const bytes = isCopied ? Buffer.from(buffer.subarray(0, byteCount)) : buffer.subarray(0, byteCount);
+    if (!isCopied) this.#buffer = this.#free.pop() ?? Buffer.allocUnsafeSlow(BUFFER_BYTES);
+    const release = () => {
+      if (!isCopied && this.#free.length < MAX_FREE_BUFFERS) this.#free.push(buffer);
+    };
+    this.#drafts = [];
+    this.#keys = [];
+    this.#usedBytes = 0;
+    const drafts = places.map(({ from, count }, at) => ({ bytes: bytes.subarray(from, places[at + 1]?.from), count }));
+    this.#onPacked({ drafts, count: drafts.reduce((sum, { count }) => sum + count, 0), byteCount, release });
   }
 }
-
-/** Whether an event may be too large even for an empty packer. Such an event must be appended on its own. */
-export const isLarge = (event: string | Uint8Array): boolean =>
-  event.length * (typeof event === "string" ? CHARACTER_BYTES : 1) + LENGTH_BYTES > PACKED_BYTES;

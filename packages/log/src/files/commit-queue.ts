@@ -63,6 +63,11 @@ export class CommitQueue<T extends Queued> {
     this.#options = options;
   }
 
+  /** The items that no write has taken yet, in their order. */
+  get waiting(): readonly T[] {
+    return this.#waiting;
+  }
+
   add(item: T): void {
     const { maxWaitingBytes } = this.#options;
     if (this.#waitingBytes + item.bytes > maxWaitingBytes) {

@@ -5,10 +5,9 @@
  * lists the writers and keys in each block. With 300 writers and keys in each block, the index is about a twentieth of
  * the file's size.
  */
-import { likelyKeyOf } from "@meshwork/protocol";
-import { type Batch, labelledEventsOf } from "../batches/batch.js";
+import { type Batch, HEAD_BYTES, LENGTH_BYTES, lengthAt } from "../batches/batch.js";
 import { type Block, type Blocks, extentOf, type FileIndex } from "./file-index.js";
-import { addKeyHashes, encodeHashes } from "./key-hashes.js";
+import { encodeHashes, hashKeyOfEvent } from "./key-hashes.js";
 import { AuthorList, SpanList } from "./spans.js";
 
 /**
@@ -76,14 +75,15 @@ export class IndexBuilder {
     this.#open = new OpenBlock(this.end);
   }
 
-  #addKeys(batch: Batch): void {
+  #addKeys({ bytes }: Batch): void {
     const { keys } = this.#open;
     if (keys === undefined) return;
-    let previous: string | undefined;
-    for (const event of labelledEventsOf(batch)) {
-      const key = likelyKeyOf(event);
-      if (key !== undefined && key !== previous) addKeyHashes(key, keys);
-      previous = key;
+    for (let end = HEAD_BYTES; end < bytes.length; ) {
+      const from = end + LENGTH_BYTES;
+      end = from + lengthAt(bytes, end);
+      const hash = hashKeyOfEvent(bytes, from, end, keys);
+      if (hash === undefined) continue;
+      keys.add(hash);
       if (keys.size <= LEAST_HASHES + this.#blockBytes / BYTES_PER_HASH) continue;
       this.#open.keys = undefined;
       return;

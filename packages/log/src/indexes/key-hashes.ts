@@ -2,6 +2,7 @@
  * An index stores keys only as hashes. It holds the hash of each key and the hashes of the key's prefixes, so it also
  * serves filters such as `berlin/#`. The hashes are stored in files, so the hash function must never change.
  */
+import { isLabelled, likelyKeyOf, likelyKeyOffset } from "@meshwork/protocol";
 
 /**
  * Slashes divide a key into levels. Besides the whole key, the index hashes each prefix of the key that has at most
@@ -9,6 +10,7 @@
  */
 const MAX_LEVELS = 4;
 const SLASH = "/".charCodeAt(0);
+const MAX_ASCII = 0x7f;
 /** These two numbers define FNV-1a. */
 const [OFFSET_BASIS, PRIME] = [0x811c9dc5, 0x01000193];
 
@@ -25,8 +27,26 @@ function hashKey(key: string, beginnings?: Set<number>): number {
   return finish(state);
 }
 
-export function addKeyHashes(key: string, hashes: Set<number>): void {
-  hashes.add(hashKey(key, hashes));
+/**
+ * Returns the hash of the key of the event that lies between the offsets `from` and `end`, or undefined if the event
+ * has no key. The hashes of the key's prefixes are added to `beginnings`.
+ */
+export function hashKeyOfEvent(bytes: Uint8Array, from: number, end: number, beginnings?: Set<number>) {
+  if (!isLabelled(bytes, from, end)) return undefined;
+  // Fast path: the bytes of an ASCII key are its character codes, so the key need not become a string.
+  const lengthAt = likelyKeyOffset(bytes, from, end);
+  if (lengthAt >= 0) {
+    const keyEnd = lengthAt + 1 + bytes[lengthAt]!;
+    let state = OFFSET_BASIS | 0;
+    let at = lengthAt + 1;
+    for (let levels = 0; at < keyEnd && bytes[at]! <= MAX_ASCII; at++) {
+      if (bytes[at] === SLASH && ++levels <= MAX_LEVELS) beginnings?.add(finish(state));
+      state = Math.imul(state ^ bytes[at]!, PRIME);
+    }
+    if (at === keyEnd) return finish(state);
+  }
+  const key = likelyKeyOf(bytes.subarray(from, end));
+  return key === undefined ? undefined : hashKey(key, beginnings);
 }
 
 /**

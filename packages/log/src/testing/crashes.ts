@@ -3,7 +3,9 @@
  * the writer's writes fail, and its disk is sometimes restored from an old backup. In the end, the reader must have
  * each confirmed event exactly once.
  */
+import { encodeEvent } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
+import { EventPacker } from "../batches/event-packer.js";
 import type { Log } from "../log.js";
 import { positionFromText, positionToText } from "../positions/position-text.js";
 import { SimulatedDisk } from "./simulated-disk.js";
@@ -46,10 +48,38 @@ export async function runCrashes(seed: number): Promise<CrashReport> {
     disks.office = disks.office.crash();
   }
 
+  const newTexts = (count: number) =>
+    Array.from({ length: count }, () => `event ${++values} ${"x".repeat(random.int(300))}`);
+
   async function append(till: Log): Promise<void> {
-    const texts = Array.from({ length: random.length(12) }, () => `event ${++values} ${"x".repeat(random.int(300))}`);
+    if (random.chance(0.25)) return appendPacked(till);
+    const texts = newTexts(random.length(12));
     const results = await Promise.allSettled(texts.map((text) => till.append(Buffer.from(text))));
     for (const [index, { status }] of results.entries()) if (status === "fulfilled") confirmed.add(texts[index]!);
+  }
+
+  /** Appends packed events with many keys. The log seals the later ones while it writes the earlier ones. */
+  async function appendPacked(till: Log): Promise<void> {
+    const appends: Promise<void>[] = [];
+    for (let left = 3; left > 0; left--) {
+      const events = newTexts(random.intBetween(8, 24)).map((text) => ({ text, labels: { key: `${random.int(40)}` } }));
+      const stored = events.map(
+        ({ text, labels }) => `${Buffer.from(encodeEvent({ ...labels, body: Buffer.from(text) }))}`,
+      );
+      const append = new Promise<void>((resolve) => {
+        const packer = new EventPacker((packed) =>
+          till.add(packed, random.chance(0.5), (error) => {
+            if (error === undefined) for (const text of stored) confirmed.add(text);
+            resolve();
+          }),
+        );
+        for (const { text, labels } of events) packer.add(text, labels);
+        packer.flush();
+      });
+      appends.push(append);
+      for (let turns = random.int(6); turns > 0; turns--) await undefined;
+    }
+    await Promise.all(appends);
   }
 
   async function readAll(office: Log): Promise<void> {

@@ -19,9 +19,9 @@ import {
   uint,
 } from "../wire/fields.js";
 import { sourceField } from "./derived-event.js";
-import type { LabelledEvent } from "./event-labels.js";
+import type { EventLabels, LabelledEvent } from "./event-labels.js";
 import { isKey, MAX_KEY_BYTES } from "./keys.js";
-import { quickDecode, quickEncode, quickKey } from "./quick-event.js";
+import { allocate, quickDecode, quickKey, quickKeyOffset, quickSize, quickWrite } from "./quick-event.js";
 
 export const EVENT_LIMITS = { headers: 64, headerNameBytes: 256, headerBytes: 8_192 } as const;
 const MAX_MESSAGE_BYTES = 2 * 1024 * 1024;
@@ -65,15 +65,38 @@ const EVENT = new Message({
  * happens to begin with `MARKER`, the event is stored like an event with labels.
  */
 export function encodeEvent(event: LabelledEvent): Uint8Array {
-  const { body, key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor } = event;
-  if ((isOfProgram ?? appendedFor) !== undefined) return encodeByTable(event);
-  const isPlain = (key ?? headers ?? expiresAtMs ?? changedAtMs ?? source) === undefined;
+  return encodeLabelled(event.body, event);
+}
+
+/** Like `encodeEvent`, for a caller that has the body and the labels in separate objects. */
+export function encodeLabelled(body: Uint8Array | undefined, labels: EventLabels): Uint8Array {
+  const { key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor } = labels;
+  const isPlain = (key ?? headers ?? expiresAtMs ?? changedAtMs ?? source ?? isOfProgram ?? appendedFor) === undefined;
   if (isPlain && body !== undefined && !isLabelled(body)) return body;
-  return quickEncode(MARKER, event) ?? encodeByTable(event);
+  const size = sizeInPlace(body, labels);
+  if (size === undefined) return encodeByTable({ ...labels, body });
+  const bytes = allocate(size);
+  encodeInPlace(bytes, 0, body, labels);
+  return bytes;
 }
 
 /**
- * The general encoder, which handles every event. It is exported so that tests can compare it with `quickEncode`, a
+ * Returns the number of bytes that `encodeInPlace` writes. Returns undefined if the labels are unusual, so that only
+ * `encodeLabelled` can encode them.
+ */
+export function sizeInPlace(body: Uint8Array | undefined, labels: EventLabels): number | undefined {
+  const size = quickSize(body, labels);
+  return size === undefined ? undefined : MARKER.length + size;
+}
+
+/** Writes an event with labels into `bytes` at the offset `at`. `sizeInPlace` must have returned a size for it. */
+export function encodeInPlace(bytes: Uint8Array, at: number, body: Uint8Array | undefined, labels: EventLabels): void {
+  for (let index = 0; index < MARKER.length; index++) bytes[at + index] = MARKER[index]!;
+  quickWrite(bytes, at + MARKER.length, body, labels);
+}
+
+/**
+ * The general encoder, which handles every event. It is exported so that tests can compare it with `quickWrite`, a
  * faster encoder that handles only common events.
  */
 export function encodeByTable(event: LabelledEvent): Uint8Array {
@@ -103,9 +126,10 @@ export function decodeByTable(bytes: Uint8Array): LabelledEvent {
   }
 }
 
-export function isLabelled(bytes: Uint8Array): boolean {
-  if (bytes[0] !== MARKER[0] || bytes.length < MARKER.length) return false;
-  for (let at = 1; at < MARKER.length; at++) if (bytes[at] !== MARKER[at]) return false;
+/** Whether the event begins with `MARKER`. The event lies between the offsets `from` and `end`. */
+export function isLabelled(bytes: Uint8Array, from = 0, end: number = bytes.length): boolean {
+  if (end - from < MARKER.length) return false;
+  for (let at = 0; at < MARKER.length; at++) if (bytes[from + at] !== MARKER[at]) return false;
   return true;
 }
 
@@ -121,6 +145,14 @@ export const writerOfId = (id: string): string => id.slice(0, id.indexOf("/"));
  */
 export const likelyKeyOf = (bytes: Uint8Array): string | undefined =>
   isLabelled(bytes) ? (quickKey(bytes, MARKER.length) ?? decodeEvent(bytes).key) : undefined;
+
+/**
+ * Finds the key of the event with labels that lies between the offsets `from` and `end`, without creating a string.
+ * Returns the offset of the byte that holds the key's length, after which the key follows. Returns -1 if only
+ * `likelyKeyOf` can tell the key.
+ */
+export const likelyKeyOffset = (bytes: Uint8Array, from: number, end: number): number =>
+  quickKeyOffset(bytes, from + MARKER.length, end);
 
 /** Returns the key of an encoded event, or undefined if the event has no key. */
 export const keyOf = (bytes: Uint8Array): string | undefined =>

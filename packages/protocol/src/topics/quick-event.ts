@@ -3,7 +3,7 @@
  * which the key and the headers are short ASCII strings. All other events are left to the general codec in
  * labelled-event.ts. Both codecs produce the same bytes, but the general codec takes five times as long.
  */
-import type { LabelledEvent } from "./event-labels.js";
+import type { EventLabels, LabelledEvent } from "./event-labels.js";
 import { isKey } from "./keys.js";
 
 /**
@@ -25,6 +25,7 @@ const TAG = {
  */
 const MAX_TEXT = 250;
 const MAX_HEADERS = 8;
+const NO_NAMES: readonly string[] = [];
 const CHUNK = 0x80;
 const UTF8 = new TextDecoder("utf-8", { fatal: false, ignoreBOM: true });
 /**
@@ -38,7 +39,7 @@ let pool = new Uint8Array(0);
 let pooled = 0;
 
 /** Takes small buffers from a pool, because a separate allocation takes longer than encoding a short event. */
-function allocate(size: number): Uint8Array {
+export function allocate(size: number): Uint8Array {
   if (size > MAX_POOLED_BYTES) return new Uint8Array(size);
   if (pooled + size > pool.length) {
     pool = new Uint8Array(POOL_BYTES);
@@ -77,29 +78,41 @@ function writeText(to: Uint8Array, at: number, tag: number, text: string): numbe
   return end;
 }
 
-/** Encodes an event. Returns undefined if the event needs the slower, general encoder in labelled-event.ts. */
-export function quickEncode(marker: Uint8Array, event: LabelledEvent): Uint8Array | undefined {
-  const { body, key, headers = {}, expiresAtMs, changedAtMs, source } = event;
-  if (source !== undefined || (key !== undefined && !isShortAscii(key))) return undefined;
-  let size = marker.length;
+const namesOf = (headers: EventLabels["headers"]): readonly string[] =>
+  headers === undefined ? NO_NAMES : Object.keys(headers);
+
+const isQuickTime = (time: number | undefined): boolean =>
+  time === undefined || (Number.isSafeInteger(time) && time >= 0);
+
+/**
+ * Returns the number of bytes that `quickWrite` writes. Returns undefined if the event needs the slower, general
+ * encoder in labelled-event.ts.
+ */
+export function quickSize(body: Uint8Array | undefined, labels: EventLabels): number | undefined {
+  const { key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor } = labels;
+  if ((source ?? isOfProgram ?? appendedFor) !== undefined) return undefined;
+  if ((key !== undefined && !isShortAscii(key)) || !isQuickTime(expiresAtMs) || !isQuickTime(changedAtMs))
+    return undefined;
+  let size = 0;
   if (body !== undefined) size += 1 + varintSize(body.length) + body.length;
   if (key !== undefined) size += textSize(key);
-  const names = Object.keys(headers);
+  const names = namesOf(headers);
   if (names.length > MAX_HEADERS) return undefined;
   for (const name of names) {
-    const value = headers[name]!;
+    const value = headers![name]!;
     if (name === "" || value === "" || !isShortAscii(name) || !isShortAscii(value)) return undefined;
     const inner = textSize(name) + textSize(value);
     size += 1 + varintSize(inner) + inner;
   }
-  for (const time of [expiresAtMs, changedAtMs]) {
-    if (time === undefined) continue;
-    if (!Number.isSafeInteger(time) || time < 0) return undefined;
-    size += 1 + varintSize(time);
-  }
-  const bytes = allocate(size);
-  bytes.set(marker);
-  let at = marker.length;
+  if (expiresAtMs !== undefined) size += 1 + varintSize(expiresAtMs);
+  if (changedAtMs !== undefined) size += 1 + varintSize(changedAtMs);
+  return size;
+}
+
+/** Writes the fields of an event for which `quickSize` has returned a size, beginning at the offset `from`. */
+export function quickWrite(bytes: Uint8Array, from: number, body: Uint8Array | undefined, labels: EventLabels): void {
+  const { key, headers, expiresAtMs, changedAtMs } = labels;
+  let at = from;
   if (body !== undefined) {
     bytes[at] = TAG.body;
     at = writeVarint(bytes, at + 1, body.length);
@@ -107,8 +120,8 @@ export function quickEncode(marker: Uint8Array, event: LabelledEvent): Uint8Arra
     at += body.length;
   }
   if (key !== undefined) at = writeText(bytes, at, TAG.key, key);
-  for (const name of names) {
-    const value = headers[name]!;
+  for (const name of namesOf(headers)) {
+    const value = headers![name]!;
     bytes[at] = TAG.header;
     at = writeVarint(bytes, at + 1, textSize(name) + textSize(value));
     at = writeText(bytes, at, TAG.name, name);
@@ -122,7 +135,28 @@ export function quickEncode(marker: Uint8Array, event: LabelledEvent): Uint8Arra
     bytes[at] = TAG.changedAtMs;
     writeVarint(bytes, at + 1, changedAtMs);
   }
-  return bytes;
+}
+
+/**
+ * Finds the key among the fields between the offsets `from` and `end`. Returns the offset of the byte that holds the
+ * key's length, after which the key follows. Returns -1 unless the key has fewer than 128 bytes, and comes first or
+ * right after the body.
+ */
+export function quickKeyOffset(bytes: Uint8Array, from: number, end: number): number {
+  let at = from;
+  if (bytes[at] === TAG.body) {
+    let length = 0;
+    // Three bytes are enough for the length of any event.
+    for (let shift = 0, byte = CHUNK; byte >= CHUNK; shift += 7) {
+      if (shift > 14 || ++at >= end) return -1;
+      byte = bytes[at]!;
+      length |= (byte & (CHUNK - 1)) << shift;
+    }
+    at += 1 + length;
+  }
+  if (at + 2 > end || bytes[at] !== TAG.key) return -1;
+  const length = bytes[at + 1]!;
+  return length < CHUNK && at + 2 + length <= end ? at + 1 : -1;
 }
 
 /** Caches the last string of each length, because successive events mostly repeat their keys and headers. */

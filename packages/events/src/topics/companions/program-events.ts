@@ -43,7 +43,7 @@ export class ProgramEvents {
   /**
    * Like `Topic.append`, but guards companion topics against appends by programs. Such an append is either refused, or
    * its event is flagged so that it cannot be mistaken for an event that meshwork itself has written. `PackedEvents`
-   * need no flag, because they lack the key or headers that meshwork's own events have.
+   * are not flagged, so an event with labels must not be packed if its topic `mayBeCompanion`.
    */
   append(topic: Topic, events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
     const { key } = topic;

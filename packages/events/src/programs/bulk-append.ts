@@ -1,0 +1,146 @@
+/**
+ * Appends many events to one topic in order, without a promise or a callback for each event. `appendAll` is built on it,
+ * and so can be any other source of many events:
+ *
+ *     for (const { body, labels } of records) {
+ *       bulk.add(body, labels);
+ *       if (bulk.mustWait) await bulk.wait();
+ *     }
+ *     await bulk.end();
+ *
+ * 1. After a failure, exactly the first n events are stored, and the error reports n.
+ * 2. A caller that obeys `mustWait` has at most one window of bytes waiting for the disk or for keepers.
+ *
+ * The caller owns the instance, and ends it with `end`.
+ */
+import { MeshError } from "@meshwork/base";
+import { countIn, EventPacker, type OwnEvents, type Series, sizeIn } from "@meshwork/log";
+import { type EventLabels, encodeLabelled, isLabelled } from "@meshwork/protocol";
+import type { Appending } from "@meshwork/replicator";
+import type { Topic } from "../topics/topic.js";
+import type { Topics } from "../topics/topics.js";
+import { checkedSize } from "../values/arguments.js";
+
+/**
+ * The caller has to wait while a window of bytes is waiting for the disk or for keepers' confirmations. A larger window
+ * is no faster. A leaf and a machine with little memory use the small window, which still holds two writes.
+ */
+const WINDOW_BYTES = 4 * 1024 * 1024;
+const SMALL_WINDOW_BYTES = 2 * 1024 * 1024;
+/** The pool `diskQueue` is smaller than this on a machine with less than 1 GiB of memory. */
+const SMALL_QUEUE_BYTES = 32 * 1024 * 1024;
+
+export class BulkAppend implements Series {
+  /** The first error of the appends. Once it is set, the log writes no further event of this instance. */
+  error: unknown;
+  onFailed = (_error: unknown) => {};
+  readonly #topics: Topics;
+  readonly #topic: Topic;
+  readonly #how: Appending;
+  readonly #windowBytes: number;
+  readonly #packer = new EventPacker((events) => this.#send(events));
+  #waitingBytes = 0;
+  #stored = 0;
+  /**
+   * Once the window has been full, the caller lets the event loop run after each buffer of events, so that the next
+   * write and the next push begin as soon as they can. A list that fits into the window is still taken in one piece.
+   */
+  #takesTurns = false;
+  #isTurnOver = false;
+  #changed = () => {};
+
+  constructor(topics: Topics, topic: Topic, { copies, timeoutMs }: Pick<Appending, "copies" | "timeoutMs">) {
+    this.#topics = topics;
+    this.#topic = topic;
+    const { leaf, shares } = topics.host;
+    const isSmall = leaf !== undefined || shares.pool("diskQueue").limits.total < SMALL_QUEUE_BYTES;
+    this.#windowBytes = isSmall ? SMALL_WINDOW_BYTES : WINDOW_BYTES;
+    // Push events to keepers only after they are stored locally. An error reports how many events were stored, and that
+    // number would be wrong if a keeper had further events.
+    this.#how = { copies, timeoutMs, series: this, hooks: { staysUntilStored: true } };
+  }
+
+  /**
+   * Adds an event, whose labels must be valid. The body is copied, so the caller may reuse its memory. Throws if the
+   * event is too large.
+   */
+  add(body: string | Uint8Array, labels?: EventLabels): void {
+    // In a topic that may hold meshwork's own records, `ProgramEvents` has to flag each event with labels.
+    const needsFlag =
+      this.#topic.mayBeCompanion && (labels !== undefined || (typeof body !== "string" && isLabelled(body)));
+    if (!needsFlag && this.#packer.add(body, labels)) return;
+    // Check the size here. If the log refused the event, it would also drop the earlier events that still wait for the
+    // disk.
+    const event = checkedSize(encodeLabelled(checkedSize(Buffer.from(body)), labels ?? {}));
+    this.flush();
+    this.#send(event);
+  }
+
+  /** Passes the events that have been added so far to the log. */
+  flush(): void {
+    this.#packer.flush();
+  }
+
+  #send(events: OwnEvents): void {
+    if (this.error !== undefined) return;
+    const [count, bytes] = [countIn(events), sizeIn(events)];
+    this.#waitingBytes += bytes;
+    this.#isTurnOver = this.#takesTurns && !(events instanceof Uint8Array);
+    this.#topics.programs.append(this.#topic, events, this.#how, this.#doneWith(count, bytes));
+  }
+
+  /** Returns the callback of an append. It must not refer to the events, which would then stay in memory. */
+  #doneWith(count: number, bytes: number) {
+    return (error: unknown, _: string, n: number): void => {
+      this.#waitingBytes -= bytes;
+      // `n` is the number of the last appended event. If it is positive, the events are on this node's disk. Count them
+      // as stored even if the wait for the keepers' confirmations has timed out, because they will still reach the
+      // keepers.
+      if (n > 0) this.#stored += count;
+      if (error !== undefined && this.error === undefined) {
+        this.error = error;
+        this.onFailed(error);
+      }
+      this.#changed();
+    };
+  }
+
+  #change(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#changed = resolve;
+    });
+  }
+
+  /** Whether the caller has to call `wait` before it adds another event. */
+  get mustWait(): boolean {
+    return this.#isTurnOver || this.#waitingBytes >= this.#windowBytes || this.error !== undefined;
+  }
+
+  /** Resolves when further events may be added. Rejects if an event could not be stored. */
+  async wait(): Promise<void> {
+    this.#takesTurns = true;
+    this.#isTurnOver = false;
+    if (this.#waitingBytes < this.#windowBytes)
+      await new Promise<void>((resolve) => this.#topics.host.clock.soon(resolve));
+    while (this.error === undefined && this.#waitingBytes >= this.#windowBytes) await this.#change();
+    if (this.error !== undefined) throw this.error;
+  }
+
+  /** Resolves with the number of events, when all of them are stored and confirmed. */
+  async end(): Promise<number> {
+    this.flush();
+    while (this.#waitingBytes > 0) await this.#change();
+    if (this.error !== undefined) throw this.withCount(this.error);
+    return this.#stored;
+  }
+
+  /** Adds the number of stored events to an error, so that the program knows where to resume. */
+  withCount(error: unknown): unknown {
+    if (!(error instanceof MeshError)) return error;
+    const stored = this.#stored;
+    return new MeshError(error.code, `${error.detail}; the first ${stored} events are stored`, {
+      cause: error,
+      stored,
+    });
+  }
+}
