@@ -61,10 +61,12 @@ export interface Plan {
   readonly keyShare: number;
   readonly hotShare: number;
   readonly largeShare: number;
+  /** Whether the lists of `appendAll` are so long, and have so many keys, that each becomes several batches. */
+  readonly hasLongLists: boolean;
   /** The number of events that one writer appends in a single burst. */
   readonly flood: number;
   /**
-   * The next five fields are the fractions of jobs that misbehave in each way. A slow job takes a long time, a flaky
+   * The next six fields are the fractions of jobs that misbehave in each way. A slow job takes a long time, a flaky
    * job fails now and then, and a broken job fails until the handler is fixed. A poison job crashes its process, and a
    * computing job blocks its process.
    */
@@ -78,9 +80,10 @@ export interface Plan {
 /** Draws a random plan. The fields of `changes` override the drawn values. */
 export function drawPlan(random: Random, seed: number, changes: Partial<Plan>): Plan {
   const drawn = draw(random, seed);
-  // A run with given faults or a given roster repeats a known schedule, so it gets damage only on request.
-  const damages = changes.faults === undefined && changes.roster === undefined ? drawn.damages : [];
-  let plan = { ...drawn, damages, ...changes };
+  // A run with given faults or a given roster repeats a known schedule, so it gets damage and long lists only on
+  // request.
+  const isKnown = changes.faults !== undefined || changes.roster !== undefined;
+  let plan = { ...drawn, ...(isKnown && { damages: [], hasLongLists: false }), ...changes };
   // The fault `lost-file` relies on another keeper's copy, which may be damaged. A flood makes each search of a disk slow.
   if (plan.damages.length > 0) plan = { ...plan, flood: 0, faults: plan.faults.filter((each) => each !== "lost-file") };
   if (plan.leaves === 0) return plan;
@@ -105,6 +108,7 @@ function draw(random: Random, seed: number): Plan {
     leaves: seed % 5 === 0 && seed % 4 !== 0 ? 1 + (seed % 3) : 0,
     compresses: seed % 5 === 1,
     damages: seed % 8 === 7 || seed % 32 === 3 ? DAMAGES.filter((_, at) => ((seed % 7) + 1) & (1 << at)) : [],
+    hasLongLists: seed % 3 === 1,
     hasRules: seed % 4 === 0,
     roster: seed % 4 !== 3 ? "none" : seed % 16 === 3 ? "apart" : "keepers",
     fileBytes,

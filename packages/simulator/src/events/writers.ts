@@ -9,6 +9,7 @@ import type { Workload } from "./stage.js";
 import { isKeeper, TOPICS, type World } from "./world.js";
 
 const KEYS = 6;
+const KEYS_OF_LONG_LISTS = 40;
 const TOO_LARGE_BYTES = 2 ** 20 + 1;
 /**
  * An event that is streamed to `appendAll` must be on the writer's disk within this time, even if no further event
@@ -58,14 +59,17 @@ export class Writers implements Workload {
       this.#flood = 0;
     } else if (plan.programs.includes("streams") && random.chance(0.3)) {
       const count = random.intBetween(1, 12);
-      this.#appendAll(node, random.chance(0.5) ? this.#list(node, count) : this.#stream(node, count));
+      if (!random.chance(0.5)) this.#appendAll(node, this.#stream(node, count));
+      else if (!plan.hasLongLists) this.#appendAll(node, this.#list(node, count));
+      // The log seals the second list before it has written the first one.
+      else for (let left = 2; left > 0; left--) this.#appendAll(node, this.#list(node, 12 + 2 * count));
     } else for (let left = random.length(8); left > 0; left--) this.#append(node);
   }
 
   #offer(writer: VirtualNode, isSmall = false): Sale {
     const { random, plan, nowMs } = this.#world;
     const serial = this.offered.length;
-    const key = random.chance(plan.hotShare) ? "hot" : `k${random.int(KEYS)}`;
+    const key = random.chance(plan.hotShare) ? "hot" : `k${random.int(plan.hasLongLists ? KEYS_OF_LONG_LISTS : KEYS)}`;
     const hasKey = random.chance(plan.keyShare);
     this.offered.push({
       serial,
@@ -133,8 +137,6 @@ export class Writers implements Workload {
       const { serial } = sale as Sale;
       serials.push(serial);
       const { key } = this.offered[serial]!;
-      // Return undefined for an event without a key. This exercises the separate code path in which `appendAll` packs
-      // such events together.
       return key === undefined ? undefined! : { key };
     };
     const told = (count: number, rest: Offered["outcome"]) => {
