@@ -21,7 +21,7 @@ import {
   writerOf,
 } from "@meshwork/log";
 import { askKeeper } from "./ask-keeper.js";
-import { addStored, Copies, type CopyGroup, endWait } from "./copies.js";
+import { addStored, Copies, type CopyGroup, endWait, type WantedCopies } from "./copies.js";
 import type { KeeperHas } from "./core-types.js";
 import type { Replication, ReplicatorOptions } from "./replication.js";
 
@@ -45,9 +45,7 @@ export interface AppendHooks {
   readonly staysUntilStored?: boolean | undefined;
 }
 
-export interface Appending {
-  readonly copies: number;
-  readonly timeoutMs: number;
+export interface Appending extends WantedCopies {
   readonly hooks?: AppendHooks | undefined;
   readonly series?: Series | undefined;
 }
@@ -164,14 +162,14 @@ export class Appender {
     await this.#makeSpace(timeoutMs);
   }
 
-  #store(events: Uint8Array | PackedEvents, { copies, timeoutMs, hooks, series }: Appending, done: Appended): void {
+  #store(events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
+    const { copies, hooks, series } = how;
     const { log, clock } = this.#options;
     // Fast path: most events come this way, and each further allocation per event would be measurable.
     if (copies === 0 && hooks === undefined) return void log.add(events, false, done, series);
     // Begin to wait for copies before the write, so that the confirmation request is sent together with the event. The
     // write's callback would be too late for that, because the event is pushed before the callback runs.
-    const group =
-      copies === 0 ? undefined : this.#copies.of(copies, timeoutMs, clock.nowMs(), (begun) => this.#awaitCopies(begun));
+    const group = copies === 0 ? undefined : this.#copies.of(how, clock.nowMs(), (begun) => this.#awaitCopies(begun));
     // Count the events now, so that the callbacks below need not refer to `events`. A reference would keep the events
     // in memory until their copies are confirmed.
     const count = countIn(events);

@@ -12,6 +12,16 @@ import { invariant } from "@meshwork/base";
 import type { EventName } from "@meshwork/log";
 import type { EventNames, Wait } from "./core-types.js";
 
+export interface WantedCopies {
+  readonly copies: number;
+  readonly timeoutMs: number;
+  /**
+   * If true, the timeout begins anew whenever the keepers confirm more of this node's events. A writer of many events
+   * needs this, because a slow connection can take any time to carry them.
+   */
+  readonly renewsTimeout?: boolean | undefined;
+}
+
 /**
  * A set of appends that share one wait for copies. They go to disk in the same write, and have the same `copies` and
  * timeout.
@@ -65,8 +75,9 @@ export class Copies {
    * Appends that share one wait for copies form a `CopyGroup`. Returns the `CopyGroup` for an event that is about to be
    * appended, and calls `begin` if that `CopyGroup` is new.
    */
-  of(count: number, timeoutMs: number, nowMs: number, begin: (group: CopyGroup) => void): CopyGroup {
-    const name = `${count} ${timeoutMs}`;
+  of(wanted: WantedCopies, nowMs: number, begin: (group: CopyGroup) => void): CopyGroup {
+    const { copies: count, timeoutMs, renewsTimeout = false } = wanted;
+    const name = `${count} ${timeoutMs} ${renewsTimeout}`;
     const known = this.#open.get(name);
     if (known !== undefined) {
       known.unnamed++;
@@ -78,6 +89,7 @@ export class Copies {
         count,
         of: () => (group.unnamed === 0 ? group.names : undefined),
         untilMs: nowMs + timeoutMs,
+        idleMs: renewsTimeout ? timeoutMs : undefined,
       },
       waiting: [],
       unnamed: 1,

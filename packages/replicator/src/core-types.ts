@@ -43,10 +43,16 @@ export interface EventNames extends EventName {
 /**
  * A condition that a program waits for, until `untilMs` at the latest. A `copies` wait lasts until `count` keepers have
  * the events that the program has appended. The function `of` returns the numbers of those events, or undefined until
- * they are written to this node's log.
+ * they are written to this node's log. If such a wait has `idleMs`, it ignores `untilMs`. It then fails only if a keeper
+ * that it needs has confirmed nothing for that long.
  */
 export type Wait = { readonly untilMs: number } & (
-  | { readonly kind: "copies"; readonly count: number; readonly of: () => EventNames | undefined }
+  | {
+      readonly kind: "copies";
+      readonly count: number;
+      readonly of: () => EventNames | undefined;
+      readonly idleMs?: number | undefined;
+    }
   /** Waits until some keeper has all events that this node has to push. */
   | { readonly kind: "handed-over" }
   /**

@@ -114,8 +114,8 @@ export class TopicCore {
     this.#record(event, nowMs);
     for (const view of this.#views.values()) this.#decide(view, nowMs);
     for (const wait of this.#waits.all.keys())
-      if (mayEnd(event, wait) || nowMs >= wait.untilMs) this.#answer(wait, nowMs);
-      else this.#isDue(wait.untilMs, nowMs);
+      if (mayEnd(event, wait) || nowMs >= this.#waits.deadlineOf(wait)) this.#answer(wait, nowMs);
+      else this.#isDue(this.#waits.deadlineOf(wait), nowMs);
     // A writer holds its events back from a keeper that is catching up, but a waiting program can force a push. Decide
     // this only after the loop above has removed the finished waits, so that a finished wait forces no push.
     for (const view of this.#views.values()) if (view.holdBack.isActive) this.#holdBack(view, nowMs);
@@ -399,7 +399,8 @@ export class TopicCore {
       (wait.kind === "handed-over" || wait.kind === "space") &&
       this.#views.size === 0 &&
       !this.#omits("answer-at-once");
-    if (met === undefined && !isHopeless && !this.#isDue(wait.untilMs, nowMs)) return;
+    if (met === undefined) this.#waits.renew(wait, nowMs);
+    if (met === undefined && !isHopeless && !this.#isDue(this.#waits.deadlineOf(wait), nowMs)) return;
     this.#waits.end(wait);
     this.#decisions.push({ kind: "answer", wait, isMet: met !== undefined, keeper: met?.keeper });
   }

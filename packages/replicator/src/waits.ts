@@ -2,6 +2,7 @@
  * The conditions that programs wait for. `TopicCore` owns one instance, and removes a wait when its condition is met,
  * when its time is over, or when the program gives up.
  */
+import { countOf } from "@meshwork/log";
 import type { CoreEvent, TopicCoreOptions, Wait } from "./core-types.js";
 import type { Need } from "./hold-back.js";
 import type { KeeperView } from "./keeper-view.js";
@@ -22,6 +23,13 @@ interface WaitedFor {
   hasAll(view: KeeperView): boolean;
 }
 
+/** What a wait with `idleMs` knows of the keepers' progress. */
+interface Progress {
+  untilMs: number;
+  /** For each keeper, the fewest events that it has lacked up to the wait's last event, and since when. */
+  readonly keepers: Map<string, { readonly lacking: number; readonly atMs: number }>;
+}
+
 export class Waits {
   /** Holds each wait with the time at which it began. */
   readonly all = new Map<Wait, number>();
@@ -31,6 +39,7 @@ export class Waits {
    * are numbered in the order in which they start, and `above` is the last number that was assigned before the wait.
    */
   readonly #pendingPulls = new Map<Wait, { readonly above: number; readonly keepers: Set<string> }>();
+  readonly #progress = new Map<Wait, Progress>();
   readonly #options: TopicCoreOptions;
   readonly #state: WaitedFor;
 
@@ -60,6 +69,37 @@ export class Waits {
   end(wait: Wait): void {
     this.all.delete(wait);
     this.#pendingPulls.delete(wait);
+    this.#progress.delete(wait);
+  }
+
+  deadlineOf(wait: Wait): number {
+    return this.#progress.get(wait)?.untilMs ?? wait.untilMs;
+  }
+
+  /**
+   * Postpones the deadline of a wait with `idleMs`, if enough keepers have come closer to the wait's events. Earlier
+   * events of this node count too, because they are sent first. A keeper that only repeats an answer gains no time.
+   */
+  renew(wait: Wait, nowMs: number): void {
+    if (wait.kind !== "copies" || wait.idleMs === undefined) return;
+    const progress: Progress = this.#progress.get(wait) ?? { untilMs: wait.untilMs, keepers: new Map() };
+    this.#progress.set(wait, progress);
+    const names = wait.of();
+    // No keeper can confirm events that still wait for this node's disk.
+    if (names === undefined) {
+      progress.untilMs = nowMs + wait.idleMs;
+      return;
+    }
+    const timesMs = [...this.#state.views.values()].map(({ keeper: { id }, has }) => {
+      const missing = has?.seen.missing(this.#options.self, names.incarnation, 1, names.n);
+      if (missing?.every(([, last]) => last < names.first)) return nowMs;
+      const lacking = missing === undefined ? Number.POSITIVE_INFINITY : countOf(missing);
+      if (lacking < (progress.keepers.get(id)?.lacking ?? Number.POSITIVE_INFINITY))
+        progress.keepers.set(id, { lacking, atMs: nowMs });
+      return progress.keepers.get(id)?.atMs ?? Number.MIN_SAFE_INTEGER;
+    });
+    const slowestMs = timesMs.sort((one, other) => other - one)[wait.count - 1];
+    if (slowestMs !== undefined) progress.untilMs = Math.max(progress.untilMs, slowestMs + wait.idleMs);
   }
 
   /** Records that the pull with this sequence number has succeeded. */

@@ -78,10 +78,15 @@ export interface AppendOptions {
   readonly expiresMs?: number | undefined;
 }
 
-export interface AppendAllOptions extends Pick<AppendOptions, "mesh" | "copies" | "timeoutMs"> {
+export interface AppendAllOptions extends Pick<AppendOptions, "mesh" | "copies"> {
   /**
-   * This function returns the key, the headers and the expiry of each event. Events without any of these are stored
-   * many times as fast. Default: none.
+   * How long the call waits for the next confirmation of `copies`. The time begins anew whenever the keepers confirm
+   * more of this node's events, so a slow connection causes no timeout. Default: 10,000.
+   */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * This function returns the key, the headers and the expiry of each event. Events with many different keys take
+   * longer to store, because the node signs a batch for every 12 keys. Default: none.
    */
   readonly labels?: ((event: unknown) => Pick<AppendOptions, "key" | "headers" | "expiresMs">) | undefined;
 }

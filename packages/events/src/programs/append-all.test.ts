@@ -138,7 +138,60 @@ test("an error of the stream reaches the program only if all earlier events are 
     await expect(office.appendAll("visits", sensor())).rejects.toThrow("the first 0 events are stored");
   }));
 
+/**
+ * Starts a writer whose connection to its keepers carries about 2 Mbit/s. A virtual stream has only one large message on
+ * its way at a time, so the latency limits its rate.
+ */
+async function behindSlowLine(mesh: VirtualMesh, ...names: string[]) {
+  const keepers = names.map((name) => mesh.start(name, { keep }));
+  const till = mesh.start("till", { compression: "off" });
+  await till.append("visits", "first", { copies: keepers.length });
+  for (const keeper of keepers) mesh.setLatency(till, keeper, 2_000);
+  return till;
+}
+
 const largeEvents = (count: number) => Array<Buffer>(count).fill(Buffer.alloc(10_000));
+
+test("a call does not time out on a slow line while the keeper goes on confirming", () =>
+  VirtualMesh.test(async (mesh) => {
+    const till = await behindSlowLine(mesh, "office");
+    const startMs = mesh.clock.nowMs();
+    expect(await till.appendAll("visits", largeEvents(600), { copies: 1 })).toBe(600);
+    expect(mesh.clock.nowMs() - startMs).toBeGreaterThan(20_000);
+  }));
+
+test("a call waits for an earlier backlog, whereas the timeout of one append stays a limit", () =>
+  VirtualMesh.test(async (mesh) => {
+    const till = await behindSlowLine(mesh, "office");
+    await till.appendAll("visits", largeEvents(400));
+    const one = failureOf(till.append("visits", "a", { copies: 1 }));
+    expect(await till.appendAll("visits", ["b"], { copies: 1 })).toBe(1);
+    expect((await one).code).toBe("MESH_E_TIMEOUT");
+  }));
+
+test.each([1, 2])("a call times out when one of its %i keepers stops confirming", (copies) =>
+  VirtualMesh.test(async (mesh) => {
+    const till = await behindSlowLine(mesh, ...["office", "cellar"].slice(0, copies));
+    const failure = failureOf(till.appendAll("visits", largeEvents(2_000), { copies }));
+    await mesh.sleep(12_000);
+    mesh.split("office");
+    const cutAtMs = mesh.clock.nowMs();
+    const { code, stored } = await failure;
+    expect(mesh.clock.nowMs() - cutAtMs).toBeGreaterThan(5_000);
+    expect(mesh.clock.nowMs() - cutAtMs).toBeLessThan(11_000);
+    expect([code, stored]).toEqual(["MESH_E_TIMEOUT", (await textsOnDisk(till)).length - 1]);
+  }),
+);
+
+test("a keeper that answers again and again without storing anything does not prolong a call", () =>
+  VirtualMesh.test(async (mesh) => {
+    const till = await behindSlowLine(mesh, "office");
+    mesh.setLatency(till, mesh.machine("office").node!, 10);
+    mesh.machine("office").drive.setFull(true);
+    const startMs = mesh.clock.nowMs();
+    expect(await failureOf(till.appendAll("visits", ["a"], { copies: 1 }))).toMatchObject({ stored: 1 });
+    expect(mesh.clock.nowMs() - startMs).toBeLessThan(11_000);
+  }));
 
 test.each([
   ["a full member", {}, 4],

@@ -57,7 +57,7 @@ export class BulkAppend implements Series {
     this.#windowBytes = isSmall ? SMALL_WINDOW_BYTES : WINDOW_BYTES;
     // Push events to keepers only after they are stored locally. An error reports how many events were stored, and that
     // number would be wrong if a keeper had further events.
-    this.#how = { copies, timeoutMs, series: this, hooks: { staysUntilStored: true } };
+    this.#how = { copies, timeoutMs, renewsTimeout: true, series: this, hooks: { staysUntilStored: true } };
   }
 
   /**
