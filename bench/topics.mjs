@@ -1,6 +1,6 @@
 /**
  * Compares stored topics with NATS JetStream and Redis at the same durability: each system confirms an event only when
- * it is on disk.
+ * it is on disk. `--rows one-copy` compares only one `append` with a copy at a time with JetStream, in 12 s.
  */
 import { startNode } from "meshwork";
 import { temporaryDirectory } from "../tests/kit/leftovers.mjs";
@@ -13,7 +13,10 @@ export const title = "Topics that keep their events, beside JetStream and Redis 
  * In each round, every compared setup runs for `seconds` seconds. One warm-up round comes first, and `rounds` measured
  * rounds follow.
  */
-export const options = { rounds: 5, seconds: 1 };
+export const options = { rounds: 5, seconds: 1, rows: "all" };
+export const optionTypes = {
+  rows: { expected: "all or one-copy", parse: (word) => (["all", "one-copy"].includes(word) ? word : undefined) },
+};
 
 const TOPIC = "sales";
 const BODY = Buffer.alloc(200, "x");
@@ -24,8 +27,9 @@ const IN_FLIGHT = [1, 64];
  */
 const BATCH_SIZES = [64, 32];
 const ARRIVALS = 200;
+const ONE_COPY = ["append, one copy, 1 in flight", "JetStream, 1 in flight"];
 
-export async function run({ log, options: { rounds, seconds } }) {
+export async function run({ log, options: { rounds, seconds, rows } }) {
   const hosts = new Hosts();
   const keeper = await hosts.node({ mesh: "bench", type: "keeper", keep: [TOPIC] });
   const node = await startNode({ mesh: "bench", type: "till", dataDir: temporaryDirectory(), seeds: [keeper.seed] });
@@ -38,12 +42,15 @@ export async function run({ log, options: { rounds, seconds } }) {
       "append, one copy": () => node.append(TOPIC, BODY, { copies: 1, timeoutMs: 60_000 }),
     };
     const stores = { ...appending, ...mapValues(contestants, (store) => () => store(BODY)) };
-    const rates = await compare(turnsOf(stores, batches, seconds), rounds);
+    const turns = turnsOf(stores, batches, seconds).filter(([label]) => rows === "all" || ONE_COPY.includes(label));
+    const rates = await compare(turns, rounds);
     const figures = { rates: mapValues(rates, (list) => Math.round(percentile(list, 0.5))) };
     figures.ratios = ratiosTo(rates, "JetStream");
-    const { perSecond, position } = await readAll(node);
-    figures.readPerSecond = perSecond;
-    figures.arrivalMs = await arrivals(node, position);
+    if (rows === "all") {
+      const { perSecond, position } = await readAll(node);
+      figures.readPerSecond = perSecond;
+      figures.arrivalMs = await arrivals(node, position);
+    }
     for (const [name, rate] of Object.entries(figures.rates)) log(`${name}: ${rate.toLocaleString("en")}/s`);
     return { figures, peers, checks: [], skipped, goals: goalsOf(figures) };
   } finally {
@@ -164,8 +171,10 @@ function goalsOf({ ratios, readPerSecond, arrivalMs }) {
   return [
     ...(one === undefined ? [] : [{ id: "one copy, one at a time ≥ 0.6 × JetStream", ok: one >= 0.6 }]),
     ...(many === undefined ? [] : [{ id: "one copy, 64 in flight ≥ 4 × JetStream", ok: many >= 4 }]),
-    { id: "read from a keeper ≥ 200,000/s", ok: readPerSecond >= 200_000 },
-    { id: "append to a reader at the keeper ≤ 3 ms (p50)", ok: arrivalMs.p50 <= 3 },
+    ...(readPerSecond === undefined ? [] : [{ id: "read from a keeper ≥ 200,000/s", ok: readPerSecond >= 200_000 }]),
+    ...(arrivalMs === undefined
+      ? []
+      : [{ id: "append to a reader at the keeper ≤ 3 ms (p50)", ok: arrivalMs.p50 <= 3 }]),
   ];
 }
 

@@ -6,8 +6,8 @@ import { temporaryDirectory } from "../../tests/kit/leftovers.mjs";
 
 const CARD_BYTES = 2 ** 30;
 const SECTOR_BYTES = 512;
-/** The field of `/sys/block/NAME/stat` that counts written sectors. */
-const WRITTEN_FIELD = 6;
+/** The fields of `/sys/block/NAME/stat` that count written sectors, and flushes of the device's cache. */
+const [WRITTEN_FIELD, FLUSHES_FIELD] = [6, 15];
 
 const run = (program, ...args) => execFileSync(program, args, { encoding: "utf8", stdio: "pipe" }).trim();
 
@@ -25,14 +25,14 @@ export function mountCard(mountOptions = "defaults") {
     return undefined;
   }
   const device = basename(run("findmnt", "-no", "SOURCE", directory));
+  const counter = (field) => Number(readFileSync(`/sys/block/${device}/stat`, "utf8").trim().split(/\s+/)[field]);
   return {
     directory,
     writtenBytes() {
       run("sync", "-f", directory);
-      return (
-        SECTOR_BYTES * Number(readFileSync(`/sys/block/${device}/stat`, "utf8").trim().split(/\s+/)[WRITTEN_FIELD])
-      );
+      return SECTOR_BYTES * counter(WRITTEN_FIELD);
     },
+    flushes: () => counter(FLUSHES_FIELD),
     unmount: () => void run("umount", "-l", directory),
   };
 }

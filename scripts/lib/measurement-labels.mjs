@@ -186,6 +186,7 @@ export const SECTIONS = {
       title: "Wear of an SD card",
       setup: "These figures are the bytes written to an ext4 device for each message of 200 bytes. The MQTT hub gets ten messages a second with QoS 0, and the leaf appends a reading every 10 s.",
       rows: [
+        ["a keeper that appends one event after another", "% B and %2 flushes", "eachAppend.bytes", "eachAppend.flushes"],
         ["a hub, for an ordinary message", "% B", "bytesEach.plain"],
         ["a hub, for a retained message", "% B", "bytesEach.retained"],
         ["a leaf that syncs each reading at once", "% B", "leafBytesEach.eachAppend"],
