@@ -1,5 +1,5 @@
 /** Tests that keepers of an earlier version and of the current version replicate a topic to each other. */
-import { rm } from "node:fs/promises";
+import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { COMMITS_WITH_TOPICS, hasCommit, hostOfCommit } from "../kit/earlier-version.mjs";
@@ -97,3 +97,24 @@ test.for(COMMITS_WITH_TOPICS)(
     expect(await office.call("listSites")).toContainEqual(expect.objectContaining({ id: till.id, state: "stopped" }));
   },
 );
+
+test.for(COMMITS_WITH_TOPICS)("commit %s continues a log in which a crash has left zeros", async (commit, { skip }) => {
+  if (!hasCommit(commit)) skip(`commit ${commit} is missing`);
+  const options = { mesh: "shop", type: "office", keep: [topic] };
+  const programs = [await hostOfCommit(commit), undefined];
+  const busy = await (await hosts.spawn()).start(options);
+  const texts = Array.from({ length: 50 }, (_, n) => `sale ${n}`);
+  for (const text of texts) await append(busy, text, 0);
+  await busy.host.kill();
+  const lastByte = async () => (await readFile(join(busy.dataDir, "topics/shop", topic, "0000000001.log"))).at(-1);
+  expect(await lastByte()).toBe(0);
+  for (const program of programs) {
+    const node = await (await hosts.spawn({}, undefined, program)).start({ ...options, dataDir: busy.dataDir });
+    texts.push(`sale ${texts.length}`);
+    await append(node, texts.at(-1)!, 0);
+    expect(await textsOf(node)).toEqual(texts.sort());
+    await node.close();
+    expect(await lastByte()).not.toBe(0);
+    expect(node.host.errors.join()).not.toMatch(/damage|lost/);
+  }
+});

@@ -10,6 +10,7 @@ import { LogFiles } from "./files/log-files.js";
 import type { LogFilesOptions } from "./files/options.js";
 import { ReadHandles } from "./files/read-handles.js";
 import { isNoInode, withSpareRoom } from "./files/spare-room.js";
+import { ZEROS_AFTER_WRITES } from "./files/zeros.js";
 import { IndexCache } from "./indexes/index-cache.js";
 import { Incarnations } from "./positions/incarnations.js";
 import { INCARNATION_BYTES } from "./positions/position-text.js";
@@ -51,6 +52,8 @@ export async function openLog(given: LogOptions): Promise<OpenLog> {
     verify: undefined,
     syncDeferred: undefined,
     maxFileBytes: MAX_FILE_BYTES,
+    wantsZeros: () => false,
+    zerosAfterWrites: ZEROS_AFTER_WRITES,
     indexBlockBytes: Math.min(INDEX_BLOCK_BYTES, (given.maxFileBytes ?? MAX_FILE_BYTES) / LEAST_BLOCKS),
     indexCache: new IndexCache(),
     now: Date.now,

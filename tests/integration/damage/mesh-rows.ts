@@ -1,10 +1,12 @@
 /** The rows of the table of damage for the files and objects that running nodes use. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { forgetWarnings } from "@meshwork/node/parts";
 import { vi } from "vitest";
 import { find, type Row } from "./row.js";
 import { type Answers, type Keeper, QUESTIONS, Shop } from "./shop.js";
+
+const BLOCK_BYTES = 4_096;
 
 type Question = keyof typeof QUESTIONS;
 
@@ -45,6 +47,15 @@ export const planted = (path: string, questions: Question, content = "left behin
     prepare: async (directory) => {
       mkdirSync(dirname(join(directory, path)), { recursive: true });
       writeFileSync(join(directory, path), content);
+    },
+  });
+
+/** A log file of a node that was killed while it was busy: zeros follow the batches, up to the end of a block. */
+export const withZeros = (path: string, questions: Question): Row =>
+  row(path, questions, {
+    prepare: async (directory) => {
+      const file = find(directory, path);
+      truncateSync(file, BLOCK_BYTES * (1 + Math.ceil(statSync(file).size / BLOCK_BYTES)));
     },
   });
 

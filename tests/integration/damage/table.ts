@@ -16,7 +16,7 @@ import { temporaryDirectory } from "../../kit/leftovers.mjs";
 import { canMount } from "../tiny-disk.js";
 import { FAULTS, type Fault } from "./faults.js";
 import * as files from "./file-rows.js";
-import { loseSales, marked, planted, row } from "./mesh-rows.js";
+import { loseSales, marked, planted, row, withZeros } from "./mesh-rows.js";
 import { find, type Row, search } from "./row.js";
 import { type Answers, type Large, recordShop } from "./shop.js";
 
@@ -33,6 +33,8 @@ export const TABLE: Record<string, readonly Row[] | string> = {
     row("office/topics/shop/mesh.sites/*.log", "sales"),
     row("truck/topics/shop/readings/*.log", "readings"),
     row("truck/topics/shop/unsent/*.log", "unsent", { isOnlyCopy: true }),
+    withZeros("office/topics/shop/prices/0*.log", "prices"),
+    { ...withZeros("truck/topics/shop/unsent/0*.log", "unsent"), isOnlyCopy: true },
   ],
   "log-bound": [row("office/ends/shop/sales.end", "sales"), row("truck/ends/shop/unsent.end", "unsent")],
   "log-sums": [row(`${SALES}/*.sums`, "sales")],

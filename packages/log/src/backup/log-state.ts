@@ -10,8 +10,8 @@
 import { type DiskFile, withFile } from "../disk/disk.js";
 import { logNames } from "../files/file-names.js";
 import { readFileHead } from "../files/log-file.js";
-import { endsWhole } from "../files/recovery.js";
 import { sumsOf } from "../files/signature-sums.js";
+import { wholeSizeOf } from "../files/written-size.js";
 import { Position } from "../positions/position.js";
 import type { CopyInMemory, FileCopy } from "./file-copy.js";
 import { memoryDisk } from "./memory-disk.js";
@@ -97,8 +97,11 @@ async function measure(
 ): Promise<boolean> {
   const last = names.at(-1)!;
   const isWhole = await withFile(disk, last, async (file) => {
+    // The zeros behind the batches stay out of the copy, because the node may replace them while they are copied.
     files.set(last, await file.size());
-    return endsWhole(file, files.get(last)!);
+    const size = await wholeSizeOf(file);
+    if (size !== undefined) files.set(last, size);
+    return size !== undefined;
   });
   const loaded = others.filter((copy): copy is CopyInMemory => Array.isArray(copy.content));
   const lists = memoryDisk(new Map(loaded.map(({ path, content }) => [path.slice(prefix.length), content[0]!])));

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { type Disk, withFile } from "../disk/disk.js";
 import { encodeBound } from "../files/end-bound.js";
 import { logNames } from "../files/file-names.js";
+import { inspectLog } from "../files/inspect.js";
 import { readFileHead } from "../files/log-file.js";
 import type { Log } from "../log.js";
 import { SimulatedDisk } from "../testing/simulated-disk.js";
@@ -107,6 +108,33 @@ test.for(Object.entries(CHANGES))("a copy is whole if it is made between any two
     );
     expect(deleted?.before.count, `step ${at}`).toBe(beforeOldest!.before.count);
     await expectWhole(copied, log, `step ${at}`);
+  }
+});
+
+test("a copy leaves out the zeros behind the batches, which the log replaces while they are copied", async () => {
+  for (let at = 0, steps = 1; at < steps; at++) {
+    const disk = new SimulatedDisk(new Random(1));
+    const log = await openLog(disk, { wantsZeros: () => true, zerosAfterWrites: 0 });
+    const append = () => log.append(Buffer.alloc(700));
+    await append();
+    steps = 0;
+    const open: Disk["open"] = async (name) => {
+      const file = await disk.open(name);
+      // The log overtakes a read, so that the read finds zeros, and batches behind them.
+      const read = async (from: number, length: number) => {
+        const early = await file.read(from, Math.max(0, Math.min(length, 1_500 - from)));
+        if (steps++ === at) for (let n = 0; n < 3; n++) await append();
+        return Buffer.concat([early, await file.read(from + early.length, length - early.length)]);
+      };
+      return { ...file, read };
+    };
+    const busy = { list: () => disk.list(), open } as Disk;
+    const copy = await copyOf({ tree: treeOf(busy), pause: async () => expect.fail("the log is at rest") });
+    expect((await inspectLog(busy)).damage, `step ${at}`).toEqual([]);
+    const restored = await openLog(copy.copy());
+    expect([await restored.integrity.check(), restored.bytes]).toEqual([[], copy.bytesOf("0000000001.log").length]);
+    expect([1, 4]).toContain(restored.seen.count);
+    await log.close();
   }
 });
 

@@ -47,6 +47,12 @@ export class BadSectors {
     return this.#sectors.has(name);
   }
 
+  /** Returns the range from the first to the last unreadable sector that ends after the offset `at`, if there is one. */
+  rangeAfter(name: string, at: number): { readonly from: number; readonly to: number } | undefined {
+    const found = [...(this.#sectors.get(name) ?? [])].filter((each) => each + SECTOR_BYTES > at).sort((a, b) => a - b);
+    return found.length === 0 ? undefined : { from: found[0]!, to: found.at(-1)! + SECTOR_BYTES };
+  }
+
   /** Call this when a file is removed or replaced. */
   forget(name: string): void {
     this.#sectors.delete(name);

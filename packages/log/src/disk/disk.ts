@@ -39,12 +39,13 @@ export interface DiskFile {
    * write, the range may hold anything.
    */
   write(bytes: Written, at: number): Promise<void>;
+  /** Resolves when the new size would survive a power failure. */
   truncate(size: number): Promise<void>;
   close(): Promise<void>;
 }
 
 /**
- * A file whose writes are not synced automatically. A completed write always survives a crash of the process. It
+ * A file whose changes are not synced automatically. A completed write always survives a crash of the process. It
  * survives a power failure only after `sync`.
  */
 export interface BufferedFile extends DiskFile {
@@ -137,7 +138,7 @@ export class NodeDisk implements BufferingDisk {
 
   async openBuffered(name: string): Promise<BufferedFile> {
     const path = join(this.#directory, name);
-    return new NodeFile(await open(path, "r"), () => open(path, constants.O_RDWR), false);
+    return new NodeFile(await open(path, "r"), () => open(path, constants.O_RDWR), true);
   }
 
   async remove(name: string): Promise<void> {
@@ -207,11 +208,11 @@ class NodeFile implements BufferedFile {
   /** Opens the file for writing. Undefined once `#handle` is writable. */
   #reopen: (() => Promise<FileHandle>) | undefined;
   #reopening: Promise<void> | undefined;
-  readonly #syncsAfterWrite: boolean;
+  readonly #isBuffered: boolean;
 
-  constructor(handle: FileHandle, reopen: (() => Promise<FileHandle>) | undefined, syncsAfterWrite = SYNCED === 0) {
+  constructor(handle: FileHandle, reopen: (() => Promise<FileHandle>) | undefined, isBuffered = false) {
     this.#reopen = reopen;
-    this.#syncsAfterWrite = syncsAfterWrite;
+    this.#isBuffered = isBuffered;
     this.#handle = handle;
     abandonedFiles.register(this, handle, this);
   }
@@ -261,7 +262,7 @@ class NodeFile implements BufferedFile {
       const rest = written === 0 && parts.length <= MAX_PARTS ? parts : [joined(parts).subarray(written)];
       written += await this.#writeOnce(rest, at + written);
     }
-    if (this.#syncsAfterWrite) await this.sync();
+    if (SYNCED === 0 && !this.#isBuffered) await this.sync();
   }
 
   async sync(): Promise<void> {
@@ -290,6 +291,7 @@ class NodeFile implements BufferedFile {
   async truncate(size: number): Promise<void> {
     await this.#makeWritable();
     await this.#handle.truncate(size);
+    if (!this.#isBuffered) await this.sync();
   }
 
   async close(): Promise<void> {

@@ -5,6 +5,7 @@ import {
   batchLength,
   decodeUnchecked,
   HEAD_BYTES,
+  isDamaged,
   LENGTH_BYTES,
   MAX_BATCH_BYTES,
 } from "../batches/batch.js";
@@ -15,6 +16,7 @@ import { nextName } from "./file-names.js";
 import type { Damage, LogDisk, LogFile } from "./log-file.js";
 import { recordBatch } from "./recovery.js";
 import { SignatureSums, sumsOf } from "./signature-sums.js";
+import { writtenSizeOf } from "./written-size.js";
 
 /** A disk writes this many bytes either whole or not at all. */
 const SECTOR_BYTES = 512;
@@ -66,9 +68,10 @@ export async function boundWithLastBatch(
   bound: EndBound | undefined,
 ): Promise<EndBound | undefined> {
   if (last === undefined || endStateOf(last, end, bound, false, seen).kind !== "torn") return bound;
-  const tail = await withFile(disk, last.name, (file) => file.read(end, Math.min(last.size - end, MAX_BATCH_BYTES)));
-  const batch = writtenBatchIn(tail, end);
-  if (batch === undefined) return bound;
+  // The batch may end with zeros, which the size of `last` leaves out. A running node may have completed the batch since.
+  const length = Math.min(last.size - end + SECTOR_BYTES, MAX_BATCH_BYTES);
+  const batch = writtenBatchIn(await withFile(disk, last.name, (file) => file.read(end, length)), end);
+  if (batch === undefined || !isDamaged(batch)) return bound;
   const events = (bound?.events ?? seen).copy();
   const isNext = batch.first === Math.max(0, ...seen.endsOf(batch.writer).map(({ n }) => n)) + 1;
   if (batch.writer === writer && isNext && batch.last - batch.first < mostEventsIn(batch.bytes.length))
@@ -90,7 +93,7 @@ export async function endBeyondFiles(
   if (file === undefined) return undefined;
   try {
     const at = (await SignatureSums.read(disk, file))?.lastAt ?? -1;
-    const size = file === last ? await withFile(disk, file, (open) => open.size()) : 0;
+    const size = file === last ? await withFile(disk, file, writtenSizeOf) : 0;
     return at >= size ? { file, at, bytes: 0 } : undefined;
   } catch {
     return undefined;

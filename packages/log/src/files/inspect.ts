@@ -9,6 +9,7 @@ import { boundWithLastBatch, endStateOf } from "./end-check.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
 import { type Damage, type LogFile, readFileHead } from "./log-file.js";
 import { checkFile } from "./recovery.js";
+import { writtenSizeOf } from "./written-size.js";
 
 export interface LogSummary {
   readonly files: number;
@@ -41,7 +42,7 @@ export async function inspectLog(
   let tail: Damage | undefined;
   for (const name of names) {
     try {
-      const size = await withFile(disk, name, (file) => file.size());
+      const size = await withFile(disk, name, name === names.at(-1) ? writtenSizeOf : (file) => file.size());
       const found = await checkFile(disk, { name, size }, seen, (batch) => {
         events += batch.last - batch.first + 1;
         onBatch?.(batch);

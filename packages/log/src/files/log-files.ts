@@ -30,6 +30,7 @@ import { Rescue } from "./rescue.js";
 import { expiredSideFiles } from "./side-files.js";
 import { SumsWriter, sumsOf } from "./signature-sums.js";
 import { isNoInode } from "./spare-room.js";
+import { Zeros } from "./zeros.js";
 
 /** The last write stays in memory if it is at most this large, so that waiting readers need not read the disk. */
 const MAX_NEWEST_BYTES = 64 * 1024;
@@ -57,6 +58,7 @@ export class LogFiles {
   #writing: Promise<unknown> = Promise.resolve();
   /** For each batch of the current file, this object writes a checksum of the batch's signature to a separate file. */
   #sums: SumsWriter | undefined;
+  readonly #zeros: Zeros;
   #checkedAtMs: number;
   /** The size of all batches that this process has written. */
   writtenBytes = 0;
@@ -74,6 +76,7 @@ export class LogFiles {
     this.seen = new Position(disk.known);
     this.indexes = new Indexes({ disk, blockBytes, cache, onDamage: (damage) => this.report(damage) });
     this.#checkedAtMs = options.clock.nowMs();
+    this.#zeros = new Zeros(options, (work) => this.#exclusively(work));
     this.scans = new DamageScans({
       snapshot: () => snapshotOf(disk, this.#files, this.seen),
       absent: () => this.#absences,
@@ -113,9 +116,10 @@ export class LogFiles {
         log.#absences = absences;
         log.#newestMs = newestMs;
       },
-      continueIn: (file, name) => {
+      continueIn: (file, { name, size }, zerosEnd) => {
         log.#current = file;
         log.#sums = new SumsWriter(options.disk, name);
+        return log.#zeros.cutLeftovers(file, size, zerosEnd);
       },
       lose: (events, damage, vanished) => log.#loseNow(events, damage, vanished),
       skipNumbers: (count, name) => log.#skipNumbers(count, name),
@@ -184,7 +188,7 @@ export class LogFiles {
       onEarly();
     }
     try {
-      await file.write(parts, entry.size);
+      await this.#zeros.write(file, parts, entry.size);
     } catch (error) {
       // The write failed, perhaps because the disk is full. Discard its bytes, so that they are not read as events.
       entry.newest = undefined;
@@ -270,6 +274,7 @@ export class LogFiles {
     const current = this.#current;
     this.#current = undefined;
     await this.#sums?.flush();
+    await this.#zeros.leave();
     await current?.close();
   }
 
@@ -475,6 +480,7 @@ export class LogFiles {
     if (this.#current !== undefined && last !== undefined && gone.at(-1) === last) {
       gone.pop();
       const again = await disk.create(last.name, await this.#current.read(0, last.size));
+      await this.#zeros.leave();
       await this.#current.close();
       this.#current = again;
     }

@@ -1,7 +1,7 @@
 /**
  * Opens the files of a log: recovers its events, compares them with the bound of its end, and tidies up after a crash.
  *
- * 1. Bytes are cut off or removed only if the disk has read them, and after they have been copied to a side file.
+ * 1. Bytes are cut off or removed only if the disk has read them. Except for zeros, they are first copied to a side file.
  * 2. Damaged and unreadable bytes stay where they are, and the log continues in a new file.
  * 3. No step needs a writable disk. What could not be stored is found again at the next start.
  */
@@ -23,6 +23,8 @@ import { recover, timesOf } from "./recovery.js";
 import type { Rescue } from "./rescue.js";
 import { copyAside } from "./side-files.js";
 import { onlyInStale } from "./stale-files.js";
+import { writtenSizeOf } from "./written-size.js";
+import { ZEROS_BLOCK_BYTES } from "./zeros.js";
 
 /** The public members of `LogFiles` that its opening uses. */
 interface OpenedFiles {
@@ -42,8 +44,8 @@ interface OpenedFiles {
 export interface OpeningLog {
   readonly files: OpenedFiles;
   begin(files: LogFile[], absences: Absences, newestMs: number): void;
-  /** Makes the log append to its last file. */
-  continueIn(file: DiskFile, name: string): void;
+  /** Makes the log append to its last file, whose batches are followed by zeros up to the offset `zerosEnd`. */
+  continueIn(file: DiskFile, last: LogFile, zerosEnd: number): Promise<void>;
   /** Marks events as lost. With `damage`, it reports `vanished`, the events that were not deleted on purpose. */
   lose(events: Position, damage: Damage | undefined, vanished?: Position): Promise<void>;
   skipNumbers(count: number, name: string): Promise<void>;
@@ -97,6 +99,8 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
   await rescue.load();
   const absences = await Absences.read(disk, files, seen, now());
   if (bound !== undefined && isForeign(bound, seen)) bound = undefined;
+  const sizeOnDisk = last?.size ?? 0;
+  const areZerosReadable = last === undefined || (await leaveOutZeros(options, last, end, bound));
   const endBound = await boundWithLastBatch(disk, { last, end, seen, writer }, bound);
   const state = endStateOf(last, end, endBound, last !== undefined && sectors.has(last.name), seen);
   const isCut = state.kind === "torn" && (await cutAside(options, last!, end));
@@ -107,7 +111,8 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
   const earlier = found.newestMs === 0 && files.length > 1 ? await timesOf(log.files, files.at(-2)!, now()) : undefined;
   log.begin(files, absences, earlier?.newestMs ?? found.newestMs);
   // The log copies this file if somebody deletes it. That copy must not get zeros in place of unreadable bytes.
-  if (canContinue && (state.kind === "whole" || isCut)) log.continueIn(await sectors.disk.open(last!.name), last!.name);
+  if (canContinue && areZerosReadable && (state.kind === "whole" || isCut))
+    await log.continueIn(await sectors.disk.open(last!.name), last!, isCut ? end : sizeOnDisk);
 
   const vanished = absences.vanishedOf(absences.deleted).without(bound?.deleted ?? new Position());
   const onlyCopies = await onlyInStale(disk, stale, files, absences.deleted.without(vanished));
@@ -151,13 +156,37 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
 }
 
 /**
+ * Takes the zeros that a crash has left out of the last file's size. Its last whole batch ends at the offset `end`.
+ * Resolves with false if the disk cannot read all bytes after that batch, so that they must stay in the file.
+ */
+async function leaveOutZeros(
+  { disk, sectors }: LogFilesOptions,
+  last: LogFile,
+  end: number,
+  bound: EndBound | undefined,
+): Promise<boolean> {
+  if (end === last.size) return true;
+  const written = Math.max(end, await withFile(disk, last.name, writtenSizeOf));
+  // If the zeros have replaced confirmed events, they may have replaced later events too. They then count as written,
+  // unless the file's size shows that the log has written zeros itself.
+  const isZeroed = bound?.sequence === Number(sequenceOf(last.name)) && bound.size > written;
+  if (isZeroed && last.size % ZEROS_BLOCK_BYTES !== 0) return true;
+  const unreadable = sectors.rangeAfter(last.name, end);
+  // An unreadable sector reads as zeros too. It may hide batches, unless it comes after zeros that the disk has read.
+  const hiddenEnd = unreadable !== undefined && unreadable.from <= written ? unreadable.to : 0;
+  last.size = Math.min(last.size, Math.max(written, hiddenEnd));
+  return unreadable === undefined;
+}
+
+/**
  * Moves a torn write from the end of the last file to a side file. If that fails, for example on a full disk, the bytes
  * stay and the promise resolves with false. In both cases, the log no longer reads them.
  */
 async function cutAside({ disk, sectors }: LogFilesOptions, last: LogFile, end: number): Promise<boolean> {
+  const torn = { from: end, to: last.size };
   last.size = end;
   try {
-    await copyAside({ ...disk, open: (name) => sectors.disk.open(name) }, last.name, end, last.name);
+    await copyAside({ ...disk, open: (name) => sectors.disk.open(name) }, last.name, last.name, torn);
     await withFile(disk, last.name, (file) => file.truncate(end));
     return true;
   } catch {
@@ -224,7 +253,7 @@ async function removeStale(
   const lost = onlyCopies.without(log.seen);
   if (onlyCopies.count > 0) onDamage({ file: stale[0]!, at: 0, bytes: 0 }, lost);
   if (lost.count > 0 || stale.some((name) => log.rescue.errorsOf(name) !== undefined)) return;
-  if (onlyCopies.count > 0) for (const name of stale) await copyAside(disk, name, 0, log.all.at(-1)!.name);
+  if (onlyCopies.count > 0) for (const name of stale) await copyAside(disk, name, log.all.at(-1)!.name);
   await log.deletions.removeStale(
     stale,
     log.all.map(({ name }) => name),

@@ -18,6 +18,10 @@ export interface LogFilesOptions {
   readonly writer: string;
   readonly randomIncarnation: () => string;
   readonly maxFileBytes: number;
+  /** Whether the disk syncs each write and has room to spare, so that the log may write zeros behind its batches. */
+  readonly wantsZeros: () => boolean;
+  /** The log begins to write zeros after this many small writes in quick succession. */
+  readonly zerosAfterWrites: number;
   /** An index describes its file in blocks of this size. */
   readonly indexBlockBytes: number;
   readonly indexCache: IndexCache;

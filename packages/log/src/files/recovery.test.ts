@@ -2,59 +2,14 @@
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { DeferredSyncs } from "../disk/deferred-syncs.js";
-import type { Log } from "../log.js";
-import type { LogOptions } from "../open-log.js";
+import { append, countOf, Machine, nextNumber } from "../testing/log-machine.js";
 import { END_DAMAGES, SimulatedDisk } from "../testing/simulated-disk.js";
 import { copyLog, openLog, readEvents, testId } from "../testing/test-log.js";
-import { VirtualClock } from "../testing/virtual-clock.js";
 import { decodeBound, readBound } from "./end-bound.js";
 import { inspectLog } from "./inspect.js";
 import { MAX_SIDE_FILES } from "./side-files.js";
 
 const FIRST = "0000000001.log";
-
-/** A machine with a log's folder (`disk`) and the folder above it (`outside`). */
-class Machine {
-  readonly clock = new VirtualClock();
-  readonly reports: string[] = [];
-  disk: SimulatedDisk;
-  outside: SimulatedDisk;
-  options: Partial<LogOptions>;
-
-  constructor(options: Partial<LogOptions> = {}, seed = 1) {
-    this.disk = new SimulatedDisk(new Random(seed));
-    this.outside = new SimulatedDisk(new Random(seed));
-    this.options = options;
-  }
-
-  get bound() {
-    return { disk: this.outside, name: "bound" };
-  }
-
-  open(more: Partial<LogOptions> = {}): Promise<Log> {
-    const onDamage = ({ file }: { file: string }) => void this.reports.push(file);
-    return openLog(this.disk, { clock: this.clock, bound: this.bound, onDamage, ...this.options, ...more });
-  }
-
-  /** Appends events of 1,000 bytes, and stops cleanly. */
-  async fill(count: number, more: Partial<LogOptions> = {}): Promise<this> {
-    const log = await this.open(more);
-    await append(log, count);
-    await log.close();
-    return this;
-  }
-
-  async names(ending: string): Promise<string[]> {
-    return (await this.disk.list()).filter((name) => name.endsWith(ending)).sort();
-  }
-}
-
-async function append(log: Log, count: number): Promise<void> {
-  for (let left = count; left > 0; left--) await log.append(Buffer.alloc(1_000, "x"));
-}
-
-const nextNumber = async (log: Log) => (await log.append(Buffer.from("next"))).n;
-const countOf = async (log: Log) => (await readEvents(log)).length;
 
 test("after a kill, a flipped bit in a last batch that the bound does not list is no interrupted write", async () => {
   const machine = await new Machine().fill(5);

@@ -8,23 +8,15 @@
  * node pulls them from other nodes. `end-check.ts` decides what the bytes after the last intact batch mean.
  */
 
-import {
-  BATCH_BYTES,
-  BATCH_MARKER,
-  type Batch,
-  batchLength,
-  decodeBatch,
-  HEAD_BYTES,
-  LENGTH_BYTES,
-  MAX_BATCH_BYTES,
-} from "../batches/batch.js";
-import { type Disk, type DiskFile, withFile } from "../disk/disk.js";
+import { type Batch, LENGTH_BYTES } from "../batches/batch.js";
+import { type Disk, withFile } from "../disk/disk.js";
 import { type Span, SpanList, spanDecoder } from "../indexes/spans.js";
 import { Position } from "../positions/position.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
 import { type Indexes, indexHeadOf } from "./indexes.js";
-import { type Damage, type LogDisk, type LogFile, OpenLogFile, readFileHead, withLogFile } from "./log-file.js";
+import { type Damage, type LogDisk, type LogFile, OpenLogFile, withLogFile } from "./log-file.js";
 import type { IndexedLog } from "./seek.js";
+import { endsWhole, wholeSizeOf } from "./written-size.js";
 
 export interface Recovered {
   readonly files: LogFile[];
@@ -109,8 +101,10 @@ export async function recover(
     if (index < newest.index) {
       await withFile(disk, name, async (file) => {
         const size = await file.size();
-        files.push({ name, size });
-        if (!(await endsWhole(file, size))) incomplete.push(name);
+        const isWhole = await endsWhole(file, size);
+        // A file keeps its zeros if the disk could not cut them off. They may also be damage, which a scan finds out.
+        files.push({ name, size: isWhole ? size : ((await wholeSizeOf(file)) ?? size) });
+        if (!isWhole) incomplete.push(name);
       });
       continue;
     }
@@ -156,34 +150,6 @@ async function newestHead(disk: LogDisk, names: readonly string[], seen: Positio
     return { index, head: indexHeadOf(head.before, head.length) };
   }
   return { index: 0, head: undefined };
-}
-
-/**
- * The numbers of bytes to read from the end of a file, when checking that the file ends with a whole batch. The sizes
- * are tried in turn until the last batch is found. The first size is enough for most batches.
- */
-const TAIL_BYTES = [4 * 1024, BATCH_BYTES + HEAD_BYTES, MAX_BATCH_BYTES];
-
-/**
- * Whether a log file ends with a whole batch or holds only its header. A file can end in the middle of a batch if
- * somebody copied it and the copying was interrupted.
- */
-export async function endsWhole(file: DiskFile, size: number): Promise<boolean> {
-  for (const length of TAIL_BYTES) {
-    const tail = await file.read(Math.max(0, size - length), length);
-    for (let at = tail.lastIndexOf(BATCH_MARKER); at >= 0; at = at > 0 ? tail.lastIndexOf(BATCH_MARKER, at - 1) : -1) {
-      if (isBatch(tail.subarray(at))) return true;
-    }
-  }
-  return (await readFileHead(file))?.length === size;
-}
-
-function isBatch(bytes: Buffer): boolean {
-  try {
-    return batchLength(bytes) === bytes.length && decodeBatch(bytes) !== undefined;
-  } catch {
-    return false;
-  }
 }
 
 /** Reads a whole file of a log, and adds its events to `found`. */

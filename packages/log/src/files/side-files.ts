@@ -13,11 +13,17 @@ const NAME = /^\d{10}\.(\d+)\.aside$/;
 const numberOf = (name: string): number => Number(NAME.exec(name)?.[1] ?? 0);
 
 /**
- * Copies a file from the offset `from` to its end into a new side file, and removes the oldest side files beyond the
- * limit. Rejects if the copy is not safely on the disk. `newest` is the name of the log's newest file.
+ * Copies a file, or a range of it, into a new side file, and removes the oldest side files beyond the limit.
+ * Rejects if the copy is not safely on the disk. `newest` is the name of the log's newest file.
  */
-export async function copyAside(disk: Disk, name: string, from: number, newest: string): Promise<void> {
-  const bytes = await withFile(disk, name, async (file) => file.read(from, (await file.size()) - from));
+export async function copyAside(
+  disk: Disk,
+  name: string,
+  newest: string,
+  range?: { from: number; to: number },
+): Promise<void> {
+  const { from = 0, to } = range ?? {};
+  const bytes = await withFile(disk, name, async (file) => file.read(from, (to ?? (await file.size())) - from));
   const earlier = (await disk.list()).filter((each) => NAME.test(each)).sort((a, b) => numberOf(b) - numberOf(a));
   const side = `${sequenceOf(newest)}.${String(numberOf(earlier[0] ?? "") + 1).padStart(6, "0")}.aside`;
   try {

@@ -10,6 +10,7 @@ import type { Log } from "../log.js";
 import { positionFromText, positionToText } from "../positions/position-text.js";
 import { SimulatedDisk } from "./simulated-disk.js";
 import { copyLog, openLog, readEvents, testId } from "./test-log.js";
+import { VirtualClock } from "./virtual-clock.js";
 
 const ROUNDS = 12;
 const options = { till: { id: testId(1), maxFileBytes: 1_000 }, office: { id: testId(9), maxFileBytes: 3_000 } };
@@ -24,6 +25,7 @@ export interface CrashReport {
 export async function runCrashes(seed: number): Promise<CrashReport> {
   const random = new Random(seed);
   const disks = { till: new SimulatedDisk(random.fork()), office: new SimulatedDisk(random.fork()) };
+  const zeros = { wantsZeros: () => seed % 2 === 0, zerosAfterWrites: 0, clock: new VirtualClock() };
   const confirmed = new Set<string>();
   const read: string[] = [];
   let position = "";
@@ -36,7 +38,8 @@ export async function runCrashes(seed: number): Promise<CrashReport> {
    */
   async function run(work: (till: Log, office: Log) => Promise<void>, crashes: boolean): Promise<void> {
     for (const disk of Object.values(disks)) disk.crashAfter = crashes ? random.int(80) : Number.POSITIVE_INFINITY;
-    const open = (name: "till" | "office") => openLog(disks[name], { ...options[name], onDamage: () => damage++ });
+    const open = (name: "till" | "office") =>
+      openLog(disks[name], { ...options[name], ...zeros, onDamage: () => damage++ });
     try {
       const [till, office] = [await open("till"), await open("office")];
       await work(till, office);

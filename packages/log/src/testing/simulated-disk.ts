@@ -151,6 +151,11 @@ export class SimulatedDisk implements BufferingDisk {
     return content.bytes;
   }
 
+  /** Returns the size that a file had at its last sync. */
+  syncedSizeOf(name: string): number | undefined {
+    return this.#files.get(name)?.synced?.length;
+  }
+
   async #operate(): Promise<void> {
     // Always yield once, so that no caller can come to rely on a synchronous result.
     await undefined;
@@ -247,7 +252,11 @@ export class SimulatedDisk implements BufferingDisk {
           [...this.#files.values()].reduce((sum, each) => sum + each.bytes.length, 0) - content.bytes.length;
         const room = Math.max(0, Math.min(bytes.length, this.capacityBytes - others - at));
         // A crash or a full disk can leave a partial write.
-        const written = this.crashAfter === 0 ? this.#random.int(room + 1) : room;
+        let written = this.crashAfter === 0 ? this.#random.int(room + 1) : room;
+        // A write over the zeros of a log can end early only between two sectors, as on a real disk. A write that makes
+        // the file grow can end anywhere, because the file's size is not bound to sectors.
+        if (written < bytes.length && at + written < content.bytes.length && name.endsWith(".log"))
+          written = Math.max(0, written - ((at + written) % SECTOR_BYTES));
         content.changedFrom = Math.min(content.changedFrom, at);
         if (at + written > content.bytes.length) content.bytes = resized(content.bytes, at + written);
         content.bytes.set(bytes.subarray(0, written), at);
@@ -268,6 +277,7 @@ export class SimulatedDisk implements BufferingDisk {
         this.#checkWritable();
         content.changedFrom = Math.min(content.changedFrom, size);
         content.bytes = resized(content.bytes, size);
+        if (!isBuffered) syncContent(content);
       },
       close: async () => {},
     };

@@ -29,6 +29,7 @@ export class Processes {
     this.#around = {
       clock: world.clock,
       omit,
+      writesZeros: world.writesZeros,
       networkOf: (machine, topic, life) => links.networkOf(machine, topic, life, this.#around),
       search: (machine, _, life) => void this.#search(machine, life),
       onStart: (machine) => ledger.judgeDeletions(machine),

@@ -36,6 +36,8 @@ import { valueIn } from "./event-value.js";
 const START_MS = 1_700_000_000_000;
 const KEEPER_FILE_BYTES = 3_000;
 const WRITER_FILE_BYTES = 1_000;
+/** A simulated machine writes seldom, so it begins to write zeros much sooner than a node does. */
+const ZEROS_AFTER_WRITES = 2;
 const WRITER_BYTES = 5_000;
 /** The time that a keeper takes for each batch from a linked mesh, because it rate-limits such batches. */
 const GUEST_MS = 20;
@@ -80,6 +82,7 @@ export interface MachineOptions {
 export interface Surroundings {
   readonly clock: VirtualClock;
   readonly omit: Invariant | undefined;
+  readonly writesZeros: boolean;
   readonly networkOf: (machine: TopicMachine, topic: string, life: Life) => Network;
   readonly search: (machine: TopicMachine, topic: string, life: Life) => void;
   /** Called when a process starts, before its logs open. */
@@ -184,6 +187,8 @@ export class TopicMachine {
       keeps: keeps && omit !== "reclaim-deleted" ? wants : undefined,
       now: () => START_MS + clock.nowMs() + this.clockAheadMs,
       maxFileBytes: keeps ? KEEPER_FILE_BYTES : WRITER_FILE_BYTES,
+      wantsZeros: () => around.writesZeros,
+      zerosAfterWrites: ZEROS_AFTER_WRITES,
       randomIncarnation: () =>
         omit === "unique-incarnation" ? id.slice(0, 12) : Buffer.from(random.bytes(6)).toString("hex"),
       onDamage: (_, lost) => replicator?.lost(lost),

@@ -21,10 +21,13 @@ export class TopicWorld {
    */
   healedAtMs = Number.NEGATIVE_INFINITY;
   #values = 0;
+  /** In two of five schedules, the logs write zeros behind their batches. */
+  readonly writesZeros: boolean;
   #failure: Failure | undefined;
 
   constructor(seed: number, traced: string | undefined) {
     this.random = new Random(seed, "topics");
+    this.writesZeros = seed % 5 < 2;
     this.trace = new Trace(this.clock, traced);
     this.topics = this.random.chance(0.3) ? ["m/sales", "m/prices"] : ["m/sales"];
   }

@@ -73,3 +73,20 @@ test("a node that closes during a live read leaves no timer and no stream behind
     await reader.read("sales")[Symbol.asyncIterator]().next();
     expect(await reader.close()).toEqual({ timers: 0, files: 0, streams: 0 });
   }));
+
+test.each([
+  { disk: "has room", freeBytes: 2 ** 35, syncEveryMs: 0, hasZeros: true },
+  { disk: "is low on space", freeBytes: 2 ** 29, syncEveryMs: 0, hasZeros: false },
+  { disk: "defers its syncs", freeBytes: 2 ** 35, syncEveryMs: 60_000, hasZeros: false },
+])("a busy topic whose disk $disk has zeros behind its events: $hasZeros", ({ freeBytes, syncEveryMs, hasZeros }) =>
+  VirtualMesh.test(async (mesh) => {
+    const { drive } = mesh.machine("office", { keep });
+    Object.assign(drive, { syncEveryMs, space: { ...drive.space, freeBytes } });
+    const office = mesh.start("office");
+    for (let n = 0; n < 40; n++) await office.append("sales", "tea");
+    const endsWithZeros = () => drive.diskAt(folderOfTopic("sales")).bytesOf("0000000001.log").at(-1) === 0;
+    expect(endsWithZeros()).toBe(hasZeros);
+    await mesh.sleep(6_000);
+    expect(endsWithZeros()).toBe(false);
+  }),
+);

@@ -110,6 +110,7 @@ export class Replica {
     const { id, sign, verify } = host.self;
     const wanted = kept.wantedOf(key);
     const hasDays = ruleDaysOf(host, context.rules, key, true) !== undefined;
+    const syncsEachWrite = folders.of(key).syncDeferred === undefined;
     const damaged = new Map<string, Position>();
     const guard = new TopicGuard({
       ...{ host, key, folder: folders.of(key), clock: context.retentionClock },
@@ -125,6 +126,7 @@ export class Replica {
         randomIncarnation: () => Buffer.from(host.random.bytes(INCARNATION_BYTES)).toString("hex"),
         keeps: wanted !== undefined && (hasDays || guard.lacksArchive) ? "within limits" : wanted,
         maxFileBytes: fileBytes,
+        wantsZeros: () => syncsEachWrite && !space.isShort,
         indexCache: context.indexCache,
         onDamage: ({ file }, lost) => {
           const all = damaged.get(file) ?? new Position();
