@@ -121,7 +121,11 @@ test("a reader that wants one of a thousand keys gets at most 2 % of the bytes, 
   const event = (n: number) => encodeEvent({ body: value, key: `berlin/${n % KEYS}` });
   await Promise.all(Array.from({ length: 20 * KEYS }, (_, n) => log.append(event(n))));
   const losses = new OwnLosses({ log, keeps: true }, new Deadlines(REAL_CLOCK));
-  const server = new TopicServer({ options: { log }, losses, clarify: async () => {} } as unknown as Replicator);
+  const server = new TopicServer({
+    options: { log, network: {} },
+    losses,
+    clarify: async () => {},
+  } as unknown as Replicator);
   const sent: Uint8Array[] = [];
   const channel: Channel = {
     write: (bytes) => void sent.push(bytes),
