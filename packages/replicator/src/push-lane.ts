@@ -124,7 +124,9 @@ export class PushLane extends Lane {
     const { id, log } = this.replicator.options;
     const { keeper, has, wasRefused } = this.decision;
     const pushesAll = has !== undefined;
-    for await (const batches of log.read(push.position, { live: !pushesAll, unsynced: true, signal: push.signal })) {
+    // The log has just hashed this node's new batches, and the keeper checks them, so they are not hashed again here.
+    const reading = { live: !pushesAll, unsynced: true, uncheckedNewOf: id, signal: push.signal };
+    for await (const batches of log.read(push.position, reading)) {
       if (this.#core.holdsBack(keeper)) break;
       const offers = pushesAll ? batches : batches.filter((batch) => batch.id === id);
       if (offers.length === 0) continue;

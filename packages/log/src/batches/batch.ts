@@ -153,9 +153,14 @@ export function signAgain(topic: string, { bytes }: Batch, sign: Sign): Batch {
  * memory with `bytes`.
  */
 export function decodeBatch(bytes: Buffer): Batch {
-  const batch = decodeUnchecked(bytes);
+  return checked(decodeUnchecked(bytes));
+}
+
+/** Makes the checks that `decodeUnchecked` has left out, and returns the batch. Throws only `DecodeError`. */
+export function checked(batch: Batch): Batch {
   if (isDamaged(batch)) throw new DecodeError("a damaged batch", 0);
-  if (countEvents(bytes) !== batch.last - batch.first + 1) throw new DecodeError("a wrong count of events", AT.first);
+  if (countEvents(batch.bytes) !== batch.last - batch.first + 1)
+    throw new DecodeError("a wrong count of events", AT.first);
   return batch;
 }
 

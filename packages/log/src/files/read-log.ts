@@ -1,6 +1,6 @@
 /** Reads a log from a position, in the order in which its events arrived. */
 
-import { type Batch, decodeBatch, decodeUnchecked, isDamaged } from "../batches/batch.js";
+import { type Batch, checked, decodeBatch, decodeUnchecked, isDamaged } from "../batches/batch.js";
 import { hashOfFilter } from "../indexes/key-hashes.js";
 import type { Span } from "../indexes/spans.js";
 import type { Position } from "../positions/position.js";
@@ -37,6 +37,11 @@ export interface ReadOptions extends Pacing {
    * If true, the read can yield damaged batches. The caller must forward them to a receiver that checks their hashes.
    */
   readonly unchecked?: boolean | undefined;
+  /**
+   * Like `unchecked`, but only for the batches of the node with this id that the log stores after the read has begun.
+   * If the receiver finds one of them damaged, the next read therefore checks that batch, and reports the damage.
+   */
+  readonly uncheckedNewOf?: string | undefined;
   /** Called with the name of each file before the file's events are read. */
   readonly onFile?: (name: string) => void;
   /**
@@ -116,13 +121,14 @@ export async function* readLog(source: LogSource, position: Position, options: R
   const isOver = () => source.isClosed() || signal?.aborted === true;
   const progress = new Progress(source, position, options);
   const pace = new ReadPace(options);
-  const decode = options.unchecked ? decodeUnchecked : decodeBatch;
+  const decoderAt = decodersOf(source, options);
   const newIn = (read: ReadBatches, name: string, at: number) => {
     if (read.damagedBytes > 0) source.report({ file: name, at, bytes: read.damagedBytes });
     offset.file = name;
     offset.at = at;
     const batches = progress.add(read.batches, read.next - at);
-    if (!options.unchecked || batches.length === read.batches.length) return { batches, next: read.next };
+    if (batches.length === read.batches.length || decoderAt(name, at) === decodeBatch)
+      return { batches, next: read.next };
     // This read has not checked the batches' hashes. If a new batch has damaged event numbers, it can look as if it was
     // already read, and be skipped. So check the skipped batches, and yield those that are damaged. The receiver of the
     // batches then notices the damage.
@@ -202,7 +208,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
           }
           if (isOver()) return;
           ({ batches, next: at } = await newInTurn(
-            isInMemory ? newest.read : await file!.read(at, part.end, pace, decode),
+            isInMemory ? newest.read : await file!.read(at, part.end, pace, decoderAt(name, at)),
             name,
             at,
           ));
@@ -229,6 +235,25 @@ export async function* readLog(source: LogSource, position: Position, options: R
     pace.release();
     changes.close();
   }
+}
+
+/** Returns a function that chooses how the read decodes the batches from an offset of a file. */
+function decodersOf(
+  source: LogSource,
+  { unchecked, uncheckedNewOf }: ReadOptions,
+): (name: string, at: number) => typeof decodeBatch {
+  if (unchecked) return () => decodeUnchecked;
+  if (uncheckedNewOf === undefined) return () => decodeBatch;
+  // The caller ignores the batches of other nodes. They need the check, because their id may be the damaged part.
+  const decodeNew = (bytes: Buffer) => {
+    const batch = decodeUnchecked(bytes);
+    return batch.id === uncheckedNewOf ? batch : checked(batch);
+  };
+  const last = source.files().at(-1);
+  if (last === undefined) return () => decodeNew;
+  const { name: lastName, size: endAt } = last;
+  return (name, at) =>
+    (name === lastName ? at >= endAt : sequenceOf(name) > sequenceOf(lastName)) ? decodeNew : decodeBatch;
 }
 
 const beginningOf = (file: LogFile | undefined): Place | undefined => file && { file, at: undefined };
