@@ -12,6 +12,7 @@ const MAX_SHOWN_CHARS = 120;
 const EMPTY = new Uint8Array(0);
 const encoder = new TextEncoder();
 const EMPTY_OBJECT = encoder.encode("{}");
+const decoder = new TextDecoder();
 
 /** Formats a value for an error message as it would appear in source code, cut to 120 characters. */
 export function describe(value: unknown): string {
@@ -145,7 +146,7 @@ export const kindOf = (value: unknown): string => Object.prototype.toString.call
 function jsonOf(body: Uint8Array): unknown {
   if (body.length === 0) return null;
   try {
-    return JSON.parse(new TextDecoder().decode(body));
+    return JSON.parse(decoder.decode(body));
   } catch (error) {
     throw new MeshError("MESH_E_BAD_ARGUMENT", `the body is not JSON (${textOf(error)})`, { cause: error });
   }
@@ -153,7 +154,7 @@ function jsonOf(body: Uint8Array): unknown {
 
 /** Returns the `text()` and `json()` methods for a message's or event's body. */
 export function readersOf(body: Uint8Array): { readonly text: () => string; readonly json: <T = unknown>() => T } {
-  return { text: () => new TextDecoder().decode(body), json: <T>() => jsonOf(body) as T };
+  return { text: () => decoder.decode(body), json: <T>() => jsonOf(body) as T };
 }
 
 /**
