@@ -152,6 +152,16 @@ function jsonOf(body: Uint8Array): unknown {
   }
 }
 
+/** Bind these functions to a body. Bound functions are made faster than the closures that `readersOf` returns. */
+export const BODY_READERS = {
+  text(this: Uint8Array): string {
+    return decoder.decode(this);
+  },
+  json(this: Uint8Array): unknown {
+    return jsonOf(this);
+  },
+};
+
 /** Returns the `text()` and `json()` methods for a message's or event's body. */
 export function readersOf(body: Uint8Array): { readonly text: () => string; readonly json: <T = unknown>() => T } {
   return { text: () => decoder.decode(body), json: <T>() => jsonOf(body) as T };

@@ -175,39 +175,62 @@ export const isDamaged = ({ bytes, hash }: Batch): boolean => hashOf(bytes) !== 
  */
 export function decodeUnchecked(bytes: Buffer): Batch {
   if (batchLength(bytes) !== bytes.length) throw new DecodeError("a batch of another length", AT.length);
-  const hex = (at: number, length: number) => bytes.toString("hex", at, at + length);
-  const hash = hex(AT.hash, HASH_BYTES);
-  const id = hex(AT.id, 32);
-  const from = bytes.readUIntBE(AT.from, 6);
-  const previous = hex(AT.previous, INCARNATION_BYTES);
+  const { id, writer, incarnation, origin } = authorOf(bytes);
   const first = bytes.readUIntBE(AT.first, 6);
   const count = bytes.readUInt32BE(AT.first + 6);
-  if (from === 0 || (from === 1) !== (previous === NO_INCARNATION))
-    throw new DecodeError("a start without origin", AT.from);
-  if (first < from || count === 0 || first + count > MAX_NUMBER) throw new DecodeError("impossible numbers", AT.first);
+  if (first < origin.from || count === 0 || first + count > MAX_NUMBER)
+    throw new DecodeError("impossible numbers", AT.first);
   return {
     bytes,
     id,
-    writer: writerOf(id),
-    incarnation: hex(AT.incarnation, INCARNATION_BYTES),
-    origin: { from, previous: from === 1 ? undefined : previous },
+    writer,
+    incarnation,
+    origin,
     first,
     last: first + count - 1,
     timeMs: bytes.readUIntBE(AT.first + 10, 6),
-    hash,
-    before: hex(AT.before, HASH_BYTES),
+    hash: hexAt(bytes, AT.hash, HASH_BYTES),
+    before: hexAt(bytes, AT.before, HASH_BYTES),
   };
 }
 
+const hexAt = (bytes: Buffer, at: number, length: number): string => bytes.toString("hex", at, at + length);
+
+/** The fields that all batches of one incarnation have in common. */
+type Author = Pick<BatchHead, "id" | "writer" | "incarnation" | "origin">;
+
 /**
- * Returns the length of the batch at the beginning of `bytes`, or undefined if `bytes` is too short to tell. Throws
- * `DecodeError` if `bytes` does not begin with a batch.
+ * The author of the batch that was decoded last, and a copy of its bytes. The next batch mostly has the same author. It
+ * then gets the same strings, which maps look up and compare faster than new strings.
  */
-export function batchLength(bytes: Buffer): number | undefined {
-  const known = Math.min(bytes.length, BATCH_MARKER.length);
-  if (BATCH_MARKER.compare(bytes, 0, known, 0, known) !== 0) throw new DecodeError("no batch begins here", 0);
-  if (bytes.length < AT.length + LENGTH_BYTES) return undefined;
-  const length = bytes.readUInt32BE(AT.length);
+let lastAuthor: Author | undefined;
+const lastAuthorBytes = new Uint8Array(AT.first - AT.id);
+
+function authorOf(bytes: Buffer): Author {
+  let same = 0;
+  while (same < lastAuthorBytes.length && bytes[AT.id + same] === lastAuthorBytes[same]) same++;
+  if (lastAuthor !== undefined && same === lastAuthorBytes.length) return lastAuthor;
+  const id = hexAt(bytes, AT.id, 32);
+  const from = bytes.readUIntBE(AT.from, 6);
+  const previous = hexAt(bytes, AT.previous, INCARNATION_BYTES);
+  if (from === 0 || (from === 1) !== (previous === NO_INCARNATION))
+    throw new DecodeError("a start without origin", AT.from);
+  const origin = { from, previous: from === 1 ? undefined : previous };
+  lastAuthor = { id, writer: writerOf(id), incarnation: hexAt(bytes, AT.incarnation, INCARNATION_BYTES), origin };
+  for (; same < lastAuthorBytes.length; same++) lastAuthorBytes[same] = bytes[AT.id + same]!;
+  return lastAuthor;
+}
+
+/**
+ * Returns the length of the batch that begins at the offset `at`, or undefined if `bytes` is too short to tell. Throws
+ * `DecodeError` if no batch begins there.
+ */
+export function batchLength(bytes: Buffer, at = 0): number | undefined {
+  const known = Math.min(bytes.length - at, BATCH_MARKER.length);
+  for (let index = 0; index < known; index++)
+    if (bytes[at + index] !== BATCH_MARKER[index]) throw new DecodeError("no batch begins here", 0);
+  if (bytes.length - at < AT.length + LENGTH_BYTES) return undefined;
+  const length = bytes.readUInt32BE(at + AT.length);
   if (length <= HEAD_BYTES || length > MAX_BATCH_BYTES)
     throw new DecodeError("a batch of an impossible length", AT.length);
   return length;
@@ -220,12 +243,13 @@ export function batchLength(bytes: Buffer): number | undefined {
 export function joined(parts: readonly Uint8Array[]): Buffer {
   const [first] = parts;
   if (first === undefined) return Buffer.alloc(0);
-  let end = first.byteOffset;
+  const { buffer, byteOffset } = first;
+  let end = byteOffset;
   for (const part of parts) {
-    if (part.buffer !== first.buffer || part.byteOffset !== end) return Buffer.concat(parts);
+    if (part.buffer !== buffer || part.byteOffset !== end) return Buffer.concat(parts);
     end += part.length;
   }
-  return Buffer.from(first.buffer, first.byteOffset, end - first.byteOffset);
+  return Buffer.from(buffer, byteOffset, end - byteOffset);
 }
 
 /**
@@ -234,6 +258,25 @@ export function joined(parts: readonly Uint8Array[]): Buffer {
  */
 const BufferView = (Buffer as unknown as { readonly [Symbol.species]: BufferViewConstructor })[Symbol.species];
 type BufferViewConstructor = new (memory: ArrayBufferLike, from: number, length: number) => Buffer;
+
+/** Makes many views of one buffer. `Buffer.subarray` would call into V8's C++ code for each view, to find its memory. */
+export class Views {
+  readonly #memory: ArrayBufferLike;
+  readonly #offset: number;
+
+  constructor(bytes: Uint8Array) {
+    this.#memory = bytes.buffer;
+    this.#offset = bytes.byteOffset;
+  }
+
+  /** Both offsets must lie within the buffer. */
+  subarray(from: number, end: number): Buffer {
+    return new BufferView(this.#memory, this.#offset + from, end - from);
+  }
+}
+
+/** Returns the offset after the event of a valid batch whose length field is at the offset `at`. */
+export const endOfEventAt = (bytes: Buffer, at: number): number => at + LENGTH_BYTES + lengthAt(bytes, at);
 
 /** Returns the events of a batch. The batch must be valid, as `decodeBatch` guarantees. */
 export function eventsOf({ bytes, first, last, skipped = 0 }: Batch): Buffer[] {
@@ -300,8 +343,10 @@ export function isSigned(topic: string, { id, bytes }: Batch, verify: Verify): b
 export function areSigned(topic: string, batches: readonly Batch[], verify: Verify): boolean {
   const lasts = new Map<string, Batch>();
   const unproven: Batch[] = [];
+  let [previous, run]: [Batch | undefined, string] = [undefined, ""];
   for (const batch of batches) {
-    const run = batch.id + batch.incarnation;
+    if (batch.id !== previous?.id || batch.incarnation !== previous.incarnation) run = batch.id + batch.incarnation;
+    previous = batch;
     const last = lasts.get(run);
     if (last !== undefined && last.hash !== batch.before) unproven.push(last);
     lasts.set(run, batch);
@@ -399,11 +444,11 @@ export class BatchSplitter {
   #split(bytes: Buffer, batches: Batch[]): void {
     let at = 0;
     let length = 0;
+    const views = new Views(bytes);
     for (; at < bytes.length; at += length) {
-      const rest = bytes.subarray(at);
-      length = this.#lengthOf(rest);
-      if (length > rest.length) break;
-      this.#take(rest.subarray(0, length), batches);
+      length = this.#lengthAt(bytes, at);
+      if (at + length > bytes.length) break;
+      this.#take(views.subarray(at, at + length), batches);
     }
     this.#parts = at < bytes.length ? [bytes.subarray(at)] : [];
     this.#size = bytes.length - at;
@@ -411,18 +456,19 @@ export class BatchSplitter {
   }
 
   /**
-   * Returns the length of the batch or control message at the beginning of `bytes`. If `bytes` is too short to tell,
+   * Returns the length of the batch or control message that begins at the offset `at`. If `bytes` is too short to tell,
    * returns how many bytes are needed.
    */
-  #lengthOf(bytes: Buffer): number {
-    const code = codeOf(bytes);
+  #lengthAt(bytes: Buffer, at: number): number {
+    const code = codeAt(bytes, at);
     if (code === QUESTION_CODE) return QUESTION.length;
-    const length = code === LEFT_OUT_CODE && this.#isFromKeeper ? leftOutLength(bytes) : batchLength(bytes);
+    const isLeftOut = code === LEFT_OUT_CODE && this.#isFromKeeper;
+    const length = isLeftOut ? leftOutLength(bytes.subarray(at)) : batchLength(bytes, at);
     return length ?? (code === undefined ? QUESTION.length : CODE_AND_LENGTH_BYTES);
   }
 
   #take(bytes: Buffer, batches: Batch[]): void {
-    const code = codeOf(bytes);
+    const code = codeAt(bytes, 0);
     if (code === QUESTION_CODE) this.isAsked = true;
     else if (code === LEFT_OUT_CODE) {
       this.leftOut ??= new Position();
@@ -449,8 +495,8 @@ export class BatchSplitter {
   }
 }
 
-const codeOf = (bytes: Buffer): number | undefined =>
-  bytes.length < QUESTION.length ? undefined : bytes.readUInt32BE();
+const codeAt = (bytes: Buffer, at: number): number | undefined =>
+  bytes.length - at < QUESTION.length ? undefined : bytes.readUInt32BE(at);
 
 /**
  * `bytes` begins with a notice in which a keeper lists the events that it has not sent, because they do not match the

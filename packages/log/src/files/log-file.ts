@@ -13,6 +13,7 @@ import {
   decodeBatch,
   HEAD_BYTES,
   MAX_BATCH_BYTES,
+  Views,
 } from "../batches/batch.js";
 import type { Disk, DiskFile } from "../disk/disk.js";
 import type { Incarnations } from "../positions/incarnations.js";
@@ -330,8 +331,8 @@ async function readBatches(
   await pace?.turn();
   const batches: Batch[] = [];
   let used = 0;
-  for (;;) {
-    const found = wholeBatch(chunk.subarray(used), decode);
+  for (const views = new Views(chunk); ; ) {
+    const found = wholeBatch(chunk, used, views, decode);
     const batch = found && validate(at + used, found);
     if (batch === undefined) break;
     batches.push(batch);
@@ -353,11 +354,11 @@ async function readBatches(
   return { batches: [], next, damagedBytes: next - at };
 }
 
-/** Returns the batch at the beginning of `bytes`, or undefined if that batch is damaged or incomplete. */
-function wholeBatch(bytes: Buffer, decode = decodeBatch): Batch | undefined {
+/** Returns the batch at the offset `at`, or undefined if that batch is damaged or incomplete. */
+function wholeBatch(bytes: Buffer, at = 0, views = new Views(bytes), decode = decodeBatch): Batch | undefined {
   try {
-    const length = batchLength(bytes);
-    return length === undefined || length > bytes.length ? undefined : decode(bytes.subarray(0, length));
+    const length = batchLength(bytes, at);
+    return length === undefined || at + length > bytes.length ? undefined : decode(views.subarray(at, at + length));
   } catch (error) {
     if (error instanceof DecodeError) return undefined;
     throw error;

@@ -86,7 +86,7 @@ export class SignatureSums {
     if (this.#batchOffsetOf(this.#next) !== at) return false;
     // Each checksum is stored with the first bytes of its batch's hash. If these bytes do not match this batch, they are
     // damaged, or a restored backup has put a different batch at the same offset of the log file.
-    const isSame = this.#bytes.compare(bytes, SIGNATURE.to, SIGNATURE.to + 4, this.#next + 4, this.#next + 8) === 0;
+    const isSame = wordAt(this.#bytes, this.#next + 4) === wordAt(bytes, SIGNATURE.to);
     return isSame ? this.#bytes.readInt32BE(this.#next + 8) !== sumOf(bytes) : doubtsOthers;
   }
 
@@ -120,7 +120,7 @@ export class SumsWriter {
    */
   add(at: number, { bytes }: Batch, isIntact = true): void {
     this.#entries.writeUInt32BE(at, this.#used);
-    bytes.copy(this.#entries, this.#used + 4, SIGNATURE.to, SIGNATURE.to + 4);
+    this.#entries.writeInt32BE(wordAt(bytes, SIGNATURE.to), this.#used + 4);
     this.#entries.writeInt32BE(isIntact ? sumOf(bytes) : ~sumOf(bytes), this.#used + 8);
     this.#used += ENTRY_BYTES;
     if (this.#used === this.#entries.length) void this.flush();
@@ -151,6 +151,10 @@ export class SumsWriter {
  */
 function sumOf(bytes: Buffer): number {
   let sum = 0;
-  for (let at = SIGNATURE.from; at < SIGNATURE.to; at += 4) sum = Math.imul(sum ^ bytes.readInt32BE(at), PRIME);
+  for (let at = SIGNATURE.from; at < SIGNATURE.to; at += 4) sum = Math.imul(sum ^ wordAt(bytes, at), PRIME);
   return sum;
 }
+
+/** Like `readInt32BE`, but without the checks of its argument, which take longer than the read. */
+const wordAt = (bytes: Buffer, at: number): number =>
+  (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;

@@ -21,7 +21,15 @@ import {
 import { sourceField } from "./derived-event.js";
 import type { EventLabels, LabelledEvent } from "./event-labels.js";
 import { isKey, MAX_KEY_BYTES } from "./keys.js";
-import { allocate, quickDecode, quickKey, quickKeyOffset, quickSize, quickWrite } from "./quick-event.js";
+import {
+  allocate,
+  quickDecode,
+  quickKey,
+  quickKeyOffset,
+  quickSize,
+  quickWrite,
+  type ViewSource,
+} from "./quick-event.js";
 
 export const EVENT_LIMITS = { headers: 64, headerNameBytes: 256, headerBytes: 8_192 } as const;
 const MAX_MESSAGE_BYTES = 2 * 1024 * 1024;
@@ -109,8 +117,21 @@ export function encodeByTable(event: LabelledEvent): Uint8Array {
  * plain body, so that appended data is never hidden from readers. The result shares memory with `bytes`.
  */
 export function decodeEvent(bytes: Uint8Array): LabelledEvent {
-  if (!isLabelled(bytes)) return { body: bytes };
-  return quickDecode(bytes, MARKER.length) ?? decodeByTable(bytes);
+  return labelledEventIn(bytes, 0, bytes.length, bytes) ?? { body: bytes };
+}
+
+/**
+ * Like `decodeEvent` for the event between the offsets `from` and `end`, but returns undefined for a plain body. It needs
+ * no view of the whole event, and gets the view of the body from `views`.
+ */
+export function labelledEventIn(
+  bytes: Uint8Array,
+  from: number,
+  end: number,
+  views: ViewSource,
+): LabelledEvent | undefined {
+  if (!isLabelled(bytes, from, end)) return undefined;
+  return quickDecode(bytes, from + MARKER.length, end, views) ?? decodeByTable(views.subarray(from, end));
 }
 
 /**

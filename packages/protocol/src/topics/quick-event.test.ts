@@ -1,7 +1,14 @@
 import { expect, test } from "vitest";
 import { Random } from "../testing/index.js";
 import type { LabelledEvent } from "./event-labels.js";
-import { decodeByTable, decodeEvent, encodeByTable, encodeEvent, likelyKeyOf } from "./labelled-event.js";
+import {
+  decodeByTable,
+  decodeEvent,
+  encodeByTable,
+  encodeEvent,
+  labelledEventIn,
+  likelyKeyOf,
+} from "./labelled-event.js";
 
 const text = (random: Random, characters: string, max: number) =>
   Array.from({ length: random.intBetween(0, max) }, () => characters[random.intBetween(0, characters.length - 1)]).join(
@@ -45,5 +52,8 @@ test("damaged bytes mean the same to both", () => {
       bytes[random.intBetween(8, Math.min(60, bytes.length - 1))] = random.intBetween(0, 255);
     const cut = bytes.subarray(0, random.intBetween(8, bytes.length));
     expect(decodeEvent(cut)).toEqual(decodeByTable(cut));
+    // In a batch, other bytes surround the event.
+    const among = Uint8Array.from([1, 2, 3, ...bytes]);
+    expect(labelledEventIn(among, 3, 3 + cut.length, among)).toEqual(decodeByTable(cut));
   }
 });

@@ -27,6 +27,8 @@ const MAX_TEXT = 250;
 const MAX_HEADERS = 8;
 const NO_NAMES: readonly string[] = [];
 const CHUNK = 0x80;
+const PLUS = "+".charCodeAt(0);
+const NUMBER_SIGN = "#".charCodeAt(0);
 const UTF8 = new TextDecoder("utf-8", { fatal: false, ignoreBOM: true });
 /**
  * The size of the shared buffer into which small events are encoded. Node.js uses the same size for its own buffer
@@ -184,18 +186,20 @@ function asciiOf(bytes: Uint8Array, from: number, end: number): string | undefin
  */
 class Reader {
   readonly #bytes: Uint8Array;
+  readonly #limit: number;
   at: number;
   isBroken = false;
 
-  constructor(bytes: Uint8Array, at: number) {
+  constructor(bytes: Uint8Array, at: number, limit = bytes.length) {
     this.#bytes = bytes;
+    this.#limit = limit;
     this.at = at;
   }
 
   varint(): number {
     let value = 0;
     let factor = 1;
-    for (let count = 0; count < 7 && this.at < this.#bytes.length; count++, factor *= CHUNK) {
+    for (let count = 0; count < 7 && this.at < this.#limit; count++, factor *= CHUNK) {
       const byte = this.#bytes[this.at++]!;
       value += (byte % CHUNK) * factor;
       if (byte < CHUNK) return value;
@@ -209,7 +213,7 @@ class Reader {
    */
   end(): number {
     const length = this.varint();
-    if (this.at + length > this.#bytes.length) this.isBroken = true;
+    if (this.at + length > this.#limit) this.isBroken = true;
     return this.at + length;
   }
 
@@ -247,28 +251,47 @@ export function quickKey(bytes: Uint8Array, from: number): string | undefined {
   return again.isBroken ? undefined : UTF8.decode(bytes.subarray(again.at, end));
 }
 
+/** Makes views of some bytes, as these bytes themselves do. */
+export interface ViewSource {
+  subarray(from: number, end: number): Uint8Array;
+}
+
+/** A faster `isKey` for ASCII. Its regular expressions would take as long as decoding the rest of the event. */
+function isAsciiKey(text: string): boolean {
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code === PLUS || code === NUMBER_SIGN) return isKey(text);
+  }
+  return text !== "";
+}
+
 /**
- * Decodes an event. Returns undefined if the event needs the slower, general decoder in labelled-event.ts. The event's
- * body shares memory with `bytes`.
+ * Decodes the fields of an event, which lie between `from` and `limit`. Returns undefined if the event needs the slower,
+ * general decoder in labelled-event.ts. The event's body shares memory with `bytes`.
  */
-export function quickDecode(bytes: Uint8Array, from: number): LabelledEvent | undefined {
-  const reader = new Reader(bytes, from);
+export function quickDecode(
+  bytes: Uint8Array,
+  from: number,
+  limit: number = bytes.length,
+  views: ViewSource = bytes,
+): LabelledEvent | undefined {
+  const reader = new Reader(bytes, from, limit);
   let body: Uint8Array | undefined;
   let key: string | undefined;
   let headers: Record<string, string> | undefined;
   let expiresAtMs: number | undefined;
   let changedAtMs: number | undefined;
   let count = 0;
-  while (reader.at < bytes.length && !reader.isBroken) {
+  while (reader.at < limit && !reader.isBroken) {
     const tag = bytes[reader.at++]!;
     if (tag === TAG.body && body === undefined) {
       const end = reader.end();
       if (reader.isBroken) return undefined;
-      body = bytes.subarray(reader.at, end);
+      body = views.subarray(reader.at, end);
       reader.at = end;
     } else if (tag === TAG.key && key === undefined) {
       key = reader.text();
-      if (!isKey(key)) return undefined;
+      if (!isAsciiKey(key)) return undefined;
     } else if (tag === TAG.header && count++ < MAX_HEADERS) {
       const end = reader.end();
       if (bytes[reader.at++] !== TAG.name) return undefined;

@@ -8,12 +8,20 @@
  */
 
 import { MeshError } from "@meshwork/base";
-import { type Batch, eventsOf, type Position, positionToText } from "@meshwork/log";
-import { APPENDED_FOR_HEADER, decodeEvent, isLabelled, keyMatcher, type LabelledEvent } from "@meshwork/protocol";
+import {
+  type Batch,
+  endOfEventAt,
+  HEAD_BYTES,
+  LENGTH_BYTES,
+  type Position,
+  positionToText,
+  Views,
+} from "@meshwork/log";
+import { APPENDED_FOR_HEADER, keyMatcher, type LabelledEvent, labelledEventIn } from "@meshwork/protocol";
 import type { LostRange, Reading } from "@meshwork/replicator";
 import type { TopicEvent } from "../../api/types.js";
 import type { EventsHost, HostClock } from "../../host.js";
-import { readersOf } from "../../values/user-values.js";
+import { BODY_READERS } from "../../values/user-values.js";
 import type { ReadQuery } from "./query.js";
 
 /** A run is a sequence of consecutive events that belong to one batch and are new to the reader. */
@@ -64,7 +72,6 @@ export function newEvents(
     position.incarnations.learnIfUnknown(writer, incarnation, origin);
     const missing = position.missing(writer, incarnation, batch.first, batch.last);
     if (missing.length === 0) continue;
-    const bodies = isLazy ? [] : eventsOf(batch);
     const from = { id, name: members.byId(id)?.name };
     for (const [first, last] of missing) {
       const lacking = position.add(writer, incarnation, first, last);
@@ -73,7 +80,7 @@ export function newEvents(
       if (isLazy) continue;
       // With a key filter, report no missed events. Gaps are normal then: the keeper omits events with other keys, and
       // only later tells the reader which ranges it has omitted.
-      addEvents(events, run, bodies, key === undefined ? lacking : 0, isKeyWanted, includeExpired ? undefined : clock);
+      addEvents(events, run, key === undefined ? lacking : 0, isKeyWanted, includeExpired ? undefined : clock);
     }
   }
   const lastRun = isLazy ? runs.at(-1) : undefined;
@@ -98,32 +105,36 @@ export function newEvents(
 function addEvents(
   events: ReadEvent[],
   run: Run,
-  bodies: readonly Uint8Array[],
   lacking: number,
   isKeyWanted: ((key: string | undefined) => boolean) | undefined,
   clock: HostClock | undefined,
+  first = run.first,
+  last = run.last,
 ): void {
+  const { bytes, skipped = 0 } = run.batch;
+  const views = new Views(bytes);
   let missed = lacking;
-  for (let n = run.first; n <= run.last; n++) {
-    const bytes = bodies[n - run.batch.first]!;
-    const labels = isLabelled(bytes) ? decodeEvent(bytes) : undefined;
+  let end = HEAD_BYTES;
+  for (let n = run.batch.first - skipped; n <= last; n++) {
+    const from = end + LENGTH_BYTES;
+    end = endOfEventAt(bytes, end);
+    if (n < first) continue;
+    const labels = labelledEventIn(bytes, from, end, views);
     if (
       isKeyWanted?.(labels?.key) === false ||
       (clock !== undefined && labels !== undefined && isExpired(labels, clock))
     )
       continue;
-    events.push(new ReadEvent(run, n, labels === undefined ? bytes : (labels.body ?? EMPTY), labels, missed));
+    const body = labels === undefined ? views.subarray(from, end) : (labels.body ?? EMPTY);
+    events.push(new ReadEvent(run, n, body, labels, missed));
     missed = 0;
   }
 }
 
-function* eventsBetween(run: Run, first: number, last: number): Generator<ReadEvent> {
-  const { batch } = run;
-  let n = first;
-  for (const bytes of eventsOf({ ...batch, first, last, skipped: (batch.skipped ?? 0) + first - batch.first })) {
-    const labels = isLabelled(bytes) ? decodeEvent(bytes) : undefined;
-    yield new ReadEvent(run, n++, labels === undefined ? bytes : (labels.body ?? EMPTY), labels, 0);
-  }
+function eventsBetween(run: Run, first: number, last: number): ReadEvent[] {
+  const events: ReadEvent[] = [];
+  addEvents(events, run, 0, undefined, undefined, first, last);
+  return events;
 }
 
 export const isExpired = ({ expiresAtMs }: Pick<LabelledEvent, "expiresAtMs">, clock: HostClock): boolean =>
@@ -157,7 +168,6 @@ export class ReadEvent implements TopicEvent {
   #lastEvents: readonly LostRange[] | undefined;
 
   constructor(run: Run, n: number, body: Uint8Array, labels: LabelledEvent | undefined, missed: number) {
-    const { text, json } = readersOf(body);
     this.topic = run.topic;
     this.key = labels?.key;
     this.headers = labels === undefined ? NO_HEADERS : headersOf(labels);
@@ -167,8 +177,9 @@ export class ReadEvent implements TopicEvent {
     this.n = n;
     this.time = run.batch.timeMs;
     this.missed = missed;
-    this.text = text;
-    this.json = json;
+    // A program may destructure or spread an event, so these two functions belong to the event and need no `this`.
+    this.text = BODY_READERS.text.bind(body);
+    this.json = BODY_READERS.json.bind(body) as TopicEvent["json"];
     this.#run = run;
     this.#labels = labels;
   }

@@ -187,3 +187,12 @@ test.each(["runs", "has ended"])("a user's invented position hides nothing from 
     await Promise.all([reading, honest.return?.()]);
   }),
 );
+
+test("text() and json() still work when a program has spread or destructured the event", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    await office.append("sales", { cents: 250 }, { key: "till-1" });
+    const { value } = await office.read("sales").next();
+    const { text, json } = { ...value! };
+    expect([text(), json()]).toEqual(['{"cents":250}', { cents: 250 }]);
+  }));
