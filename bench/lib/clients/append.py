@@ -66,14 +66,17 @@ def with_socket():
 
     head = f"POST /topics/sales HTTP/1.1\r\nHost: {address}\r\nAuthorization: Bearer {token}\r\n"
     request = f"{head}Content-Length: {len(BODY)}\r\n\r\n".encode() + BODY
-    connection = socket.create_connection(address.split(":"))
 
-    def post():
-        connection.sendall(request)
-        answer = connection.recv(4_096)
-        assert answer.startswith(b"HTTP/1.1 201") and answer.rstrip().endswith(b"}"), answer
+    def append_many(count):
+        # Connect only now, because the node closes a connection on which no first request arrives.
+        with socket.create_connection(address.split(":")) as connection:
+            for _ in range(count):
+                connection.sendall(request)
+                answer = connection.recv(4_096)
+                assert answer.startswith(b"HTTP/1.1 201") and answer.rstrip().endswith(b"}"), answer
+        return count
 
-    return one_by_one(post)
+    return append_many
 
 
 append = {
