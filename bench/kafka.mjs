@@ -9,7 +9,7 @@ import { isAbsolute } from "node:path";
 import { fileURLToPath } from "node:url";
 import { hasCommit, packageOfCommit } from "../tests/kit/earlier-version.mjs";
 import { hasJava, SETUPS, startKafka } from "./lib/kafka/brokers.mjs";
-import { figuresOf, goalsOf, OWN } from "./lib/kafka/figures.mjs";
+import { checksOf, figuresOf, goalsOf, OWN } from "./lib/kafka/figures.mjs";
 import { startNodes } from "./lib/kafka/nodes.mjs";
 import { ROWS, STAGES } from "./lib/kafka/rows.mjs";
 import { takeTurns } from "./lib/turns.mjs";
@@ -25,7 +25,7 @@ export const title = "Many events at once, beside Kafka (each write is on disk b
  * In a round, each program has a turn of about `turnMs` for each row. Before the measured `rounds`, meshwork warms up
  * for `warmups` rounds. Kafka warms up until its compilers are nearly idle, but for at most `javaWarmups` rounds.
  */
-export const options = { warmups: 2, javaWarmups: 8, rounds: 5, turnMs: 500, rows: ROW_IDS, peers: PEERS };
+export const options = { warmups: 2, javaWarmups: 12, rounds: 5, turnMs: 500, rows: ROW_IDS, peers: PEERS };
 export const optionTypes = {
   rows: listOf(ROW_IDS.join(", "), (word) => ROW_IDS.includes(word)),
   peers: listOf(
@@ -70,5 +70,5 @@ export async function run({ log, options: { rows: rowIds, peers: peerIds, ...pla
     await Promise.all(programs.map((program) => program.close()));
   }
   const figures = figuresOf(results);
-  return { figures, peers, checks: [], skipped, goals: goalsOf(figures) };
+  return { figures, peers, checks: checksOf(figures), skipped, goals: goalsOf(figures) };
 }

@@ -31,7 +31,7 @@ const FIRST_COUNT = 100;
 const FOUND_SHARE = 0.25;
 /** Processes count as idle once they use less than `IDLE_CPU_S` in `IDLE_MS`. The kernel counts in steps of 0.01 s. */
 const [IDLE_MS, IDLE_CPU_S, MAX_SETTLE_MS] = [40, 0.015, 3_000];
-/** Java counts as warm once its compilers use less than this share of its CPU time in a round. */
+/** An entrant counts as warm once Java's compilers have used less than this share of its CPU time in two turns. */
 const WARM_COMPILER_SHARE = 0.1;
 const JAVA_COMPILERS = /^C[12] Compiler/;
 
@@ -54,12 +54,14 @@ export async function takeTurns(entrants, { warmups, rounds, turnMs, javaWarmups
       const { events, ms } = turns.get(entrant).at(-1);
       turns.get(entrant).push(await turn(entrant, Math.ceil((events * turnMs) / ms), isMeasured));
     }
-    return players.map((entrant) => turns.get(entrant).at(-1));
   };
   for (const entrant of entrants) turns.set(entrant, [await firstTurn(entrant, turnMs)]);
   const [java, others] = [entrants.filter(({ isJava }) => isJava), entrants.filter(({ isJava }) => !isJava)];
-  for (let number = 0; number < javaWarmups; number++)
-    if (compilerShareOf(await play(java, false)) < WARM_COMPILER_SHARE) break;
+  const isCold = (entrant) => {
+    const warmupTurns = turns.get(entrant).slice(1);
+    return warmupTurns.length < 2 || compilerShareOf(warmupTurns.slice(-2)) >= WARM_COMPILER_SHARE;
+  };
+  for (let number = 0; number < javaWarmups; number++) await play(java.filter(isCold), false);
   for (let number = 0; number < warmups; number++) await play(others, false);
   await settle(others.flatMap(pidsOf));
   // The order changes with each round, so that no entrant always runs right after another entrant's writes.

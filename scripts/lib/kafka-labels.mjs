@@ -42,7 +42,7 @@ export function kafkaDetails(figures, format) {
   const table = (heading, cellOf) => [
     `| ${[heading, "meshwork", ...peers.map((peer) => PEERS[peer])].join(" | ")} |`,
     `|${"---|".repeat(peers.length + 2)}`,
-    ...ROWS.map(([label, name, kafkaName]) => {
+    ...ROWS.filter(([, name]) => name in perSecond).map(([label, name, kafkaName]) => {
       const cells = peers.map((peer) => {
         const ratio = ratiosTo[peer][name];
         return ratio === undefined ? "" : cellOf(`${peer}, ${peer === "release" ? name : kafkaName}`, ratio);
@@ -76,7 +76,7 @@ export function kafkaMethod(figures) {
     "With bytes, each setup tries two batch sizes (128 KiB, 1 MB) and three fetch sizes (1, 3 and 8 MiB). Its figures use the fastest size, and it keeps that size for JSON and keys.",
     "TLS is version 1.3 with AES-128-GCM. The setup with two brokers has two replicas and `min.insync.replicas=2`, and also encrypts between the brokers.",
     "All programs write the same 4,000 invented sales again and again. In the rows with JSON, the writer turns an object into JSON, and the reader parses it. Java does both with Jackson.",
-    "Every writer, reader, keeper and broker runs outside the benchmark's own process. meshwork warms up for two rounds. Kafka warms up until Java's compilers use less than a tenth of its CPU time, but for at most eight rounds of each kind of event. A turn lasts about half a second, and the next turn begins when its processes are idle again. Kafka's processes are stopped during the turns that do not need them.",
+    "Every writer, reader, keeper and broker runs outside the benchmark's own process. meshwork warms up for two rounds. Kafka warms up until Java's compilers use less than a tenth of its CPU time, but for at most twelve turns of each measurement. A turn lasts about half a second, and the next turn begins when its processes are idle again. Kafka's processes are stopped during the turns that do not need them.",
     "`--rows` and `--peers` select a part of the benchmark, as in `npm run bench -- kafka --rows copy-keys --peers release`.",
   ].join(" ");
 }

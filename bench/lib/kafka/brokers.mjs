@@ -199,7 +199,8 @@ async function startBroker(jars, directory, id, ports, tls) {
     ...tls,
     "log.dirs": join(directory, `logs-${id}`),
     "log.flush.interval.messages": 1,
-    "log.segment.delete.delay.ms": 0,
+    // This is also how often a broker looks for deleted topics, so a shorter delay would keep it busy.
+    "log.segment.delete.delay.ms": 1_000,
     "auto.create.topics.enable": false,
     // Let the operating system size the socket buffers, because Kafka's defaults slow large batches down.
     "socket.send.buffer.bytes": -1,

@@ -55,6 +55,22 @@ export function figuresOf(results) {
   return { perSecond, cpuUs, ratios: ratiosTo[PLAIN], ratiosTo, ways, compilerShares, rounds };
 }
 
+/** A Kafka that is still compiling is too slow, so a goal could be met for the wrong reason. */
+export function checksOf({ compilerShares }) {
+  const names = GOALS.map(([, name, , side]) =>
+    counterpartOf(
+      ROWS.find((row) => row.name === name),
+      side,
+    ),
+  );
+  return [...new Set(names)]
+    .filter((name) => compilerShares[name] !== undefined)
+    .map((name) => ({
+      id: `${name}: Java's compilers use ≤ 20 % of Kafka's CPU time`,
+      ok: compilerShares[name] <= 0.2,
+    }));
+}
+
 /** Returns the goals whose row and peer were measured. */
 export function goalsOf({ perSecond, ratiosTo }) {
   const inFlight = perSecond["append, 5000 in flight"];
