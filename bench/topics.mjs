@@ -10,10 +10,10 @@ import { percentile, round } from "./lib/stats.mjs";
 
 export const title = "Topics that keep their events, beside JetStream and Redis (each with a sync before the answer)";
 /**
- * In each round, every compared setup runs for `seconds` seconds. One warm-up round comes first, and `rounds` measured
+ * In each round, every compared setup runs for `seconds` seconds. The `warmups` rounds come first, and `rounds` measured
  * rounds follow.
  */
-export const options = { rounds: 5, seconds: 1, rows: "all" };
+export const options = { warmups: 1, rounds: 5, seconds: 1, rows: "all" };
 export const optionTypes = {
   rows: { expected: "all or one-copy", parse: (word) => (["all", "one-copy"].includes(word) ? word : undefined) },
 };
@@ -29,7 +29,7 @@ const BATCH_SIZES = [64, 32];
 const ARRIVALS = 200;
 const ONE_COPY = ["append, one copy, 1 in flight", "JetStream, 1 in flight"];
 
-export async function run({ log, options: { rounds, seconds, rows } }) {
+export async function run({ log, options: { warmups, rounds, seconds, rows } }) {
   const hosts = new Hosts();
   const keeper = await hosts.node({ mesh: "bench", type: "keeper", keep: [TOPIC] });
   const node = await startNode({ mesh: "bench", type: "till", dataDir: temporaryDirectory(), seeds: [keeper.seed] });
@@ -43,7 +43,7 @@ export async function run({ log, options: { rounds, seconds, rows } }) {
     };
     const stores = { ...appending, ...mapValues(contestants, (store) => () => store(BODY)) };
     const turns = turnsOf(stores, batches, seconds).filter(([label]) => rows === "all" || ONE_COPY.includes(label));
-    const rates = await compare(turns, rounds);
+    const rates = await compare(turns, warmups, rounds);
     const figures = { rates: mapValues(rates, (list) => Math.round(percentile(list, 0.5))) };
     figures.ratios = ratiosTo(rates, "JetStream");
     if (rows === "all") {
@@ -85,13 +85,12 @@ function turnsOf(stores, batches, seconds) {
  * Runs each measuring function in `turns` once per round, and returns the measured rates by label. The order of the
  * functions is reversed with each round, so that a temporarily slow disk affects all compared systems alike.
  */
-async function compare(turns, rounds) {
+async function compare(turns, warmups, rounds) {
   const rates = {};
-  for (let turn = 0; turn <= rounds; turn++) {
+  for (let turn = 0; turn < warmups + rounds; turn++) {
     for (const [label, measure] of turn % 2 === 1 ? turns.toReversed() : turns) {
       const rate = await measure();
-      // The first round warms up.
-      if (turn > 0) rates[label] = [...(rates[label] ?? []), rate];
+      if (turn >= warmups) rates[label] = [...(rates[label] ?? []), rate];
     }
   }
   return rates;
