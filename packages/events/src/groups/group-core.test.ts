@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { type CoreJob, GroupCore, type GroupEvent } from "./group-core.js";
+import type { CoreJob, GroupEvent } from "./core-types.js";
+import { GroupCore } from "./group-core.js";
+import { PrefetchWindow } from "./prefetch-window.js";
 
 const job = (id: string, key?: string): CoreJob => ({ id, key, bytes: 1 });
 const joins = (id: string, parallel = 1, running: string[] = [], finished: string[] = []): GroupEvent<CoreJob> => ({
@@ -66,4 +68,13 @@ test("a new leader waits for the previous leader's workers, which report their r
   expect(happens(joins("x", 2, ["1"], ["2"]))).toEqual(["done 2"]);
   expect(happens({ kind: "gone", worker: "y" })).toEqual(["x runs 3, attempt 1"]);
   expect([core.size, core.running]).toEqual([3, 2]);
+});
+
+test("a job that a worker still runs occupies its slot, although another worker has got that job", () => {
+  const happens = wordsOf(new GroupCore());
+  const worker = { id: "x", parallel: 1, retries: 1, window: new PrefetchWindow({ nowMs: () => 0 }, 1, 0) };
+  for (const id of ["1", "2"]) happens({ kind: "found", job: job(id) });
+  expect(happens(joins("y"))).toEqual(["y runs 1, attempt 1"]);
+  expect(happens({ kind: "joined", worker, running: ["1"], finished: [] })).toEqual([]);
+  expect(happens({ kind: "failed", worker: "x", id: "1", error: "no tea" })).toEqual(["x runs 2, attempt 1"]);
 });

@@ -12,76 +12,13 @@
  *    workers may still be running jobs.
  * 5. A job can crash the leader together with its worker. After such a crash, the next leader stores the attempt counts
  *    of its first jobs before it hands them out, so that rule 2 holds across leaders.
+ * 6. If no worker has a free slot, a job is prefetched by a worker that asks for it. A job that may crash its worker is
+ *    never prefetched, because the leader must know whether that job has started.
  */
 import { backOffMs, invariant } from "@meshwork/base";
 import type { JobAttempts } from "../state/record-format.js";
+import type { CoreJob, CoreWorker, GroupDecision, GroupEvent, Inheritance } from "./core-types.js";
 import { Queue } from "./queue.js";
-
-export interface CoreJob {
-  /** The id identifies the event, and is the same at every keeper. */
-  readonly id: string;
-  /**
-   * Set if the job retries an event from the dead-letter topic. The value is the event's id in that topic. The job's
-   * attempts are counted under this id, so they start again at zero.
-   */
-  readonly letterId?: string;
-  readonly key: string | undefined;
-  readonly bytes: number;
-}
-
-export interface CoreWorker {
-  readonly id: string;
-  /** The worker runs at most this many jobs at the same time. */
-  readonly parallel: number;
-  /** When a job fails at this worker after this many retries, the job is moved to the dead-letter topic. */
-  readonly retries: number;
-}
-
-export type GroupEvent<J extends CoreJob> =
-  /** The leader has read an event that the group has not done yet. */
-  | { readonly kind: "found"; readonly job: J }
-  /**
-   * A worker has joined or rejoined. `running` and `finished` hold job ids, including the ids of jobs that earlier
-   * leaders handed out.
-   */
-  | {
-      readonly kind: "joined";
-      readonly worker: CoreWorker;
-      readonly running: readonly string[];
-      readonly finished: readonly string[];
-    }
-  /** The worker is shutting down: it finishes its running jobs and accepts no new jobs. */
-  | { readonly kind: "leaving"; readonly worker: string }
-  /** The connection to the worker is lost, but the worker may still be running its jobs. */
-  | { readonly kind: "lost"; readonly worker: string }
-  /** The worker has exited or is dead. */
-  | { readonly kind: "gone"; readonly worker: string }
-  | { readonly kind: "done"; readonly worker: string; readonly id: string }
-  /** The worker returns the job without having tried it. */
-  | { readonly kind: "back"; readonly worker: string; readonly id: string }
-  | { readonly kind: "failed"; readonly worker: string; readonly id: string; readonly error: string }
-  /** Another keeper has reported which jobs are done. */
-  | { readonly kind: "done-elsewhere"; readonly isDone: (job: J) => boolean }
-  /** The back-off after a failure is over, so the job can be retried. */
-  | { readonly kind: "due"; readonly id: string }
-  /** The failed job's event has been stored in the dead-letter topic. */
-  | { readonly kind: "stored"; readonly id: string };
-
-export type GroupDecision<J extends CoreJob> =
-  /**
-   * Send the job to the worker. If `isWatched` is true, the leader must first store the job's attempt count, in case
-   * the job crashes the leader.
-   */
-  | {
-      readonly kind: "run";
-      readonly worker: string;
-      readonly job: J;
-      readonly attempt: number;
-      readonly isWatched: boolean;
-    }
-  | { readonly kind: "done"; readonly job: J }
-  | { readonly kind: "pause"; readonly id: string; readonly ms: number }
-  | { readonly kind: "dead-letter"; readonly job: J; readonly error: string; readonly attempts: number };
 
 interface Entry<J> {
   readonly job: J;
@@ -93,13 +30,19 @@ interface Entry<J> {
    * are counted in `failures` instead.
    */
   crashes: number;
+  /**
+   * Whether a worker died while the job was waiting there. That death is not an attempt. But the job may have started
+   * and crashed the worker before the worker could send its last results, so the death counts towards suspicion.
+   */
+  hasWaitedInCrash: boolean;
   /** Whether the job is queued in `#ready`, `#returned` or `#suspects`, where it waits for a free worker. */
   isReady: boolean;
-  /** The worker that is running the job, or undefined if the job is not running. */
+  /** The worker that runs the job or has prefetched it. Undefined if no worker has the job. */
   worker: Worker<J> | undefined;
 }
 
 interface Worker<J> extends CoreWorker {
+  /** The jobs that are assigned to the worker, including its prefetched jobs. */
   readonly running: Set<Entry<J>>;
   /** Whether the worker is connected and is not leaving. */
   takesMore: boolean;
@@ -128,19 +71,6 @@ const SUSPECT_AFTER_CRASHES = 3;
 const MAX_WATCHED = 1_000;
 const CRASH_ERROR = "the program ended while it ran this event";
 
-/** The workers and attempt counts that a new leader inherits from the group's stored state. */
-export interface Inheritance {
-  /** The names of the previous leader's workers, which are expected to rejoin. */
-  readonly awaited?: Iterable<string>;
-  readonly attempts?: readonly JobAttempts[];
-  /**
-   * If a job has crashed the previous leader, it is probably among the first jobs that the new leader hands out. For
-   * this many first jobs, the new leader stores the attempt count before it sends the job. The attempt is then counted
-   * even if the new leader crashes too.
-   */
-  readonly probation?: number;
-}
-
 export class GroupCore<J extends CoreJob> {
   readonly #entries = new Map<string, Entry<J>>();
   /** Each key has a queue of its jobs, in order. Only the first job of a queue is handed out. */
@@ -157,6 +87,8 @@ export class GroupCore<J extends CoreJob> {
   readonly #workers = new Map<string, Worker<J>>();
   /** The workers that are connected and have a free slot. The first worker in the set receives the next job. */
   readonly #free = new Set<Worker<J>>();
+  /** The workers that have no free slot, but want to prefetch more jobs. They take turns like the workers in `#free`. */
+  readonly #prefetching = new Set<Worker<J>>();
   /** Workers have reported these jobs as running, but the leader has not read them from the topic yet. */
   readonly #runningAt = new Map<string, Worker<J>>();
   /**
@@ -243,9 +175,11 @@ export class GroupCore<J extends CoreJob> {
     this.#earlierAttempts.clear();
   }
 
+  /** The number of running jobs, without the prefetched jobs that wait at their workers. */
   get running(): number {
     let running = 0;
-    for (const { running: own } of this.#workers.values()) running += own.size;
+    for (const { running: own, window, parallel } of this.#workers.values())
+      running += window === undefined ? own.size : Math.min(own.size, parallel);
     return running;
   }
 
@@ -281,7 +215,7 @@ export class GroupCore<J extends CoreJob> {
     const attemptsId = job.letterId ?? job.id;
     const { failures = 0, crashes = 0 } = this.#earlierAttempts.get(attemptsId) ?? {};
     const key = this.#isUnordered ? undefined : job.key;
-    const entry: Entry<J> = { job, key, failures, crashes, isReady: false, worker: undefined };
+    const entry: Entry<J> = { job, key, failures, crashes, hasWaitedInCrash: false, isReady: false, worker: undefined };
     if (this.#earlierAttempts.delete(attemptsId)) this.#watched.add(entry);
     this.#entries.set(job.id, entry);
     this.#bytes += job.bytes;
@@ -307,9 +241,10 @@ export class GroupCore<J extends CoreJob> {
     const previous = this.#workers.get(given.id);
     const worker: Worker<J> = { ...given, running: new Set(), takesMore: true, isLeaving: false, suspect: undefined };
     this.#workers.set(given.id, worker);
-    if (previous !== undefined) this.#free.delete(previous);
+    if (previous !== undefined) this.#updateFree(previous);
     for (const id of finished) this.#finish(id);
     for (const id of running) {
+      worker.window?.add(id, 0);
       const entry = this.#entries.get(id);
       if (entry === undefined) this.#runningAt.set(id, worker);
       else if (entry.worker === undefined || entry.worker === previous) this.#assign(entry, worker);
@@ -339,13 +274,15 @@ export class GroupCore<J extends CoreJob> {
   }
 
   /**
-   * `#free` is the queue of workers that wait for a job. This method moves the worker to the end of that queue if the
-   * worker can accept another job, and otherwise removes the worker from the queue.
+   * `#free` and `#prefetching` are the queues of workers that wait for a job. This method moves the worker to the end of
+   * the queue that fits it, or removes the worker from both queues if it cannot accept another job.
    */
   #updateFree(worker: Worker<J>): void {
-    const isFree = worker.takesMore && worker.running.size < worker.parallel;
     this.#free.delete(worker);
-    if (isFree && this.#workers.get(worker.id) === worker) this.#free.add(worker);
+    this.#prefetching.delete(worker);
+    if (!worker.takesMore || this.#workers.get(worker.id) !== worker) return;
+    if ((worker.window ?? worker.running).size < worker.parallel) this.#free.add(worker);
+    else if (worker.window?.hasRoom && !runsSuspect(worker)) this.#prefetching.add(worker);
   }
 
   #takesNoMore(id: string, isLeaving: boolean): void {
@@ -361,7 +298,8 @@ export class GroupCore<J extends CoreJob> {
     const worker = this.#workers.get(id);
     if (worker === undefined) return;
     this.#workers.delete(id);
-    this.#free.delete(worker);
+    this.#updateFree(worker);
+    const waiting = new Set(worker.window?.waiting());
     for (const entry of [...worker.running]) {
       // If the job is already suspected of crashing workers, count this worker's death as a failure of the job.
       // Otherwise a job that crashes every worker would be retried forever.
@@ -369,7 +307,10 @@ export class GroupCore<J extends CoreJob> {
         this.#failed(entry, worker, CRASH_ERROR);
         continue;
       }
-      if (!worker.isLeaving) entry.crashes++;
+      if (!worker.isLeaving) {
+        if (waiting.has(entry.job.id)) entry.hasWaitedInCrash = true;
+        else entry.crashes++;
+      }
       this.#giveBack(entry);
     }
     for (const [event, at] of this.#runningAt) if (at === worker) this.#runningAt.delete(event);
@@ -391,6 +332,8 @@ export class GroupCore<J extends CoreJob> {
   #answered(event: Extract<GroupEvent<J>, { readonly kind: "done" | "back" | "failed" }>): void {
     const entry = this.#entries.get(event.id);
     const worker = this.#workers.get(event.worker);
+    // The answer frees a slot even if the job is no longer assigned to this worker.
+    if (worker?.window?.delete(event.id) && entry?.worker !== worker) this.#updateFree(worker);
     // A job has no entry if the leader has not read it yet, or if it has already ended. Remember a success anyway, so
     // that the job does not run again when the leader reads it.
     if (entry === undefined && event.kind === "done") return void this.#finish(event.id);
@@ -459,14 +402,17 @@ export class GroupCore<J extends CoreJob> {
   #enqueue(queue: Queue<Entry<J>>, entry: Entry<J>): void {
     if (entry.isReady) return;
     entry.isReady = true;
-    (entry.crashes >= SUSPECT_AFTER_CRASHES ? this.#suspects : queue).push(entry);
+    (suspicionOf(entry) >= SUSPECT_AFTER_CRASHES ? this.#suspects : queue).push(entry);
   }
 
   #handOut(): void {
+    // While a job waits for a free slot, no later job is prefetched. Otherwise no slot would ever become free.
+    let mayPrefetch = true;
     for (const queue of [this.#suspects, this.#returned, this.#ready]) {
       for (let entry = queue.first; entry !== undefined; entry = queue.first) {
         const isSuspect = queue === this.#suspects;
-        const worker = isSuspect ? this.#freeWorkerWithoutSuspect() : this.#free.values().next().value;
+        let worker = isSuspect ? this.#freeWorkerWithoutSuspect() : this.#free.values().next().value;
+        if (mayPrefetch) worker ??= this.#prefetcherOf(entry);
         if (entry.isReady && worker === undefined) break;
         queue.shift();
         // Skip a queued job if it has ended meanwhile, or if a joining worker has reported it as running.
@@ -475,6 +421,7 @@ export class GroupCore<J extends CoreJob> {
         if (isSuspect) worker.suspect = entry;
         this.#start(entry, worker);
       }
+      mayPrefetch &&= queue.size === 0;
     }
   }
 
@@ -486,17 +433,31 @@ export class GroupCore<J extends CoreJob> {
       return void this.#decisions.push({ kind: "dead-letter", job, error: CRASH_ERROR, attempts: failures });
     }
     if ((this.#probation-- > 0 || crashes > 0) && this.#watched.size < MAX_WATCHED) this.#watched.add(entry);
+    const isPrefetched = !this.#free.has(worker);
+    worker.window?.add(job.id, isPrefetched ? job.bytes : 0);
     this.#assign(entry, worker);
     this.#updateFree(worker);
-    const isWatched = this.#watched.has(entry);
-    this.#decisions.push({ kind: "run", worker: worker.id, job, attempt: failures + crashes + 1, isWatched });
+    const [attempt, isWatched] = [failures + crashes + 1, this.#watched.has(entry)];
+    this.#decisions.push({ kind: "run", worker: worker.id, job, attempt, isWatched, isPrefetched });
   }
 
   #freeWorkerWithoutSuspect(): Worker<J> | undefined {
-    for (const worker of this.#free)
-      if (worker.suspect === undefined || !worker.running.has(worker.suspect)) return worker;
+    for (const worker of this.#free) if (!runsSuspect(worker)) return worker;
+    return undefined;
+  }
+
+  /** Returns the worker that prefetches the job, or undefined if the job has to wait for a free slot. */
+  #prefetcherOf(entry: Entry<J>): Worker<J> | undefined {
+    if (this.#prefetching.size === 0) return undefined;
+    if (suspicionOf(entry) > 0 || this.#probation > 0 || this.#watched.has(entry)) return undefined;
+    for (const worker of this.#prefetching) {
+      if (worker.window!.hasRoom) return worker;
+      this.#prefetching.delete(worker);
+    }
     return undefined;
   }
 }
 
+const runsSuspect = <J>({ suspect, running }: Worker<J>): boolean => suspect !== undefined && running.has(suspect);
+const suspicionOf = <J>({ crashes, hasWaitedInCrash }: Entry<J>): number => crashes + Number(hasWaitedInCrash);
 const pauseAfter = (failures: number): number => backOffMs(FIRST_PAUSE_MS, MAX_PAUSE_MS, failures - 1);

@@ -11,23 +11,18 @@
  * memory of its jobs.
  */
 import { MeshError, type Share, setNewest } from "@meshwork/base";
-import {
-  decodeResults,
-  encodeJobs,
-  FrameSplitter,
-  type GroupJob,
-  type JoinGroup,
-  WORK_LIMITS,
-} from "@meshwork/protocol";
+import { decodeResults, encodeJobs, FrameSplitter, type JoinGroup, WORK_LIMITS } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 import type { HostClock } from "../host.js";
 import type { WorkerRef } from "../state/record-format.js";
 import { SharedWrite } from "../state/shared-write.js";
 import { sleep } from "../timers.js";
 import { Backlog } from "./backlog.js";
-import { GroupCore, type GroupDecision, type GroupEvent } from "./group-core.js";
+import type { GroupDecision, GroupEvent } from "./core-types.js";
+import { GroupCore } from "./group-core.js";
 import { GroupMemory } from "./group-memory.js";
 import type { GroupSource, GroupState, LeaderJob } from "./source.js";
+import { WorkerSession } from "./worker-session.js";
 
 export interface GroupLeaderOptions {
   readonly clock: HostClock;
@@ -72,18 +67,13 @@ const STALLED_MS = 2_500;
 
 type Decision<Kind> = Extract<GroupDecision<LeaderJob>, { kind: Kind }>;
 
-/** The stream to a connected worker, with the jobs that wait to be sent on it. */
-interface Session {
-  readonly channel: Channel;
-  jobs: GroupJob[];
-  bytes: number;
-}
-
 /** The state of a disconnected worker, which may still be running jobs. */
 interface Absence {
   readonly sinceMs: number;
   /** The worker is considered gone once it has been disconnected for this long, even if its node is alive. */
   readonly limitMs: number;
+  /** Until this time, the worker may still start prefetched jobs, so no other worker may get them. */
+  readonly startsUntilMs?: number | undefined;
   /** The last time at which the directory did not list the worker's node. */
   unlistedAtMs?: number;
 }
@@ -93,7 +83,7 @@ export class GroupLeader {
   readonly #end = new AbortController();
   /** All workers by name. Once it has joined, each worker is in either `#sessions` or `#absences`. */
   readonly #workers = new Map<string, WorkerRef>();
-  readonly #sessions = new Map<string, Session>();
+  readonly #sessions = new Map<string, WorkerSession>();
   readonly #absences = new Map<string, Absence>();
   readonly #timers = new Set<() => void>();
   readonly #ready: Promise<void>;
@@ -118,7 +108,6 @@ export class GroupLeader {
   /** The number of jobs that were running when the group's state was last stored. */
   #runningStored = 0;
   #nextWriteAtMs = 0;
-  #isSending = false;
   #wakeRetries = () => {};
   #tickAtMs: number;
 
@@ -242,13 +231,14 @@ export class GroupLeader {
       await this.#save();
     }
     signal.throwIfAborted();
-    this.#sessions.get(worker)?.channel.destroy();
-    const session: Session = { channel, jobs: [], bytes: 0 };
-    const stop = () => channel.destroy();
+    this.#sessions.get(worker)?.destroy();
+    const session = new WorkerSession(this.#options.clock, channel, join, (error) => this.#fail(error));
+    const { window } = session;
+    const stop = () => session.destroy();
     signal.addEventListener("abort", stop);
     this.#sessions.set(worker, session);
     this.#absences.delete(worker);
-    this.#handle({ kind: "joined", worker: { id: worker, parallel, retries }, running, finished });
+    this.#handle({ kind: "joined", worker: { id: worker, parallel, retries, window }, running, finished });
     const splitter = new FrameSplitter();
     const unfinished = share.count("memory");
     try {
@@ -257,22 +247,24 @@ export class GroupLeader {
       await channel.read((chunk) => {
         const frames = splitter.push(chunk);
         unfinished.resize(splitter.bufferedBytes);
-        for (const frame of frames) this.#takeResults(worker, frame);
+        for (const frame of frames) this.#takeResults(worker, session, frame);
         return undefined;
       });
       if (this.#sessions.get(worker) === session) this.#gone(worker);
       channel.end();
     } catch (error) {
-      if (this.#sessions.get(worker) === session && !this.isOver) this.#lost(worker);
+      if (this.#sessions.get(worker) === session && !this.isOver) this.#lost(worker, session);
       throw error;
     } finally {
+      session.stopSending();
       splitter.discard();
       signal.removeEventListener("abort", stop);
     }
   }
 
-  #takeResults(worker: string, frame: Uint8Array): void {
-    const { results, isLeaving } = decodeResults(frame);
+  #takeResults(worker: string, { window }: WorkerSession, frame: Uint8Array): void {
+    const { results, isLeaving, prefetch } = decodeResults(frame);
+    if (prefetch !== undefined) window?.request(prefetch);
     if (isLeaving) this.#handle({ kind: "leaving", worker });
     for (const { id, error, isBack } of results)
       if (isBack) this.#handle({ kind: "back", worker, id });
@@ -280,9 +272,10 @@ export class GroupLeader {
       else this.#handle({ kind: "done", worker, id });
   }
 
-  #lost(worker: string): void {
+  #lost(worker: string, { window }: WorkerSession): void {
+    const startsUntilMs = window?.startsUntilMs;
     this.#sessions.delete(worker);
-    this.#absences.set(worker, { sinceMs: this.#options.clock.nowMs(), limitMs: LOST_MS });
+    this.#absences.set(worker, { sinceMs: this.#options.clock.nowMs(), limitMs: LOST_MS, startsUntilMs });
     this.#handle({ kind: "lost", worker });
     this.checkAbsent();
   }
@@ -298,13 +291,13 @@ export class GroupLeader {
       const worker = this.#workers.get(name)!;
       const fate = source.fateOf(worker);
       if (fate !== "alive") absence.unlistedAtMs = nowMs;
-      const { sinceMs, limitMs, unlistedAtMs = sinceMs } = absence;
+      const { sinceMs, limitMs, unlistedAtMs = sinceMs, startsUntilMs = sinceMs } = absence;
       // During its grace period (`graceMs`), a disconnected worker keeps its jobs even if its node is declared dead.
       // This protects a worker whose process is blocked but has not crashed. The grace period stops applying once the
       // directory has listed the worker's node as alive for `LOST_MS`, because a healthy worker would have reconnected
       // by then.
       const graceMs = nowMs - unlistedAtMs < LOST_MS ? (worker.graceMs ?? 0) : 0;
-      const waitMs = Math.max(fate === "departed" ? 0 : limitMs, graceMs);
+      const waitMs = Math.max(fate === "departed" ? 0 : limitMs, graceMs, startsUntilMs - sinceMs);
       if (fate === "restarted" || nowMs - sinceMs >= waitMs) this.#gone(name);
     }
   }
@@ -367,38 +360,14 @@ export class GroupLeader {
     void storing.then(() => this.#deadLetters.delete(storing));
   }
 
-  #run({ worker, job, attempt, isWatched }: Decision<"run">): void {
+  #run(decision: Decision<"run">): void {
+    const { worker, job, isWatched } = decision;
     const session = this.#sessions.get(worker);
     // Send nothing if the worker has just disconnected. The job is requeued when the worker rejoins and does not list
     // the job as running, or when the leader considers the worker gone.
     if (session === undefined) return;
     if (this.#isExpired(job)) this.#handle({ kind: "done", worker, id: job.id });
-    else if (!isWatched) this.#send(session, job, attempt);
-    else void this.#save().then(() => this.#sessions.get(worker) === session && this.#send(session, job, attempt));
-  }
-
-  #send(session: Session, job: LeaderJob, attempt: number): void {
-    const { id, timeMs, body, key, headers, isDeletion, isOfProgram, bytes } = job;
-    const labels = { headers, ...(key !== undefined && { key }), ...(isDeletion && { isDeletion }) };
-    session.jobs.push({ id, timeMs, attempt, body, ...labels, ...(isOfProgram && { isOfProgram }) });
-    session.bytes += bytes;
-    if (session.bytes > WORK_LIMITS.messageBytes / 4) this.#flush(session);
-    if (this.#isSending) return;
-    this.#isSending = true;
-    this.#options.clock.soon(() => {
-      this.#isSending = false;
-      for (const each of this.#sessions.values()) this.#flush(each);
-    });
-  }
-
-  #flush(session: Session): void {
-    const { jobs, channel } = session;
-    if (jobs.length === 0 || this.isOver) return;
-    session.jobs = [];
-    session.bytes = 0;
-    // The write needs no flow control, because a worker receives no more jobs than it can run. A write error needs no
-    // handling here, because it also ends the stream.
-    this.#guard(() => channel.write(encodeJobs(jobs))?.catch(() => {}));
+    else session.send(decision, isWatched ? this.#save() : undefined);
   }
 
   // The following methods store the group's state.

@@ -4,10 +4,10 @@
  * when it rejoins.
  *
  * The caller that joins the group must call `close`. The worker runs at most `parallel` jobs, and remembers the ids of
- * the last `WORK_LIMITS.finished` finished jobs.
+ * the last `WORK_LIMITS.finished` finished jobs. A worker that prefetches keeps further jobs in `WaitingJobs`, but only
+ * for as long as the stream lasts on which they arrived.
  */
-import { backOffMs, dropOldest } from "@meshwork/base";
-import type { Clock } from "@meshwork/log";
+import { backOffMs, dropOldest, type Share } from "@meshwork/base";
 import {
   decodeJobs,
   encodeJoinGroup,
@@ -16,12 +16,16 @@ import {
   type GroupJob,
   type GroupResult,
   type JoinGroup,
+  type StampEcho,
   WORK_LIMITS,
 } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
+import type { HostClock } from "../host.js";
+import { PrefetchDemand } from "./prefetch-demand.js";
+import { WaitingJobs } from "./waiting-jobs.js";
 
 export interface GroupWorkerOptions {
-  readonly clock: Clock;
+  readonly clock: HostClock;
   /** Returns the worker's name and settings for the message with which it joins a leader. */
   readonly join: () => Omit<JoinGroup, "running" | "finished">;
   /**
@@ -41,6 +45,11 @@ export interface GroupWorkerOptions {
   readonly onFailed: (error: unknown) => void;
   /** Calls `run` after all work that is ready now has run, so that several results share one message. */
   readonly soon: (run: () => void) => void;
+  /**
+   * Set if the worker prefetches jobs. Jobs then wait while `parallel` other jobs run, and their memory is charged to
+   * `share`. Without this option, each job starts when it arrives.
+   */
+  readonly prefetch?: { readonly parallel: number; readonly share: Share } | undefined;
 }
 
 const FIRST_PAUSE_MS = 50;
@@ -58,6 +67,8 @@ export class GroupWorker {
   readonly #finished = new Set<string>();
   #results: GroupResult[] = [];
   #channel: Channel | undefined;
+  /** The waiting jobs and the measurements of the current stream. Undefined if the worker does not prefetch. */
+  #prefetch: { readonly waiting: WaitingJobs; readonly demand: PrefetchDemand } | undefined;
   #isFlushScheduled = false;
   /** Whether a job has ended whose result has not been sent to a leader yet. */
   #hasUnreportedResults = false;
@@ -79,6 +90,10 @@ export class GroupWorker {
     return this.#running.size;
   }
 
+  get waiting(): number {
+    return this.#prefetch?.waiting.size ?? 0;
+  }
+
   async #run(): Promise<void> {
     for (let failures = 0; !this.#isOver; ) {
       try {
@@ -95,7 +110,7 @@ export class GroupWorker {
 
   /** Joins the group and receives jobs. The promise resolves when the leader has ended the stream. */
   async #runSession(joined: () => void): Promise<void> {
-    const { join, open, onJoined } = this.#options;
+    const { join, open, onJoined, clock, prefetch } = this.#options;
     this.#results = [];
     this.#hasLeft = false;
     dropOldest(this.#finished, WORK_LIMITS.finished);
@@ -104,6 +119,10 @@ export class GroupWorker {
     );
     if (this.#isOver) return channel.destroy();
     this.#channel = channel;
+    this.#prefetch = prefetch && {
+      waiting: new WaitingJobs(clock, prefetch.share, () => this.#startWaiting()),
+      demand: new PrefetchDemand(),
+    };
     // This sends the results of the jobs that ended while the stream was being opened.
     this.#flush();
     const splitter = new FrameSplitter();
@@ -117,26 +136,61 @@ export class GroupWorker {
             joined();
             onJoined();
           }
-          for (const job of decodeJobs(frame)) this.#startJob(job);
+          const { jobs, echo } = decodeJobs(frame);
+          this.#receive(jobs, echo);
         }
         return undefined;
       });
     } finally {
       if (this.#channel === channel) this.#channel = undefined;
+      // The next join message does not list the waiting jobs, so the leader hands them out again.
+      this.#prefetch?.waiting.clear();
       channel.destroy();
     }
   }
 
+  #receive(jobs: readonly GroupJob[], echo: StampEcho | undefined): void {
+    if (this.#prefetch === undefined || this.#isLeaving) {
+      for (const job of jobs) this.#startJob(job);
+      return;
+    }
+    if (echo !== undefined) this.#prefetch.demand.echoed(echo, this.#options.clock.nowMs());
+    this.#prefetch.waiting.add(jobs, echo?.stampMs);
+    this.#startWaiting();
+  }
+
+  /**
+   * Fills the free slots with waiting jobs. Gives all remaining jobs back if the first of them has waited too long, or
+   * if this node has no memory for them.
+   */
+  #startWaiting(): void {
+    if (this.#prefetch === undefined) return;
+    const { waiting, demand } = this.#prefetch;
+    const { clock, prefetch } = this.#options;
+    const isOverdue = () => waiting.size > 0 && waiting.isOverdue();
+    while (waiting.size > 0 && this.#running.size < prefetch!.parallel && !isOverdue()) this.#startJob(waiting.shift());
+    if (!isOverdue() && waiting.keep()) return;
+    this.#giveBack(waiting.clear());
+    demand.restart(clock.nowMs());
+    this.#flushSoon();
+  }
+
+  #giveBack(jobs: readonly GroupJob[]): void {
+    for (const { id } of jobs) if (!this.#running.has(id)) this.#results.push({ id, isBack: true });
+  }
+
   #startJob(job: GroupJob): void {
     const { id } = job;
+    const { clock } = this.#options;
     // Ignore a job that is already running here. The leader will receive the result of that run.
     if (this.#running.has(id)) return;
     // The leader sent the job before it learned that this worker is leaving. Return the job, so that another worker
     // runs it.
     if (this.#isLeaving) {
-      this.#results.push({ id, isBack: true });
-      return void this.#flush();
+      this.#giveBack([job]);
+      return void this.#flushSoon();
     }
+    const startedAtMs = clock.nowMs();
     this.#running.set(id, job);
     this.#options.onJob(job, (result) => {
       if (this.#running.get(id) !== job) return;
@@ -145,19 +199,27 @@ export class GroupWorker {
       if (isDone) {
         this.#finished.delete(id);
         this.#finished.add(id);
+        this.#prefetch?.demand.finished(startedAtMs, clock.nowMs());
       }
       this.#results.push({ id, ...result });
       this.#hasUnreportedResults = true;
       if (this.#running.size === 0) this.#wakeIdleWaiters();
-      if (this.#isFlushScheduled) return;
-      this.#isFlushScheduled = true;
-      this.#options.soon(() => {
-        this.#isFlushScheduled = false;
-        // Drop the oldest ids from `#finished` once per flush, rather than after each job. Finding the oldest entry of
-        // a `Set` is slow, because the iterator has to skip all deleted entries.
-        dropOldest(this.#finished, WORK_LIMITS.finished);
-        this.#flush();
-      });
+      this.#flushSoon();
+    });
+  }
+
+  #flushSoon(): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    this.#options.soon(() => {
+      this.#isFlushScheduled = false;
+      // Drop the oldest ids from `#finished` once per flush, rather than after each job. Finding the oldest entry of a
+      // `Set` is slow, because the iterator has to skip all deleted entries.
+      dropOldest(this.#finished, WORK_LIMITS.finished);
+      this.#flush();
+      // Start waiting jobs only after the results are sent, because the results tell the leader which jobs run now. A
+      // long queue of quick jobs then also cannot block the event loop.
+      this.#startWaiting();
     });
   }
 
@@ -171,7 +233,9 @@ export class GroupWorker {
     if (this.#channel === undefined || this.#hasLeft || (results.length === 0 && !this.#isLeaving)) return;
     this.#results = [];
     this.#hasUnreportedResults = false;
-    this.#channel.write(encodeResults(results, this.#isLeaving))?.catch(() => {});
+    const { clock, prefetch } = this.#options;
+    const request = this.#prefetch?.demand.request(clock.nowMs(), prefetch!.share.isTight("prefetchedJobs"));
+    this.#channel.write(encodeResults(results, this.#isLeaving, request))?.catch(() => {});
     this.#hasLeft = this.#isLeaving && this.#running.size === 0;
     if (this.#hasLeft) this.#channel.end();
   }
@@ -191,12 +255,14 @@ export class GroupWorker {
   }
 
   /**
-   * Leaves the group. The worker accepts no new jobs and waits for its running jobs. Then it waits up to
-   * `REPORT_TIMEOUT_MS` to report their results to a leader. The two waits together last at most `timeoutMs`.
+   * Leaves the group. The worker gives its waiting jobs back, accepts no new jobs, and waits for its running jobs. Then
+   * it waits up to `REPORT_TIMEOUT_MS` to report their results to a leader. The two waits together last at most
+   * `timeoutMs`.
    */
   async close(timeoutMs: number): Promise<void> {
     const { clock } = this.#options;
     this.#isLeaving = true;
+    this.#giveBack(this.#prefetch?.waiting.clear() ?? []);
     this.#flush();
     const startedAtMs = clock.nowMs();
     if (this.#running.size > 0 && !this.#isOver) {
@@ -226,6 +292,7 @@ export class GroupWorker {
     this.#hasLeft = true;
     this.#isOver = true;
     this.#running.clear();
+    this.#prefetch?.waiting.clear();
     this.#channel?.end();
     this.#wake();
     this.#wakeIdleWaiters();
@@ -233,6 +300,7 @@ export class GroupWorker {
 
   stop(): void {
     this.#isOver = true;
+    this.#prefetch?.waiting.clear();
     this.#channel?.destroy();
     this.#wake();
     this.#wakeIdleWaiters();

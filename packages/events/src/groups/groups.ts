@@ -12,6 +12,7 @@ import {
   type GroupResult,
   hasRoomForGroup,
   TOPIC_OPERATIONS,
+  WORK_LIMITS,
   writerOfId,
 } from "@meshwork/protocol";
 import { type Channel, refusalIn } from "@meshwork/replicator";
@@ -29,6 +30,8 @@ import { LocalChannel } from "./local-channel.js";
 /** If no leader has accepted a new worker within this time, the worker's promise `joined` resolves with false. */
 const JOINING_MS = 5_000;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
+/** One worker prefetches at most this part of the pool `prefetchedJobs`, which is smaller on a small machine. */
+const PART_OF_POOL = 1 / 8;
 
 export interface Joining {
   /** The client whose limits the worker counts against. Default: the node's own programs. */
@@ -52,6 +55,11 @@ export interface Joining {
   readonly isAlone?: boolean;
   /** Whether events with the same key may run at the same time. All workers of the group must use the same value. */
   readonly isUnordered?: boolean;
+  /**
+   * Whether a distant leader may send jobs in advance. Set this only if `onJob` itself starts the job. A worker that
+   * passes its jobs on to a client cannot tell when they start, and cannot take them back from a slow client.
+   */
+  readonly prefetches?: boolean;
   /** The ids of jobs that are already done. The worker reports them to the leader when it joins. */
   readonly finished?: readonly string[];
   readonly onJob: (job: GroupJob, answer: (result: Omit<GroupResult, "id">) => void) => void;
@@ -94,7 +102,13 @@ export class Groups {
   }
 
   sizes(): Record<string, number> {
-    return { ...this.leaders.sizes(), groupMembers: this.#memberships.size, groupsKnown: this.progress.size };
+    const prefetchedJobs = [...this.#memberships.keys()].reduce((sum, { worker }) => sum + worker.waiting, 0);
+    return {
+      ...this.leaders.sizes(),
+      groupMembers: this.#memberships.size,
+      groupsKnown: this.progress.size,
+      prefetchedJobs,
+    };
   }
 
   /** Returns the groups without workers, if this node leads the topic's groups. */
@@ -122,7 +136,7 @@ export class Groups {
     return { topic, key, headers: Object.fromEntries(pairs), isDeletion, from, id, time, attempt, body, text, json };
   }
 
-  join(topic: Topic, { onJob, onJoined, onLost, onLeft, finished, user, ...join }: Joining): Membership {
+  join(topic: Topic, { onJob, onJoined, onLost, onLeft, finished, user, prefetches, ...join }: Joining): Membership {
     const { host } = this.#topics;
     const { clock } = host;
     if (host.leaf !== undefined)
@@ -150,11 +164,13 @@ export class Groups {
     const name = newWorkerName(host);
     const stopWaiting = clock.inBackground(JOINING_MS, () => resolve(false));
     let leaderlessSinceMs: number | undefined;
+    const prefetchBytes = prefetches ? this.#prefetchBytesOf(join) : undefined;
     const worker = new GroupWorker({
       clock,
       soon: clock.soon,
-      join: () => ({ ...join, fromMs, topic: topic.name, member: name }),
+      join: () => ({ ...join, fromMs, topic: topic.name, member: name, prefetchBytes }),
       finished,
+      prefetch: prefetches ? { parallel: join.parallel, share } : undefined,
       open: (body) => this.#openToLeader(topic.key, body, share.user),
       onJob,
       onJoined: () => {
@@ -197,6 +213,13 @@ export class Groups {
     return membership;
   }
 
+  #prefetchBytesOf({ graceMs }: Pick<Joining, "graceMs">): number {
+    // A worker with a grace period expects its process to block. It could not give waiting jobs back meanwhile.
+    if (graceMs) return 0;
+    const { total } = this.#topics.host.shares.pool("prefetchedJobs").limits;
+    return Math.min(WORK_LIMITS.prefetchBytes, Math.floor(total * PART_OF_POOL));
+  }
+
   async #openToLeader(key: string, join: Uint8Array, user: User): Promise<Channel> {
     const { self, network, shares } = this.#topics.host;
     const leader = leaderOf(this.#topics, key);
@@ -204,7 +227,9 @@ export class Groups {
     if (leader !== self.id) return network.open(leader, TOPIC_OPERATIONS.work, join);
     const [near, far] = LocalChannel.pair();
     const share = shares.open(user);
-    const served = this.leaders.accept(far, decodeJoinGroup(join), self.id, share);
+    const joining = decodeJoinGroup(join);
+    // A worker in the leader's own process prefetches nothing, although a busy process can make the leader seem distant.
+    const served = this.leaders.accept(far, { ...joining, prefetchBytes: joining.prefetchBytes && 0 }, self.id, share);
     void served.catch((error) => far.reset(error)).then(() => share.close());
     return near;
   }

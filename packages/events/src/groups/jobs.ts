@@ -8,6 +8,14 @@ const MAX_ERROR_BYTES = 4_000;
 /** A job takes this much memory besides its content, measured with 10,000 small events. */
 const OBJECT_BYTES = 1_024;
 
+/** Estimates a job's memory. The estimate is never below the size of the message that carries the job to a worker. */
+export function jobBytes(key: string | undefined, body: Uint8Array, headers: LeaderJob["headers"]): number {
+  return headers.reduce(
+    (sum, [name, value]) => sum + 3 * (name.length + value.length) + 8,
+    OBJECT_BYTES + body.length + 3 * (key?.length ?? 0),
+  );
+}
+
 export function jobOf(event: ReadEvent): LeaderJob {
   const { id, key, body, headers, time, labels } = event;
   const pairs = Object.entries(headers);
@@ -15,11 +23,7 @@ export function jobOf(event: ReadEvent): LeaderJob {
     id,
     key,
     body,
-    // This estimate of the job's memory is never below the size of the message that carries the job to a worker.
-    bytes: pairs.reduce(
-      (sum, [name, value]) => sum + 3 * (name.length + value.length) + 8,
-      OBJECT_BYTES + body.length + 3 * (key?.length ?? 0),
-    ),
+    bytes: jobBytes(key, body, pairs),
     headers: pairs,
     expiresAtMs: labels?.expiresAtMs,
     timeMs: time,

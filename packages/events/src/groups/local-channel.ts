@@ -1,7 +1,7 @@
 /**
  * A stream between a worker and its group's leader in the same process.
  *
- * The stream has no flow control, because a leader sends no more jobs than the worker can run.
+ * The stream has no flow control, because a leader sends a local worker no more jobs than that worker can run.
  */
 import { MeshError } from "@meshwork/base";
 import type { Channel } from "@meshwork/replicator";

@@ -5,8 +5,8 @@
 import type { Position, ReadOffset } from "@meshwork/log";
 import type { GroupJob } from "@meshwork/protocol";
 import type { RecordContent, WorkerRef } from "../state/record-format.js";
+import type { CoreJob } from "./core-types.js";
 import type { Fate } from "./election.js";
-import type { CoreJob } from "./group-core.js";
 
 /** A job is an event of the topic, or a failed event that an operator has asked to retry. */
 export interface LeaderJob extends CoreJob, Omit<GroupJob, "attempt" | "key"> {

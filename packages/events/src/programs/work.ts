@@ -51,6 +51,7 @@ export async function work<T>(
   const { timeoutMs: _, ...worker } = joining;
   const membership = groups.join(topic, {
     ...worker,
+    prefetches: true,
     onJob: (job, answer) => void run(job).then(answer),
     onLeft: () => abandoned.abort(new MeshError("MESH_E_CLOSED", "the program has left its group")),
   });

@@ -7,10 +7,13 @@ import { intersect, LogRetention, Position } from "@meshwork/log";
 import { Admission, HomeChoice } from "@meshwork/protocol";
 import { OwnLosses, Replicator, TopicCore } from "@meshwork/replicator";
 import { Progress } from "../derived/progress.js";
-import { type CoreJob, GroupCore } from "../groups/group-core.js";
+import type { CoreJob } from "../groups/core-types.js";
+import { GroupCore } from "../groups/group-core.js";
 import { GroupLeader } from "../groups/group-leader.js";
 import { GroupMemory } from "../groups/group-memory.js";
+import { PrefetchWindow } from "../groups/prefetch-window.js";
 import { TopicSource } from "../groups/topic-source.js";
+import { WaitingJobs } from "../groups/waiting-jobs.js";
 import { Watermarks } from "../sites/watermarks.js";
 import { Cursor } from "../state/cursor.js";
 import { IncrementBudget } from "../state/increments.js";
@@ -69,6 +72,10 @@ export function forceIncrements(count: number): Restore {
   };
 }
 
+/** Lets prefetched jobs wait at their worker for an hour. */
+const postponeDeadlines = (): Restore =>
+  replace(WaitingJobs, "add", (add) => (jobs, stampMs) => add(jobs, (stampMs ?? 0) + 3_600_000));
+
 export const PLANTED_FAULTS = {
   "hand-out-every-job": () => changeJobs((job) => (job.id.endsWith("/7") ? undefined : job)),
   "ask-writers": () => replace(Watermarks, "markOf", () => () => ({ untilMs: Number.MAX_SAFE_INTEGER, end: "" })),
@@ -92,6 +99,14 @@ export const PLANTED_FAULTS = {
     ),
   "wait-for-lost-member": () => replace(TopicSource, "fateOf", () => () => "restarted"),
   "read-ahead": () => replace(GroupMemory, "hasRoomFor", () => (group) => group.size < 2),
+  "give-back-waiting-jobs": postponeDeadlines,
+  "drop-waiting-jobs": () => {
+    const restores = [postponeDeadlines(), replace(WaitingJobs, "clear", () => () => [])];
+    return () => {
+      for (const restore of restores) restore();
+    };
+  },
+  "spare-waiting-jobs": () => replace(PrefetchWindow, "waiting", () => () => []),
   "later-time-wins": () =>
     replace(LatestValues, "apply", (apply, values) => (key, change) => {
       values.drop(key);

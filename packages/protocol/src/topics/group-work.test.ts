@@ -34,12 +34,14 @@ const JOB: GroupJob = {
   headers: [["currency", "EUR"]],
 };
 
-test("messages of groups have the form that their documentation says, and arrive whole in any pieces", () => {
+/** Decodes a message by its documentation. */
+function plain(name: string, bytes: Uint8Array) {
   const text = readFileSync(new URL("../../../../docs/protocol/topics.proto", import.meta.url), "utf8");
-  const plain = (name: string, bytes: Uint8Array) => {
-    const type = protobuf.parse(text, { keepCase: true }).root.lookupType(`meshwork.v1.${name}`);
-    return type.toObject(type.decode(bytes), { longs: Number, bytes: Array });
-  };
+  const type = protobuf.parse(text, { keepCase: true }).root.lookupType(`meshwork.v1.${name}`);
+  return type.toObject(type.decode(bytes), { longs: Number, bytes: Array });
+}
+
+test("messages of groups have the form that their documentation says, and arrive whole in any pieces", () => {
   expect(decodeJoinGroup(encodeJoinGroup(JOIN))).toEqual(JOIN);
   expect(plain("JoinGroup", encodeJoinGroup(JOIN))).toMatchObject({ from_now: true, finished: JOIN.finished });
   const results = [{ id: "w/s/1" }, { id: "w/s/2", error: "no tea" }, { id: "w/s/3", isBack: true }];
@@ -49,11 +51,22 @@ test("messages of groups have the form that their documentation says, and arrive
     const found: Uint8Array[] = [];
     for (let at = 0; at < frames.length; at += size)
       for (const frame of splitter.push(frames.subarray(at, at + size))) found.push(Uint8Array.from(frame));
-    expect([decodeJobs(found[0]!), decodeJobs(found[1]!)]).toEqual([[JOB], []]);
+    expect([decodeJobs(found[0]!), decodeJobs(found[1]!)]).toEqual([{ jobs: [JOB] }, { jobs: [] }]);
     expect(decodeResults(found[2]!)).toEqual({ results, isLeaving: true });
     expect(plain("GroupJobs", found[0]!).jobs[0]).toMatchObject({ key: "berlin", headers: { currency: "EUR" } });
     expect(plain("GroupResults", found[2]!)).toMatchObject({ is_leaving: true });
   }
+});
+
+test("the fields for prefetching have the form that their documentation says", () => {
+  const jobs = encodeJobs([{ ...JOB, startWithinMs: 900 }], { stampMs: 70, heldMs: 2 }).subarray(4);
+  const results = encodeResults([], false, { stampMs: 70, jobs: 32 }).subarray(4);
+  expect(plain("JoinGroup", encodeJoinGroup({ ...JOIN, prefetchBytes: 0 }))).toMatchObject({ prefetch_bytes: 0 });
+  expect(plain("GroupJobs", jobs)).toMatchObject({
+    jobs: [{ start_within_ms: 900 }],
+    echo: { stamp_ms: 70, held_ms: 2 },
+  });
+  expect(plain("GroupResults", results)).toEqual({ prefetch: { stamp_ms: 70, jobs: 32 } });
 });
 
 test("damaged messages are refused with a DecodeError, and a huge one before it has arrived", () => {

@@ -37,6 +37,13 @@ export const WORK_LIMITS = {
    * The maximum size of a message between a worker and the group's leader. For comparison, one event has up to 1 MiB.
    */
   messageBytes: 4 * 1024 * 1024,
+  /** The highest `prefetchBytes` that a worker can ask for when it joins. */
+  prefetchBytes: 4 * 1024 * 1024,
+  /**
+   * A prefetched job must start within this time after the worker's last message to the leader. The time is well below
+   * the 2.75 s that the mesh needs to declare a node dead, so waiting for it rarely delays the leader.
+   */
+  startWithinMs: 1_000,
 } as const;
 const MAX_ID_BYTES = 128;
 const MAX_ERROR_BYTES = 4_096;
@@ -68,6 +75,11 @@ export interface JoinGroup {
    * the setting of the worker that joined first.
    */
   readonly isUnordered?: boolean | undefined;
+  /**
+   * Set if the worker queues jobs while it runs `parallel` other jobs. The worker accepts this many bytes of prefetched
+   * jobs, which are jobs that the leader sends although the worker has no free slot.
+   */
+  readonly prefetchBytes?: number | undefined;
   /** The ids of the events that the worker is still processing, and of those that it has recently finished. */
   readonly running: readonly string[];
   readonly finished: readonly string[];
@@ -88,6 +100,27 @@ export interface GroupJob {
    * meshwork then does not interpret these headers (see `product-headers.ts`).
    */
   readonly isOfProgram?: boolean;
+  /**
+   * Set if the job is prefetched. The worker must give the job back unless it can start the job within this time after
+   * the stamp that the job's message echoes.
+   */
+  readonly startWithinMs?: number;
+}
+
+/** A worker adds this request to its results. */
+export interface PrefetchRequest {
+  /** A reading of the worker's monotonic clock. The leader only echoes it. */
+  readonly stampMs: number;
+  /** The worker wants this many jobs beyond `parallel`. */
+  readonly jobs: number;
+}
+
+/** The leader adds this echo to its jobs, so that the worker can tell the round trip and the age of the jobs. */
+export interface StampEcho {
+  /** The stamp of the last `PrefetchRequest` that the leader has read. */
+  readonly stampMs: number;
+  /** The time between reading that request and sending this echo. */
+  readonly heldMs: number;
 }
 
 /** A worker's report on the outcome of one job. */
@@ -123,6 +156,7 @@ const JOIN = new Message({
   fromMs: optional(uint(10)),
   graceMs: optional(uint(11)),
   isUnordered: optional(flag(12)),
+  prefetchBytes: optional(uint(13)),
 });
 const JOB = new Message({
   id: eventId(1),
@@ -133,6 +167,7 @@ const JOB = new Message({
   headers: list(EVENT_LIMITS.headers, "headers", headerField),
   isDeletion: optional(flag(7)),
   isOfProgram: optional(flag(8)),
+  startWithinMs: optional(uint(9)),
 });
 const RESULT = new Message({
   id: eventId(1),
@@ -140,10 +175,16 @@ const RESULT = new Message({
   isBack: optional(flag(3)),
 });
 const MAX_ITEMS = 10_000;
-const JOBS = new Message({ jobs: list(MAX_ITEMS, "events", nested(1, WORK_LIMITS.messageBytes, "event", JOB)) });
+const ECHO = new Message({ stampMs: orElse(uint(1), 0), heldMs: orElse(uint(2), 0) });
+const PREFETCH = new Message({ stampMs: orElse(uint(1), 0), jobs: orElse(uint(2), 0) });
+const JOBS = new Message({
+  jobs: list(MAX_ITEMS, "events", nested(1, WORK_LIMITS.messageBytes, "event", JOB)),
+  echo: optional(nested(2, WORK_LIMITS.messageBytes, "echo", ECHO)),
+});
 const RESULTS = new Message({
   results: list(MAX_ITEMS, "results", nested(1, WORK_LIMITS.messageBytes, "result", RESULT)),
   isLeaving: optional(flag(2)),
+  prefetch: optional(nested(3, WORK_LIMITS.messageBytes, "request to prefetch", PREFETCH)),
 });
 
 export const encodeJoinGroup = (join: JoinGroup): Uint8Array =>
@@ -157,13 +198,17 @@ export const encodeJoinGroup = (join: JoinGroup): Uint8Array =>
 /** Throws only `DecodeError`, like the other decoders in this file. */
 export const decodeJoinGroup = (content: Uint8Array): JoinGroup => JOIN.decode(content, MAX_BODY_BYTES, "member");
 
-export const encodeJobs = (jobs: readonly GroupJob[]): Uint8Array => framed(JOBS.encode({ jobs }));
-export const decodeJobs = (content: Uint8Array): readonly GroupJob[] =>
-  JOBS.decode(content, WORK_LIMITS.messageBytes, "events of a group").jobs;
+export const encodeJobs = (jobs: readonly GroupJob[], echo?: StampEcho): Uint8Array =>
+  framed(JOBS.encode({ jobs, echo }));
+export const decodeJobs = (content: Uint8Array): { readonly jobs: readonly GroupJob[]; readonly echo?: StampEcho } =>
+  JOBS.decode(content, WORK_LIMITS.messageBytes, "events of a group");
 
 /** Encodes a worker's results. `isLeaving` tells the keeper that the worker accepts no further events. */
-export const encodeResults = (results: readonly GroupResult[], isLeaving = false): Uint8Array =>
-  framed(RESULTS.encode({ results, isLeaving: isLeaving || undefined }));
+export const encodeResults = (
+  results: readonly GroupResult[],
+  isLeaving = false,
+  prefetch?: PrefetchRequest,
+): Uint8Array => framed(RESULTS.encode({ results, isLeaving: isLeaving || undefined, prefetch }));
 export const decodeResults = (content: Uint8Array) =>
   RESULTS.decode(content, WORK_LIMITS.messageBytes, "results of a group");
 

@@ -21,6 +21,11 @@ export const JUDGES = {
    */
   blocking: ["free-key-waits"],
   /**
+   * A worker runs at most `parallel` jobs. A worker that turns slow gives its prefetched jobs to an idle colleague, and
+   * starts none that a colleague has got. A job loses no attempt by waiting at a worker.
+   */
+  prefetch: ["over-parallel", "hoarded", "started-late", "attempt-lost"],
+  /**
    * When a connected node opens a table, the table has every value that a keeper had confirmed. All copies of the table
    * end with the same values, except for copies that report `hasMissedEvents`. A copy may report that only if the
    * keepers have a size limit, or if a fault has damaged the topic.

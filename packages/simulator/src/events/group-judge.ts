@@ -90,6 +90,8 @@ export class GroupJudge {
       this.#begun.add(offered);
     }
     if (++worker.running >= worker.parallel) worker.fullAtMs = Number.POSITIVE_INFINITY;
+    if (worker.running > worker.parallel)
+      this.#world.find("prefetch/over-parallel", `${worker.node.name} runs ${worker.running} jobs of ${this.#name}`);
     if (!this.done.has(id)) state.open.add(id);
     state.last = run;
     this.#last.set(id, run);

@@ -14,6 +14,7 @@ import { Damages } from "./damages.js";
 import { Deletions } from "./deletions.js";
 import { Derivers } from "./derivers.js";
 import { Expiries } from "./expiries.js";
+import { disturbFarWorker } from "./far-worker.js";
 import { Faults } from "./faults.js";
 import type { Finding } from "./findings.js";
 import { Forger } from "./forger.js";
@@ -88,6 +89,7 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
       .catch((error) => world.find("ends/unsettled", `the schedule has not ended: ${stackOf(error)}`)),
   );
   if (seed % 4 === 2) await replaceKeeper(world, seed).catch(onUncaught);
+  if (seed % 4 === 1 && groups.length > 0) await disturbFarWorker(world, seed).catch(onUncaught);
   if (seed % 10 === 9) {
     const loss = await silentDamage(seed, seed % 20 === 9 ? "logs" : "passes").catch(onUncaught);
     if (loss) world.find("scrub/lost", loss);

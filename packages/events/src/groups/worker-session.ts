@@ -1,0 +1,93 @@
+/**
+ * Sends jobs to one connected worker. Jobs that become ready together share one message, and all jobs leave in the
+ * order in which they were handed out, because `PrefetchWindow` relies on that order.
+ *
+ * A `GroupLeader` owns the session, which lasts as long as the worker's stream.
+ */
+import { encodeJobs, type GroupJob, type JoinGroup, WORK_LIMITS } from "@meshwork/protocol";
+import type { Channel } from "@meshwork/replicator";
+import type { HostClock } from "../host.js";
+import { PrefetchWindow } from "./prefetch-window.js";
+import type { LeaderJob } from "./source.js";
+
+interface Assignment {
+  readonly job: LeaderJob;
+  readonly attempt: number;
+  readonly isPrefetched: boolean;
+}
+
+export class WorkerSession {
+  /** Undefined if the worker starts each job when it arrives, as workers of earlier versions do. */
+  readonly window: PrefetchWindow | undefined;
+  readonly #clock: HostClock;
+  readonly #channel: Channel;
+  readonly #onError: (error: unknown) => void;
+  #jobs: GroupJob[] = [];
+  #bytes = 0;
+  /** Resolves when the last delayed job has been added to `#jobs`. Undefined if no job is delayed. */
+  #delayed: Promise<void> | undefined;
+  #isFlushScheduled = false;
+  #isOver = false;
+
+  constructor(clock: HostClock, channel: Channel, join: JoinGroup, onError: (error: unknown) => void) {
+    const { parallel, prefetchBytes } = join;
+    this.window = prefetchBytes === undefined ? undefined : new PrefetchWindow(clock, parallel, prefetchBytes);
+    this.#clock = clock;
+    this.#channel = channel;
+    this.#onError = onError;
+  }
+
+  /** Sends a job. With `stored`, the job and all later jobs wait until that promise has resolved. */
+  send(assignment: Assignment, stored?: Promise<void>): void {
+    if (stored === undefined && this.#delayed === undefined) return void this.#add(assignment);
+    const delayed = Promise.all([this.#delayed, stored]).then(() => {
+      if (this.#delayed === delayed) this.#delayed = undefined;
+      this.#add(assignment);
+    });
+    this.#delayed = delayed;
+  }
+
+  #add({ job, attempt, isPrefetched }: Assignment): void {
+    const { id, timeMs, body, key, headers, isDeletion, isOfProgram, bytes } = job;
+    const labels = { headers, ...(key !== undefined && { key }), ...(isDeletion && { isDeletion }) };
+    const deadline = isPrefetched && { startWithinMs: this.#startWithinMs(job) };
+    this.#jobs.push({ id, timeMs, attempt, body, ...labels, ...(isOfProgram && { isOfProgram }), ...deadline });
+    this.#bytes += bytes;
+    if (this.#bytes > WORK_LIMITS.messageBytes / 4) this.#flush();
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    this.#clock.soon(() => {
+      this.#isFlushScheduled = false;
+      this.#flush();
+    });
+  }
+
+  /** A job that expires soon gets less time, so that it does not expire at the worker and then run. */
+  #startWithinMs({ expiresAtMs }: LeaderJob): number {
+    if (expiresAtMs === undefined) return WORK_LIMITS.startWithinMs;
+    return Math.max(0, Math.min(WORK_LIMITS.startWithinMs, Math.floor(expiresAtMs - this.#clock.wallMs())));
+  }
+
+  #flush(): void {
+    const jobs = this.#jobs;
+    this.#jobs = [];
+    this.#bytes = 0;
+    if (jobs.length === 0 || this.#isOver) return;
+    // The write needs no flow control, because a worker receives only the jobs that it can run or has asked for. A write
+    // error needs no handling here, because it also ends the stream.
+    try {
+      this.#channel.write(encodeJobs(jobs, this.window?.echo()))?.catch(() => {});
+    } catch (error) {
+      this.#onError(error);
+    }
+  }
+
+  stopSending(): void {
+    this.#isOver = true;
+  }
+
+  destroy(): void {
+    this.stopSending();
+    this.#channel.destroy();
+  }
+}
