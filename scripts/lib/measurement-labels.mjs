@@ -72,6 +72,9 @@ export const SECTIONS = {
       title: "Groups",
       rows: [
         ["throughput of a group with two workers", "% events/s", "perSecond"],
+        ["the same with version 0.5.0", "% events/s", "releasePerSecond"],
+        ["one worker with default options, at a round trip of 60 ms", "% events/s", "farPerSecond"],
+        ["the same distant worker with version 0.5.0", "% events/s", "releaseFarPerSecond"],
       ],
     },
     keeper: {

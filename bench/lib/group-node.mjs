@@ -1,0 +1,52 @@
+/**
+ * Runs a keeper or a worker for the benchmark `groups`. `BENCH_LIBRARY` is the path of the library that the process
+ * loads, so that it can also run an earlier version. A `Host` of node-hosts.mjs controls the process.
+ */
+import { pathToFileURL } from "node:url";
+
+const { startNode } = await import(pathToFileURL(process.env.BENCH_LIBRARY).href);
+
+const TOPIC = "jobs";
+const BODY = Buffer.alloc(200, "x");
+const IN_FLIGHT = 5_000;
+
+let node;
+let work;
+let count = 0;
+
+const WORK = {
+  async start({ options }) {
+    node = await startNode({ mesh: "bench", ...options, ...(options.type === "keeper" && { keep: [TOPIC] }) });
+    node.handle("echo", () => {});
+    return node.seed;
+  },
+  async fill({ events }) {
+    for (let left = events; left > 0; left -= IN_FLIGHT)
+      await Promise.all(Array.from({ length: Math.min(left, IN_FLIGHT) }, () => node.append(TOPIC, BODY)));
+  },
+  /** Returns the shortest of a few round trips to the keeper. */
+  async roundTripMs() {
+    await node.joined({ type: "keeper" });
+    const times = [];
+    while (times.length < 5) times.push((await node.request({ type: "keeper" }, "echo", "")).roundTripMs);
+    return Math.min(...times);
+  },
+  async join({ options }) {
+    count = 0;
+    work = await node.work(TOPIC, options, () => {
+      count++;
+    });
+  },
+  count: () => count,
+  leave: () => work.close(),
+};
+
+process.on("message", async ({ call, kind, ...input }) => {
+  try {
+    process.send({ kind: "answer", call, value: await WORK[kind](input) });
+  } catch ({ code, message }) {
+    process.send({ kind: "answer", call, error: { code, message } });
+  }
+});
+process.on("disconnect", () => process.exit(0));
+process.send({ kind: "up" });
