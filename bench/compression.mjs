@@ -15,7 +15,7 @@ export const optionTypes = { beside: VERSION };
 const READ_PER_SECOND = 50_000;
 const LOAD = { topic: "orders", atOnce: 1, everyMs: 4 };
 
-export async function run({ options: { events, rounds, beside } }) {
+export async function run({ options: { events, rounds, beside }, log }) {
   const hosts = new Hosts();
   try {
     const sides = [await startSide(hosts, "this", events), await startSide(hosts, beside, events)];
@@ -25,6 +25,11 @@ export async function run({ options: { events, rounds, beside } }) {
         const turn = { ...(await readAtFullSpeed(side, events)), times: await appendWhileReading(side, events) };
         if (count > 0) side.turns.push(turn);
       }
+    for (const { version, turns } of sides) {
+      const rounds = turns.map((turn) => summaryOf([turn]));
+      const listOf = (name) => rounds.map((figures) => Math.round(figures[name])).join(" ");
+      log(`rounds of ${version}: ${listOf("eventsPerSecond")} events/s, p99 of ${listOf("appendP99Ms")} ms`);
+    }
     const [own, other] = sides.map(({ turns }) => summaryOf(turns));
     return {
       figures: { this: own, beside: other },
@@ -46,7 +51,7 @@ async function startSide(hosts, version, events) {
   const writer = await (await hosts.spawn()).startAndJoin(joining);
   const reader = await (await hosts.spawn({ MESH_COMPRESS: "on" })).startAndJoin(joining);
   await writer.call("pourSales", { count: events });
-  return { pid: host.pid, writer, reader, turns: [] };
+  return { version, pid: host.pid, writer, reader, turns: [] };
 }
 
 /** Returns the rate of the read, and what each event costs the keeper. */

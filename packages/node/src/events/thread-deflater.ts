@@ -3,8 +3,7 @@
  *
  * Each node owns one instance, which holds a frame only until it is compressed.
  */
-import { promisify } from "node:util";
-import { deflateRaw, type ZlibOptions } from "node:zlib";
+import { constants, createDeflateRaw, type ZlibOptions } from "node:zlib";
 import { inThreadPool } from "@meshwork/base";
 import type { Deflater } from "@meshwork/replicator";
 
@@ -15,6 +14,11 @@ const MIN_BYTES = 32 * 1024;
  * therefore neither fill the memory nor delay other streams for long, and its share is charged for the time.
  */
 const MAX_WAITING_BYTES = 2 * 2 ** 20;
+/**
+ * The size of zlib's output buffers. A frame of JSON usually fits into one. Buffers of a whole frame's size would cause
+ * full garbage collections, which take a third of a keeper's CPU time during a fast read.
+ */
+const OUTPUT_BYTES = 20 * 1024;
 
 export class ThreadDeflater implements Deflater {
   waitingBytes = 0;
@@ -26,9 +30,24 @@ export class ThreadDeflater implements Deflater {
   async deflate(plain: Uint8Array, options: ZlibOptions): Promise<Buffer> {
     this.waitingBytes += plain.length;
     try {
-      return await inThreadPool(() => promisify(deflateRaw)(plain, options));
+      return await inThreadPool(() => deflateInOneWrite(plain, options));
     } finally {
       this.waitingBytes -= plain.length;
     }
   }
+}
+
+/** `deflateRaw` of Node.js goes to the thread pool once to compress, and again to finish. Here one write does both. */
+async function deflateInOneWrite(plain: Uint8Array, options: ZlibOptions): Promise<Buffer> {
+  const zlib = createDeflateRaw({ ...options, flush: constants.Z_FINISH, chunkSize: OUTPUT_BYTES });
+  const pieces: Buffer[] = [];
+  try {
+    await new Promise<void>((resolve, reject) => {
+      zlib.on("error", reject).on("data", (piece: Buffer) => pieces.push(piece));
+      zlib.write(plain, (error) => (error ? reject(error) : resolve()));
+    });
+  } finally {
+    zlib.close();
+  }
+  return pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces);
 }
