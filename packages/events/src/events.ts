@@ -6,7 +6,7 @@
  */
 
 import type { Share, Shares } from "@meshwork/base";
-import type { Appended, Series } from "@meshwork/log";
+import type { Appended } from "@meshwork/log";
 import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import type { AppendHooks } from "@meshwork/replicator";
 import type { Completeness, CompleteOptions, Sites } from "./api/site-types.js";
@@ -29,6 +29,7 @@ import { Groups } from "./groups/groups.js";
 import type { EventsHost, HostClock, PeerCall, PeerHandlers } from "./host.js";
 import { appendValue, encodeValue } from "./programs/append.js";
 import { appendAll } from "./programs/append-all.js";
+import type { OnStored } from "./programs/bulk-append.js";
 import { serveChange } from "./programs/change-request.js";
 import { clientRecords, type LoadRecord } from "./programs/client-records.js";
 import { readNamed } from "./programs/named-reader.js";
@@ -129,15 +130,8 @@ export class Events {
   // The following methods implement the API for programs (docs/api.md).
 
   /** Throws if an argument is not valid. Errors that occur after this check are passed to the callback `done`. */
-  append(
-    topic: string,
-    value: unknown,
-    options: AppendOptions | undefined,
-    done: Appended,
-    hooks?: AppendHooks,
-    series?: Series,
-  ): void {
-    appendValue(this.#topics, topic, value, options, done, hooks, series);
+  append(topic: string, value: unknown, options: AppendOptions | undefined, done: Appended, hooks?: AppendHooks): void {
+    appendValue(this.#topics, topic, value, options, done, hooks);
   }
 
   /** Returns how many bytes `append` would store. Throws if an argument is not valid. */
@@ -145,8 +139,13 @@ export class Events {
     return encodeValue(this.#topics.host, value, options).length;
   }
 
-  appendAll(topic: string, values: Iterable<unknown> | AsyncIterable<unknown>, options?: AppendAllOptions) {
-    return appendAll(this.#topics, topic, values, options);
+  appendAll(
+    topic: string,
+    values: Iterable<unknown> | AsyncIterable<unknown>,
+    options?: AppendAllOptions,
+    onStored?: OnStored,
+  ) {
+    return appendAll(this.#topics, topic, values, options, onStored);
   }
 
   read<T>(topic: string, options?: ReadTopicOptions, client?: ReadClient): TopicEvents<T> {

@@ -1,6 +1,6 @@
 /** `POST /topics/{topic}`: stores events. */
 
-import { allSettled, type Hold, isThenable, MeshError, type Share } from "@meshwork/base";
+import { type Hold, isThenable, MeshError, type Share } from "@meshwork/base";
 import { checkWritable, HAS_OWN_REQUEST_NAME } from "@meshwork/events";
 import { type EventName, MAX_EVENT_BYTES } from "@meshwork/log";
 import { checkTopic } from "../access/permissions.js";
@@ -54,44 +54,51 @@ interface Wanted {
   readonly memory: Hold;
 }
 
+/** How many of the first events of one step are on this node's disk, and what has failed. */
+interface Outcome {
+  count: number;
+  last?: EventName;
+  error?: unknown;
+}
+
 export function appendRoute(host: HttpHost, repeats: Repeats, appended: Appended): Route {
   const { events } = host;
 
-  /**
-   * Appends one event. Resolves with the event's incarnation and number, and with the number of keepers that have
-   * confirmed it. A request can hold one event per line. Once one of these events has failed, no later one is stored.
-   */
-  const append = (
-    wanted: Wanted,
-    body: Uint8Array,
-    line: number | undefined,
-    series: { error: unknown },
-    onDisk: () => void,
-  ) => {
-    const { topic, copies, name } = wanted;
-    let stored: EventName | undefined;
-    const onStored = (event: EventName) => {
-      stored = event;
+  /** Appends a request's whole body as one event. `onDisk` is called as soon as the event is on this node's disk. */
+  const appendOne = (wanted: Wanted, body: Uint8Array, onDisk: () => void) => {
+    const outcome: Outcome = { count: 0 };
+    const onStored = (last: EventName) => {
+      Object.assign(outcome, { count: 1, last });
       onDisk();
     };
     // An event is normally pushed to the keepers while it is still being written to this node's disk. If the request
-    // holds one event per line or has an Idempotency-Key, the push waits for the write. Otherwise the write could fail,
-    // and the response would report an event as not stored although a keeper has it.
-    const hooks = { onStored, staysUntilStored: name !== undefined || line !== undefined };
-    return new Promise<[EventName, number]>((resolve, reject) => {
-      const done = (error: unknown, incarnation: string, n: number) => {
-        if (stored === undefined) onDisk();
-        if (error === undefined) resolve([{ incarnation, n }, copies]);
-        // Too few keepers have confirmed the event in time. Report it as stored with 0 copies, because it is on this
-        // node's disk and will reach the keepers later.
-        else if (stored !== undefined) resolve([stored, 0]);
-        else {
-          series.error ??= error;
-          reject(error);
-        }
-      };
-      events.append(topic, body, optionsOf(wanted, line), done, hooks, series);
+    // has an Idempotency-Key, the push waits for the write. Otherwise the write could fail, and the response would
+    // report an event as not stored although a keeper has it.
+    const hooks = { onStored, staysUntilStored: wanted.name !== undefined };
+    return new Promise<Outcome>((resolve) => {
+      const done = (error: unknown) => resolve(Object.assign(outcome, { error }));
+      events.append(wanted.topic, body, optionsOf(wanted, undefined), done, hooks);
     });
+  };
+
+  /** Like `appendOne`, for lines that follow `before` earlier lines. Once a line has failed, no later one is stored. */
+  const appendLines = async (wanted: Wanted, lines: readonly Uint8Array[], before: number, onDisk: () => void) => {
+    const { topic, mesh, copies, timeoutMs } = wanted;
+    const outcome: Outcome = { count: 0 };
+    const onStored = (last: EventName, count: number) => {
+      outcome.last = last;
+      outcome.count += count;
+      if (outcome.count === lines.length) onDisk();
+    };
+    let line = before;
+    const labels = () => optionsOf(wanted, ++line);
+    try {
+      await events.appendAll(topic, lines, { mesh, copies, timeoutMs, labels }, onStored);
+    } catch (error) {
+      // The error of `appendAll` counts only these lines, and its cause has no count.
+      outcome.error = error instanceof MeshError && error.stored !== undefined ? error.cause : error;
+    }
+    return outcome;
   };
 
   /**
@@ -99,7 +106,6 @@ export function appendRoute(host: HttpHost, repeats: Repeats, appended: Appended
    */
   const appendRest = async (wanted: Wanted, lines: readonly Uint8Array[], progress: Progress, areLines: boolean) => {
     const { key, name, account, memory } = wanted;
-    const series = { error: undefined };
     const labelBytes = areLines ? events.sizeOf("", optionsOf(wanted, lines.length)) : 0;
     if (name !== undefined) await progress.check(key, lines, account);
     if (areLines) checkSizes(labelBytes, lines, progress.lines);
@@ -114,21 +120,19 @@ export function appendRoute(host: HttpHost, repeats: Repeats, appended: Appended
       const queued = isThenable(room) ? await room : room;
       memory.set(bytes);
       if (areLines) await account.turn();
-      let unstored = portion.length;
-      const onDisk = () => --unstored === 0 && queued.release();
+      const onDisk = () => queued.release();
       // Each line of the request becomes an event. If an earlier event timed out while it waited for the keepers'
       // confirmations (`copies`), append the remaining events without waiting.
       const now = progress.copies < wanted.copies ? { ...wanted, copies: 0 } : wanted;
-      const outcomes = await allSettled(
-        portion.map((line, at) => append(now, line, areLines ? done + at + 1 : undefined, series, onDisk)),
-      );
-      queued.release();
+      const appending = areLines ? appendLines(now, portion, done, onDisk) : appendOne(now, portion[0]!, onDisk);
+      const { count, last, error } = await appending.finally(onDisk);
       if (areLines) await account.turn();
-      for (const [at, outcome] of outcomes.entries()) {
-        if (outcome.status === "rejected")
-          throw areLines ? explained(outcome.reason, progress.lines, lines.length) : outcome.reason;
-        progress.add(key, portion[at]!, ...outcome.value);
-      }
+      // Too few keepers may have confirmed the events in time. Report them as stored with 0 copies, because they are on
+      // this node's disk and will reach the keepers later.
+      for (const line of portion.slice(0, count)) progress.add(key, line, last!, error === undefined ? now.copies : 0);
+      // A timeout withdraws the lines that still wait for the disk, so the next round appends them without copies.
+      const goesOn = count === portion.length || (count > 0 && (error as MeshError).code === "MESH_E_TIMEOUT");
+      if (!goesOn) throw areLines ? explained(error, progress.lines, lines.length) : error;
     }
     return progress;
   };

@@ -13,7 +13,7 @@ import type { Topics } from "../topics/topics.js";
 import { borrowedBody, checkedCopies, reportUnknown } from "../values/arguments.js";
 import { describe } from "../values/user-values.js";
 import { storedLabels } from "./append.js";
-import { BulkAppend } from "./bulk-append.js";
+import { BulkAppend, type OnStored } from "./bulk-append.js";
 
 /**
  * An event from an async iterable waits this long to be batched with further events. A disk write takes about as long.
@@ -28,6 +28,7 @@ export async function appendAll(
   name: string,
   events: Many,
   { labels, ...options }: AppendAllOptions = {},
+  onStored?: OnStored,
 ): Promise<number> {
   reportUnknown(topics.host, "appendAll", options, ["mesh", "copies", "timeoutMs"]);
   if (!isMany(events))
@@ -36,6 +37,7 @@ export async function appendAll(
   const topic = topics.get(name, options.mesh);
   checkWritable(topic);
   const bulk = new BulkAppend(topics, topic, copies);
+  bulk.onStored = onStored;
   // All events of the call have the same trace context.
   const trace = labels ? topics.host.tracing.headers() : {};
   const tracing = { headers: () => trace };

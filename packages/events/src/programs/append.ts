@@ -1,5 +1,5 @@
 /** A program's `append`: checks the arguments, encodes the event, and hands it to the topic. */
-import type { Appended, Series } from "@meshwork/log";
+import type { Appended } from "@meshwork/log";
 import { type EventLabels, encodeLabelled } from "@meshwork/protocol";
 import type { AppendHooks } from "@meshwork/replicator";
 import type { AppendOptions } from "../api/types.js";
@@ -20,7 +20,6 @@ export function appendValue(
   options: AppendOptions | undefined,
   done: Appended,
   hooks?: AppendHooks,
-  series?: Series,
 ): void {
   if (options !== undefined) reportUnknown(topics.host, "append", options, OPTIONS);
   const copies = options === undefined ? DEFAULT_COPIES : checkedCopies(options);
@@ -29,7 +28,7 @@ export function appendValue(
   topics.programs.append(
     topic,
     encodeValue(topics.host, value, options),
-    hooks === undefined ? copies : { ...copies, hooks, series },
+    hooks === undefined ? copies : { ...copies, hooks },
     done,
   );
 }

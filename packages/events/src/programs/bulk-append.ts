@@ -14,7 +14,7 @@
  * The caller owns the instance, and ends it with `end`.
  */
 import { MeshError } from "@meshwork/base";
-import { countIn, EventPacker, type OwnEvents, type Series, sizeIn } from "@meshwork/log";
+import { countIn, type EventName, EventPacker, type OwnEvents, type Series, sizeIn } from "@meshwork/log";
 import { type EventLabels, encodeLabelled, isLabelled } from "@meshwork/protocol";
 import type { Appending } from "@meshwork/replicator";
 import type { Topic } from "../topics/topic.js";
@@ -30,13 +30,17 @@ const SMALL_WINDOW_BYTES = 2 * 1024 * 1024;
 /** The pool `diskQueue` is smaller than this on a machine with less than 1 GiB of memory. */
 const SMALL_QUEUE_BYTES = 32 * 1024 * 1024;
 
+/** Called when some of the events are on the local disk. `last` names the last of these `count` events. */
+export type OnStored = (last: EventName, count: number) => void;
+
 export class BulkAppend implements Series {
   /** The first error of the appends. Once it is set, the log writes no further event of this instance. */
   error: unknown;
   onFailed = (_error: unknown) => {};
+  onStored: OnStored | undefined;
   readonly #topics: Topics;
   readonly #topic: Topic;
-  readonly #how: Appending;
+  readonly #copies: Pick<Appending, "copies" | "timeoutMs">;
   readonly #windowBytes: number;
   readonly #packer = new EventPacker((events) => this.#send(events));
   #waitingBytes = 0;
@@ -55,9 +59,7 @@ export class BulkAppend implements Series {
     const { leaf, shares } = topics.host;
     const isSmall = leaf !== undefined || shares.pool("diskQueue").limits.total < SMALL_QUEUE_BYTES;
     this.#windowBytes = isSmall ? SMALL_WINDOW_BYTES : WINDOW_BYTES;
-    // Push events to keepers only after they are stored locally. An error reports how many events were stored, and that
-    // number would be wrong if a keeper had further events.
-    this.#how = { copies, timeoutMs, renewsTimeout: true, series: this, hooks: { staysUntilStored: true } };
+    this.#copies = { copies, timeoutMs };
   }
 
   /**
@@ -86,7 +88,15 @@ export class BulkAppend implements Series {
     const [count, bytes] = [countIn(events), sizeIn(events)];
     this.#waitingBytes += bytes;
     this.#isTurnOver = this.#takesTurns && !(events instanceof Uint8Array);
-    this.#topics.programs.append(this.#topic, events, this.#how, this.#doneWith(count, bytes));
+    this.#topics.programs.append(this.#topic, events, this.#how(count), this.#doneWith(count, bytes));
+  }
+
+  #how(count: number): Appending {
+    const { copies, timeoutMs } = this.#copies;
+    // Push events to keepers only after they are stored locally. An error reports how many events were stored, and that
+    // number would be wrong if a keeper had further events.
+    const hooks = { staysUntilStored: true, onStored: (last: EventName) => this.onStored?.(last, count) };
+    return { copies, timeoutMs, renewsTimeout: true, series: this, hooks };
   }
 
   /** Returns the callback of an append. It must not refer to the events, which would then stay in memory. */

@@ -179,3 +179,27 @@ test("an export fails while an unreadable log may hide the node's own events, al
     expect(await statusOf(ports, "hub1", { method: "GET", url: "/topics/sales?live=0" })).toBe(507);
     expect(await statusOf(ports, "hub1", order("first", "1"))).toBe(507);
   }));
+
+const manyLines = (count: number, query: string): HttpRequest => ({
+  method: "POST",
+  url: `/topics/sales?${query}`,
+  headers: { "content-type": "application/x-ndjson" },
+  body: Array.from({ length: count }, (_, at) => `"${at} ${"x".repeat(20_000)}"`).join("\n"),
+});
+
+test("a request with many lines gets its copies while the keeper confirms an earlier backlog", () =>
+  withPorts(async ({ mesh }, ports) => {
+    const node = mesh.machine("node1").node!;
+    await node.append("sales", "first", { copies: 2 });
+    for (const name of ["hub1", "hub2"]) mesh.setLatency(node, mesh.machine(name).node!, 2_000);
+    await node.appendAll("sales", Array(40).fill(Buffer.from(mesh.random.bytes(100_000))));
+    expect(await statusOf(ports, "node1", manyLines(3, "copies=1"))).toBe(201);
+  }));
+
+test("all lines are stored once and in order if their copies time out", () =>
+  withPorts(async ({ mesh }, ports) => {
+    mesh.split("node1");
+    expect(await statusOf(ports, "node1", manyLines(120, "copies=1&timeout=1ms"))).toBe(202);
+    const texts = await textsOf(mesh.machine("node1").node!, "sales", { from: "disk" });
+    expect(texts.map((text) => Number.parseInt(text.slice(1), 10))).toEqual([...Array(120).keys()]);
+  }));
