@@ -6,11 +6,10 @@
  * the node limits.
  */
 
-import { invariant, isThenable, MeshError, type Share } from "@meshwork/base";
+import { isThenable, MeshError, type Share } from "@meshwork/base";
 import {
   addSpan,
   type Batch,
-  BatchSplitter,
   type Beginning,
   encodeLeftOut,
   encodePosition,
@@ -50,16 +49,12 @@ import { DICTIONARY_BYTES } from "./frames.js";
 import { GrowthBudget } from "./growth-budget.js";
 import { LeafPulls } from "./leaf-pulls.js";
 import { encodeLimits } from "./limits.js";
+import { PushIntake } from "./push-intake.js";
 import type { Receiver } from "./replication.js";
 import type { Replicator } from "./replicator.js";
 
 /** While this keeper has no live reader, it allows writers to buffer their events for this long. */
 const MAY_WAIT_MS = 250;
-/**
- * If at least this many bytes arrive from a writer at once, the keeper writes them to disk without delay. This speeds
- * up large pushes.
- */
-const BULK_BYTES = 16 * 1024;
 /**
  * For a reader with a key filter, the keeper filters and sends this many batches at a time. If the stream to the reader
  * is then full, the keeper does other work until the stream has room.
@@ -134,6 +129,13 @@ interface PushOptions {
    * events. It does not tell a leaf, to save traffic on the leaf's metered uplink.
    */
   readonly isLeaf?: boolean | undefined;
+  /**
+   * True if the writer belongs to a linked mesh. Its stream stays open when this keeper closes, so that the stream then
+   * fails. A guest has no directory of this mesh, and would not notice otherwise that the keeper has gone.
+   */
+  readonly isGuest?: boolean;
+  /** The share to which the batches are charged, from the arrival of their first byte until they are on disk. */
+  readonly share?: Share | undefined;
 }
 
 interface PushStream {
@@ -141,8 +143,8 @@ interface PushStream {
   readonly hurry: () => void;
   /**
    * Stores the events that have arrived, confirms them, and ends the keeper's half of the stream. Resolves when the
-   * writer has received the confirmation, or when the stream has failed. The stream stays open if its `Channel` lacks
-   * the optional method `finish`. The promise never rejects.
+   * writer has received the confirmation, or when the stream has failed. The stream stays open for a guest, and if
+   * its `Channel` lacks the optional method `finish`. The promise never rejects.
    */
   readonly finish: () => Promise<void>;
 }
@@ -242,7 +244,7 @@ export class TopicServer {
     theirs: Position,
     from: string,
     receive: Receiver,
-    { isFramed, isLeaf }: PushOptions = {},
+    { isFramed, isLeaf, isGuest, share }: PushOptions = {},
   ): Promise<void> {
     const { log, omit } = this.#replicator.options;
     const { catchUp, archive } = this.#replicator;
@@ -278,21 +280,34 @@ export class TopicServer {
       hurry();
     };
     const stopWaiting = isCatchingUp ? catchUp.whenComplete(onComplete) : undefined;
-    const splitter = new BatchSplitter({ isFromKeeper: false });
-    /**
-     * The chunks of bytes from the writer are numbered as they arrive. All chunks up to the number `wanted` must be
-     * written to disk without delay, including chunks that have not been passed to the log yet.
-     */
-    let received = 0;
-    let wanted = 0;
-    let storing: Promise<void> = Promise.resolve();
+    let refusal: unknown;
+    const store = async (admitted: readonly Batch[], isUrgent: () => boolean) => {
+      const storable = admitted.filter((batch) => batch.writer === writer || this.#hasSlotFor(batch));
+      adoptIncarnationsOf(log, theirs, storable, () => mayGrow("incarnation"));
+      const earlier = archive?.beforeStore(storable, "pushed");
+      if (earlier !== undefined) await earlier;
+      const found = catchUp.wantedOf(storable);
+      const toStore = isThenable(found) ? await found : found;
+      const why = await this.#replicator.store(toStore, isUrgent() || this.#liveReaders > 0, mayGrow);
+      refusal ??= why;
+    };
+    const intake = new PushIntake({
+      store: (batches, isUrgent) => receive(batches, (admitted) => store(admitted, isUrgent)),
+      confirm,
+      confirmsAll: () => this.#isClosing,
+      hasLiveReaders: () => this.#liveReaders > 0,
+      hurry: () => {
+        log.hurry();
+        if (omit === "confirm-only-stored") hurry();
+      },
+      share,
+    });
     const finish = () => {
-      wanted = received;
-      log.hurry();
-      const finishing = storing.then(() => {
+      intake.hurry();
+      const finishing = intake.stored.then(() => {
         hurry();
-        hasFinished = channel.finish !== undefined;
-        return channel.finish?.();
+        hasFinished = !isGuest && channel.finish !== undefined;
+        return hasFinished ? channel.finish?.() : undefined;
       });
       // Ignore the error here. If storing the events has failed, the code below that reads the stream throws that
       // error.
@@ -303,58 +318,16 @@ export class TopicServer {
     this.#channels.add(channel);
     try {
       await confirm(theirs);
-      let refusal: unknown;
-      /**
-       * `accepted` counts the received chunks that contain batches, and `stored` counts how many of them are on disk.
-       * These chunks are stored one after the other.
-       */
-      let accepted = 0;
-      let stored = 0;
-      const answer = (chunks: number) => {
-        invariant(stored >= chunks, "a keeper answers a question only when the events before it are on its disk");
-        return confirm();
-      };
-      let fail: (error: unknown) => void = () => {};
-      const failed = new Promise<never>((_, reject) => {
-        fail = reject;
-      });
-      const reading = channel.read((chunk) => {
-        const batches = splitter.push(chunk);
-        const isAsked = splitter.isAsked || this.#isClosing;
-        const isUrgent = isAsked || this.#liveReaders > 0 || chunk.length >= BULK_BYTES;
-        const number = ++received;
-        if (isUrgent) wanted = number;
-        if (batches.length > 0) {
-          const store = async (admitted: readonly Batch[]) => {
-            const storable = admitted.filter((batch) => batch.writer === writer || this.#hasSlotFor(batch));
-            adoptIncarnationsOf(log, theirs, storable, () => mayGrow("incarnation"));
-            const earlier = archive?.beforeStore(storable, "pushed");
-            if (earlier !== undefined) await earlier;
-            const found = catchUp.wantedOf(storable);
-            const toStore = isThenable(found) ? await found : found;
-            const why = await this.#replicator.store(toStore, number <= wanted || this.#liveReaders > 0, mayGrow);
-            refusal ??= why;
-          };
-          storing = accepted++ === stored ? receive(batches, store) : storing.then(() => receive(batches, store));
-          storing.then(() => stored++, fail);
-        }
-        if (!isUrgent) return undefined;
-        log.hurry();
-        const chunks = accepted;
-        return omit === "confirm-only-stored"
-          ? void confirm()
-          : storing.then(() => (isAsked ? answer(chunks) : undefined));
-      });
-      await Promise.race([reading, failed]);
-      await storing;
-      await answer(accepted);
+      await Promise.race([channel.read((chunk) => intake.push(chunk)), intake.failed]);
+      await intake.stored;
+      await confirm();
       if (refusal !== undefined) throw refusal;
       channel.end();
     } finally {
       stopWaiting?.();
       this.#writers.delete(stream);
       this.#channels.delete(channel);
-      splitter.discard();
+      intake.close();
     }
   }
 

@@ -1,16 +1,13 @@
 /**
- * Counts the batches that a writer pushes against that writer's share. A batch counts from the arrival of its first
- * byte until it is on disk.
+ * Stores the batches that a writer pushes in turn with the work of other peers and clients.
  *
  * Some batches cost far more CPU time than their size suggests, so each batch has a "weight" that estimates its cost.
  * Batches are stored in steps of limited total weight, so that other peers and clients can be served in between.
- *
- * When the writer's stream ends, any bytes that are still counted for the stream are released.
  */
 
 import { isThenable, type Share } from "@meshwork/base";
-import { type Batch, type Log, MAX_BATCH_BYTES, POSITION_LIMITS, type Position, QUESTION } from "@meshwork/log";
-import type { Channel, Receiver } from "@meshwork/replicator";
+import { type Batch, type Log, POSITION_LIMITS, type Position } from "@meshwork/log";
+import type { Receiver } from "@meshwork/replicator";
 
 /**
  * The maximum total weight of the batches that are stored in one step. A batch's weight estimates its CPU cost: it is
@@ -49,22 +46,8 @@ function portionOf(seen: Position, batches: readonly Batch[], from: number) {
   return { portion: end - from === batches.length ? batches : batches.slice(from, end), weight };
 }
 
-const sizeOf = (batches: readonly Batch[]): number => batches.reduce((sum, { bytes }) => sum + bytes.length, 0);
-
-/**
- * Adds flow control to a writer's stream and to the receiver that stores its events in `log`. The stream fails if the
- * bytes that are received but not yet stored exceed the writer's share.
- */
-export function pacedPush(channel: Channel, receive: Receiver, share: Share, log: Log): readonly [Channel, Receiver] {
-  const unstored = share.count("pushedBatches");
-  let storing: Promise<void> | undefined;
-  const read: Channel["read"] = (take) =>
-    channel.read((chunk) => {
-      unstored.resize(unstored.amount + chunk.length);
-      // If more bytes are buffered than the largest possible batch has, at least one complete batch is waiting for the
-      // disk. Pause the stream until the waiting batches are stored.
-      return take(chunk) ?? (unstored.amount > MAX_BATCH_BYTES ? storing?.catch(() => {}) : undefined);
-    });
+/** Wraps the receiver that stores a writer's events in `log`, and charges its work to the writer's share. */
+export function pacedPush(receive: Receiver, share: Share, log: Log): Receiver {
   const receiveInTurn = async (batches: readonly Batch[], weight: number, store: Parameters<Receiver>[1]) => {
     const room = share.queue("diskQueue", weight);
     const granted = isThenable(room) ? await room : room;
@@ -80,7 +63,7 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
       hold.release();
     }
   };
-  const receiveInPortions: Receiver = async (batches, store) => {
+  return async (batches, store) => {
     for (let at = 0; at < batches.length; ) {
       const turn = share.step();
       if (turn !== undefined) await turn;
@@ -90,24 +73,5 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
       at += portion.length;
       await receiveInTurn(portion, weight, store);
     }
-    // Subtract the batches from the count of bytes that are received but not yet stored. Also subtract one confirmation
-    // request (`QUESTION`), which the writer may have sent after the batches.
-    unstored.set(Math.max(0, unstored.amount - sizeOf(batches) - QUESTION.length));
   };
-  const receivePaced: Receiver = (batches, store) => {
-    storing = receiveInPortions(batches, store);
-    return storing;
-  };
-  return [withRead(channel, read), receivePaced];
 }
-
-/** Returns the channel with a different `read`. Spreading the channel would lose its class's methods. */
-const withRead = (channel: Channel, read: Channel["read"]): Channel => ({
-  write: (bytes) => channel.write(bytes),
-  read,
-  end: () => channel.end(),
-  ...(channel.finish && { finish: channel.finish.bind(channel) }),
-  destroy: () => channel.destroy(),
-  reset: (error) => channel.reset(error),
-  wakeOnlyFor: (mark) => channel.wakeOnlyFor?.(mark),
-});

@@ -120,31 +120,24 @@ export class TopicPeerHandlers {
       const guarded = intake.guarded(key, from, replica.log, receivers.forWriter(key, call));
       const isFramed = agreesToFrames(host.network, from.id, frames);
       const counts = replica.replicator.frameCounts;
-      const plain = isFramed ? expandedPush(stream, { counts, clock: host.clock, share }) : stream;
-      const [channel, receive] = pacedPush(plain, guarded, share, replica.log);
-      const claim = source === undefined ? undefined : claims.take(key, source, channel.reset);
+      const channel = isFramed ? expandedPush(stream, { counts, clock: host.clock, share }) : stream;
+      const receive = pacedPush(guarded, share, replica.log);
+      const [reset, destroy] = [(error: Error) => channel.reset(error), () => channel.destroy()];
+      const claim = source === undefined ? undefined : claims.take(key, source, reset);
       const receiveClaimed: Receiver | undefined =
         claim && ((batches, store) => receive(batches, (admitted) => claim.write(() => store(admitted))));
-      signal.addEventListener("abort", channel.destroy);
-      const stopWatching = rights.watch(key, from, "writers", channel.reset);
+      signal.addEventListener("abort", destroy);
+      const stopWatching = rights.watch(key, from, "writers", reset);
       try {
         if (claim !== undefined) await claim.ready();
         await share.turn();
         share.checkOpen();
-        // Keep a guest's stream open instead of finishing it, so that the stream fails if this keeper goes away. A
-        // guest has no directory of this mesh, and would not notice otherwise.
-        const { finish: _, ...ofGuest } = channel;
-        await replica.server.acceptPush(
-          from.guest === undefined ? channel : ofGuest,
-          theirs,
-          from.id,
-          receiveClaimed ?? receive,
-          { isFramed, isLeaf },
-        );
+        const options = { isFramed, isLeaf, isGuest: from.guest !== undefined, share };
+        await replica.server.acceptPush(channel, theirs, from.id, receiveClaimed ?? receive, options);
       } finally {
         stopWatching();
         claim?.release();
-        signal.removeEventListener("abort", channel.destroy);
+        signal.removeEventListener("abort", destroy);
       }
     });
   }
