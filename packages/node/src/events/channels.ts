@@ -45,8 +45,8 @@ function untilDrained(stream: Duplex): Promise<void> {
 }
 
 /**
- * Passes the stream's data to `take`. Normally all buffered data is passed as one chunk, so that one signature check
- * covers many batches. If nothing is buffered, a short chunk is passed on as soon as it arrives.
+ * Passes each chunk to `take` as soon as it arrives, without a copy. The data that arrives while `take` is busy is passed
+ * as one chunk, so that one write to the disk covers many batches.
  */
 function read(stream: Duplex, take: (chunk: Buffer) => Promise<void> | undefined): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -79,7 +79,7 @@ function read(stream: Duplex, take: (chunk: Buffer) => Promise<void> | undefined
       takeAll();
     };
     stream.on("readable", takeAll);
-    if (stream instanceof ByteStream) stream.takeShort = takeOne;
+    if (stream instanceof ByteStream) stream.takeAtOnce = takeOne;
     // The callback `take` may still be processing the last chunk when the stream ends, so wait for its promise,
     // `taken`.
     stream.once("end", () => resolve(taken));

@@ -15,7 +15,7 @@ function streamOn(send: object, each: (onFrame: OnFrame) => Promise<void>): Byte
   return new ByteStream({ ...channel, peer: "m.store.239dc9", operation: "file", isCaller: true });
 }
 
-test("short chunks do not overtake those in the buffer, in either direction", async () => {
+test("chunks do not overtake those in the buffer, in either direction", async () => {
   const sent: number[] = [];
   let arrive: OnFrame = () => undefined;
   const send = {
@@ -36,13 +36,13 @@ test("short chunks do not overtake those in the buffer, in either direction", as
   expect(stream.sentBytes).toBe(5_004);
 
   const taken: number[] = [];
-  stream.takeShort = (chunk) => taken.push(chunk.length) > 0;
-  for (const length of [1, 5_000, 2]) arrive(Buffer.alloc(length));
+  stream.takeAtOnce = (chunk) => chunk.length !== 5_000 && taken.push(chunk.length) > 0;
+  for (const length of [1, 60_000, 5_000, 2]) arrive(Buffer.alloc(length));
   await nextTurn();
   expect(stream.read(5_002)).toHaveLength(5_002);
   arrive(Buffer.alloc(3));
-  expect(taken).toEqual([1, 3]);
-  expect(stream.receivedBytes).toBe(5_006);
+  expect(taken).toEqual([1, 60_000, 3]);
+  expect(stream.receivedBytes).toBe(65_006);
 });
 
 test("single bytes that arrive together become a few chunks, in their order and before the end", async () => {

@@ -28,9 +28,8 @@ const FRAME_BYTES = 64 * 1024 - 4;
 /** How many bytes may be buffered in each direction before back-pressure applies. */
 export const BUFFER_BYTES = 512 * 1024;
 /**
- * Chunks up to this size may bypass the buffers of the Node.js Duplex. For such short chunks, the Duplex's overhead
- * would take most of the processing time. Longer chunks go through the buffers, so that several chunks can be handled
- * together.
+ * Writes up to this size may bypass the buffer of the Node.js Duplex. For such short chunks, the Duplex's overhead
+ * would take most of the processing time.
  */
 const SHORT_BYTES = 4 * 1024;
 /**
@@ -77,10 +76,11 @@ export class ByteStream extends Duplex {
   sentBytes = 0;
   receivedBytes = 0;
   /**
-   * Code that reads the stream can set this callback as a fast path. While the read buffer is empty, each short chunk
-   * that arrives is passed to the callback. If the callback returns false, the chunk goes into the read buffer.
+   * Code that reads the stream can set this callback as a fast path. While the read buffer is empty, each chunk that
+   * arrives is passed to the callback. If the callback returns false, the chunk goes into the read buffer, whose chunks
+   * `read` copies into one.
    */
-  takeShort: (chunk: Buffer) => boolean = () => false;
+  takeAtOnce: (chunk: Buffer) => boolean = () => false;
   #isControlNext = false;
   /** Tiny chunks that arrived in this turn of the event loop. They are joined before they enter the read buffer. */
   readonly #tiny: Buffer[] = [];
@@ -177,8 +177,8 @@ export class ByteStream extends Duplex {
     // Wrap the frame in a Buffer, because Node.js streams expect Buffers. This does not copy the bytes.
     const chunk = Buffer.from(frame.buffer, frame.byteOffset, frame.length);
     const waitingBytes = this.readableLength + this.#tinyBytes;
-    const isNext = chunk.length <= SHORT_BYTES && waitingBytes === 0 && !this.#hasEnded && !this.destroyed;
-    if (isNext && this.takeShort(chunk)) return undefined;
+    const isNext = waitingBytes === 0 && !this.#hasEnded && !this.destroyed;
+    if (isNext && this.takeAtOnce(chunk)) return undefined;
     if (chunk.length < TINY_BYTES && this.#tinyBytes < SHORT_BYTES && waitingBytes < this.readableHighWaterMark) {
       if (this.#tiny.push(chunk) === 1) queueMicrotask(this.#pushTiny);
       this.#tinyBytes += chunk.length;
@@ -349,8 +349,8 @@ export class ByteStream extends Duplex {
   override _destroy(error: Error | null, callback: (error?: Error | null) => void): void {
     const { send, recv } = this.#options;
     this.#onFinished = undefined;
-    // Drop the callback `takeShort` to free memory, because its closure may hold a partly received message.
-    this.takeShort = () => false;
+    // Drop the callback `takeAtOnce` to free memory, because its closure may hold a partly received message.
+    this.takeAtOnce = () => false;
     this.#sources.changed();
     if (error !== null) this.interruption.abort(error);
     this._read();
