@@ -2,6 +2,7 @@ export type { FileCopy, OnUnreadable } from "./backup/file-copy.js";
 export { LogChecks, type LogsReport } from "./backup/log-checks.js";
 export { isLeftOut, Snapshot, type Tree } from "./backup/snapshot.js";
 export * from "./batches/batch.js";
+export * from "./batches/batch-stream.js";
 export * from "./batches/event-packer.js";
 export { BadSectors, isDiskFault } from "./disk/bad-sectors.js";
 export { DeferredSyncs, syncLog } from "./disk/deferred-syncs.js";

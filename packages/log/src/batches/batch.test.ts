@@ -1,7 +1,8 @@
 /** Tests the splitting of a stream into batches. A stream can arrive in chunks of any size. */
 import { deepStrictEqual } from "node:assert";
 import { expect, test } from "vitest";
-import { BatchSplitter, encodeBatch, eventsOf, joined, NO_HASH, QUESTION } from "./batch.js";
+import { encodeBatch, eventsOf, joined, NO_HASH } from "./batch.js";
+import { BatchSplitter, QUESTION } from "./batch-stream.js";
 
 const origin = { from: 1, previous: undefined };
 const head = { id: "ab".repeat(32), incarnation: "cd".repeat(6), origin, timeMs: 0, before: NO_HASH };
