@@ -206,15 +206,6 @@ test.each([
   }),
 );
 
-test("an iterator is read bit by bit, even if its events fit into the window", () =>
-  VirtualMesh.test(async (mesh) => {
-    const office = mesh.start("office", { keep });
-    const list = largeEvents(100);
-    const call = office.appendAll("visits", list.values());
-    list.push(...largeEvents(1));
-    expect(await call).toBe(101);
-  }));
-
 test("each event is stored with the same bytes as by append", () =>
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", { keep: ["*"] });

@@ -38,8 +38,6 @@ export async function appendAll(
   checkWritable(topic);
   const bulk = new BulkAppend(topics, topic, copies);
   bulk.onStored = onStored;
-  // Take a short list before the call returns, in case the program reuses the list. A generator is read bit by bit.
-  bulk.takesTurns = "next" in events;
   // All events of the call have the same trace context.
   const trace = labels ? topics.host.tracing.headers() : {};
   const tracing = { headers: () => trace };

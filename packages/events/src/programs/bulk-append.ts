@@ -38,11 +38,6 @@ export class BulkAppend implements Series {
   error: unknown;
   onFailed = (_error: unknown) => {};
   onStored: OnStored | undefined;
-  /**
-   * If true, the caller has to wait for a turn of the event loop after each buffer of events, so that the next write and
-   * the next push begin as soon as they can. A caller may clear this flag to add its first window of events in one piece.
-   */
-  takesTurns = true;
   readonly #topics: Topics;
   readonly #topic: Topic;
   readonly #copies: Pick<Appending, "copies" | "timeoutMs">;
@@ -50,6 +45,11 @@ export class BulkAppend implements Series {
   readonly #packer = new EventPacker((events) => this.#send(events));
   #waitingBytes = 0;
   #stored = 0;
+  /**
+   * Once the window has been full, the caller lets the event loop run after each buffer of events, so that the next
+   * write and the next push begin as soon as they can. A list that fits into the window is still taken in one piece.
+   */
+  #takesTurns = false;
   #isTurnOver = false;
   #changed = () => {};
 
@@ -87,7 +87,7 @@ export class BulkAppend implements Series {
     if (this.error !== undefined) return;
     const [count, bytes] = [countIn(events), sizeIn(events)];
     this.#waitingBytes += bytes;
-    this.#isTurnOver = this.takesTurns && !(events instanceof Uint8Array);
+    this.#isTurnOver = this.#takesTurns && !(events instanceof Uint8Array);
     this.#topics.programs.append(this.#topic, events, this.#how(count), this.#doneWith(count, bytes));
   }
 
@@ -128,7 +128,7 @@ export class BulkAppend implements Series {
 
   /** Resolves when further events may be added. Rejects if an event could not be stored. */
   async wait(): Promise<void> {
-    this.takesTurns = true;
+    this.#takesTurns = true;
     this.#isTurnOver = false;
     if (this.#waitingBytes < this.#windowBytes)
       await new Promise<void>((resolve) => this.#topics.host.clock.soon(resolve));
