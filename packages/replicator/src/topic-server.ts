@@ -291,14 +291,15 @@ export class TopicServer {
       const why = await this.#replicator.store(toStore, isUrgent() || this.#liveReaders > 0, mayGrow);
       refusal ??= why;
     };
+    const answersEarly = omit === "confirm-only-stored";
     const intake = new PushIntake({
       store: (batches, isUrgent) => receive(batches, (admitted) => store(admitted, isUrgent)),
-      confirm,
+      confirm: answersEarly ? () => undefined : confirm,
       confirmsAll: () => this.#isClosing,
       hasLiveReaders: () => this.#liveReaders > 0,
       hurry: () => {
         log.hurry();
-        if (omit === "confirm-only-stored") hurry();
+        if (answersEarly) hurry();
       },
       share,
     });

@@ -38,7 +38,7 @@ test.each([
  * to fail. For each invariant, this list has a random seed that produces such a failure. A change of the code can alter
  * what happens in a simulation, so the test also tries seed + 1, seed + 2, and so on.
  */
-const NEEDED_BY = [17, 4, 1, 3, 1, 13, 5, 1, 1, 1, 198, 3, 122, 4, 1, 15, 5, 2, 6];
+const NEEDED_BY = [40, 4, 1, 3, 1, 30, 5, 1, 1, 1, 198, 3, 122, 4, 1, 15, 5, 2, 6];
 const MOST_SEEDS = 50;
 
 test.each(NEEDED_BY.map((seed, index) => [INVARIANTS[index]!, seed] as const))(
