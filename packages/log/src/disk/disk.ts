@@ -11,7 +11,10 @@ import { makeDirectory, syncNewParents } from "./make-directory.js";
 export interface Disk {
   /** Returns the names of all files, in any order. */
   list(): Promise<readonly string[]>;
-  /** Creates a file, or replaces it. Resolves when the file and its content would survive a power failure. */
+  /**
+   * Creates a file, or replaces it. Resolves when the file and its content would survive a power failure. The caller may
+   * free `content` then.
+   */
   create(name: string, content: Uint8Array): Promise<DiskFile>;
   /** Opens a file for reading. Only the first change of the file needs a writable disk. */
   open(name: string): Promise<DiskFile>;

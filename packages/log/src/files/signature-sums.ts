@@ -21,6 +21,7 @@ const FEW_ENTRIES = 2_048;
 export const MAX_BUFFERED_SUMS = 512;
 const SIGNATURE = { from: 8, to: 72 } as const;
 const PRIME = 0x01000193;
+const NO_ENTRIES: Buffer = Buffer.alloc(0);
 
 export const sumsOf = (name: string): string => name.replace(/\.log$/, ".sums");
 
@@ -105,7 +106,8 @@ const lastEntry = (bytes: Buffer): number => (Math.floor(bytes.length / ENTRY_BY
 export class SumsWriter {
   readonly #disk: Pick<Disk, "open" | "create">;
   readonly #name: string;
-  readonly #entries = Buffer.allocUnsafe(MAX_BUFFERED_SUMS * ENTRY_BYTES);
+  /** This buffer grows with its entries, because most topics of a large keeper get few batches. */
+  #entries = NO_ENTRIES;
   #used = 0;
   #writing: Promise<void> = Promise.resolve();
 
@@ -118,12 +120,17 @@ export class SumsWriter {
    * Stores a checksum of the batch's signature. Pass false for `isIntact` if the signature is already damaged on disk.
    * The stored checksum is then wrong on purpose, so that readers notice the damage.
    */
-  add(at: number, { bytes }: Batch, isIntact = true): void {
+  add(at: number, { bytes }: Pick<Batch, "bytes">, isIntact = true): void {
+    if (this.#used === this.#entries.length) {
+      const larger = Buffer.alloc(Math.max(2 * this.#used, 4 * ENTRY_BYTES));
+      larger.set(this.#entries);
+      this.#entries = larger;
+    }
     this.#entries.writeUInt32BE(at, this.#used);
     this.#entries.writeInt32BE(wordAt(bytes, SIGNATURE.to), this.#used + 4);
     this.#entries.writeInt32BE(isIntact ? sumOf(bytes) : ~sumOf(bytes), this.#used + 8);
     this.#used += ENTRY_BYTES;
-    if (this.#used === this.#entries.length) void this.flush();
+    if (this.#used === MAX_BUFFERED_SUMS * ENTRY_BYTES) void this.flush();
   }
 
   /** Resolves when the checksums are on disk. A failed write is ignored, because the log also works without them. */
