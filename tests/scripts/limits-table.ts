@@ -28,18 +28,31 @@ const size = (bytes: number) => (bytes >= 2 ** 20 ? `${number(bytes / 2 ** 20)} 
 const newest = (count: number) => `the newest ${number(count)}`;
 const FAIR = "all, until another user needs a slot";
 
+/** Returns the figures that the table states for a pool. A pool that is part of a memory pool may run out of memory first. */
+export function statedLimits(limits: PoolLimits, memoryBytes: number): { forEachUser: number; inTotal: number } {
+  const own = limitsFor(limits, memoryBytes);
+  const stated = { forEachUser: shareOf(own), inTotal: own.total };
+  if (limits.within === undefined) return stated;
+  const { pool, bytes } = limits.within;
+  const outer = statedLimits(POOLS[pool], memoryBytes);
+  return {
+    forEachUser: Math.min(stated.forEachUser, Math.floor(outer.forEachUser / bytes)),
+    inTotal: Math.min(stated.inTotal, Math.floor(outer.inTotal / bytes)),
+  };
+}
+
 function rowOf([name, limits]: [string, PoolLimits]): Row {
   const format = limits.isBytes ? size : number;
-  const small = limitsFor(limits, SMALL_MACHINE_BYTES);
-  const both = (of: (limits: PoolLimits) => number) =>
-    of(small) === of(limits) ? format(of(limits)) : `${format(of(limits))} (${format(of(small))})`;
+  const [large, small] = [statedLimits(limits, Number.POSITIVE_INFINITY), statedLimits(limits, SMALL_MACHINE_BYTES)];
+  const both = (column: keyof typeof large) =>
+    small[column] === large[column] ? format(large[column]) : `${format(large[column])} (${format(small[column])})`;
   const { within } = limits;
   const each =
     within?.bytes === 1
       ? "part"
       : `each ${within?.bytes && (within.bytes < 1_024 ? `${within.bytes} bytes` : size(within.bytes))}`;
   const outer = within === undefined ? "" : `; ${each} of \`${within.pool}\``;
-  return [`${limits.what} (\`${name}\`${outer})`, both(shareOf), both(({ total }) => total)];
+  return [`${limits.what} (\`${name}\`${outer})`, both("forEachUser"), both("inTotal")];
 }
 
 const OTHERS: readonly Row[] = [

@@ -95,6 +95,26 @@ test.for<[PoolName, string]>([
   }),
 );
 
+test("two users can create all the topics of the stated total at a keeper of all topics", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, till, van, shares } = await started(mesh);
+    shares.pool("topics").limits = { ...POOLS.topics, total: 4, least: 0 };
+    for (const name of ["a", "b", "c", "d"]) await appendAt(office, name < "c" ? till : van, name);
+    await expect(appendAt(office, till, "e")).rejects.toThrow("its share of the pool topics,");
+  }));
+
+test("a new keeper copies more topics from another keeper than one user may create, up to the total", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, till, van } = await started(mesh);
+    for (const name of ["a", "b", "c", "d", "e"]) await appendAt(office, name < "c" ? till : van, name);
+    const depot = mesh.start("depot", { keep: ["*"] });
+    depot.host.shares.configure("topics", { perUser: 1, total: 3 });
+    await listEachOther(mesh, office, depot);
+    await mesh.sleep(30_000);
+    // The fourth topic is the minimum that each user gets from an exhausted pool.
+    expect(depot.host.shares.pool("topics").taken).toBe(4);
+  }));
+
 test.for<PoolName>(["groups", "groupMembers"])("a peer's workers beyond its share of %s get no jobs", (pool) =>
   VirtualMesh.test(async (mesh) => {
     const { office, till, van, shares } = await started(mesh);

@@ -40,6 +40,17 @@ export interface PoolLimits {
 const each = (bytes: number) => ({ within: { pool: "overhead", bytes } }) as const;
 const IN_MEMORY = { isBytes: true, within: { pool: "memory", bytes: 1 } } as const;
 const STORED = { isBytes: true, within: { pool: "stored", bytes: 1 } } as const;
+/**
+ * Topics are never released, and people plan with their number. So any two users can fill this pool, and the minimum
+ * protects the other users in place of the free half.
+ */
+const TOPICS = {
+  perUser: 1_000,
+  total: 2_000,
+  leaves: 0,
+  least: 100,
+  within: { pool: "stored", bytes: 32 * KIB },
+} as const;
 
 // biome-ignore format: a table
 const TABLE = {
@@ -52,8 +63,8 @@ const TABLE = {
   overhead: { what: "memory of connections, streams and subscriptions", isBytes: true, total: GIB, partOfMemory: 1 / 8, least: MIB },
   stored: { what: "memory of topics, tables, sessions, retained messages, readers and idempotency keys", isBytes: true, total: 4 * GIB, partOfMemory: 1 / 4, least: MIB },
 
-  topics: { what: "topics with events on this disk", perUser: 1_000, total: 2_000, within: { pool: "stored", bytes: 32 * KIB } },
-  companionTopics: { what: "companion topics, such as a group's topic of failed events", perUser: 1_000, total: 2_000, within: { pool: "stored", bytes: 32 * KIB } },
+  topics: { what: "topics with events on this disk", ...TOPICS },
+  companionTopics: { what: "companion topics, such as a group's topic of failed events", ...TOPICS },
   topicFigures: { what: "running queries for topic statistics (further ones wait)", perUser: 2, total: 64 },
   lossRequests: { what: "running requests about lost events (further ones wait)", perUser: 2, total: 64 },
   rosterRequests: { what: "running requests to the roster (further ones wait)", perUser: 2, total: 256 },

@@ -28,8 +28,8 @@ export class Shares {
   /** The share of the node's own programs. */
   readonly own: Share;
   /**
-   * This share is charged for data that was already on the disk when the node started. The node does not know which
-   * peer or client stored that data.
+   * This share is charged for data that was already on the disk when the node started, and for topics that the node
+   * copies from other keepers. The node does not know which peer or client stored that data.
    */
   readonly inherited: Share;
   readonly #parts: SharedParts;

@@ -156,7 +156,7 @@ export class TopicPeerHandlers {
       // those events.
       const hasEvents = isKeeper && after.length > EMPTY_POSITION_BYTES;
       if (hasEvents && replicas.ready(key) === undefined && keepers.of(key).some(({ id }) => id === from.id))
-        await replicas.open(key, share);
+        await replicas.openCopy(key, share);
       const stopCheckingOffer = from.guest && this.#checkOffer(from, name, channel);
       // A keeper that is low on disk space receives no new events, so end its live reads to make the readers switch
       // keepers.
@@ -216,7 +216,7 @@ export class TopicPeerHandlers {
    * sends it to their writer, to make that writer push them again.
    */
   async #compare({ body, from, share }: SharedCall): Promise<Uint8Array> {
-    const { realms, rights, kept, tenants, replicas } = this.#topics;
+    const { realms, rights, kept, tenants, replicas, keepers } = this.#topics;
     const { topic: name, digest } = decodeTopicCompare(body);
     const key = realms.keyOf(name);
     if (!kept.has(key)) {
@@ -238,7 +238,9 @@ export class TopicPeerHandlers {
       const own = server.compare(body, from.id);
       // A digest is a hash of the position that lists a keeper's events. If the two digests differ, this keeper may
       // lack events. Keep its copy of the topic (the replica) open after this request, so that it can pull them.
-      if (Buffer.compare(own, digest) !== 0) await replicas.open(key, share);
+      if (Buffer.compare(own, digest) === 0) return own;
+      const isKeeper = keepers.of(key).some(({ id }) => id === from.id);
+      await (isKeeper ? replicas.openCopy(key, share) : replicas.open(key, share));
       return own;
     });
   }

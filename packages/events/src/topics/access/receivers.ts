@@ -43,7 +43,7 @@ export class Receivers {
     return async (batches, store) => {
       await this.#spaceCheckOf(key)();
       const admitted = await this.#options.passes.storable(key, keeper, batches);
-      if (admitted.length > 0) await this.#prepare(key, share);
+      if (admitted.length > 0) await this.#prepare(key, share, true);
       await store(admitted);
     };
   }
@@ -95,11 +95,11 @@ export class Receivers {
   }
 
   /** Gives the topic a folder before its first event. Rejects if the node or the tenant has too many topics. */
-  async #prepare(key: string, share: Share): Promise<void> {
+  async #prepare(key: string, share: Share, isCopy = false): Promise<void> {
     const { replicas, tenants, kept } = this.#options;
     if (replicas.ready(key) !== undefined) return;
     await tenants.add(key, kept.limitsOf(key) ?? {});
-    await replicas.open(key, share);
+    await (isCopy ? replicas.openCopy(key, share) : replicas.open(key, share));
   }
 
   /**

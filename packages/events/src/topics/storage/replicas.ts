@@ -5,11 +5,17 @@
  * `Topics` owns this class and ends it with `close`. The pools `topics` and `companionTopics` limit the number of
  * replicas. Beyond that limit, each open stream may borrow one replica of an empty topic.
  */
-import { allSettled, type Hold, MeshError, type Share, type Shares } from "@meshwork/base";
+import { allSettled, type Hold, MeshError, type Share, type Shares, setNewest } from "@meshwork/base";
+import { classifyName } from "@meshwork/protocol";
 import type { TopicRealms } from "../access/realms.js";
 import type { ArchiveSearches } from "./archive-searches.js";
 import type { Replica } from "./replica.js";
 import type { TopicFolders } from "./topic-folders.js";
+
+const MAX_CACHED_ACCOUNTS = 100;
+
+/** The node opens the roster of sites by itself, so that topic must not take a slot from the users. */
+const countOf = (key: string): number => (classifyName(key).kind === "roster" ? 0 : 1);
 
 export interface ReplicasOptions {
   readonly folders: TopicFolders;
@@ -35,6 +41,8 @@ export class Replicas {
    * created the topic.
    */
   readonly #claimed = new Map<string, Hold>();
+  /** Lets the topics of one user share an account. Each stream has its own, which would cost its topic a kilobyte. */
+  readonly #accounts = new Map<string, Share>();
   readonly #withFolder = new Set<string>();
   readonly #borrowers = new Map<string, number>();
   /** The topics in which this node has recovered its own events from other nodes. */
@@ -44,6 +52,10 @@ export class Replicas {
 
   constructor(options: ReplicasOptions) {
     this.#options = options;
+  }
+
+  get size(): number {
+    return this.#replicas.size;
   }
 
   get opened(): readonly Replica[] {
@@ -81,6 +93,17 @@ export class Replicas {
   }
 
   /**
+   * Like `open`, for a topic that this node copies from another keeper. That keeper holds the topics of many users, so
+   * they would not fit into its own share. A new topic is charged to `share` only once the pool is exhausted.
+   */
+  openCopy(key: string, share: Share): Promise<Replica> {
+    const { shares } = this.#options;
+    const { taken, limits } = shares.pool(this.#poolOf(key));
+    if (taken < limits.total && shares.inherited.hasRoom("stored", limits.within?.bytes)) this.inherit([key]);
+    return this.open(key, share);
+  }
+
+  /**
    * Charges a topic to `share`, unless the topic is already charged. Rejects with MESH_E_OVERLOADED if the share has
    * too many topics.
    */
@@ -89,19 +112,21 @@ export class Replicas {
     return this.#options.folders.has(key).then((isOnDisk) => {
       if (isOnDisk || this.#claimed.has(key)) return this.inherit([key]);
       this.#checkNotDeleted(key);
-      this.#claimed.set(key, share.account.hold(this.#poolOf(key)));
+      const account = this.#accounts.get(share.user.name) ?? share.account;
+      setNewest(this.#accounts, share.user.name, account, MAX_CACHED_ACCOUNTS);
+      this.#claimed.set(key, account.hold(this.#poolOf(key), countOf(key)));
     });
   }
 
   /**
-   * Counts the topics that already exist on disk against the node's limit on the number of topics, without charging any
-   * peer or client.
+   * Counts topics against the node's limit on the number of topics, without charging any peer or client. Use it for
+   * topics whose creator is unknown, such as those that already exist on disk.
    */
   inherit(keys: readonly string[]): void {
     const { shares, refusalOf } = this.#options;
     for (const key of keys)
       if (!this.#claimed.has(key) && refusalOf(key) === undefined)
-        this.#claimed.set(key, shares.inherited.count(this.#poolOf(key), 1));
+        this.#claimed.set(key, shares.inherited.count(this.#poolOf(key), countOf(key)));
   }
 
   /** Companions have their own pool, so they do not count against the limit of topics. */
