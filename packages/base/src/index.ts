@@ -5,6 +5,7 @@ export * from "./edit-distance.js";
 export * from "./errors.js";
 export * from "./for-each-limited.js";
 export * from "./ids.js";
+export { LazyMap, LazySet } from "./lazy-collections.js";
 export * from "./lists.js";
 export { isLoopback } from "./loopback.js";
 export { attempt, defined } from "./optional.js";

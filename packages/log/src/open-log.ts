@@ -85,7 +85,7 @@ export async function openLog(given: LogOptions): Promise<OpenLog> {
     resign: (batch: Batch) => (batch.id === id ? signAgain(topic, batch, sign) : undefined),
   };
   const onMissing = (name: string) => handles.expire(name);
-  const files = await LogFiles.open({ ...options, disk: logDisk, sectors, writer: writerOf(id), onMissing });
+  const files = await LogFiles.open({ sectors, writer: writerOf(id), onMissing, ...options, disk: logDisk });
   return { options, files, handles };
 }
 

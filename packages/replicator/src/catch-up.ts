@@ -11,6 +11,7 @@
  * A replicator owns this object and ends it with `stop`. The object holds one listener for each push stream. Until this
  * keeper has caught up, it also holds the last answer of each other keeper.
  */
+import { LazyMap, LazySet } from "@meshwork/base";
 import { type Batch, type Clock, type Log, Position } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
 import type { Keeper } from "./core-types.js";
@@ -58,7 +59,7 @@ export class CatchUp {
    * has deleted. An answer stays here after its sender has left, because this keeper may still have to apply the
    * sender's deletions to the local log.
    */
-  readonly #answers = new Map<string, KeeperAnswer>();
+  readonly #answers = new LazyMap<string, KeeperAnswer>();
   /** Whether other keepers have reported deletions that this log has not applied yet. */
   #mustAdopt = false;
   #isAdopting = false;
@@ -75,7 +76,7 @@ export class CatchUp {
    * that this keeper has caught up.
    */
   #round = 0;
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new LazySet<() => void>();
   #cancelCheck: (() => void) | undefined;
   #isStopped = false;
 

@@ -8,7 +8,7 @@
  * Each replicator owns one instance. An append is tracked only while it is queued for the disk or waits for its copies.
  */
 
-import { invariant } from "@meshwork/base";
+import { invariant, LazyMap } from "@meshwork/base";
 import type { EventName } from "@meshwork/log";
 import type { EventNames, Wait } from "./core-types.js";
 
@@ -61,7 +61,7 @@ export function endWait(group: CopyGroup, isMet: boolean): void {
 
 export class Copies {
   /** The `CopyGroup`s that still accept events, keyed by the number of copies and the timeout. */
-  readonly #open = new Map<string, CopyGroup>();
+  readonly #open = new LazyMap<string, CopyGroup>();
 
   /**
    * Closes all open `CopyGroup`s, because the log is about to write their events. Later events go into new

@@ -5,11 +5,12 @@
  * Each replicator owns one instance, which holds one timer per running wait. A timer is removed when it fires or is
  * cancelled.
  */
+import { LazySet } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
 
 export class Deadlines {
   readonly #clock: Clock;
-  readonly #running = new Set<() => void>();
+  readonly #running = new LazySet<() => void>();
   #isOver = false;
 
   constructor(clock: Clock) {

@@ -3,7 +3,7 @@
  * until they end.
  */
 
-import { DecodeError, type MeshError } from "@meshwork/base";
+import { DecodeError, LazyMap, type MeshError } from "@meshwork/base";
 import {
   type Batch,
   decodeLosses,
@@ -48,7 +48,7 @@ export class KeeperStreams<T> {
   readonly #replicator: Replicator;
   readonly #disk: DiskReader<T>;
   /** Holds the open streams, each with the id of its keeper. */
-  readonly #streams = new Map<Channel, string>();
+  readonly #streams = new LazyMap<Channel, string>();
   /**
    * True once a keeper has sent a batch with a wrong hash. From then on, the reader asks keepers to check the hashes
    * before they send batches. Normally only the reader checks them, because the check would be 40 % of a keeper's work

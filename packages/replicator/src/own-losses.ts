@@ -6,6 +6,7 @@
  * A replicator owns one instance, whose timer ends with the replicator's deadlines. The instance holds one listener for
  * each live or waiting read.
  */
+import { LazySet } from "@meshwork/base";
 import {
   type Beginning,
   decodeLosses,
@@ -38,7 +39,7 @@ export class OwnLosses {
   readonly #log: Log;
   readonly #keeps: boolean;
   readonly #deadlines: Deadlines;
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new LazySet<() => void>();
   /** The number of missing events at the last check. */
   #count = 0;
   #idleMs = 0;

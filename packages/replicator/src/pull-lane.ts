@@ -3,7 +3,7 @@
  * remembers the events that the pulls could not get.
  */
 
-import type { MeshError } from "@meshwork/base";
+import { LazyMap, type MeshError } from "@meshwork/base";
 import { type Beginning, encodePosition, type Log, Position } from "@meshwork/log";
 import { encodeTopicCompare, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { adoptIncarnations, adoptIncarnationsOf, decodeHas, readAnswer } from "./channel.js";
@@ -19,9 +19,9 @@ import { Unproven } from "./unproven.js";
 export class Unpulled {
   readonly #log: Log;
   /** For each keeper, the events that the last pull skipped because the keeper could not prove them authentic. */
-  readonly unproven = new Map<string, Unproven>();
+  readonly unproven = new LazyMap<string, Unproven>();
   /** For each keeper, the events that it reported in the last pull but did not send, because only its archive has them. */
-  readonly archived = new Map<string, Position>();
+  readonly archived = new LazyMap<string, Position>();
 
   constructor(log: Log) {
     this.#log = log;

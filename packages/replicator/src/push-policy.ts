@@ -4,7 +4,7 @@
  */
 import type { Batch, Clock, Position } from "@meshwork/log";
 import type { Channel, Outbox } from "./channel.js";
-import { whenIdle } from "./push-watch.js";
+import { IDLE_MS, whenIdle } from "./push-watch.js";
 
 /** A push whose keeper has answered. */
 export interface OpenPush {
@@ -41,13 +41,25 @@ export interface PushPolicy {
   sendNow?(): void;
 }
 
-/** Buffers events for as long as the keeper allows, and ends the stream when it is idle. */
+/** A brief push ends when it has been idle for this long, unless it has carried events for longer than this. */
+const BRIEF_MS = 1_000;
+
+/**
+ * Buffers events for as long as the keeper allows, and ends the stream when it is idle.
+ *
+ * An open stream costs the keeper more memory than the topic itself. A node that writes to many topics therefore makes
+ * the first push after a quiet time brief. If further events follow, the next push stays open as usual, so a busy topic
+ * pays for only one more stream.
+ */
 export class MemberPush implements PushPolicy {
   readonly #clock: Clock;
+  #isBrief: boolean;
+  #begunAtMs = 0;
   #usedAtMs = 0;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, isBrief: boolean) {
     this.#clock = clock;
+    this.#isBrief = isBrief;
   }
 
   bufferMs(allowedMs: number): number {
@@ -55,13 +67,15 @@ export class MemberPush implements PushPolicy {
   }
 
   begin({ stop }: OpenPush): () => void {
-    this.#usedAtMs = this.#clock.nowMs();
-    return whenIdle(this.#clock, () => this.#usedAtMs, stop);
+    this.#begunAtMs = this.#usedAtMs = this.#clock.nowMs();
+    return whenIdle(this.#clock, () => this.#usedAtMs + (this.#isBrief ? BRIEF_MS : IDLE_MS), stop);
   }
 
   send({ outbox }: OpenPush, batches: Batch[]): Promise<void> | undefined {
     const isFull = outbox.add(batches);
     this.#usedAtMs = this.#clock.nowMs();
+    // A push that waits for a slow connection is not idle.
+    if (isFull !== undefined || this.#usedAtMs > this.#begunAtMs + BRIEF_MS) this.#isBrief = false;
     return isFull;
   }
 }

@@ -4,21 +4,21 @@
  */
 import type { Clock, Position } from "@meshwork/log";
 
-const IDLE_MS = 30_000;
+export const IDLE_MS = 30_000;
 /**
  * How long a leaf's events may stay unconfirmed. A leaf requests a confirmation within 80 s, and the remaining time
  * allows for a slow uplink.
  */
 export const UNCONFIRMED_MS = 300_000;
 
-/** Calls `end` when the push stream has carried no events for `IDLE_MS`. Returns a function that cancels the call. */
-export function whenIdle(clock: Clock, usedAtMs: () => number, end: () => void): () => void {
+/** Calls `end` at the time `endsAtMs`, which each use of the stream puts off. Returns a function that cancels the call. */
+export function whenIdle(clock: Clock, endsAtMs: () => number, end: () => void): () => void {
   const check = () => {
-    const leftMs = usedAtMs() + IDLE_MS - clock.nowMs();
+    const leftMs = endsAtMs() - clock.nowMs();
     if (leftMs > 0) cancel = clock.after(leftMs, check);
     else end();
   };
-  let cancel = clock.after(IDLE_MS, check);
+  let cancel = clock.after(endsAtMs() - clock.nowMs(), check);
   return () => cancel();
 }
 

@@ -2,7 +2,7 @@
  * Decides which keeper a read that is not live asks next, how long a read pauses after a failure, and when it gives up.
  * Each `TopicReader` owns one instance. A pause is removed when it ends.
  */
-import { backOffMs, MeshError } from "@meshwork/base";
+import { backOffMs, LazySet, MeshError } from "@meshwork/base";
 import type { KeeperState } from "./core-types.js";
 import type { DiskReader } from "./disk-reader.js";
 import { IdleTimeout } from "./idle-timeout.js";
@@ -27,7 +27,7 @@ export class ReadAttempts<T> {
    * Holds one function for each read that is pausing before a retry. Calling the function ends the pause and removes
    * the function from this set.
    */
-  readonly #pauses = new Set<() => void>();
+  readonly #pauses = new LazySet<() => void>();
 
   constructor(options: TopicReaderOptions<T>, disk: DiskReader<T>) {
     this.#options = options;

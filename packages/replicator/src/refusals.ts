@@ -4,7 +4,7 @@
  *
  * Each replicator owns one instance, which holds up to three entries (query, push and pull) for each current keeper.
  */
-import { MeshError } from "@meshwork/base";
+import { LazyMap, MeshError } from "@meshwork/base";
 import type { Keeper, LaneKind } from "./core-types.js";
 
 const CODE = "MESH_E_NOT_ADMITTED";
@@ -31,7 +31,7 @@ export function readerRefusalIn(error: unknown): MeshError | undefined {
 }
 
 export class Refusals {
-  readonly #byLane = new Map<string, MeshError>();
+  readonly #byLane = new LazyMap<string, MeshError>();
 
   /** Forgets all refusals. Returns whether there were any. */
   clear(): boolean {

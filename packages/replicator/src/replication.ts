@@ -52,6 +52,8 @@ export interface ReplicatorOptions {
   readonly onStored: () => void;
   /** Whether there may be keepers that this node has not heard of yet. */
   readonly mayFindKeepers: () => boolean;
+  /** Whether this node has so many topics open that it should end idle pushes early (see `MemberPush`). */
+  readonly hasManyTopics?: (() => boolean) | undefined;
   /** Returns the names of the current keepers. If there are none, it returns the name of the last keeper seen. */
   readonly lastSeen: () => readonly string[];
   /**

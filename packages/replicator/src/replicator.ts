@@ -16,7 +16,7 @@
  * streams (query, push and pull) to each keeper.
  */
 
-import { MeshError } from "@meshwork/base";
+import { LazyMap, MeshError } from "@meshwork/base";
 import { type Batch, type MayGrow, type Position, writerOf } from "@meshwork/log";
 import { encodeTopicCompare, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { Appender } from "./appender.js";
@@ -33,6 +33,7 @@ import { OwnLosses } from "./own-losses.js";
 import { PullLane, Unpulled } from "./pull-lane.js";
 import { PushLane } from "./push-lane.js";
 import { MemberPush } from "./push-policy.js";
+import { IDLE_MS } from "./push-watch.js";
 import { QueryLane } from "./query-lane.js";
 import { Refusals } from "./refusals.js";
 import type { Answer, Replication, ReplicatorOptions } from "./replication.js";
@@ -42,8 +43,8 @@ export class Replicator implements Replication {
   readonly options: ReplicatorOptions;
   readonly #core: TopicCore;
   /** The running queries, pushes and pulls, keyed by kind and keeper. */
-  readonly #lanes = new Map<string, Lane>();
-  readonly #waits = new Map<Wait, (answer: Answer) => void>();
+  readonly #lanes = new LazyMap<string, Lane>();
+  readonly #waits = new LazyMap<Wait, (answer: Answer) => void>();
   readonly appender: Appender;
   readonly unpulled: Unpulled;
   readonly refusals = new Refusals();
@@ -62,6 +63,7 @@ export class Replicator implements Replication {
   #keepers: readonly Keeper[] = [];
   #cancelTick = () => {};
   #tickAtMs = Number.POSITIVE_INFINITY;
+  #pushEndedAtMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
   constructor(options: ReplicatorOptions) {
@@ -72,7 +74,9 @@ export class Replicator implements Replication {
     this.unpulled = new Unpulled(options.log);
     options.log.onAppended = () => this.#changed();
     const self = writerOf(options.id);
-    this.#core = new TopicCore({ ...options, self, isLeaf: options.leaf !== undefined });
+    // An object literal that begins with a spread and then adds fields gets a hidden class of its own, which would cost
+    // each topic 650 bytes. So the spreads come last.
+    this.#core = new TopicCore({ self, isLeaf: options.leaf !== undefined, ...options });
     this.leafKeepers =
       options.leaf &&
       new LeafKeepers({
@@ -84,7 +88,7 @@ export class Replicator implements Replication {
           this.onChosen();
         },
       });
-    this.catchUp = new CatchUp({ ...options, self, onAdopted: () => this.handle({ kind: "changed" }) });
+    this.catchUp = new CatchUp({ self, onAdopted: () => this.handle({ kind: "changed" }), ...options });
     this.handle({ kind: "tick" });
   }
 
@@ -193,8 +197,9 @@ export class Replicator implements Replication {
   #laneFor(decision: OpenLane): Lane {
     if (decision.kind === "query") return new QueryLane(this, decision);
     if (decision.kind === "pull") return new PullLane(this, decision, this.unpulled);
-    const { leaf, clock } = this.options;
-    const policy = leaf ? new LeafPush(this, this.#core, decision, leaf.sendEveryMs) : new MemberPush(clock);
+    const { leaf, clock, hasManyTopics } = this.options;
+    const isBrief = clock.nowMs() > this.#pushEndedAtMs + IDLE_MS && hasManyTopics?.() === true;
+    const policy = leaf ? new LeafPush(this, this.#core, decision, leaf.sendEveryMs) : new MemberPush(clock, isBrief);
     return new PushLane(this, decision, this.#core, policy);
   }
 
@@ -210,6 +215,7 @@ export class Replicator implements Replication {
       failure = { cause };
     }
     lane.close();
+    if (kind === "push") this.#pushEndedAtMs = this.options.clock.nowMs();
     if (this.#lanes.get(name) !== lane) return;
     this.#lanes.delete(name);
     if (failure !== undefined) {

@@ -2,6 +2,7 @@
  * The conditions that programs wait for. `TopicCore` owns one instance, and removes a wait when its condition is met,
  * when its time is over, or when the program gives up.
  */
+import { LazyMap } from "@meshwork/base";
 import { countOf } from "@meshwork/log";
 import type { CoreEvent, TopicCoreOptions, Wait } from "./core-types.js";
 import type { Need } from "./hold-back.js";
@@ -32,14 +33,14 @@ interface Progress {
 
 export class Waits {
   /** Holds each wait with the time at which it began. */
-  readonly all = new Map<Wait, number>();
+  readonly all = new LazyMap<Wait, number>();
   /**
    * A wait of kind `everything` lasts until this node has pulled from every keeper. For each such wait, this map holds
    * the keepers from which this node still has to pull. A pull counts only if it started after the wait began. Pulls
    * are numbered in the order in which they start, and `above` is the last number that was assigned before the wait.
    */
-  readonly #pendingPulls = new Map<Wait, { readonly above: number; readonly keepers: Set<string> }>();
-  readonly #progress = new Map<Wait, Progress>();
+  readonly #pendingPulls = new LazyMap<Wait, { readonly above: number; readonly keepers: Set<string> }>();
+  readonly #progress = new LazyMap<Wait, Progress>();
   readonly #options: TopicCoreOptions;
   readonly #state: WaitedFor;
 

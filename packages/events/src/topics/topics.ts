@@ -33,6 +33,7 @@ import { Readings } from "./reading/readings.js";
 import { Scrub } from "./scrub/scrub.js";
 import { Appends } from "./storage/appends.js";
 import { ArchiveSearches } from "./storage/archive-searches.js";
+import { BackgroundOpenings, FEW_TOPICS } from "./storage/background-openings.js";
 import { Claims } from "./storage/claims.js";
 import { DiskReserve } from "./storage/disk-reserve.js";
 import { diskOf, lacksInodes, reserveOf, TenantShare } from "./storage/disk-space.js";
@@ -103,6 +104,7 @@ export class Topics {
   readonly retentionClock: RetentionClock;
   readonly #linked: LinkedTopics;
   readonly #searches: ArchiveSearches;
+  readonly #openings: BackgroundOpenings;
   readonly #indexCache = new IndexCache();
   readonly #parts: TopicParts;
   /** Caches the `Topic` objects of the node's own mesh by name, because every append looks up its topic. */
@@ -157,6 +159,7 @@ export class Topics {
       ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes, archiveEveryMs },
       keepOpen: (key) => replicas.open(key),
       indexCache: this.#indexCache,
+      hasManyTopics: () => replicas.size > FEW_TOPICS,
       onShort: (space) => void reserve.makeRoom(space),
       receiverOf: (key, keeper) => receivers.forKeeper(key, keeper),
       onOwnEventsRestored: (key) => replicas.ownEventsRestored(key),
@@ -205,6 +208,7 @@ export class Topics {
     this.scrub = new Scrub(this, scrubEveryMs);
     this.#linked = linked;
     this.#searches = searches;
+    this.#openings = new BackgroundOpenings(replicas, host.clock);
     this.removals.addUser(() => readings.endDeleted((key) => this.removals.refusalOf(key)));
     rules.onChange(() => this.#applyRules());
     this.#stopTicking = every(host.clock, TICK_MS, () => this.#tick());
@@ -325,7 +329,7 @@ export class Topics {
   }
 
   #openToPush(key: string): void {
-    const opening: Promise<unknown> = this.replicas
+    const opening: Promise<unknown> = this.#openings
       .open(key)
       .then((replica) => this.losses.check(replica))
       .catch((error: MeshError) => this.#cannotKeep(error))
@@ -347,12 +351,7 @@ export class Topics {
   async #applyRights(): Promise<void> {
     this.rights.reportGaps();
     this.readings.endForbidden();
-    for (const replica of this.replicas.opened) {
-      if (replica.isRemote) continue;
-      replica.setKeepers(this.keepers.of(replica.key));
-      replica.replicator.rulesChanged();
-      replica.reader.leaveFormerKeepers();
-    }
+    for (const replica of this.replicas.opened) if (!replica.isRemote) replica.applyRights();
     // A topic that had no allowed keeper may have one under the new rules, so open such topics to push their events.
     for (const key of await this.#listed(this.folders.keys()))
       if (this.keepers.of(key).length > 0 && this.replicas.ready(key) === undefined) this.#openToPush(key);
@@ -411,6 +410,7 @@ export class Topics {
     const { clock } = this.host;
     const startedAtMs = clock.nowMs();
     // A node that has just started may still be opening the topics that it has to push.
+    this.#openings.hurry();
     await Promise.all(this.#openingToPush);
     if (this.replicas.opened.length === 0) return 0;
     await Promise.all(this.replicas.opened.map((replica) => handOver(this.host, replica, timeoutMs)));
@@ -420,6 +420,7 @@ export class Topics {
   async close(): Promise<void> {
     this.readings.close();
     this.#searches.close();
+    this.#openings.hurry();
     this.#stopTicking();
     this.#cancelReport();
     this.rules.stop();

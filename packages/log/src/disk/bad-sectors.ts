@@ -9,6 +9,7 @@
  *
  * One log owns this object. It holds one number for each unreadable sector, until the file is removed or replaced.
  */
+import { LazyMap } from "@meshwork/base";
 import { type Disk, type DiskFile, withFile } from "./disk.js";
 
 const SECTOR_BYTES = 4096;
@@ -30,7 +31,7 @@ export class BadSectors {
   /** The disk itself, whose reads fail at an unreadable sector. */
   readonly disk: Pick<Disk, "open" | "list">;
   /** For each file, the offsets of its unreadable sectors. */
-  readonly #sectors = new Map<string, Set<number>>();
+  readonly #sectors = new LazyMap<string, Set<number>>();
   /** Called when a read has found further unreadable sectors in a file. */
   onFound: (name: string, at: number) => void = () => {};
 

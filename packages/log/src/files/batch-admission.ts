@@ -5,7 +5,7 @@
  *
  * Each log has one `BatchAdmission`, which holds one entry for each writer with unwritten batches.
  */
-import { MeshError } from "@meshwork/base";
+import { LazyMap, MeshError } from "@meshwork/base";
 import type { Batch } from "../batches/batch.js";
 import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
@@ -24,7 +24,7 @@ export type MayGrow = (by: "incarnation" | "branch") => boolean;
 export class BatchAdmission {
   readonly #seen: () => Position;
   /** For each writer, the events that the log will have once it has stored the batches that it has already accepted. */
-  readonly #coming = new Map<string, Position>();
+  readonly #coming = new LazyMap<string, Position>();
   #newWriters = 0;
   #waiting = 0;
 

@@ -3,6 +3,7 @@
  *
  * Each `LogFiles` owns one instance, which remembers each place of damage that it has been told of.
  */
+import { LazySet } from "@meshwork/base";
 import { Position } from "../positions/position.js";
 import type { Damage } from "./log-file.js";
 import { filesWith, lostEvents, type snapshotOf } from "./losses.js";
@@ -21,11 +22,11 @@ export interface ScannedLog {
 export class DamageScans {
   readonly #log: ScannedLog;
   /** The locations of the damage that was already reported, each as a file name and an offset. */
-  readonly #damaged = new Set<string>();
+  readonly #damaged = new LazySet<string>();
   /** The damaged files that are queued to be scanned for lost events. */
-  readonly #pending = new Set<string>();
+  readonly #pending = new LazySet<string>();
   /** The files that this process has scanned for lost events. */
-  readonly #scanned = new Set<string>();
+  readonly #scanned = new LazySet<string>();
   #queue: Promise<void> = Promise.resolve();
 
   constructor(log: ScannedLog) {

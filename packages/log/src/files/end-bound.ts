@@ -102,6 +102,8 @@ export function decodeBound(file: Buffer): EndBound | undefined {
 }
 
 const hashOfRest = (bytes: Buffer): Buffer => hashOf(bytes.subarray(HASH_BYTES));
+/** Returns the hash of an encoded bound as a string, because a small buffer would keep its pool of 8 KiB in memory. */
+const hashIn = (bytes: Buffer): string => bytes.toString("hex", 0, HASH_BYTES);
 
 const readWhole = ({ disk, name }: BoundFile): Promise<Buffer> =>
   withFile(disk, name, async (file) => file.read(0, await file.size()));
@@ -156,7 +158,7 @@ export class BoundWriter {
   #timer: { readonly atMs: number; readonly cancel: () => void } | undefined;
   #writing: Promise<void> | undefined;
   /** The hash of the bound that is in the file. */
-  #stored: Buffer | undefined;
+  #stored: string | undefined;
   #isClosed = false;
 
   /** `current` returns the log's present end, or undefined if the log has no file. */
@@ -172,10 +174,10 @@ export class BoundWriter {
   async begin(stored: EndBound | undefined): Promise<void> {
     const { disk, name, syncLog } = this.#options;
     const bound = this.#current();
-    this.#stored = stored && hashOfRest(encodeBound(stored));
+    this.#stored = stored && hashIn(encodeBound(stored));
     try {
       if (bound === undefined) return void (stored && (await disk.remove(name)));
-      if (this.#stored?.equals(hashOfRest(encodeBound(bound)))) return;
+      if (this.#stored === hashIn(encodeBound(bound))) return;
       await syncLog?.();
       this.hurry();
     } catch {
@@ -239,8 +241,8 @@ export class BoundWriter {
     const { disk, name, whenSynced } = this.#options;
     const bytes = encodeBound(bound);
     this.#price = Math.ceil(bytes.length / BLOCK_BYTES);
-    const hash = Buffer.from(bytes.subarray(0, HASH_BYTES));
-    if (this.#stored?.equals(hash)) return;
+    const hash = hashIn(bytes);
+    if (this.#stored === hash) return;
     try {
       await whenSynced?.();
       await withFile({ open: () => disk.openBuffered(name) }, name, (file) => file.write(bytes, 0)).catch(

@@ -11,7 +11,7 @@
  * `LogFiles` owns this object and calls `close`. The object holds the header of each file's index, and at most
  * `MAX_UNSTORED` indexes that could not be stored. Other index data is cached in an `IndexCache`.
  */
-import { MeshError } from "@meshwork/base";
+import { LazyMap, MeshError } from "@meshwork/base";
 import type { Batch } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
 import type { Blocks, FileIndex } from "../indexes/file-index.js";
@@ -52,10 +52,10 @@ export class Indexes {
    */
   #current: { readonly name: string; readonly builder: IndexBuilder; storedBlocks: number } | undefined;
   /** The index of each full file, by file name. A promise resolves with undefined if the file has no index. */
-  readonly #known = new Map<string, Promise<FileIndex | undefined>>();
+  readonly #known = new LazyMap<string, Promise<FileIndex | undefined>>();
   /** The names of the files whose indexes are only in memory, because the disk was too full to store them. */
   readonly #unstored: string[] = [];
-  readonly #building = new Map<string, Promise<FileIndex>>();
+  readonly #building = new LazyMap<string, Promise<FileIndex>>();
   /** This promise chain ensures that only one index at a time is built, written or removed. */
   #working: Promise<unknown> = Promise.resolve();
   #isClosed = false;

@@ -7,7 +7,7 @@
  *
  * `Absences` owns one instance. Each list has at most `MAX_LOSSES` entries.
  */
-import { DecodeError } from "@meshwork/base";
+import { DecodeError, LazySet } from "@meshwork/base";
 import { type Disk, withFile } from "../disk/disk.js";
 import type { Position } from "../positions/position.js";
 import { decodePosition } from "../positions/position-text.js";
@@ -32,7 +32,7 @@ export class LossRecords {
   /** False while the file lacks a change. */
   isStored = true;
   /** Each listener is called after a list of losses has changed. The code that adds a listener must also remove it. */
-  readonly listeners = new Set<() => void>();
+  readonly listeners = new LazySet<() => void>();
 
   /** `seen` is the log's own position, which changes with the log. */
   constructor(disk: Disk & LogDisk, seen: Position) {

@@ -9,6 +9,7 @@
  *
  * `LogFiles` owns this object and calls `close`. It holds one timer, and one entry for each file with read errors.
  */
+import { LazyMap } from "@meshwork/base";
 import type { BadSectors } from "../disk/bad-sectors.js";
 import { type Disk, withFile } from "../disk/disk.js";
 import type { Clock } from "../time/clock.js";
@@ -43,7 +44,7 @@ export class Rescue {
   readonly #sectors: BadSectors;
   readonly #clock: Clock;
   readonly #log: RescuedLog;
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new LazyMap<string, Entry>();
   #delayMs = FIRST_RETRY_MS;
   #cancel: (() => void) | undefined;
   #isClosed = false;

@@ -12,6 +12,7 @@
  * Each log owns one instance. Each reader has a separate instance for the incarnations in its position, and drops that
  * instance when the read ends.
  */
+import { LazyMap } from "@meshwork/base";
 import { OriginTable } from "./origin-table.js";
 
 export interface Origin {
@@ -59,7 +60,7 @@ const halfOf = (half: number): string => half.toString(16).padStart(6, "0");
 export const incarnationOf = (name: number): string => halfOf(Math.floor(name / 2 ** 24)) + halfOf(name % 2 ** 24);
 
 export class Incarnations {
-  #tables = new Map<string, OriginTable>();
+  #tables = new LazyMap<string, OriginTable>();
   #known: Incarnations | undefined;
 
   /**

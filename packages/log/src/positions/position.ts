@@ -11,6 +11,7 @@
  * Ends are immutable, so copies of a position share them. `missing`, `add` and `remove` take O(log g) time for g gaps.
  * The methods that take another position walk all gaps.
  */
+import { LazyMap } from "@meshwork/base";
 import { Gaps } from "./gaps.js";
 import { Incarnations } from "./incarnations.js";
 import { countOf, intersect, type Range, type Ranges, subtract, unite } from "./ranges.js";
@@ -44,7 +45,7 @@ const families = new WeakMap<
 
 export class Position {
   readonly incarnations: Incarnations;
-  readonly #ends = new Map<string, readonly End[]>();
+  readonly #ends = new LazyMap<string, readonly End[]>();
 
   constructor(incarnations: Incarnations = new Incarnations(), ends?: Iterable<readonly [string, readonly End[]]>) {
     this.incarnations = incarnations;

@@ -7,7 +7,8 @@ import { warn } from "../logging/warn.js";
 import { HOST_CLOCK } from "./clock.js";
 
 export function dataFolder(dataDir: string, directory: string, syncEveryMs: number): Folder {
-  const path = join(dataDir, directory);
+  // `join` returns a tree of partial strings that is four times as large as the path. Each topic keeps five folders.
+  const path = Buffer.from(join(dataDir, directory)).toString();
   // The cursors of HTTP readers are always synced, because the node answers a confirmation only when it is durable.
   if (syncEveryMs === 0 || directory === "readers") return new NodeFolder(path);
   if (directory.startsWith("tables/"))

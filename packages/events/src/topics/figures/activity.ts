@@ -7,7 +7,7 @@
  * `MAX_WRITERS` writers, the least recently active entries are evicted.
  */
 import { createHash } from "node:crypto";
-import { dropOldest, setNewest } from "@meshwork/base";
+import { dropOldest, LazyMap, setNewest } from "@meshwork/base";
 import { type Folder, type Log, type Position, SmallFile } from "@meshwork/log";
 import { type CountAt, type TopicActivity as Figures, readerName, type TopicReaderFigures } from "@meshwork/protocol";
 import type { ReaderHooks } from "@meshwork/replicator";
@@ -104,7 +104,7 @@ export class TopicActivity {
   readonly #writers: Map<string, Writer>;
   readonly #readers = new Map<string, Reader>();
   /** The open streams of each connected reader, the oldest first. */
-  readonly #sessions = new Map<Reader, Session[]>();
+  readonly #sessions = new LazyMap<Reader, Session[]>();
   #hasChanged = false;
   #storedAtMs: number;
 

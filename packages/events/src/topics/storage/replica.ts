@@ -50,6 +50,7 @@ export interface ReplicaContext {
   /** Creates a topic's folder, and keeps this node's copy of the topic open until the node closes. */
   readonly keepOpen: (key: string) => Promise<unknown>;
   readonly indexCache: IndexCache;
+  readonly hasManyTopics: () => boolean;
   readonly receiverOf: (key: string, keeper: KeeperRef) => Receiver;
   /** Called when a topic finds that its disk is low on space. */
   readonly onShort: (space: TopicSpace) => void;
@@ -77,7 +78,6 @@ export class Replica {
   readonly isRemote: boolean;
   readonly replicator: Replicator;
   readonly server: TopicServer;
-  readonly reader: TopicReader<ReadEvent>;
   readonly unconfirmed: Unconfirmed;
   /** Tracks the topic's growth, writers and readers. Undefined if this node does not keep the topic. */
   readonly activity: TopicActivity | undefined;
@@ -91,6 +91,7 @@ export class Replica {
   /** Holds the events that each damaged file has lost since the log was opened. */
   readonly #damaged: ReadonlyMap<string, Position>;
   readonly #leaveFamily: () => void;
+  #reader: TopicReader<ReadEvent> | undefined;
   #isClosed = false;
   /** The largest size that the log has had since it was opened. */
   #peakBytes: number;
@@ -193,7 +194,8 @@ export class Replica {
           log.gone.count > 0),
       archiveError: () => this.archiveFailure?.error,
     });
-    this.reader = this.#createReader();
+    // The reader of a leaf follows the choice of keepers from the start. Other nodes create it for their first read.
+    this.#reader = host.leaf && this.#createReader();
     this.unconfirmed = new Unconfirmed(this.replicator, folders.of(key), host.clock);
     this.activity = limits && new TopicActivity(log, folders.of(key), host.clock);
     log.onOwnEventsRestored = () => context.onOwnEventsRestored(key);
@@ -204,6 +206,18 @@ export class Replica {
     // Apply retention now. The operator may have lowered a limit, and on a full disk no new event would arrive to
     // trigger retention.
     if (space.isShort || this.#retention?.isOverLimit) this.#retention?.apply();
+  }
+
+  get reader(): TopicReader<ReadEvent> {
+    this.#reader ??= this.#createReader();
+    return this.#reader;
+  }
+
+  /** Call this when the rules have changed, because they decide which keepers this node may use. */
+  applyRights(): void {
+    this.setKeepers(this.#context.keepers.of(this.key));
+    this.replicator.rulesChanged();
+    this.#reader?.leaveFormerKeepers();
   }
 
   /** Set while this node keeps the topic without the archive that it had. */
@@ -296,6 +310,7 @@ export class Replica {
         this.archive?.onStored();
       },
       mayFindKeepers: () => (isRemote ? this.isSearching : !members.knows(meshOf(key))),
+      hasManyTopics: this.#context.hasManyTopics,
       lastSeen: () => keepers.lastSeen(key),
       search: () => void this.search(),
       onFailed: (keeper, error) => this.#reportFailure(this.#keeperRef(keeper).name, error),

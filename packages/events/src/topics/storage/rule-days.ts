@@ -45,7 +45,7 @@ export class RuleDays {
   days: number | undefined;
   readonly replicator: Replicator;
   readonly #options: RuleDaysOptions;
-  readonly #stop = new AbortController();
+  #isClosed = false;
   /**
    * Whether a topic named like `sales.fraud.failed` really holds dead letters. Undefined until its log has an event.
    */
@@ -72,7 +72,7 @@ export class RuleDays {
   /** Expires old events. Call this when the replica has opened, when the rules have changed, and every few seconds. */
   check(): void {
     const { rules, key } = this.#options;
-    if (this.#stop.signal.aborted) return;
+    if (this.#isClosed) return;
     this.#updateDays();
     if (this.days === undefined && rules.of(key)?.days === undefined) return;
     // Ignore errors, such as a full disk. A later check deletes the expired events.
@@ -95,7 +95,7 @@ export class RuleDays {
     const { log, keeps } = replicator.options;
     if (classifyName(key).kind === "dead-letters") this.#holdsFailedEvents ??= await holdsFailedEvents(log);
     this.#updateDays();
-    if (this.days === undefined || this.#stop.signal.aborted) return;
+    if (this.days === undefined || this.#isClosed) return;
     if (keeps) return applyLimits();
     if (host.clock.nowMs() - this.#expiredAtMs < expireEveryMs(this.days) || log.held.count === 0) return;
     const answers = (await Promise.all(replicator.keepers.map(({ id }) => this.#confirmedBy(id)))).flat();
@@ -115,7 +115,7 @@ export class RuleDays {
     const { replicator } = this.#options;
     const questions = ["own events", "all events"] as const;
     for (const about of this.#hasOthers(replicator.options.log.seen) ? questions.toReversed() : questions) {
-      if (this.#stop.signal.aborted) break;
+      if (this.#isClosed) break;
       const { has, isRefused } = await askKeeper(replicator, keeper, about);
       if (!isRefused) return has === undefined ? [] : [has];
     }
@@ -132,7 +132,7 @@ export class RuleDays {
    * method would otherwise wait.
    */
   async close(): Promise<void> {
-    this.#stop.abort();
+    this.#isClosed = true;
     await this.#checking;
   }
 }

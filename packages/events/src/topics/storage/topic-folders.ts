@@ -64,8 +64,8 @@ export class TopicFolders {
       const bound =
         classifyName(key).kind === "roster"
           ? undefined
-          : { ...this.boundOf(key), sparesDisk, whenSynced, syncLog: () => syncLog(disk) };
-      return Log.open({ ...options, disk: guard(disk), syncDeferred, bound, topic });
+          : { sparesDisk, whenSynced, syncLog: () => syncLog(disk), ...this.boundOf(key) };
+      return Log.open({ disk: guard(disk), syncDeferred, bound, topic, ...options });
     });
   }
 
