@@ -28,6 +28,7 @@ const LONG = [
   "leaves",
   "lifecycle",
   "membership",
+  "memory",
   "messages",
   "mqtt",
   "networks",

@@ -77,6 +77,18 @@ export const SECTIONS = {
         ["the same distant worker with version 0.5.0", "% events/s", "releaseFarPerSecond"],
       ],
     },
+    memory: {
+      title: "A keeper's memory",
+      setup: "Each row shows this version and then the last release. For the compaction, a writer gives 100,000 keys three values each, and then pushes this backlog to a new keeper. For the topics, five writers append one event to each of 2,000 topics. The memory of a topic is the growth of the keeper's process since its start, divided by its topics.",
+      rows: [
+        ["peak resident memory while compacting keys that were written in bulk", "% MB; %2 MB", "this.bulk.peakMB", "beside.bulk.peakMB"],
+        ["the same with one batch for each value", "% MB; %2 MB", "this.single.peakMB", "beside.single.peakMB"],
+        ["topics that the keeper takes", "%; %2", "this.topics.count", "beside.topics.count"],
+        ["resident memory of a topic, right after the last append", "% kB; %2 kB", "this.topics.peakKB", "beside.topics.peakKB"],
+        ["resident memory of a topic at rest", "% kB; %2 kB", "this.topics.restKB", "beside.topics.restKB"],
+        ["of which the JavaScript heap and buffers", "% kB; %2 kB", "this.topics.heapKB", "beside.topics.heapKB"],
+      ],
+    },
     keeper: {
       title: "A busy keeper",
       setup: "This benchmark shows whether one tenant of a keeper slows down another. One linked mesh appends an event and waits for the keeper's confirmation, while a second linked mesh floods the keeper with events.",
