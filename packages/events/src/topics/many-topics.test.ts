@@ -1,4 +1,4 @@
-/** Tests that a node with many topics does not work on all of them at once. */
+/** Tests that a writer of many topics does not hold a stream open at its keeper for each of them. */
 import { expect, test } from "vitest";
 import { listEachOther, textsOf } from "../testing/topic-helpers.js";
 import { VirtualMesh } from "../testing/virtual-mesh.js";
@@ -19,18 +19,4 @@ test("beyond 64 topics, the first push of a topic is brief, and a second push st
     await mesh.sleep(61_000);
     expect(await streamsAfter(["sales"], "rum")).toBe(0);
     expect(await textsOf(office, "sales")).toEqual(["tea", "milk", "rum"]);
-  }));
-
-test("a keeper that meets a silent keeper opens its topics in turns, and still opens all of them", () =>
-  VirtualMesh.test(async (mesh) => {
-    const first = mesh.start("office", { keep: ["*"] });
-    await Promise.all(Array.from({ length: 140 }, (_, index) => first.append(`topic-${index}`, "tea")));
-    await first.close();
-    const [office, depot] = [mesh.start("office", { keep: ["*"] }), mesh.start("depot", { keep: ["*"] })];
-    await listEachOther(mesh, office, depot);
-    depot.freeze(3_000);
-    await mesh.sleep(1_000);
-    expect(office.events.sizes().topicLogs).toBeLessThan(140);
-    await mesh.sleep(10_000);
-    expect(depot.host.shares.pool("topics").taken).toBe(140);
   }));

@@ -33,7 +33,6 @@ import { Readings } from "./reading/readings.js";
 import { Scrub } from "./scrub/scrub.js";
 import { Appends } from "./storage/appends.js";
 import { ArchiveSearches } from "./storage/archive-searches.js";
-import { BackgroundOpenings, FEW_TOPICS } from "./storage/background-openings.js";
 import { Claims } from "./storage/claims.js";
 import { DiskReserve } from "./storage/disk-reserve.js";
 import { diskOf, lacksInodes, reserveOf, TenantShare } from "./storage/disk-space.js";
@@ -66,6 +65,8 @@ export interface TopicsOptions {
 }
 
 const MAX_CACHED_HANDLES = 100;
+/** A node with at most this many open topics keeps each idle push stream open for the usual time. */
+const FEW_TOPICS = 64;
 /**
  * How long a starting node waits to receive the mesh's rules. It then warns if its option `keep` conflicts with the
  * rules.
@@ -104,7 +105,6 @@ export class Topics {
   readonly retentionClock: RetentionClock;
   readonly #linked: LinkedTopics;
   readonly #searches: ArchiveSearches;
-  readonly #openings: BackgroundOpenings;
   readonly #indexCache = new IndexCache();
   readonly #parts: TopicParts;
   /** Caches the `Topic` objects of the node's own mesh by name, because every append looks up its topic. */
@@ -208,7 +208,6 @@ export class Topics {
     this.scrub = new Scrub(this, scrubEveryMs);
     this.#linked = linked;
     this.#searches = searches;
-    this.#openings = new BackgroundOpenings(replicas, host.clock);
     this.removals.addUser(() => readings.endDeleted((key) => this.removals.refusalOf(key)));
     rules.onChange(() => this.#applyRules());
     this.#stopTicking = every(host.clock, TICK_MS, () => this.#tick());
@@ -329,7 +328,7 @@ export class Topics {
   }
 
   #openToPush(key: string): void {
-    const opening: Promise<unknown> = this.#openings
+    const opening: Promise<unknown> = this.replicas
       .open(key)
       .then((replica) => this.losses.check(replica))
       .catch((error: MeshError) => this.#cannotKeep(error))
@@ -410,7 +409,6 @@ export class Topics {
     const { clock } = this.host;
     const startedAtMs = clock.nowMs();
     // A node that has just started may still be opening the topics that it has to push.
-    this.#openings.hurry();
     await Promise.all(this.#openingToPush);
     if (this.replicas.opened.length === 0) return 0;
     await Promise.all(this.replicas.opened.map((replica) => handOver(this.host, replica, timeoutMs)));
@@ -420,7 +418,6 @@ export class Topics {
   async close(): Promise<void> {
     this.readings.close();
     this.#searches.close();
-    this.#openings.hurry();
     this.#stopTicking();
     this.#cancelReport();
     this.rules.stop();
