@@ -22,6 +22,8 @@ import { Queue } from "./queue.js";
 
 interface Entry<J> {
   readonly job: J;
+  /** Jobs are numbered in the order in which the leader has read them. */
+  readonly serial: number;
   /** The job waits for earlier jobs with this key. */
   readonly key: string | undefined;
   failures: number;
@@ -75,7 +77,10 @@ export class GroupCore<J extends CoreJob> {
   readonly #entries = new Map<string, Entry<J>>();
   /** Each key has a queue of its jobs, in order. Only the first job of a queue is handed out. */
   readonly #keyQueues = new Map<string, Entry<J>[]>();
-  /** These jobs were given back or are due for a retry. They are handed out before the jobs in `#ready`. */
+  /**
+   * These jobs were given back or are due for a retry. They are handed out before the jobs in `#ready`. The queue is
+   * sorted by `serial`, so that a job that is given back a second time stays ahead of later jobs.
+   */
   readonly #returned = new Queue<Entry<J>>();
   /** These jobs can run now and are waiting for their first attempt. */
   readonly #ready = new Queue<Entry<J>>();
@@ -108,6 +113,7 @@ export class GroupCore<J extends CoreJob> {
   #probation: number;
   #decisions: GroupDecision<J>[] = [];
   #bytes = 0;
+  #nextSerial = 0;
 
   constructor({ awaited = [], attempts = [], probation = 0 }: Inheritance = {}, isUnordered = false) {
     this.#isUnordered = isUnordered;
@@ -215,7 +221,16 @@ export class GroupCore<J extends CoreJob> {
     const attemptsId = job.letterId ?? job.id;
     const { failures = 0, crashes = 0 } = this.#earlierAttempts.get(attemptsId) ?? {};
     const key = this.#isUnordered ? undefined : job.key;
-    const entry: Entry<J> = { job, key, failures, crashes, hasWaitedInCrash: false, isReady: false, worker: undefined };
+    const entry: Entry<J> = {
+      job,
+      serial: this.#nextSerial++,
+      key,
+      failures,
+      crashes,
+      hasWaitedInCrash: false,
+      isReady: false,
+      worker: undefined,
+    };
     if (this.#earlierAttempts.delete(attemptsId)) this.#watched.add(entry);
     this.#entries.set(job.id, entry);
     this.#bytes += job.bytes;
@@ -402,7 +417,9 @@ export class GroupCore<J extends CoreJob> {
   #enqueue(queue: Queue<Entry<J>>, entry: Entry<J>): void {
     if (entry.isReady) return;
     entry.isReady = true;
-    (suspicionOf(entry) >= SUSPECT_AFTER_CRASHES ? this.#suspects : queue).push(entry);
+    if (suspicionOf(entry) >= SUSPECT_AFTER_CRASHES) this.#suspects.push(entry);
+    else if (queue === this.#returned) queue.insert(entry, ({ serial }) => serial);
+    else queue.push(entry);
   }
 
   #handOut(): void {

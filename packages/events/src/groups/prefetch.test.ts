@@ -329,3 +329,13 @@ test(
     expect(shop.starts).toHaveLength(400);
   }),
 );
+
+test(
+  "with parallel: 1, jobs keep the topic's order if they are given back a second time",
+  inShop(async (shop) => {
+    await shop.append(500);
+    await shop.work(shop.node("far"), { parallel: 1 }, (number) => (number === 300 || number === 310 ? 1_500 : 1));
+    await shop.untilDone();
+    expect(shop.numbers).toEqual(upTo(500));
+  }),
+);

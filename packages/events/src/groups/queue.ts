@@ -22,6 +22,17 @@ export class Queue<T> {
     this.#items.push(item);
   }
 
+  /** Adds an item to a queue that is sorted by `rankOf`, lowest rank first. */
+  insert(item: T, rankOf: (item: T) => number): void {
+    let [low, high] = [this.#next, this.#items.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (rankOf(this.#items[middle]!) <= rankOf(item)) low = middle + 1;
+      else high = middle;
+    }
+    this.#items.splice(low, 0, item);
+  }
+
   shift(): void {
     this.#items[this.#next++] = undefined;
     if (this.#next < 1_000 || this.#next < this.#items.length / 2) return;
