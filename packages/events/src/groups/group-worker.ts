@@ -70,8 +70,12 @@ export class GroupWorker {
   /** The waiting jobs and the measurements of the current stream. Undefined if the worker does not prefetch. */
   #prefetch: { readonly waiting: WaitingJobs; readonly demand: PrefetchDemand } | undefined;
   #isFlushScheduled = false;
-  /** Whether a job has ended whose result has not been sent to a leader yet. */
+  /** Whether a leader has accepted this worker on the current stream. */
+  #hasJoined = false;
+  /** Whether a job has ended whose result has not been sent to a leader yet, or was probably lost on its way. */
   #hasUnreportedResults = false;
+  /** The time at which the worker last sent results of jobs to a leader. */
+  #reportedAtMs = Number.NEGATIVE_INFINITY;
   #isLeaving = false;
   #hasLeft = false;
   #isOver = false;
@@ -113,6 +117,7 @@ export class GroupWorker {
     const { join, open, onJoined, clock, prefetch } = this.#options;
     this.#results = [];
     this.#hasLeft = false;
+    this.#hasJoined = false;
     dropOldest(this.#finished, WORK_LIMITS.finished);
     const channel = await open(
       encodeJoinGroup({ ...join(), running: [...this.#running.keys()], finished: [...this.#finished] }),
@@ -126,12 +131,11 @@ export class GroupWorker {
     // This sends the results of the jobs that ended while the stream was being opened.
     this.#flush();
     const splitter = new FrameSplitter();
-    let hasJoined = false;
     try {
       await channel.read((chunk) => {
         for (const frame of splitter.push(chunk)) {
-          if (!hasJoined) {
-            hasJoined = true;
+          if (!this.#hasJoined) {
+            this.#hasJoined = true;
             this.#hasUnreportedResults = this.#results.length > 0;
             joined();
             onJoined();
@@ -141,6 +145,12 @@ export class GroupWorker {
         }
         return undefined;
       });
+    } catch (error) {
+      // The leader has not read the results of the last round trip, so a closing worker must report them to the next
+      // leader. The factor leaves room for a round trip that is longer than the measured one.
+      const unreadMs = 2 * (this.#prefetch?.demand.roundTripMs ?? 0);
+      if (clock.nowMs() - this.#reportedAtMs < unreadMs) this.#hasUnreportedResults = true;
+      throw error;
     } finally {
       if (this.#channel === channel) this.#channel = undefined;
       // The next join message does not list the waiting jobs, so the leader hands them out again.
@@ -232,8 +242,12 @@ export class GroupWorker {
     const results = this.#results;
     if (this.#channel === undefined || this.#hasLeft || (results.length === 0 && !this.#isLeaving)) return;
     this.#results = [];
-    this.#hasUnreportedResults = false;
     const { clock, prefetch } = this.#options;
+    // A keeper that has not accepted the worker yet may still refuse it, and would then not read the results.
+    if (this.#hasJoined && this.#hasUnreportedResults) {
+      this.#hasUnreportedResults = false;
+      this.#reportedAtMs = clock.nowMs();
+    }
     const request = this.#prefetch?.demand.request(clock.nowMs(), prefetch!.share.isTight("prefetchedJobs"));
     this.#channel.write(encodeResults(results, this.#isLeaving, request))?.catch(() => {});
     this.#hasLeft = this.#isLeaving && this.#running.size === 0;

@@ -29,6 +29,11 @@ export class PrefetchDemand {
   #measuredSinceMs = 0;
   #hasSample = false;
 
+  /** The round trip to the leader, or 0 before the first sample. */
+  get roundTripMs(): number {
+    return this.#roundTripMs;
+  }
+
   /** Half of the time that a prefetched job has left when it arrives. The worker plans for no longer wait than this. */
   get #slackMs(): number {
     return (WORK_LIMITS.startWithinMs - this.#roundTripMs) / 2;

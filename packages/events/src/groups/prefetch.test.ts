@@ -339,3 +339,19 @@ test(
     expect(shop.numbers).toEqual(upTo(500));
   }),
 );
+
+test.for([0, 25])("a worker that stops %i ms after its leader reports its results to the next leader", (ms) =>
+  inShop(async (shop, mesh) => {
+    await mesh.sleep(100);
+    const [standby, far] = [mesh.start("standby", { keep: ["sales"] }), shop.node("far")];
+    mesh.setLatency(standby, far, 30);
+    await shop.append(1_000);
+    await mesh.sleep(2_000);
+    await shop.work(far);
+    await shop.untilDone(400);
+    await Promise.all([shop.office.close(), mesh.sleep(ms).then(() => far.close())]);
+    await shop.work(standby);
+    await shop.untilDone();
+    expect(shop.starts.length).toBe(1_000);
+  })(),
+);
