@@ -48,6 +48,15 @@ test("the batches that arrive during a write share the next write, and are confi
   expect(share.takenOf("pushedBatches")).toBe(unfinished.length);
 });
 
+test("a long push is confirmed on the way, before the writer's question arrives", async () => {
+  const { intake, steps, endWrite } = setUp();
+  for (let first = 1; first <= 5; first++) {
+    intake.push(batchOf(first, 40 * KIB));
+    await endWrite();
+  }
+  expect(steps).toEqual([[1], [2], "confirmed", [3], [4], "confirmed", [5]]);
+});
+
 test.each([
   ["a large keeper", 2 ** 34, 0, 9],
   ["a large keeper with other pushes of the writer", 2 ** 34, 2_048 * KIB, 8],
@@ -58,9 +67,10 @@ test.each([
   let [pause, first]: [Promise<void> | undefined, number] = [undefined, 0];
   while (pause === undefined) pause = intake.push(batchOf(++first, 128 * KIB));
   expect(first).toBe(count);
-  for (let ended = 0; ended < steps.length; ended++) await endWrite();
+  const groups = () => steps.filter(Array.isArray);
+  for (let ended = 0; ended < groups().length; ended++) await endWrite();
   await pause;
-  expect(steps.flat()).toHaveLength(count);
+  expect(groups().flat()).toHaveLength(count);
 });
 
 test("after a failed write, nothing more is stored or confirmed", async () => {

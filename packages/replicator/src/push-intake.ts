@@ -18,6 +18,11 @@ const BULK_BYTES = 16 * 1024;
 /** The stream pauses when the next group has this size. */
 const GROUP_BYTES = 2 ** 20;
 /**
+ * The keeper confirms without a question when it has stored this many bytes. A writer on a slow connection thus sees
+ * progress, although its question is far behind in the stream.
+ */
+const CONFIRMED_BYTES = 64 * 1024;
+/**
  * A stream reads on during a large write only while all pushes of the writer use at most 1/`PLENTY` of its share. A
  * writer with many topics therefore stays within its share, and a keeper with little memory reads less in advance.
  */
@@ -64,6 +69,8 @@ export class PushIntake {
   /** The received bytes that are not stored yet, and the part of them that belongs to no group yet. */
   #heldBytes = 0;
   #looseBytes = 0;
+  /** The bytes that were stored after the last confirmation. */
+  #unconfirmedBytes = 0;
 
   constructor(options: PushIntakeOptions) {
     this.#options = options;
@@ -121,8 +128,11 @@ export class PushIntake {
       number === this.#lastStored + 1,
       "a keeper answers a question only when the events before it are on its disk",
     );
+    this.#unconfirmedBytes += group.bytes;
+    const isDue = group.isAsked || this.#unconfirmedBytes >= CONFIRMED_BYTES;
+    if (isDue) this.#unconfirmedBytes = 0;
     // If the writer reads no confirmations, this wait stops its push.
-    const isFull = group.isAsked ? this.#options.confirm() : undefined;
+    const isFull = isDue ? this.#options.confirm() : undefined;
     if (isFull !== undefined) await isFull;
     this.#lastStored = number;
   }
