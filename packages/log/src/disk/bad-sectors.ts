@@ -48,10 +48,9 @@ export class BadSectors {
     return this.#sectors.has(name);
   }
 
-  /** Returns the range from the first to the last unreadable sector that ends after the offset `at`, if there is one. */
-  rangeAfter(name: string, at: number): { readonly from: number; readonly to: number } | undefined {
-    const found = [...(this.#sectors.get(name) ?? [])].filter((each) => each + SECTOR_BYTES > at).sort((a, b) => a - b);
-    return found.length === 0 ? undefined : { from: found[0]!, to: found.at(-1)! + SECTOR_BYTES };
+  /** Returns the offset of the first unreadable sector that ends after the offset `at`, if there is one. */
+  firstAfter(name: string, at: number): number | undefined {
+    return [...(this.#sectors.get(name) ?? [])].sort((a, b) => a - b).find((each) => each + SECTOR_BYTES > at);
   }
 
   /** Call this when a file is removed or replaced. */

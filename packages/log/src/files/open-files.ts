@@ -92,6 +92,7 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
   const { files, canContinue, hasHead, end, damage, incomplete, ...found } = await recover(disk, seen, indexes, {
     nowMs: now(),
     writer,
+    sectors,
   });
   const last = files.at(-1);
   if (!hasHead && bound === undefined && files.some(({ name }) => sectors.has(name)) && last?.name !== nextName("0"))
@@ -171,11 +172,12 @@ async function leaveOutZeros(
   // unless the file's size shows that the log has written zeros itself.
   const isZeroed = bound?.sequence === Number(sequenceOf(last.name)) && bound.size > written;
   if (isZeroed && last.size % ZEROS_BLOCK_BYTES !== 0) return true;
-  const unreadable = sectors.rangeAfter(last.name, end);
-  // An unreadable sector reads as zeros too. It may hide batches, unless it comes after zeros that the disk has read.
-  const hiddenEnd = unreadable !== undefined && unreadable.from <= written ? unreadable.to : 0;
-  last.size = Math.min(last.size, Math.max(written, hiddenEnd));
-  return unreadable === undefined;
+  const unreadableAt = sectors.firstAfter(last.name, end);
+  // An unreadable sector reads as zeros too, and a batch can have zeros of its own on both sides of that sector. The
+  // sector therefore hides nothing only if the disk has read zeros where the next batch would begin.
+  const mayHideBatches = unreadableAt !== undefined && (unreadableAt <= end || written > end);
+  if (!mayHideBatches) last.size = written;
+  return unreadableAt === undefined;
 }
 
 /**

@@ -9,6 +9,7 @@
  */
 
 import { type Batch, LENGTH_BYTES } from "../batches/batch.js";
+import type { BadSectors } from "../disk/bad-sectors.js";
 import { type Disk, withFile } from "../disk/disk.js";
 import { type Span, SpanList, spanDecoder } from "../indexes/spans.js";
 import { Position } from "../positions/position.js";
@@ -51,7 +52,7 @@ export async function recover(
   disk: LogDisk & Pick<Disk, "list">,
   seen: Position,
   indexes: Indexes,
-  { nowMs, writer }: { readonly nowMs: number; readonly writer: string },
+  { nowMs, writer, sectors }: { readonly nowMs: number; readonly writer: string; readonly sectors: BadSectors },
 ): Promise<Recovered> {
   const { current: names } = await logNames(disk);
   const newest = await newestHead(disk, names, seen);
@@ -103,7 +104,8 @@ export async function recover(
         const size = await file.size();
         const isWhole = await endsWhole(file, size);
         // A file keeps its zeros if the disk could not cut them off. They may also be damage, which a scan finds out.
-        files.push({ name, size: isWhole ? size : ((await wholeSizeOf(file)) ?? size) });
+        // Unreadable sectors only look like zeros. The log must find their batches when the disk reads them again.
+        files.push({ name, size: isWhole || sectors.has(name) ? size : ((await wholeSizeOf(file)) ?? size) });
         if (!isWhole) incomplete.push(name);
       });
       continue;

@@ -222,6 +222,57 @@ test("an unreadable end before the zeros may hide events, so their numbers stay 
   expect(await nextNumber(await machine.open())).toBeGreaterThan(13);
 });
 
+/** Appends 10 events. The ninth begins `gap` bytes before the offset 12,288, at which a block of the disk begins. */
+async function fillAcrossBlock(log: Log, gap: number): Promise<void> {
+  await append(log, 7);
+  await log.append(Buffer.alloc(12_288 - gap - log.bytes - HEAD_BYTES - LENGTH_BYTES, "x"));
+  await append(log, 2);
+}
+
+// The last readable byte is the end of a batch, a zero in the length of the next batch, or a byte of its signature.
+test.each([0, 5, 40].flatMap((gap) => [true, false].map((hasZeros) => ({ gap, hasZeros }))))(
+  "an unreadable end gives its events back if it begins $gap bytes into a batch (zeros: $hasZeros)",
+  async ({ gap, hasZeros }) => {
+    const original = new Machine(hasZeros ? AT_ONCE : {});
+    await fillAcrossBlock(await original.open({ bound: undefined }), gap);
+    const machine = restarted(original);
+    machine.disk.breakSector(FIRST, 12_288);
+    const log = await machine.open();
+    expect([await countOf(log), log.isEndKnown]).toEqual([8, false]);
+    machine.disk.healSectors();
+    expect([await nextNumber(log), await countOf(log), log.missing.count]).toEqual([11, 11, 0]);
+  },
+);
+
+test("an event whose own zeros follow an unreadable sector comes back", async () => {
+  const original = new Machine(AT_ONCE);
+  const log = await original.open();
+  await append(log, 4);
+  await log.append(Buffer.alloc(6_000).fill("x", 0, 1_000));
+  await original.clock.run(1_000);
+  const machine = restarted(original);
+  machine.disk.breakSector(FIRST, 4_096);
+  const again = await machine.open();
+  machine.disk.healSectors();
+  await machine.clock.run(2_000);
+  expect([await countOf(again), again.missing.count]).toEqual([5, 0]);
+});
+
+test("an older file gives the events back that begin exactly at its unreadable end", async () => {
+  const machine = new Machine();
+  const log = await machine.open();
+  await fillAcrossBlock(log, 0);
+  await log.retention.beginFile();
+  await log.close();
+  machine.disk.breakSector(FIRST, 12_288);
+  const again = await machine.open();
+  await again.integrity.countLosses();
+  expect(again.missing.count).toBe(2);
+  machine.disk.healSectors();
+  await machine.clock.run(2_000);
+  expect([await countOf(again), again.missing.count]).toEqual([10, 0]);
+});
+
 test("an event that looks like many batches cannot get its own batch cut off", async () => {
   const machine = new Machine(AT_ONCE);
   const log = await machine.open();
