@@ -159,14 +159,13 @@ export function numberOf(payload: Uint8Array): number {
 
 /**
  * The minimum number of transferred bytes between two forced minor garbage collections. The minor collections are meant
- * to prevent the full collection that V8 starts after 8 MB of new buffers. This value is half of that, because each
- * received byte is copied into up to two new buffers. A smaller value would let more buffers survive two minor
- * collections, after which only a full collection frees them.
+ * to prevent the full collection that V8 starts after 8 MB of new buffers. This value is far below 8 MB, because each
+ * received byte is copied into up to two new buffers.
  */
-const LEAST_STEP_BYTES = 4 * 2 ** 20;
+const LEAST_STEP_BYTES = 2 * 2 ** 20;
 const HEAP_PER_STEP = 32;
 /**
- * A garbage collection is forced only if a certain amount of data (`#stepBytes`, at least 4 MiB) is transferred within
+ * A garbage collection is forced only if a certain amount of data (`#stepBytes`, at least 2 MiB) is transferred within
  * this time. At lower rates, V8 collects often enough.
  */
 const FAST_MS = 1_000;

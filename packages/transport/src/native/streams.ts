@@ -137,9 +137,7 @@ class NativeSendStream implements LinkSendStream {
     if (this.#blocked !== undefined) return refuse("overlapping writes on one stream");
     if (!(bytes instanceof Uint8Array)) return refuse("not a Uint8Array");
     const answer = this.#events.native.write(this.#handle, bytes);
-    // Sent bytes count twice. A writer of a topic holds each byte in two buffers, which also live longer than those of a
-    // receiver.
-    this.#events.garbage.add(2 * bytes.length);
+    this.#events.garbage.add(bytes.length);
     if (answer === WriteAnswer.written) return bytes.length < JOINED_BELOW_BYTES ? undefined : DONE;
     if (answer === WriteAnswer.blocked) {
       this.#blocked = new Deferred();
