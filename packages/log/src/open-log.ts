@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { MeshError } from "@meshwork/base";
 import type { Verify } from "@meshwork/protocol";
-import { type Batch, isSigned, signAgain, writerOf } from "./batches/batch.js";
+import { type Batch, isDamaged, isSigned, signAgain, writerOf } from "./batches/batch.js";
 import { BadSectors } from "./disk/bad-sectors.js";
 import type { Disk } from "./disk/disk.js";
 import { NO_GUARD } from "./files/deletion-guard.js";
@@ -82,7 +82,8 @@ export async function openLog(given: LogOptions): Promise<OpenLog> {
       return disk.remove(name);
     },
     isSigned: verify && ((batch: Batch) => isSigned(topic, batch, verify)),
-    resign: (batch: Batch) => (batch.id === id ? signAgain(topic, batch, sign) : undefined),
+    // A read with `unchecked` has not checked the hash yet. A new signature cannot repair a wrong hash.
+    resign: (batch: Batch) => (batch.id === id && !isDamaged(batch) ? signAgain(topic, batch, sign) : undefined),
   };
   const onMissing = (name: string) => handles.expire(name);
   const files = await LogFiles.open({ sectors, writer: writerOf(id), onMissing, ...options, disk: logDisk });

@@ -59,7 +59,7 @@ export interface LogDisk extends Pick<Disk, "open"> {
    * to find out which of the two is damaged.
    */
   readonly isSigned?: ((batch: Batch) => boolean) | undefined;
-  /** Replaces a damaged signature if this node wrote the batch. Returns undefined for a batch of another node. */
+  /** Replaces a damaged signature. Returns undefined if another node wrote the batch, or if its hash is wrong. */
   readonly resign?: ((batch: Batch) => Batch | undefined) | undefined;
 }
 
