@@ -40,6 +40,8 @@ export class CharterKeeper {
   readonly #save: RetriedWrite;
   readonly #repeats = new Map<string, CharterRepeats>();
   readonly #documents: DocumentExchange;
+  /** The seeds of each followed mesh that this node has chosen for its next start. */
+  readonly #nextSeeds = new Map<string, readonly string[]>();
   #saveTimer: NodeJS.Timeout | undefined;
   #stopWatching = () => {};
   #stopWatchingRules = () => {};
@@ -193,14 +195,11 @@ export class CharterKeeper {
     identity.holdDirectory();
     const ownSeeds = this.#parts.seeds();
     const meshes = [...followed].map(([mesh, stored]): [string, StoredMesh] => {
-      const seeds = this.seedsOf(mesh);
+      const seeds = this.#chooseSeeds(mesh, this.#nextSeeds.get(mesh) ?? stored.seeds);
+      this.#nextSeeds.set(mesh, seeds);
       const charter = admissions.of(mesh)?.charter?.bytes;
       const links = admissions.links.of(mesh)?.documents();
-      // Keep the stored seeds that have a host name, because a host name stays valid when its address changes. They
-      // cannot be rebuilt from the members' records, which contain only IP addresses.
-      const named = stored.seeds.filter(hasName).slice(0, MAX_NAMED);
-      const current = { charter, links, rulesSeen: admissions.rulesSeenIn(mesh) };
-      return [mesh, { ...stored, ...current, seeds: seeds.length > 0 ? [...named, ...seeds] : stored.seeds }];
+      return [mesh, { ...stored, charter, links, rulesSeen: admissions.rulesSeenIn(mesh), seeds }];
     });
     writeMembership(options.dataDir, {
       mesh: swarms[0]!.mesh,
@@ -209,6 +208,21 @@ export class CharterKeeper {
       relay: ownSeeds[0]?.relay,
       meshes: new Map(meshes),
     });
+  }
+
+  /** Returns the seeds for this node's next start: the present members, and some of the `previous` seeds. */
+  #chooseSeeds(mesh: string, previous: readonly string[]): readonly string[] {
+    const present = this.seedsOf(mesh);
+    if (present.length === 0) return previous;
+    // Keep the seeds that have a host name, because a host name stays valid when its address changes. They cannot be
+    // rebuilt from the members' records, which contain only IP addresses.
+    const named = previous.filter(hasName).slice(0, MAX_NAMED);
+    // Keep the seeds of issuers too, because tickets need an issuer to stay at its address. The present members may
+    // never come back, and a node that remembered only them would not find its mesh again.
+    const issuers = new Set(this.#parts.admissions.of(mesh)?.charter?.issuers.map(({ id }) => id));
+    for (const seed of present) issuers.delete(parseSeed(seed).id);
+    const ofIssuers = previous.filter((seed) => !hasName(seed) && issuers.has(parseSeed(seed).id));
+    return [...named, ...present, ...ofIssuers.slice(0, MAX_ADDRESSES)];
   }
 
   /**

@@ -5,8 +5,9 @@ import { parseSeed } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { resolveOptions } from "../config/options.js";
 import { readMembership, writeMembership } from "../identity/stored-membership.js";
+import { untilDirectory } from "../testing/memory-nodes.js";
 import { Authority } from "./authority.js";
-import { ClosedMesh, listEachOther } from "./testing/closed-mesh.js";
+import { ClosedMesh, listEachOther, lists } from "./testing/closed-mesh.js";
 
 let mesh: ClosedMesh;
 beforeEach(() => {
@@ -34,6 +35,29 @@ test("the founder's first member, even if the founder is killed at once", async 
   const member = await mesh.join(founder.admission.invite());
   await listEachOther([founder, member]);
   await expect.poll(() => readMembership(dataDir)?.meshes.get("m")?.seeds.join()).toContain(member.id);
+});
+
+test("the issuer, even if only other members were running when the node stopped", async () => {
+  const dataDir = join(mesh.nodes.directory, "member");
+  const storedIds = () =>
+    readMembership(dataDir)
+      ?.meshes.get("m")
+      ?.seeds.map((seed) => parseSeed(seed).id);
+  const issuer = await mesh.issuer();
+  const visitor = await mesh.join(issuer.admission.invite());
+  const gone = await mesh.join(issuer.admission.invite());
+  const member = await mesh.join(issuer.admission.invite(), { dataDir });
+  await listEachOther([issuer, visitor, gone, member]);
+  await gone.close();
+  await issuer.close();
+  await untilDirectory(member, () => !lists(member, issuer.id) && !lists(member, gone.id));
+  await member.close();
+  expect(new Set(storedIds())).toEqual(new Set([issuer.id, visitor.id]));
+
+  const restarted = await mesh.nodes.start("broker", { dataDir, seeds: [] });
+  await listEachOther([visitor, restarted]);
+  await restarted.close();
+  expect(new Set(storedIds())).toEqual(new Set([issuer.id, visitor.id]));
 });
 
 test("the meshes that it observes", async () => {
