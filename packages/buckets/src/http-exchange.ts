@@ -30,7 +30,7 @@ const MAX_CONNECTIONS = 16;
  */
 const IDLE_MS = 4_000;
 const MAX_ERROR_BYTES = 64 << 10;
-export const SLICE_BYTES = 64 << 10;
+const SLICE_BYTES = 64 << 10;
 /**
  * How much of an upload Linux may buffer in the socket. A request fails if it makes no progress for a while, but
  * Node.js sees no progress while this buffer drains. The timeout is therefore extended by the time that draining may

@@ -2,12 +2,12 @@
  * Signs and retries requests to S3. If S3 refuses a request, the client takes the bucket's region and the server's time
  * from the answer, and uses them for later signatures. It also reloads the file with the access key.
  */
-import { createHash } from "node:crypto";
+import { createHash, subtle } from "node:crypto";
 import type { Agent } from "node:http";
-import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import type { MeshError } from "@meshwork/base";
+import { setTimeout as sleep } from "node:timers/promises";
+import { inThreadPool, type MeshError } from "@meshwork/base";
 import aws4 from "aws4";
-import { type Answer, agentFor, exchange, SLICE_BYTES } from "./http-exchange.js";
+import { type Answer, agentFor, exchange } from "./http-exchange.js";
 import { type AccessKey, readKeyFile } from "./key-file.js";
 import { archiveError } from "./opened-bucket.js";
 import { inRegion, regionInHost, type S3Address } from "./s3-address.js";
@@ -49,6 +49,8 @@ const ATTEMPTS = 5;
  * server's time. Amazon refuses a signature whose time is off by 15 minutes, and other servers may be stricter.
  */
 const MAX_SKEW_MS = 60_000;
+/** A slow core hashes a slice of this size in about 0.3 ms. */
+const MD5_SLICE_BYTES = 128 * 1024;
 const NO_BODY = new Uint8Array();
 
 export class S3Client {
@@ -148,19 +150,20 @@ export class S3Client {
 }
 
 /**
- * Builds the headers of an upload, including the MD5 sum that S3 Object Lock requires. The body is hashed in slices, so
- * that the event loop can handle appends in between.
+ * Builds the headers of an upload, including the MD5 sum that S3 Object Lock requires. The thread pool computes the
+ * SHA-256 sum. It cannot compute MD5, so this thread does that in slices, and handles appends in the pauses between them.
  */
 async function headersOf(body: Uint8Array): Promise<Record<string, string>> {
-  const [sha256, md5] = [createHash("sha256"), createHash("md5")];
-  for (let at = 0; at < body.length; at += SLICE_BYTES) {
-    for (const hash of [sha256, md5]) hash.update(body.subarray(at, at + SLICE_BYTES));
-    await nextTurn();
+  const sha256 = await inThreadPool(() => subtle.digest("SHA-256", body as Uint8Array<ArrayBuffer>));
+  const md5 = createHash("md5");
+  for (let at = 0; at < body.length; at += MD5_SLICE_BYTES) {
+    if (at > 0) await sleep(1);
+    md5.update(body.subarray(at, at + MD5_SLICE_BYTES));
   }
   return {
     "content-type": "application/octet-stream",
     "content-length": String(body.length),
     "content-md5": md5.digest("base64"),
-    "x-amz-content-sha256": sha256.digest("hex"),
+    "x-amz-content-sha256": Buffer.from(sha256).toString("hex"),
   };
 }
