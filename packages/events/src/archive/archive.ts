@@ -282,7 +282,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         this.#wantsRound = this.#rescue.isDue();
         if (this.#wantsRound) break;
         if (!(await this.#uploader.measure(view))) break;
-        if (!(await this.#uploader.upload(view, { mayPause: () => !this.#isClosing }))) break;
+        if (!(await this.#uploader.upload(view))) break;
         if (this.#failure === failure) this.#failure = undefined;
       }
       await catchingUp;

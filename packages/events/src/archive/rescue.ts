@@ -56,7 +56,7 @@ export class Rescue {
     const { strays } = chain;
     const needed = await this.#neededOf(this.#waiting);
     if (this.#catalog.view!.objects.some(({ name }) => downloads.damaged.has(name))) await this.#catalog.look();
-    for (const stray of needed) await this.#uploader.upload(this.#catalog.view!, { stray });
+    for (const stray of needed) await this.#uploader.upload(this.#catalog.view!, stray);
     this.#done = new Set(strays.map(({ name }) => name));
     this.#repairs = repairs;
     if (needed.length > 0) this.#context.log.interruptReads();

@@ -10,8 +10,8 @@
  * share.
  */
 
-import { DecodeError, MeshError } from "@meshwork/base";
-import { addSpan, decodeBatch, Incarnations, joined, type Position } from "@meshwork/log";
+import { MeshError } from "@meshwork/base";
+import { addSpan, Incarnations, type Position } from "@meshwork/log";
 import { within } from "../timers.js";
 import { learnArchivedPasses } from "./archived-passes.js";
 import type { Catalog, View } from "./catalog.js";
@@ -20,7 +20,6 @@ import { roomFor } from "./downloads.js";
 import type { ArchiveObject } from "./names.js";
 import { addIfNew } from "./new-batches.js";
 import { batchesIn, encodeObject, packBatches } from "./object-format.js";
-import { PackingPace } from "./packing-pace.js";
 import { rulesMarkerOf, storeRulesMarker } from "./rules-marker.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -31,23 +30,12 @@ const NEVER = Number.POSITIVE_INFINITY;
  */
 const TAKE_OVER_MS = 3_000;
 const PASSES_MS = 2_000;
-/** A keeper has a backlog if the waiting events fill this many objects. It counts no further, and makes no pauses. */
-const BACKLOG_OBJECTS = 2;
 
 interface Packed {
   readonly name: string;
   readonly bytes: Buffer;
   /** The ids of the writers whose passes the object lacks. */
   readonly withoutPass?: readonly string[];
-}
-
-interface UploadOptions {
-  /** An object that is in the bucket but not part of the archive's sequence. Its events are uploaded again. */
-  readonly stray?: ArchiveObject | undefined;
-  /** While this function returns true, the packing may pause (`PackingPace`). Call `measure` first if you pass it. */
-  readonly mayPause?: () => boolean;
-  /** Whether earlier objects have already been searched for missing passes. */
-  readonly hasSearched?: boolean;
 }
 
 export class Uploader {
@@ -80,7 +68,7 @@ export class Uploader {
   }
 
   get #factor(): number {
-    return this.place === 0 ? 1 : BACKLOG_OBJECTS;
+    return this.place === 0 ? 1 : 2;
   }
 
   get #isFull(): boolean {
@@ -111,7 +99,7 @@ export class Uploader {
     let [bytes, oldestMs] = [0, NEVER];
     for await (const batches of log.read(this.#copyOf(view.uploaded), { signal, unchecked: true })) {
       for (const batch of batches) [bytes, oldestMs] = [bytes + batch.bytes.length, Math.min(oldestMs, batch.timeMs)];
-      if (bytes >= BACKLOG_OBJECTS * objectBytes) break;
+      if (bytes >= this.#factor * objectBytes) break;
     }
     const nowMs = host.clock.nowMs();
     if (bytes === 0 || view.next.number !== this.#number) [this.#waitingSinceMs, this.#readySinceMs] = [NEVER, NEVER];
@@ -141,23 +129,24 @@ export class Uploader {
   }
 
   /**
-   * Packs events into a new archive object, uploads the object, and reads it back. The events come from the local disk,
-   * or else from `stray`. Resolves with false if the archive already has all these events.
+   * Packs events into a new archive object, uploads the object, and reads it back. The events normally come from the
+   * local disk. If `stray` is set, they come from `stray`, an object that is in the bucket but not part of the
+   * archive's sequence. Resolves with false if the archive already has all these events.
    */
-  async upload(view: View, { stray, mayPause, hasSearched = false }: UploadOptions = {}): Promise<boolean> {
+  async upload(view: View, stray?: ArchiveObject, hasSearched = false): Promise<boolean> {
     const { bucket, key, host, objectBytes, signal } = this.#context;
     await this.#catalog.ownership.claim();
     const hold = await roomFor(this.#catalog.own, 2 * (stray?.size ?? objectBytes));
     try {
       const startedAtMs = host.clock.nowMs();
-      const object = await (stray === undefined ? this.#pack(view, this.#paceOf(mayPause)) : this.#repack(view, stray));
+      const object = await (stray === undefined ? this.#pack(view) : this.#repack(view, stray));
       if (object === undefined) return false;
       if (object.withoutPass?.length && !hasSearched) {
         // The new object lacks the passes of some of its writers, so search earlier objects for them. The search
         // downloads objects, and may have to wait for the memory that this upload has reserved. So discard the new
         // object to release that memory, and build the object again after the search.
         const search = learnArchivedPasses(this.#context, this.#catalog, object.withoutPass);
-        return search.then(() => this.upload(view, { stray, hasSearched: true }));
+        return search.then(() => this.upload(view, stray, true));
       }
       hold.set(object.bytes.length);
       await this.#markRules();
@@ -170,12 +159,6 @@ export class Uploader {
     if ((objects.at(-1)?.number ?? 0) >= view.next.number) return true;
     const why = `${bucket.url} has confirmed object ${view.next.number} of ${key}, but does not return it intact`;
     throw new MeshError("MESH_E_ARCHIVE", why, { hint: "The keeper uploads the events again. Check the store." });
-  }
-
-  #paceOf(mayPause: (() => boolean) | undefined): PackingPace | undefined {
-    const { log, objectBytes } = this.#context;
-    const hasBacklog = log.writtenBytes - this.#uploadedBytes >= BACKLOG_OBJECTS * objectBytes;
-    return mayPause && !hasBacklog ? new PackingPace(this.#context, this.#uploadedBytes, mayPause) : undefined;
   }
 
   async #markRules(): Promise<void> {
@@ -215,17 +198,13 @@ export class Uploader {
     return encodeObject({ ...view.next, ...body, keeper: host.self.id, before, after }, host.packer);
   }
 
-  async #pack(view: View, pace?: PackingPace): Promise<Packed | undefined> {
+  async #pack(view: View): Promise<Packed | undefined> {
     const { host, passes, signal } = this.#context;
     const before = this.#positionBeforeNext(view);
     const after = before.copy();
     const ids = new Set<string>();
-    const batches = await packBatches(this.#nextChunks(after, ids, pace), host.packer).catch((error) => {
-      if (pace === undefined || !(error instanceof DecodeError)) throw error;
-    });
+    const batches = await packBatches(this.#nextChunks(after, ids), host.packer);
     signal.throwIfAborted();
-    // A batch is damaged. Without a pace, the log checks the batches itself, and reports and skips the damaged ones.
-    if (batches === undefined) return this.#pack(view);
     if (batches.size === 0) return undefined;
     // An object includes the passes of its writers, and cannot be changed later. So first ask the other keepers for any
     // passes that this keeper's disk has lost.
@@ -239,27 +218,20 @@ export class Uploader {
   /**
    * Yields the log's batches after the position `after`, until they fill one archive object. Adds their events to
    * `after`, and their writers to `ids`.
-   *
-   * The log would check the hashes of a whole chunk at once, which blocks the thread for milliseconds. With a pace, this
-   * method therefore checks each batch itself, and throws `DecodeError` if a batch is damaged.
    */
-  async *#nextChunks(after: Position, ids: Set<string>, pace?: PackingPace): AsyncGenerator<Buffer> {
+  async *#nextChunks(after: Position, ids: Set<string>): AsyncGenerator<Buffer> {
     const { log, objectBytes, signal } = this.#context;
     let bytes = 0;
-    for await (const batches of log.read(this.#copyOf(after), { signal, unchecked: pace !== undefined })) {
+    for await (const batches of log.read(after.copy(), { signal })) {
       const taken: Buffer[] = [];
       for (const batch of batches) {
         if (bytes >= objectBytes) break;
-        if (pace !== undefined) decodeBatch(batch.bytes);
         bytes += batch.bytes.length;
         taken.push(batch.bytes);
         ids.add(batch.id);
         addSpan(after, batch);
-        if (!pace?.endsSlice(batch.bytes.length)) continue;
-        yield joined(taken.splice(0));
-        await pace.pause();
       }
-      if (taken.length > 0) yield joined(taken);
+      yield Buffer.concat(taken);
       if (bytes >= objectBytes) break;
     }
   }
