@@ -25,7 +25,7 @@ export const title = "Many events at once, beside Kafka (each write is on disk b
  * In a round, each program has a turn of about `turnMs` for each row. Before the measured `rounds`, meshwork warms up
  * for `warmups` rounds. Kafka warms up until its compilers are nearly idle, but for at most `javaWarmups` rounds.
  */
-export const options = { warmups: 4, javaWarmups: 12, rounds: 5, turnMs: 500, rows: ROW_IDS, peers: PEERS };
+export const options = { warmups: 4, javaWarmups: 24, rounds: 5, turnMs: 500, rows: ROW_IDS, peers: PEERS };
 export const optionTypes = {
   rows: listOf(ROW_IDS.join(", "), (word) => ROW_IDS.includes(word)),
   peers: listOf(

@@ -1,5 +1,4 @@
 /** Generates the README's section "Measured" from the reports of the benchmarks and the soaks. */
-import { hasAllSetups } from "./kafka-labels.mjs";
 
 /**
  * Returns the lines of the README, with the section "Measured" regenerated.
@@ -49,7 +48,8 @@ function eventTable({ kafka: { figures, peers } }) {
   const { perSecond } = figures;
   const setups = {
     Kafka: `Kafka ${peers.Kafka}, at one broker`,
-    ...(hasAllSetups(figures) && { "Kafka with TLS": "one broker with TLS", "two brokers": "two brokers with TLS" }),
+    "Kafka with TLS": "one broker with TLS",
+    "two brokers": "two brokers with TLS",
   };
   const line = (cells) => `|${cells.map((cell) => (cell === "" ? " " : ` ${cell} `)).join("|")}|`;
   const headings = ["events of 200 bytes a second, each write synced", "at the writer", "at the writer and a keeper"];

@@ -23,9 +23,6 @@ const PEERS = {
   "two brokers": "two brokers with TLS",
 };
 
-/** Older reports have only bare bytes and plain Kafka. */
-export const hasAllSetups = (figures) => figures.ratiosTo !== undefined;
-
 const WHY_READING_IS_SLOWER =
   "Reading faster than plain Kafka is not a goal. Plain Kafka does not encrypt, while a reader of meshwork decrypts each batch and checks its hash. In a profile of version 0.5.0 on a processor with SHA instructions, QUIC and SHA-256 alone took four fifths of the CPU time of Kafka's whole read. The goals for reading therefore compare with Kafka with TLS.";
 
@@ -35,7 +32,6 @@ const WHY_READING_IS_SLOWER =
  * @param {(figure: number) => string} format
  */
 export function kafkaDetails(figures, format) {
-  if (!hasAllSetups(figures)) return [WHY_READING_IS_SLOWER, ""];
   const { perSecond, cpuUs, ratiosTo } = figures;
   const peers = Object.keys(PEERS).filter((peer) => peer in ratiosTo);
   /** `cellOf` gets the name of a figure. For a peer, it also gets meshwork's rate divided by the peer's rate. */
@@ -67,16 +63,13 @@ export function kafkaDetails(figures, format) {
 }
 
 /** Describes how the figures were measured. */
-export function kafkaMethod(figures) {
-  const setup = "Kafka has one partition, `acks=all`, and a sync for each write, which it does not do by default.";
-  if (!hasAllSetups(figures))
-    return `${setup} It has one broker, and three rounds of a million events warm up both sides. It uses the faster of two batch sizes (128 KiB, 1 MB) and of two fetch sizes (1 MiB, 8 MiB).`;
+export function kafkaMethod() {
   return [
-    setup,
+    "Kafka has one partition, `acks=all`, and a sync for each write, which it does not do by default.",
     "With bytes, each setup tries two batch sizes (128 KiB, 1 MB) and three fetch sizes (1, 3 and 8 MiB). Its figures use the fastest size, and it keeps that size for JSON and keys.",
     "TLS is version 1.3 with AES-128-GCM. The setup with two brokers has two replicas and `min.insync.replicas=2`, and also encrypts between the brokers.",
     "All programs write the same 4,000 invented sales again and again. In the rows with JSON, the writer turns an object into JSON, and the reader parses it. Java does both with Jackson.",
-    "Every writer, reader, keeper and broker runs outside the benchmark's own process. meshwork warms up for two rounds. Kafka warms up until Java's compilers use less than a tenth of its CPU time, but for at most twelve turns of each measurement. A turn lasts about half a second, and the next turn begins when its processes are idle again. Kafka's processes are stopped during the turns that do not need them.",
+    "Every writer, reader, keeper and broker runs outside the benchmark's own process. meshwork warms up for four rounds. Kafka warms up until Java's compilers use less than a tenth of its CPU time, but for at most 24 turns of each measurement. A turn lasts about half a second, and the next turn begins when its processes are idle again. Kafka's processes are stopped during the turns that do not need them.",
     "`--rows` and `--peers` select a part of the benchmark, as in `npm run bench -- kafka --rows copy-keys --peers release`.",
   ].join(" ");
 }
@@ -96,7 +89,4 @@ export const KAFKA_TARGETS = {
   "read from a keeper ≥ 0.9 × Kafka with TLS (must reach)": "reading from a keeper must reach 0.9 times the rate of Kafka with TLS",
   "read from a keeper ≥ 1.25 × Kafka with TLS (aim at)": "reading from a keeper aims at 1.25 times the rate of Kafka with TLS",
   // Only older reports have these goals.
-  "appendAll ≥ 2 × Kafka": "`appendAll` reaches twice Kafka's rate",
-  "appendAll, one copy ≥ Kafka": "`appendAll` with a copy at a keeper reaches Kafka's rate",
-  "read from a keeper ≥ 1.5 × Kafka": "reading from a keeper reaches 1.5 times Kafka's rate; this goal is [withdrawn](#events)",
 };
