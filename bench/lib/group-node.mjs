@@ -3,6 +3,7 @@
  * loads, so that it can also run an earlier version. A `Host` of node-hosts.mjs controls the process.
  */
 import { pathToFileURL } from "node:url";
+import { answerCalls } from "./answer-calls.mjs";
 
 const { startNode } = await import(pathToFileURL(process.env.BENCH_LIBRARY).href);
 
@@ -41,12 +42,4 @@ const WORK = {
   leave: () => work.close(),
 };
 
-process.on("message", async ({ call, kind, ...input }) => {
-  try {
-    process.send({ kind: "answer", call, value: await WORK[kind](input) });
-  } catch ({ code, message }) {
-    process.send({ kind: "answer", call, error: { code, message } });
-  }
-});
-process.on("disconnect", () => process.exit(0));
-process.send({ kind: "up" });
+answerCalls(WORK);

@@ -5,6 +5,7 @@
  */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { answerCalls } from "./answer-calls.mjs";
 
 const { startNode } = await import(process.env.LIBRARY);
 /** A writer creates this many topics at once. */
@@ -46,12 +47,4 @@ const WORK = {
   },
 };
 
-process.on("message", async ({ call, kind, ...input }) => {
-  try {
-    process.send({ kind: "answer", call, value: await WORK[kind](input) });
-  } catch ({ code, message }) {
-    process.send({ kind: "answer", call, error: { code, message } });
-  }
-});
-process.on("disconnect", () => process.exit(0));
-process.send({ kind: "up" });
+answerCalls(WORK);
