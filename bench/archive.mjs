@@ -41,6 +41,7 @@ export async function run({ options, log }) {
   return {
     figures,
     checks: [
+      append && { id: "the keeper uploads while appends are timed", ok: append.uploads > 0 },
       append && { id: "the keeper uploads only while appends are timed", ok: append.overruns === 0 },
       append && { id: "the machine is quiet enough to compare the p99", ok: append.noiseRatio <= 1.5 },
     ].filter(Boolean),
@@ -48,6 +49,7 @@ export async function run({ options, log }) {
       history && { id: `an empty keeper of ${options.objects} objects is ready ≤ 5 s`, ok: history.readyMs <= 5_000 },
       history && { id: "history flows at ≥ 200,000 events a second", ok: history.eventsPerSecond >= 200_000 },
       append && { id: "append with copies: 1 takes ≤ 1.2 × as long with an archive (p99)", ok: append.p99Ratio <= 1.2 },
+      append && { id: "append with copies: 1 takes ≤ 1.1 × as long with an archive (p99)", ok: append.p99Ratio <= 1.1 },
     ].filter(Boolean),
   };
 }
