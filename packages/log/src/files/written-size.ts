@@ -1,7 +1,7 @@
 /**
  * Finds out how much of a log file was written, without the zeros that a busy log keeps behind its batches (`zeros.ts`).
- * Whoever reads a file without its open log needs this size: after a crash, and while the node runs. A running node
- * changes no byte before that size.
+ * Recovery needs this size after a crash. Backups and checks need it too, because they read the files of a running node.
+ * A running node changes no byte before that size.
  */
 import { BATCH_BYTES, BATCH_MARKER, batchLength, decodeBatch, HEAD_BYTES, MAX_BATCH_BYTES } from "../batches/batch.js";
 import type { DiskFile } from "../disk/disk.js";
