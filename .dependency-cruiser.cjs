@@ -8,7 +8,7 @@ const ROWS = [
   ["testbed"],
   ["chaos"],
   ["cli", "dashboard", "simulator"],
-  ["mqtt", "console"],
+  ["mqtt", "kafka", "console"],
   ["clients", "postgres", "supervisor"],
   ["node"],
   ["buckets"],
@@ -42,7 +42,7 @@ module.exports = {
       comment:
         "the code that runs at a user's site must not import the code that launches, harms or simulates clusters",
       severity: "error",
-      from: { path: "^packages/(cli|node|clients|mqtt|postgres)/" },
+      from: { path: "^packages/(cli|node|clients|mqtt|kafka|postgres)/" },
       to: { path: "^packages/(chaos|simulator|supervisor|testbed)/" },
     },
     {
@@ -75,9 +75,9 @@ module.exports = {
     {
       name: "hub-uses-its-host",
       comment:
-        "only the hub's listeners use sockets and timers of Node; the rest of the hub also runs in the simulator",
+        "only the listeners of MQTT and Kafka use sockets and timers of Node; the rest also runs in the simulator",
       severity: "error",
-      from: { path: "^packages/mqtt/src/", pathNot: "\\.test\\.ts$|/listeners/" },
+      from: { path: "^packages/(mqtt|kafka)/src/", pathNot: "\\.test\\.ts$|/listeners/" },
       to: { dependencyTypes: ["core"], pathNot: "^(node:)?(crypto|stream|zlib)$" },
     },
     {
