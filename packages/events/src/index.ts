@@ -58,6 +58,7 @@ export { askForStatus, type Requester } from "./topics/figures/ask-for-status.js
 export { acceptTopicLoss } from "./topics/losses/accept.js";
 export type { ReadQuery } from "./topics/reading/query.js";
 export { isExpired, type ReadEvent } from "./topics/reading/read-event.js";
+export type { StoredEvents } from "./topics/reading/stored-events.js";
 export { type Finding, FindingsFile, type Remains } from "./topics/scrub/findings.js";
 export { checkReserve, reserveOf } from "./topics/storage/disk-space.js";
 export { appendTo, checkWritable, type OwnEvent, type Topic, WITHOUT_COPIES } from "./topics/topic.js";

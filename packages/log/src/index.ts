@@ -37,6 +37,7 @@ export {
   mayConcern,
   type Period,
 } from "./files/loss-format.js";
+export { type EventId, isInBatch } from "./files/read-from.js";
 export type { ReadOffset, ReadOptions } from "./files/read-log.js";
 export { type Pacing, ReadPace } from "./files/read-pace.js";
 export { IndexCache } from "./indexes/index-cache.js";

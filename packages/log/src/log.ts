@@ -25,7 +25,9 @@ import type { Beginning } from "./files/left-out.js";
 import type { LogFile } from "./files/log-file.js";
 import type { LogFiles } from "./files/log-files.js";
 import { joinLosses, type Loss } from "./files/loss-format.js";
+import { type EventId, readFrom } from "./files/read-from.js";
 import { type LogSource, type ReadOptions, readLog } from "./files/read-log.js";
+import type { Pacing } from "./files/read-pace.js";
 import { LogIntegrity } from "./integrity.js";
 import { type Appended, type EventName, LogWriter, type Series } from "./log-writer.js";
 import { type LogOptions, type OpenLog, openLog } from "./open-log.js";
@@ -245,6 +247,10 @@ export class Log implements PositionGate {
     return this.#writer.flush();
   }
 
+  get isClosed(): boolean {
+    return this.#writer.isClosed;
+  }
+
   get defersSyncs(): boolean {
     return this.#open.options.syncDeferred !== undefined;
   }
@@ -292,6 +298,11 @@ export class Log implements PositionGate {
    */
   read(position: Position, options: ReadOptions = {}): AsyncGenerator<Batch[]> {
     return readLog(this.#source, position, options);
+  }
+
+  /** Yields the batch with this event, and all batches that arrived after it. Yields nothing if the files lack it. */
+  readFrom(event: EventId, pacing: Pacing = {}): AsyncGenerator<Batch[]> {
+    return readFrom(this.#source, this.lost, event, pacing);
   }
 
   /**

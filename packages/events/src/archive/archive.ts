@@ -16,9 +16,11 @@ import {
   addSpan,
   type Batch,
   type Beginning,
+  type EventId,
   type HistoryOptions,
   Incarnations,
   type LogArchive,
+  type Pacing,
   Position,
 } from "@meshwork/log";
 import type { ArchiveFigures } from "@meshwork/protocol";
@@ -32,6 +34,7 @@ import { Expiry } from "./expiry.js";
 import { Fetcher } from "./fetcher.js";
 import { FreshRun } from "./fresh-run.js";
 import { ObjectStream } from "./object-stream.js";
+import { readObjectWith } from "./object-with.js";
 import { ForeignArchive } from "./ownership.js";
 import { ReadBack } from "./read-back.js";
 import { Repair } from "./repair.js";
@@ -311,6 +314,16 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
 
   read(position: Position, options: HistoryOptions): ArchiveRead {
     return new ArchiveRead(this, position, options);
+  }
+
+  /** Yields the batches of the object that holds the event. Fails at once if the bucket fails. */
+  async *readAround(event: EventId, pacing: Pacing): AsyncGenerator<readonly Batch[]> {
+    try {
+      await this.prepare(true, pacing.signal);
+      yield* readObjectWith(this.context, this.catalog, event, pacing);
+    } catch (error) {
+      await this.afterFailure(error, pacing);
+    }
   }
 
   ready(options: HistoryOptions): Promise<void> {

@@ -91,6 +91,16 @@ export class Downloads {
     return head;
   }
 
+  /** Returns the object's header if it is in the cache. */
+  cachedHead({ name }: ArchiveObject): ObjectHead | undefined {
+    return this.#heads.get(name)?.head;
+  }
+
+  /** Caches the header of an object that was downloaded for its batches. */
+  async keepHead({ name }: ArchiveObject, open: OpenObject): Promise<void> {
+    this.#cache(name, this.#heads.get(name)?.head ?? (await open.head(this.#context.log.seen.incarnations)));
+  }
+
   #cache(name: string, head: ObjectHead): void {
     const bytes = 1_000 + memoryOf(head.before) + memoryOf(head.after);
     this.#drop(name);

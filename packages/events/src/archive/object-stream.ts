@@ -50,6 +50,8 @@ export class ObjectStream implements Requester {
    * for an object.
    */
   #loadedAtMs = Number.POSITIVE_INFINITY;
+  /** If true, the header of each downloaded object is cached for later searches. */
+  keepsHeads = false;
 
   constructor(context: ArchiveContext, downloads: Downloads, { share, pool, signal }: Pacing) {
     const { clock, shares } = context.host;
@@ -127,6 +129,7 @@ export class ObjectStream implements Requester {
     const end = new AbortController();
     const content = this.#downloads.read(object, end.signal, async (open) => {
       const { batches, passes } = await open.body();
+      if (this.keepsHeads) await this.#downloads.keepHead(object, open);
       if (!end.signal.aborted) hold.set(batches.length + passes.length);
       return { batches, passes: linesByWriter(passes) };
     });

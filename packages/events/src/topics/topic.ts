@@ -20,6 +20,7 @@ import type { KeptSet } from "./kept-set.js";
 import type { ReadQuery } from "./reading/query.js";
 import type { ReadEvent } from "./reading/read-event.js";
 import type { Readings } from "./reading/readings.js";
+import { StoredEvents } from "./reading/stored-events.js";
 import type { Appends } from "./storage/appends.js";
 import type { Replicas } from "./storage/replicas.js";
 
@@ -69,6 +70,8 @@ export interface Topic {
   checkReadable(): void;
   /** Returns the events in batches. No batch is empty. */
   read(query: ReadQuery): AsyncIterable<readonly ReadEvent[]>;
+  /** Resolves with a view that reads this node's events of the topic by their ids. */
+  stored(): Promise<StoredEvents>;
   /**
    * Resolves with a position that covers all events that this node has stored, including those that it has since
    * deleted.
@@ -195,6 +198,12 @@ export class TopicHandle implements Topic {
 
   read(query: ReadQuery): AsyncIterable<readonly ReadEvent[]> {
     return this.#parts.readings.events(this.key, query).batches();
+  }
+
+  async stored(): Promise<StoredEvents> {
+    const { replica, release } = await this.#parts.replicas.borrow(this.key);
+    release();
+    return new StoredEvents(replica);
   }
 
   async position(share?: Share): Promise<Position> {

@@ -42,6 +42,21 @@ export async function seek(log: IndexedLog, unread: Position, pacing: Pacing): P
 }
 
 /**
+ * Like `seek`, for an event that the log has lost once and has got back. The headers from before the loss list that
+ * event too, so a binary search could end at the file that has lost it.
+ */
+export async function seekReturned(log: IndexedLog, event: Position, pacing: Pacing): Promise<Place | undefined> {
+  const files = [...log.files];
+  let first = files.length - 1;
+  for (; first > 0; first--) {
+    const before = await headOf(log, files[first]!).catch(() => undefined);
+    await pacing.share?.turn();
+    if (before?.contains(event) === false) break;
+  }
+  return seek({ ...log, files: files.slice(first) }, event, pacing);
+}
+
+/**
  * Finds the first file with an unread event. It uses binary search, because a keeper can have thousands of files. It
  * tries the last file first, which is where most readers begin.
  */
