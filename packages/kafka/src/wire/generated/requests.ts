@@ -45,6 +45,16 @@ export interface Requests {
     topicNames: string[];
     timeoutMs: number;
   };
+  DeleteRecords: {
+    topics: {
+      name: string;
+      partitions: {
+        partitionIndex: number;
+        offset: number;
+      }[];
+    }[];
+    timeoutMs: number;
+  };
   DescribeConfigs: {
     resources: {
       resourceType: number;

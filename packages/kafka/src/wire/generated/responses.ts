@@ -87,6 +87,18 @@ export interface Responses {
     responses: {
       name: string;
       errorCode: number;
+      errorMessage: string | null;
+    }[];
+  };
+  DeleteRecords: {
+    throttleTimeMs: number;
+    topics: {
+      name: string;
+      partitions: {
+        partitionIndex: number;
+        lowWatermark: number;
+        errorCode: number;
+      }[];
     }[];
   };
   DescribeConfigs: {

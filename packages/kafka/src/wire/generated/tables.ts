@@ -115,7 +115,7 @@ export const TABLES: Readonly<Record<keyof Requests, ApiTable>> = {
       ]],
     ]],
   ] },
-  DeleteTopics: { key: 20, from: 1, to: 4, flexibleFrom: 4, request: [
+  DeleteTopics: { key: 20, from: 1, to: 5, flexibleFrom: 4, request: [
     ["topicNames", "string[]"],
     ["timeoutMs", "int32"],
   ], response: [
@@ -123,6 +123,27 @@ export const TABLES: Readonly<Record<keyof Requests, ApiTable>> = {
     ["responses", "struct[]", {}, [
       ["name", "string"],
       ["errorCode", "int16"],
+      ["errorMessage", "string", { from: 5, nullFrom: 5, default: null }],
+    ]],
+  ] },
+  DeleteRecords: { key: 21, from: 0, to: 2, flexibleFrom: 2, request: [
+    ["topics", "struct[]", {}, [
+      ["name", "string"],
+      ["partitions", "struct[]", {}, [
+        ["partitionIndex", "int32"],
+        ["offset", "int64"],
+      ]],
+    ]],
+    ["timeoutMs", "int32"],
+  ], response: [
+    ["throttleTimeMs", "int32"],
+    ["topics", "struct[]", {}, [
+      ["name", "string"],
+      ["partitions", "struct[]", {}, [
+        ["partitionIndex", "int32"],
+        ["lowWatermark", "int64"],
+        ["errorCode", "int16"],
+      ]],
     ]],
   ] },
   DescribeConfigs: { key: 32, from: 1, to: 4, flexibleFrom: 4, request: [
