@@ -1,0 +1,87 @@
+/**
+ * Defines what the rest of the port sees of a ledger. A ledger gives each event of one topic a partition and an offset,
+ * in the order in which the events reach this node. docs/kafka-ledger.md explains how it works.
+ */
+import type { Batch, EventName, Pacing, Position } from "@meshwork/log";
+
+/** The events of one author are numbered by the same incarnation of the same writer. */
+export interface Author {
+  readonly writer: string;
+  readonly incarnation: string;
+}
+
+/**
+ * Runs of one partition, as columns, in the order of their offsets. Run `i` gives the offsets from `offsets[i]` on to
+ * `counts[i]` events of `authors[i]`, whose numbers begin with `firsts[i]`. Within one list, an author is always the
+ * same object.
+ */
+export interface Runs {
+  readonly authors: readonly Author[];
+  readonly firsts: readonly number[];
+  readonly counts: readonly number[];
+  readonly offsets: readonly number[];
+  /** The list covers the offsets below this one. A covered offset without a run belonged to a deleted event. */
+  readonly end: number;
+}
+
+export interface EpochEnd {
+  readonly epoch: number;
+  /** The first offset after the epoch. */
+  readonly end: number;
+}
+
+/** The events that lie below an offset of each partition. */
+export interface Covered {
+  readonly position: Position;
+  /** Tells the ledger where a later call can continue. */
+  readonly range: number;
+  readonly sequence: number;
+}
+
+/**
+ * The promises of a ledger reject with a `MeshError` if the disk fails, if the ledger has closed, or if it has begun a
+ * new range meanwhile. The client should then try again.
+ */
+export interface Ledger {
+  readonly partitions: number;
+  /** The first offset of the range, which is the same for all partitions. It changes when a new range begins. */
+  readonly base: number;
+  /** The current leader epoch. */
+  readonly epoch: number;
+  /** A ledger closes with its topic's log, or with the port. */
+  readonly isClosed: boolean;
+  /**
+   * False while older events are still getting their offsets, as when the port first serves a large topic. `endOf` is
+   * then too low for a client that asks where the topic ends. Listeners are called when this changes.
+   */
+  readonly isCurrent: boolean;
+  /** The offset of the partition's oldest event that was not deleted. In a compacted topic, the start does not move. */
+  startOf(partition: number): number;
+  /** The offset after the partition's newest event. */
+  endOf(partition: number): number;
+  /** Returns the epoch in which an offset was given, and where that epoch ends. */
+  epochAt(partition: number, offset: number): EpochEnd;
+  /** Returns the newest epoch that is not newer than `epoch`, and its end. Returns undefined for a future epoch. */
+  endOfEpoch(partition: number, epoch: number): EpochEnd | undefined;
+  /** Returns the next runs, of which none begins before `offset`. `end` exceeds `offset` unless the partition ends. */
+  runsFrom(partition: number, offset: number): Runs | Promise<Runs>;
+  /**
+   * Resolves with the lowest offset from `offset` on whose record may have the time `timeMs` or a later time. Resolves
+   * with undefined if there is none. The answer is exact to within one batch of the log.
+   */
+  firstAtTime(partition: number, timeMs: number, offset: number, pacing?: Pacing): Promise<number | undefined>;
+  /** Resolves when all stored events of this node have offsets that clients may learn, and are in `producers`. */
+  caughtUp(): Promise<void>;
+  /** Returns the offset of an event of this node. It is quickest when called right after the event's append. */
+  offsetOf(event: EventName): number | Promise<number>;
+  /**
+   * Resolves with the events that arrived before the first event at or above its partition's entry in `offsets`.
+   * Deleted events are included. With the result of an earlier call as `previous`, only the difference is read.
+   */
+  positionBelow(offsets: readonly number[], previous?: Covered): Promise<Covered>;
+  /**
+   * Calls the listener when the ledger grows, becomes current, begins a new range or closes. `batches` holds the
+   * batches that have just got offsets, if they are still in memory. Returns a function that stops the calls.
+   */
+  onChange(listener: (batches: readonly Batch[]) => void): () => void;
+}
