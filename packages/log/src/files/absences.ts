@@ -245,7 +245,7 @@ export class Absences {
   async deleteOldest(file: LogFile, left: readonly LogFile[], onKept: () => void): Promise<void> {
     let isLostStored = true;
     try {
-      if (this.#lost.count > 0) isLostStored = await this.#forgetLostIn(file);
+      if (this.#lost.count > 0) isLostStored = await this.#forgetLostIn(file, left);
       // Add the file's events to `this.deleted` before the file is removed, because other nodes may ask at any time
       // which events the log still has.
       await this.#update(left);
@@ -266,15 +266,18 @@ export class Absences {
 
   /**
    * The file may hold events that were once lost and then pulled again. They are now deleted on purpose, so they leave
-   * the list of lost events. Resolves with false if that list could not be stored, as on a full disk.
+   * the list of lost events. An event that the header of a later file lacks was lost after this file got it, so it stays
+   * in the list: the log misses it, or has it in a later file. Resolves with false if the list could not be stored, as
+   * on a full disk.
    */
-  async #forgetLostIn(file: LogFile): Promise<boolean> {
+  async #forgetLostIn(file: LogFile, left: readonly LogFile[]): Promise<boolean> {
     const found = new Position();
     await checkFile(this.#disk, file, new Position(), ({ writer, incarnation, origin, first, last }) => {
       found.incarnations.learn(writer, incarnation, origin);
       found.add(writer, incarnation, first, last);
     });
-    this.#lost = this.#lost.without(found);
+    const leaving = await inAllHeads(this.#disk, left, this.#lost.sharedWith(found));
+    this.#lost = this.#lost.without(leaving);
     return this.#store(LOST, this.#lost).then(
       () => true,
       () => false,

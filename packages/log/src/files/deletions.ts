@@ -52,6 +52,8 @@ export interface DeletingLog {
   hasUnrecordedLoss(): boolean;
   /** Whether a file with read errors may hold missing events. With `needsRoom`, permanent errors do not count. */
   mayHideEvents(name: string, needsRoom: boolean): boolean;
+  /** Appends the batches of a file that the log lacks, and resolves with true if there were any. */
+  restoreFrom(name: string): Promise<boolean>;
   report(damage: Damage): void;
   /** Runs `work` while nothing is written to the log. */
   exclusively<T>(work: () => Promise<T>): Promise<T>;
@@ -182,12 +184,22 @@ export class Deletions {
     let isDeleted = false;
     await deleteEvents({ proofs, needsArchive: guard.needsArchive() }, () =>
       this.#delete(async () => {
+        if ((confirmed ?? settled) && isOldest() && (await this.#holdsMissingEvents(name))) return;
         if (confirmed !== undefined && isOldest()) await this.#log.absences().rememberElsewhere();
         isDeleted = isOldest();
         if (isDeleted) await this.#removeOldest({ name, size });
       }),
     );
     return isDeleted;
+  }
+
+  /**
+   * A file that once had read errors can hold intact events that the log counts as missing. No proof covers them, so
+   * the log takes them back, and the file stays until a later deletion.
+   */
+  async #holdsMissingEvents(name: string): Promise<boolean> {
+    if (this.#log.absences().records.missing.length === 0) return false;
+    return this.#log.betweenScans(() => this.#log.restoreFrom(name));
   }
 
   /** Resolves with the events that would count as deleted once the oldest file is removed. */

@@ -93,6 +93,7 @@ export class LogFiles {
       newestMs: () => this.#newestMs,
       isClosed: () => this.#isClosed,
       hasUnrecordedLoss: () => this.#hasUnrecordedLoss,
+      restoreFrom: (name) => this.#restoreFrom(name),
       report: (damage) => this.report(damage),
       exclusively: (work) => this.#exclusively(work),
       betweenScans: (work) => this.scans.between(work),
@@ -411,8 +412,9 @@ export class LogFiles {
     if (!this.#isClosed) this.scans.scan({ file, at, bytes: 0 }, false);
   }
 
-  /** Appends the batches of a file that the log lacks. Call this when parts of the file have become readable. */
-  async #restoreFrom(name: string): Promise<void> {
+  /** Appends the batches of a file that the log lacks, and resolves with true if there were any. */
+  async #restoreFrom(name: string): Promise<boolean> {
+    let hasRestored = false;
     await this.#exclusively(() => this.#dropIndex(name));
     await withLogFile(this.disk, name, async (file) => {
       const size = this.#files.find((each) => each.name === name)?.size ?? (await file.size());
@@ -420,15 +422,16 @@ export class LogFiles {
         if (this.#isClosed) throw new Error("the log has closed");
         const { batches, next } = await file.read(at, size);
         at = next;
-        await this.#exclusively(() => this.#restore(batches, name));
+        if (await this.#exclusively(() => this.#restore(batches, name))) hasRestored = true;
       }
     });
+    return hasRestored;
   }
 
-  async #restore(found: readonly Batch[], name: string): Promise<void> {
+  async #restore(found: readonly Batch[], name: string): Promise<boolean> {
     const { seen } = this;
     const batches = found.filter((each) => seen.missing(each.writer, each.incarnation, each.first, each.last).length);
-    if (batches.length === 0) return;
+    if (batches.length === 0) return false;
     try {
       await this.#write(batches, undefined);
     } catch (error) {
@@ -443,6 +446,7 @@ export class LogFiles {
       seen.merge(events);
     }
     this.onRestored(batches);
+    return true;
   }
 
   /**

@@ -25,7 +25,7 @@ export interface RescuedLog {
   /** Runs `work` after the queued scans of damaged files, and before any later scan. */
   betweenScans(work: () => Promise<void>): Promise<void>;
   /** Appends the batches of this file that the log lacks. */
-  restoreFrom(name: string): Promise<void>;
+  restoreFrom(name: string): Promise<unknown>;
   /** Counts this many further events of this node as lost. `isWriting` means that the node is about to append. */
   skipNumbers(count: number, name: string, isWriting: boolean): Promise<void>;
 }

@@ -28,6 +28,8 @@ test.each([
   [1032, "a bound is damaged while its node runs"],
   [1214, "a former keeper loses all its log files"],
   [1573, "read errors hide a keeper's first own events"],
+  [1780, "a writer deletes the file from which it has rescued events"],
+  [1999, "the rescued copy of an event is lost, and its first file is due for deletion"],
   [2744, "a signature and its checksum are both damaged"],
 ])("nothing is lost in schedule %i, in which %s", async (seed) => {
   expect((await runTopics({ seed })).failure).toBeUndefined();
