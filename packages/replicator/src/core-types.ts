@@ -85,7 +85,14 @@ export type CoreEvent =
   | { readonly kind: "sent"; readonly keeper: string; readonly endsBacklog?: boolean }
   /** A pull has stored events. */
   | { readonly kind: "pulled"; readonly keeper: string }
-  | { readonly kind: "ended"; readonly keeper: string; readonly lane: LaneKind; readonly error?: string | undefined }
+  | {
+      readonly kind: "ended";
+      readonly keeper: string;
+      readonly lane: LaneKind;
+      readonly error?: string | undefined;
+      /** True if the keeper lacks only events that were appended while the push was closing. */
+      readonly isDelivered?: boolean;
+    }
   | { readonly kind: "wait"; readonly wait: Wait }
   /**
    * A program waits for keepers to confirm some events. Those events have now been written to this node's log, which

@@ -8,6 +8,8 @@ import type { Replication } from "./replication.js";
 
 export abstract class Lane {
   readonly decision: OpenLane;
+  /** True if a push has ended for lack of work, and the keeper has confirmed all that the log had at that time. */
+  isDelivered = false;
   protected readonly replicator: Replication;
   /** Aborts when the lane has to stop its work. */
   protected readonly end = new AbortController();

@@ -78,7 +78,12 @@ export class PushLane extends Lane {
     // This node may hold its events back while the keeper is catching up with the other keepers. The stream stays open
     // meanwhile, because the keeper uses it to report that it has caught up.
     if (this.#core.holdsBack(keeper)) return policy.whileHeld?.(ended) ?? ended;
-    const push = { outbox, position, signal: this.end.signal, confirmed, stop };
+    let offered: Position | undefined;
+    const stopIdle = () => {
+      offered ??= log.seen.onlyWriter(writerOf(id));
+      stop();
+    };
+    const push = { outbox, position, signal: this.end.signal, confirmed, stop: stopIdle };
     const stopWatching = policy.begin(push);
     try {
       await this.#sendLog(push);
@@ -89,6 +94,7 @@ export class PushLane extends Lane {
     if (policy.written !== undefined) await policy.written;
     if (!this.#core.holdsBack(keeper)) (framed ?? channel).end();
     await ended;
+    this.isDelivered = has === undefined && offered !== undefined && confirmed().contains(offered);
   }
 
   #request(frames: number | undefined): Uint8Array {

@@ -223,7 +223,7 @@ export class Replicator implements Replication {
       this.options.onFailed(keeper, failure.cause);
     }
     const error = failure === undefined ? undefined : String((failure.cause as Error)?.message ?? failure.cause);
-    this.handle({ kind: "ended", keeper, lane: kind, error });
+    this.handle({ kind: "ended", keeper, lane: kind, error, isDelivered: lane.isDelivered });
     if (kind === "push") this.leafKeepers?.pushEnded(keeper, failure?.cause);
   }
 

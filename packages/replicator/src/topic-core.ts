@@ -195,7 +195,7 @@ export class TopicCore {
     else if (event.kind === "reported") this.#reported(view, event.lane, event.has, nowMs);
     else if (event.kind === "sent") view.sent(event.endsBacklog === true, nowMs);
     else if (event.kind === "pulled") view.pulledChunks++;
-    else this.#ended(view, event.lane, event.error, nowMs);
+    else this.#ended(view, event, nowMs);
   }
 
   #digestMismatch(view: KeeperView, nowMs: number): void {
@@ -279,7 +279,8 @@ export class TopicCore {
     this.#decisions.push({ kind: "trim", kept: has });
   }
 
-  #ended(view: KeeperView, kind: LaneKind, error: string | undefined, nowMs: number): void {
+  #ended(view: KeeperView, event: Extract<CoreEvent, { kind: "ended" }>, nowMs: number): void {
+    const { lane: kind, error, isDelivered } = event;
     const lane = view.lanes[kind];
     lane.isOpen = false;
     if (kind === "push") view.holdBack.ended();
@@ -288,7 +289,7 @@ export class TopicCore {
     if (kind === "push" && view.pushesAll) view.knowsAll = false;
     // A push also counts as failed if it ends without an error but the keeper still lacks events. The keeper has then
     // rejected these events, so the next push should back off.
-    const hasFailed = error !== undefined || (kind === "push" && view.mayLack(this.#offered));
+    const hasFailed = error !== undefined || (kind === "push" && !isDelivered && view.mayLack(this.#offered));
     if (!hasFailed) {
       lane.failures = 0;
       lane.lastError = undefined;

@@ -90,3 +90,19 @@ test.each([
     expect(endsWithZeros()).toBe(false);
   }),
 );
+
+test("an append that comes while an idle push closes is sent as soon as that push has closed", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = [mesh.start("office", { keep }), mesh.start("till")];
+    const latencyMs = 10;
+    mesh.setLatency(office, till, latencyMs);
+    await till.append("sales", "first", { copies: 1 });
+    const waitsMs: number[] = [];
+    for (let pauseMs = 29_960; pauseMs <= 30_020; pauseMs += 10) {
+      await mesh.sleep(pauseMs);
+      const startMs = mesh.clock.nowMs();
+      await till.append("sales", "next", { copies: 1 });
+      waitsMs.push(mesh.clock.nowMs() - startMs);
+    }
+    expect(Math.max(...waitsMs)).toBeLessThan(10 * latencyMs);
+  }));
