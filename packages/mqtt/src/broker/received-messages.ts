@@ -8,10 +8,9 @@
 import { crc32 } from "node:zlib";
 import { setNewest } from "@meshwork/base";
 import { type HostClock, sleep, type Topic } from "@meshwork/events";
-import { decodeEvent, headersForHub } from "@meshwork/protocol";
+import { decodeEvent, headersForHub, LARGE_KEY } from "@meshwork/protocol";
 import type { ReceivedMessage, Session } from "../sessions/session.js";
 import type { SessionStore } from "../sessions/session-store.js";
-import { LARGE_KEY } from "../topics/large-events.js";
 import { senderOf } from "../topics/message.js";
 
 const MAX_CLIENTS = 1_000;

@@ -20,14 +20,14 @@ import {
   withTimeout,
 } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
-import { type GroupJob, type GroupResult, headersForHub, WORK_LIMITS } from "@meshwork/protocol";
+import { type GroupJob, type GroupResult, headersForHub, LARGE_KEY, WORK_LIMITS } from "@meshwork/protocol";
 import { LimitError, noRoom } from "../limits.js";
 import { topicMatcher } from "../packets/filters.js";
 import { Reason } from "../packets/packet.js";
 import { deliveryOf, hasEvent } from "../sessions/delivery.js";
 import type { Session } from "../sessions/session.js";
 import type { Subscribed } from "../sessions/subscription-set.js";
-import { LARGE_KEY, loadLarge, PART_BYTES, readHead } from "../topics/large-events.js";
+import { loadLarge, PART_BYTES, readHead } from "../topics/large-events.js";
 import { type KeyedEvent, type Message, messageOf } from "../topics/message.js";
 import type { Beginning, SharedBacklog } from "./shared-backlog.js";
 import { earliest, groupOf } from "./shared-groups.js";

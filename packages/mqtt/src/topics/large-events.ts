@@ -13,20 +13,10 @@
 import { invariant, MeshError } from "@meshwork/base";
 import type { ReadEvent, Topic } from "@meshwork/events";
 import { type Appended, MAX_EVENT_BYTES, writerOf } from "@meshwork/log";
-import { encodeEvent, headersForHub, type LabelledEvent } from "@meshwork/protocol";
+import { encodeEvent, headersForHub, LARGE_KEY, type LabelledEvent, MAX_LARGE_PARTS } from "@meshwork/protocol";
 import { HEAD_HEADER, isRetained, type KeyedEvent, PART_HEADER } from "./message.js";
 
 export const PART_BYTES = 512 * 1024;
-/**
- * The number of events into which the largest allowed MQTT packet is split. A message whose header states more parts is
- * ignored. The header cannot be trusted, because any member can write it.
- */
-const MAX_PARTS = 65;
-/**
- * A large MQTT message is split into several events. In the topic in which the hub stores its messages, all of these
- * events have this key.
- */
-export const LARGE_KEY = "+large";
 
 type Appending = Parameters<Topic["append"]>[1];
 type Headers = KeyedEvent["headers"];
@@ -80,7 +70,7 @@ export function appendParts(topic: Topic, events: readonly Uint8Array[], how: Ap
 export function readHead({ [HEAD_HEADER]: text = "", ...headers }: Headers) {
   const [, digits, key = ""] = /^(\d+) (.+)$/s.exec(text) ?? [];
   const count = Number(digits);
-  return count <= MAX_PARTS ? { count, key, headers } : undefined;
+  return count <= MAX_LARGE_PARTS ? { count, key, headers } : undefined;
 }
 
 type Head = Pick<ReadEvent, "id" | "headers">;

@@ -32,6 +32,11 @@ export interface EventLabels {
    * meshwork honour the header.
    */
   readonly hasOwnRequestName?: boolean | undefined;
+  /**
+   * Set if the event came from a record at a Kafka port. It holds the rest of that record, such as its time and its
+   * partition. Only the package `kafka` interprets these bytes, and readers do not see them.
+   */
+  readonly kafka?: Uint8Array | undefined;
 }
 
 export interface LabelledEvent extends EventLabels {

@@ -31,6 +31,8 @@ import {
   type ViewSource,
 } from "./quick-event.js";
 
+export { TAG as LABEL_TAG, varintSize, writeVarint } from "./quick-event.js";
+
 export const EVENT_LIMITS = { headers: 64, headerNameBytes: 256, headerBytes: 8_192 } as const;
 const MAX_MESSAGE_BYTES = 2 * 1024 * 1024;
 /**
@@ -46,6 +48,7 @@ const MARKER = Uint8Array.of(0xe3, 0x91, 0x5c, 0x0f, 0x7a, 0xd8, 0x26, 0xb4);
  * is a plain body.
  */
 export const FIRST_LABEL_BYTE: number = MARKER[0]!;
+export const MARKER_BYTES: number = MARKER.length;
 const HEADER = new Message({
   key: text(1, EVENT_LIMITS.headerNameBytes, "name of a header"),
   value: orElse(text(2, EVENT_LIMITS.headerBytes, "header"), ""),
@@ -65,6 +68,7 @@ const EVENT = new Message({
   isOfProgram: optional(flag(7)),
   appendedFor: optional(nodeId(8, "node")),
   hasOwnRequestName: optional(flag(9)),
+  kafka: optional(bytesField(10)),
 });
 
 /**
@@ -78,8 +82,9 @@ export function encodeEvent(event: LabelledEvent): Uint8Array {
 
 /** Like `encodeEvent`, for a caller that has the body and the labels in separate objects. */
 export function encodeLabelled(body: Uint8Array | undefined, labels: EventLabels): Uint8Array {
-  const { key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor } = labels;
-  const isPlain = (key ?? headers ?? expiresAtMs ?? changedAtMs ?? source ?? isOfProgram ?? appendedFor) === undefined;
+  const { key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor, kafka } = labels;
+  const isPlain =
+    (key ?? headers ?? expiresAtMs ?? changedAtMs ?? source ?? isOfProgram ?? appendedFor ?? kafka) === undefined;
   if (isPlain && body !== undefined && !isLabelled(body)) return body;
   const size = sizeInPlace(body, labels);
   if (size === undefined) return encodeByTable({ ...labels, body });
@@ -99,8 +104,13 @@ export function sizeInPlace(body: Uint8Array | undefined, labels: EventLabels): 
 
 /** Writes an event with labels into `bytes` at the offset `at`. `sizeInPlace` must have returned a size for it. */
 export function encodeInPlace(bytes: Uint8Array, at: number, body: Uint8Array | undefined, labels: EventLabels): void {
+  quickWrite(bytes, writeMarker(bytes, at), body, labels);
+}
+
+/** Begins an event with labels at the offset `at`. Returns the offset of its first field. */
+export function writeMarker(bytes: Uint8Array, at: number): number {
   for (let index = 0; index < MARKER.length; index++) bytes[at + index] = MARKER[index]!;
-  quickWrite(bytes, at + MARKER.length, body, labels);
+  return at + MARKER.length;
 }
 
 /**

@@ -22,6 +22,17 @@ export const PRODUCT_HEADER = {
   mqttHead: "mqtt-parts",
 } as const;
 
+/**
+ * A large MQTT message is split into several events. In the topic in which the hub stores its messages, all of these
+ * events have this key.
+ */
+export const LARGE_KEY = "+large";
+/**
+ * The number of events into which the largest allowed MQTT packet is split. A message whose header states more parts is
+ * ignored. The header cannot be trusted, because any member can write it.
+ */
+export const MAX_LARGE_PARTS = 65;
+
 type Headers = NonNullable<EventLabels["headers"]>;
 type Authorship = Pick<EventLabels, "isOfProgram" | "hasOwnRequestName">;
 

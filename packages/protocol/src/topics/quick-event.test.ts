@@ -30,6 +30,7 @@ function randomEvent(random: Random): LabelledEvent {
     headers: isGiven() ? headers : undefined,
     expiresAtMs: isGiven() ? random.intBetween(0, 2 ** 31 - 1) * 1_000 : undefined,
     changedAtMs: isGiven() ? random.intBetween(0, 300) : undefined,
+    kafka: isGiven() ? new Uint8Array(random.intBetween(0, 200)).fill(9) : undefined,
   };
 }
 

@@ -10,12 +10,15 @@ import { isKey } from "./keys.js";
  * The byte that starts each protobuf field of `LabelledEvent` (topics.proto). It encodes the field's number and wire
  * type.
  */
-const TAG = {
+export const TAG = {
   body: 0x0a,
   key: 0x12,
   header: 0x1a,
   expiresAtMs: 0x20,
   changedAtMs: 0x28,
+  isOfProgram: 0x38,
+  appendedFor: 0x42,
+  kafka: 0x52,
   name: 0x0a,
   value: 0x12,
 } as const;
@@ -57,13 +60,13 @@ const isShortAscii = (text: string): boolean => {
   return true;
 };
 
-function varintSize(value: number): number {
+export function varintSize(value: number): number {
   let size = 1;
   for (let rest = value; rest >= CHUNK; rest = Math.floor(rest / CHUNK)) size++;
   return size;
 }
 
-function writeVarint(to: Uint8Array, at: number, value: number): number {
+export function writeVarint(to: Uint8Array, at: number, value: number): number {
   let rest = value;
   let end = at;
   for (; rest >= CHUNK; rest = Math.floor(rest / CHUNK)) to[end++] = (rest % CHUNK) | CHUNK;
@@ -80,6 +83,15 @@ function writeText(to: Uint8Array, at: number, tag: number, text: string): numbe
   return end;
 }
 
+const bytesSize = (bytes: Uint8Array): number => 1 + varintSize(bytes.length) + bytes.length;
+
+function writeBytes(to: Uint8Array, at: number, tag: number, bytes: Uint8Array): number {
+  to[at] = tag;
+  const from = writeVarint(to, at + 1, bytes.length);
+  to.set(bytes, from);
+  return from + bytes.length;
+}
+
 const namesOf = (headers: EventLabels["headers"]): readonly string[] =>
   headers === undefined ? NO_NAMES : Object.keys(headers);
 
@@ -91,12 +103,12 @@ const isQuickTime = (time: number | undefined): boolean =>
  * encoder in labelled-event.ts.
  */
 export function quickSize(body: Uint8Array | undefined, labels: EventLabels): number | undefined {
-  const { key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor } = labels;
+  const { key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor, kafka } = labels;
   if ((source ?? isOfProgram ?? appendedFor) !== undefined) return undefined;
   if ((key !== undefined && !isShortAscii(key)) || !isQuickTime(expiresAtMs) || !isQuickTime(changedAtMs))
     return undefined;
   let size = 0;
-  if (body !== undefined) size += 1 + varintSize(body.length) + body.length;
+  if (body !== undefined) size += bytesSize(body);
   if (key !== undefined) size += textSize(key);
   const names = namesOf(headers);
   if (names.length > MAX_HEADERS) return undefined;
@@ -108,19 +120,15 @@ export function quickSize(body: Uint8Array | undefined, labels: EventLabels): nu
   }
   if (expiresAtMs !== undefined) size += 1 + varintSize(expiresAtMs);
   if (changedAtMs !== undefined) size += 1 + varintSize(changedAtMs);
+  if (kafka !== undefined) size += bytesSize(kafka);
   return size;
 }
 
 /** Writes the fields of an event for which `quickSize` has returned a size, beginning at the offset `from`. */
 export function quickWrite(bytes: Uint8Array, from: number, body: Uint8Array | undefined, labels: EventLabels): void {
-  const { key, headers, expiresAtMs, changedAtMs } = labels;
+  const { key, headers, expiresAtMs, changedAtMs, kafka } = labels;
   let at = from;
-  if (body !== undefined) {
-    bytes[at] = TAG.body;
-    at = writeVarint(bytes, at + 1, body.length);
-    bytes.set(body, at);
-    at += body.length;
-  }
+  if (body !== undefined) at = writeBytes(bytes, at, TAG.body, body);
   if (key !== undefined) at = writeText(bytes, at, TAG.key, key);
   for (const name of namesOf(headers)) {
     const value = headers![name]!;
@@ -135,8 +143,9 @@ export function quickWrite(bytes: Uint8Array, from: number, body: Uint8Array | u
   }
   if (changedAtMs !== undefined) {
     bytes[at] = TAG.changedAtMs;
-    writeVarint(bytes, at + 1, changedAtMs);
+    at = writeVarint(bytes, at + 1, changedAtMs);
   }
+  if (kafka !== undefined) writeBytes(bytes, at, TAG.kafka, kafka);
 }
 
 /**
@@ -217,6 +226,14 @@ class Reader {
     return this.at + length;
   }
 
+  view(views: ViewSource): Uint8Array | undefined {
+    const end = this.end();
+    if (this.isBroken) return undefined;
+    const view = views.subarray(this.at, end);
+    this.at = end;
+    return view;
+  }
+
   text(): string {
     const end = this.end();
     if (this.isBroken || end - this.at > MAX_TEXT) {
@@ -281,15 +298,13 @@ export function quickDecode(
   let headers: Record<string, string> | undefined;
   let expiresAtMs: number | undefined;
   let changedAtMs: number | undefined;
+  let kafka: Uint8Array | undefined;
   let count = 0;
   while (reader.at < limit && !reader.isBroken) {
     const tag = bytes[reader.at++]!;
-    if (tag === TAG.body && body === undefined) {
-      const end = reader.end();
-      if (reader.isBroken) return undefined;
-      body = views.subarray(reader.at, end);
-      reader.at = end;
-    } else if (tag === TAG.key && key === undefined) {
+    if (tag === TAG.body && body === undefined) body = reader.view(views);
+    else if (tag === TAG.kafka && kafka === undefined) kafka = reader.view(views);
+    else if (tag === TAG.key && key === undefined) {
       key = reader.text();
       if (!isAsciiKey(key)) return undefined;
     } else if (tag === TAG.header && count++ < MAX_HEADERS) {
@@ -305,5 +320,5 @@ export function quickDecode(
     else return undefined;
   }
   if (reader.isBroken) return undefined;
-  return { body, key, headers, expiresAtMs, changedAtMs };
+  return { body, key, headers, expiresAtMs, changedAtMs, kafka };
 }
