@@ -1,0 +1,66 @@
+/** Works on ranges of buffers without making views of them, because a view takes longer than a short range. */
+
+/** `Buffer.copy` makes a view, so a loop is faster up to this many bytes. */
+const MAX_LOOP_BYTES = 48;
+const MORE = 0x80;
+/** Eight bytes hold every safe integer. */
+const MAX_VARINT_BYTES = 8;
+
+/** Copies the bytes between `from` and `end` to the offset `at`, and returns the offset after them. */
+export function copyBytes(bytes: Buffer, from: number, end: number, to: Buffer, at: number): number {
+  if (end - from > MAX_LOOP_BYTES) bytes.copy(to, at, from, end);
+  else for (let index = from; index < end; index++) to[at + index - from] = bytes[index]!;
+  return at + end - from;
+}
+
+export function startsWith(bytes: Buffer, from: number, end: number, prefix: Buffer): boolean {
+  if (end - from < prefix.length) return false;
+  for (let index = 0; index < prefix.length; index++) if (bytes[from + index] !== prefix[index]) return false;
+  return true;
+}
+
+export const isSame = (bytes: Buffer, from: number, end: number, other: Buffer): boolean =>
+  end - from === other.length && startsWith(bytes, from, end, other);
+
+/** Reads protobuf's varints. After malformed bytes, `at` is infinite, so a caller needs only one check at its end. */
+export class VarintReader {
+  bytes: Buffer = Buffer.alloc(0);
+  at = 0;
+  end = 0;
+
+  begin(bytes: Buffer, from: number, end: number): void {
+    this.bytes = bytes;
+    this.at = from;
+    this.end = end;
+  }
+
+  varint(): number {
+    const { bytes, end } = this;
+    let { at } = this;
+    for (let value = 0, factor = 1, left = MAX_VARINT_BYTES; at < end && left > 0; factor *= MORE, left--) {
+      const byte = bytes[at++]!;
+      value += (byte & (MORE - 1)) * factor;
+      if (byte >= MORE) continue;
+      this.at = at;
+      return value;
+    }
+    this.at = Number.POSITIVE_INFINITY;
+    return 0;
+  }
+
+  /** Skips a length and the bytes that it counts. Returns the offset of these bytes, and leaves `at` at their end. */
+  span(): number {
+    const length = this.varint();
+    const from = this.at;
+    this.at = from + length;
+    return from;
+  }
+
+  /** Reads a big-endian number. */
+  fixed(size: number): number {
+    let value = 0;
+    for (let index = 0; index < size; index++) value = value * 256 + (this.bytes[this.at + index] ?? 0);
+    this.at += size;
+    return value;
+  }
+}
