@@ -1,10 +1,11 @@
 /**
- * `npm run fuzz -- all | http | otlp | wire | self-test [--seconds N] [--seed S] [--case I]`: fuzzes a running system
- * (docs/how-to/testing.md).
+ * `npm run fuzz -- all | http | otlp | wire | kafka | self-test [--seconds N] [--seed S] [--case I]`: fuzzes a running
+ * system (docs/how-to/testing.md).
  *
  *   http        requests generated from the console's OpenAPI document, sent to the console of a small cluster
  *   otlp        mutated telemetry bodies, sent to the same console
  *   wire        random and mutated frames with every stream tag, sent to a node over real connections
+ *   kafka       mutated requests, record batches and compressed records, given to the decoders of the Kafka port
  *   self-test   checks that each target finds planted faults
  *
  * `--url` and `--token` select a running console instead. `--case I` repeats one case of a seed. `--json`, `--out FILE` and
@@ -15,12 +16,13 @@ import { startCluster } from "../tests/kit/cluster.mjs";
 import { Hosts } from "../tests/kit/node-hosts.mjs";
 import { ConsoleSession } from "./fuzz/console-session.mjs";
 import { fuzzHttp } from "./fuzz/http.mjs";
+import { fuzzKafka } from "./fuzz/kafka.mjs";
 import { fuzzOtlp } from "./fuzz/otlp.mjs";
 import { findPlantedAnswers, findPlantedCrash, judgePlantedGrowth } from "./fuzz/self-test.mjs";
 import { fuzzWire } from "./fuzz/wire.mjs";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 
-const NAMES = ["http", "otlp", "wire", "self-test"];
+const NAMES = ["http", "otlp", "wire", "kafka", "self-test"];
 /**
  * The cluster has enough nodes for the console's API to return every kind of answer, but few enough for a small
  * machine. Rate limits are off, because all requests come from one client.
@@ -40,6 +42,7 @@ report.log(`seed ${seed}`);
 for (const [part, isWanted] of [
   [fuzzConsole, wants("http") || wants("otlp") || wants("self-test")],
   [fuzzNode, wants("wire") || wants("self-test")],
+  [fuzzDecoders, wants("kafka")],
 ]) {
   if (!isWanted) continue;
   const startMs = performance.now();
@@ -80,6 +83,10 @@ async function fuzzNode() {
   } finally {
     await hosts.stop();
   }
+}
+
+function fuzzDecoders() {
+  return fuzzKafka(reportOf("kafka"), runOptions());
 }
 
 /** Returns the options of one fuzzing run. The run's time limit counts from its first test case. */

@@ -1,23 +1,28 @@
-/** Decompresses the records of a batch within a budget of memory and time. */
-import { gunzipSync } from "node:zlib";
+/** Decompresses the records of a batch within a budget of memory and time. A library is loaded at its first use. */
 import type { Batch } from "./batch.js";
-import { ErrorCode, Refusal } from "./error-codes.js";
+import type { Budget } from "./compression/budget.js";
+import { decompressGzip } from "./compression/gzip.js";
+import { decompressLz4 } from "./compression/lz4.js";
 
-export interface Budget {
-  /** Records that are larger than this after decompression are refused with MESSAGE_TOO_LARGE. */
-  readonly maxBytes: number;
-  /**
-   * Is called with the total memory that the decompression needs, before that memory is allocated. It may throw. The
-   * last call gives the memory of the result, which the caller releases.
-   */
-  charge(totalBytes: number): void;
-  /** Is called before each piece of work, and returns a promise if the work has to wait, like `Share.step`. */
-  step(): Promise<void> | undefined;
-}
+export type { Budget };
+
+let snappy: typeof import("./compression/snappy.js") | undefined;
+let zstd: typeof import("./compression/zstd.js") | undefined;
 
 /** Returns the plain records of a batch. Rejects with a `Refusal`, or with the error that `budget.charge` has thrown. */
 export async function decompress(batch: Pick<Batch, "compression" | "records">, budget: Budget): Promise<Buffer> {
-  if (batch.compression === "none") return batch.records;
-  if (batch.compression === "gzip") return gunzipSync(batch.records, { maxOutputLength: budget.maxBytes });
-  throw new Refusal(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, `${batch.compression} is not supported yet`);
+  switch (batch.compression) {
+    case "none":
+      return batch.records;
+    case "gzip":
+      return decompressGzip(batch.records, budget);
+    case "lz4":
+      return decompressLz4(batch.records, budget);
+    case "snappy":
+      snappy ??= await import("./compression/snappy.js");
+      return snappy.decompressSnappy(batch.records, budget);
+    case "zstd":
+      zstd ??= await import("./compression/zstd.js");
+      return zstd.decompressZstd(batch.records, budget);
+  }
 }
