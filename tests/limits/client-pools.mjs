@@ -2,7 +2,7 @@
 const http = (name, test) => ({ file: `packages/clients/src/${name}.test.ts`, test });
 const mqtt = (name, test) => ({ file: `packages/mqtt/src/${name}.test.ts`, test });
 const refusing = (pool) => ({ pool, ...http("limits", `its share of ${pool} is refused`) });
-const PLACES = "packages/mqtt/src/listeners/places.ts";
+const PLACES = "packages/clients/src/tcp/places.ts";
 
 export const CLIENT_POOLS = [
   ...["httpConnections", "httpStreams", "keeperStreams", "httpCalls", "httpReaders", "httpGroups"].map(refusing),
@@ -11,7 +11,7 @@ export const CLIENT_POOLS = [
   { pool: "httpPrograms", ...http("groups/client-groups.integration", "cannot take all places in groups") },
   { pool: "httpTables", ...http("limits", "opens more tables") },
   { pool: "passwordChecks", ...mqtt("connection/server", "whose password cannot be checked") },
-  { pool: "mqttConnections", ...mqtt("listeners/places", "one user cannot take all places") },
+  { pool: "mqttConnections", ...http("tcp/places", "one user cannot take all places") },
   { pool: "mqttDeliveries", ...mqtt("pools", "a message for many subscribers waits") },
   { pool: "mqttCopyWaits", ...mqtt("connection/copy-waits", "waiting messages count against their user") },
   { pool: "mqttSharedSubscriptions", ...mqtt("limits", "the limit shared-subscriptions") },
@@ -44,13 +44,13 @@ export const CLIENT_POOLS = [
   {
     limit: "MQTT connections",
     part: "that wait for their login",
-    ...mqtt("listeners/places", "all devices of a user can log in at once"),
+    ...http("tcp/places", "all devices of a user can log in at once"),
     remove: { in: PLACES, from: "total: maxConnections, strangers }", to: "total: maxConnections }" },
   },
   {
     limit: "MQTT connections",
     part: "in total",
-    ...mqtt("listeners/places", "strangers take places only from each other"),
+    ...http("tcp/places", "strangers take places only from each other"),
     remove: { in: PLACES, from: "total: maxConnections, strangers }", to: "total: Infinity }" },
   },
 ];

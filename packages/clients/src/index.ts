@@ -23,12 +23,14 @@ export {
 export { LimitedLog } from "./access/limited-log.js";
 export { isMqttFilter, mayPublish, maySubscribe, mayUseId } from "./access/mqtt-rights.js";
 export { PasswordChecks } from "./access/passwords.js";
+export { mayUseTopic, seesFailedEvents } from "./access/permissions.js";
 export { CLIENT_ERRORS, ClientError } from "./errors.js";
 export { Certificate, type TlsFiles } from "./http/certificate.js";
-export { listenAt } from "./http/listen.js";
 export type { Upgrade } from "./http/web-sockets.js";
 export { tlsFiles } from "./options.js";
 export { httpPart, serveWebSockets } from "./part.js";
+export { type OnRefused, type Place, Places } from "./tcp/places.js";
+export { TcpListener } from "./tcp/tcp-listener.js";
 
 /**
  * Serves clients until the node closes. Resolves with the HTTP port, or with undefined if the option `http` is not set.

@@ -17,7 +17,7 @@ const HOST = /^(https?:\/\/)?([a-z0-9]([a-z0-9.-]*[a-z0-9])?|\[[0-9a-f:.]+\])(:\
 const bad = (detail: string): MeshError => new MeshError("MESH_E_BAD_OPTION", detail);
 
 /** Returns the TLS files, or undefined if neither is given. Throws MESH_E_BAD_OPTION if only one is given. */
-export function tlsFiles(option: "http" | "mqtt", certificate?: string, key?: string): TlsFiles | undefined {
+export function tlsFiles(option: "http" | "mqtt" | "kafka", certificate?: string, key?: string): TlsFiles | undefined {
   if (certificate !== undefined && key !== undefined) return { certificate, key };
   if (certificate === key) return undefined;
   throw bad(`--${option}-certificate and --${option}-key must be given together`);

@@ -1,4 +1,4 @@
-/** Checks whether an HTTP client has the right to use a topic or to call an operation. */
+/** Checks whether an HTTP or Kafka client has the right to use a topic or to call an operation. */
 
 import type { Target } from "@meshwork/node";
 import type { RealHost } from "@meshwork/node/parts";
@@ -6,6 +6,8 @@ import { classifyName, FAILED_HEADER, isReservedOperation, parseTopicKey } from 
 import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";
 import type { Client, KnownClients } from "./clients-file.js";
+
+type TopicHost = Pick<HttpHost, "self" | "events">;
 
 export type ClientList = Pick<KnownClients, "has" | "now">;
 
@@ -23,7 +25,7 @@ const isMeant = (patterns: readonly string[], name: string): boolean =>
 const VERBS = { append: "append to", read: "read", work: "work in groups of" } as const;
 export type TopicRight = keyof typeof VERBS;
 
-const nameIn = (host: HttpHost, topic: string, mesh: string | undefined): string =>
+const nameIn = (host: TopicHost, topic: string, mesh: string | undefined): string =>
   mesh === undefined || mesh === host.self.mesh ? topic : `${mesh}/${topic}`;
 
 /**
@@ -31,7 +33,7 @@ const nameIn = (host: HttpHost, topic: string, mesh: string | undefined): string
  * which it belongs. For example, `sales.*` matches `sales.fraud.failed`, but not its owner `sales`. As an exception,
  * the result is false if a pattern is the companion topic's exact name.
  */
-function lacksOwner(host: HttpHost, patterns: readonly string[], topic: string, mesh: string | undefined): boolean {
+function lacksOwner(host: TopicHost, patterns: readonly string[], topic: string, mesh: string | undefined): boolean {
   if (classifyName(topic).owner === undefined || patterns.includes(nameIn(host, topic, mesh))) return false;
   const { owner } = host.events.topic(topic, mesh);
   if (owner === undefined) return false;
@@ -40,26 +42,35 @@ function lacksOwner(host: HttpHost, patterns: readonly string[], topic: string, 
 }
 
 /**
- * Throws MESH_E_FORBIDDEN unless the client has this right to the topic. `mesh` is the mesh named in the request.
+ * Whether the client has this right to the topic. `mesh` is the mesh named in the request.
  *
  * A wildcard covers a companion topic only if the client also has the right to the owning topic. That rule is not
  * applied here to names such as `orders.payment.failed`, which can be dead-letter topics or ordinary topics. For these
  * names, the caller must check each event with `checkOfEvents`.
  */
+export function mayUseTopic(host: TopicHost, client: Client, right: TopicRight, topic: string, mesh?: string): boolean {
+  const name = nameIn(host, topic, mesh);
+  const { kind } = classifyName(topic);
+  // Topics such as `mesh.groups.orders` are internal, so a wildcard does not grant the right to append to them.
+  const isNamed = right === "append" && kind === "progress";
+  if (!(isNamed ? client.append.includes(name) : isMeant(client[right], name))) return false;
+  return kind === "dead-letters" || !lacksOwner(host, client[right], topic, mesh);
+}
+
+/** Throws MESH_E_FORBIDDEN unless the client has this right to the topic. */
 export function checkTopic(
-  host: HttpHost,
+  host: TopicHost,
   client: Client,
   right: TopicRight,
   topic: string,
   mesh: string | undefined,
 ): void {
-  const name = nameIn(host, topic, mesh);
-  const { kind } = classifyName(topic);
-  // Topics such as `mesh.groups.orders` are internal, so a wildcard does not grant the right to append to them.
-  const isNamed = right === "append" && kind === "progress";
-  if (!(isNamed ? client.append.includes(name) : isMeant(client[right], name))) throw forbidden(client, right, name);
-  if (kind !== "dead-letters" && lacksOwner(host, client[right], topic, mesh)) throw forbidden(client, right, name);
+  if (!mayUseTopic(host, client, right, topic, mesh)) throw forbidden(client, right, nameIn(host, topic, mesh));
 }
+
+/** Whether a client that may read a topic of this mesh may also see the failed events in it. */
+export const seesFailedEvents = (host: TopicHost, client: Client, topic: string): boolean =>
+  !lacksOwner(host, client.read, topic, undefined);
 
 export type EventCheck = (headers: Readonly<Record<string, string>>) => void;
 
@@ -68,7 +79,7 @@ export type EventCheck = (headers: Readonly<Record<string, string>>) => void;
  * not see. Returns undefined instead of a function if the client may see all events of the topic.
  */
 export function checkOfEvents(
-  host: HttpHost,
+  host: TopicHost,
   client: Client,
   right: TopicRight,
   topic: string,
@@ -88,7 +99,7 @@ export const forbidden = (client: Client, right: TopicRight, name: string): Clie
  * right while they run.
  */
 export function mayStill(
-  host: HttpHost,
+  host: TopicHost,
   clients: ClientList,
   client: Client,
   right: TopicRight,
@@ -96,13 +107,7 @@ export function mayStill(
   mesh: string | undefined,
 ): boolean {
   const now = clients.now(client);
-  if (now === undefined) return false;
-  try {
-    checkTopic(host, now, right, topic, mesh);
-    return true;
-  } catch {
-    return false;
-  }
+  return now !== undefined && mayUseTopic(host, now, right, topic, mesh);
 }
 
 /**

@@ -1,10 +1,12 @@
 /** Opens the TCP, TLS and WebSocket listeners of a node's broker. `mqttPart` owns the listeners and calls `close`. */
 
+import { isLoopback } from "@meshwork/base";
+import { type OnRefused, Places, TcpListener } from "@meshwork/clients";
 import type { RealHost } from "@meshwork/node/parts";
+import { LimitError } from "../limits.js";
 import type { MqttSettings } from "../options.js";
+import { Reason } from "../packets/packet.js";
 import type { Incoming } from "./incoming.js";
-import { type OnRefused, Places } from "./places.js";
-import { TcpListener } from "./tcp.js";
 import { acceptWebSockets } from "./web-socket.js";
 
 export interface Listeners {
@@ -32,8 +34,19 @@ export async function openListeners(
   settings: MqttSettings,
   { onIncoming, onRefused, onError }: ListenersOptions,
 ): Promise<Listeners> {
-  const places = new Places(host.events.shares, settings.limits.connections, undefined, onRefused);
-  const tcp = new TcpListener(settings, places, onIncoming, onError);
+  const places = new Places(host.events.shares, {
+    pool: "mqttConnections",
+    maxConnections: settings.limits.connections,
+    whenFull: new LimitError(Reason.serverBusy, "the hub has too many connections", "connections"),
+    onRefused,
+  });
+  const tcp = new TcpListener({
+    ...{ ...settings, setting: "mqtt", places, onRefused, onError },
+    onAccepted: (stream, { trust }) => {
+      const { remoteAddress: address = "" } = stream;
+      onIncoming({ stream, address, isLocal: isLoopback(address), isOpenTo: () => true, trust });
+    },
+  });
   const port = await tcp.listen();
   acceptWebSockets(host, places, settings.limits.packetBytes, onIncoming, onRefused);
   return {

@@ -1,13 +1,12 @@
 /** Serves MQTT over WebSocket on the node's HTTP port, because browsers cannot open plain TCP connections. */
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
-import { ClientError, serveWebSockets, type Upgrade } from "@meshwork/clients";
+import { ClientError, type OnRefused, type Places, serveWebSockets, type Upgrade } from "@meshwork/clients";
 import type { RealHost } from "@meshwork/node/parts";
 import { type WebSocket, WebSocketServer } from "ws";
 import { LimitError } from "../limits.js";
 import { Reason } from "../packets/packet.js";
 import type { Framing, Incoming } from "./incoming.js";
-import type { OnRefused, Places } from "./places.js";
 
 const WEB_SOCKET_PATH = "/mqtt";
 const SUBPROTOCOLS = ["mqtt", "mqttv3.1"];

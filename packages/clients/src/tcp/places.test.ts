@@ -2,7 +2,10 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, Socket } from "node:net";
 import { Shares } from "@meshwork/base";
 import { expect, onTestFinished, test } from "vitest";
-import { Places } from "./places.js";
+import { Places, type PlacesOptions } from "./places.js";
+
+const placesFor = (maxConnections: number, options: Partial<PlacesOptions> = {}) =>
+  new Places(new Shares(), { pool: "mqttConnections", maxConnections, whenFull: "full", onRefused() {}, ...options });
 
 async function open(places: Places) {
   const accepted: Socket[] = [];
@@ -22,7 +25,7 @@ async function open(places: Places) {
 }
 
 test("strangers take places only from each other", async () => {
-  const places = new Places(new Shares(), 4);
+  const places = placesFor(4);
   const add = await open(places);
   const known = [await add(), await add()];
   for (const [at, { place }] of known.entries()) place?.trust(`${at}`);
@@ -38,7 +41,7 @@ test("strangers take places only from each other", async () => {
 });
 
 test("whoever does not log in in time loses its place", async () => {
-  const places = new Places(new Shares(), 4, 50);
+  const places = placesFor(4, { loginMs: 50 });
   const add = await open(places);
   const known = await add();
   known.place?.trust("a");
@@ -49,7 +52,7 @@ test("whoever does not log in in time loses its place", async () => {
 });
 
 test("one user cannot take all places", async () => {
-  const places = new Places(new Shares(), 8);
+  const places = placesFor(8);
   const add = await open(places);
   const has = [];
   for (const user of ["lamp", "lamp", "lamp", "lamp", "lamp", "heater", "heater", "heater", ""])
@@ -58,9 +61,20 @@ test("one user cannot take all places", async () => {
   expect((await add()).place?.trust("lamp", true)).toBe(true);
 });
 
+test("a connection that logs in as another user frees the place of its first user", async () => {
+  const add = await open(placesFor(4));
+  const [first, second] = [await add(), await add()];
+  expect([first.place?.trust(""), second.place?.trust("")]).toEqual([true, true]);
+  const third = await add();
+  expect(third.place?.trust("")).toBe(false);
+  expect([first.place?.trust("lamp"), second.other.destroy().destroyed]).toEqual([true, true]);
+  await once(second.socket.resume(), "close");
+  expect(third.place?.trust("")).toBe(true);
+});
+
 test("all devices of a user can log in at once, and the log tells of a connection that gives way", () => {
   const faults: unknown[] = [];
-  const places = new Places(new Shares(), 2_000, undefined, (_, fault) => faults.push(fault));
+  const places = placesFor(2_000, { onRefused: (_, fault) => faults.push(fault) });
   onTestFinished(() => places.close());
   const sockets = Array.from({ length: 1_001 }, () => new Socket());
   for (const socket of sockets) places.add(socket);
