@@ -28,6 +28,7 @@ export { forgetWarnings } from "./logging/warn.js";
 export {
   type AttachedPart,
   type NodePart,
+  type PartHost,
   type PartNeeds,
   type PartPort,
   type RealHost,

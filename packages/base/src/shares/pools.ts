@@ -117,6 +117,9 @@ const TABLE = {
   mqttRetained: { what: "retained messages", total: 200_000, within: { pool: "stored", bytes: 900 } },
   mqttRetainedBytes: { what: "bytes of retained messages", total: 256 * MIB, ...STORED },
   mqttMailboxes: { what: "memory that caches messages for offline MQTT clients", isBytes: true, isOptional: true, total: 192 * MIB, partOfMemory: 1 / 32 },
+
+  kafkaConnections: { what: "Kafka connections", total: 4_000, ...each(16 * KIB) },
+  kafkaRequests: { what: "bytes of large Kafka requests that are arriving or running (further ones wait)", isBytes: true, perUser: 16 * MIB, total: 256 * MIB, partOfMemory: 1 / 32 },
 } as const satisfies Record<string, PoolLimits>;
 
 export type PoolName = keyof typeof TABLE;

@@ -45,6 +45,16 @@ const CASES: Readonly<Record<string, Case>> = {
       noCertificate("MESH_MQTT"),
     ],
   },
+  Kafka: {
+    valid: (port) => ({ MESH_KAFKA: `127.0.0.1:${port}` }),
+    invalid: () => [
+      { MESH_KAFKA: "0.0.0.0:0" },
+      { MESH_KAFKA_HOST: "0.0.0.0" },
+      { MESH_KAFKA_PARTITIONS: "sales=0" },
+      { MESH_KAFKA_COPIES: "9" },
+      noCertificate("MESH_KAFKA"),
+    ],
+  },
   sinks: {
     valid: () => ({ MESH_SINK: "sales", MESH_SINK_URL: `postgres://me@127.0.0.1:${portOf(silent)}/shop` }),
     invalid: () => [{ MESH_SINK: "a=t,b=t" }, { MESH_SINK_PASSWORD_FILE: join(cwd, "missing.key") }],

@@ -32,6 +32,7 @@ interface PartEntry {
 export const PARTS: readonly PartEntry[] = [
   { name: "clients", settings: ["http", "serve"], load: async () => (await import("@meshwork/clients")).httpPart },
   { name: "MQTT", settings: ["mqtt"], load: async () => (await import("@meshwork/mqtt")).mqttPart },
+  { name: "Kafka", settings: ["kafka"], load: async () => (await import("@meshwork/kafka")).kafkaPart },
   {
     name: "sinks",
     settings: ["MESH_SINK"],

@@ -72,7 +72,7 @@ function printReady(context: CommandContext, node: MeshNode, io: Io, isJson: boo
     printJson(context, { event: "ready", name, id, seed, addresses, pid: process.pid, bootMs });
     return;
   }
-  const ports = Object.entries(defined({ http: io.env.MESH_HTTP, mqtt: io.env.MESH_MQTT }));
+  const ports = Object.entries(defined({ http: io.env.MESH_HTTP, mqtt: io.env.MESH_MQTT, kafka: io.env.MESH_KAFKA }));
   io.out(
     pairs([["name", context.colours.bold(name)], ["seed", seed], ...ports, ["ready in", `${bootMs.toFixed(0)} ms`]]),
   );

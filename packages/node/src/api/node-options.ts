@@ -200,6 +200,40 @@ export interface NodeOptions {
    */
   readonly mqttExpire?: Readonly<Record<string, number | string>>;
   /**
+   * The address (`ip:port`) at which the node serves Kafka clients. A port alone, such as `9092`, listens only on loopback. See docs/how-to/kafka.md.
+   * Default: MESH_KAFKA, if that variable is set.
+   */
+  readonly kafka?: string;
+  /**
+   * The address that the Kafka port tells its clients to connect to. Set it behind NAT and in containers. Default: MESH_KAFKA_HOST if that variable
+   * is set, and otherwise the address at which the client has reached the node.
+   */
+  readonly kafkaHost?: string;
+  /**
+   * A PEM file with the TLS certificate for Kafka clients, including its chain. The node loads a renewed certificate without a restart. Default:
+   * MESH_KAFKA_CERTIFICATE, if that variable is set.
+   */
+  readonly kafkaCertificate?: string;
+  /** A PEM file with the private key of the Kafka port's certificate. Default: MESH_KAFKA_KEY, if that variable is set. */
+  readonly kafkaKey?: string;
+  /**
+   * Allows Kafka clients without TLS on addresses other than loopback. Everyone in that network can then read tokens and records. Default:
+   * MESH_KAFKA_PLAIN if that variable is set, and otherwise false.
+   */
+  readonly kafkaPlain?: boolean;
+  /** Requires a login even from Kafka clients on this machine. Default: MESH_KAFKA_LOGIN if that variable is set, and otherwise false. */
+  readonly kafkaLogin?: boolean;
+  /**
+   * The number of partitions that Kafka clients see in a topic: `{ sales: 6 }`. Other topics have one partition. The number is fixed when the port
+   * first serves the topic. Default: MESH_KAFKA_PARTITIONS, if that variable is set.
+   */
+  readonly kafkaPartitions?: Readonly<Record<string, number>>;
+  /**
+   * How many keepers besides this node must have a record on disk before the Kafka port answers a producer that asks for `acks=all`. The range is 0
+   * to 3. Default: MESH_KAFKA_COPIES if that variable is set, and otherwise 0.
+   */
+  readonly kafkaCopies?: number;
+  /**
    * Up to 32 other meshes that the node watches without becoming a member. The node's seeds must include a node of each of these meshes. Default:
    * MESH_OBSERVE, if that variable is set.
    */

@@ -5,7 +5,7 @@
  * To add a setting, add its row to a section, and read its value from `Settings` (settings.ts). Then run `node
  * scripts/generate-docs.mjs`, which writes api/node-options.ts and the manual's reference pages.
  */
-import { HTTP, MQTT } from "./rows/clients.js";
+import { HTTP, KAFKA, MQTT } from "./rows/clients.js";
 import { CONSOLE, DEMO, NODE_COMMAND, SINK } from "./rows/command.js";
 import { LEAVES, STORED_EVENTS } from "./rows/events.js";
 import { IDENTITY, JOINING } from "./rows/identity.js";
@@ -22,6 +22,7 @@ const NODE_SECTIONS = {
   Leaves: LEAVES,
   "HTTP clients": HTTP,
   MQTT,
+  "Kafka port": KAFKA,
   "Other meshes": OTHER_MESHES,
   Membership: MEMBERSHIP,
   "The node's process": PROCESS,
@@ -49,14 +50,14 @@ export type CommandVariable = VariablesIn<Merged<typeof COMMAND_SECTIONS>>;
 export interface TableRow extends Row {
   readonly name: string;
   readonly section: string;
-  /** Says which code uses the setting. The parts are the HTTP server and the MQTT hub. */
+  /** Says which code uses the setting. The parts are the HTTP server, the MQTT hub and the Kafka port. */
   readonly owner: "node" | "part" | "command";
   readonly isOption: boolean;
 }
 
 function rowsOf(sections: Readonly<Record<string, Rows>>, usualOwner: TableRow["owner"]): TableRow[] {
   return Object.entries(sections).flatMap(([section, rows]) => {
-    const owner = rows === HTTP || rows === MQTT ? "part" : usualOwner;
+    const owner = rows === HTTP || rows === MQTT || rows === KAFKA ? "part" : usualOwner;
     return Object.entries(rows).map(([name, row]) => {
       const isOption = name !== name.toUpperCase();
       return { ...row, ...(!isOption && { variable: name }), name, section, owner, isOption };

@@ -1,5 +1,5 @@
 /**
- * Defines a part, which is an optional service of a node, such as the HTTP server, the MQTT hub or the sinks.
+ * Defines a part, which is an optional service of a node, such as the HTTP server, the MQTT hub, the Kafka port or the sinks.
  *
  * A part is first planned, which opens no port, and is then started on a running node. It ends when that node closes.
  */

@@ -1,4 +1,4 @@
-/** The settings of the HTTP server and of the MQTT hub. */
+/** The settings of the HTTP server, the MQTT hub and the Kafka port. */
 import type { Rows } from "./row.js";
 
 export const HTTP = {
@@ -154,5 +154,98 @@ export const MQTT = {
     help: "let messages to these MQTT topics expire after this time, e.g. cmnd/#=10s; repeat it for several",
     helpOrder: 260,
     isRepeatable: true,
+  },
+} as const satisfies Rows;
+
+export const KAFKA = {
+  kafka: {
+    kind: "address",
+    variable: "MESH_KAFKA",
+    unit: "ip:port",
+    text: "The address (`ip:port`) at which the node serves Kafka clients. A port alone, such as `9092`, listens only on loopback. See docs/how-to/kafka.md.",
+    isPort: true,
+    flag: "--kafka <ip:port>",
+    help: "serve Kafka clients at this address; a port alone, such as 9092, listens only on loopback (default: MESH_KAFKA)",
+    helpOrder: 261,
+  },
+  kafkaHost: {
+    variable: "MESH_KAFKA_HOST",
+    unit: "name[:port]",
+    default: "the address at which the client has reached the node",
+    text: "The address that the Kafka port tells its clients to connect to. Set it behind NAT and in containers.",
+    flag: "--kafka-host <name[:port]>",
+    help: "address that Kafka clients are told to connect to; needed behind NAT and in containers",
+    helpOrder: 262,
+  },
+  kafkaCertificate: {
+    kind: "path",
+    variable: "MESH_KAFKA_CERTIFICATE",
+    unit: "path",
+    text: "A PEM file with the TLS certificate for Kafka clients, including its chain. The node loads a renewed certificate without a restart.",
+    isFile: true,
+    flag: "--kafka-certificate <path>",
+    help: "PEM file with the TLS certificate for --kafka, including its chain",
+    helpOrder: 263,
+  },
+  kafkaKey: {
+    kind: "path",
+    variable: "MESH_KAFKA_KEY",
+    unit: "path",
+    text: "A PEM file with the private key of the Kafka port's certificate.",
+    isFile: true,
+    flag: "--kafka-key <path>",
+    help: "PEM file with the private key for --kafka-certificate",
+    helpOrder: 264,
+  },
+  kafkaPlain: {
+    kind: "switch",
+    variable: "MESH_KAFKA_PLAIN",
+    unit: "0 or 1",
+    default: "0",
+    text: "Allows Kafka clients without TLS on addresses other than loopback. Everyone in that network can then read tokens and records.",
+    flag: "--kafka-plain",
+    help: "allow Kafka clients without TLS on addresses other than loopback",
+    helpOrder: 265,
+  },
+  kafkaLogin: {
+    kind: "switch",
+    variable: "MESH_KAFKA_LOGIN",
+    unit: "0 or 1",
+    default: "0",
+    text: "Requires a login even from Kafka clients on this machine.",
+    flag: "--kafka-login",
+    help: "require a login even from Kafka clients on this machine",
+    helpOrder: 266,
+  },
+  kafkaPartitions: {
+    kind: "other",
+    type: "Readonly<Record<string, number>>",
+    variable: "MESH_KAFKA_PARTITIONS",
+    unit: "topic=number,…",
+    text: "The number of partitions that Kafka clients see in a topic: `sales=6`. Other topics have one partition. The number is fixed when the port first serves the topic.",
+    about:
+      "The number of partitions that Kafka clients see in a topic: `{ sales: 6 }`. Other topics have one partition. The number is fixed when the port first serves the topic.",
+    flag: "--kafka-partitions <topic=number>",
+    help: "number of partitions that Kafka clients see in a topic, e.g. sales=6 (default: 1); repeat it for several",
+    helpOrder: 267,
+    isRepeatable: true,
+  },
+  kafkaCopies: {
+    kind: "number",
+    variable: "MESH_KAFKA_COPIES",
+    unit: "keepers",
+    min: 0,
+    max: 3,
+    default: 0,
+    text: "How many keepers besides this node must have a record on disk before the Kafka port answers a producer that asks for `acks=all`.",
+    flag: "--kafka-copies <number>",
+    help: "how many other keepers must have a record before a Kafka producer with acks=all gets its answer (default: 0)",
+    helpOrder: 268,
+  },
+  MESH_KAFKA_TEST_MODE: {
+    kind: "switch",
+    unit: "0 or 1",
+    default: "0",
+    text: "With 1, the offsets of a new topic begin at 0, and Kafka clients may delete the topics that clients have created. The test suites of Kafka's clients expect both. Do not set it in production: a program that moves to another port would then skip or repeat records without an error.",
   },
 } as const satisfies Rows;

@@ -1,0 +1,37 @@
+/** Connects the port's broker and its listeners with a node. */
+import { Certificate, KnownClients } from "@meshwork/clients";
+import type { NodePart, RealHost } from "@meshwork/node/parts";
+import { Broker, brokerHostOf } from "./broker.js";
+import { openListeners } from "./listeners/listeners.js";
+import { type KafkaSettings, kafkaSettings } from "./options.js";
+
+export const kafkaPart: NodePart<{ readonly settings: KafkaSettings }, RealHost> = {
+  plan(given) {
+    const settings = kafkaSettings(given);
+    if (settings === undefined) return undefined;
+    const { ip, port, tls } = settings;
+    if (tls) new Certificate(tls, "--kafka").read();
+    return { settings, ports: [{ ip, port, option: "--kafka (MESH_KAFKA)" }] };
+  },
+
+  async start(node, { settings }) {
+    const host = brokerHostOf(node, settings);
+    const onError = (error: unknown) => host.warn(error as Error);
+    const broker = await Broker.start(host, new KnownClients(node.dataDir, onError, host.warn));
+    const listeners = await openListeners(node.events.shares, settings, {
+      onIncoming: (incoming) => broker.server.accept(incoming),
+      onRefused: (address, fault) => broker.server.refused(`at ${address}`, String(fault)),
+      onError,
+    }).catch(async (error) => {
+      await broker.close();
+      throw error;
+    });
+    return {
+      port: listeners.port,
+      sizes: () => ({ ...listeners.sizes(), ...broker.sizes() }),
+      drain: (drainMs) => broker.server.drain(drainMs),
+      close: () => listeners.close(),
+      flush: () => broker.close(),
+    };
+  },
+};
