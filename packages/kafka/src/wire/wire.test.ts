@@ -6,7 +6,7 @@ import { type Compression, readBatch } from "./batch.js";
 import { BatchWriter } from "./batch-writer.js";
 import { ITEM_BYTES, MAX_ITEMS, NO_BYTES } from "./bytes.js";
 import { decodeRequest, decodeRequestHeader, decodeResponse, encodeRequest, encodeResponse } from "./codec.js";
-import { crc32c } from "./crc32c.js";
+import { crc32c, loadFastCrc32c } from "./crc32c.js";
 import { decompress } from "./decompress.js";
 import { ErrorCode } from "./error-codes.js";
 import { murmur2 } from "./murmur2.js";
@@ -71,6 +71,13 @@ describe("record batches", () => {
     expect(["", "a", "ab", "abc", "berlin", "käse-äöü"].map((key) => murmur2(Buffer.from(key)))).toEqual([
       275646681, -1563381124, 316155434, 479470107, -898043918, 303534209,
     ]);
+  });
+
+  test("the checksum of a long range is the same before and after the WebAssembly has loaded", async () => {
+    const bytes = Buffer.alloc(40_000, "abcdefg");
+    const before = crc32c(bytes, 3, 39_000);
+    await loadFastCrc32c();
+    expect(crc32c(bytes, 3, 39_000)).toBe(before);
   });
 
   test("the writer produces the same bytes as the Java client, and the reader returns its records", () => {
