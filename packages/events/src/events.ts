@@ -32,6 +32,7 @@ import { appendAll } from "./programs/append-all.js";
 import type { OnStored } from "./programs/bulk-append.js";
 import { serveChange } from "./programs/change-request.js";
 import { clientRecords, type LoadRecord } from "./programs/client-records.js";
+import { KafkaProgress, type ProgressQuery } from "./programs/kafka-progress.js";
 import { readNamed } from "./programs/named-reader.js";
 import { type ReadClient, readTopic } from "./programs/read.js";
 import { work } from "./programs/work.js";
@@ -114,8 +115,13 @@ export class Events {
     return this.#topics.removals;
   }
 
+  /** Loads the record in which this node publishes how far a group of its Kafka port has read a kept topic. */
+  kafkaProgress(topic: Topic, group: string, query: ProgressQuery): Promise<KafkaProgress | undefined> {
+    return KafkaProgress.load(this.#topics, topic, group, query);
+  }
+
   /** Protects deadlines from a clock that jumps ahead. */
-  get retentionClock(): Pick<RetentionClock, "now" | "timeFor"> {
+  get retentionClock(): Pick<RetentionClock, "now" | "since" | "timeFor"> {
     return this.#topics.retentionClock;
   }
 

@@ -67,6 +67,7 @@ export async function runGroupCommand(context: CommandContext, node: MeshNode, m
   if (isLeaf(node)) throw new MeshError("MESH_E_LEAF", `it takes no part in groups; use --${action} on a full member`);
   const group = await groupNamed(node, mesh, command);
   const change = { mesh, topic, group: group.name };
+  checkKafkaGroup(group, command);
   const result =
     action === "failed" ? await listFailed(context, node, change, json) : await runChange(node, change, group, command);
   if (!json) context.io.err(`${result}\n`);
@@ -89,7 +90,7 @@ async function listFailed({ io }: CommandContext, node: MeshNode, change: GroupR
 /** Applies the change to the group, and returns a message that describes the result. */
 async function runChange(node: MeshNode, change: GroupRef, group: GroupFigures, command: GroupCommand) {
   const { action, topic, event, sinceMs } = command;
-  const { name, kind } = group;
+  const { name, kind, kafka } = group;
   if (action === "retry" || action === "discard") {
     const count = await changeGroup(node, change, { action, kind, event });
     if (count === 0 && event !== undefined) {
@@ -103,7 +104,8 @@ async function runChange(node: MeshNode, change: GroupRef, group: GroupFigures, 
   checkHasNoMembers(group);
   if (action === "forget") {
     await changeGroup(node, change, { action, kind });
-    return `${name} is forgotten, and begins anew`;
+    if (kafka === undefined) return `${name} is forgotten, and begins anew`;
+    return `${kafka.group} is no longer listed. If the Kafka port of ${kafka.node} returns, the group keeps its offsets`;
   }
   await changeGroup(node, change, { action: "rewind", kind, sinceMs });
   return `${name} goes on with the events since ${new Date(sinceMs).toISOString()}`;
@@ -117,11 +119,31 @@ async function groupNamed(node: MeshNode, mesh: string, { topic, name: given }: 
   const { answers } = await askForStatus(node, node.directory.entries({ mesh }), topic);
   const groups = newestOf(answers.map(({ status }) => status.groups ?? []));
   const named = groups.filter((each) => each.name === name);
-  const group = named.find(({ kind }) => kind === "group") ?? named[0];
+  // Several ports can have a Kafka group of one name. Commands can change only a group whose port does not run.
+  const ofKafka = groups.filter(({ kafka }) => kafka?.group === name);
+  const unserved = ofKafka.find(({ kafka }) => !kafka?.isServed);
+  const group = named.find(({ kind }) => kind === "group") ?? named[0] ?? unserved ?? ofKafka[0];
   if (group !== undefined) return group;
-  const known = groups.map((each) => each.name).join(", ");
+  const known = groups.map((each) => each.kafka?.group ?? each.name).join(", ");
   const hint = known === "" ? `${topic} has no groups yet` : `${topic} has ${known}`;
   throw new ReportedError("MESH_E_BAD_OPTION", `${topic} has no group ${JSON.stringify(name)}`, hint);
+}
+
+/**
+ * The offsets of a Kafka group are stored at its port, and the mesh has only a report of them. `--forget` removes the
+ * report of a port that no longer runs. Every other change needs Kafka's tools.
+ */
+function checkKafkaGroup({ kafka }: GroupFigures, { action, topic, sinceMs }: GroupCommand): void {
+  if (kafka === undefined || (action === "forget" && !kafka.isServed)) return;
+  const why = `${kafka.group} is a Kafka group, whose offsets are stored at the port of ${kafka.node}`;
+  if (action !== "forget" && action !== "rewind")
+    throw new ReportedError("MESH_E_REFUSED", why, "a Kafka group has no failed events");
+  // The hint is meant for a shell, and any client may have chosen the name.
+  const name = /^\w[\w.-]*$/.test(kafka.group) ? kafka.group : "NAME";
+  const reset = `--topic ${topic} --reset-offsets --to-datetime ${new Date(sinceMs).toISOString()} --execute`;
+  const tool = `kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group ${name}`;
+  const hint = `stop its consumers, and run ${tool} ${action === "forget" ? "--delete" : reset}`;
+  throw new ReportedError("MESH_E_REFUSED", why, hint);
 }
 
 function checkHasNoMembers({ name, members }: GroupFigures): void {

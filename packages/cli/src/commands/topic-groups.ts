@@ -16,16 +16,18 @@ interface ShownGroup extends GroupFigures {
   readonly filter?: string;
 }
 
-const nameOf = ({ name, filter }: ShownGroup) => filter ?? name;
+const nameOf = ({ name, filter, kafka }: ShownGroup) =>
+  kafka === undefined ? (filter ?? name) : `${kafka.group} (Kafka at ${kafka.node})`;
+const isNamedReader = ({ kind, kafka }: ShownGroup) => kind === "reader" && kafka === undefined;
 
 const COLUMNS: readonly Column<ShownGroup>[] = [
-  { title: "group", cell: (group) => (group.kind === "reader" ? `${group.name} (reader)` : nameOf(group)) },
+  { title: "group", cell: (group) => (isNamedReader(group) ? `${group.name} (reader)` : nameOf(group)) },
   { title: "done", cell: ({ done }) => number(done), align: "right" },
   { title: "running", cell: ({ running }) => number(running), align: "right" },
   { title: "waiting", cell: ({ waiting }) => number(waiting), align: "right" },
   { title: "failed", cell: ({ failed }) => number(failed), align: "right" },
   { title: "oldest", cell: ({ oldestMs }) => (oldestMs === undefined ? "" : duration(oldestMs)), align: "right" },
-  { title: "programs", cell: ({ kind, members }) => (kind === "reader" ? "" : number(members)), align: "right" },
+  { title: "programs", cell: (group) => (isNamedReader(group) ? "" : number(group.members)), align: "right" },
 ];
 
 export function showGroups({ io }: CommandContext, groups: readonly ShownGroup[]): void {

@@ -10,6 +10,7 @@
 import type { Share } from "@meshwork/base";
 import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
 import { failedTopicOf, type GroupFigures, groupsTopicOf } from "@meshwork/protocol";
+import type { KafkaGroup } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
 import { type GroupRecord, recordKey } from "../state/records.js";
 import { isLate } from "../topics/figures/topic-figures.js";
@@ -35,6 +36,11 @@ interface Known {
    */
   reading: Promise<void>;
 }
+
+const kafkaFiguresOf = ({ group, node, members, isConstant }: KafkaGroup, isServed: boolean) => ({
+  members: isServed ? members : 0,
+  kafka: { group, node, isConstant, isServed },
+});
 
 export class GroupProgress {
   readonly #topics: Topics;
@@ -185,6 +191,7 @@ export class GroupProgress {
       again,
       atMs,
       share,
+      kafka,
       ...stored
     }: GroupRecord & Pick<GroupFigures, "kind" | "name"> & { open: number; share: Share },
   ): Promise<GroupFigures> {
@@ -196,19 +203,23 @@ export class GroupProgress {
     // count only once, and not once for each branch. The group's stored position does not show where branches fork,
     // because it lists only each writer's latest incarnations. So use the log's list of all incarnations.
     const done = position.rest.rebasedOn(new Incarnations(log.seen.incarnations)).distinctCount;
-    const running = workers.length === 0 ? 0 : Math.min(stored.running, open);
+    const isKafka = kafka !== undefined && kind === "reader";
+    // A Kafka group may have committed events beyond its position. Retention deletes the oldest of them first.
+    const ahead = isKafka ? Math.min(Math.max(0, stored.running - lost), open) : 0;
+    const running = workers.length === 0 || isKafka ? 0 : Math.min(stored.running, open);
     return {
       name,
       kind,
       // `done` counts the events that the group has processed. It includes events that the log has since deleted, so
       // deletions do not lower it.
-      done: Math.max(0, done - position.behind),
+      done: Math.max(0, done - position.behind) + ahead,
       running,
-      waiting: open - running,
+      waiting: open - running - ahead,
       failed: failed === undefined ? 0 : again.countDistinctLacking(failed.readable),
       members: workers.length,
       ...(lost > 0 && { lost }),
       idleMs: this.#msSince(atMs),
+      ...(isKafka && kafkaFiguresOf(kafka, workers.length > 0)),
     };
   }
 }

@@ -167,7 +167,7 @@ const sizes = new WeakMap<RecordContent, number>();
 function bytesOf(record: RecordContent): number {
   const known = sizes.get(record);
   if (known !== undefined) return known;
-  const { position, skipped, again, members, attempts } = record;
+  const { position, skipped, again, members, attempts, kafka } = record;
   let bytes = 0;
   // `memoryOf` estimates the memory of a position together with the copies that a read makes of it. The cache makes no
   // such copies, so halve the estimate.
@@ -176,6 +176,7 @@ function bytesOf(record: RecordContent): number {
     bytes += BYTES.position + 2 * key.length + Math.ceil(memoryOf(done) / 2);
   for (const { name, node } of members) bytes += BYTES.row + 2 * (name.length + node.length);
   for (const { id } of attempts) bytes += BYTES.row + 2 * id.length;
+  if (kafka) bytes += BYTES.row + 2 * (kafka.group.length + kafka.node.length) + 8 * kafka.partitions.length;
   sizes.set(record, bytes);
   return bytes;
 }

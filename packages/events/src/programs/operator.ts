@@ -97,7 +97,9 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     // Merge all stored progress records of this group or reader, instead of using only the newest. The newest record
     // may come from a reader or leader that had not seen the last rewind or deletion yet.
     const [sum, key] = [await records.sum(kind), recordKey(kind, change.group)];
-    const { begunMs, rewinds = 0, again = new Position() } = sum.get(key) ?? {};
+    const { begunMs, rewinds = 0, again = new Position(), kafka } = sum.get(key) ?? {};
+    if (kafka !== undefined)
+      throw new MeshError("MESH_E_REFUSED", `only Kafka's tools move a group of the Kafka port of ${kafka.node}`);
     const deletedMs = sum.deletedAtMs(key);
     // After the rewind, the group runs some of its failed events again. Discard their dead letters, or a later
     // `--retry` would run those events once more.

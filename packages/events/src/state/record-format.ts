@@ -14,6 +14,23 @@ import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-posit
  */
 const MAX_PARKED_CHARS = 512 * 1024;
 
+/** The names in a `KafkaGroup` have at most this many characters. */
+export const MAX_KAFKA_NAME_CHARS = 150;
+const MAX_KAFKA_PARTITIONS = 1_024;
+
+/** Describes the group of Kafka's clients whose progress a reader's record reports. */
+export interface KafkaGroup {
+  readonly group: string;
+  /** The name of the node at whose port the group reads. */
+  readonly node: string;
+  /** The number of the group's members that subscribe to the topic. */
+  readonly members: number;
+  /** Whether the group is expected to keep up with the topic. */
+  readonly isConstant: boolean;
+  /** The partitions for which the group has committed offsets. The port uses the list to notice lost commits. */
+  readonly partitions: readonly number[];
+}
+
 /** Identifies a worker of a group by its name and the id of its node. */
 export interface WorkerRef {
   readonly name: string;
@@ -56,6 +73,7 @@ export interface RecordContent {
   /** The number of running jobs. */
   readonly running: number;
   readonly attempts: readonly JobAttempts[];
+  readonly kafka?: KafkaGroup | undefined;
 }
 
 /**
@@ -74,6 +92,7 @@ export function recordToJson(content: RecordDraft): object {
     members = [],
     running = 0,
     attempts = [],
+    kafka,
   } = content;
   const parked = [...position.parked].map(([key, { done, behind }]) => [key, positionToText(done), behind] as const);
   const fits = parked.reduce((sum, [key, text]) => sum + key.length + text.length, 0) <= MAX_PARKED_CHARS;
@@ -88,6 +107,7 @@ export function recordToJson(content: RecordDraft): object {
     ...(members.length > 0 && { members: members.map(workerToJson) }),
     ...(running > 0 && { running }),
     ...(attempts.length > 0 && { attempts: attempts.map(({ id, crashes, failures }) => [id, crashes, failures]) }),
+    ...(kafka !== undefined && { kafka }),
   };
 }
 
@@ -139,6 +159,7 @@ export function recordFromJson(
         crashes: countIn(crashes),
         failures: countIn(failures),
       })),
+      ...(more.kafka !== undefined && { kafka: kafkaGroupIn(more.kafka as Fields) }),
     };
   } catch {
     return undefined;
@@ -170,6 +191,18 @@ function parkedPositionIn(
     position.parked.set(stringIn(key), { done, behind: countIn(behind) });
   }
   return position;
+}
+
+function kafkaGroupIn({ group, node, members, isConstant, partitions }: Fields): KafkaGroup {
+  const isList = Array.isArray(partitions) && partitions.length <= MAX_KAFKA_PARTITIONS;
+  const nameIn = (value: unknown) => checked<string>(value, stringIn(value).length <= MAX_KAFKA_NAME_CHARS);
+  return {
+    group: nameIn(group),
+    node: nameIn(node),
+    members: countIn(members),
+    isConstant: isConstant === true,
+    partitions: checked<unknown[]>(partitions, isList).map(countIn),
+  };
 }
 
 type Fields = Readonly<Record<string, unknown>>;

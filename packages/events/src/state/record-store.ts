@@ -140,6 +140,11 @@ export class RecordStore implements CursorStore {
     this.#latestMs = Math.max(this.#latestMs, changedAtMs);
   }
 
+  /** Makes the next write replace the stored progress. Other writes can only add events to it. */
+  rewind(): void {
+    this.#rewinds++;
+  }
+
   /** `copies` overrides the option of that name for this write. */
   async save(done: Position, copies?: number): Promise<void> {
     await this.saveGroup({ position: new GroupPosition(done) }, copies);

@@ -9,6 +9,7 @@
  * | `alone/<hash>` | the keeper that grants a mesh-wide lock | the nodes that hold the lock or wait for it |
  * | `again/fraud` | `mesh topics --retry` | the failed events that have to run again, and those that are discarded |
  * | `reader/billing` | the node that reads | the events that are done |
+ * | `reader/kafka-…` | a node with a Kafka port | the events that a group has committed there (`kafka-progress.ts`) |
  * | `reader/billing/7`, `group/fraud/7` | the writer of the whole record | an incremental update (`record-chain.ts`) |
  *
  * An event without a body deletes the group or reader. Events that a program appends to `mesh.groups.sales` are

@@ -109,6 +109,17 @@ export interface GroupFigures {
   readonly isLate?: boolean;
   /** The number of events that the keeper deleted before the group or named reader had processed them. */
   readonly lost?: number;
+  /** Set if the reader is a group of Kafka's clients. `name` is then a digest, and `members` counts its consumers. */
+  readonly kafka?: {
+    /** The name that the consumers use. A long name is truncated. */
+    readonly group: string;
+    /** The name of the node at whose Kafka port the group reads. */
+    readonly node: string;
+    /** Whether the group is expected to keep up, as in `TopicReaderFigures`. */
+    readonly isConstant: boolean;
+    /** False if that node does not run, or runs without its Kafka port. */
+    readonly isServed: boolean;
+  };
 }
 
 /** A keeper with which a node's last exchange of events has failed. */

@@ -1,4 +1,5 @@
 /** Computes the statistics that the console shows for this node's replica of a topic. */
+import { createHash } from "node:crypto";
 import type { Log } from "@meshwork/log";
 import {
   type GroupFigures,
@@ -21,6 +22,8 @@ const MAX_CLIENTS = 20;
 const MAX_FORKS = 10;
 /** A reader whose lag exceeds this fraction of the keeper's retention limit may soon lose events. */
 const LATE_SHARE = 0.8;
+/** A Kafka group can commit without members, as Flink does. It counts as connected for this long after a commit. */
+const KAFKA_PRESENT_MS = 60_000;
 /** A keeper that runs without the archive that it had reports these figures, so that its archive counts as failing. */
 const NO_ARCHIVE = { url: "none", objects: 0, bytes: 0, waiting: 0, damagedObjects: 0 };
 
@@ -54,6 +57,8 @@ export async function figuresOf(
     const mayLose = reader.behind > 0 && reader.awayMs === undefined;
     return { ...reader, isLate: mayLose && isLate(log, { file, timeMs }, limits ?? {}, clock) };
   });
+  readers.push(...groups.flatMap(asKafkaReader));
+  const ownGroups = groups.filter(({ kafka }) => kafka === undefined);
   const eventsPerMinute = activity?.eventsPerMinute;
   const figures: TopicFigures = {
     topic: nameOf(key),
@@ -70,14 +75,40 @@ export async function figuresOf(
     ...(eventsPerMinute !== undefined && { eventsPerMinute }),
     ...(waitingSinceMs !== undefined && { waitingMs: Math.max(0, clock.wallMs() - waitingSinceMs) }),
     forks: forks.slice(0, MAX_FORKS),
-    readers: readers.sort((one, other) => other.behind - one.behind).slice(0, MAX_READERS),
+    readers: mostImportantReaders(readers),
     ...(clients.length > 0 && { clients: clients.slice(0, MAX_CLIENTS) }),
-    ...(groups.length > 0 && { groups: mostImportantGroups(groups) }),
+    ...(ownGroups.length > 0 && { groups: mostImportantGroups(ownGroups) }),
     ...(mqtt !== undefined && { mqtt }),
     ...archiveFiguresOf({ archive, archiveFailure }),
     ...(scrub && { scrub }),
   };
   return { ...figures, isTroubled: isTopicTroubled(figures) };
+}
+
+/** A Kafka group is shown like a client that reads through its node, so that the alerts on readers cover it. */
+function asKafkaReader({ name, kafka, waiting, members, idleMs, oldestMs = 0, isLate = false }: GroupFigures) {
+  if (kafka === undefined) return [];
+  const isPresent = members > 0 || (kafka.isServed && idleMs < KAFKA_PRESENT_MS);
+  const reader: TopicReaderFigures = {
+    id: createHash("sha256").update(name).digest("hex"),
+    name: kafka.node,
+    client: `Kafka/${kafka.group}`,
+    behind: waiting,
+    behindMs: oldestMs,
+    awayMs: isPresent ? undefined : idleMs,
+    isConstant: kafka.isConstant,
+    isLate,
+  };
+  return [reader];
+}
+
+/** Readers that came only once fall ever further behind. They must not displace the readers that the alerts watch. */
+function mostImportantReaders(readers: TopicReaderFigures[]): TopicReaderFigures[] {
+  const byLag = (one: TopicReaderFigures, other: TopicReaderFigures) => other.behind - one.behind;
+  return readers
+    .sort((one, other) => Number(other.isConstant) - Number(one.isConstant) || byLag(one, other))
+    .slice(0, MAX_READERS)
+    .sort(byLag);
 }
 
 export function archiveFiguresOf({

@@ -1,0 +1,88 @@
+/**
+ * Publishes how far a group of this node's Kafka port has read a topic. The progress is stored like the cursor of a
+ * named reader, so every keeper reports its lag, even while the port's node is cut off.
+ *
+ * The record's name is a digest of this node's id and the group's name. Groups of one name at two ports therefore have
+ * separate records. The port owns each `KafkaProgress`, which holds the position that was published last.
+ */
+import { createHash } from "node:crypto";
+import type { Position } from "@meshwork/log";
+import { groupsTopicOf, isOperationName } from "@meshwork/protocol";
+import type { EventsHost } from "../host.js";
+import { GroupPosition } from "../state/group-position.js";
+import { type KafkaGroup, MAX_KAFKA_NAME_CHARS, type WorkerRef } from "../state/record-format.js";
+import type { RecordStore } from "../state/record-store.js";
+import type { GroupRecord } from "../state/records.js";
+import type { ReadQuery } from "../topics/reading/query.js";
+import type { Topic } from "../topics/topic.js";
+import type { Topics } from "../topics/topics.js";
+import { loadReader } from "./reader-store.js";
+
+export type ProgressQuery = Pick<ReadQuery, "from" | "timeoutMs" | "signal" | "share">;
+
+/** Earlier versions show the record's name, so it includes the beginning of the group's name. */
+function recordNameOf(node: string, group: string): string {
+  const stem = group
+    .slice(0, 9)
+    .toLowerCase()
+    .replace(/[^a-z0-9]/g, "-")
+    .slice(0, 9);
+  return `kafka-${stem}-${createHash("sha256").update(`${node} ${group}`).digest("hex").slice(0, 16)}`;
+}
+
+const shown = (name: string): string =>
+  name.slice(0, MAX_KAFKA_NAME_CHARS).replace(/[\p{Cc}\p{Cs}\p{Bidi_C}\u2028\u2029]/gu, "\uFFFD");
+
+export class KafkaProgress {
+  readonly #host: EventsHost;
+  readonly #store: RecordStore;
+  readonly #group: string;
+  #published: Pick<GroupRecord, "done" | "running" | "members" | "kafka"> | undefined;
+
+  private constructor(host: EventsHost, store: RecordStore, group: string, known: GroupRecord | undefined) {
+    this.#host = host;
+    this.#store = store;
+    this.#group = group;
+    this.#published = known;
+  }
+
+  /** Resolves with undefined if the topic's name is so long that the topic can have no readers with a name. */
+  static async load(topics: Topics, topic: Topic, group: string, query: ProgressQuery) {
+    if (!isOperationName(groupsTopicOf(topic.name))) return undefined;
+    const name = recordNameOf(topics.host.self.id, group);
+    const { store, known } = await loadReader(topics, { topic, name, copyMs: undefined }, query);
+    return new KafkaProgress(topics.host, store, group, known);
+  }
+
+  /** The partitions for which the group had commits when its progress was last published. */
+  get partitions(): readonly number[] {
+    return this.#published?.kafka?.partitions ?? [];
+  }
+
+  /**
+   * Replaces the published progress, which may also move back. Writes nothing if nothing has changed. `ahead` counts
+   * the committed events that `done` lacks. It is stored as `running`, which an incremental update can change.
+   */
+  async publish(done: Position, ahead: number, about: Omit<KafkaGroup, "group">): Promise<void> {
+    const { node, members: count, isConstant, partitions } = about;
+    const kafka = { group: shown(this.#group), node: shown(node), members: count, isConstant, partitions };
+    const [before, members] = [this.#published, [this.#port]];
+    const isForward = before === undefined || done.contains(before.done);
+    const isSame = JSON.stringify([before?.kafka, before?.members]) === JSON.stringify([kafka, members]);
+    if (isSame && isForward && before!.running === ahead && before!.done.contains(done)) return;
+    if (!isForward) this.#store.rewind();
+    await this.#store.saveGroup({ position: new GroupPosition(done), running: ahead, members, kafka });
+    this.#published = { done, running: ahead, members, kafka };
+  }
+
+  /** The record names the port as its only worker, from which keepers can tell whether the port still runs. */
+  get #port(): WorkerRef {
+    const { self, members } = this.#host;
+    return { name: `${members.byId(self.id)?.record.generation ?? 0}-kafka`, node: self.id, graceMs: 0 };
+  }
+
+  async remove(): Promise<void> {
+    if (this.#published !== undefined) await this.#store.remove();
+    this.#published = undefined;
+  }
+}
