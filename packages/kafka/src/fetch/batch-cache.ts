@@ -1,0 +1,175 @@
+/**
+ * Keeps recently read batches of the logs in memory, so that the partitions of a topic and the next fetches need not
+ * read them again. Only batches are cached, never their absence, and a reader must check that a batch is not deleted.
+ *
+ * `Readers` owns two caches, one for the disk and one for archives. A cache drops its least recently used chunks when
+ * it exceeds `maxBytes`, and `sweep` drops the chunks that nobody uses.
+ */
+import { type Batch, type EventId, endOfEventAt, HEAD_BYTES } from "@meshwork/log";
+
+/** Batches are dropped in chunks of about this size. */
+const CHUNK_BYTES = 512 * 1024;
+/** A decoded batch takes about this much memory besides its bytes. */
+const BATCH_OBJECT_BYTES = 700;
+
+export interface CachedBatch {
+  readonly batch: Batch;
+  /** Where the length of each event lies in the batch. `startOfEvent` fills this list when it is first needed. */
+  starts: Int32Array | undefined;
+}
+
+/** The batches of one author in one chunk, in ascending order. */
+interface Segment {
+  readonly chunk: Chunk;
+  readonly batches: CachedBatch[];
+  readonly first: number;
+  last: number;
+}
+
+interface Chunk {
+  readonly topic: CachedTopic;
+  /** The authors that have segments in this chunk. */
+  readonly authors: Set<string>;
+  bytes: number;
+  /** Whether the chunk was used since the last sweep. */
+  isUsed: boolean;
+}
+
+const authorOf = ({ writer, incarnation }: Omit<EventId, "n">): string => incarnation + writer;
+
+/** Returns the offset in the batch at which the length of the event `n` lies. */
+export function startOfEvent(cached: CachedBatch, n: number): number {
+  const { bytes, first, last } = cached.batch;
+  if (n === first) return HEAD_BYTES;
+  if (cached.starts === undefined) {
+    cached.starts = new Int32Array(last - first + 1);
+    for (let index = 0, at = HEAD_BYTES; at < bytes.length; at = endOfEventAt(bytes, at)) cached.starts[index++] = at;
+  }
+  return cached.starts[n - first]!;
+}
+
+export class BatchCache {
+  readonly maxBytes: number;
+  bytes = 0;
+  /** The least recently used chunk comes first. */
+  readonly #chunks = new Set<Chunk>();
+  #newest: Chunk | undefined;
+
+  constructor(maxBytes: number) {
+    this.maxBytes = maxBytes;
+  }
+
+  use(chunk: Chunk): void {
+    chunk.isUsed = true;
+    if (chunk === this.#newest) return;
+    this.#chunks.delete(chunk);
+    this.#chunks.add(chunk);
+    this.#newest = chunk;
+  }
+
+  grow(chunk: Chunk, bytes: number): void {
+    this.use(chunk);
+    chunk.bytes += bytes;
+    this.bytes += bytes;
+    if (this.bytes > this.maxBytes) this.#dropIf((oldest) => this.bytes > this.maxBytes && oldest !== chunk);
+  }
+
+  /** Drops the chunks that nobody has used since the last call. */
+  sweep(): void {
+    this.#dropIf(({ isUsed }) => !isUsed);
+    for (const chunk of this.#chunks) chunk.isUsed = false;
+  }
+
+  dropTopic(topic: CachedTopic): void {
+    this.#dropIf((chunk) => chunk.topic === topic);
+  }
+
+  #dropIf(shouldDrop: (chunk: Chunk) => boolean): void {
+    for (const chunk of this.#chunks) {
+      if (!shouldDrop(chunk)) continue;
+      this.#chunks.delete(chunk);
+      if (chunk === this.#newest) this.#newest = undefined;
+      this.bytes -= chunk.bytes;
+      chunk.topic.forget(chunk);
+    }
+  }
+}
+
+/** The part of a cache that belongs to one topic. */
+export class CachedTopic {
+  readonly cache: BatchCache;
+  readonly #segments = new Map<string, Segment[]>();
+  /** The chunk that takes further batches, and the memory in which its last batch lies. */
+  #open: Chunk | undefined;
+  #memory: ArrayBufferLike | undefined;
+
+  constructor(cache: BatchCache) {
+    this.cache = cache;
+  }
+
+  find(id: EventId): CachedBatch | undefined {
+    return this.#findIn(this.#segments.get(authorOf(id)), id.n);
+  }
+
+  #findIn(segments: readonly Segment[] = [], n: number): CachedBatch | undefined {
+    for (let index = segments.length - 1; index >= 0; index--) {
+      const { first, last, batches, chunk } = segments[index]!;
+      if (n < first || n > last) continue;
+      let low = 0;
+      for (let high = batches.length - 1; low < high; ) {
+        const middle = (low + high) >>> 1;
+        if (batches[middle]!.batch.last < n) low = middle + 1;
+        else high = middle;
+      }
+      if (batches[low]!.batch.first > n) continue;
+      this.cache.use(chunk);
+      return batches[low];
+    }
+    return undefined;
+  }
+
+  /** Adds the batches that the cache lacks, and returns the memory that they take. */
+  add(batches: readonly Batch[]): number {
+    if (this.#open === undefined || this.#open.bytes >= CHUNK_BYTES) {
+      this.#open = { topic: this, authors: new Set(), bytes: 0, isUsed: true };
+      this.#memory = undefined;
+    }
+    const chunk = this.#open;
+    let bytes = 0;
+    let segments: Segment[] = [];
+    let previous: Batch | undefined;
+    for (const batch of batches) {
+      if (batch.incarnation !== previous?.incarnation || batch.writer !== previous.writer) {
+        const author = authorOf(batch);
+        segments = this.#segments.get(author) ?? [];
+        if (segments.length === 0) this.#segments.set(author, segments);
+        chunk.authors.add(author);
+      }
+      previous = batch;
+      const { first, last } = batch;
+      if (this.#findIn(segments, first) !== undefined && this.#findIn(segments, last) !== undefined) continue;
+      const newest = segments.at(-1);
+      const cached: CachedBatch = { batch, starts: undefined };
+      if (newest?.chunk === chunk && newest.last < first) {
+        newest.batches.push(cached);
+        newest.last = last;
+      } else segments.push({ chunk, batches: [cached], first, last });
+      // A batch keeps all the memory alive that it shares with the batches of the same read.
+      const { buffer } = batch.bytes;
+      bytes += (buffer === this.#memory ? 0 : buffer.byteLength) + BATCH_OBJECT_BYTES + 4 * (last - first);
+      this.#memory = buffer;
+    }
+    this.cache.grow(chunk, bytes);
+    return bytes;
+  }
+
+  /** The cache calls this when it has dropped the chunk. */
+  forget(chunk: Chunk): void {
+    if (chunk === this.#open) this.#open = this.#memory = undefined;
+    for (const author of chunk.authors) {
+      const left = this.#segments.get(author)?.filter((segment) => segment.chunk !== chunk) ?? [];
+      if (left.length > 0) this.#segments.set(author, left);
+      else this.#segments.delete(author);
+    }
+  }
+}

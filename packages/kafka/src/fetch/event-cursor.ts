@@ -1,0 +1,186 @@
+/**
+ * Walks through the events of one partition in the order of their offsets. The ledger names the events, and
+ * `TopicBatches` supplies their content.
+ *
+ * 1. The cursor passes an offset without an event only if that event is gone. It stops at a lost event.
+ * 2. The cursor asks the log about each batch before it uses the batch, so the cache cannot revive a deleted event.
+ *
+ * `next` works without waiting, and allocates nothing for an event. When it cannot go on, `stop` says why.
+ */
+import type { Share } from "@meshwork/base";
+import { type Batch, type EventId, endOfEventAt, LENGTH_BYTES } from "@meshwork/log";
+import { isThenable } from "@meshwork/protocol";
+import type { Author, Ledger, Runs } from "../ledger/ledger.js";
+import { StoredEvent } from "../records/stored-event.js";
+import { ErrorCode, Refusal } from "../wire/error-codes.js";
+import { type CachedBatch, startOfEvent } from "./batch-cache.js";
+import type { Source, TopicBatches } from "./topic-batches.js";
+
+/** The cursor offers the processor to other users after this many events or runs. */
+const STEPS_PER_TURN = 4_096;
+/** When the cursor meets a deleted event, it asks about this many further events of the same author. */
+const LOOK_AHEAD_EVENTS = 65_536;
+const NO_RUNS: Runs = { authors: [], firsts: [], counts: [], offsets: [], end: -1 };
+
+/**
+ * - `end`: The cursor has reached the end that the caller has given.
+ * - `lost`: The next event is lost, and may be repaired.
+ * - `turn`, `ledger`, `disk`, `archive`: The cursor goes on after `resume`, which waits for that resource.
+ */
+export type Stop = "end" | "lost" | "turn" | "ledger" | Source;
+
+export interface PartitionSource {
+  readonly ledger: Ledger;
+  readonly batches: TopicBatches;
+  readonly partition: number;
+}
+
+export class EventCursor {
+  /** The offset of `event` after a successful `next`. Add 1 to move on. */
+  offset: number;
+  stop: Stop = "end";
+  /** Whether the cursor has passed an event that is gone. */
+  hasPassedGone = false;
+  /** The number of `event`, and the batch that holds it. */
+  n = 0;
+  batch!: Batch;
+  /** The cursor is stopped at this many lost events. */
+  lostCount = 0;
+  readonly #source: PartitionSource;
+  #runs = NO_RUNS;
+  #run = 0;
+  #author: Author | undefined;
+  #cached: CachedBatch | undefined;
+  /** For each author, the events that were found gone since the last wait. */
+  #gone: Map<Author, { readonly first: number; readonly last: number }> | undefined;
+  #stepsLeft = STEPS_PER_TURN;
+  #waiting: Promise<unknown> | undefined;
+  #wanted: EventId | undefined;
+  /** How often in a row a load has not found its event. */
+  #misses = 0;
+
+  constructor(source: PartitionSource, offset: number) {
+    this.#source = source;
+    this.offset = offset;
+  }
+
+  /** Moves to the first event from `offset` on, and reads it into `event`. Returns false if it stops before that. */
+  next(end: number): boolean {
+    while (this.offset < end) {
+      if (this.#stepsLeft-- <= 0) return this.stopFor("turn");
+      const runs = this.#runs;
+      if (this.offset >= runs.end) {
+        if (!this.#nextRuns()) return false;
+        continue;
+      }
+      let run = this.#run;
+      while (run < runs.offsets.length && this.offset >= runs.offsets[run]! + runs.counts[run]!) run++;
+      this.#run = run;
+      const begin = run < runs.offsets.length ? runs.offsets[run]! : runs.end;
+      if (this.offset < begin) {
+        this.#passGone(Math.min(begin, end) - this.offset);
+        continue;
+      }
+      const author = runs.authors[run]!;
+      const n = runs.firsts[run]! + this.offset - begin;
+      if (author !== this.#author || n > this.batch.last || n < this.batch.first) {
+        const found = this.#enter(author, n, Math.min(begin + runs.counts[run]!, end) - this.offset);
+        if (found === undefined) continue;
+        if (!found) return false;
+      }
+      this.n = n;
+      readEvent(this.#cached!, n);
+      return true;
+    }
+    return this.stopFor("end");
+  }
+
+  #nextRuns(): boolean {
+    const { ledger, partition } = this.#source;
+    const take = (runs: Runs) => {
+      if (runs.end <= this.offset) throw new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "its offsets have changed");
+      this.#runs = runs;
+      this.#run = 0;
+    };
+    const runs = ledger.runsFrom(partition, this.offset);
+    if (isThenable(runs)) return this.#waitFor(Promise.resolve(runs).then(take));
+    take(runs);
+    return true;
+  }
+
+  #waitFor(work: Promise<unknown>): false {
+    this.#waiting = work;
+    // The caller may answer its request without calling `resume`.
+    work.catch(() => {});
+    return this.stopFor("ledger");
+  }
+
+  /** Finds the batch with the first of `count` events. Returns undefined if it has passed events that are gone. */
+  #enter(author: Author, n: number, count: number): boolean | undefined {
+    const { stored } = this.#source.batches;
+    if (stored === undefined) return this.#waitFor(this.#source.batches.open());
+    const { writer, incarnation } = author;
+    let gone = this.#gone?.get(author);
+    if (gone === undefined || n < gone.first || n > gone.last) {
+      const { state, last } = stored.stateOf(writer, incarnation, n, n + count - 1);
+      if (state === "lost") this.lostCount = last - n + 1;
+      if (state !== "gone") {
+        const cached = this.batchOf({ writer, incarnation, n }, state);
+        if (cached === undefined) return false;
+        this.#cached = cached;
+        this.#author = author;
+        this.batch = cached.batch;
+        return true;
+      }
+      const isOpen = last === n + count - 1;
+      gone = { first: n, last: isOpen ? stored.stateOf(writer, incarnation, n, last + LOOK_AHEAD_EVENTS).last : last };
+      this.#gone ??= new Map();
+      this.#gone.set(author, gone);
+    }
+    this.#passGone(Math.min(count, gone.last - n + 1));
+    return undefined;
+  }
+
+  #passGone(count: number): void {
+    this.offset += count;
+    this.hasPassedGone = true;
+  }
+
+  /** Returns the batch with an event that is not gone. If the batch is not at hand, the cursor stops. */
+  batchOf(id: EventId, state: "held" | "archived" | "lost"): CachedBatch | undefined {
+    if (state === "lost") return void this.stopFor("lost");
+    const cached = this.#source.batches.find(id);
+    if (cached !== undefined) return cached;
+    this.#wanted = id;
+    return void this.stopFor(state === "held" ? "disk" : "archive");
+  }
+
+  /** Call this before any wait, because the log may delete events meanwhile. */
+  stopFor(stop: Stop): false {
+    this.stop = stop;
+    this.#author = this.#cached = this.#gone = undefined;
+    return false;
+  }
+
+  /** Waits for what has stopped the cursor. Rejects if the disk or the archive fails. */
+  async resume(share: Share): Promise<void> {
+    const { stop } = this;
+    if (stop === "ledger") await this.#waiting;
+    else if (stop === "disk" || stop === "archive") {
+      // A load that finds damage changes the event's state. A load can also miss an event that a compaction has moved.
+      this.#misses = (await this.#source.batches.load(stop, this.#wanted!, share)) ? 0 : this.#misses + 1;
+      if (this.#misses > 2)
+        throw new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, `the ${stop} does not return an event that it should have`);
+    }
+    await share.step();
+    if (stop === "turn") this.#stepsLeft = STEPS_PER_TURN;
+  }
+}
+
+/** The event at which a cursor has arrived last. All cursors share it, so it is valid only until the next wait. */
+export const event: StoredEvent = new StoredEvent();
+
+export function readEvent(cached: CachedBatch, n: number): void {
+  const at = startOfEvent(cached, n);
+  event.read(cached.batch, at + LENGTH_BYTES, endOfEventAt(cached.batch.bytes, at));
+}

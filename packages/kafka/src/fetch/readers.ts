@@ -1,0 +1,140 @@
+/**
+ * Holds what the fetches of a topic share: its cached batches, and the scans for outdated values.
+ *
+ * `Fetching` owns `Readers`, which has one `TopicReader` for each ledger that consumers use. A reader ends when its
+ * ledger closes, or when nobody has used it for `IDLE_SWEEPS` sweeps.
+ */
+import { allSettled, MeshError } from "@meshwork/base";
+import { every } from "@meshwork/events";
+import type { BrokerHost } from "../call.js";
+import type { Ledger } from "../ledger/ledger.js";
+import type { ServedTopic } from "../topics/served-topic.js";
+import { BatchCache } from "./batch-cache.js";
+import { OutdatedValues, type ScanContext } from "./outdated-values.js";
+import { type BatchStores, TopicBatches } from "./topic-batches.js";
+
+const SWEEP_MS = 30_000;
+const IDLE_SWEEPS = 30;
+/** This holds the next loads of 16 consumers that read at different places. */
+const MAX_DISK_CACHE_BYTES = 32 * 2 ** 20;
+
+export class TopicReader {
+  readonly ledger: Ledger;
+  readonly batches: TopicBatches;
+  /** Each request that waits for the ledger adds a function, and removes it afterwards. */
+  readonly waiters: Set<() => void> = new Set();
+  /** New batches are cached while this is true, because a consumer has lately reached the end of a partition. */
+  isFollowed = false;
+  idleSweeps = 0;
+  readonly #context: ScanContext;
+  readonly #scans = new Map<number, OutdatedValues>();
+  readonly #stopListening: () => void;
+  /** The value of `generation` from which the scans stem. */
+  #scanned = "";
+  #closed: MeshError | undefined;
+
+  constructor({ topic, ledger }: ServedTopic, stores: BatchStores, context: ScanContext, onClosed: () => void) {
+    this.ledger = ledger;
+    this.batches = new TopicBatches(topic, stores);
+    this.#context = context;
+    this.#stopListening = ledger.onChange((batches) => {
+      if (ledger.isClosed) onClosed();
+      else if (batches.length > 0 && (this.isFollowed || this.waiters.size > 0)) this.batches.add(batches);
+      for (const wake of this.waiters) wake();
+    });
+  }
+
+  /** This string changes when an offset may have got or lost its event, other than by retention or compaction. */
+  get generation(): string {
+    const { lossCount = 0, losses = [] } = this.batches.stored ?? {};
+    return `${this.ledger.base} ${lossCount} ${losses.reduce((sum, { events }) => sum + events.count, 0)}`;
+  }
+
+  /** Returns a scan that has, or can get, the results from this offset on. */
+  outdatedValues(partition: number, offset: number): OutdatedValues {
+    if (this.#closed !== undefined) throw this.#closed;
+    const { generation, ledger, batches } = this;
+    if (generation !== this.#scanned) this.#closeScans();
+    this.#scanned = generation;
+    let scan = this.#scans.get(partition);
+    if (scan === undefined || scan.isClosed || offset < scan.start) {
+      scan?.close();
+      scan = new OutdatedValues({ ledger, batches, partition }, this.#context);
+      this.#scans.set(partition, scan);
+    }
+    return scan;
+  }
+
+  #closeScans(): void {
+    for (const scan of this.#scans.values()) scan.close();
+    this.#scans.clear();
+  }
+
+  close(): Promise<void> {
+    this.#closed = new MeshError("MESH_E_CLOSED", "the topic has closed");
+    this.#stopListening();
+    this.#closeScans();
+    return this.batches.close(this.#closed);
+  }
+}
+
+export class Readers {
+  readonly #readers = new Map<Ledger, TopicReader>();
+  readonly #stores: BatchStores;
+  readonly #context: ScanContext;
+  readonly #closing = new Set<Promise<void>>();
+  readonly #stopSweeps: () => void;
+
+  constructor({ events: { shares }, clock, random }: BrokerHost) {
+    // The pool for reads follows the machine's memory, and has between 32 and 256 MiB.
+    const { total } = shares.pool("readAhead").limits;
+    const caches = { disk: new BatchCache(Math.min(MAX_DISK_CACHE_BYTES, total / 2)), archive: new BatchCache(total / 2) };
+    this.#stores = { caches, loads: new Map() };
+    this.#context = { memory: { maxBytes: total / 4, bytes: 0 }, share: shares.own, seed: random.next() * 2 ** 32 };
+    this.#stopSweeps = every(clock, SWEEP_MS, () => this.#sweep());
+  }
+
+  of(served: ServedTopic): TopicReader {
+    const { ledger } = served;
+    let reader = this.#readers.get(ledger);
+    if (reader === undefined) {
+      reader = new TopicReader(served, this.#stores, this.#context, () => this.#drop(ledger));
+      this.#readers.set(ledger, reader);
+    }
+    reader.idleSweeps = 0;
+    return reader;
+  }
+
+  #sweep(): void {
+    for (const cache of Object.values(this.#stores.caches)) cache.sweep();
+    for (const [ledger, reader] of this.#readers) {
+      reader.isFollowed = false;
+      if (ledger.isClosed || (++reader.idleSweeps > IDLE_SWEEPS && reader.waiters.size === 0)) this.#drop(ledger);
+    }
+  }
+
+  #drop(ledger: Ledger): void {
+    const closing = this.#readers.get(ledger)?.close();
+    if (closing === undefined) return;
+    this.#readers.delete(ledger);
+    this.#closing.add(closing);
+    void closing.then(() => this.#closing.delete(closing));
+  }
+
+  sizes(): Record<string, number> {
+    const { caches, loads } = this.#stores;
+    return {
+      kafkaFetchedTopics: this.#readers.size,
+      kafkaFetchLoads: loads.size,
+      kafkaFetchCacheBytes: caches.disk.bytes,
+      kafkaArchiveCacheBytes: caches.archive.bytes,
+      kafkaCompactedKeyBytes: this.#context.memory.bytes,
+    };
+  }
+
+  async close(): Promise<void> {
+    this.#stopSweeps();
+    for (const ledger of [...this.#readers.keys()]) this.#drop(ledger);
+    await allSettled([...this.#closing]);
+  }
+}
