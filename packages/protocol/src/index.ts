@@ -38,6 +38,7 @@ export * from "./topics/derived-event.js";
 export * from "./topics/event-labels.js";
 export * from "./topics/group-progress.js";
 export * from "./topics/group-work.js";
+export * from "./topics/kafka-names.js";
 export * from "./topics/keys.js";
 export * from "./topics/labelled-event.js";
 export * from "./topics/product-headers.js";

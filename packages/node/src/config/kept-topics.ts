@@ -1,13 +1,13 @@
 /**
  * Checks the option `keep`, which is a list of topic names or an object with limits per topic. An item of the list can
  * also carry a setting. `sales=30d`, `sales=50GB` and `prices=compact` each set a limit, and `sales=writers:till` names
- * a type that may write.
+ * a type that may write. A topic may also have the name that Kafka's clients use, such as `shop.public.Items`.
  */
 
 import { listItems, MeshError, readQuantity } from "@meshwork/base";
 import type { KeepLimits } from "@meshwork/events/types";
 import { describe } from "@meshwork/events/values";
-import { isKeepName, isNodeType } from "@meshwork/protocol";
+import { isKeepName, isNodeType, typedTopicOf } from "@meshwork/protocol";
 import type { NodeOptions } from "../api/types.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 
@@ -32,7 +32,7 @@ export function keptTopics(keep: NonNullable<NodeOptions["keep"]> | string): Rea
   if (typeof keep !== "string" && (typeof keep !== "object" || keep === null))
     throw bad(`${describe(keep)} is no list`);
   const names = typeof keep === "string" ? listItems(keep) : keep;
-  const entries = isList(names) ? fromTexts(names) : Object.entries(names);
+  const entries = isList(names) ? fromTexts(names) : Object.entries(names).map(withMeshName);
   for (const [name, limits] of entries) {
     if (typeof name !== "string" || !isKeepName(name)) throw bad(`${describe(name)} is not a valid topic name`);
     if (typeof limits !== "object" || limits === null)
@@ -109,7 +109,8 @@ function checkTypes(name: string, lists: Readonly<Record<string, unknown>>): voi
 function fromTexts(items: readonly string[]): [name: string, limits: KeepLimits][] {
   const topics = new Map<string, KeepLimits>();
   for (const item of items) {
-    const [name, limit] = typeof item === "string" ? item.split(/=(.*)/s).map((part) => part.trim()) : [item];
+    const [typed, limit] = typeof item === "string" ? item.split(/=(.*)/s).map((part) => part.trim()) : [item];
+    const name = typeof typed === "string" ? typedTopicOf(typed) : typed;
     const known = topics.get(name!);
     const [, field, type] = /^(writers|readers):(.*)$/i.exec(limit ?? "") ?? [];
     if (field === undefined) topics.set(name!, { ...known, ...(limit !== undefined && limitOf(item, limit)) });
@@ -137,5 +138,6 @@ function limitOf(item: string, text: string): KeepLimits {
   );
 }
 
+const withMeshName = ([name, limits]: [string, KeepLimits]) => [typedTopicOf(name), limits] as const;
 const isList = (keep: unknown): keep is readonly string[] => Array.isArray(keep);
 const bad = (why: string) => new MeshError("MESH_E_BAD_OPTION", `keep (or MESH_KEEP): ${why}`);

@@ -117,11 +117,30 @@ export function keptWith(topic: string): string | undefined {
 export const hasRoomForGroup = (topic: string, group: string): boolean =>
   isOperationName(failedTopicOf(topic, group)) && isOperationName(groupsTopicOf(topic));
 
+const LOCAL = "mesh.local.";
+const LOCAL_NAME = /(^|\/)(mesh\.groups\.)?mesh\.local\.[^/]+--[0-9a-f]{8}(\.|$)/;
+
+/**
+ * Whether the topic is a local topic, or a companion of one. Only the node that has created a local topic keeps it. No
+ * other node copies it, not even a keeper of `*`.
+ */
+export const isLocalTopic = (topic: string): boolean => topic.includes(LOCAL) && LOCAL_NAME.test(topic);
+
+/**
+ * Returns a name for a local topic. `id` has eight random hex digits. A long label loses its middle, so that the name
+ * leaves room for the prefix `mesh.groups.`.
+ */
+export function localTopicOf(label: string, id: string): string {
+  const short = label.length > 31 ? `${label.slice(0, 16)}_${label.slice(-14)}` : label;
+  return `${LOCAL}${short.toLowerCase().replace(/[^a-z0-9._-]/g, "_")}--${id}`;
+}
+
 /**
  * Whether a node keeps `topic`. `names` lists the topics and patterns that the node is configured to keep. A companion
  * topic is kept together with the topic to which it belongs.
  */
 export function keepsTopic(names: readonly string[] | undefined, topic: string): boolean {
+  if (isLocalTopic(topic)) return false;
   const owner = keptWith(topic);
   const isNamed = names !== undefined && (names.includes(topic) || names.includes(patternOf(topic)));
   return isNamed || (owner !== undefined && keepsTopic(names, owner));

@@ -15,7 +15,15 @@
  * signatures.
  */
 import { MeshError } from "@meshwork/base";
-import { type Admission, type DirectoryEntry, decodePass, isTopicName, parseKeptName } from "@meshwork/protocol";
+import {
+  type Admission,
+  type DirectoryEntry,
+  decodePass,
+  isKafkaName,
+  isTopicName,
+  meshNameOf,
+  parseKeptName,
+} from "@meshwork/protocol";
 import type { EventsHost, Peer, TopicAccess } from "../../host.js";
 import { meshOf, nameOf, tenantOf } from "../../topic-keys.js";
 import { describe } from "../../values/user-values.js";
@@ -53,7 +61,7 @@ export class TopicRealms {
         `it reaches only the topics of its own mesh, and not those of ${describe(mesh)}`,
       );
     if (name === undefined || (name.tenant !== undefined && !takesPart))
-      throw new MeshError("MESH_E_BAD_OPERATION", `the topic ${describe(topic)}`);
+      throw new MeshError("MESH_E_BAD_OPERATION", `the topic ${describe(topic)}${kafkaHintFor(topic)}`);
     if (takesPart || this.#linkTo(mesh) !== undefined) return `${mesh}/${topic}`;
     const why = `the node neither belongs to the mesh ${describe(mesh)} nor observes it, and has no link with it`;
     throw new MeshError("MESH_E_BAD_OPTION", why);
@@ -159,3 +167,6 @@ export class TopicRealms {
     return this.#access.linksOf(this.#ownMesh)?.links.find((link) => link.name === name);
   }
 }
+
+const kafkaHintFor = (topic: unknown): string =>
+  typeof topic === "string" && isKafkaName(topic) ? ` (Kafka's topic of this name is ${meshNameOf(topic)})` : "";
