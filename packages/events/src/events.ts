@@ -5,9 +5,9 @@
  * The node shuts `Events` down in three steps: `drain`, `endLiveReads` and `close`.
  */
 
-import type { Share, Shares } from "@meshwork/base";
+import type { MeshError, Share, Shares } from "@meshwork/base";
 import type { Appended } from "@meshwork/log";
-import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
+import { TOPIC_OPERATIONS, type TopicFigures, type TopicLimits } from "@meshwork/protocol";
 import type { AppendHooks } from "@meshwork/replicator";
 import type { Completeness, CompleteOptions, Sites } from "./api/site-types.js";
 import type {
@@ -41,11 +41,15 @@ import { RosterClient } from "./sites/roster-client.js";
 import { SiteService } from "./sites/site-service.js";
 import type { Admitted } from "./sites/witness.js";
 import { Tables } from "./tables/tables.js";
+import { nameOf } from "./topic-keys.js";
 import { TopicPeerHandlers } from "./topics/peer-handlers.js";
 import { withShare } from "./topics/peer-share.js";
 import type { Finding, Remains } from "./topics/scrub/findings.js";
 import { Status, type StatusSource } from "./topics/status.js";
+import type { LocalTopics } from "./topics/storage/local-topics.js";
 import type { Removals } from "./topics/storage/removals.js";
+import { topicLimitsOf } from "./topics/storage/retention.js";
+import { ruleDaysOf } from "./topics/storage/rule-days.js";
 import type { Topic } from "./topics/topic.js";
 import { Topics, type TopicsOptions } from "./topics/topics.js";
 
@@ -118,6 +122,34 @@ export class Events {
   /** Loads the record in which this node publishes how far a group of its Kafka port has read a kept topic. */
   kafkaProgress(topic: Topic, group: string, query: ProgressQuery): Promise<KafkaProgress | undefined> {
     return KafkaProgress.load(this.#topics, topic, group, query);
+  }
+
+  /** The topics that this node has created at run time, and that no other node stores. */
+  get localTopics(): Pick<LocalTopics, "all" | "create" | "delete" | "trim" | "copy"> {
+    return this.#topics.local;
+  }
+
+  /** The topics that the option `keep` lists by name. */
+  get namedTopics(): readonly string[] {
+    return this.#topics.kept.named.map(nameOf);
+  }
+
+  /** Resolves with the names of the topics of this node's own mesh that are on its disk. */
+  async storedTopics(): Promise<string[]> {
+    return (await this.#topics.folders.keysIn(this.host.self.mesh)).map(nameOf);
+  }
+
+  /** Says which events this node deletes, by the option `keep` and the rules. An archive counts as part of the node. */
+  retentionOf({ key }: Topic): TopicLimits | undefined {
+    const { kept, rules } = this.#topics;
+    const limits = kept.limitsOf(key);
+    const days = ruleDaysOf(this.host, rules, key, false);
+    return limits && topicLimitsOf(limits.archive ? { days: limits.days } : limits, days);
+  }
+
+  /** Returns the error with which the rules refuse this node's programs the right to append to the topic. */
+  refusalOfAppends({ key }: Topic): MeshError | undefined {
+    return this.#topics.rights.refusalOfPrograms(key);
   }
 
   /** Protects deadlines from a clock that jumps ahead. */

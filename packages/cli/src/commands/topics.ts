@@ -1,7 +1,7 @@
 /** `mesh topics`: lists the topics of a mesh, with the nodes that subscribe to them and those that keep their events. */
 
 import type { MeshNode } from "@meshwork/node";
-import { keepsTopic, SITES_TOPIC } from "@meshwork/protocol";
+import { kafkaNameOf, keepsTopic, SITES_TOPIC, typedTopicOf } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { topicsAt } from "../authority/topic-use.js";
 import { isLeaf } from "../control/leaf-commands.js";
@@ -10,6 +10,7 @@ import { usage } from "../terminal/failure.js";
 import { type Column, table } from "../terminal/table.js";
 import { knownMembers, untilHome } from "./support/known-members.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { localTopicsOf } from "./support/topic-keepers.js";
 import { type CompleteFlags, completeCommandIn, showComplete } from "./topic-complete.js";
 import { type GroupFlags, groupCommandIn, runGroupCommand } from "./topic-group-changes.js";
 import { acceptLoss } from "./topic-losses.js";
@@ -18,6 +19,8 @@ import { addTopicsCheck } from "./topics-check.js";
 
 interface TopicRow {
   readonly topic: string;
+  /** The name that Kafka's clients use, if it differs. */
+  readonly kafkaName?: string;
   readonly keepers: string[];
   readonly subscribers: string[];
 }
@@ -31,6 +34,7 @@ export function addTopics(program: Command, context: CommandContext): void {
     .argument(
       "[topic]",
       "show the progress of this topic's keepers, groups and named readers, and the events that have not reached a keeper",
+      typedTopicOf,
     )
     .option("--failed <group>", "list the events that have failed in this group, with their ids and errors")
     .option("--retry <group>", "run this group's failed events again")
@@ -96,6 +100,8 @@ export function addTopics(program: Command, context: CommandContext): void {
           ];
           // On a leaf, omit the column of subscribers. Subscriptions are announced by gossip, and a leaf does not gossip.
           if (context.node !== undefined && isLeaf(context.node)) columns.pop();
+          if (rows.some(({ kafkaName }) => kafkaName !== undefined))
+            columns.push({ title: "name in Kafka", cell: ({ kafkaName = "" }) => kafkaName });
           context.io.out(table(columns, rows, context.io.columns));
         }
       },
@@ -109,8 +115,8 @@ async function rowsOf(node: MeshNode, mesh: string): Promise<TopicRow[]> {
   const byPattern = members.filter(({ record }) => record.keeps?.includes("*"));
   const { names } = await topicsAt(node, byPattern);
   const rows = new Map<string, TopicRow>();
-  const rowOf = (topic: string) => {
-    const row = rows.get(topic) ?? { topic, keepers: [], subscribers: [] };
+  const rowOf = (topic: string, kafkaName = kafkaNameOf(topic)) => {
+    const row = rows.get(topic) ?? { topic, ...(kafkaName !== topic && { kafkaName }), keepers: [], subscribers: [] };
     rows.set(topic, row);
     return row;
   };
@@ -120,5 +126,6 @@ async function rowsOf(node: MeshNode, mesh: string): Promise<TopicRow[]> {
       if (topic !== SITES_TOPIC) rowOf(topic).keepers.push(name);
     for (const topic of record.topics ?? []) rowOf(topic).subscribers.push(name);
   }
+  for (const { name, label } of localTopicsOf(node, mesh)) rowOf(name, label).keepers.push(node.name);
   return [...rows.values()].sort((one, other) => (one.topic < other.topic ? -1 : 1));
 }

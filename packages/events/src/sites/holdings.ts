@@ -5,7 +5,13 @@
 
 import { allSettled } from "@meshwork/base";
 import { type Position, positionFromText } from "@meshwork/log";
-import { classifyName, encodeTopicStatusRequest, TOPIC_OPERATIONS, type TopicStatus } from "@meshwork/protocol";
+import {
+  classifyName,
+  encodeTopicStatusRequest,
+  isLocalTopic,
+  TOPIC_OPERATIONS,
+  type TopicStatus,
+} from "@meshwork/protocol";
 import { within } from "../timers.js";
 import { meshOf, tenantOf } from "../topic-keys.js";
 import { reclaimedOf } from "../topics/losses/inquiry.js";
@@ -76,8 +82,11 @@ export async function hasOwnLosses({ realms, rights, replicas }: Topics, topic: 
 }
 
 /**
- * Whether the topic is an application topic of this mesh, rather than a tenant's topic, the roster or a topic that
- * stores the state of groups.
+ * Whether the topic is an application topic of this mesh, rather than a tenant's topic, a local topic, the roster or a
+ * topic that stores the state of groups.
  */
 export const isOfPrograms = (mesh: string, key: string): boolean =>
-  meshOf(key) === mesh && tenantOf(key) === undefined && !["progress", "roster"].includes(classifyName(key).kind);
+  meshOf(key) === mesh &&
+  tenantOf(key) === undefined &&
+  !isLocalTopic(key) &&
+  !["progress", "roster"].includes(classifyName(key).kind);

@@ -7,7 +7,7 @@
  * `Topics` owns this class. Its size is limited by the number of members in the node's meshes.
  */
 import { dropOldest } from "@meshwork/base";
-import { type DirectoryChange, type DirectoryEntry, keptWith, patternOf } from "@meshwork/protocol";
+import { type DirectoryChange, type DirectoryEntry, isLocalTopic, keptWith, patternOf } from "@meshwork/protocol";
 import type { Keeper } from "@meshwork/replicator";
 import type { EventsHost } from "../host.js";
 import type { TopicRights } from "./access/rights.js";
@@ -47,6 +47,7 @@ export class Keepers {
    * starts with the leaf's home.
    */
   of(key: string): readonly KnownKeeper[] {
+    if (isLocalTopic(key)) return [];
     const { leaf, members } = this.#host;
     const keepers = this.#trusted(key, new Map([...this.#ofOwner(key), ...this.#listedFor(key)]));
     return leaf === undefined

@@ -1,6 +1,6 @@
 /** The topics that this node keeps, with their limits. */
 import type { LogOptions } from "@meshwork/log";
-import { classifyName, keptWith, patternOf } from "@meshwork/protocol";
+import { classifyName, isLocalTopic, keptWith, patternOf } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/types.js";
 
 const ROSTER_LIMITS: KeepLimits = {
@@ -19,12 +19,19 @@ export class KeptSet {
   readonly #kept: ReadonlyMap<string, KeepLimits>;
 
   readonly #ownerOf: (key: string) => string | undefined;
+  readonly #localLimitsOf: (key: string) => KeepLimits | undefined;
 
   /**
    * `ownerOf` takes a companion topic, and returns the main topic to which it belongs. It also works for the companion
    * topics of MQTT hubs.
    */
-  constructor(mesh: string, kept: ReadonlyMap<string, KeepLimits>, ownerOf: (key: string) => string | undefined) {
+  constructor(
+    mesh: string,
+    kept: ReadonlyMap<string, KeepLimits>,
+    ownerOf: (key: string) => string | undefined,
+    localLimitsOf: (key: string) => KeepLimits | undefined,
+  ) {
+    this.#localLimitsOf = localLimitsOf;
     this.#ownerOf = ownerOf;
     this.#kept = new Map([...kept].map(([name, limits]) => [`${mesh}/${name}`, limits]));
   }
@@ -45,10 +52,11 @@ export class KeptSet {
   }
 
   #listedLimitsOf(key: string): KeepLimits | undefined {
-    const own = this.#kept.get(key);
+    const isLocal = isLocalTopic(key);
+    const own = isLocal ? this.#localLimitsOf(key) : this.#kept.get(key);
     const owner = own === undefined ? keptWith(key) : undefined;
     const ofOwner = owner === undefined ? undefined : this.limitsOf(owner);
-    if (ofOwner === undefined) return own ?? this.#kept.get(patternOf(key));
+    if (ofOwner === undefined) return own ?? (isLocal ? undefined : this.#kept.get(patternOf(key)));
     // A dead-letter topic inherits the limits of its main topic, except for compaction.
     if (classifyName(key).kind !== "progress") return { ...ofOwner, compact: undefined };
     // This companion topic stores the progress of groups. It is compacted, because only the newest record of each group

@@ -20,6 +20,7 @@ import {
   EVENT_LIMITS,
   encodeEvent,
   isLabelled,
+  isLocalTopic,
   labelsForHeaders,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
@@ -112,7 +113,7 @@ export class TopicPeerHandlers {
       // A writer that pushes its own events needs the right to write. A keeper that is shutting down also pushes the
       // events of other writers. The rights of those writers are checked later, for each batch.
       const isOnlyOwn = [...theirs.writers].every((writer) => writer === writerOf(from.id));
-      if (isOnlyOwn || source !== undefined) rights.check(key, from, "writers");
+      if (isOnlyOwn || source !== undefined || isLocalTopic(key)) rights.check(key, from, "writers");
       share.hold("overhead", memoryOf(theirs));
       // If this keeper already has events of the writer, store the writer's pass now. Otherwise the pass is stored with
       // the writer's first event.

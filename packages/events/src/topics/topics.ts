@@ -9,6 +9,7 @@
 
 import { type MeshError, type Share, setNewest } from "@meshwork/base";
 import { IndexCache, isDiskFault } from "@meshwork/log";
+import { isLocalTopic } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/types.js";
 import { hasArchived } from "../archive/state-file.js";
 import type { EventsHost } from "../host.js";
@@ -37,6 +38,7 @@ import { Claims } from "./storage/claims.js";
 import { DiskReserve } from "./storage/disk-reserve.js";
 import { diskOf, lacksInodes, reserveOf, TenantShare } from "./storage/disk-space.js";
 import { handOver } from "./storage/hand-over.js";
+import { LocalTopics } from "./storage/local-topics.js";
 import { Removals, TopicDeleted } from "./storage/removals.js";
 import { Replica, type ReplicaContext } from "./storage/replica.js";
 import { Replicas } from "./storage/replicas.js";
@@ -79,6 +81,7 @@ const CHECK_FILES_EVERY = 6;
 export class Topics {
   readonly host: EventsHost;
   readonly kept: KeptSet;
+  readonly local: LocalTopics;
   readonly realms: TopicRealms;
   readonly rules: TopicRules;
   readonly rights: TopicRights;
@@ -129,7 +132,13 @@ export class Topics {
     { keep, keeperTypes, mqttTopic, fileBytes, archiveEveryMs, scrubEveryMs = 0 }: TopicsOptions,
   ) {
     const rules = new TopicRules(host, mqttTopic);
-    const kept = new KeptSet(host.self.mesh, keep, (key) => rules.ownerOf(key));
+    this.local = new LocalTopics(host, this);
+    const kept = new KeptSet(
+      host.self.mesh,
+      keep,
+      (key) => rules.ownerOf(key),
+      (key) => this.local.limitsOf(key),
+    );
     const family = new FamilyBytes(kept, rules);
     const realms = new TopicRealms(host);
     const rights = new TopicRights({ host, kept, realms, rules, keeperTypes });
@@ -209,6 +218,7 @@ export class Topics {
     this.#linked = linked;
     this.#searches = searches;
     this.removals.addUser(() => readings.endDeleted((key) => this.removals.refusalOf(key)));
+    this.removals.addUser(() => this.local.forgetDeleted());
     rules.onChange(() => this.#applyRules());
     this.#stopTicking = every(host.clock, TICK_MS, () => this.#tick());
   }
@@ -256,6 +266,8 @@ export class Topics {
     // archive, so that the node warns if it runs without that archive.
     for (const key of keys)
       if (this.kept.limitsOf(key)?.archive || hasArchived(this.folders.of(key))) this.#openToPush(key);
+    // Open the local topics too, so that their limits apply even if nobody uses them.
+    for (const key of keys) if (isLocalTopic(key) && this.kept.has(key)) this.#openToPush(key);
     // If this node is a leaf, tell its home which topics are on this node's disk. Otherwise the home might not tell the
     // leaf which nodes keep those topics.
     for (const key of keys) this.host.leaf?.uses(nameOf(key));
@@ -357,7 +369,8 @@ export class Topics {
   }
 
   #tick(): void {
-    if (this.kept.names.length > 0) void this.reserve.watch();
+    if (this.kept.names.length + this.local.size > 0) void this.reserve.watch();
+    this.local.forgetDeleted();
     const checksFiles = ++this.#ticks % CHECK_FILES_EVERY === 0;
     void this.removals.tick();
     for (const replica of this.replicas.opened) this.losses.check(replica);
@@ -382,6 +395,7 @@ export class Topics {
     const { opened } = this.replicas;
     return {
       topicLogs: opened.length,
+      topicLocalNames: this.local.size,
       topicIndexBytes: this.#indexCache.bytes,
       topicArchiveObjects: opened.reduce((sum, { archive }) => sum + (archive?.catalog.chain.objects.length ?? 0), 0),
       topicArchiveHeadBytes: opened.reduce(

@@ -66,8 +66,25 @@ const ROWS = {
   confirmations: { place: "data", path: "topics/**/confirmed", recovery: "cache", skipsSync: true },
   activity: { place: "data", path: "topics/**/activity", recovery: "cache", skipsSync: true },
   "file-ages": { place: "data", path: "topics/**/ages", recovery: "cache", skipsSync: true },
+  "local-copy": {
+    place: "data",
+    path: "topics/**/copied",
+    recovery: "only-here",
+    hasCopy: true,
+    remedy: "delete it and its copy, which makes the node copy the topic's events again",
+  },
+  "kafka-purged": { place: "data", path: "topics/**/purged", recovery: "cache", skipsSync: true },
 
   // Other files about topics.
+  "local-topics": {
+    place: "data",
+    path: "local-topics.json",
+    recovery: "only-here",
+    hasCopy: true,
+    isNumbered: true,
+    remedy: "move it and its copy away, and let Kafka's clients create their topics again",
+  },
+  "kafka-names": { place: "data", path: "kafka/names.json", recovery: "cache" },
   "retention-clock": { place: "data", path: "clock", recovery: "cache" },
   "writer-passes": { place: "data", path: "topics/**/.passes", recovery: "only-here" },
   "realm-owner": {

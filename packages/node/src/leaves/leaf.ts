@@ -13,6 +13,7 @@ import type { Folder } from "@meshwork/log";
 import {
   HomeChoice,
   isKeepName,
+  isLocalTopic,
   LEAF_OPERATIONS,
   LEAF_VISIT,
   LEAF_WELCOME,
@@ -118,7 +119,7 @@ export class Leaf {
   }
 
   uses(topic: string): void {
-    if (isKeepName(topic) && this.#choice.uses(topic)) this.#changed();
+    if (isKeepName(topic) && !isLocalTopic(topic) && this.#choice.uses(topic)) this.#changed();
   }
 
   /**

@@ -1,10 +1,13 @@
 /** Finds the nodes that keep a topic, for commands that append to it or read it. */
 import { inspect } from "node:util";
 import { MeshError, nearestWord } from "@meshwork/base";
+import type { Events, LocalTopic } from "@meshwork/events";
 import type { DirectoryEntry, MeshNode } from "@meshwork/node";
+import { runtimeOf } from "@meshwork/node/parts";
 import {
   encodeEvent,
   encodeTopicAppend,
+  isLocalTopic,
   keepsTopic,
   parseKeptName,
   SITES_TOPIC,
@@ -102,7 +105,15 @@ export async function appendAtKeeper(
  */
 export async function hasKeeper(node: MeshNode, mesh: string, topic: string): Promise<boolean> {
   const isLinked = mesh !== node.mesh && !node.observes.includes(mesh);
+  if (isLocalTopic(topic)) return localTopicsOf(node, mesh).some(({ name }) => name === topic);
   return isLinked || keeps(await knownMembers(node, mesh), topic);
+}
+
+/** Returns the topics that Kafka's clients have created at this node. The directory does not list them. */
+export function localTopicsOf(node: MeshNode, mesh: string): readonly LocalTopic[] {
+  // A command can run inside a node of an earlier version, which has no local topics.
+  const { events }: { readonly events?: Partial<Events> } = "events" in node ? runtimeOf(node) : {};
+  return mesh === node.mesh ? [...(events?.localTopics?.all.values() ?? [])] : [];
 }
 
 /**

@@ -9,7 +9,7 @@
  *    out all other nodes.
  */
 import { MeshError } from "@meshwork/base";
-import { classifyName, type DirectoryEntry, type Rule, type TopicKind } from "@meshwork/protocol";
+import { classifyName, type DirectoryEntry, isLocalTopic, type Rule, type TopicKind } from "@meshwork/protocol";
 import type { EventsHost, Peer } from "../../host.js";
 import { RIGHTS, type Right, typesThatKept, typesThatWrote, typesWith } from "../../rule-rights.js";
 import { meshOf, realmOf } from "../../topic-keys.js";
@@ -51,10 +51,10 @@ export class TopicRights {
     this.#options = options;
   }
 
-  /** Returns the rule that gives the rights for a topic. */
+  /** Returns the rule that gives the rights for a topic. A local topic has none, because only this node uses it. */
   ruleOf(key: string): Rule | undefined {
     const rule = this.#options.rules.of(key);
-    return rule !== undefined && this.#options.realms.isClosed(realmOf(key)) ? rule : undefined;
+    return rule !== undefined && !isLocalTopic(key) && this.#options.realms.isClosed(realmOf(key)) ? rule : undefined;
   }
 
   #awaitsRules(key: string): boolean {
@@ -103,7 +103,8 @@ export class TopicRights {
   }
 
   /** Explains why a member lacks the right. Returns undefined if the member has it. */
-  refusalOf(key: string, { type }: Peer, right: Right): string | undefined {
+  refusalOf(key: string, { id, type }: Peer, right: Right): string | undefined {
+    if (isLocalTopic(key) && id !== this.#options.host.self.id) return `${key} is a local topic of another node`;
     if (this.#awaitsRules(key)) return AWAITS_RULES;
     const types = this.#byOption(key, right);
     if (types !== undefined && !this.#options.realms.isClosed(realmOf(key)))

@@ -1,5 +1,6 @@
 /**
- * Removes the topics that a signed rule has deleted, and refuses their names (docs/topic-logs.md).
+ * Removes the topics that a signed rule has deleted, and refuses their names (docs/topic-logs.md). Also removes the
+ * local topics that their creator has deleted.
  *
  * 1. A name is refused from the moment at which its rule applies, until the rule is cleared and the files are gone.
  * 2. A removal first ends all uses of the topic, then closes its log, and then deletes its files.
@@ -11,8 +12,9 @@
  * `Topics` owns this class and ends it with `close`. Its size is limited by the number of rules and of local topics.
  */
 
-import { MeshError } from "@meshwork/base";
+import { invariant, MeshError } from "@meshwork/base";
 import { deleteEvents, ignoreMissing, type Proof, SmallFile } from "@meshwork/log";
+import { isLocalTopic } from "@meshwork/protocol";
 import { erase } from "../../archive/expiry.js";
 import { rulesMarkerOf } from "../../archive/rules-marker.js";
 import type { EventsHost } from "../../host.js";
@@ -39,7 +41,8 @@ export class TopicDeleted extends MeshError {
   constructor(key: string, deleted: string) {
     const what = key === deleted ? key : `${key} belongs to ${deleted}, which`;
     const name = nameOf(deleted);
-    super("MESH_E_REFUSED", `${what} is deleted by the rule for ${name}; mesh rules ${name} --clear frees the name`);
+    const how = isLocalTopic(deleted) ? "" : ` by the rule for ${name}; mesh rules ${name} --clear frees the name`;
+    super("MESH_E_REFUSED", `${what} is deleted${how}`);
   }
 }
 
@@ -154,6 +157,14 @@ export class Removals {
   apply(): void {
     this.#readRules();
     if (this.#pending.size > 0) this.#begin();
+  }
+
+  /** Removes a local topic, which needs no rule. Resolves after the first attempt, which `tick` repeats if it fails. */
+  async remove(key: string): Promise<void> {
+    invariant(isLocalTopic(key), "only a rule deletes a topic that other nodes may have");
+    this.#pending.add(key);
+    this.#begin();
+    await this.#running;
   }
 
   /**
