@@ -7,9 +7,8 @@
  *
  * `next` works without waiting, and allocates nothing for an event. When it cannot go on, `stop` says why.
  */
-import type { Share } from "@meshwork/base";
+import { isThenable, type Share } from "@meshwork/base";
 import { type Batch, type EventId, endOfEventAt, LENGTH_BYTES } from "@meshwork/log";
-import { isThenable } from "@meshwork/protocol";
 import type { Author, Ledger, Runs } from "../ledger/ledger.js";
 import { StoredEvent } from "../records/stored-event.js";
 import { ErrorCode, Refusal } from "../wire/error-codes.js";
@@ -172,7 +171,7 @@ export class EventCursor {
       if (this.#misses > 2)
         throw new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, `the ${stop} does not return an event that it should have`);
     }
-    await share.step();
+    await share.turn();
     if (stop === "turn") this.#stepsLeft = STEPS_PER_TURN;
   }
 }

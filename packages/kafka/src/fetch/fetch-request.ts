@@ -68,6 +68,8 @@ export class FetchRequest implements Round {
   }
 
   reserve(): boolean {
+    // A user that exceeds its share loses connections, so its answers get small well before that.
+    if (this.bytes > 0 && this.call.share.isTight("memory")) return false;
     return this.#memory.tryResize(this.#heldBytes + BATCH_BYTES);
   }
 
@@ -107,7 +109,7 @@ export class FetchRequest implements Round {
     this.#memory.resize(this.#heldBytes + PARTITION_BYTES * partitions.length);
     const opened: PartitionFetch[] = [];
     for (const asked of partitions) {
-      if (this.#partitions.length % 256 === 255) await this.call.share.step();
+      if (this.#partitions.length % 256 === 255) await this.call.share.turn();
       const holes = last?.holes.size ? last.holes.get(nameOf(name, asked.partition)) : undefined;
       const isKnown = holes?.from === asked.fetchOffset && holes.generation === topic.reader.generation;
       const partition = new PartitionFetch(topic, asked, this, isKnown ? holes.end : undefined);
@@ -128,7 +130,7 @@ export class FetchRequest implements Round {
       for (const partition of this.#partitions) {
         const filling = partition.fill();
         if (filling !== undefined) await filling;
-        if (filling !== undefined || ++filled % 256 === 0) await call.share.step();
+        if (filling !== undefined || ++filled % 256 === 0) await call.share.turn();
         found.add(partition.progress);
       }
       this.#memory.set(this.#heldBytes);
@@ -136,7 +138,8 @@ export class FetchRequest implements Round {
       const isBusy = found.has("more") || found.has("loading");
       const untilMs = isBusy && this.bytes === 0 ? this.patientUntilMs : this.#untilMs;
       if (nowMs >= untilMs) return true;
-      if (hasFailed || found.has("failed") || found.has("full") || call.signal.aborted || found.size === 0) return false;
+      if (hasFailed || found.has("failed") || found.has("full") || call.signal.aborted || found.size === 0)
+        return false;
       if (this.bytes >= this.#request.minBytes && (this.bytes > 0 || !isBusy)) return this.bytes === 0;
       if (found.has("more")) continue;
       await this.#alarm.sleepUntil(found.has("blocked") ? Math.min(untilMs, nowMs + RETRY_MS) : untilMs);
@@ -159,7 +162,11 @@ export class FetchRequest implements Round {
     const holes: Map<string, { from: number; end: number; generation: string }> = new Map();
     for (const { topic, asked, holesEnd: end } of this.#partitions)
       if (end !== undefined)
-        holes.set(nameOf(topic.name, asked.partition), { from: asked.fetchOffset, end, generation: topic.reader.generation });
+        holes.set(nameOf(topic.name, asked.partition), {
+          from: asked.fetchOffset,
+          end,
+          generation: topic.reader.generation,
+        });
     if (starved === undefined && holes.size === 0) return undefined;
     return { starved: starved && nameOf(starved.topic.name, starved.asked.partition), holes };
   }

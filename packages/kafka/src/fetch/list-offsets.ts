@@ -4,7 +4,15 @@ import type { Call } from "../call.js";
 import { ErrorCode, Refusal } from "../wire/error-codes.js";
 import type { RequestOf, ResponseOf } from "../wire/messages.js";
 import { event } from "./event-cursor.js";
-import { Alarm, checkPartition, codeOfFailure, type FetchContext, lostEvents, openTopic, PATIENCE_MS } from "./partitions.js";
+import {
+  Alarm,
+  checkPartition,
+  codeOfFailure,
+  type FetchContext,
+  lostEvents,
+  openTopic,
+  PATIENCE_MS,
+} from "./partitions.js";
 import { type OpenTopic, RecordCursor } from "./record-cursor.js";
 
 /** These two times stand for the ends of a partition. Other negative times belong to later versions of the request. */
@@ -18,7 +26,8 @@ interface Found {
 }
 
 const NOT_FOUND: Found = { offset: -1, timestamp: -1 };
-const notYet = (why: string): Refusal => new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, `${why}; the client has to ask again`);
+const notYet = (why: string): Refusal =>
+  new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, `${why}; the client has to ask again`);
 
 export class OffsetQuery {
   readonly #context: FetchContext;
@@ -41,7 +50,11 @@ export class OffsetQuery {
           const found = await this.#find(open, partitionIndex, timestamp);
           const { ledger } = open;
           const isEnd = found.offset === ledger.endOf(partitionIndex);
-          const leaderEpoch = isEnd ? ledger.epoch : found.offset < 0 ? -1 : ledger.epochAt(partitionIndex, found.offset).epoch;
+          const leaderEpoch = isEnd
+            ? ledger.epoch
+            : found.offset < 0
+              ? -1
+              : ledger.epochAt(partitionIndex, found.offset).epoch;
           return { ...found, leaderEpoch };
         });
         partitions.push({ partitionIndex, ...NOT_FOUND, ...answer });
@@ -76,7 +89,7 @@ export class OffsetQuery {
     work: (topic: OpenTopic) => Promise<T>,
   ): Promise<T | { errorCode: ErrorCode }> {
     const call = this.#call;
-    await call.share.step();
+    await call.share.turn();
     if (typeof topic === "number") return { errorCode: topic };
     const errorCode = checkPartition(topic, partition, epoch, call);
     if (errorCode !== ErrorCode.NONE) return { errorCode };
@@ -90,7 +103,8 @@ export class OffsetQuery {
   }
 
   async #find(topic: OpenTopic, partition: number, timestamp: number): Promise<Found> {
-    if (timestamp < EARLIEST) throw new Refusal(ErrorCode.UNSUPPORTED_VERSION, `the time ${timestamp} has no meaning here`);
+    if (timestamp < EARLIEST)
+      throw new Refusal(ErrorCode.UNSUPPORTED_VERSION, `the time ${timestamp} has no meaning here`);
     if (timestamp === EARLIEST) return { offset: topic.ledger.startOf(partition), timestamp: -1 };
     await this.#untilCurrent(topic);
     if (timestamp === LATEST) return { offset: topic.ledger.endOf(partition), timestamp: -1 };

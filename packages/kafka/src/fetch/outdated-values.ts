@@ -117,14 +117,12 @@ export class OutdatedValues {
     if (keyAt < 0 || event.isPart || event.partCount > 0) return;
     if (changedAtMs <= this.#lostUntilMs) this.undecidedEnd = offset + 1;
     // Tables ignore such a change, because no later change could replace it.
-    if (changedAtMs > MAX_TIME_MS) return this.#mark(offset);
+    const isIgnored = changedAtMs > MAX_TIME_MS;
     const newest = this.#newest;
     const slot = newest.slotOf(event);
-    if (!newest.has(slot)) {
-      if (changedAtMs <= newest.forgottenMs) return this.#doubt();
-      newest.add(slot);
-    }
-    if (!newest.offer(slot, changedAtMs, batch, n)) this.#mark(offset);
+    if (!newest.has(slot) && !isIgnored && changedAtMs > newest.forgottenMs) newest.add(slot);
+    if (!newest.has(slot) && !isIgnored) this.#doubt();
+    else if (isIgnored || !newest.offer(slot, changedAtMs, batch, n)) this.#mark(offset);
     if (!newest.isFull) return;
     if (this.#mayDouble(newest)) newest.grow();
     else newest.forgetOlderHalf();

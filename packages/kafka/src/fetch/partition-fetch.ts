@@ -91,7 +91,9 @@ export class PartitionFetch {
     else if (cursor === undefined || this.#failure !== undefined) this.progress = "blocked";
     else if (cursor.events.offset < ledger.endOf(this.asked.partition))
       return this.#read(cursor).then(
-        (progress) => void (this.progress = progress),
+        (progress) => {
+          this.progress = progress;
+        },
         (error) => this.#fail(error),
       );
     else {
@@ -154,7 +156,7 @@ export class PartitionFetch {
       const stop = endedBy === "cursor" ? events.stop : "end";
       if (stop === "lost") return "blocked";
       if (stop === "end") {
-        if (events.offset < end) await call.share.step();
+        if (events.offset < end) await call.share.turn();
         continue;
       }
       if (stop === "disk") {
@@ -166,7 +168,8 @@ export class PartitionFetch {
       const resumed = this.#resume(cursor);
       if (stop === "turn") await resumed;
       // The other partitions do not wait for the archive.
-      else if (stop !== "archive") await within(host.clock, round.patientUntilMs - host.clock.nowMs(), resumed, call.signal);
+      else if (stop !== "archive")
+        await within(host.clock, round.patientUntilMs - host.clock.nowMs(), resumed, call.signal);
       if (this.#failure !== undefined) throw this.#failure;
       if (this.#isLoading) return "loading";
       if (++turns >= TURNS_PER_ROUND || ledger.base !== this.#base) return "more";

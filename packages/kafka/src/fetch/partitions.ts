@@ -19,7 +19,11 @@ export interface FetchContext {
 }
 
 /** Resolves with the topic, or with the code of a refusal that is already in the log. */
-export async function openTopic({ topics, readers }: FetchContext, name: string, call: Call): Promise<OpenTopic | ErrorCode> {
+export async function openTopic(
+  { topics, readers }: FetchContext,
+  name: string,
+  call: Call,
+): Promise<OpenTopic | ErrorCode> {
   try {
     const served = await topics.open(name, call, "read");
     return { ...served, reader: readers.of(served) };
@@ -32,20 +36,24 @@ export async function openTopic({ topics, readers }: FetchContext, name: string,
 /** Checks the partition's index, and the epoch that the client takes for the current one. An epoch of -1 is unchecked. */
 export function checkPartition({ name, ledger }: OpenTopic, partition: number, epoch: number, call: Call): ErrorCode {
   if (partition < 0 || partition >= ledger.partitions) {
-    call.refused(`${name} has no partition ${partition} at this port; its partitions are 0 to ${ledger.partitions - 1}`);
+    call.refused(
+      `${name} has no partition ${partition} at this port; its partitions are 0 to ${ledger.partitions - 1}`,
+    );
     return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   }
   if (epoch === -1 || epoch === ledger.epoch) return ErrorCode.NONE;
   // Every client has an old epoch after a restart of the node, and then asks for the new one.
   if (epoch < ledger.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
-  call.refused(`the client knows a later leader epoch of ${name} than this port, so it has used another port; restart it`);
+  call.refused(
+    `the client knows a later leader epoch of ${name} than this port, so it has used another port; restart it`,
+  );
   return ErrorCode.UNKNOWN_LEADER_EPOCH;
 }
 
 export const lostEvents = ({ topic }: OpenTopic): Refusal =>
   new Refusal(
     ErrorCode.KAFKA_STORAGE_ERROR,
-    `this node has lost events, and consumers wait for them; start a keeper that has them, or see mesh topics ${topic.name} for how to accept the loss`,
+    `this node has lost events, and consumers wait for them; start a keeper that has them, or give them up with mesh topics ${topic.name} --accept-loss`,
   );
 
 /** Logs why a partition cannot be read, and returns the code for the client. */

@@ -88,7 +88,10 @@ export class Readers {
   constructor({ events: { shares }, clock, random }: BrokerHost) {
     // The pool for reads follows the machine's memory, and has between 32 and 256 MiB.
     const { total } = shares.pool("readAhead").limits;
-    const caches = { disk: new BatchCache(Math.min(MAX_DISK_CACHE_BYTES, total / 2)), archive: new BatchCache(total / 2) };
+    const caches = {
+      disk: new BatchCache(Math.min(MAX_DISK_CACHE_BYTES, total / 2)),
+      archive: new BatchCache(total / 2),
+    };
     this.#stores = { caches, loads: new Map() };
     this.#context = { memory: { maxBytes: total / 4, bytes: 0 }, share: shares.own, seed: random.next() * 2 ** 32 };
     this.#stopSweeps = every(clock, SWEEP_MS, () => this.#sweep());

@@ -27,7 +27,12 @@ export interface Encoded {
  * Encodes the next records of one epoch. The batch has at most `roomBytes`, unless `mayExceed` allows one record that
  * is larger. It also covers the holes after its last record, so that a consumer passes them.
  */
-export function encodeBatch(cursor: RecordCursor, { epoch, end }: EpochEnd, roomBytes: number, mayExceed: boolean): Encoded {
+export function encodeBatch(
+  cursor: RecordCursor,
+  { epoch, end }: EpochEnd,
+  roomBytes: number,
+  mayExceed: boolean,
+): Encoded {
   const { events } = cursor;
   if (!cursor.next(end)) return { batch: undefined, endedBy: "cursor" };
   const { offset: baseOffset } = events;

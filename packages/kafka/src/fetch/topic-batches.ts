@@ -53,9 +53,9 @@ export class TopicBatches {
     return this.#cached.disk.find(id) ?? this.#cached.archive.find(id);
   }
 
-  /** Caches batches that the log has just stored. */
+  /** Caches batches that the log has just stored. It copies them, because an append may reuse their memory. */
   add(batches: readonly Batch[]): void {
-    this.#cached.disk.add(batches);
+    this.#cached.disk.add(batches.map((batch) => ({ ...batch, bytes: Buffer.from(batch.bytes) })));
   }
 
   /**
