@@ -106,6 +106,7 @@ export const TABLE: Record<string, readonly Row[] | string> = {
   "inbox-part": [planted("office/inbox/report.part", "names")],
 
   "inbox-file": "the file belongs to the user who has received it, and meshwork never reads it",
+  "kafka-commits": "only a Kafka port reads the files, and packages/kafka/src/groups/groups.test.ts damages them",
   settings: "the operator edits the file, so it has no checksum",
   "service-unit": "only systemd reads the file",
 };

@@ -120,6 +120,8 @@ const TABLE = {
 
   kafkaConnections: { what: "Kafka connections", total: 4_000, ...each(16 * KIB) },
   kafkaRequests: { what: "bytes of large Kafka requests that are arriving or running (further ones wait)", isBytes: true, perUser: 16 * MIB, total: 256 * MIB, partOfMemory: 1 / 32 },
+  kafkaMembers: { what: "memory of the members of Kafka's groups, with their subscriptions and assignments", perUser: 32 * MIB, total: 128 * MIB, ...STORED },
+  kafkaCommits: { what: "memory of the offsets that Kafka's groups have committed", perUser: 16 * MIB, total: 64 * MIB, ...STORED },
 } as const satisfies Record<string, PoolLimits>;
 
 export type PoolName = keyof typeof TABLE;

@@ -30,6 +30,7 @@ const OVERWRITTEN_KINDS: readonly (StoredKind | undefined)[] = [
   "log-missing",
   "log-bound",
   "cursor",
+  "kafka-commits",
 ];
 const SMALL_BYTES = 64 * 1024;
 /** Files up to `MEDIUM_BYTES` are read into memory until they take `MAX_LOADED_BYTES`. Larger files are held open. */

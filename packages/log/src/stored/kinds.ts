@@ -97,6 +97,7 @@ const ROWS = {
   },
   table: { place: "data", path: "tables/**/*.table", recovery: "cache" },
   cursor: { place: "data", path: "readers/*.{0,1}", recovery: "from-mesh" },
+  "kafka-commits": { place: "data", path: "kafka/commits.{0,1}", recovery: "only-here" },
   removals: { place: "data", path: "removals", recovery: "cache" },
   scrub: { place: "data", path: "scrub", recovery: "cache", skipsSync: true },
   findings: { place: "data", path: "findings", recovery: "cache" },

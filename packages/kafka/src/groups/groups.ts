@@ -1,0 +1,245 @@
+/**
+ * The port's area of groups. It checks the rights of each request, and composes the parts: `Coordinator` runs the
+ * members, `Offsets` answers for their commits, `Commits` stores those, and `Publisher` reports the progress to the mesh.
+ *
+ * A group belongs to its topics, which are those of its commits and of its members' subscriptions. A client can see and
+ * use a group only if it may read all of them. A group without topics, such as Connect's, belongs to its members' login.
+ */
+import { every } from "@meshwork/events";
+import { type Area, BROKER_ID, type BrokerHost, type Call, type Handlers } from "../call.js";
+import type { TopicSource } from "../topics/served-topic.js";
+import { ErrorCode } from "../wire/error-codes.js";
+import type { RequestOf, ResponseOf } from "../wire/messages.js";
+import { Commits, type TopicCommits } from "./commits.js";
+import { Coordinator, quoted } from "./coordinator.js";
+import { Offsets, refusedCommit, refusedFetch } from "./offsets.js";
+import { CONSUMER } from "./protocols.js";
+import { Publisher } from "./publisher.js";
+import { Reconciler } from "./reconciler.js";
+import { EXPIRY_DAYS, hasExpired, whileSubscribed } from "./use.js";
+
+const SWEEP_MS = 60_000;
+const KEY_TYPE = { group: 0, transaction: 1 } as const;
+/** Kafka's bits for the operations Read, Delete and Describe, which a client of the port has together or not at all. */
+const ALL_OPERATIONS = (1 << 3) | (1 << 6) | (1 << 8);
+const FORBIDDEN = ErrorCode.GROUP_AUTHORIZATION_FAILED;
+
+function findCoordinator(
+  { keyType, coordinatorKeys }: RequestOf<"FindCoordinator">,
+  call: Call,
+): ResponseOf<"FindCoordinator"> {
+  let answer = { nodeId: BROKER_ID, ...call.advertised, errorCode: 0, errorMessage: null as string | null };
+  if (keyType !== KEY_TYPE.group) {
+    const [errorCode, errorMessage] =
+      keyType === KEY_TYPE.transaction
+        ? [
+            ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+            "meshwork's Kafka port has no transactions. Remove transactional.id, and choose at-least-once delivery; enable.idempotence still works",
+          ]
+        : [
+            ErrorCode.INVALID_REQUEST,
+            "meshwork's Kafka port has only groups of the classic protocol. Set group.protocol=classic",
+          ];
+    call.refused(errorMessage);
+    answer = { nodeId: -1, host: "", port: -1, errorCode, errorMessage };
+  }
+  return call.version < 4 ? answer : { coordinators: coordinatorKeys.map((key) => ({ key, ...answer })) };
+}
+
+/** Answers the items of a request one after the other, and lets other clients work in between. */
+async function inTurns<Item, Answer>(
+  items: readonly Item[],
+  call: Call,
+  answer: (item: Item) => Answer | Promise<Answer>,
+) {
+  const answers: Answer[] = [];
+  for (const item of items) {
+    await call.share.turn();
+    answers.push(await answer(item));
+  }
+  return answers;
+}
+
+export class Groups implements Area {
+  readonly #host: BrokerHost;
+  readonly #topics: TopicSource;
+  readonly #commits: Commits;
+  readonly #coordinator: Coordinator;
+  readonly #publisher: Publisher;
+  readonly #offsets: Offsets;
+  readonly #stops: readonly (() => void)[];
+
+  readonly handlers: Handlers = {
+    FindCoordinator: findCoordinator,
+    JoinGroup: (request, call) =>
+      this.#coordinator.join(request, call, (topics) => this.#allows(request.groupId, call, topics)),
+    SyncGroup: (request, call) =>
+      this.#allows(request.groupId, call) ? this.#coordinator.sync(request, call) : { errorCode: FORBIDDEN },
+    Heartbeat: (request, call) => {
+      if (!this.#allows(request.groupId, call)) return { errorCode: FORBIDDEN };
+      return {
+        errorCode: this.#coordinator.run(request.groupId, (group, nowMs) =>
+          group.heartbeat(request, request.generationId, nowMs),
+        ),
+      };
+    },
+    LeaveGroup: (request, call) => this.#leave(request, call),
+    OffsetCommit: (request, call) =>
+      this.#allows(request.groupId, call) ? this.#offsets.commit(request, call) : refusedCommit(request, FORBIDDEN),
+    OffsetFetch: async (request, call) => {
+      const fetch = async ({ groupId, topics }: RequestOf<"OffsetFetch">["groups"][number]) => ({
+        groupId,
+        ...(this.#allows(groupId, call)
+          ? await this.#offsets.fetch(groupId, topics, call)
+          : refusedFetch(topics, call, FORBIDDEN)),
+      });
+      return call.version < 8 ? fetch(request) : { groups: await inTurns(request.groups, call, fetch) };
+    },
+    DescribeGroups: async ({ groups, includeAuthorizedOperations }, call) => ({
+      groups: await inTurns([...new Set(groups)], call, (groupId) => {
+        if (!this.#allows(groupId, call)) return { groupId, errorCode: FORBIDDEN };
+        const operations = includeAuthorizedOperations && { authorizedOperations: ALL_OPERATIONS };
+        return { ...this.#summaryOf(groupId), ...this.#coordinator.get(groupId)?.describe(), ...operations };
+      }),
+    }),
+    ListGroups: async ({ statesFilter }, call) => {
+      const states = new Set(statesFilter.map((state) => state.toLowerCase()));
+      const ids = [...new Set([...this.#coordinator.ids, ...this.#commits.ids])];
+      const groups = await inTurns(ids, call, (id) => (this.#objectionTo(id, call) ? [] : [this.#summaryOf(id)]));
+      return {
+        groups: groups.flat().filter(({ groupState }) => states.size === 0 || states.has(groupState.toLowerCase())),
+      };
+    },
+    DeleteGroups: (request, call) => this.#delete(request, call),
+  };
+
+  private constructor(host: BrokerHost, topics: TopicSource, commits: Commits) {
+    const coordinator = new Coordinator(host, (id) => {
+      for (const entry of commits.of(id)) {
+        this.#noteSubscribers(entry);
+        this.#publisher.changed(entry);
+      }
+      void commits.stored();
+    });
+    const parts = { host, topics, commits, coordinator, reconciler: new Reconciler(host, commits, coordinator) };
+    this.#host = host;
+    this.#topics = topics;
+    this.#commits = commits;
+    this.#coordinator = coordinator;
+    this.#publisher = new Publisher(parts);
+    this.#offsets = new Offsets(parts, this.#publisher);
+    this.#stops = [
+      every(host.clock, SWEEP_MS, () => this.#sweep()),
+      topics.onDeleted((name) => this.#topicDeleted(name)),
+    ];
+    for (const entry of commits.all) this.#publisher.changed(entry);
+  }
+
+  static async open(host: BrokerHost, topics: TopicSource): Promise<Groups> {
+    const commits = new Commits(host);
+    await commits.load();
+    return new Groups(host, topics, commits);
+  }
+
+  /** Says why the client may not use the group. `subscribed` holds the topics with which it wants to join. */
+  #objectionTo(id: string, call: Call, subscribed: readonly string[] = []): string | undefined {
+    const joiners = this.#coordinator.get(id)?.joiners ?? [];
+    const topics = new Set([
+      ...this.#commits.of(id).map(({ topic }) => topic),
+      ...joiners.flatMap((each) => each.topics),
+    ]);
+    const isUnreadable = (topic: string) => !this.#topics.may(topic, call, "read");
+    const unreadable = subscribed.find(isUnreadable) ?? [...topics].find(isUnreadable);
+    if (unreadable !== undefined)
+      return `the client may not read its topic ${unreadable}. Add that topic to --read of mesh client add, or choose another group.id`;
+    const isPrivate = topics.size === 0 || joiners.some(({ protocolType }) => protocolType !== CONSUMER);
+    const isForeign = isPrivate && call.user !== "" && joiners.some(({ user }) => user !== call.user);
+    return isForeign
+      ? "its members have another login. Give all members the same login, or choose another group.id"
+      : undefined;
+  }
+
+  #allows(id: string, call: Call, subscribed?: readonly string[]): boolean {
+    const objection = this.#objectionTo(id, call, subscribed);
+    if (objection !== undefined) call.refused(`the group ${quoted(id)} is refused, because ${objection}`);
+    return objection === undefined;
+  }
+
+  #summaryOf(groupId: string) {
+    const [group, entries] = [this.#coordinator.get(groupId), this.#commits.of(groupId)];
+    const protocolType = group?.protocolType || (entries.find((entry) => entry.protocolType)?.protocolType ?? "");
+    return { groupId, protocolType, groupState: group?.state ?? (entries.length > 0 ? "Empty" : "Dead") };
+  }
+
+  async #leave({ groupId, memberId, members }: RequestOf<"LeaveGroup">, call: Call): Promise<ResponseOf<"LeaveGroup">> {
+    if (!this.#allows(groupId, call)) return { errorCode: FORBIDDEN };
+    const leave = (who: (typeof members)[number]) => ({
+      ...who,
+      errorCode: this.#coordinator.run(groupId, (group, nowMs) => group.leave(who, nowMs)),
+    });
+    return call.version < 3
+      ? leave({ memberId, groupInstanceId: null })
+      : { members: await inTurns(members, call, leave) };
+  }
+
+  async #delete({ groupsNames }: RequestOf<"DeleteGroups">, call: Call): Promise<ResponseOf<"DeleteGroups">> {
+    const codeOf = (id: string): ErrorCode => {
+      if (!this.#allows(id, call)) return FORBIDDEN;
+      if (this.#coordinator.get(id) !== undefined) {
+        call.refused(`the group ${quoted(id)} cannot be deleted while it has members; stop its consumers first`);
+        return ErrorCode.NON_EMPTY_GROUP;
+      }
+      const entries = this.#commits.of(id);
+      for (const entry of entries) this.#remove(entry);
+      return entries.length === 0 ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.NONE;
+    };
+    const results = await inTurns(groupsNames, call, (groupId) => ({ groupId, errorCode: codeOf(groupId) }));
+    if (results.some(({ errorCode }) => errorCode === ErrorCode.NONE)) await this.#publisher.flush();
+    const failure = (await this.#commits.stored()) ? ErrorCode.NONE : ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    return { results: results.map(({ groupId, errorCode }) => ({ groupId, errorCode: failure || errorCode })) };
+  }
+
+  #remove(entry: TopicCommits): void {
+    this.#commits.delete(entry);
+    this.#publisher.deleted(entry);
+  }
+
+  /** The groups remember that they read the topic. If it returns, they read it from its start instead of skipping it. */
+  #topicDeleted(name: string): Promise<unknown> {
+    for (const entry of this.#commits.all.filter(({ topic, base }) => topic === name && base >= 0)) {
+      this.#commits.set({ ...entry, base: -1, commits: [] });
+      this.#publisher.uncache(entry);
+    }
+    return this.#commits.stored();
+  }
+
+  /** Returns false if no member subscribes to the entry's topic. */
+  #noteSubscribers(entry: TopicCommits): boolean {
+    if (this.#coordinator.subscribersOf(entry.group, entry.topic) === 0) return false;
+    const next = whileSubscribed(entry, this.#host.events.retentionClock, this.#coordinator.ageMsOf(entry.group));
+    if (next !== entry) this.#commits.set(next);
+    return true;
+  }
+
+  #sweep(): void {
+    for (const entry of this.#commits.all) {
+      if (this.#noteSubscribers(entry) || !hasExpired(entry, this.#host.events.retentionClock)) continue;
+      this.#remove(entry);
+      this.#host.warn(
+        `the Kafka group ${quoted(entry.group)} has not read ${entry.topic} for ${EXPIRY_DAYS} days, so its commits have expired. If it returns, it begins where its auto.offset.reset says`,
+      );
+    }
+    void this.#commits.stored();
+  }
+
+  sizes(): Record<string, number> {
+    return { ...this.#coordinator.sizes(), ...this.#commits.sizes(), ...this.#publisher.sizes() };
+  }
+
+  async close(): Promise<void> {
+    for (const stop of this.#stops) stop();
+    this.#coordinator.close();
+    await this.#publisher.close();
+    await this.#commits.close();
+  }
+}

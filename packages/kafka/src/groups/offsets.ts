@@ -1,0 +1,191 @@
+/** Answers OffsetCommit and OffsetFetch for one group, whose rights the caller has checked. */
+import { MeshError, RepeatLimit } from "@meshwork/base";
+import type { Call } from "../call.js";
+import type { ServedTopic } from "../topics/served-topic.js";
+import { ErrorCode, Refusal } from "../wire/error-codes.js";
+import type { RequestOf, ResponseOf } from "../wire/messages.js";
+import { bytesOf, type Commit, type TopicCommits } from "./commits.js";
+import { quoted } from "./coordinator.js";
+import type { Publisher, PublisherParts } from "./publisher.js";
+import { merged } from "./reconciler.js";
+import { afterCommit } from "./use.js";
+
+/** This is Kafka's default of `offset.metadata.max.bytes`. */
+const MAX_METADATA_BYTES = 4_096;
+/** Each commit writes all partitions of its topic. The limit leaves about 2 KiB of metadata for each of 256. */
+const MAX_ENTRY_BYTES = 2 ** 20;
+/** The estimated memory of one partition in an answer. */
+const ANSWER_BYTES = 100;
+const LOG_AGAIN_MS = 60_000;
+const RANGE_OFFSETS = 1e12;
+/** Clients retry after this error. They would give up after `KAFKA_STORAGE_ERROR`, which Kafka never sends here. */
+const TRY_AGAIN = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+
+type CommitRequest = RequestOf<"OffsetCommit">;
+type Sent = CommitRequest["topics"][number]["partitions"][number];
+type Asked = RequestOf<"OffsetFetch">["topics"];
+type Fetched = NonNullable<ResponseOf<"OffsetFetch">["groups"]>[number];
+
+function codeOf(error: unknown): ErrorCode {
+  if (!(error instanceof Refusal || error instanceof MeshError)) throw error;
+  const final: unknown[] = [
+    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+    ErrorCode.INVALID_TOPIC_EXCEPTION,
+  ];
+  return final.includes(error.code) ? (error.code as ErrorCode) : TRY_AGAIN;
+}
+
+/** OffsetCommit has an error only for each partition. */
+export const refusedCommit = ({ topics }: CommitRequest, errorCode: ErrorCode): ResponseOf<"OffsetCommit"> => ({
+  topics: topics.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+  })),
+});
+
+const unanswered = (name: string, partitions: readonly number[], errorCode: ErrorCode) => ({
+  name,
+  partitions: partitions.map((partitionIndex) => ({ partitionIndex, committedOffset: -1, errorCode })),
+});
+
+/** Version 1 of OffsetFetch has an error only for each partition. */
+export const refusedFetch = (asked: Asked, { version }: Call, errorCode: ErrorCode): Fetched => ({
+  errorCode,
+  topics: version > 1 ? [] : asked?.map(({ name, partitionIndexes }) => unanswered(name, partitionIndexes, errorCode)),
+});
+
+export class Offsets {
+  readonly #parts: PublisherParts;
+  readonly #publisher: Publisher;
+  readonly #beginnings = new RepeatLimit(LOG_AGAIN_MS);
+
+  constructor(parts: PublisherParts, publisher: Publisher) {
+    this.#parts = parts;
+    this.#publisher = publisher;
+  }
+
+  async commit(request: CommitRequest, call: Call): Promise<ResponseOf<"OffsetCommit">> {
+    const { topics, commits, coordinator, reconciler } = this.#parts;
+    const { groupId, generationIdOrMemberEpoch: generation } = request;
+    const answers = [];
+    for (const { name, partitions } of request.topics) {
+      await call.share.turn();
+      let codes: ErrorCode[];
+      try {
+        const served = await topics.open(name, call, "read");
+        // `current` can remove the members, so it comes before their check. No `await` may lie between check and change.
+        const entry = reconciler.current(groupId, served) ?? reconciler.begin(groupId, served, call.user);
+        const refusal = coordinator.run(groupId, (group, nowMs) => group.checkCommit(request, generation, nowMs));
+        codes =
+          refusal === ErrorCode.NONE ? this.#apply(entry, served, partitions, call) : partitions.map(() => refusal);
+      } catch (error) {
+        const code = codeOf(error);
+        codes = partitions.map(() => code);
+      }
+      answers.push({
+        name,
+        partitions: partitions.map(({ partitionIndex }, at) => ({ partitionIndex, errorCode: codes[at]! })),
+      });
+    }
+    return (await commits.stored()) ? { topics: answers } : refusedCommit(request, TRY_AGAIN);
+  }
+
+  #apply(before: TopicCommits, served: ServedTopic, sent: readonly Sent[], call: Call): ErrorCode[] {
+    const { host, commits, coordinator } = this.#parts;
+    const { ledger } = served;
+    const refuse = (code: ErrorCode, why: string) => {
+      call.refused(`a commit of the group ${quoted(before.group)} for ${served.name} is refused: ${why}`);
+      return code;
+    };
+    const known = new Map(before.commits.map((commit) => [commit.partition, commit]));
+    const changes: Commit[] = [];
+    const codes = sent.map(
+      ({ partitionIndex: partition, committedOffset, committedLeaderEpoch: leaderEpoch, committedMetadata }) => {
+        const metadata = committedMetadata ?? "";
+        if (partition < 0 || partition >= ledger.partitions)
+          return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `use only the topic's ${ledger.partitions} partition(s)`);
+        if (Buffer.byteLength(metadata) > MAX_METADATA_BYTES)
+          return refuse(ErrorCode.OFFSET_METADATA_TOO_LARGE, `shorten its metadata to ${MAX_METADATA_BYTES} bytes`);
+        // Programs use 0 for the beginning, and a negative offset for "no commit".
+        const offset = committedOffset === 0 ? ledger.startOf(partition) : Math.max(-1, committedOffset);
+        if (offset >= 0 && (offset < ledger.base || offset >= ledger.base + RANGE_OFFSETS))
+          return refuse(
+            ErrorCode.OFFSET_OUT_OF_RANGE,
+            "its offset comes from another port or an earlier range; restart the consumer",
+          );
+        const old = known.get(partition);
+        if (old?.offset !== offset || old.leaderEpoch !== leaderEpoch || old.metadata !== metadata)
+          changes.push({ partition, offset, leaderEpoch, metadata, epoch: ledger.epoch });
+        return ErrorCode.NONE;
+      },
+    );
+    if (!codes.includes(ErrorCode.NONE)) return codes;
+    const protocolType = coordinator.get(before.group)?.protocolType ?? "";
+    const used = afterCommit(before, host.events.retentionClock, protocolType !== "");
+    if (changes.length === 0 && used === before) return codes;
+    const entry = {
+      ...used,
+      user: call.user,
+      protocolType: protocolType || before.protocolType,
+      commits: merged(before.commits, changes),
+    };
+    const isTooLarge = bytesOf(entry) > MAX_ENTRY_BYTES;
+    if (isTooLarge || !commits.hasRoomFor(entry)) {
+      const full = "the client's share of commits is full; delete unused groups with kafka-consumer-groups.sh --delete";
+      const code = refuse(
+        ErrorCode.INVALID_COMMIT_OFFSET_SIZE,
+        isTooLarge ? "shorten the metadata of its partitions" : full,
+      );
+      return codes.map((each) => each || code);
+    }
+    commits.set(entry);
+    this.#publisher.changed(entry);
+    return codes;
+  }
+
+  /** If `asked` is null, the answer lists all commits of the group. */
+  async fetch(group: string, asked: Asked, call: Call): Promise<Fetched> {
+    const { topics, commits } = this.#parts;
+    const answers = [];
+    for (const { name, partitionIndexes } of asked ??
+      commits.of(group).map(({ topic }) => ({ name: topic, partitionIndexes: undefined }))) {
+      await call.share.turn();
+      try {
+        const served = asked === null ? await topics.openKept(name) : await topics.open(name, call, "read");
+        if (served !== undefined)
+          answers.push({ name, partitions: await this.#commitsOf(group, served, partitionIndexes, call) });
+      } catch (error) {
+        const code = codeOf(error);
+        if (code === TRY_AGAIN) return refusedFetch(asked, call, code);
+        // Kafka answers "no commit" for an unknown topic. That answer would hide the commits of a topic that may return.
+        const isError =
+          code === ErrorCode.TOPIC_AUTHORIZATION_FAILED || commits.get({ group, topic: name }) !== undefined;
+        answers.push(unanswered(name, partitionIndexes ?? [], isError ? code : ErrorCode.NONE));
+      }
+    }
+    return { topics: answers };
+  }
+
+  async #commitsOf(group: string, served: ServedTopic, asked: readonly number[] | undefined, call: Call) {
+    const { host, reconciler, coordinator, commits } = this.#parts;
+    const before = commits.get({ group, topic: served.name });
+    const isComplete = asked === undefined || before?.commits.length === served.partitions;
+    const published = isComplete ? [] : await this.#publisher.partitionsOf(group, served);
+    const entry = reconciler.recovered(group, served, published, call.user);
+    if (entry !== undefined && entry !== before) this.#publisher.changed(entry);
+    const begins = entry === undefined && coordinator.subscribersOf(group, served.name) > 0;
+    if (begins && this.#beginnings.allows(`${served.name} ${quoted(group)}`, host.clock.nowMs())) {
+      const message = `the Kafka group ${quoted(group)} has no commits for ${served.name}, so it begins where its auto.offset.reset says`;
+      host.report({ kind: "log", level: "info", message });
+    }
+    const known = new Map(entry?.commits.map((commit) => [commit.partition, commit]));
+    // A request can repeat a group or a partition, so its answer can be far larger than the request.
+    const memory = call.share.hold("memory", 0);
+    return (asked ?? [...known.keys()]).map((partitionIndex) => {
+      const { offset = -1, leaderEpoch = -1, metadata = "" } = known.get(partitionIndex) ?? {};
+      memory.resize(memory.amount + ANSWER_BYTES + Buffer.byteLength(metadata));
+      return { partitionIndex, committedOffset: offset, committedLeaderEpoch: leaderEpoch, metadata };
+    });
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * Keeps the commits of a group true to the ledger. A consumer with `auto.offset.reset=latest` skips to the end if its
+ * commit is missing or out of range. So a commit that has lost its meaning is moved back to a safe offset, with a warning:
+ *
+ * | what has happened | where the group goes on |
+ * |---|---|
+ * | The ledger has begun a new range, or the topic was deleted. | At the start of each partition. |
+ * | A restore or a power cut has taken committed offsets back. | At the first offset that was given anew. |
+ * | The mesh knows of commits that this disk has lost. | At the start of those partitions. |
+ *
+ * The members are removed then. Otherwise they would go on from their own offsets, and overwrite the moved commits.
+ */
+import type { BrokerHost } from "../call.js";
+import type { Ledger } from "../ledger/ledger.js";
+import type { ServedTopic } from "../topics/served-topic.js";
+import { ErrorCode, Refusal } from "../wire/error-codes.js";
+import type { Commit, Commits, TopicCommits } from "./commits.js";
+import { type Coordinator, quoted } from "./coordinator.js";
+
+const at = (ledger: Ledger, partition: number, offset = ledger.startOf(partition)): Commit => ({
+  partition,
+  offset,
+  leaderEpoch: -1,
+  metadata: "",
+  epoch: ledger.epoch,
+});
+
+/** Returns the end of the offsets that still name the same events as at the time of the commit. */
+function validEndOf(ledger: Ledger, { partition, epoch }: Commit): number {
+  if (epoch === ledger.epoch) return Number.POSITIVE_INFINITY;
+  return ledger.endOfEpoch(partition, Math.min(epoch, ledger.epoch - 1))?.end ?? ledger.base;
+}
+
+/** Returns the commits of both lists by partition. The later list wins. */
+export const merged = (earlier: readonly Commit[], later: readonly Commit[]): Commit[] =>
+  [...new Map([...earlier, ...later].map((commit) => [commit.partition, commit])).values()].sort(
+    (one, other) => one.partition - other.partition,
+  );
+
+export class Reconciler {
+  readonly #host: BrokerHost;
+  readonly #commits: Commits;
+  readonly #coordinator: Coordinator;
+
+  constructor(host: BrokerHost, commits: Commits, coordinator: Coordinator) {
+    this.#host = host;
+    this.#commits = commits;
+    this.#coordinator = coordinator;
+  }
+
+  /** Returns the group's valid commits. Throws a `Refusal` if the ledger cannot tell yet. */
+  current(group: string, { name: topic, ledger }: ServedTopic): TopicCommits | undefined {
+    const entry = this.#commits.get({ group, topic });
+    if (entry === undefined) return undefined;
+    if (entry.base !== ledger.base) {
+      const commits = Array.from({ length: ledger.partitions }, (_, partition) => at(ledger, partition));
+      return this.#move(
+        { ...entry, base: ledger.base, commits },
+        "from its start, because the topic has a new range of offsets",
+      );
+    }
+    const lost = entry.commits.filter((commit) => commit.offset > validEndOf(ledger, commit));
+    if (lost.length === 0) return entry;
+    if (!ledger.isCurrent)
+      throw new Refusal(
+        ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+        `the events of ${topic} are still getting their offsets`,
+      );
+    const moved = lost.map((commit) =>
+      at(ledger, commit.partition, Math.max(validEndOf(ledger, commit), ledger.startOf(commit.partition))),
+    );
+    return this.#move(
+      { ...entry, commits: merged(entry.commits, moved) },
+      "from an earlier offset, because this disk lacks records up to which it had committed",
+    );
+  }
+
+  /** Like `current`. `published` lists the partitions for which the mesh knows that the group had commits. */
+  recovered(group: string, served: ServedTopic, published: readonly number[], user: string): TopicCommits | undefined {
+    const { ledger } = served;
+    const entry = this.current(group, served);
+    const known = new Set(entry?.commits.map(({ partition }) => partition));
+    const lost = published.filter((partition) => partition < ledger.partitions && !known.has(partition));
+    if (lost.length === 0) return entry;
+    const before = entry ?? this.begin(group, served, user);
+    const commits = merged(
+      before.commits,
+      lost.map((partition) => at(ledger, partition)),
+    );
+    const where = known.size === 0 ? "its start" : `the start of the partitions ${lost.join(", ")}`;
+    return this.#move({ ...before, commits }, `from ${where}, because this disk has lost the group's commits`);
+  }
+
+  /** Returns an entry without commits. */
+  begin(group: string, { name: topic, ledger }: ServedTopic, user: string): TopicCommits {
+    const used = this.#host.events.retentionClock.now();
+    return { group, topic, user, protocolType: "", base: ledger.base, isConstant: false, used, commits: [] };
+  }
+
+  #move(entry: TopicCommits, how: string): TopicCommits {
+    this.#commits.set(entry);
+    void this.#commits.stored();
+    this.#host.warn(
+      `the Kafka group ${quoted(entry.group)} reads ${entry.topic} ${how}. It may get records again. To choose another offset, stop its consumers, and run kafka-consumer-groups.sh --reset-offsets`,
+    );
+    this.#coordinator.run(entry.group, (group) => group.clear(ErrorCode.UNKNOWN_MEMBER_ID));
+    return entry;
+  }
+}
