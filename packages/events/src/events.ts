@@ -6,9 +6,9 @@
  */
 
 import type { MeshError, Share, Shares } from "@meshwork/base";
-import type { Appended } from "@meshwork/log";
+import type { Appended, PackedEvents } from "@meshwork/log";
 import { TOPIC_OPERATIONS, type TopicFigures, type TopicLimits } from "@meshwork/protocol";
-import type { AppendHooks } from "@meshwork/replicator";
+import type { AppendHooks, Appending } from "@meshwork/replicator";
 import type { Completeness, CompleteOptions, Sites } from "./api/site-types.js";
 import type {
   AppendAllOptions,
@@ -184,6 +184,14 @@ export class Events {
     onStored?: OnStored,
   ) {
     return appendAll(this.#topics, topic, values, options, onStored);
+  }
+
+  /**
+   * Appends a program's events as one unit, which lies together in the log. If the topic `mayBeCompanion`, the caller
+   * must have set the flag `isOfProgram` in each event.
+   */
+  appendPacked(topic: Topic, events: PackedEvents, how: Appending, done: Appended): void {
+    this.#topics.programs.append(topic, events, how, done);
   }
 
   read<T>(topic: string, options?: ReadTopicOptions, client?: ReadClient): TopicEvents<T> {

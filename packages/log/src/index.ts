@@ -4,6 +4,7 @@ export { isLeftOut, Snapshot, type Tree } from "./backup/snapshot.js";
 export * from "./batches/batch.js";
 export * from "./batches/batch-stream.js";
 export * from "./batches/event-packer.js";
+export { UnitPacker } from "./batches/unit-packer.js";
 export { BadSectors, isDiskFault } from "./disk/bad-sectors.js";
 export { DeferredSyncs, syncLog } from "./disk/deferred-syncs.js";
 export * from "./disk/disk.js";

@@ -48,6 +48,8 @@ export type Appended = (error: unknown, incarnation: string, n: number) => void;
  */
 export interface Series {
   readonly error: unknown;
+  /** If true, the appends count as stored only after a sync, even if the log's disk defers its syncs. */
+  readonly mustSync?: boolean;
 }
 
 class OwnItem implements Queued {
@@ -71,6 +73,10 @@ class OwnItem implements Queued {
     this.bytes = sizeIn(events);
     this.#appended = appended;
     this.#series = series;
+  }
+
+  get mustSync(): boolean {
+    return this.#series?.mustSync === true;
   }
 
   /**
@@ -254,7 +260,9 @@ export class LogWriter {
     // and uses the arrival times to decide which events are new.
     const arrivedAtMs = this.#options.clock.nowMs();
     for (const batch of batches) this.arrivals.add(batch, arrivedAtMs);
-    await this.#write(batches, !own.some(({ staysUntilStored }) => staysUntilStored));
+    const { syncDeferred } = this.#options;
+    const sync = syncDeferred !== undefined && own.some(({ mustSync }) => mustSync) ? syncDeferred : undefined;
+    await this.#write(batches, !own.some(({ staysUntilStored }) => staysUntilStored), sync);
     if (haveReturned) this.#hooks.onOwnEventsRestored();
     if (own.length > 0) {
       const final = batches.at(-1)!;
@@ -276,9 +284,9 @@ export class LogWriter {
     return this.#files.seen.missing(writer, incarnation, first, last).length === 0;
   }
 
-  async #write(batches: readonly Batch[], mayPushEarly: boolean): Promise<void> {
+  async #write(batches: readonly Batch[], mayPushEarly: boolean, sync?: () => Promise<void>): Promise<void> {
     try {
-      await this.#files.write(batches, this.#pushesEarly && mayPushEarly ? () => this.#notify() : undefined);
+      await this.#files.write(batches, this.#pushesEarly && mayPushEarly ? () => this.#notify() : undefined, sync);
       this.#pushesEarly = true;
     } catch (error) {
       this.#own.failed();

@@ -22,17 +22,11 @@ import {
   storedBytes,
   writerOf,
 } from "./batches/batch.js";
-import { countIn, type OwnEvents, type PackedEvents, unpack } from "./batches/event-packer.js";
+import { countIn, FEW_EVENTS, type OwnEvents, type PackedEvents, unpack } from "./batches/event-packer.js";
 import { hashKeyOfEvent } from "./indexes/key-hashes.js";
 import type { LogOptions } from "./open-log.js";
 import type { End, Position } from "./positions/position.js";
 import { MAX_NUMBER } from "./positions/position-text.js";
-
-/**
- * `PackedEvents` normally become batches of their own. If they are fewer than this, they share batches with the other
- * events of their write, because a signature would cost more than copying them.
- */
-const FEW_EVENTS = 12;
 
 /** This process's incarnation, with the number of its last stored event and the hash of its last stored batch. */
 type Run = Pick<BatchHead, "incarnation" | "origin" | "last" | "hash">;

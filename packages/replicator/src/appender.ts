@@ -239,11 +239,48 @@ export class Appender {
    * announce that its access rules have changed.
    */
   async #askAgain(): Promise<void> {
+    await this.#askAll();
+    this.#askingAgain = undefined;
+  }
+
+  async #askAll(): Promise<(Position | undefined)[]> {
     const end = new AbortController();
     const cancel = this.#replicator.deadlines.after(RESUME_WAIT_MS, () => end.abort());
-    await Promise.all(this.#replicator.keepers.map(({ id }) => this.#ask(id, end.signal)));
+    const answers = await Promise.all(this.#replicator.keepers.map(({ id }) => this.#ask(id, end.signal)));
     cancel();
-    this.#askingAgain = undefined;
+    return answers;
+  }
+
+  /** Resolves with true if a keeper that answers soon has newer events of this node than the log, as after a restore. */
+  async isBehindKeepers(): Promise<boolean> {
+    const { log, id, clock, mayFindKeepers } = this.#options;
+    const untilMs = clock.nowMs() + RESUME_WAIT_MS;
+    if (mayFindKeepers())
+      await this.#replicator.wait({ kind: "keeper", having: new Position(), not: new Set(), untilMs });
+    const writer = writerOf(id);
+    const ends = (await this.#askAll()).flatMap((kept) => kept?.endsOf(writer) ?? []);
+    // A keeper can have events that are still on their way to this disk.
+    await log.flush();
+    return ends.some(({ incarnation, n }) => log.seen.missing(writer, incarnation, n, n).length > 0);
+  }
+
+  /**
+   * Resolves with true when `copies` keepers have confirmed the events that this node has stored so far. Resolves with
+   * false after the timeout, or when the signal aborts. A keeper stores a writer's events in order, so the wait names
+   * only the last one.
+   */
+  async confirmStored({ copies, timeoutMs }: WantedCopies, signal: AbortSignal): Promise<boolean> {
+    const { log, id, clock } = this.#options;
+    const untilMs = clock.nowMs() + timeoutMs;
+    const waits = log
+      .heldOf(writerOf(id))
+      .endsOf(writerOf(id))
+      .map(({ incarnation, n }) => {
+        const names = { incarnation, first: n, n };
+        return this.#replicator.wait({ kind: "copies", count: copies, of: () => names, untilMs }, signal);
+      });
+    this.#replicator.sendNow();
+    return (await Promise.all(waits)).every(({ isMet }) => isMet);
   }
 
   /** Asks a keeper which events of this node it has, and records whether it refuses this node's events. */

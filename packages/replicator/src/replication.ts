@@ -99,7 +99,9 @@ export interface Replication {
   readonly archive: KeeperArchive | undefined;
   readonly stopReason: MeshError | undefined;
   handle(event: CoreEvent): void;
-  wait(wait: Wait): Promise<Answer>;
+  wait(wait: Wait, signal?: AbortSignal): Promise<Answer>;
+  /** If this node is a leaf, sends its buffered events to the keeper now. */
+  sendNow(): void;
   giveUp(wait: Wait): void;
   store(batches: readonly Batch[]): Promise<MeshError | undefined>;
   toldBy(keeper: string): Position | undefined;

@@ -91,6 +91,13 @@ export interface Topic {
    * is the case while read errors are recent, and while other keepers repair the log.
    */
   mayRegainOwnEvents(): Promise<boolean>;
+  /** Resolves with true if a keeper that answers soon has newer events of this node than this disk, as after a restore. */
+  isBehindKeepers(): Promise<boolean>;
+  /**
+   * Resolves with true when the events that this node has stored so far are synced, and `copies` keepers have confirmed
+   * them. Resolves with false after the timeout, or when the signal aborts.
+   */
+  secureOwnEvents(wanted: Pick<Appending, "copies" | "timeoutMs">, signal: AbortSignal): Promise<boolean>;
   /**
    * Resolves with the highest number among this node's `last` own events that its disk has lost or deleted, or with 0
    * if the disk has all of these events.
@@ -251,6 +258,17 @@ export class TopicHandle implements Topic {
     await log.integrity.countLosses();
     if (!log.integrity.mayRecover && !replicator.losses.isRepairing) return false;
     return !log.isEndKnown || log.missing.onlyWriter(writerOf(this.#parts.self)).count > 0;
+  }
+
+  async isBehindKeepers(): Promise<boolean> {
+    const { replicator } = await this.#parts.replicas.open(this.key);
+    return replicator.appender.isBehindKeepers();
+  }
+
+  async secureOwnEvents(wanted: Pick<Appending, "copies" | "timeoutMs">, signal: AbortSignal): Promise<boolean> {
+    const { log, replicator } = await this.#parts.replicas.open(this.key);
+    if (log.defersSyncs) await log.sync();
+    return wanted.copies === 0 || replicator.appender.confirmStored(wanted, signal);
   }
 
   async lastAbsentOwnEvent(last: number): Promise<number> {

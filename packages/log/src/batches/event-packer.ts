@@ -2,7 +2,7 @@
  * Writes events straight into the memory of their future batches, so that an event needs no object and no further copy.
  * One buffer holds one batch, or several small batches if the events have many keys.
  *
- * Each `BulkAppend` has its own packer, which fills one buffer at a time, and keeps at most `MAX_FREE_BUFFERS` more.
+ * Each `BulkAppend` and each `UnitPacker` has its own packer, which fills one buffer at a time, and keeps at most `MAX_FREE_BUFFERS` more.
  */
 import { type EventLabels, encodeInPlace, encodeLabelled, isLabelled, sizeInPlace } from "@meshwork/protocol";
 import {
@@ -28,6 +28,14 @@ const MAX_COPIED_BYTES = 64 * 1024;
 /** Without the reuse of buffers, V8 would run a full garbage collection after every few megabytes of events. */
 const MAX_FREE_BUFFERS = 16;
 const NO_LABELS: EventLabels = {};
+/**
+ * `PackedEvents` normally become batches of their own. If they are fewer than this, they share batches with the other
+ * events of their write, because a signature would cost more than copying them.
+ */
+export const FEW_EVENTS = 12;
+
+/** Tells the keys of events apart. It is the key itself or a hash of it, and undefined for an event without a key. */
+export type KeyName = string | number | undefined;
 
 /** Consecutive events in the drafts of their batches. The log writes the headers into the drafts. */
 export interface PackedEvents {
@@ -66,7 +74,7 @@ export class EventPacker {
   /** For each draft in the buffer, the offset at which it begins and the number of its events. */
   #drafts: { readonly from: number; count: number }[] = [];
   /** The keys in the last draft. */
-  #keys: (string | undefined)[] = [];
+  #keys: KeyName[] = [];
 
   /** `onPacked` gets the events of each full buffer, and the remaining events when `flush` is called. */
   constructor(onPacked: (events: PackedEvents) => void) {
@@ -86,34 +94,35 @@ export class EventPacker {
   }
 
   #addText(text: string): boolean {
-    const buffer = this.#bufferFor(CHARACTER_BYTES * text.length, undefined);
-    if (buffer !== undefined) this.#added(buffer, buffer.write(text, this.#usedBytes + LENGTH_BYTES));
+    const buffer = this.bufferFor(CHARACTER_BYTES * text.length, undefined);
+    if (buffer !== undefined) this.added(buffer.write(text, this.eventAt));
     return buffer !== undefined;
   }
 
   #addEncoded(event: Uint8Array, key: string | undefined): boolean {
-    const buffer = this.#bufferFor(event.length, key);
+    const buffer = this.bufferFor(event.length, key);
     if (buffer === undefined) return false;
-    buffer.set(event, this.#usedBytes + LENGTH_BYTES);
-    this.#added(buffer, event.length);
+    buffer.set(event, this.eventAt);
+    this.added(event.length);
     return true;
   }
 
   #addLabelled(body: Uint8Array, labels: EventLabels): boolean {
     const length = sizeInPlace(body, labels);
     if (length === undefined) return this.#addEncoded(encodeLabelled(body, labels), labels.key);
-    const buffer = this.#bufferFor(length, labels.key);
+    const buffer = this.bufferFor(length, labels.key);
     if (buffer === undefined) return false;
-    encodeInPlace(buffer, this.#usedBytes + LENGTH_BYTES, body, labels);
-    this.#added(buffer, length);
+    encodeInPlace(buffer, this.eventAt, body, labels);
+    this.added(length);
     return true;
   }
 
   /**
    * Makes room for an event of up to `length` bytes at the end of the last draft, and begins a new draft or a new buffer
-   * if necessary. Returns undefined if no buffer has that much room.
+   * if necessary. Returns undefined if no buffer has that much room. The caller writes the event at the offset
+   * `eventAt` of the result, and then calls `added`.
    */
-  #bufferFor(length: number, key: string | undefined): Buffer | undefined {
+  bufferFor(length: number, key: KeyName): Buffer | undefined {
     if (LENGTH_BYTES + length > BATCH_BYTES) return undefined;
     let isNewKey = !this.#keys.includes(key);
     let beginsDraft = this.#keys.length === 0 || (isNewKey && this.#keys.length === BATCH_KEYS);
@@ -136,8 +145,18 @@ export class EventPacker {
     return this.#buffer;
   }
 
+  get eventAt(): number {
+    return this.#usedBytes + LENGTH_BYTES;
+  }
+
+  /** Whether the event for which `bufferFor` has made room is the first of its draft. */
+  get beginsDraft(): boolean {
+    return this.#drafts[this.#drafts.length - 1]!.count === 0;
+  }
+
   /** Completes the event of `length` bytes that has just been written. */
-  #added(buffer: Buffer, length: number): void {
+  added(length: number): void {
+    const buffer = this.#buffer;
     const at = this.#usedBytes;
     buffer[at] = length >>> 24;
     buffer[at + 1] = length >>> 16;

@@ -173,11 +173,15 @@ export class LogFiles {
    * Appends batches to the last file. If `onEarly` is set, it is called as soon as readers may see the batches, which
    * is before they are on disk. After a failed write, it is unknown which of the batches are on disk.
    */
-  write(batches: readonly Batch[], onEarly: (() => void) | undefined): Promise<void> {
-    return this.#exclusively(() => this.#write(batches, onEarly));
+  write(batches: readonly Batch[], onEarly: (() => void) | undefined, sync?: () => Promise<void>): Promise<void> {
+    return this.#exclusively(() => this.#write(batches, onEarly, sync));
   }
 
-  async #write(batches: readonly Batch[], onEarly: (() => void) | undefined): Promise<void> {
+  async #write(
+    batches: readonly Batch[],
+    onEarly: (() => void) | undefined,
+    sync?: () => Promise<void>,
+  ): Promise<void> {
     if (this.#options.clock.nowMs() - this.#checkedAtMs > CHECK_MS) await this.#checkMissing();
     const file = this.#ready ?? (await this.#writable());
     const entry = this.#files.at(-1)!;
@@ -190,6 +194,7 @@ export class LogFiles {
     }
     try {
       await this.#zeros.write(file, parts, entry.size);
+      if (sync !== undefined) await sync();
     } catch (error) {
       // The write failed, perhaps because the disk is full. Discard its bytes, so that they are not read as events.
       entry.newest = undefined;
