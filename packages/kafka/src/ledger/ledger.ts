@@ -3,6 +3,7 @@
  * in the order in which the events reach this node. docs/kafka-ledger.md explains how it works.
  */
 import type { Batch, EventName, Pacing, Position } from "@meshwork/log";
+import type { ProducerStates } from "../records/producer-states.js";
 
 /** The events of one author are numbered by the same incarnation of the same writer. */
 export interface Author {
@@ -55,6 +56,8 @@ export interface Ledger {
    * then too low for a client that asks where the topic ends. Listeners are called when this changes.
    */
   readonly isCurrent: boolean;
+  /** What the events of this node say about their producers. Await `caughtUp` before you rely on it. */
+  readonly producers: ProducerStates;
   /** The offset of the partition's oldest event that was not deleted. In a compacted topic, the start does not move. */
   startOf(partition: number): number;
   /** The offset after the partition's newest event. */

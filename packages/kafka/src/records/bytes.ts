@@ -1,4 +1,5 @@
 /** Works on ranges of buffers without making views of them, because a view takes longer than a short range. */
+import { varintSize, writeVarint } from "@meshwork/protocol";
 
 /** `Buffer.copy` makes a view, so a loop is faster up to this many bytes. */
 const MAX_LOOP_BYTES = 48;
@@ -11,6 +12,15 @@ export function copyBytes(bytes: Buffer, from: number, end: number, to: Buffer, 
   if (end - from > MAX_LOOP_BYTES) bytes.copy(to, at, from, end);
   else for (let index = from; index < end; index++) to[at + index - from] = bytes[index]!;
   return at + end - from;
+}
+
+/** Returns the size of a protobuf field with that many bytes of content. */
+export const fieldSize = (length: number): number => 1 + varintSize(length) + length;
+
+/** Writes a range of bytes as a protobuf field at the offset `at`, and returns the offset after the field. */
+export function writeField(tag: number, bytes: Buffer, from: number, length: number, to: Buffer, at: number): number {
+  to[at] = tag;
+  return copyBytes(bytes, from, from + length, to, writeVarint(to, at + 1, length));
 }
 
 export function startsWith(bytes: Buffer, from: number, end: number, prefix: Buffer): boolean {

@@ -8,7 +8,8 @@
  *   flag           part
  *   (always)       the record's time in 6 bytes, or as a float64 if `hasOddTime` is set
  *   isPartitioned  the partition and the topic's number of partitions at the producer's port, as varints
- *   isStamped      the producer's id in 7 bytes, then its epoch and the record's sequence number as varints
+ *   isStamped      the producer's id in 7 bytes, and four varints: the producer's epoch, the first sequence number
+ *                  of the producer's batch, that batch's number of records, and the record's index in that batch
  *   hasLongKey     the key's length as a varint, and the key (`stand-in-keys.ts`)
  *   hidesHeaders   up to the label's end, the headers that are not headers of the event. Each has two varints, its
  *                  index among the record's headers and its size, and then its bytes as Kafka encodes them.
@@ -21,7 +22,7 @@ export const FLAG = {
    * because compaction and damage remove such batches one by one.
    */
   isStamped: 2,
-  /** The record has the same producer as the previous event, and the next sequence number. */
+  /** The record comes after the previous event in the same batch of the producer. */
   followsStamp: 4,
   /** The record has neither a key nor a value. Its event has an empty body, because there is no key to delete. */
   isNull: 8,

@@ -4,12 +4,12 @@
  * stores them in its checkpoint, where they outlive the events.
  *
  * 1. A state never moves back, even if older events come back from keepers after newer events.
- * 2. A producer's records are stored in order, so a record proves that the producer's earlier records were stored too.
+ * 2. A batch has an offset only if its records so far have consecutive offsets.
  *
  * The ledger owns the instance. A state is removed after `MAX_IDLE_MS`, or when it is the oldest of `MAX_STATES`.
  */
 import { DecodeError, setNewest } from "@meshwork/base";
-import { FLAG, SEQUENCE_COUNT, sequenceAfter, sequenceDistance } from "./kafka-label.js";
+import { FLAG, sequenceAfter, sequenceDistance } from "./kafka-label.js";
 import type { StoredEvent } from "./stored-event.js";
 
 export const MAX_STATES = 10_000;
@@ -17,16 +17,19 @@ export const MAX_STATES = 10_000;
 const MAX_IDLE_MS = 24 * 3_600_000;
 /** The times of the events measure idleness. One step counts at most this much, in case the clock has jumped. */
 const MAX_STEP_MS = 3_600_000;
-/** A producer has at most five batches under way, and a crash can split each of them. */
-const MAX_RUNS = 10;
+/** Kafka remembers five batches, which is how many its own clients have under way. */
+const MAX_BATCHES = 10;
 const FORMAT = 1;
-const [HEAD_BYTES, STATE_BYTES, RUN_BYTES] = [25, 31, 16];
+const [HEAD_BYTES, STATE_BYTES, BATCH_BYTES] = [25, 27, 20];
 
-/** Records whose sequence numbers and offsets are both consecutive. */
-interface Run {
-  readonly sequence: number;
-  readonly offset: number;
-  count: number;
+/** A batch of a producer. After a crash, only its first records may be stored. */
+export interface KnownBatch {
+  readonly baseSequence: number;
+  readonly count: number;
+  /** The number of its records that were found in the log. */
+  foundCount: number;
+  /** The offset of its first record, or -1 unless the offsets of its records are known and consecutive. */
+  offset: number;
 }
 
 /** Says which records of a producer's newest epoch are stored in one partition. */
@@ -34,20 +37,19 @@ export interface Progress {
   readonly epoch: number;
   /** The sequence number that follows the last stored record. */
   readonly next: number;
-  /** This many records before `next` are known to be stored. */
-  readonly count: number;
+  /** The newest batches, oldest first. */
+  readonly batches: readonly Readonly<KnownBatch>[];
 }
 
 interface State extends Progress {
   readonly id: number;
   readonly partition: number;
   next: number;
-  count: number;
   usedAtMs: number;
-  runs: Run[];
+  readonly batches: KnownBatch[];
 }
 
-export const producerKey = (id: number, partition: number): string => `${id}/${partition}`;
+const producerKey = (id: number, partition: number): string => `${id}/${partition}`;
 
 export class ProducerStates {
   /** The latest time at which a record of this node has changed its key. */
@@ -57,9 +59,11 @@ export class ProducerStates {
   /** The sum of the steps between the times of the records. */
   #elapsedMs = 0;
   #lastTimeMs = 0;
-  /** The state and the sequence number of the previous event, if an idempotent producer has sent it. */
+  /** If an idempotent producer has sent the previous event, these fields hold its state and its place in a batch. */
   #current: State | undefined;
-  #sequence = 0;
+  #baseSequence = 0;
+  #batchCount = 0;
+  #index = 0;
 
   get size(): number {
     return this.#states.size;
@@ -70,10 +74,27 @@ export class ProducerStates {
     if (event.isFromKafka && event.changedAtMs !== this.#lastTimeMs) this.#advance(event.changedAtMs);
     if (event.flags & FLAG.isStamped) {
       this.#current = this.#stateOf(event);
-      this.#sequence = event.sequence;
-    } else if (event.flags & FLAG.followsStamp) this.#sequence = sequenceAfter(this.#sequence, 1);
+      this.#baseSequence = event.baseSequence;
+      this.#batchCount = event.batchCount;
+      this.#index = event.indexInBatch;
+    } else if (event.flags & FLAG.followsStamp) this.#index++;
     else this.#current = undefined;
-    if (this.#current !== undefined) addRecord(this.#current, this.#sequence, offset);
+    if (this.#current !== undefined) this.#addRecord(this.#current, offset);
+  }
+
+  #addRecord(state: State, offset: number): void {
+    const { batches } = state;
+    const index = this.#index;
+    const sequence = sequenceAfter(this.#baseSequence, index);
+    let batch = batches[batches.length - 1];
+    if (batch !== undefined && sequenceDistance(state.next, sequence) < 0) return;
+    state.next = sequenceAfter(sequence, 1);
+    if (batch?.baseSequence !== this.#baseSequence) {
+      batch = { baseSequence: this.#baseSequence, count: this.#batchCount, foundCount: 0, offset };
+      if (batches.push(batch) > MAX_BATCHES) batches.shift();
+    }
+    if (index !== batch.foundCount || batch.offset < 0 || offset !== batch.offset + index) batch.offset = -1;
+    batch.foundCount++;
   }
 
   #advance(timeMs: number): void {
@@ -87,11 +108,11 @@ export class ProducerStates {
   }
 
   /** Returns undefined if the event belongs to an earlier epoch of its producer. */
-  #stateOf({ producerId: id, producerEpoch: epoch, chosenPartition: partition, sequence }: StoredEvent) {
+  #stateOf({ producerId: id, producerEpoch: epoch, chosenPartition: partition }: StoredEvent) {
     const key = producerKey(id, partition);
     let state = this.#states.get(key);
     if (state !== undefined && state.epoch > epoch) return undefined;
-    if (state?.epoch !== epoch) state = { id, partition, epoch, next: sequence, count: 0, usedAtMs: 0, runs: [] };
+    if (state?.epoch !== epoch) state = { id, partition, epoch, next: 0, usedAtMs: 0, batches: [] };
     state.usedAtMs = this.#elapsedMs;
     setNewest(this.#states, key, state, MAX_STATES);
     return state;
@@ -101,34 +122,26 @@ export class ProducerStates {
     return this.#states.get(producerKey(id, partition));
   }
 
-  /** Returns the first offset of stored records. Returns undefined unless their offsets are known and consecutive. */
-  offsetOf(id: number, partition: number, epoch: number, sequence: number, count: number): number | undefined {
-    const state = this.#states.get(producerKey(id, partition));
-    for (const run of state?.epoch === epoch ? state.runs : []) {
-      const index = sequenceDistance(run.sequence, sequence);
-      if (index >= 0 && index + count <= run.count) return run.offset + index;
-    }
-    return undefined;
-  }
-
   /** Call this when the ledger begins a new range, in which the stored records have other offsets. */
   forgetOffsets(): void {
-    for (const state of this.#states.values()) state.runs = [];
+    for (const { batches } of this.#states.values()) for (const batch of batches) batch.offset = -1;
   }
 
   /** The result is complete only between two batches of the log, because each batch begins with a stamp. */
   encode(): Buffer {
     let size = HEAD_BYTES;
-    for (const { runs } of this.#states.values()) size += STATE_BYTES + runs.length * RUN_BYTES;
+    for (const { batches } of this.#states.values()) size += STATE_BYTES + batches.length * BATCH_BYTES;
     const bytes = Buffer.alloc(size);
     let at = bytes.writeUInt8(FORMAT);
     for (const timeMs of [this.latestChangeMs, this.#elapsedMs, this.#lastTimeMs]) at = bytes.writeDoubleBE(timeMs, at);
-    for (const { id, usedAtMs, partition, next, count, epoch, runs } of this.#states.values()) {
+    for (const { id, usedAtMs, partition, next, epoch, batches } of this.#states.values()) {
       at = bytes.writeDoubleBE(usedAtMs, bytes.writeDoubleBE(id, at));
-      for (const value of [partition, next, count]) at = bytes.writeUInt32BE(value >>> 0, at);
-      at = bytes.writeUInt8(runs.length, bytes.writeUInt16BE(epoch, at));
-      for (const run of runs)
-        at = bytes.writeUInt32BE(run.count, bytes.writeUInt32BE(run.sequence, bytes.writeDoubleBE(run.offset, at)));
+      at = bytes.writeUInt32BE(next, bytes.writeUInt32BE(partition >>> 0, at));
+      at = bytes.writeUInt8(batches.length, bytes.writeUInt16BE(epoch, at));
+      for (const { offset, baseSequence, count, foundCount } of batches) {
+        at = bytes.writeDoubleBE(offset, at);
+        for (const value of [baseSequence, count, foundCount]) at = bytes.writeUInt32BE(value, at);
+      }
     }
     return bytes;
   }
@@ -145,31 +158,12 @@ export class ProducerStates {
     if (take(1) !== FORMAT) throw new DecodeError("the states of producers have an unknown format", 0);
     const states = new ProducerStates();
     [states.latestChangeMs, states.#elapsedMs, states.#lastTimeMs] = [take(8), take(8), take(8)];
+    const takeBatch = () => ({ offset: take(8), baseSequence: take(4), count: take(4), foundCount: take(4) });
     while (at < bytes.length) {
-      const state = {
-        id: take(8),
-        usedAtMs: take(8),
-        partition: take(4),
-        next: take(4),
-        count: take(4),
-        epoch: take(2),
-      };
-      const runs = Array.from({ length: take(1) }, () => ({ offset: take(8), sequence: take(4), count: take(4) }));
-      setNewest(states.#states, producerKey(state.id, state.partition), { ...state, runs }, MAX_STATES);
+      const state = { id: take(8), usedAtMs: take(8), partition: take(4), next: take(4), epoch: take(2) };
+      const batches = Array.from({ length: take(1) }, takeBatch);
+      setNewest(states.#states, producerKey(state.id, state.partition), { ...state, batches }, MAX_STATES);
     }
     return states;
   }
-}
-
-/** `sequenceDistance` cannot tell numbers apart that differ by more than half of their range. */
-const MAX_COUNT = SEQUENCE_COUNT / 4;
-
-function addRecord(state: State, sequence: number, offset: number): void {
-  const ahead = sequenceDistance(state.next, sequence);
-  state.count = Math.min(MAX_COUNT, ahead < 0 ? Math.max(state.count, -ahead) : state.count + ahead + 1);
-  if (ahead < 0) return;
-  state.next = sequenceAfter(sequence, 1);
-  const run = state.runs[state.runs.length - 1];
-  if (run !== undefined && ahead === 0 && offset === run.offset + run.count && run.count < MAX_COUNT) run.count++;
-  else if (state.runs.push({ sequence, offset, count: 1 }) > MAX_RUNS) state.runs.shift();
 }

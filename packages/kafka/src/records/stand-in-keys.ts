@@ -19,25 +19,37 @@ const MAX_HEX_KEY_BYTES = (MAX_KEY_BYTES - HEX_PREFIX.length) / 2;
 const DIGITS = Buffer.from("0123456789abcdef");
 const DIGIT_VALUES = Int8Array.from({ length: 256 }, (_, byte) => DIGITS.indexOf(byte));
 
-const [PLAIN, SPECIAL, CONTROL] = [0, 1, 2];
-/** A key with a special byte needs a closer look. Control characters mark a binary key, such as a number in 8 bytes. */
+const [PLAIN, WILD, NOT_ASCII, CONTROL] = [0, 1, 2, 4];
+/** Control characters mark binary data, such as a small number in 8 bytes. */
 const BYTE_KINDS = Uint8Array.from({ length: 256 }, (_, byte) => {
   const character = String.fromCharCode(byte);
   if (byte < 0x20) return "\t\n\r".includes(character) ? PLAIN : CONTROL;
-  return byte > 0x7f || "+#$".includes(character) ? SPECIAL : PLAIN;
+  return byte > 0x7f ? NOT_ASCII : "+#$".includes(character) ? WILD : PLAIN;
 });
+/** The decoder of events drops this mark at the beginning of a string, so two strings would become one. */
+const BYTE_ORDER_MARK = Buffer.from("\ufeff");
+
+function kindsIn(bytes: Buffer, from: number, end: number): number {
+  let kinds = PLAIN;
+  for (let at = from; at < end; at++) kinds |= BYTE_KINDS[bytes[at]!]!;
+  return kinds;
+}
+
+/** Whether the bytes between the offsets `from` and `end` can be a string in an event's labels. */
+export function isText(bytes: Buffer, from: number, end: number): boolean {
+  const kinds = kindsIn(bytes, from, end);
+  if (kinds < NOT_ASCII) return true;
+  return kinds < CONTROL && !startsWith(bytes, from, end, BYTE_ORDER_MARK) && isUtf8(bytes.subarray(from, end));
+}
 
 /** Whether the key between the offsets `from` and `end` is its own event key. */
 export function isEventKey(bytes: Buffer, from: number, end: number): boolean {
   if (end === from || end - from > MAX_KEY_BYTES) return false;
-  let kinds = PLAIN;
-  for (let at = from; at < end; at++) kinds |= BYTE_KINDS[bytes[at]!]!;
-  if (kinds >= CONTROL || startsWith(bytes, from, end, HEX_PREFIX) || startsWith(bytes, from, end, HASH_PREFIX))
-    return false;
-  if (kinds === PLAIN) return true;
+  if (startsWith(bytes, from, end, HEX_PREFIX) || startsWith(bytes, from, end, HASH_PREFIX)) return false;
+  if (kindsIn(bytes, from, end) === PLAIN) return true;
+  if (!isText(bytes, from, end)) return false;
   const text = bytes.toString("utf8", from, end);
-  // The decoder of events drops a byte order mark, so two keys would become one.
-  return isUtf8(bytes.subarray(from, end)) && isKey(text) && !isReservedKey(text) && !text.startsWith("\ufeff");
+  return isKey(text) && !isReservedKey(text);
 }
 
 /** Whether the stand-in for a key of this size is a hash, from which the key cannot be recovered. */

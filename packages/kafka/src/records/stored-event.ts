@@ -65,10 +65,12 @@ export class StoredEvent {
   /** The partition that the producer has chosen, and the number of partitions from which it chose. */
   chosenPartition = 0;
   chosenAmong = 0;
-  /** The producer's id, epoch and sequence number are valid only with the flag `isStamped`. */
+  /** The next five fields are valid only with the flag `isStamped`. They describe the producer's batch. */
   producerId = 0;
   producerEpoch = 0;
-  sequence = 0;
+  baseSequence = 0;
+  batchCount = 0;
+  indexInBatch = 0;
   hiddenAt = -1;
   hiddenEnd = -1;
 
@@ -185,7 +187,9 @@ export class StoredEvent {
     if (flags & FLAG.isStamped) {
       this.producerId = label.fixed(PRODUCER_ID_BYTES);
       this.producerEpoch = label.varint() & 0x7fff;
-      this.sequence = label.varint() % SEQUENCE_COUNT;
+      this.baseSequence = label.varint() % SEQUENCE_COUNT;
+      this.batchCount = label.varint() % SEQUENCE_COUNT;
+      this.indexInBatch = label.varint() % SEQUENCE_COUNT;
     }
     const keyAt = flags & FLAG.hasLongKey ? label.span() : -1;
     const keyEnd = label.at;

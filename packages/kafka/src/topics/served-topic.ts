@@ -12,6 +12,8 @@ export interface TopicInfo {
   readonly partitions: number;
   readonly isKept: boolean;
   readonly isCompacted: boolean;
+  /** Whether a client has created the topic for this node alone. No keeper confirms its records. */
+  readonly isLocal: boolean;
 }
 
 export interface ServedTopic extends TopicInfo {

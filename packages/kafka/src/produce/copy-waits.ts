@@ -1,0 +1,67 @@
+/**
+ * Waits for the keepers' copies that `--kafka-copies` asks for.
+ *
+ * A producer repeats a batch whose copies are late. If the producer is not idempotent, each attempt would store the
+ * batch again for as long as the keepers are away. After a wait has failed, the port therefore refuses the batches of
+ * such producers before it stores them, until the keepers have caught up.
+ *
+ * `Produce` owns the instance. It runs at most one probe for each topic, and `close` ends the probes.
+ */
+import type { BrokerHost } from "../call.js";
+import type { Ledger } from "../ledger/ledger.js";
+import type { ServedTopic } from "../topics/served-topic.js";
+import { ErrorCode, Refusal } from "../wire/error-codes.js";
+
+const PROBE_MS = 10_000;
+
+export class CopyWaits {
+  readonly #copies: number;
+  /** The topics in which the last wait has failed. */
+  readonly #behind = new WeakSet<Ledger>();
+  readonly #probed = new WeakSet<Ledger>();
+  readonly #closing = new AbortController();
+
+  constructor({ settings }: BrokerHost) {
+    this.#copies = settings.copies;
+  }
+
+  /** Whether a request with these `acks` has to wait for keepers. A topic that only this node stores has none. */
+  areNeededFor({ isLocal }: ServedTopic, acks: number): boolean {
+    return acks === -1 && this.#copies > 0 && !isLocal;
+  }
+
+  /** Resolves when enough keepers have the records that are stored so far. Otherwise it rejects with a `Refusal`. */
+  async wait(served: ServedTopic, timeoutMs: number, signal: AbortSignal): Promise<void> {
+    if (await this.#confirm(served, timeoutMs, signal)) return;
+    throw new Refusal(
+      ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+      `the records are on this disk, but fewer than ${this.#copies} other keepers have confirmed them; start a keeper, or lower --kafka-copies`,
+    );
+  }
+
+  /** Throws a `Refusal` while the keepers are behind. Call this before storing a batch that is not idempotent. */
+  check(served: ServedTopic): void {
+    const { ledger } = served;
+    if (!this.#behind.has(ledger)) return;
+    if (!this.#probed.has(ledger)) {
+      this.#probed.add(ledger);
+      const end = () => this.#probed.delete(ledger);
+      void this.#confirm(served, PROBE_MS, this.#closing.signal).then(end, end);
+    }
+    throw new Refusal(
+      ErrorCode.NOT_ENOUGH_REPLICAS,
+      `fewer than ${this.#copies} other keepers have confirmed the earlier records; start a keeper, or lower --kafka-copies`,
+    );
+  }
+
+  async #confirm({ topic, ledger }: ServedTopic, timeoutMs: number, signal: AbortSignal): Promise<boolean> {
+    const isMet = await topic.secureOwnEvents({ copies: this.#copies, timeoutMs }, signal);
+    if (isMet) this.#behind.delete(ledger);
+    else if (!signal.aborted) this.#behind.add(ledger);
+    return isMet;
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+}
