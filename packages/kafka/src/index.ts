@@ -8,4 +8,17 @@
  *
  * @module @meshwork/kafka
  */
-export { kafkaPart } from "./part.js";
+import type { MeshNode, NodeOptions } from "@meshwork/node";
+import { runtimeOf, settingsOf } from "@meshwork/node/parts";
+import { kafkaPart } from "./part.js";
+
+export { kafkaPart };
+
+/**
+ * Serves Kafka clients until the node closes. Resolves with the port, or with undefined if the option `kafka` is not
+ * set. Throws MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND.
+ */
+export async function serveKafka(node: MeshNode, options: NodeOptions): Promise<number | undefined> {
+  const plan = kafkaPart.plan(settingsOf(options));
+  return plan && (await runtimeOf(node).startPart(kafkaPart, plan)).port;
+}

@@ -29,6 +29,7 @@ export const kafkaPart: NodePart<{ readonly settings: KafkaSettings }, RealHost>
     return {
       port: listeners.port,
       sizes: () => ({ ...listeners.sizes(), ...broker.sizes() }),
+      stats: () => ({ kafka: structuredClone(broker.server.counts) }),
       drain: (drainMs) => broker.server.drain(drainMs),
       close: () => listeners.close(),
       flush: () => broker.close(),

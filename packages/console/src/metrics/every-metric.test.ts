@@ -51,7 +51,8 @@ const AT_WRITER: TopicFigures = { ...kept("sales", 5), keeps: false, waiting: 12
 const STATS = statsOf(office, {
   frames: { probe: { sent: 201, received: 202, sentBytes: 203, receivedBytes: 204 } },
   relay: { clients: 205, bytes: 206, droppedDatagrams: 207, refusedClients: 208 },
-  sizes: { mqttClients: 209, mqttBehind: 210, mqttWaitingBytes: 211 },
+  sizes: { mqttClients: 209, mqttBehind: 210, mqttWaitingBytes: 211, kafkaClients: 217 },
+  kafka: { requests: { Produce: 218 }, refusals: 219 },
   disk: { freeBytes: 212, sizeBytes: 213 },
   overflows: { requests: 214 },
   telemetryDropped: 215,
@@ -117,7 +118,7 @@ const NOT_SHOWN = {
   ...{ lateReaders: 1, archiveOtherOwner: 1, archiveFailingSeconds: 118 },
   ...{ scrubFindings: 119, scrubAgeSeconds: 120, archiveScrubAgeSeconds: 121 },
   ...{ relayClients: 205, relayBytes: 206, relayDropped: 207, relayRefused: 208 },
-  ...{ diskFreeBytes: 212, diskSizeBytes: 213, overflows: 214 },
+  ...{ diskFreeBytes: 212, diskSizeBytes: 213, overflows: 214, kafkaRequests: 218, kafkaRefusals: 219 },
 };
 
 test("without telemetry, each figure of a topic is served after a minute, and each figure equals the API's", async () => {

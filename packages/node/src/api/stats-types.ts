@@ -90,6 +90,11 @@ export interface NodeStats {
    * of older versions do not report this field.
    */
   readonly disk?: DiskFigures;
+  /**
+   * The requests that the Kafka port has taken since the start, by the name of their API, and the number of its
+   * refusals. Absent if the node has no Kafka port.
+   */
+  readonly kafka?: { readonly requests: Readonly<Record<string, number>>; readonly refusals: number };
   /** The statistics of a leaf's uplink. Absent if the node is not a leaf. */
   readonly leaf?: LeafStats;
   /** Sizes of the node's internal collections, by name. A size that keeps growing indicates a leak. */

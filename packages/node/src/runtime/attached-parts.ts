@@ -5,6 +5,7 @@
  * `NodeRuntime` owns this object. A part stays in it until the node has closed.
  */
 import { allSettled } from "@meshwork/base";
+import type { NodeStats } from "../api/types.js";
 import type { AttachedPart } from "./part.js";
 
 type Figures = Readonly<Record<string, number>>;
@@ -42,6 +43,10 @@ export class AttachedParts {
 
   overflows(): Figures {
     return Object.assign({}, ...[...this.#parts].map((part) => part.overflows?.()));
+  }
+
+  stats(): Pick<NodeStats, "kafka"> {
+    return Object.assign({}, ...[...this.#parts].map((part) => part.stats?.()));
   }
 
   #all(step: (part: AttachedPart) => Promise<void> | void): Promise<unknown> {

@@ -601,6 +601,7 @@ export class NodeRuntime implements MeshNode, PartRuntime {
       streams: this.#streams.stats(),
       directorySize: this.directory.size,
       ...(this.#leaf && { leaf: this.#leaf.stats() }),
+      ...this.#parts.stats(),
       overflows: {
         calls: this.#calls.refused,
         ...transport.shares.overflows(),

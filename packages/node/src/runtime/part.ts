@@ -4,7 +4,7 @@
  * A part is first planned, which opens no port, and is then started on a running node. It ends when that node closes.
  */
 import type { Events, EventsHost, Members } from "@meshwork/events";
-import type { KeepLimits, MeshNode } from "../api/types.js";
+import type { KeepLimits, MeshNode, NodeStats } from "../api/types.js";
 import type { Settings } from "../config/settings.js";
 import type { LogLevel } from "../logging/log.js";
 
@@ -71,6 +71,8 @@ export interface AttachedPart {
   sizes?(): Readonly<Record<string, number>>;
   /** Returns, for each queue by name, how many messages were refused or dropped because the queue was full. */
   overflows?(): Readonly<Record<string, number>>;
+  /** Returns the part's own fields of the node's statistics. */
+  stats?(): Pick<NodeStats, "kafka">;
 }
 
 /** What a running node offers to the other packages of meshwork, beyond the API for programs. */

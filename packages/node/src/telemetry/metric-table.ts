@@ -182,6 +182,16 @@ export const METRIC = {
     "meshwork_node_mqtt_waiting_bytes",
     "Messages in memory that MQTT clients have not confirmed",
   ),
+  kafkaClients: sizeOf("kafkaClients", "meshwork_node_kafka_connections", "Open connections of Kafka clients"),
+  kafkaRequests: counter("mesh.kafka.requests", "{request}", "meshwork_node_kafka_requests_total", {
+    help: "Requests that the Kafka port has taken",
+    label: [ATTR.operation, "api"],
+    read: ({ kafka }) => kafka && Object.entries(kafka.requests),
+  }),
+  kafkaRefusals: counter("mesh.kafka.refusals", "{refusal}", "meshwork_node_kafka_refusals_total", {
+    help: "Connections, logins and requests that the Kafka port has refused. The node's log gives the reasons",
+    read: ({ kafka }) => kafka?.refusals,
+  }),
   diskFreeBytes: gauge("mesh.disk.free", "By", "meshwork_node_disk_free_bytes", {
     help: "Free space on the disk of the data directory",
     read: ({ disk }) => disk?.freeBytes,
