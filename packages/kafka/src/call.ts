@@ -40,6 +40,14 @@ export interface Address {
 /** `append` allows Produce. `read` allows Fetch and the requests of groups. */
 export type Right = "append" | "read";
 
+/** What one request has done with a topic. */
+export interface TopicUse {
+  /** The number of records that the request has stored. */
+  readonly produced?: number;
+  /** The number of records that the client still lacks after this fetch. */
+  readonly behind?: number;
+}
+
 /** The circumstances of one request. */
 export interface Call {
   /** The version of the request, which is also the version of its response. */
@@ -71,6 +79,8 @@ export interface Call {
    * what was refused and what to do. The same line appears at most once a minute.
    */
   refused(message: string): void;
+  /** Lists the client among the topic's clients in the console. `topicKey` is the `key` of the `Topic`. */
+  used(topicKey: string, use: TopicUse): void;
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * `mesh client`: manages which programs may use a node over HTTP or MQTT, and what each may do
+ * `mesh client`: manages which programs may use a node over HTTP, MQTT or the Kafka port, and what each may do
  * (docs/how-to/clients.md).
  */
 
@@ -44,7 +44,7 @@ interface RightFlags {
 export function addClient(program: Command, context: CommandContext): void {
   const client = program
     .command("client")
-    .description("manage the programs and devices that use this node over HTTP or MQTT");
+    .description("manage the programs and devices that use this node over HTTP, MQTT or Kafka's protocol");
   const addPart = (name: string, description: string) =>
     withNodeOptions(answeredBy(client.command(name), "node").description(description)).addOption(jsonOption());
 
@@ -126,6 +126,10 @@ export function addClient(program: Command, context: CommandContext): void {
       if (password !== undefined && !needsToken) return context.io.err(`${name} can log in with this password\n`);
       context.io.out(`${token}\n`);
       context.io.err(`this is the token of ${name}; it cannot be shown again\n`);
+      if (nodeOf(context).stats().kafka !== undefined && given.append.length + given.read.length > 0)
+        context.io.err(
+          `a Kafka client logs in with SASL PLAIN, the user name ${name} and this token as its password\n`,
+        );
     });
 
   withRights(addPart("allow", "give a client more rights"))

@@ -17,8 +17,8 @@ const clients = () => import("@meshwork/clients");
 
 export function repairsOf(node: MeshNode): Repairs {
   const { events } = runtimeOf(node);
-  // Returns whether the node serves HTTP or MQTT clients. These two counters exist only on nodes that do.
-  const serves = () => ["httpClients", "mqttClients"].some((name) => name in node.stats().sizes);
+  // Returns whether the node serves HTTP, MQTT or Kafka clients. These counters exist only on nodes that do.
+  const serves = () => ["httpClients", "mqttClients", "kafkaClients"].some((name) => name in node.stats().sizes);
   return {
     forEachFailed: (ref, onEvent) => forEachFailed(node, targetOf(node, ref), onEvent),
     settle: (action, ref, event) => changeGroup(node, ref, { action, kind: "group", event }),

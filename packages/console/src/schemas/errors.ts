@@ -160,7 +160,7 @@ export const CONSOLE_ERRORS = {
   },
   MESH_E_NO_CLIENT_PORT: {
     status: 409,
-    what: "the console's node serves neither HTTP nor MQTT, and only a node itself can change its clients",
+    what: "the console's node has no port for HTTP, MQTT or Kafka, and only a node itself can change its clients",
     hint: "run `mesh client` or `mesh console --node DIR` on the machine of the node that serves the client",
   },
   MESH_E_NO_DEMO: {

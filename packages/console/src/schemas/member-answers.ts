@@ -86,6 +86,19 @@ const Topic = z.object({
     )
     .max(MAX_LISTED)
     .optional(),
+  kafka: z
+    .array(
+      z.object({
+        id: z.string().max(200),
+        user: z.string().max(200).optional(),
+        address: z.string().max(200),
+        produced: size,
+        behind: size.optional(),
+        idleMs: size,
+      }),
+    )
+    .max(MAX_LISTED)
+    .optional(),
   mqtt: z
     .object({
       connected: size,
@@ -145,6 +158,7 @@ const Stats = z.object({
   eventLoopDelayP99Ms: size.optional(),
   eventLoopLateBecause: z.string().optional(),
   overflows: sizes.optional(),
+  kafka: z.object({ requests: sizes, refusals: size }).optional(),
   disk: z.object({ freeBytes: size, sizeBytes: size }).optional(),
   sizes,
 });

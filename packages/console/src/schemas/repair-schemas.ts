@@ -48,7 +48,7 @@ export const NodeClients = z
   .object({
     /** The node in which the console runs. */
     node: z.string(),
-    /** Whether this node serves HTTP or MQTT, without which its clients cannot connect. */
+    /** Whether this node has a port for HTTP, MQTT or Kafka, without which its clients cannot connect. */
     serves: z.boolean(),
     clients: z
       .array(
@@ -151,7 +151,7 @@ export const deleteRetained = del("/api/retained", Repaired, "A hub has the dele
   ...MESH_CODES,
 });
 
-export const clients = get("/api/clients", NodeClients, "The HTTP and MQTT clients of the console's node", FILE_CODES);
+export const clients = get("/api/clients", NodeClients, "The clients of the console's node", FILE_CODES);
 
 export const addClient = create("/api/clients", z.object({ token: z.string() }), "The token of the new client", {
   description: "Nobody can show the token again.",

@@ -103,6 +103,24 @@ const MqttClient = z
   })
   .openapi("MqttClient");
 
+const KafkaClient = z
+  .object({
+    /** The `client.id` that the client chose. A long id is truncated. */
+    id: z.string(),
+    /** The name with which the client logged in. Null for a program on the node's machine that has not logged in. */
+    user: unknownOr(z.string()),
+    address: z.string(),
+    /** The node that serves the client. */
+    node: z.string(),
+    /** The number of records that the client has produced to the topic since the node started. */
+    produced: count,
+    /** The number of records that the client had not read at its last fetch. Null if it has never fetched. */
+    behind: unknownOr(count),
+    /** The time since the client last produced or fetched. */
+    idleMs: count,
+  })
+  .openapi("KafkaClient");
+
 export const TopicView = z
   .object({
     mesh: z.string(),
@@ -176,6 +194,8 @@ export const TopicView = z
         clients: z.array(MqttClient).readonly(),
       }),
     ),
+    /** Each node lists the 20 Kafka clients that have used the topic last. Absent if there are none. */
+    kafka: z.array(KafkaClient).readonly().optional(),
     /** The writers whose logs have forked, because an old backup was restored or a disk was cloned. */
     forks: z.array(z.string()).readonly(),
   })

@@ -78,6 +78,19 @@ test("topics of one name in two meshes stay apart, and forks are named once", ()
   ]);
 });
 
+test("Kafka clients of all nodes are listed, the most recent first", () => {
+  const client = { id: "spark", address: "192.0.2.7", produced: 0 };
+  const [sales, stock] = view(
+    node("office", { kafka: [{ ...client, user: "reports", behind: 7, idleMs: 900 }] }),
+    node("till", { kafka: [{ ...client, produced: 3, idleMs: 5 }] }, { topic: "stock" }),
+  );
+  expect(sales?.kafka).toMatchObject([
+    { produced: 3, user: null, behind: null },
+    { produced: 0, user: "reports", behind: 7 },
+  ]);
+  expect(stock).not.toHaveProperty("kafka");
+});
+
 test("MQTT clients of all hubs are counted, also those that a hub does not name", () => {
   const figures = { subscriptions: 1, published: 0, unconfirmed: 0, behind: 0, lost: 0 };
   const hub = (id: string) => ({ mqtt: { connected: 500, away: 2, clients: [{ ...figures, id, connectedMs: 5 }] } });

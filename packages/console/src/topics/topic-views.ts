@@ -77,6 +77,7 @@ export function topicViews(
         .flatMap(({ node, said: { clients = [] } }) => clients.map((client) => ({ ...client, node: node.name })))
         .sort((one, other) => one.idleMs - other.idleMs),
       mqtt: mqttOf(all),
+      ...kafkaOf(all),
       forks: [...new Set(keepers.flatMap(({ said }) => said.forks))].map(named).sort(),
     };
   });
@@ -135,6 +136,15 @@ function groupsOf(keepers: readonly Said[]): TopicView["groups"] {
         standstillMs: Math.round(standstillMs(group)),
       };
     });
+}
+
+function kafkaOf(all: readonly Said[]): Pick<TopicView, "kafka"> {
+  const kafka = all.flatMap(({ node, said: { kafka = [] } }) =>
+    kafka.map(({ id, user = null, address, produced, behind = null, idleMs }) => {
+      return { id, user, address, node: node.name, produced, behind, idleMs };
+    }),
+  );
+  return kafka.length === 0 ? {} : { kafka: kafka.sort((one, other) => one.idleMs - other.idleMs) };
 }
 
 function mqttOf(all: readonly Said[]): TopicView["mqtt"] {

@@ -50,7 +50,7 @@ export function AccessSection({ version }: { readonly version: number }) {
               <NodeName name={data.node} />, which runs this console.
             </>
           ) : (
-            "This console cannot add or remove clients, because its node serves neither HTTP nor MQTT."
+            "This console cannot add or remove clients, because its node has no port for HTTP, MQTT or Kafka."
           )}{" "}
           Each node keeps its own list. For another node, run <code>mesh client</code> or{" "}
           <code>mesh console --node DIR</code> on its machine.

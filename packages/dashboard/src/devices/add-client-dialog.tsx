@@ -24,8 +24,8 @@ export function AddClientDialog({ onAdded, onClose }: { readonly onAdded: () => 
     return (
       <Modal title={`The token of ${name}`} onClose={onClose} testId="client-token">
         <p>
-          Copy the token now, because it cannot be shown again. An HTTP client sends it as a bearer token. An MQTT
-          client logs in as <bdi className="mono">{name}</bdi>, with the token as its password.
+          Copy the token now, because it cannot be shown again. An HTTP client sends it as a bearer token. An MQTT or
+          Kafka client logs in as <bdi className="mono">{name}</bdi>, with the token as its password.
         </p>
         <div className="form-grid">
           <textarea ref={field} className="wide mono" aria-label="Token" rows={2} readOnly value={token} />

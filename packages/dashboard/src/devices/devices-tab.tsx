@@ -1,12 +1,13 @@
 /**
- * The Devices tab. It shows the devices and programs that use a node over MQTT or HTTP, the retained MQTT messages, and
- * the clients that may log in.
+ * The Devices tab. It shows the devices and programs that use a node over MQTT, HTTP or the Kafka port, the retained
+ * MQTT messages, and the clients that may log in.
  */
 import { countText } from "../format/texts.js";
 import { PageHead, Totals } from "../parts/page.js";
 import { Empty, Section } from "../parts/section.js";
 import { topicKey } from "../state/topic-routes.js";
 import { ClientTable, clientsOf } from "../topics/client-table.js";
+import { KafkaClients } from "../topics/kafka-table.js";
 import { MqttClients, mqttOf } from "../topics/mqtt-table.js";
 import { namerOf, TopicsAge, TopicsNotes, useTopics } from "../topics/use-topics.js";
 import { AccessSection } from "./access-section.js";
@@ -20,7 +21,7 @@ export function DevicesTab() {
   const changesOf = (key: string) => all.find((topic) => topicKey(topic) === `${key}.retained`)?.events ?? 0;
   return (
     <div className="page">
-      <PageHead title="Devices" about="Devices and programs that use a node over MQTT or HTTP.">
+      <PageHead title="Devices" about="Devices and programs that use a node over MQTT, HTTP or the Kafka port.">
         <TopicsAge topics={topics} />
       </PageHead>
       <TopicsNotes topics={topics} />
@@ -33,7 +34,7 @@ export function DevicesTab() {
           ]}
         />
       )}
-      {topics.data !== null && programs.length + mqtt.clients.length === 0 && (
+      {topics.data !== null && programs.length + mqtt.clients.length === 0 && !all.some(({ kafka }) => kafka) && (
         <Section title="Clients">
           <Empty title="No client has used a node yet">
             A node serves devices with <code>--mqtt 1883</code>, and programs with <code>--http 127.0.0.1:7400</code>.
@@ -41,6 +42,7 @@ export function DevicesTab() {
         </Section>
       )}
       <MqttClients all={mqtt} />
+      <KafkaClients topics={all} />
       {programs.length > 0 && (
         <Section title="HTTP clients">
           <ClientTable rows={programs} />

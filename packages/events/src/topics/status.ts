@@ -1,7 +1,7 @@
 /**
  * Collects what the console and `mesh topics` show of this node's topics.
  *
- * `Events` owns this class. It has at most three `StatusSource`s: one each for groups, HTTP and MQTT.
+ * `Events` owns this class. It has at most four `StatusSource`s: one each for groups, HTTP, MQTT and Kafka.
  */
 
 import { MeshError, type Share } from "@meshwork/base";
@@ -26,7 +26,7 @@ import {
 import { LOG_END, reportOf } from "./losses/messages.js";
 import type { Topics } from "./topics.js";
 
-/** Returns the groups, HTTP clients or MQTT clients that use a topic. */
+/** Returns the groups or the clients that use a topic. */
 export type StatusSource = (key: string) => TopicUsers | Promise<TopicUsers>;
 
 export class Status {

@@ -19,6 +19,7 @@ import type { ApiName, RequestOf, ResponseOf } from "../wire/messages.js";
 import { Frames, LENGTH_BYTES } from "./frames.js";
 import type { Incoming } from "./incoming.js";
 import { type ClientList, HOW_TO_LOG_IN, Login } from "./login.js";
+import type { TopicUsers } from "./topic-users.js";
 import { notAnnounced, otherProtocolIn, tooLarge } from "./unserved.js";
 
 /** The port reads this far ahead. A larger request is read only when the pool `kafkaRequests` has room for it. */
@@ -40,6 +41,7 @@ export interface ConnectionOptions {
   readonly host: BrokerHost;
   readonly handlers: Handlers;
   readonly clients: ClientList;
+  readonly topicUsers: TopicUsers;
   /** Called with each request, before its handler. */
   readonly onRequest: (api: ApiName) => void;
   /** `who` names the client for the log. */
@@ -277,7 +279,7 @@ export class Connection {
   #callOf(version: number, share: Share): Call {
     const { address, advertised } = this.#incoming;
     const login = this.#login;
-    return {
+    const call: Call = {
       ...{ version, address, advertised, share },
       clientId: this.#clientId,
       user: login.user,
@@ -285,7 +287,9 @@ export class Connection {
       may: (right, topic) => login.may(right, topic),
       mayReadFailed: (topic) => login.mayReadFailed(topic),
       refused: (message) => this.#refused(message),
+      used: (topicKey, use) => this.#options.topicUsers.note(call, topicKey, use),
     };
+    return call;
   }
 
   #fail(error: unknown): void {

@@ -12,6 +12,7 @@ import type { ApiName } from "../wire/messages.js";
 import { Connection, type ConnectionOptions } from "./connection.js";
 import type { Incoming } from "./incoming.js";
 import type { ClientList } from "./login.js";
+import { TopicUsers } from "./topic-users.js";
 
 const CHECK_MS = 1_000;
 /** `mesh node` prints refusals even if logging is off, so strangers must not be able to write many. */
@@ -40,6 +41,8 @@ export class Server {
       const isKnown = version >= 0 && version <= NEWEST_API_VERSIONS;
       return { errorCode: isKnown ? ErrorCode.NONE : ErrorCode.UNSUPPORTED_VERSION, apiKeys };
     };
+    const topicUsers = new TopicUsers(clock);
+    host.events.addStatus((key) => ({ kafka: topicUsers.of(key) }));
     this.#host = host;
     this.#log = new LimitedLog(
       (message) => report({ kind: "status", level: "warn", message }),
@@ -47,7 +50,7 @@ export class Server {
       clock.nowMs,
     );
     this.#options = {
-      ...{ host, clients, handlers: { ...handlers, ApiVersions } },
+      ...{ host, clients, topicUsers, handlers: { ...handlers, ApiVersions } },
       onRequest: (api) => {
         requests[api] = (requests[api] ?? 0) + 1;
       },
@@ -64,7 +67,11 @@ export class Server {
   }
 
   sizes(): Record<string, number> {
-    return { kafkaClients: this.#connections.size, kafkaRefusalLines: this.#log.size };
+    return {
+      kafkaClients: this.#connections.size,
+      kafkaRefusals: this.#log.size,
+      kafkaTopicUsers: this.#options.topicUsers.size,
+    };
   }
 
   accept(incoming: Incoming): void {

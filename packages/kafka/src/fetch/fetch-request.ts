@@ -148,7 +148,8 @@ export class FetchRequest implements Round {
 
   #answer(name: string, partitions: readonly PartitionFetch[], hasWaited: boolean) {
     try {
-      this.#context.topics.check(name, this.call, "read");
+      const { topic } = this.#context.topics.check(name, this.call, "read");
+      this.call.used(topic.key, { behind: partitions.reduce((sum, { behind }) => sum + behind, 0) });
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       for (const partition of partitions) partition.refuse(error.code);

@@ -79,6 +79,12 @@ export class PartitionFetch {
     return this.bytes === 0 && this.#code === ErrorCode.NONE && offset > this.asked.fetchOffset ? offset : undefined;
   }
 
+  /** The number of offsets that the client has not got with this fetch. */
+  get behind(): number {
+    const offset = this.#cursor?.events.offset;
+    return offset === undefined ? 0 : Math.max(0, this.topic.ledger.endOf(this.asked.partition) - offset);
+  }
+
   /** Adds the records that are available. It returns a promise only if the partition has any work. */
   fill(): Promise<void> | undefined {
     const { ledger, reader } = this.topic;

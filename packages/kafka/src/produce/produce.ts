@@ -7,6 +7,7 @@
  */
 import type { Area, BrokerHost, Call, Handlers } from "../call.js";
 import type { TopicSource } from "../topics/served-topic.js";
+import { AT } from "../wire/batch.js";
 import { ErrorCode, Refusal } from "../wire/error-codes.js";
 import type { RequestOf, ResponseOf } from "../wire/messages.js";
 import { ChangeTimes } from "./change-times.js";
@@ -71,8 +72,11 @@ export class Produce implements Area {
     const result = await begun;
     if (this.#queues.get(key) === begun) this.#queues.delete(key);
     if (result instanceof Refusal) return answerOf(data, result, call);
-    const { write, ledger } = result;
-    return answerOf(data, await write.end(), call, (partition) => ledger.startOf(partition));
+    const { write, ledger, topic } = result;
+    const outcomes = await write.end();
+    const stored = data.partitionData.filter((_, at) => typeof outcomes[at] === "number");
+    call.used(topic.key, { produced: stored.reduce((sum, { records }) => sum + records!.readInt32BE(AT.count), 0) });
+    return answerOf(data, outcomes, call, (partition) => ledger.startOf(partition));
   }
 
   /** Never rejects. */
@@ -84,7 +88,7 @@ export class Produce implements Area {
       const served = await this.#topics.open(name, call, "append");
       const write = new TopicWrite(this.#parts, served, call, request, arrivedAtMs);
       await write.begin(partitionData);
-      return { write, ledger: served.ledger };
+      return { write, ledger: served.ledger, topic: served.topic };
     } catch (error) {
       // The source of topics has logged its refusal.
       for (const data of partitionData) noteRefused(idempotence, name, data);

@@ -183,6 +183,8 @@ export interface TopicFigures
   readonly groups?: readonly GroupFigures[];
   /** The figures of the MQTT clients. Undefined if the node serves no MQTT clients on the topic. */
   readonly mqtt?: MqttFigures;
+  /** The Kafka clients that have used the topic through this node since it started, the most recent first. */
+  readonly kafka?: readonly KafkaClientFigures[];
 }
 
 /** What a keeper stores of a topic. Each `oldBytes` counts the bytes that a new rule would delete now. */
@@ -240,6 +242,19 @@ export interface MqttClientFigures {
   readonly behind: number;
   /** The number of QoS 0 messages that were dropped during this connection, because the client was too slow. */
   readonly lost: number;
+}
+
+export interface KafkaClientFigures {
+  /** The beginning of the client's `client.id`. */
+  readonly id: string;
+  /** The client's name. Undefined for a local program that has not logged in. */
+  readonly user?: string | undefined;
+  readonly address: string;
+  readonly produced: number;
+  /** The number of records that the client had not read at its last fetch. Undefined if it has never fetched. */
+  readonly behind?: number | undefined;
+  /** The time since the client last produced or fetched. */
+  readonly idleMs: number;
 }
 
 export interface TopicClientFigures {

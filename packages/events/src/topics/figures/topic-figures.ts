@@ -27,9 +27,9 @@ const KAFKA_PRESENT_MS = 60_000;
 /** A keeper that runs without the archive that it had reports these figures, so that its archive counts as failing. */
 const NO_ARCHIVE = { url: "none", objects: 0, bytes: 0, waiting: 0, damagedObjects: 0 };
 
-/** The groups, HTTP clients and MQTT clients that use a topic. */
+/** The groups and clients that use a topic. */
 export type TopicUsers = {
-  readonly [Field in "clients" | "groups" | "mqtt"]?: TopicFigures[Field] | undefined;
+  readonly [Field in "clients" | "groups" | "mqtt" | "kafka"]?: TopicFigures[Field] | undefined;
 };
 
 export async function figuresOf(
@@ -45,7 +45,7 @@ export async function figuresOf(
     archive,
     archiveFailure,
   }: Replica,
-  { clients = [], groups = [], mqtt, scrub }: TopicUsers & Pick<TopicFigures, "scrub">,
+  { clients = [], groups = [], mqtt, kafka = [], scrub }: TopicUsers & Pick<TopicFigures, "scrub">,
   clock: HostClock,
 ): Promise<TopicFigures> {
   const keeps = limits !== undefined;
@@ -79,6 +79,7 @@ export async function figuresOf(
     ...(clients.length > 0 && { clients: clients.slice(0, MAX_CLIENTS) }),
     ...(ownGroups.length > 0 && { groups: mostImportantGroups(ownGroups) }),
     ...(mqtt !== undefined && { mqtt }),
+    ...(kafka.length > 0 && { kafka }),
     ...archiveFiguresOf({ archive, archiveFailure }),
     ...(scrub && { scrub }),
   };
