@@ -24,6 +24,7 @@ export {
   boundPlaceOf,
   readBound,
 } from "./files/end-bound.js";
+export type { LogFollower } from "./files/following.js";
 export type { HistoryOptions, LogArchive, OwedEvents } from "./files/history.js";
 export { inspectLog, type LogSummary } from "./files/inspect.js";
 export type { Beginning } from "./files/left-out.js";

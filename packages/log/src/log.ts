@@ -20,6 +20,7 @@ import { type Batch, writerOf } from "./batches/batch.js";
 import type { PackedEvents } from "./batches/event-packer.js";
 import type { MayGrow } from "./files/batch-admission.js";
 import { sequenceOf } from "./files/file-names.js";
+import type { Following } from "./files/following.js";
 import { type HistoryOptions, type LogArchive, readHistory } from "./files/history.js";
 import type { Beginning } from "./files/left-out.js";
 import type { LogFile } from "./files/log-file.js";
@@ -190,6 +191,15 @@ export class Log implements PositionGate {
     return this.#files.all.map(({ name }) => name);
   }
 
+  /** Returns the size of a file, or undefined if the log does not have that file. */
+  sizeOf(name: string): number | undefined {
+    return this.#files.all.find((file) => file.name === name)?.size;
+  }
+
+  get following(): Following {
+    return this.#files.following;
+  }
+
   get newestFile(): LogFile | undefined {
     return this.#files.all.at(-1);
   }
@@ -258,6 +268,11 @@ export class Log implements PositionGate {
   /** Like `flush`, but the events survive a power failure even if the disk defers its syncs. */
   async sync(): Promise<void> {
     await this.flush();
+    await this.syncStored();
+  }
+
+  /** Like `sync`, but only for the events that are in `seen` already. It does not wait for other writes. */
+  async syncStored(): Promise<void> {
     await this.#open.options.syncDeferred?.();
   }
 
@@ -333,6 +348,7 @@ export class Log implements PositionGate {
   async close(): Promise<void> {
     await this.#writer.close();
     await this.#files.close();
+    if (this.following.follower !== undefined) await this.following.follower.close();
     this.#notify();
     await this.#open.handles.close();
   }

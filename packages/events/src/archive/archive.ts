@@ -167,6 +167,16 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     });
   }
 
+  /** Whether the bucket may hold old events that the log has not seen. */
+  get isBehind(): boolean {
+    return this.#doubts > 0 && !this.#isIrrelevant;
+  }
+
+  /** An archive that has always had another owner holds none of this mesh's events, so readers need only the disk. */
+  get #isIrrelevant(): boolean {
+    return this.catalog.ownership.refusal !== undefined && this.catalog.chain.highest === 0;
+  }
+
   whileBehind(): Promise<void> | undefined {
     return this.#doubts > 0 ? this.#catchingUp : undefined;
   }
@@ -232,6 +242,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     // replaced this keeper's last upload, this keeper may have to upload those events again.
     this.#wantsRound ||= !view!.uploaded.contains(log.held) || this.#rescue.isDue() || this.repair.isDue();
     if (!this.#isClosing) onSettled();
+    log.following.follower?.onChanged();
     this.schedule();
   }
 
@@ -359,8 +370,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     if (this.#catchingUp !== undefined) await unlessAborted(this.#catchingUp, signal);
     const hasFullView = this.catalog.view !== undefined && !this.#rescue.isDue();
     if (this.#doubts === 0 && !this.#fetcher.hasNewPass && (!needsView || hasFullView)) return;
-    // An archive that has always had another owner holds none of this mesh's events, so readers need only the disk.
-    const isIrrelevant = () => !needsView && this.catalog.ownership.refusal && this.catalog.chain.highest === 0;
+    const isIrrelevant = () => !needsView && this.#isIrrelevant;
     if (isIrrelevant()) return;
     await unlessAborted(this.catchUp(), signal).catch((error) => (isIrrelevant() ? undefined : Promise.reject(error)));
     if (this.#isClosing) throw new MeshError("MESH_E_CLOSED", `the topic ${this.context.key}`);

@@ -22,7 +22,9 @@ import type { ReadEvent } from "./reading/read-event.js";
 import type { Readings } from "./reading/readings.js";
 import { StoredEvents } from "./reading/stored-events.js";
 import type { Appends } from "./storage/appends.js";
+import { type FollowedLog, followedLogOf } from "./storage/followed-log.js";
 import type { Replicas } from "./storage/replicas.js";
+import type { TopicFolders } from "./storage/topic-folders.js";
 
 /**
  * A `Topic` object is only a reference to a topic, and is cheap to create. It holds no log open, and needs no `close`.
@@ -72,6 +74,8 @@ export interface Topic {
   read(query: ReadQuery): AsyncIterable<readonly ReadEvent[]>;
   /** Resolves with a view that reads this node's events of the topic by their ids. */
   stored(): Promise<StoredEvents>;
+  /** Opens this node's log of the topic for a follower. A new topic gets its folder, and is charged to `share`. */
+  followed(share?: Share): Promise<FollowedLog>;
   /**
    * Resolves with a position that covers all events that this node has stored, including those that it has since
    * deleted.
@@ -141,6 +145,7 @@ export interface TopicParts {
   readonly appends: Appends;
   readonly readings: Readings;
   readonly replicas: Replicas;
+  readonly folders: TopicFolders;
   readonly kept: KeptSet;
   readonly rights: TopicRights;
   readonly rules: TopicRules;
@@ -211,6 +216,10 @@ export class TopicHandle implements Topic {
     const { replica, release } = await this.#parts.replicas.borrow(this.key);
     release();
     return new StoredEvents(replica);
+  }
+
+  async followed(share?: Share): Promise<FollowedLog> {
+    return followedLogOf(await this.#parts.replicas.open(this.key, share), this.#parts.folders.of(this.key));
   }
 
   async position(share?: Share): Promise<Position> {

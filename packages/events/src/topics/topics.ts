@@ -181,6 +181,7 @@ export class Topics {
     const readings = new Readings({ host, kept, rights, tenants, linked, replicas, beforeRead });
     this.#parts = {
       self: host.self.id,
+      folders,
       appends: new Appends(replicas, linked, reserve),
       readings,
       replicas,

@@ -16,6 +16,7 @@ import type { Absences } from "./absences.js";
 import { type Compaction, planCompaction, writeCompaction } from "./compaction.js";
 import { deleteEvents, type Proof } from "./deletion-gate.js";
 import { isCompacted, removeLogFile } from "./file-names.js";
+import type { Following } from "./following.js";
 import type { Indexes } from "./indexes.js";
 import { type Damage, type LogFile, withLogFile } from "./log-file.js";
 import type { LogFilesOptions } from "./options.js";
@@ -43,6 +44,7 @@ interface Elsewhere {
 export interface DeletingLog {
   readonly seen: Position;
   readonly indexes: Indexes;
+  readonly following: Following;
   files(): readonly LogFile[];
   setFiles(files: LogFile[]): void;
   absences(): Absences;
@@ -186,8 +188,10 @@ export class Deletions {
       this.#delete(async () => {
         if ((confirmed ?? settled) && isOldest() && (await this.#holdsMissingEvents(name))) return;
         if (confirmed !== undefined && isOldest()) await this.#log.absences().rememberElsewhere();
-        isDeleted = isOldest();
-        if (isDeleted) await this.#removeOldest({ name, size });
+        await this.#log.following.guard(async () => {
+          isDeleted = isOldest();
+          if (isDeleted) await this.#removeOldest({ name, size });
+        });
       }),
     );
     return isDeleted;
@@ -246,15 +250,15 @@ export class Deletions {
   }
 
   #forgo(events: Position): Promise<void> {
-    return this.#delete(() =>
+    const forgo = () =>
       this.#log.exclusively(async () => {
         const unseen = events.rebasedOn(this.#log.seen.incarnations).without(this.#log.seen);
         if (this.#log.isClosed() || unseen.count === 0) return;
         await this.#log.absences().forgo(unseen);
         this.#log.seen.merge(unseen);
         this.interruptions++;
-      }),
-    );
+      });
+    return this.#delete(() => this.#log.following.guard(forgo, events));
   }
 
   /** The total size of the files that compactions have written. */
@@ -290,8 +294,8 @@ export class Deletions {
     if (compaction === undefined) return bytes;
     // Before the files are replaced, wait until all damaged events are recorded as lost. Otherwise the log would
     // mistake them for events that the compaction has deleted.
-    const done = this.#log.betweenScans(() => this.#replace(compaction));
-    const freed = await done.finally(() => this.#removeReplaced());
+    const replace = () => this.#log.betweenScans(() => this.#replace(compaction));
+    const freed = await this.#log.following.guard(() => replace().finally(() => this.#removeReplaced()));
     // Normally, return the remaining size of the log. If the compaction covered only some of the files, return only the
     // size of the compacted files. The next compaction continues with the other files.
     return compaction.isPart ? this.compactedBytes : bytes - freed;

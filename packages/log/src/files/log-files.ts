@@ -17,6 +17,7 @@ import { DamageScans } from "./damage-scans.js";
 import { Deletions, sizeOf } from "./deletions.js";
 import { BoundWriter, type EndBound } from "./end-bound.js";
 import { nextName } from "./file-names.js";
+import { Following } from "./following.js";
 import { Indexes, indexHeadOf } from "./indexes.js";
 import { type Damage, encodeFileHead, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 import type { Loss } from "./loss-format.js";
@@ -65,6 +66,7 @@ export class LogFiles {
   readonly scans: DamageScans;
   readonly deletions: Deletions;
   readonly rescue: Rescue;
+  readonly following: Following;
   /** Undefined until the log has compared its files with the stored bound. */
   #bound: BoundWriter | undefined;
   /** Called when the log has got missing events back from its own disk. */
@@ -84,7 +86,9 @@ export class LogFiles {
       onDamage: (damage, lost) => options.onDamage(damage, lost),
       isClosed: () => this.#isClosed,
     });
+    this.following = new Following(options);
     this.deletions = new Deletions(options, {
+      following: this.following,
       seen: this.seen,
       indexes: this.indexes,
       files: () => this.#files,
@@ -198,6 +202,7 @@ export class LogFiles {
     } catch (error) {
       // The write failed, perhaps because the disk is full. Discard its bytes, so that they are not read as events.
       entry.newest = undefined;
+      this.following.follower?.onWriteFailed();
       // If `onEarly` is set, readers may have seen the batches before the write failed. The reader that pushes events
       // to a keeper may already be past these batches in the file. It would miss any new batches that were written in
       // their place, so write later batches to a new file.
@@ -226,6 +231,7 @@ export class LogFiles {
       if (batch.timeMs <= nowMs) this.#newestMs = Math.max(this.#newestMs, batch.timeMs);
     }
     this.#bound?.wrote(events);
+    this.following.follower?.onStored(batches);
   }
 
   /** The last file, or undefined if it cannot take more batches. */
@@ -449,6 +455,7 @@ export class LogFiles {
       if (!this.#files.some((file) => file.name === name) || !(last?.name === name || head?.before.contains(events)))
         throw error;
       seen.merge(events);
+      this.following.follower?.onChanged();
     }
     this.onRestored(batches);
     return true;
@@ -530,6 +537,7 @@ export class LogFiles {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.rescue.close();
+    this.following.stopWaiting();
     await this.deletions.idle();
     await this.scans.idle;
     await this.#exclusively(() => this.#finish());

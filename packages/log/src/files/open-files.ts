@@ -16,6 +16,7 @@ import type { Deletions } from "./deletions.js";
 import { type BoundOptions, type EndBound, isForeign, readBound } from "./end-bound.js";
 import { boundWithLastBatch, type EndState, endBeyondFiles, endStateOf, mostEventsIn } from "./end-check.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
+import { FOLLOWED, type Following } from "./following.js";
 import type { Indexes } from "./indexes.js";
 import { completeSums, type Damage, type LogDisk, type LogFile } from "./log-file.js";
 import type { LogFilesOptions } from "./options.js";
@@ -35,6 +36,7 @@ interface OpenedFiles {
   readonly indexes: Indexes;
   readonly deletions: Deletions;
   readonly rescue: Rescue;
+  readonly following: Following;
   readonly scans: DamageScans;
   report(damage: Damage, isGuess?: boolean): void;
   close(): Promise<void>;
@@ -58,9 +60,14 @@ export async function openFiles(options: LogFilesOptions, log: OpeningLog): Prom
   const { rescue } = log.files;
   try {
     // Scans of damaged files wait until the log knows its events.
-    const { bound, stale, onlyCopies } = await log.files.scans.between(() => load(options, log));
+    const { bound, stale, onlyCopies, isFollowed } = await log.files.scans.between(() => load(options, log));
     if (onlyCopies.count > 0) for (const name of stale) rescue.add(name, 0, true);
     await rescue.resume();
+    if (isFollowed) {
+      const known = log.files.seen.copy();
+      known.merge(log.files.lost);
+      await log.files.following.resume(known);
+    }
     await removeStale(options, log.files, stale, onlyCopies).catch(() => {});
     // Store the markers before the new bound. That bound leaves out the events that an unreadable end hides, so after a
     // crash only a marker could tell of them.
@@ -153,7 +160,7 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
   // Store the last file's index now. Storing it only on close would not be enough, because a machine that is simply
   // switched off never closes its logs.
   if (damage.length === 0) indexes.checkpoint();
-  return { bound, stale, onlyCopies };
+  return { bound, stale, onlyCopies, isFollowed: names.includes(FOLLOWED) };
 }
 
 /**

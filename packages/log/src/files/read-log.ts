@@ -42,6 +42,8 @@ export interface ReadOptions extends Pacing {
    * If the receiver finds one of them damaged, the next read therefore checks that batch, and reports the damage.
    */
   readonly uncheckedNewOf?: string | undefined;
+  /** Called when the read skips damaged bytes. */
+  readonly onDamage?: () => void;
   /** Called with the name of each file before the file's events are read. */
   readonly onFile?: (name: string) => void;
   /**
@@ -123,7 +125,10 @@ export async function* readLog(source: LogSource, position: Position, options: R
   const pace = new ReadPace(options);
   const decoderAt = decodersOf(source, options);
   const newIn = (read: ReadBatches, name: string, at: number) => {
-    if (read.damagedBytes > 0) source.report({ file: name, at, bytes: read.damagedBytes });
+    if (read.damagedBytes > 0) {
+      source.report({ file: name, at, bytes: read.damagedBytes });
+      options.onDamage?.();
+    }
     offset.file = name;
     offset.at = at;
     const batches = progress.add(read.batches, read.next - at);

@@ -60,6 +60,7 @@ const ROWS = {
   "log-elsewhere": { place: "data", path: "topics/**/elsewhere", recovery: "only-here" },
   "log-aside": { place: "data", path: "topics/**/*.aside", recovery: "cache" },
   "log-unread": { place: "data", path: "topics/**/*.unread", recovery: "only-here" },
+  "log-followed": { place: "data", path: "topics/**/followed", recovery: "cache" },
   "log-bound": { place: "data", path: "ends/**/*.end", recovery: "only-here" },
   "archive-state": { place: "data", path: "topics/**/archive", recovery: "only-here", hasCopy: true },
   "gone-events": { place: "data", path: "topics/**/gone", recovery: "cache" },
@@ -74,6 +75,15 @@ const ROWS = {
     remedy: "delete it and its copy, which makes the node copy the topic's events again",
   },
   "kafka-purged": { place: "data", path: "topics/**/purged", recovery: "cache", skipsSync: true },
+  "kafka-checkpoint": {
+    place: "data",
+    path: "topics/**/offsets",
+    recovery: "only-here",
+    hasCopy: true,
+    isNumbered: true,
+    remedy: "start the Kafka port, which then gives the topic a new range of offsets",
+  },
+  "kafka-pages": { place: "data", path: "topics/**/offsets.pages-*", recovery: "only-here" },
 
   // Other files about topics.
   "local-topics": {
@@ -98,6 +108,14 @@ const ROWS = {
   table: { place: "data", path: "tables/**/*.table", recovery: "cache" },
   cursor: { place: "data", path: "readers/*.{0,1}", recovery: "from-mesh" },
   "kafka-commits": { place: "data", path: "kafka/commits.{0,1}", recovery: "only-here" },
+  "kafka-ranges": {
+    place: "data",
+    path: "kafka/ranges.json",
+    recovery: "only-here",
+    hasCopy: true,
+    isNumbered: true,
+    remedy: "start the Kafka port, which then takes a new cluster id",
+  },
   removals: { place: "data", path: "removals", recovery: "cache" },
   scrub: { place: "data", path: "scrub", recovery: "cache", skipsSync: true },
   findings: { place: "data", path: "findings", recovery: "cache" },

@@ -58,6 +58,8 @@ export class SmallFile {
   readonly #row: StoredKindRow;
   readonly #copyName: string;
   readonly #warn: (error: MeshError) => void;
+  /** The revision of the last `writeAsync`. */
+  #revision: number | undefined;
 
   constructor(folder: Folder, kind: StoredKind, name: string, warn = emitWarning) {
     this.folder = folder;
@@ -109,6 +111,20 @@ export class SmallFile {
       for (const name of names) this.#store(name, content, revision);
     }
     this.isLost = false;
+  }
+
+  /**
+   * Like `write`, but does not block the process. Use it only for a numbered kind with a second copy, because a power
+   * failure may tear the file that is being written. Only this object may write the file, and one call at a time.
+   */
+  async writeAsync(content: object): Promise<void> {
+    const names = [this.name, this.#copyName];
+    this.#revision = (this.#revision ?? Math.max(...names.map((name) => revisionOf(this.#findForWrite(name))))) + 1;
+    const text = withChecksum({ ...content, revision: this.#revision });
+    for (const name of names) {
+      await this.folder.replaceText(name, text);
+      await this.folder.flushText(name);
+    }
   }
 
   /** Removes the file and its copy, so that a power failure does not bring them back. */

@@ -470,6 +470,7 @@ export class Replica {
   async close(reason?: MeshError): Promise<void> {
     this.#isClosed = true;
     this.#leaveFamily();
+    this.log.following.stopWaiting();
     this.replicator.stop(reason);
     if (reason !== undefined) this.server.end(reason);
     if (this.archive !== undefined) await this.archive.close(reason === undefined);
