@@ -34,22 +34,23 @@ export interface EpochEnd {
 /** The events that lie below an offset of each partition. */
 export interface Covered {
   readonly position: Position;
-  /** Tells the ledger where a later call can continue. */
+  /** The `base` of the ledger. */
   readonly range: number;
+  /** The number of offsets that the position covers in all partitions together, counted from `base`. */
   readonly sequence: number;
 }
 
 /**
- * The promises of a ledger reject with a `MeshError` if the disk fails, if the ledger has closed, or if it has begun a
- * new range meanwhile. The client should then try again.
+ * The promises of a ledger reject with a `MeshError` if the disk fails or if the ledger has closed. The client should
+ * then try again.
  */
 export interface Ledger {
   readonly partitions: number;
-  /** The first offset of the range, which is the same for all partitions. It changes when a new range begins. */
+  /** The first offset of the range, which is the same for all partitions. */
   readonly base: number;
   /** The current leader epoch. */
   readonly epoch: number;
-  /** A ledger closes with its topic's log, or with the port. */
+  /** A ledger closes with its topic's log, with the port, or when it finds one of its pages damaged. */
   readonly isClosed: boolean;
   /**
    * False while older events are still getting their offsets, as when the port first serves a large topic. `endOf` is
@@ -83,8 +84,9 @@ export interface Ledger {
    */
   positionBelow(offsets: readonly number[], previous?: Covered): Promise<Covered>;
   /**
-   * Calls the listener when the ledger grows, becomes current, begins a new range or closes. `batches` holds the
-   * batches that have just got offsets, if they are still in memory. Returns a function that stops the calls.
+   * Calls the listener when the ledger grows, becomes current or closes. `batches` holds the batches that have just got
+   * offsets, if they are still in memory. Their bytes may change after the call. Returns a function that stops the
+   * calls.
    */
   onChange(listener: (batches: readonly Batch[]) => void): () => void;
 }

@@ -1,0 +1,122 @@
+/** Answers the questions about a ledger's offsets, and shows only the offsets that clients may learn. */
+import { MeshError } from "@meshwork/base";
+import { type EventId, type Pacing, Position } from "@meshwork/log";
+import { endOfEpoch, epochAt } from "./epochs.js";
+import type { Covered, EpochEnd, Runs } from "./ledger.js";
+import type { NumberingState } from "./numbering.js";
+import { offsetBefore, PageReader, sequenceOf } from "./page.js";
+import { LedgerDamage, type Pages } from "./pages.js";
+import type { LedgerContext } from "./recovery.js";
+import { applyBetween, firstAtTime, offsetOfEvent, pageOfOffset, runsIn, sequenceAt } from "./searches.js";
+
+export abstract class LedgerView {
+  readonly partitions: number;
+  readonly base: number;
+  protected readonly context: LedgerContext;
+  protected readonly state: NumberingState;
+
+  constructor(context: LedgerContext, state: NumberingState) {
+    this.context = context;
+    this.state = state;
+    this.partitions = state.pages.partitions;
+    this.base = state.base;
+  }
+
+  abstract readonly isClosed: boolean;
+  /** The end of each partition, relative to `base`. */
+  protected abstract readonly ends: readonly number[];
+  protected abstract onDamage(damage: LedgerDamage): void;
+
+  get epoch(): number {
+    return this.context.ranges.epoch;
+  }
+
+  startOf(partition: number): number {
+    return this.base + Math.min(this.state.starts[partition]!, this.ends[partition]!);
+  }
+
+  endOf(partition: number): number {
+    return this.base + this.ends[partition]!;
+  }
+
+  epochAt(partition: number, offset: number): EpochEnd {
+    const { epoch, end } = epochAt(this.state.epochs, partition, offset - this.base, this.ends[partition]!);
+    return { epoch, end: this.base + end };
+  }
+
+  endOfEpoch(partition: number, wanted: number): EpochEnd | undefined {
+    if (wanted > this.epoch) return undefined;
+    const { epoch, end } = endOfEpoch(this.state.epochs, partition, wanted, this.ends[partition]!);
+    return { epoch, end: this.base + end };
+  }
+
+  runsFrom(partition: number, offset: number): Runs | Promise<Runs> {
+    const from = Math.max(0, offset - this.base);
+    const runsOf = (page: Buffer) =>
+      runsIn(new PageReader(page, this.partitions), partition, from, this.ends[partition]!, this.base);
+    const { open } = this.state.pages;
+    if (offsetBefore(open, partition) <= from) return runsOf(open);
+    return this.search(async (pages) => runsOf(await pages.get(await pageOfOffset(pages, partition, from))));
+  }
+
+  async firstAtTime(partition: number, timeMs: number, offset: number, pacing: Pacing = {}) {
+    const from = Math.max(offset, this.startOf(partition)) - this.base;
+    const found = await this.search((pages) => firstAtTime(pages, partition, timeMs, from, pacing));
+    return found === undefined || found >= this.ends[partition]! ? undefined : this.base + found;
+  }
+
+  protected async findOffset(event: EventId): Promise<number> {
+    const found = await this.search((pages) => offsetOfEvent(pages, event));
+    if (found === undefined) throw this.errorOf(new Error("the event has been deleted already"));
+    return this.base + found;
+  }
+
+  positionBelow(given: readonly number[], previous?: Covered): Promise<Covered> {
+    const { numbered } = this.state;
+    const offsets = this.ends.map((end, at) =>
+      Math.min(end, Math.max(this.state.starts[at]!, (given[at] ?? 0) - this.base)),
+    );
+    return this.search(async (pages) => {
+      const sequence = await sequenceAt(pages, offsets);
+      const start = sequenceOf(this.state.starts);
+      const known = previous?.range === this.base && previous.sequence <= sequence ? previous : undefined;
+      const from = Math.max(start, known?.sequence ?? 0);
+      // Walk the shorter way: forwards from what is known, or backwards from the end.
+      const isNearEnd = pages.sequence - sequence < sequence - from;
+      const position = isNearEnd ? numbered.copy() : (known?.position.copy() ?? new Position(numbered.incarnations));
+      if (isNearEnd) await applyBetween(pages, sequence, pages.sequence, position, "remove");
+      else await applyBetween(pages, from, sequence, position, "add");
+      position.merge(this.context.topic.gone());
+      return { position: position.trimmed(), range: this.base, sequence };
+    });
+  }
+
+  /** Runs a search again if a rewrite has replaced the pages meanwhile, because their file may be gone. */
+  protected async search<T>(work: (pages: Pages) => Promise<T>): Promise<T> {
+    for (;;) {
+      const { pages } = this.state;
+      this.checkOpen();
+      try {
+        const found = await work(pages);
+        if (pages === this.state.pages) return found;
+      } catch (error) {
+        if (pages !== this.state.pages) continue;
+        if (error instanceof LedgerDamage) this.onDamage(error);
+        throw this.errorOf(error as Error);
+      }
+    }
+  }
+
+  protected checkOpen(): void {
+    if (this.isClosed) throw new MeshError("MESH_E_CLOSED", `the ledger of ${this.context.name}`);
+  }
+
+  protected errorOf(cause: Error): MeshError {
+    return ledgerError(this.context.name, cause);
+  }
+}
+
+export const ledgerError = (name: string, cause: Error): MeshError =>
+  cause instanceof MeshError
+    ? cause
+    : new MeshError("MESH_E_DATA_DIR", `the Kafka offsets of ${name}: ${cause.message}`, { cause });

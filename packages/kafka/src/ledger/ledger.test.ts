@@ -1,0 +1,312 @@
+import { backUp, damageText, folderOfTopic, restore, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
+import { expect, test } from "vitest";
+import { LedgerWatch } from "../testing/ledger-watch.js";
+import type { Ledger } from "./ledger.js";
+
+const FOLDER = folderOfTopic("sales");
+const keep = ["sales"];
+const SEEDS = 8;
+
+async function appendEach(node: VirtualNode, count: number, text = "sale", keys = 0): Promise<void> {
+  for (let at = 0; at < count; at++) await node.append("sales", `${text} ${at}.`, keys ? { key: `k${at % keys}` } : {});
+}
+
+/** Appends events with a key each, in few batches. */
+const appendMany = (node: VirtualNode, count: number, keys = count) =>
+  Promise.all(Array.from({ length: count }, (_, at) => node.append("sales", "sale", { key: `k${at % keys}` })));
+
+const numbersIn = (events: Map<number, string> | undefined) =>
+  [...events!.values()].map((id) => Number(id.split("/")[2]));
+const upTo = (last: number, first = 1) => Array.from({ length: last - first + 1 }, (_, at) => first + at);
+const countOf = (ledger: Ledger) =>
+  upTo(ledger.partitions - 1, 0).reduce((sum, at) => sum + ledger.endOf(at) - ledger.base, 0);
+const logOf = async (node: VirtualNode) => (await node.events.topic("sales").followed()).log;
+const pagesOf = async (mesh: VirtualMesh) => {
+  const disk = mesh.machine("office").drive.diskAt(FOLDER);
+  const names = (await disk.list()).filter((name) => name.includes("pages"));
+  return { disk, names, bytes: names.reduce((sum, name) => sum + disk.bytesOf(name).length, 0) };
+};
+
+test("events keep their offsets through a restart, and those from a run without the port follow", () =>
+  VirtualMesh.test(async (mesh) => {
+    const watch = new LedgerWatch();
+    let office = mesh.start("office", { keep });
+    await appendEach(office, 3);
+    const first = await watch.open(office, "sales");
+    await office.append("sales", "expired", { expiresMs: 1 });
+    expect([...(await watch.read(first))[0]!.keys()]).toEqual(upTo(3, 0).map((at) => first.base + at));
+    expect(first.base % 1e12).toBe(0);
+    const { epoch } = first;
+    expect(await office.close()).toMatchObject({ timers: 0, files: 0 });
+    office = mesh.start("office");
+    await appendEach(office, 2);
+    await office.close();
+    mesh.machine("office").clockErrorMs = -86_400_000;
+    const second = await watch.open(mesh.start("office"), "sales", 6);
+    expect(numbersIn((await watch.read(second))[0])).toEqual(upTo(6));
+    expect([second.base, second.partitions, second.epoch]).toEqual([first.base, 1, epoch + 1]);
+    expect(second.endOfEpoch(0, epoch)).toEqual({ epoch, end: first.base + 4 });
+    expect(second.epochAt(0, first.base + 4)).toEqual({ epoch: epoch + 1, end: first.base + 6 });
+    expect([watch.conflicts, watch.lines]).toEqual([[], []]);
+  }));
+
+test("a ledger finds runs, times and positions in many pages of 64 partitions", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [watch, office] = [new LedgerWatch(), mesh.start("office", { keep })];
+    const ledger = await watch.open(office, "sales", 64, { isTestMode: true });
+    await appendMany(office, 4_000);
+    await mesh.sleep(1_000);
+    const [middle, middleMs] = [upTo(63, 0).map((at) => ledger.endOf(at)), office.host.clock.wallMs()];
+    await appendMany(office, 4_000);
+    await mesh.sleep(300_000);
+    const partitions = await watch.read(ledger);
+    expect(partitions.flatMap(numbersIn).sort((a, b) => a - b)).toEqual(upTo(8_000));
+    expect([...partitions[5]!.keys()]).toEqual(upTo(ledger.endOf(5) - 1, 0));
+    expect(await ledger.firstAtTime(5, middleMs, 0)).toBe(middle[5]);
+    expect(await ledger.firstAtTime(5, 0, 7)).toBe(7);
+    expect(await ledger.firstAtTime(5, middleMs + 60_000, 0)).toBeUndefined();
+    const [, incarnation, n] = partitions[5]!.get(9)!.split("/");
+    expect(await ledger.offsetOf({ incarnation: incarnation!, n: Number(n) })).toBe(9);
+    const early = await ledger.positionBelow(middle.with(5, 9));
+    expect([early.position.count, early.sequence]).toEqual([Number(n) - 1, Number(n) - 1]);
+    expect((await ledger.positionBelow(middle, early)).position.count).toBe(4_000);
+    const last = middle.map((_, at) => ledger.endOf(at) - Number(at === 5));
+    expect((await ledger.positionBelow(last)).position.count).toBe(numbersIn(partitions[5]).at(-1)! - 1);
+    expect((await pagesOf(mesh)).bytes).toBeLessThan(2 * 8_000);
+  }));
+
+test("a writer's single appends cause no write of its ledger", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [watch, till] = [new LedgerWatch(), mesh.start("till")];
+    const ledger = await watch.open(till, "sales");
+    await till.append("sales", "first");
+    await mesh.sleep(1_000);
+    const stored = () => mesh.machine("till").drive.textsAt(FOLDER).get("offsets");
+    const before = stored();
+    for (let at = 0; at < 20; at++) await till.append("sales", "next").then(() => mesh.sleep(60_000));
+    expect([stored(), countOf(ledger)]).toEqual([before, 21]);
+  }));
+
+test.each([
+  ["retention", { bytes: 40_000 }],
+  ["compaction", { compact: true }],
+])("the pages shrink with %s", (how, limits) =>
+  VirtualMesh.test(async (mesh) => {
+    const [watch, office] = [new LedgerWatch(), mesh.start("office", { keep: { sales: limits }, fileBytes: 10_000 })];
+    const ledger = await watch.ledgersOf(office).open(office.events.topic("sales"), 100);
+    // Each round would add a page.
+    for (let round = 0; round < 14; round++) await appendMany(office, 2_000, 10).then(() => mesh.sleep(20_000));
+    const events = (await watch.read(ledger)).flatMap(numbersIn);
+    const { names, bytes } = await pagesOf(mesh);
+    expect(names.length).toBeLessThan(2);
+    expect(bytes).toBeLessThanOrEqual(5 * 4_096);
+    expect(countOf(ledger)).toBe(28_000);
+    const { held } = await logOf(office);
+    const starts = upTo(99, 0).reduce((sum, at) => sum + ledger.startOf(at) - ledger.base, 0);
+    expect(starts).toBe(how === "retention" ? 28_000 - held.count : 0);
+    expect(
+      events
+        .slice()
+        .sort((a, b) => a - b)
+        .slice(-10),
+    ).toEqual(upTo(28_000, 27_991));
+    expect(watch.lines).toEqual([]);
+  }),
+);
+
+test("a consumer at the old end is out of range if retention deleted events while the port was off", () =>
+  VirtualMesh.test(async (mesh) => {
+    const watch = new LedgerWatch();
+    let office = mesh.start("office", { keep: { sales: { bytes: 2_000 } }, fileBytes: 500 });
+    const first = await watch.open(office, "sales");
+    await appendEach(office, 2);
+    await office.close();
+    office = mesh.start("office");
+    await appendEach(office, 30);
+    const second = await watch.open(office, "sales");
+    expect(second.base).toBe(first.base);
+    expect(second.startOf(0)).toBeGreaterThan(first.endOf(0));
+  }));
+
+test("archived events get the first offsets, and a failing bucket holds up only their writer", () =>
+  VirtualMesh.test(async (mesh) => {
+    const options = { keep: { sales: { archive: true, bytes: 1_000 } }, fileBytes: 500, archiveEveryMs: 1_000 };
+    const [watch, till] = [new LedgerWatch(), mesh.start("till")];
+    let office = mesh.start("office", options);
+    for (let at = 0; at < 8; at++) await appendEach(till, 3).then(() => mesh.sleep(60_000));
+    expect((await logOf(office)).deleted.count).toBeGreaterThan(0);
+    await office.close();
+    mesh.bucket.outage = "refuses";
+    office = mesh.start("office");
+    const ledger = await watch.open(office, "sales");
+    await till.append("sales", "later", { copies: 1 });
+    await office.append("sales", "own");
+    expect(numbersIn((await watch.read(ledger))[0])).toEqual([1]);
+    mesh.bucket.outage = undefined;
+    await mesh.until(() => countOf(ledger) === 26);
+    await mesh.sleep(120_000);
+    expect(numbersIn((await watch.read(ledger))[0])).toEqual([1, ...upTo(25)]);
+  }));
+
+test("a repaired event keeps its offset, and one that was lost without an offset gets it when it is back", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [watch, vault] = [new LedgerWatch(), mesh.start("vault", { keep })];
+    let office = mesh.start("office", { keep });
+    await appendEach(office, 3, "old");
+    await mesh.sleep(30_000);
+    await Promise.all([vault.close(), office.close()]);
+    await damageText(mesh, "office", "sales", "old 0.");
+    office = mesh.start("office");
+    const ledger = await watch.open(office, "sales");
+    expect(numbersIn((await watch.read(ledger))[0])).toEqual([2, 3]);
+    await damageText(mesh, "office", "sales", "old 1.");
+    await (await logOf(office)).integrity.check();
+    mesh.start("vault");
+    await mesh.until(async () => (await logOf(office)).held.count === 3);
+    expect(numbersIn((await watch.read(ledger))[0])).toEqual([2, 3, 1]);
+    office.crash({ losesPower: true });
+    const again = await watch.open(mesh.start("office"), "sales");
+    expect([numbersIn((await watch.read(again))[0]), watch.bases.size]).toEqual([[2, 3, 1], 1]);
+  }));
+
+const ACCIDENTS: [string, (mesh: VirtualMesh) => unknown][] = [
+  ["the newest part of the log is damaged", (mesh) => damageText(mesh, "office", "sales", "late 1.")],
+  ["its ledger is missing", (mesh) => mesh.machine("office").drive.textsAt(FOLDER).clear()],
+  [
+    "its ledger is damaged",
+    (mesh) => mesh.machine("office").drive.textsAt(FOLDER).set("offsets", "{").set("offsets.copy", "{"),
+  ],
+  ["of its ledger is missing", (mesh) => pagesOf(mesh).then(({ disk, names }) => disk.remove(names[0]!))],
+  [
+    "has since been deleted, compacted or cut",
+    async (mesh) => {
+      const office = mesh.start("office", { keep: { sales: { bytes: 1_000 } }, fileBytes: 500 });
+      await appendEach(office, 10).then(() => mesh.sleep(30_000));
+      await office.close();
+    },
+  ],
+];
+
+test.each(ACCIDENTS)("a new range begins, with a warning, if after a crash %s", (why, accident) =>
+  VirtualMesh.test(async (mesh) => {
+    const [watch, office] = [new LedgerWatch(), mesh.start("office", { keep })];
+    await watch.open(office, "sales", 100);
+    const { clusterId } = watch.ledgers;
+    await appendMany(office, why.includes("of its ledger") ? 4_000 : 1);
+    await mesh.sleep(301_000);
+    await appendEach(office, 3, "late");
+    office.crash();
+    await accident(mesh);
+    await watch.read(await watch.open(mesh.start("office"), "sales", 100));
+    expect([watch.bases.size, watch.conflicts, watch.lines]).toEqual([2, [], [expect.stringContaining(why)]]);
+    expect(watch.ledgers.clusterId).not.toBe(clusterId);
+  }),
+);
+
+test("a damaged page closes the ledger, and the next one has a new range", () =>
+  VirtualMesh.test(async (mesh) => {
+    const watch = new LedgerWatch();
+    let office = mesh.start("office", { keep });
+    await watch.ledgersOf(office).open(office.events.topic("sales"), 100);
+    await appendMany(office, 7_000);
+    await office.close();
+    const { disk, names } = await pagesOf(mesh);
+    disk.damage(names[0]!, 2_000);
+    office = mesh.start("office");
+    const read = async () => watch.read(await watch.ledgers.open(office.events.topic("sales"), 1));
+    watch.ledgersOf(office);
+    await expect(read()).rejects.toThrow("is damaged");
+    expect((await read()).flatMap(numbersIn)).toHaveLength(7_000);
+    expect(watch.lines).toEqual([expect.stringContaining("new offsets")]);
+  }));
+
+test("after a restore, the old epoch ends where the backup ends, even if events came back without the port", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [watch, till] = [new LedgerWatch(), mesh.start("till")];
+    let office = mesh.start("office", { keep });
+    const { base, epoch } = await watch.open(office, "sales");
+    await appendEach(office, 3);
+    const texts = mesh.machine("office").drive.textsAt(FOLDER);
+    const [files, oldTexts] = [await backUp(mesh, "office", "sales"), new Map(texts)];
+    await appendEach(till, 4).then(() => mesh.sleep(1_000));
+    office.crash();
+    await restore(mesh, "office", "sales", files);
+    for (const [name, text] of oldTexts) texts.set(name, text);
+    office = mesh.start("office");
+    await mesh.until(async () => (await logOf(office)).held.count === 7);
+    await office.close();
+    const ledger = await watch.open(mesh.start("office"), "sales");
+    await watch.read(ledger);
+    expect([ledger.endOfEpoch(0, epoch), ledger.endOf(0)]).toEqual([{ epoch, end: base + 3 }, base + 7]);
+  }));
+
+test("a full disk stops neither deletions nor the offsets that were given", () =>
+  VirtualMesh.test(async (mesh) => {
+    const watch = new LedgerWatch();
+    let office = mesh.start("office", { keep, fileBytes: 500 });
+    await watch.open(office, "sales");
+    await appendEach(office, 10).then(() => mesh.sleep(100));
+    await appendEach(office, 1);
+    office.crash();
+    mesh.machine("office").drive.setFull(true);
+    office = mesh.start("office", { keep: { sales: { bytes: 1_500 } }, fileBytes: 500 });
+    const ledger = await watch.open(office, "sales");
+    await mesh.until(() => ledger.startOf(0) > ledger.base);
+    expect([countOf(ledger), ledger.isCurrent, watch.bases.size]).toEqual([11, true, 1]);
+    mesh.machine("office").drive.setFull(false);
+    await mesh.sleep(10_000);
+    await office.append("sales", "next");
+    expect(numbersIn((await watch.read(ledger))[0]).at(-1)).toBe(12);
+  }));
+
+test("a topic that a rule deletes loses its ledger, and gets another range when it is used again", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [watch, office] = [new LedgerWatch(), mesh.start("office", { keep })];
+    const first = await watch.open(office, "sales", 3);
+    await appendEach(office, 2);
+    mesh.signRules([{ topic: "sales", isDeleted: true }], "office");
+    await mesh.sleep(10_000);
+    expect([first.isClosed, mesh.machine("office").drive.foldersAt("topics/shop")]).toEqual([true, []]);
+    mesh.signRules([], "office");
+    await mesh.sleep(10_000);
+    const second = await watch.ledgers.open(office.events.topic("sales"), 2);
+    expect([second.partitions, second.base === first.base, watch.lines]).toEqual([2, false, []]);
+  }));
+
+const LIMITS = [{}, { bytes: 3_000 }, { compact: true }, { archive: true, bytes: 2_000 }];
+
+/** Ends the process at a random moment of a write, a deletion or a recovery. Every other seed also has accidents. */
+test.each(upTo(SEEDS))("no offset names two events, and no event lacks one, in schedule %i", (seed) =>
+  VirtualMesh.test(async (mesh) => {
+    const { random } = mesh;
+    const limits = LIMITS[(seed >> 1) % LIMITS.length]!;
+    const options = { keep: { sales: limits }, fileBytes: 700, archiveEveryMs: 200 };
+    const [watch, till, hasAccidents] = [new LedgerWatch(), mesh.start("till"), seed % 2 === 1];
+    if (hasAccidents) mesh.start("vault", options);
+    for (let round = 0; round < 8; round++) {
+      const office = mesh.start("office", options);
+      if (!hasAccidents || random.chance(0.8)) watch.open(office, "sales", 3).catch(() => {});
+      for (const node of [office, till]) appendEach(node, random.int(12), `round ${round}`, 4).catch(() => {});
+      await mesh.sleep(random.int([30, 300, 12_000][random.int(3)]!));
+      if (office.life.isAlive && random.chance(0.5)) appendEach(office, 5, "last", 4).catch(() => {});
+      await mesh.sleep(random.int(20));
+      if (random.chance(0.2)) await office.close();
+      else office.crash({ losesPower: random.chance(0.5) });
+      if (hasAccidents && random.chance(0.4))
+        await damageText(mesh, "office", "sales", `round ${random.int(round + 1)} ${random.int(6)}.`);
+    }
+    const office = mesh.start("office", options);
+    const ledger = await watch.open(office, "sales", 3);
+    await mesh.sleep(60_000);
+    const partitions = await watch.read(ledger);
+    const events = partitions.flatMap((each) => [...each.values()]);
+    const lacking = (await logOf(office)).readable.copy();
+    for (const [writer, incarnation, n] of events.map((id) => id.split("/")))
+      lacking.remove(writer!, incarnation!, Number(n), Number(n));
+    expect([watch.conflicts, lacking.count, new Set(events).size]).toEqual([[], 0, events.length]);
+    if (hasAccidents) return;
+    expect([watch.bases.size, watch.lines]).toEqual([1, []]);
+    if (!("compact" in limits))
+      expect(partitions.map(({ size }) => size)).toEqual([0, 1, 2].map((at) => ledger.endOf(at) - ledger.startOf(at)));
+  }, seed),
+);

@@ -1,0 +1,128 @@
+/**
+ * Opens the ledgers of a port. A ledger lives in its topic's folder, and stays open as long as the topic's log, so the
+ * node's limit on topics also limits the ledgers.
+ *
+ * The topics of the port own the instance, and end it with `close`.
+ */
+import { MeshError, type Share } from "@meshwork/base";
+import type { Topic } from "@meshwork/events";
+import type { BrokerHost } from "../call.js";
+import { readCheckpoint } from "./checkpoint.js";
+import type { Ledger } from "./ledger.js";
+import { ledgerError } from "./ledger-view.js";
+import { PageCache } from "./page-cache.js";
+import { Ranges } from "./ranges.js";
+import { TopicLedger } from "./topic-ledger.js";
+
+interface Slot {
+  readonly opening: Promise<TopicLedger>;
+  ledger?: TopicLedger;
+}
+
+export class Ledgers {
+  readonly #host: BrokerHost;
+  readonly #ranges: Ranges;
+  readonly #cache = new PageCache();
+  /** Holds the ledgers by the keys of their topics. A ledger leaves when it has closed. */
+  readonly #slots = new Map<string, Slot>();
+  #starting: Promise<unknown> | undefined;
+  #isClosed = false;
+
+  /** Begins a new leader epoch. */
+  constructor(host: BrokerHost) {
+    this.#host = host;
+    this.#ranges = new Ranges(host);
+  }
+
+  /** The id changes when a topic loses its range of offsets. */
+  get clusterId(): string {
+    return this.#ranges.clusterId;
+  }
+
+  get epoch(): number {
+    return this.#ranges.epoch;
+  }
+
+  /** Opens all stored ledgers in the background, so that they number new events before retention deletes them. */
+  start(): void {
+    this.#starting ??= Promise.all(this.#ranges.names.map((name) => this.#openStored(name)));
+  }
+
+  async #openStored(name: string): Promise<void> {
+    try {
+      const topic = this.#host.events.topic(name);
+      if (this.#host.events.removals.refusalOf(topic.key) !== undefined) return;
+      // A ledger without a readable checkpoint waits for the first request, which brings its number of partitions.
+      const partitions = this.partitionsOf(topic);
+      if (partitions !== undefined) await this.open(topic, partitions);
+    } catch (error) {
+      if (!this.#isClosed) this.#host.warn(ledgerError(name, error as Error));
+    }
+  }
+
+  #folderOf(topic: Topic) {
+    return this.#host.diskAt(`topics/${topic.key}`);
+  }
+
+  /** Returns the number of partitions that the topic's ledger has, or undefined if there is no ledger. */
+  partitionsOf(topic: Topic): number | undefined {
+    const ledger = this.#slots.get(topic.key)?.ledger;
+    if (ledger !== undefined) return ledger.partitions;
+    try {
+      const stored = readCheckpoint(this.#folderOf(topic));
+      return stored?.node === this.#host.self.id ? stored.starts.length : undefined;
+    } catch {
+      // Opening the ledger reports the damage.
+      return undefined;
+    }
+  }
+
+  /**
+   * Resolves with the topic's ledger, in the order of the calls. `partitions` counts only for a new ledger. A new topic
+   * is charged to `share`.
+   */
+  open(topic: Topic, partitions: number, share?: Share): Promise<Ledger> {
+    const known = this.#slots.get(topic.key);
+    if (known !== undefined && !known.ledger?.isClosed) return known.opening;
+    const slot: Slot = { opening: this.#open(topic, partitions, share, known?.ledger) };
+    const forget = () => this.#slots.get(topic.key) === slot && this.#slots.delete(topic.key);
+    this.#slots.set(topic.key, slot);
+    slot.opening.then((ledger) => {
+      slot.ledger = ledger;
+      if (ledger.isClosed) void ledger.close().then(forget);
+      else ledger.onChange(() => ledger.isClosed && void ledger.close().then(forget));
+    }, forget);
+    return slot.opening;
+  }
+
+  async #open(topic: Topic, partitions: number, share: Share | undefined, earlier: TopicLedger | undefined) {
+    const { name } = topic;
+    try {
+      await earlier?.close();
+      if (this.#isClosed) throw new MeshError("MESH_E_CLOSED", `the ledger of ${name}`);
+      const context = { host: this.#host, name, ranges: this.#ranges, cache: this.#cache };
+      return await TopicLedger.open({ ...context, topic: await topic.followed(share) }, partitions);
+    } catch (error) {
+      throw ledgerError(name, error as Error);
+    }
+  }
+
+  sizes(): Readonly<Record<string, number>> {
+    const ledgers = [...this.#slots.values()].flatMap(({ ledger }) => ledger ?? []);
+    return {
+      kafkaLedgers: this.#slots.size,
+      kafkaLedgerBytes: ledgers.reduce((sum, ledger) => sum + ledger.unwrittenBytes, this.#cache.bytes),
+      kafkaProducerStates: ledgers.reduce((sum, ledger) => sum + ledger.producers.size, 0),
+    };
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    const closing = [...this.#slots.values()].map(({ opening }) =>
+      opening.then((ledger) => ledger.close()).catch(() => {}),
+    );
+    await Promise.all([this.#starting, ...closing]);
+    this.#slots.clear();
+    this.#cache.clear();
+  }
+}

@@ -1,0 +1,130 @@
+/**
+ * The file `kafka/ranges.json`, which holds what must outlive a ledger: the cluster id, the last leader epoch, and the
+ * ranges of offsets that each topic has had.
+ *
+ * 1. A topic never gets a range that the file lists for it.
+ * 2. The epoch follows the clock, so that it also grows after a restore. It never goes back.
+ *
+ * `Ledgers` owns the instance. It forgets the oldest of `MAX_TOPICS` topics, and the oldest of a topic's `MAX_RANGES`.
+ */
+import { setNewest } from "@meshwork/base";
+import { DamagedFile, SmallFile } from "@meshwork/log";
+import { type BrokerHost, PORT_FOLDER } from "../call.js";
+
+const RANGE_OFFSETS = 1e12;
+/** The last range leaves room for 10^15 offsets below 2^53, above which clients in JavaScript cannot count. */
+const LAST_RANGE = 8_000;
+const MAX_TOPICS = 10_000;
+const MAX_RANGES = 100;
+/** An epoch counts the seconds since 2020. */
+const FIRST_EPOCH_MS = 1_577_836_800_000;
+/** A clock that gives a later epoch is wrong. Following it would use up the epochs, which have 31 bits. */
+const LAST_CLOCK_EPOCH = 2 ** 31 - 2 ** 24;
+
+interface Content {
+  readonly clusterId: string;
+  readonly epoch: number;
+  /** Each topic's name in the mesh, and its ranges from the oldest to the current one. */
+  readonly topics: readonly (readonly [string, readonly number[]])[];
+}
+
+export class Ranges {
+  clusterId: string;
+  epoch: number;
+  readonly #host: BrokerHost;
+  readonly #file: SmallFile;
+  readonly #topics: Map<string, readonly number[]>;
+
+  constructor(host: BrokerHost) {
+    this.#host = host;
+    this.#file = new SmallFile(host.diskAt(PORT_FOLDER), "kafka-ranges", "ranges.json", host.warn);
+    const stored = this.#read();
+    const byClock = Math.floor((host.clock.wallMs() - FIRST_EPOCH_MS) / 1_000);
+    this.epoch = Math.max((stored?.epoch ?? 0) + 1, byClock > LAST_CLOCK_EPOCH ? 0 : byClock);
+    this.clusterId = stored?.clusterId ?? this.#drawClusterId();
+    this.#topics = new Map(stored?.topics);
+    this.#tryToStore();
+  }
+
+  #read(): Content | undefined {
+    try {
+      return this.#file.read((content) => {
+        if (!Array.isArray(content.topics) || !Number.isInteger(content.epoch)) throw new Error("it lacks a field");
+        return content as unknown as Content;
+      });
+    } catch (error) {
+      if (!(error instanceof DamagedFile)) throw error;
+      this.#host.warn(`${this.#file.path} is damaged, so the Kafka port takes a new cluster id; check the disk`);
+      return undefined;
+    }
+  }
+
+  #drawClusterId(): string {
+    return Buffer.from(this.#host.random.bytes(16)).toString("base64url");
+  }
+
+  get names(): string[] {
+    return [...this.#topics.keys()];
+  }
+
+  has(name: string): boolean {
+    return this.#topics.has(name);
+  }
+
+  /** Whether the topic has left this range. A ledger with such a range has come back from an old copy. */
+  isAbandoned(name: string, base: number): boolean {
+    const ranges = this.#topics.get(name) ?? [];
+    return ranges.includes(base / RANGE_OFFSETS) && ranges.at(-1) !== base / RANGE_OFFSETS;
+  }
+
+  /** Takes over the range and the last epoch of a stored ledger, which the file lacks if it was lost. */
+  adopt(name: string, base: number, epoch: number): void {
+    const isKnown = this.#topics.get(name)?.at(-1) === base / RANGE_OFFSETS;
+    if (isKnown && epoch <= this.epoch) return;
+    if (epoch > this.epoch) this.epoch = epoch + 1;
+    if (!isKnown) this.#add(name, base / RANGE_OFFSETS);
+    this.#tryToStore();
+  }
+
+  /**
+   * Stores a new range for the topic, and returns its first offset. `isReplacement` means that clients may hold offsets
+   * of an earlier range. Throws if the disk fails.
+   */
+  begin(name: string, isReplacement: boolean): number {
+    const used = this.#topics.get(name) ?? [];
+    let range = 0;
+    while ((isReplacement || !this.#host.settings.isTestMode) && (range === 0 || used.includes(range)))
+      range = 1 + Math.floor(this.#host.random.next() * LAST_RANGE);
+    const clusterId = this.clusterId;
+    if (isReplacement) this.clusterId = this.#drawClusterId();
+    this.#add(name, range);
+    try {
+      this.#store();
+    } catch (error) {
+      this.clusterId = clusterId;
+      if (used.length > 0) this.#topics.set(name, used);
+      else this.#topics.delete(name);
+      throw error;
+    }
+    return range * RANGE_OFFSETS;
+  }
+
+  #add(name: string, range: number): void {
+    const earlier = (this.#topics.get(name) ?? []).filter((each) => each !== range);
+    setNewest(this.#topics, name, [...earlier, range].slice(-MAX_RANGES), MAX_TOPICS);
+  }
+
+  /** The port must start on a full disk too. Each ledger also stores its epochs, and the clock moves on meanwhile. */
+  #tryToStore(): void {
+    try {
+      this.#store();
+    } catch (error) {
+      this.#host.warn(`the Kafka port cannot write ${this.#file.path}: ${(error as Error).message}`);
+    }
+  }
+
+  #store(): void {
+    this.#file.folder.make();
+    this.#file.write({ clusterId: this.clusterId, epoch: this.epoch, topics: [...this.#topics] } satisfies Content);
+  }
+}

@@ -1,0 +1,139 @@
+/** Finds events and offsets in a ledger's pages. All offsets here are relative to the beginning of the range. */
+import type { EventId, Pacing, Position } from "@meshwork/log";
+import type { Author, Runs } from "./ledger.js";
+import { MAX_TIME_MS, offsetBefore, PageReader, timeBefore } from "./page.js";
+import type { Pages } from "./pages.js";
+
+/** Calls `visit` for each run of the reader's entry in the partition, with the run's first offset and first number. */
+function forEachRun(reader: PageReader, partition: number, visit: (offset: number, n: number, count: number) => void) {
+  for (let run = 0, offset = reader.offsets[partition]!, n = reader.first; run < reader.runs; run++) {
+    const count = reader.counts[run]!;
+    if (reader.partitions[run] === partition) {
+      visit(offset, n, count);
+      offset += count;
+    }
+    n += count;
+  }
+}
+
+/** Returns the runs of one page between the offsets `from` and `to`. It adds `base` to the offsets of the result. */
+export function runsIn(reader: PageReader, partition: number, from: number, to: number, base: number): Runs {
+  const runs = { authors: [] as Author[], firsts: [] as number[], counts: [] as number[], offsets: [] as number[] };
+  const { authors, firsts, counts, offsets } = runs;
+  const add = (begin: number, n: number, length: number) => {
+    const start = Math.max(begin, from);
+    const [offset, first, count] = [base + start, n + start - begin, Math.min(begin + length, to) - start];
+    if (count <= 0) return;
+    const last = counts.length - 1;
+    const isSameAuthor = last >= 0 && authors[last] === reader.author;
+    if (isSameAuthor && firsts[last]! + counts[last]! === first && offsets[last]! + counts[last]! === offset) {
+      counts[last]! += count;
+      return;
+    }
+    authors.push(reader.author);
+    firsts.push(first);
+    counts.push(count);
+    offsets.push(offset);
+  };
+  while (reader.next()) if (reader.offsets[partition]! + reader.count > from) forEachRun(reader, partition, add);
+  return { ...runs, end: base + Math.min(reader.offsets[partition]!, to) };
+}
+
+export const pageOfOffset = (pages: Pages, partition: number, offset: number): Promise<number> =>
+  pages.find((page) => offsetBefore(page, partition) <= offset);
+
+/** Resolves with the first offset from `from` on whose entry has a record of the time `timeMs` or later. */
+export async function firstAtTime(
+  pages: Pages,
+  partition: number,
+  timeMs: number,
+  from: number,
+  { share, signal }: Pacing,
+): Promise<number | undefined> {
+  const wantedMs = Math.min(timeMs, MAX_TIME_MS);
+  const first = await pages.find((page) => timeBefore(page) < wantedMs || offsetBefore(page, partition) <= from);
+  let found: number | undefined;
+  const check = (offset: number, _: number, count: number) => {
+    if (offset + count > from) found ??= Math.max(offset, from);
+  };
+  for await (const reader of pages.from(first)) {
+    while (found === undefined && reader.next()) if (reader.timeMs >= wantedMs) forEachRun(reader, partition, check);
+    if (found !== undefined) break;
+    await share?.turn();
+    signal?.throwIfAborted();
+  }
+  return found;
+}
+
+/** Searches backwards, because the caller has just appended the event. */
+export async function offsetOfEvent(pages: Pages, { writer, incarnation, n }: EventId): Promise<number | undefined> {
+  for (let index = pages.count; index >= 0; index--) {
+    for (const reader = new PageReader(await pages.get(index), pages.partitions); reader.next(); ) {
+      const { author, first, count, partitions, counts } = reader;
+      if (n < first || n >= first + count || author.incarnation !== incarnation || author.writer !== writer) continue;
+      const offsets = [...reader.offsets];
+      let [run, before] = [0, n - first];
+      for (; before >= counts[run]!; before -= counts[run++]!) offsets[partitions[run]!]! += counts[run]!;
+      return offsets[partitions[run]!]! + before;
+    }
+  }
+  return undefined;
+}
+
+/** Resolves with the sequence of the first event whose offset is not below its partition's item in `offsets`. */
+export async function sequenceAt(pages: Pages, offsets: readonly number[]): Promise<number> {
+  const first = await pages.find((page) => offsets.every((offset, at) => offsetBefore(page, at) <= offset));
+  let { sequence } = pages;
+  const taken = offsets.map(() => 0);
+  for await (const reader of pages.from(first)) {
+    while (reader.next()) {
+      const { partitions, counts, runs } = reader;
+      sequence = reader.sequence;
+      for (let run = 0; run < runs; run++) {
+        const [partition, count] = [partitions[run]!, counts[run]!];
+        const below = offsets[partition]! - reader.offsets[partition]! - taken[partition]!;
+        if (below < count) return sequence + Math.max(0, below);
+        taken[partition]! += count;
+        sequence += count;
+      }
+      for (let run = 0; run < runs; run++) taken[partitions[run]!] = 0;
+    }
+    sequence = reader.sequence;
+  }
+  return sequence;
+}
+
+/** Collects the events of one page, and joins consecutive events of an author. That saves most changes of a position. */
+export class Spans {
+  readonly #spans = new Map<Author, [first: number, last: number][]>();
+
+  add(author: Author, first: number, last: number): void {
+    const spans = this.#spans.get(author);
+    const previous = spans?.at(-1);
+    if (spans === undefined) this.#spans.set(author, [[first, last]]);
+    else if (previous?.[1] === first - 1) previous[1] = last;
+    else spans.push([first, last]);
+  }
+
+  /** Adds the events to the position or removes them from it, and forgets them. */
+  apply(position: Position, how: "add" | "remove"): void {
+    for (const [{ writer, incarnation }, spans] of this.#spans)
+      for (const [first, last] of spans) position[how](writer, incarnation, first, last);
+    this.#spans.clear();
+  }
+}
+
+/** Adds the events between the sequences `from` and `to` to the position, or removes them from it. */
+export async function applyBetween(pages: Pages, from: number, to: number, position: Position, how: "add" | "remove") {
+  if (from >= to) return;
+  const spans = new Spans();
+  for await (const reader of pages.from(await pages.findSequence(from))) {
+    while (reader.next() && reader.sequence < to) {
+      const { author, first, count, sequence } = reader;
+      const [skipped, taken] = [Math.max(0, from - sequence), Math.min(count, to - sequence)];
+      if (skipped < taken) spans.add(author, first + skipped, first + taken - 1);
+    }
+    spans.apply(position, how);
+    if (reader.sequence >= to) return;
+  }
+}
