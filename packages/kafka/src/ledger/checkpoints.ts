@@ -128,6 +128,7 @@ export class Checkpoints {
       this.#heldEnds = heldEnds ?? this.#heldEnds;
       this.storeSoon();
     }
+    if (log.writtenBytes > writtenBytes) this.onArrival();
     onStored();
   };
 
