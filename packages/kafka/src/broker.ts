@@ -4,6 +4,11 @@ import type { PartHost } from "@meshwork/node/parts";
 import type { Area, BrokerHost, PortSettings } from "./call.js";
 import type { ClientList } from "./connection/login.js";
 import { Server } from "./connection/server.js";
+import { Fetching } from "./fetch/fetching.js";
+import { Groups } from "./groups/groups.js";
+import { Produce } from "./produce/produce.js";
+import { TopicRequests } from "./topics/requests.js";
+import { ServedTopics } from "./topics/served-topics.js";
 
 const WARN_AGAIN_MS = 60_000;
 
@@ -31,7 +36,13 @@ export class Broker {
   }
 
   static async start(host: BrokerHost, clients: ClientList): Promise<Broker> {
-    const areas: Area[] = [];
+    const topics = new ServedTopics(host);
+    const groups = await Groups.open(host, topics).catch(async (error) => {
+      await topics.close();
+      throw error;
+    });
+    const areas = [new Produce(host, topics), new Fetching(host, topics), groups, new TopicRequests(host, topics)];
+    topics.start();
     return new Broker(host, areas, clients);
   }
 

@@ -1,0 +1,108 @@
+/**
+ * Creates a topic for CreateTopics. The request does not say whether the topic is for this site or for the mesh, and a
+ * site that is cut off cannot ask. The first rule that applies decides:
+ *
+ * 1. A topic that the mesh is known to have exists already.
+ * 2. A tool that copies data from another system creates a topic of the mesh.
+ * 3. A topic for a program's state is local, and its records never leave this node.
+ * 4. A topic that this node keeps by a pattern is a topic of the mesh.
+ * 5. Any other topic is local. If a keeper of its name appears, `KeeperWatch` copies the records to the mesh.
+ */
+import { MeshError } from "@meshwork/base";
+import { BROKER_ID, type BrokerHost, type Call } from "../call.js";
+import { MAX_PARTITIONS } from "../limits.js";
+import { ErrorCode, Refusal } from "../wire/error-codes.js";
+import type { RequestOf, ResponseOf } from "../wire/messages.js";
+import { limitsFor, policiesIn, topicConfigs } from "./configs.js";
+import { refuse } from "./refusals.js";
+import type { FoundTopic, ServedTopics } from "./served-topics.js";
+
+type Wanted = RequestOf<"CreateTopics">["topics"][number];
+type Created = NonNullable<ResponseOf<"CreateTopics">["topics"]>[number];
+
+/** Connect's tasks and MirrorMaker create the topics for their data with these client ids, and their own with others. */
+const COPYING_CLIENT = /^connector-adminclient-|\|replication-target-admin$/;
+/** Kafka Streams and other programs give such names to their internal topics, of which not all are compacted. */
+const STATE_NAME = /^_|\.internal$|-(changelog|repartition|subscription-(registration|response)(-\d+)?-topic)$/i;
+const MAX_LOGGED_SETTINGS = 10;
+
+export interface Creation {
+  readonly host: BrokerHost;
+  readonly topics: ServedTopics;
+  readonly call: Call;
+  readonly validateOnly: boolean;
+  /** The names of the topics on this disk. */
+  readonly stored: ReadonlySet<string>;
+}
+
+export async function createTopic(wanted: Wanted, creation: Creation): Promise<Created> {
+  const { host, topics, call } = creation;
+  const { name } = wanted;
+  const found = topics.find(name, call, "append");
+  // Programs create their topics at each start, so this answer is not logged as a refusal.
+  if (topics.exists(found, creation.stored))
+    throw new Refusal(ErrorCode.TOPIC_ALREADY_EXISTS, `${name} exists already`);
+  const asked = new Map(wanted.configs.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])));
+  const { partitions, limits } = logged(call, name, () => {
+    const partitions = partitionsOf(wanted, found);
+    return { partitions, limits: limitsFor(asked, partitions) };
+  });
+  const answer = { name, errorMessage: null, numPartitions: partitions, replicationFactor: 1 };
+  const isState = policiesIn(asked).includes("compact") || STATE_NAME.test(name) || host.settings.isTestMode;
+  const isOfMesh = COPYING_CLIENT.test(call.clientId) || (found.isKept && !isState);
+  const refusal = isOfMesh ? host.events.refusalOfAppends(found.topic) : undefined;
+  if (refusal !== undefined) throw refuse(call, ErrorCode.TOPIC_AUTHORIZATION_FAILED, refusal.message);
+  if (creation.validateOnly) return answer;
+  if (isOfMesh) {
+    await topics.serve({ ...found, partitions }, call);
+    topics.list.onCreated(name);
+  } else {
+    const settings = { partitions, isShared: !isState };
+    await topics.createLocal({ label: name, limits, settings }, call).catch((error) => {
+      if (!(error instanceof MeshError)) throw error;
+      const code = error.code === "MESH_E_OVERLOADED" ? ErrorCode.POLICY_VIOLATION : ErrorCode.KAFKA_STORAGE_ERROR;
+      throw refuse(call, code, `${name} cannot be created: ${error.message}`);
+    });
+  }
+  const created = topics.find(name, call, "append");
+  const configs = topicConfigs(host.settings, created, host.events.retentionOf(created.topic));
+  const ignored = [...asked].filter(
+    ([name, value]) => !configs.some((each) => each.name === name && each.value === value),
+  );
+  const unmet = ignored.map(([name]) => name).concat(wanted.replicationFactor > 1 ? "replication factor" : []);
+  if (created.isLocal && host.settings.copies > 0) unmet.push("--kafka-copies");
+  host.report({ kind: "status", level: unmet.length > 0 ? "warn" : "info", message: noticeOf(created, unmet) });
+  return { ...answer, configs };
+}
+
+function logged<T>(call: Call, name: string, check: () => T): T {
+  try {
+    return check();
+  } catch (error) {
+    if (error instanceof Refusal) call.refused(`${name} cannot be created: ${error.message}`);
+    throw error;
+  }
+}
+
+/** Any replication factor is accepted, because Connect asks for 3 by default. The answer states the real factor. */
+function partitionsOf({ numPartitions, replicationFactor, assignments }: Wanted, found: FoundTopic): number {
+  if (replicationFactor === 0 || replicationFactor < -1)
+    throw new Refusal(ErrorCode.INVALID_REPLICATION_FACTOR, "the replication factor must be at least 1, or -1");
+  if (assignments.length > 0 && (numPartitions !== -1 || replicationFactor !== -1))
+    throw new Refusal(ErrorCode.INVALID_REQUEST, "give either assignments, or partitions and a replication factor");
+  if (assignments.some(({ brokerIds }) => brokerIds.length !== 1 || brokerIds[0] !== BROKER_ID))
+    throw new Refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, `assign each partition to the only broker, ${BROKER_ID}`);
+  const partitions = assignments.length || (numPartitions === -1 ? found.partitions : numPartitions);
+  if (partitions >= 1 && partitions <= MAX_PARTITIONS) return partitions;
+  throw new Refusal(ErrorCode.INVALID_PARTITIONS, `a topic has 1 to ${MAX_PARTITIONS} partitions`);
+}
+
+function noticeOf({ name, topic, local }: FoundTopic, unmet: readonly string[]): string {
+  const where =
+    local === undefined
+      ? `It is the topic ${topic.name} of the mesh, whose keepers decide its retention`
+      : `Only this node stores it, as ${topic.name}${local.settings.isShared ? ", until a node keeps that name" : ""}`;
+  const names = unmet.slice(0, MAX_LOGGED_SETTINGS).map((each) => JSON.stringify(each.slice(0, 50)));
+  const settings = unmet.length === 0 ? "" : `. These settings do not apply as requested: ${names.join(", ")}`;
+  return `a Kafka client has created ${name}. ${where}${settings}`;
+}

@@ -1,0 +1,96 @@
+/**
+ * Makes sure that records do not stay on this node unnoticed. It warns if clients produce to a topic without a keeper.
+ * If the mesh turns out to keep a topic that a client has created here, it copies the records to the keepers.
+ *
+ * `ServedTopics` owns this class. Its sets hold only topics on this disk, so the pool `topics` limits them.
+ */
+import { every, type LocalTopic } from "@meshwork/events";
+import { meshNameOf } from "@meshwork/protocol";
+import type { BrokerHost } from "../call.js";
+import type { TopicList } from "./topic-list.js";
+
+/** The directory of a node that has just started fills within this time. */
+const CHECK_MS = 5_000;
+
+export class KeeperWatch {
+  readonly #host: BrokerHost;
+  readonly #list: TopicList;
+  /** The topics that this node does not keep, with the time of the first Produce that has not been checked yet. */
+  readonly #producedAtMs = new Map<string, number>();
+  /** The topics of which the operator has been told. */
+  readonly #told = new Set<string>();
+  readonly #closing = new AbortController();
+  readonly #stopChecking: () => void;
+  #copying: Promise<void> | undefined;
+
+  constructor(host: BrokerHost, list: TopicList) {
+    this.#host = host;
+    this.#list = list;
+    this.#stopChecking = every(host.clock, CHECK_MS, () => this.#check());
+  }
+
+  get size(): number {
+    return this.#producedAtMs.size + this.#told.size;
+  }
+
+  /** Call this for each Produce to a topic that this node does not keep. */
+  onProduce(topic: string): void {
+    if (!this.#producedAtMs.has(topic)) this.#producedAtMs.set(topic, this.#host.clock.nowMs());
+  }
+
+  forget(topic: string): void {
+    this.#told.delete(topic);
+  }
+
+  #check(): void {
+    for (const [topic, atMs] of this.#producedAtMs) {
+      if (this.#host.clock.nowMs() - atMs < CHECK_MS) continue;
+      this.#producedAtMs.delete(topic);
+      if (this.#list.hasKeeper(topic)) this.#told.delete(topic);
+      else this.#tell(topic, withoutKeeper(this.#list.kafkaNameOf(topic), topic));
+    }
+    this.#copying ??= this.#checkCreated().finally(() => (this.#copying = undefined));
+  }
+
+  async #checkCreated(): Promise<void> {
+    const { events, warn } = this.#host;
+    const { signal } = this.#closing;
+    for (const local of events.localTopics.all.values()) {
+      const topic = meshNameOf(local.label);
+      const isDeleted = () => events.localTopics.all.get(local.label) !== local;
+      if (signal.aborted || isDeleted()) continue;
+      // A leaf hears only of the keepers of topics that it uses.
+      if (local.settings.isShared) events.host.leaf?.uses(topic);
+      if (!this.#list.hasKeeper(topic)) continue;
+      if (!local.settings.isShared) {
+        if (this.#list.isNamed(topic)) this.#tell(local.name, keptApart(local, topic));
+        continue;
+      }
+      this.#tell(local.name, copied(local, topic));
+      await events.localTopics.copy(local, topic, signal).catch((error: Error) => {
+        if (signal.aborted || isDeleted()) return;
+        warn(`the records of ${local.label} cannot be copied to the mesh, and the node tries again: ${error.message}`);
+      });
+    }
+  }
+
+  #tell(topic: string, message: string): void {
+    if (!this.#told.has(topic)) this.#host.warn(message);
+    this.#told.add(topic);
+  }
+
+  async close(): Promise<void> {
+    this.#stopChecking();
+    this.#closing.abort();
+    await this.#copying;
+  }
+}
+
+const withoutKeeper = (name: string, topic: string): string =>
+  `Kafka's clients produce to ${name}, but no node that this node can reach keeps ${topic}. The records stay on this disk until a keeper appears. If the mesh has none, start one with --keep ${name}`;
+
+const copied = ({ label }: LocalTopic, topic: string): string =>
+  `a client has created ${label} at this Kafka port, and the mesh keeps ${topic} too, so this node copies the records there. Consumers at this port get only the records that were produced here. To use the mesh's topic directly, stop the producers, wait a minute, and delete ${label} with a Kafka client`;
+
+const keptApart = ({ label }: LocalTopic, topic: string): string =>
+  `a client has created ${label} at this Kafka port for a program's state, so its records stay on this node, although the mesh has a topic ${topic}. If they belong there, delete ${label} with a Kafka client, and produce them again`;

@@ -1,0 +1,67 @@
+/** Answers Metadata. The answer may promise a topic to a producer, but it creates nothing on the disk. */
+import { BROKER_ID, type BrokerHost, type Call } from "../call.js";
+import { ErrorCode } from "../wire/error-codes.js";
+import type { RequestOf, ResponseOf } from "../wire/messages.js";
+import { answerEach, refuse } from "./refusals.js";
+import type { FoundTopic, ServedTopics } from "./served-topics.js";
+
+type Described = NonNullable<ResponseOf<"Metadata">["topics"]>[number];
+
+/** Kafka's access rights, as bits of the fields for authorised operations. */
+const [READ, WRITE, CREATE, DELETE, DESCRIBE, DESCRIBE_CONFIGS, IDEMPOTENT_WRITE] = [8, 16, 32, 64, 256, 1_024, 4_096];
+const BROKERS = [BROKER_ID];
+
+export async function metadata(
+  host: BrokerHost,
+  topics: ServedTopics,
+  request: RequestOf<"Metadata">,
+  call: Call,
+): Promise<ResponseOf<"Metadata">> {
+  const { clusterId, epoch: leaderEpoch } = topics.ledgers;
+  // All topics share the objects of their partitions, because the answer can list many thousands.
+  const partitions: NonNullable<Described["partitions"]>[number][] = [];
+  const leader = { leaderId: BROKER_ID, leaderEpoch, replicaNodes: BROKERS, isrNodes: BROKERS };
+  const describe = (found: FoundTopic): Described => {
+    while (partitions.length < found.partitions) partitions.push({ partitionIndex: partitions.length, ...leader });
+    return {
+      name: found.name,
+      partitions: partitions.slice(0, found.partitions),
+      topicAuthorizedOperations: request.includeTopicAuthorizedOperations ? operationsOf(found, call) : undefined,
+    };
+  };
+  let stored: ReadonlySet<string> | undefined;
+  const describeNamed = async (name: string): Promise<Described> => {
+    const found = topics.find(name, call, "read", "append");
+    if (topics.exists(found, stored ?? new Set()) || topics.list.isPromised(name)) return describe(found);
+    stored ??= new Set(await host.events.storedTopics());
+    if (topics.exists(found, stored)) return describe(found);
+    if (request.allowAutoTopicCreation && call.may("append", found.meshName) && !topics.list.isJustDeleted(name)) {
+      topics.list.promise(name);
+      return describe(found);
+    }
+    // A topic that this node keeps by a pattern appears with its first event, so its consumers only have to wait.
+    if (found.isKept) return { name, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
+    const why = `this node knows no topic ${name}. Unless the client creates it, consumers need --keep ${found.meshName}, and producers need --kafka-partitions ${found.meshName}=1`;
+    throw refuse(call, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, why);
+  };
+  // Version 0 has no null, and asks for all topics with an empty list.
+  const isAll = request.topics === null || (call.version === 0 && request.topics.length === 0);
+  const names = [...new Set(request.topics?.map(({ name }) => name))];
+  return {
+    brokers: [{ nodeId: BROKER_ID, ...call.advertised, rack: null }],
+    clusterId,
+    controllerId: BROKER_ID,
+    topics: isAll
+      ? (await topics.listFor(call)).map(describe)
+      : await answerEach(names, call, describeNamed, (name, { errorCode }) => ({ name, errorCode })),
+    clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
+      ? DESCRIBE | DESCRIBE_CONFIGS | IDEMPOTENT_WRITE
+      : undefined,
+  };
+}
+
+function operationsOf({ meshName, isKept, local }: FoundTopic, call: Call): number {
+  const [reads, appends] = [isKept && call.may("read", meshName), call.may("append", meshName)];
+  const deletes = reads && appends && local !== undefined;
+  return DESCRIBE | DESCRIBE_CONFIGS | (reads ? READ : 0) | (appends ? WRITE | CREATE : 0) | (deletes ? DELETE : 0);
+}

@@ -1,0 +1,113 @@
+/** Answers the requests that list, describe, create and delete topics. Closing this area closes its `ServedTopics`. */
+import { type Area, BROKER_ID, type BrokerHost, type Call, type Handlers } from "../call.js";
+import { ErrorCode, Refusal } from "../wire/error-codes.js";
+import type { RequestOf, ResponseOf } from "../wire/messages.js";
+import { brokerConfigs, type Config, topicConfigs } from "./configs.js";
+import { createTopic } from "./create-topic.js";
+import { deleteRecords } from "./delete-records.js";
+import { metadata } from "./metadata.js";
+import { answerEach, forbidden, refuse } from "./refusals.js";
+import type { FoundTopic, ServedTopics } from "./served-topics.js";
+
+type Resource = RequestOf<"DescribeConfigs">["resources"][number];
+type Described = NonNullable<ResponseOf<"DescribeConfigs">["results"]>[number];
+
+/** The values of the field `resourceType`. */
+const [TOPIC, BROKER] = [2, 4];
+
+export class TopicRequests implements Area {
+  readonly #host: BrokerHost;
+  readonly #topics: ServedTopics;
+
+  readonly handlers: Handlers = {
+    Metadata: (request, call) => metadata(this.#host, this.#topics, request, call),
+    CreateTopics: async ({ topics, validateOnly }, call) => {
+      const creation = { host: this.#host, topics: this.#topics, call, validateOnly, stored: await this.#stored() };
+      const create = (wanted: (typeof topics)[number]) => createTopic(wanted, creation);
+      return { topics: await answerEach(topics, call, create, ({ name }, failure) => ({ name, ...failure })) };
+    },
+    DeleteTopics: async ({ topicNames }, call) => {
+      const stored = await this.#stored();
+      const remove = (name: string) => this.#delete(this.#deletable(name, call, stored), call);
+      return { responses: await answerEach(topicNames, call, remove, (name, failure) => ({ name, ...failure })) };
+    },
+    DeleteRecords: async ({ topics }, call) => {
+      const stored = await this.#stored();
+      const answers = await answerEach(
+        topics,
+        call,
+        (wanted) => deleteRecords(this.#host, this.#topics, this.#deletable(wanted.name, call, stored), wanted, call),
+        ({ name, partitions }, { errorCode }) => ({
+          name,
+          partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: -1, errorCode })),
+        }),
+      );
+      return { topics: answers };
+    },
+    DescribeConfigs: async ({ resources }, call) => {
+      const stored = await this.#stored();
+      const describe = (resource: Resource) => describedAs(resource, this.#configsOf(resource, call, stored));
+      return {
+        results: await answerEach(resources, call, describe, (each, failure) => ({
+          ...describedAs(each, []),
+          ...failure,
+        })),
+      };
+    },
+  };
+
+  constructor(host: BrokerHost, topics: ServedTopics) {
+    this.#host = host;
+    this.#topics = topics;
+  }
+
+  async #stored(): Promise<ReadonlySet<string>> {
+    return new Set(await this.#host.events.storedTopics());
+  }
+
+  #existing(found: FoundTopic, stored: ReadonlySet<string>): FoundTopic {
+    if (this.#topics.exists(found, stored) || this.#topics.list.isPromised(found.name)) return found;
+    throw new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `this node knows no topic ${found.name}`);
+  }
+
+  /** A deletion needs both rights, so that neither a mere producer nor a mere consumer can destroy records. */
+  #deletable(name: string, call: Call, stored: ReadonlySet<string>): FoundTopic {
+    const found = this.#topics.find(name, call, "append");
+    if (!call.may("read", found.meshName)) throw forbidden(call, "read", name);
+    return this.#existing(found, stored);
+  }
+
+  async #delete({ name, meshName, local }: FoundTopic, call: Call) {
+    if (local === undefined) {
+      const why = `${name} is a topic of the mesh, which only a signed rule deletes: mesh rules ${meshName} --delete`;
+      throw refuse(call, ErrorCode.TOPIC_DELETION_DISABLED, why);
+    }
+    await this.#host.events.localTopics.delete(local);
+    this.#host.report({ kind: "status", level: "info", message: `a Kafka client has deleted ${name}` });
+    return { name };
+  }
+
+  #configsOf({ resourceType, resourceName }: Resource, call: Call, stored: ReadonlySet<string>): Config[] {
+    const { settings, events } = this.#host;
+    if (resourceType === TOPIC) {
+      const found = this.#existing(this.#topics.find(resourceName, call, "read", "append"), stored);
+      return topicConfigs(settings, found, events.retentionOf(found.topic));
+    }
+    // An empty name asks for the defaults of all brokers.
+    if (resourceType === BROKER && ["", `${BROKER_ID}`].includes(resourceName)) return brokerConfigs(settings);
+    throw refuse(call, ErrorCode.INVALID_REQUEST, `only topics and the broker ${BROKER_ID} have settings`);
+  }
+
+  sizes(): Readonly<Record<string, number>> {
+    return this.#topics.sizes();
+  }
+
+  close(): Promise<void> {
+    return this.#topics.close();
+  }
+}
+
+function describedAs({ resourceType, resourceName, configurationKeys: keys }: Resource, all: Config[]): Described {
+  const configs = keys?.length ? all.filter(({ name }) => keys.includes(name)) : all;
+  return { resourceType, resourceName, errorMessage: null, configs };
+}

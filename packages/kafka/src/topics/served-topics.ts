@@ -1,0 +1,221 @@
+/**
+ * Finds the topic behind a Kafka name, and checks who may use it. A name stands for the local topic that a client has
+ * created under it, and otherwise for a topic of the mesh. Rights always refer to the mesh's name.
+ *
+ * The broker closes this class after the areas that use it. A ledger stays open as long as its topic's
+ * log, so the pool `topics` limits the ledgers too.
+ */
+import { MeshError } from "@meshwork/base";
+import type { LocalTopic, Topic } from "@meshwork/events";
+import { isKafkaName, isReservedOperation, meshNameOf } from "@meshwork/protocol";
+import type { BrokerHost, Call, Right } from "../call.js";
+import { Ledgers } from "../ledger/ledgers.js";
+import { ErrorCode } from "../wire/error-codes.js";
+import { KeeperWatch } from "./keeper-watch.js";
+import { forbidden, refuse } from "./refusals.js";
+import type { ServedTopic, TopicInfo, TopicSource } from "./served-topic.js";
+import { TopicList } from "./topic-list.js";
+
+export interface FoundTopic extends TopicInfo {
+  /** The name to which the clients' rights refer. */
+  readonly meshName: string;
+  /** Undefined for a topic of the mesh. */
+  readonly local: LocalTopic | undefined;
+  readonly hasLedger: boolean;
+}
+
+export class ServedTopics implements TopicSource {
+  readonly ledgers: Ledgers;
+  readonly list: TopicList;
+  readonly #host: BrokerHost;
+  readonly #watch: KeeperWatch;
+  readonly #listeners = new Set<(name: string) => unknown>();
+  readonly #stopWatchingRemovals: () => void;
+  /** The local topics whose deletion has not been announced to the listeners. */
+  #locals: ReadonlyMap<string, LocalTopic>;
+
+  /** Throws if the list of local topics is damaged, because their records would otherwise go to the mesh. */
+  constructor(host: BrokerHost) {
+    this.#host = host;
+    this.#locals = host.events.localTopics.all;
+    this.ledgers = new Ledgers(host);
+    this.list = new TopicList(host);
+    this.#watch = new KeeperWatch(host, this.list);
+    this.#stopWatchingRemovals = host.events.removals.addUser(() => this.#announceDeletions());
+  }
+
+  start(): void {
+    this.ledgers.start();
+    for (const [name, wanted] of this.list.configured) {
+      const { partitions } = this.#find(this.list.kafkaNameOf(name));
+      if (partitions === wanted) continue;
+      this.#host.warn(
+        `--kafka-partitions has ${name}=${wanted}, but this port first served the topic with ${partitions}, and that number stays. Use a new topic for another number`,
+      );
+    }
+  }
+
+  #find(name: string): FoundTopic {
+    const { events } = this.#host;
+    const meshName = meshNameOf(name);
+    const local = events.localTopics.all.get(name);
+    const topic = events.topic(local?.name ?? meshName);
+    const stored = this.ledgers.partitionsOf(topic);
+    const partitions = stored ?? Number(local?.settings.partitions ?? this.list.defaultPartitionsOf(meshName));
+    const isCompacted = events.retentionOf(topic)?.compacts === true;
+    return {
+      name,
+      meshName,
+      local,
+      topic,
+      partitions,
+      isKept: topic.isKept,
+      isCompacted,
+      isLocal: local !== undefined,
+      hasLedger: stored !== undefined,
+    };
+  }
+
+  may(name: string, call: Call, right: Right): boolean {
+    return isKafkaName(name) && call.may(right, meshNameOf(name));
+  }
+
+  /** Returns a topic that need not exist yet. Throws a `Refusal` unless the client has one of the rights. */
+  find(name: string, call: Call, ...rights: [Right, ...Right[]]): FoundTopic {
+    if (!isKafkaName(name)) {
+      const why = `${JSON.stringify(name.slice(0, 100))} is not a topic's name; use up to 249 letters, digits, '.', '_' and '-'`;
+      throw refuse(call, ErrorCode.INVALID_TOPIC_EXCEPTION, why);
+    }
+    const meshName = meshNameOf(name);
+    if (!rights.some((right) => call.may(right, meshName))) throw forbidden(call, rights[0], name);
+    const found = this.#find(name);
+    if (isOfHubs(found.topic)) {
+      const why = `${name} holds the records of MQTT hubs; choose another name`;
+      throw refuse(call, ErrorCode.INVALID_TOPIC_EXCEPTION, why);
+    }
+    const deletion = this.#host.events.removals.refusalOf(found.topic.key);
+    if (deletion !== undefined) throw refuse(call, ErrorCode.TOPIC_AUTHORIZATION_FAILED, deletion.message);
+    return found;
+  }
+
+  check(name: string, call: Call, right: Right): FoundTopic {
+    const found = this.find(name, call, right);
+    if (this.list.isJustDeleted(name))
+      throw refuse(call, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `a client has deleted ${name}; create it again`);
+    if (right === "read" && !found.isKept) {
+      const why = `this node does not keep ${name}; start it with --keep ${keepNameOf(found)}, or consume at a keeper's port`;
+      throw refuse(call, ErrorCode.TOPIC_AUTHORIZATION_FAILED, why);
+    }
+    const refusal = this.#refusalByRules(found.topic, right);
+    if (refusal !== undefined) throw refuse(call, ErrorCode.TOPIC_AUTHORIZATION_FAILED, refusal.message);
+    return found;
+  }
+
+  #refusalByRules(topic: Topic, right: Right): Error | undefined {
+    if (right === "append") return this.#host.events.refusalOfAppends(topic);
+    try {
+      return void topic.checkReadable();
+    } catch (error) {
+      return error as Error;
+    }
+  }
+
+  async open(name: string, call: Call, right: Right): Promise<ServedTopic> {
+    const served = await this.serve(this.check(name, call, right), call);
+    if (!served.isKept) this.#watch.onProduce(served.topic.name);
+    return served;
+  }
+
+  /** Opens the ledger of a topic that has been checked. A new ledger fixes the number of partitions. */
+  async serve(found: FoundTopic, call: Call): Promise<ServedTopic> {
+    try {
+      const ledger = await this.ledgers.open(found.topic, found.partitions, call.share);
+      if (found.local === undefined) this.list.onServed(found.name, found.meshName);
+      return { ...found, partitions: ledger.partitions, ledger };
+    } catch (error) {
+      if (!(error instanceof MeshError)) throw error;
+      throw refuse(call, ErrorCode.KAFKA_STORAGE_ERROR, `${found.name} cannot be opened: ${error.message}`, error);
+    }
+  }
+
+  async openKept(name: string): Promise<ServedTopic | undefined> {
+    const found = isKafkaName(name) ? this.#find(name) : undefined;
+    if (!found?.isKept || !found.hasLedger || this.#host.events.removals.refusalOf(found.topic.key)) return undefined;
+    return { ...found, ledger: await this.ledgers.open(found.topic, found.partitions) };
+  }
+
+  /** Whether the topic exists without being created. `stored` holds the names of the topics on this disk. */
+  exists({ name, meshName, local, hasLedger }: FoundTopic, stored: ReadonlySet<string>): boolean {
+    if (local !== undefined) return true;
+    return (hasLedger || stored.has(meshName) || this.list.isNamed(meshName)) && !this.list.isJustDeleted(name);
+  }
+
+  /**
+   * Returns the topics that a client sees in the list of all topics. A topic that this node does not keep is listed only
+   * if it is meant for this port's producers, because a consumer that subscribes by a pattern would fail on it.
+   */
+  async listFor(call: Call): Promise<FoundTopic[]> {
+    const { events } = this.#host;
+    const configured = this.list.configured.map(([topic]) => topic);
+    const topics = [...(await events.storedTopics()), ...events.namedTopics, ...configured];
+    const ofMesh = topics.filter((topic) => isKafkaName(topic) && !isReservedOperation(topic));
+    const names = [...ofMesh.map((topic) => this.list.kafkaNameOf(topic)), ...this.list.promised];
+    const listed: FoundTopic[] = [];
+    for (const name of new Set([...events.localTopics.all.keys(), ...names])) {
+      await call.share.turn();
+      const found = this.#find(name);
+      const { meshName, topic, isKept, hasLedger } = found;
+      const isForProducers = hasLedger || this.list.isPromised(name) || configured.includes(meshName);
+      const isVisible = call.may("append", meshName) ? isKept || isForProducers : isKept && call.may("read", meshName);
+      const isGone = events.removals.refusalOf(topic.key) !== undefined || this.list.isJustDeleted(name);
+      if (isVisible && !isGone && !isOfHubs(topic)) listed.push(found);
+    }
+    return listed;
+  }
+
+  /** Creates a topic that only this node stores. Rejects with a `MeshError`. */
+  createLocal(wanted: Omit<LocalTopic, "name">, call: Call): Promise<void> {
+    const { localTopics } = this.#host.events;
+    const creating = localTopics.create(wanted, call.share);
+    this.#locals = localTopics.all;
+    if (this.#locals.has(wanted.label)) this.list.onCreated(wanted.label);
+    return creating;
+  }
+
+  onDeleted(listener: (name: string) => unknown): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  async #announceDeletions(): Promise<void> {
+    const { events, self, warn } = this.#host;
+    const locals = events.localTopics.all;
+    const gone = [...this.#locals.values()].filter((local) => locals.get(local.label) !== local);
+    this.#locals = locals;
+    for (const { label } of gone) this.list.onDeleted(label);
+    const ruled = (events.host.access.rulesOf(self.mesh)?.rules ?? []).flatMap((rule) =>
+      rule.isDeleted ? rule.topic : [],
+    );
+    for (const topic of [...ruled, ...gone.map(({ name }) => name)]) this.#watch.forget(topic);
+    const ofMesh = ruled.flatMap((topic) => [topic, this.list.kafkaNameOf(topic)]).filter((name) => !locals.has(name));
+    const names = [...new Set([...gone.map(({ label }) => label), ...ofMesh])];
+    const calls = names.flatMap((name) => [...this.#listeners].map(async (listener) => listener(name)));
+    await Promise.all(calls.map((called) => called.catch(warn)));
+  }
+
+  sizes(): Readonly<Record<string, number>> {
+    return { ...this.ledgers.sizes(), kafkaTopicNames: this.list.size + this.#watch.size };
+  }
+
+  async close(): Promise<void> {
+    this.#stopWatchingRemovals();
+    this.list.close();
+    await this.#watch.close();
+    await this.ledgers.close();
+  }
+}
+
+const isOfHubs = ({ kind }: Topic): boolean => kind === "retained" || kind === "sessions";
+
+/** `--keep` takes Kafka's names, but reads a name that begins with `mesh.` as one of the mesh's own. */
+const keepNameOf = ({ name, meshName }: FoundTopic): string => (isReservedOperation(name) ? meshName : name);

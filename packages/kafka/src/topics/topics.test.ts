@@ -1,0 +1,281 @@
+import { VirtualMesh } from "@meshwork/events/testing";
+import { meshNameOf } from "@meshwork/protocol";
+import { describe, expect, test } from "vitest";
+import type { PortSettings } from "../call.js";
+import type { TestClient } from "../testing/client.js";
+import { batchOf, recordsIn } from "../testing/records.js";
+import { VirtualPort } from "../testing/virtual-port.js";
+
+type Machine = Parameters<VirtualMesh["start"]>[1];
+
+const ITEMS = "shop.public.Items";
+const COMPACT = { "cleanup.policy": "compact" };
+
+async function start(mesh: VirtualMesh, name: string, machine?: Machine, settings?: Partial<PortSettings>) {
+  const port = await VirtualPort.start(mesh.start(name, machine), settings);
+  return { port, node: port.node, lines: port.lines, client: port.connect() };
+}
+
+async function create(client: TestClient, name: string, settings: Record<string, string> = {}, more = {}) {
+  const configs = Object.entries(settings).map(([name, value]) => ({ name, value }));
+  const topics = [{ name, numPartitions: -1, replicationFactor: -1, configs, ...more }];
+  return (await client.call("CreateTopics", { topics })).topics[0]!;
+}
+
+const remove = async (client: TestClient, name: string) =>
+  (await client.call("DeleteTopics", { topicNames: [name] })).responses[0]!.errorCode;
+
+const describeTopic = async (client: TestClient, name: string, allowAutoTopicCreation = false) =>
+  (
+    await client.call("Metadata", {
+      topics: [{ name }],
+      allowAutoTopicCreation,
+      includeTopicAuthorizedOperations: true,
+    })
+  ).topics[0]!;
+
+const list = async (client: TestClient) =>
+  (await client.call("Metadata", { topics: null })).topics.map(({ name }) => name).sort();
+
+async function configsOf(client: TestClient, resourceName: string, resourceType = 2) {
+  const { results } = await client.call("DescribeConfigs", {
+    resources: [{ resourceType, resourceName, configurationKeys: null }],
+  });
+  return Object.fromEntries(results[0]!.configs.map(({ name, value }) => [name, value]));
+}
+
+async function produce(client: TestClient, name: string, value: string, index = 0) {
+  const topicData = [{ name, partitionData: [{ index, records: batchOf([{ value }]) }] }];
+  const { responses } = await client.call("Produce", { acks: -1, timeoutMs: 5_000, topicData });
+  return responses[0]!.partitionResponses[0]!;
+}
+
+/** Resolves with the values of a partition, or with the error code. */
+async function fetch(client: TestClient, topic: string, partition = 0): Promise<string[] | number> {
+  const values: string[] = [];
+  for (let fetchOffset = 0; ; ) {
+    const topics = [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: 2 ** 20 }] }];
+    const { responses } = await client.call("Fetch", { maxWaitMs: 100, minBytes: 1, topics });
+    const { errorCode, records: bytes } = responses[0]!.partitions[0]!;
+    if (errorCode !== 0) return errorCode;
+    const { records, next } = recordsIn(bytes, fetchOffset);
+    if (next === fetchOffset) return values;
+    values.push(...records.map(({ value }) => String(value)));
+    fetchOffset = next;
+  }
+}
+
+async function textsAt({ node }: { node: VirtualPort["node"] }, topic: string): Promise<string[]> {
+  const texts: string[] = [];
+  for await (const event of node.read(topic, { live: false })) texts.push(event.text());
+  return texts;
+}
+
+describe("topics of the mesh", () => {
+  test("a leaf produces offline, and a keeper of * lists the topic under its Kafka name", () =>
+    VirtualMesh.test(async (mesh) => {
+      const shop = await start(mesh, "shop", { leaf: {} });
+      expect(await describeTopic(shop.client, ITEMS)).toMatchObject({ errorCode: 3 });
+      expect(await describeTopic(shop.client, ITEMS, true)).toMatchObject({
+        errorCode: 0,
+        partitions: [{ leaderId: 1 }],
+      });
+      expect([await list(shop.client), await shop.node.events.storedTopics()]).toEqual([[ITEMS], []]);
+      expect(await produce(shop.client, ITEMS, "tea")).toMatchObject({ errorCode: 0 });
+      expect(await fetch(shop.client, ITEMS)).toBe(29);
+      await mesh.sleep(11_000);
+      expect(shop.lines.join("\n")).toMatch(
+        /does not keep shop.public.Items; start it with --keep shop.public.Items.*no node that/s,
+      );
+      const office = await start(mesh, "office", { keep: ["*"] });
+      await mesh.sleep(20_000);
+      expect(await list(office.client)).toEqual([ITEMS]);
+      expect([await fetch(office.client, ITEMS), await textsAt(office, meshNameOf(ITEMS))]).toEqual([["tea"], ["tea"]]);
+      expect(await remove(office.client, ITEMS)).toBe(73);
+    }));
+
+  test("a long name is listed after a restart, and a flag does not change the partitions", () =>
+    VirtualMesh.test(async (mesh) => {
+      const name = `shop.public.${"Long".repeat(50)}`;
+      let office = await start(
+        mesh,
+        "office",
+        { keep: ["*"] },
+        {
+          partitions: new Map([
+            ["*", 3],
+            ["sales", 2],
+          ]),
+        },
+      );
+      for (const each of [name, "sales"]) await produce(office.client, each, "tea", 1);
+      await office.node.close();
+      office = await start(mesh, "office", { keep: ["*"] }, { partitions: new Map([["sales", 6]]) });
+      const { topics } = await office.client.call("Metadata", { topics: [] }, 0);
+      expect(topics.map(({ name, partitions }) => [name, partitions.length]).sort()).toEqual([
+        ["sales", 2],
+        [name, 3],
+      ]);
+      expect(office.lines).toEqual([expect.stringContaining("sales=6, but this port first served the topic with 2")]);
+    }));
+
+  test("rights, rules and the names of internal topics are refused, with a line in the log", () =>
+    VirtualMesh.test(async (mesh) => {
+      const keep = { sales: { days: 30 }, prices: { compact: true }, trial: {}, "devices.sessions": {} };
+      const { port, client, lines, node } = await start(mesh, "office", { keep });
+      const till = await port.logIn("till", { append: ["sales"], read: ["prices"] });
+      expect(await list(till)).toEqual(["prices", "sales"]);
+      expect(await describeTopic(till, "sales")).toMatchObject({ topicAuthorizedOperations: 0b101_0011_0000 });
+      expect([await fetch(till, "sales"), (await describeTopic(till, "trial")).errorCode]).toEqual([29, 29]);
+      expect([(await create(till, "other")).errorCode, await remove(till, "sales")]).toEqual([29, 29]);
+      expect(lines.join()).toContain("mesh client allow till --read sales");
+      for (const name of ["devices.sessions", "a/b", "..", ""])
+        expect((await produce(client, name, "x")).errorCode).toBe(17);
+      await produce(client, "mesh.groups.sales", "x");
+      expect(await node.events.storedTopics()).not.toContain("mesh.groups.sales");
+      mesh.signRules(
+        [
+          { topic: "trial", isDeleted: true },
+          { topic: "sales", days: 1 },
+        ],
+        "office",
+      );
+      await mesh.sleep(1_000);
+      expect((await produce(client, "trial", "x")).errorCode).toBe(29);
+      expect(await list(client)).toEqual(["mesh.groups.sales", "prices", "sales"]);
+      expect(await configsOf(client, "sales")).toMatchObject({
+        "cleanup.policy": "delete",
+        "retention.ms": "86400000",
+      });
+      expect(await configsOf(client, "prices")).toMatchObject(COMPACT);
+      expect(await configsOf(client, "1", 4)).toMatchObject({ "default.replication.factor": "1" });
+    }));
+});
+
+describe("topics that clients create", () => {
+  test("two sites keep their state apart, also from a keeper of *, and across a start without the port", () =>
+    VirtualMesh.test(async (mesh) => {
+      const names = ["connect-offsets", "counts-KSTREAM-AGGREGATE-STATE-STORE-0000000002-repartition"];
+      const office = await start(mesh, "office", { keep: ["*"] }, { copies: 1 });
+      let shop = await start(mesh, "shop");
+      for (const { client, node } of [office, shop])
+        for (const name of names) {
+          const asked = { numPartitions: 25, replicationFactor: 3 };
+          const created = await create(client, name, name === names[0] ? COMPACT : { "retention.ms": "-1" }, asked);
+          expect(created).toMatchObject({ errorCode: 0, numPartitions: 25, replicationFactor: 1 });
+          expect((await produce(client, name, node.id, 24)).errorCode).toBe(0);
+        }
+      shop.node.crash({ losesPower: true });
+      const bare = mesh.start("shop", { keep: ["*"] });
+      await mesh.sleep(30_000);
+      await bare.close();
+      shop = await start(mesh, "shop");
+      await mesh.sleep(15_000);
+      for (const { client, node } of [office, shop]) {
+        for (const name of names) expect(await fetch(client, name, 24)).toEqual([node.id]);
+        expect(await list(client)).toEqual(names);
+        expect((await create(client, "connect-offsets", COMPACT)).errorCode).toBe(36);
+        expect(await configsOf(client, "connect-offsets")).toMatchObject(COMPACT);
+      }
+    }));
+
+  test("data that a shop has stored before it met the office reaches the office", () =>
+    VirtualMesh.test(async (mesh) => {
+      const shop = await start(mesh, "shop");
+      const task = shop.port.connect("connector-adminclient-debezium-0");
+      const mirror = shop.port.connect("a->b|MirrorSourceConnector|replication-target-admin");
+      const wanted = [
+        [task, ITEMS, COMPACT],
+        [mirror, "a.orders", {}],
+        [shop.client, "sales", {}],
+        [shop.client, "prices", COMPACT],
+      ] as const;
+      for (const [client, name, settings] of wanted) {
+        expect((await create(client, name, settings)).errorCode).toBe(0);
+        await produce(client, name, "before");
+      }
+      const office = await start(mesh, "office", { keep: [meshNameOf(ITEMS), "a.orders", "sales", "prices", "news"] });
+      await mesh.sleep(10_000);
+      await produce(shop.client, "sales", "after");
+      await mesh.sleep(10_000);
+      const fetched = [];
+      for (const [, name] of wanted) fetched.push(await fetch(office.client, name));
+      expect(fetched).toEqual([["before"], ["before"], ["before", "after"], []]);
+      expect(await fetch(shop.client, "sales")).toEqual(["before", "after"]);
+      expect(shop.lines.join()).toContain(
+        "created prices at this Kafka port for a program's state, so its records stay",
+      );
+      expect((await create(shop.client, "news")).errorCode).toBe(36);
+    }));
+
+  test("a deleted topic refuses its old producers, and comes back empty", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { client, node } = await start(mesh, "shop");
+      await create(client, "scratch");
+      await produce(client, "scratch", "old");
+      expect([await remove(client, "scratch"), await remove(client, "scratch")]).toEqual([0, 3]);
+      expect((await produce(client, "scratch", "late")).errorCode).toBe(3);
+      expect((await describeTopic(client, "scratch", true)).errorCode).toBe(3);
+      expect([await list(client), await node.events.storedTopics()]).toEqual([[], []]);
+      await create(client, "scratch", {}, { numPartitions: 2 });
+      await produce(client, "scratch", "new", 1);
+      expect([await fetch(client, "scratch"), await fetch(client, "scratch", 1)]).toEqual([[], ["new"]]);
+    }));
+
+  test("settings are checked, and reported as they really apply", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { client, lines, node } = await start(mesh, "shop");
+      const codes = [
+        await create(client, "a", { "cleanup.policy": "never" }),
+        await create(client, "a", { "retention.ms": "soon" }),
+        await create(client, "a", { "message.timestamp.type": "LogAppendTime" }),
+        await create(client, "a", {}, { numPartitions: 100_000 }),
+        await create(client, "a", {}, { replicationFactor: 0 }),
+        await create(client, "a", {}, { assignments: [{ partitionIndex: 0, brokerIds: [2] }] }),
+      ].map(({ errorCode }) => errorCode);
+      expect(codes).toEqual([40, 40, 40, 37, 38, 39]);
+      const valid = { name: "a", numPartitions: 1, replicationFactor: 1 };
+      expect((await client.call("CreateTopics", { topics: [valid], validateOnly: true })).topics).toMatchObject([
+        { errorCode: 0 },
+      ]);
+      expect(await node.events.storedTopics()).toEqual([]);
+      const windows = {
+        "cleanup.policy": "compact,delete",
+        "retention.ms": "90000001",
+        "retention.bytes": "1",
+        "segment.ms": "1",
+      };
+      await create(client, "windows", windows, { numPartitions: 2 });
+      const configs = await configsOf(client, "windows");
+      expect(configs).toMatchObject({
+        "cleanup.policy": "delete",
+        "retention.ms": "90000001",
+        "retention.bytes": "4194304",
+      });
+      expect(configs).not.toHaveProperty(["segment.ms"]);
+      expect(lines.at(-1)).toContain('as requested: "cleanup.policy", "retention.bytes", "segment.ms"');
+    }));
+
+  test("DeleteRecords frees the files that all partitions have given up, also across a restart", () =>
+    VirtualMesh.test(async (mesh) => {
+      const [name, machine] = ["counts-repartition", { keep: ["sales"], fileBytes: 2_000 }];
+      let shop = await start(mesh, "shop", machine);
+      const purge = async (name: string, partitionIndex: number, offset: number) =>
+        (await shop.client.call("DeleteRecords", { topics: [{ name, partitions: [{ partitionIndex, offset }] }] }))
+          .topics[0]!.partitions[0]!;
+      await create(shop.client, name, { "retention.ms": "-1" }, { numPartitions: 2 });
+      const { baseOffset } = await produce(shop.client, name, "idle", 1);
+      for (let n = 0; n < 20; n++) await produce(shop.client, name, `${n}`.padEnd(500));
+      expect(await purge(name, 1, -1)).toMatchObject({ errorCode: 0 });
+      expect(await fetch(shop.client, name)).toHaveLength(20);
+      await shop.node.close();
+      shop = await start(mesh, "shop", machine);
+      const { errorCode, lowWatermark } = await purge(name, 0, baseOffset + 15);
+      const left = (await fetch(shop.client, name)) as string[];
+      expect([errorCode, lowWatermark]).toEqual([0, baseOffset + 20 - left.length]);
+      expect(left.length).toBeGreaterThanOrEqual(5);
+      expect(left.length).toBeLessThan(10);
+      const refused = [await purge(name, 0, baseOffset + 21), await purge(name, 2, -1), await purge("sales", 0, -1)];
+      expect(refused.map(({ errorCode }) => errorCode)).toEqual([1, 3, 44]);
+    }));
+});
