@@ -107,7 +107,7 @@ export class Coordinator {
     const joiner: Joiner = {
       ...{ memberId, groupInstanceId, protocolType, topics, sessionTimeoutMs },
       ...{ user: call.user, clientId: call.clientId, address: call.address },
-      // librdkafka recognises a static member's former self by this prefix.
+      // Tools show the id, so it begins with a name that people know, as in Kafka.
       newId: `${(groupInstanceId ?? call.clientId).slice(0, 249)}-${random}`,
       needsKnownId: call.version >= 4,
       protocols: protocols.map(({ name, metadata }) => ({ name, metadata: copyOf(metadata) })),

@@ -19,6 +19,8 @@ import { Reconciler } from "./reconciler.js";
 import { EXPIRY_DAYS, hasExpired, whileSubscribed } from "./use.js";
 
 const SWEEP_MS = 60_000;
+/** The estimated memory of one answer of FindCoordinator, which a key of one byte can cause. */
+const COORDINATOR_BYTES = 400;
 const KEY_TYPE = { group: 0, transaction: 1 } as const;
 /** Kafka's bits for the operations Read, Delete and Describe, which a client of the port has together or not at all. */
 const ALL_OPERATIONS = (1 << 3) | (1 << 6) | (1 << 8);
@@ -43,6 +45,7 @@ function findCoordinator(
     call.refused(errorMessage);
     answer = { nodeId: -1, host: "", port: -1, errorCode, errorMessage };
   }
+  call.share.hold("memory", coordinatorKeys.length * COORDINATOR_BYTES);
   return call.version < 4 ? answer : { coordinators: coordinatorKeys.map((key) => ({ key, ...answer })) };
 }
 

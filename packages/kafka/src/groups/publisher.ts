@@ -4,7 +4,7 @@
  *
  * The publisher caches the last position of each entry of `Commits`, as long as the entry's share has room for it.
  */
-import { forEachLimited, type Hold, type MeshError } from "@meshwork/base";
+import { forEachLimited, type Hold, type MeshError, RepeatLimit } from "@meshwork/base";
 import { type KafkaProgress, SharedWrite, within } from "@meshwork/events";
 import { memoryOf } from "@meshwork/log";
 import type { BrokerHost } from "../call.js";
@@ -12,11 +12,12 @@ import type { Covered } from "../ledger/ledger.js";
 import type { ServedTopic, TopicSource } from "../topics/served-topic.js";
 import { Refusal } from "../wire/error-codes.js";
 import { type Commits, type CommitsName, keyOf, type TopicCommits } from "./commits.js";
-import { type Coordinator, quoted } from "./coordinator.js";
+import type { Coordinator } from "./coordinator.js";
 import type { Reconciler } from "./reconciler.js";
 
 const PAUSE_MS = 5_000;
 const LANES = 8;
+const WARN_AGAIN_MS = 86_400_000;
 /** A restored node may lack records that other keepers have. It asks them for this long, and has their copies afterwards. */
 const ASKING_MS = 300_000;
 /** Neither a silent keeper nor a long round delays a client or the node's stop by more than this. */
@@ -48,6 +49,7 @@ export class Publisher {
   readonly #deleted = new Set<string>();
   readonly #cache = new Map<string, Cached>();
   readonly #rounds = new SharedWrite(() => this.#round());
+  readonly #longNames = new RepeatLimit(WARN_AGAIN_MS);
   #asksKeepersUntilMs: number;
   #cancelPause: (() => void) | undefined;
   #isClosed = false;
@@ -124,10 +126,7 @@ export class Publisher {
     const share = known && commits.shareOf(known);
     await share?.turn();
     const user = commits.get(name)?.user;
-    if (served !== undefined && record === undefined && user !== undefined)
-      host.warn(
-        `mesh topics and the alerts do not cover the Kafka group ${quoted(name.group)}, because the name ${served.topic.name} has more than 52 characters. Use kafka-consumer-groups.sh --describe`,
-      );
+    if (served !== undefined && record === undefined) this.#warnOfLongName(served.topic.name);
     if (served === undefined || record === undefined || user === undefined) return this.uncache(name);
     const entry = reconciler.recovered(name.group, served, record.partitions, user)!;
     const covered = await this.#send(entry, served, record, cached?.covered);
@@ -147,7 +146,7 @@ export class Publisher {
     const { host, coordinator } = this.#parts;
     const offsets = Array.from({ length: ledger.partitions }, (_, partition) => ledger.startOf(partition));
     for (const { partition, offset } of entry.commits)
-      if (offset >= 0) offsets[partition] = Math.min(offset, ledger.endOf(partition));
+      offsets[partition] = Math.max(offsets[partition]!, Math.min(offset, ledger.endOf(partition)));
     const covered = await ledger.positionBelow(offsets, previous);
     // The position ends at the first unread event. The group may have come further in other partitions.
     const ahead = offsets.reduce((sum, offset) => sum + offset - entry.base, 0) - covered.sequence;
@@ -159,6 +158,14 @@ export class Publisher {
       partitions: entry.commits.map(({ partition }) => partition),
     });
     return covered;
+  }
+
+  #warnOfLongName(topic: string): void {
+    const { host } = this.#parts;
+    if (!this.#longNames.allows(topic, host.clock.nowMs())) return;
+    host.warn(
+      `mesh topics and the alerts do not cover the Kafka groups of ${topic}, because that name has more than 52 characters. Use kafka-consumer-groups.sh --describe`,
+    );
   }
 
   async #load(group: string, { topic }: ServedTopic): Promise<KafkaProgress | undefined> {

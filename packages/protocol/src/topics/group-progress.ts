@@ -22,7 +22,9 @@ export function newestGroups(told: readonly (readonly GroupFigures[])[]): GroupF
   for (const group of told.flat()) {
     const name = `${group.kind} ${group.name}`;
     const known = newest.get(name);
-    if (known === undefined || knowsMore(group, known)) newest.set(name, group);
+    // A keeper of an earlier version takes a Kafka group for a named reader, so its report counts last.
+    const rank = Number(group.kafka !== undefined) - Number(known?.kafka !== undefined);
+    if (known === undefined || rank > 0 || (rank === 0 && knowsMore(group, known))) newest.set(name, group);
   }
   return [...newest.values()];
 }
