@@ -56,12 +56,13 @@ export class StoredEvents {
     const stateOfAbsent = (isSeen: boolean): EventState => {
       const view = archive?.catalog.view;
       if (archive !== undefined && (view === undefined || isIn(view.readable))) return "archived";
+      if (view?.losses.some(({ events }) => isIn(events))) return isIn(view.expired) ? "gone" : "lost";
       // A keeper without limits wants events back that it has deleted on purpose. They are in `log.lost`, but not in
       // `log.missing`, because their absence is not a loss.
       if (!isSeen) return isIn(log.missing) || !isIn(log.lost) ? "lost" : "gone";
       if (archiveFailure !== undefined) return "lost";
-      if (view === undefined || view.losses.length === 0 || isIn(view.expired)) return "gone";
-      return view.losses.some(({ events }) => isIn(events)) || !isIn(view.uploaded) ? "lost" : "gone";
+      // No later object lists the events of the newest objects, so they look as if they were never uploaded.
+      return view !== undefined && view.losses.length > 0 && !isIn(view.uploaded) ? "lost" : "gone";
     };
     const isSeen = isIn(log.seen);
     const state = isSeen && (log.deleted.writerCount === 0 || !isIn(log.deleted)) ? "held" : stateOfAbsent(isSeen);
