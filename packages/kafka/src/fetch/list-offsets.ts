@@ -94,9 +94,8 @@ export class OffsetQuery {
     const errorCode = checkPartition(topic, partition, epoch, call);
     if (errorCode !== ErrorCode.NONE) return { errorCode };
     try {
-      const { base } = topic.ledger;
       const answer = await work(topic);
-      return topic.ledger.base === base ? answer : { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
+      return topic.ledger.isClosed ? { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER } : answer;
     } catch (error) {
       return { errorCode: codeOfFailure(error, topic, call, this.#context.host) };
     }

@@ -1,6 +1,7 @@
 /** Collects the records that one Fetch returns for one partition. It keeps them while the request waits for more. */
 import { within } from "@meshwork/events";
 import type { BrokerHost, Call } from "../call.js";
+import type { Ledger } from "../ledger/ledger.js";
 import { NO_BYTES } from "../wire/bytes.js";
 import { ErrorCode } from "../wire/error-codes.js";
 import type { RequestOf, ResponseOf } from "../wire/messages.js";
@@ -17,6 +18,11 @@ const RANGE_OFFSETS = 1e12;
 const LOADS_PER_ROUND = 2;
 /** In one round, a partition passes at most this many turns' worth of holes, so that the other partitions get on. */
 const TURNS_PER_ROUND = 64;
+/**
+ * kafka-go jumps to the offset 1 after a batch without records, and never recovers. It always sends this version of
+ * Fetch, which other clients have left behind since 2019.
+ */
+const VERSION_WITHOUT_EMPTY_BATCHES = 10;
 
 export type AskedPartition = RequestOf<"Fetch">["topics"][number]["partitions"][number];
 type Answer = NonNullable<NonNullable<ResponseOf<"Fetch">["responses"]>[number]["partitions"]>[number];
@@ -52,7 +58,6 @@ export class PartitionFetch {
   progress: Progress = "more";
   bytes = 0;
   readonly #round: Round;
-  readonly #base: number;
   readonly #batches: Buffer[] = [];
   /** The offset at which the search for records begins. */
   readonly #from: number;
@@ -68,7 +73,6 @@ export class PartitionFetch {
     this.topic = topic;
     this.asked = asked;
     this.#round = round;
-    this.#base = topic.ledger.base;
     this.#from = Math.max(asked.fetchOffset, holesEnd);
     this.#code = checkPartition(topic, asked.partition, asked.currentLeaderEpoch, round.call);
   }
@@ -89,8 +93,7 @@ export class PartitionFetch {
   fill(): Promise<void> | undefined {
     const { ledger, reader } = this.topic;
     if (this.progress === "full" || this.#isLoading) return undefined;
-    if (this.#code === ErrorCode.NONE && (ledger.isClosed || ledger.base !== this.#base))
-      this.refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    if (this.#code === ErrorCode.NONE && ledger.isClosed) this.refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     if (this.#code === ErrorCode.NONE) this.#cursor ??= this.#begin();
     const cursor = this.#cursor;
     if (this.#code !== ErrorCode.NONE || this.#divergingEpoch !== undefined) this.progress = "failed";
@@ -111,13 +114,13 @@ export class PartitionFetch {
 
   /** Checks the offset. Returns undefined if it is refused, or if the ledger cannot tell yet. */
   #begin(): RecordCursor | undefined {
-    const { name, ledger } = this.topic;
+    const { ledger } = this.topic;
     const { partition, fetchOffset, lastFetchedEpoch } = this.asked;
     const { call } = this.#round;
     const [start, end] = [ledger.startOf(partition), ledger.endOf(partition)];
     // Programs ask for the offset 0 when they mean the beginning.
     const offset = fetchOffset === 0 && ledger.base > 0 ? Math.max(start, this.#from) : fetchOffset;
-    const isOwn = offset >= ledger.base && offset < ledger.base + RANGE_OFFSETS;
+    const isOwn = isInRange(ledger, offset);
     if (isOwn && offset > end && !ledger.isCurrent) return undefined;
     const last = isOwn && lastFetchedEpoch >= 0 ? ledger.endOfEpoch(partition, lastFetchedEpoch) : undefined;
     if (last !== undefined && (last.epoch < lastFetchedEpoch || last.end < offset)) {
@@ -126,14 +129,21 @@ export class PartitionFetch {
     }
     if (offset >= start && offset <= end)
       return new RecordCursor(this.topic, partition, Math.max(offset, this.#from), call);
-    const why = !isOwn
+    this.#refuseOffset(offset);
+    return undefined;
+  }
+
+  #refuseOffset(offset: number): void {
+    const { name, ledger } = this.topic;
+    const { partition } = this.asked;
+    const start = ledger.startOf(partition);
+    const why = !isInRange(ledger, offset)
       ? "belongs to another port, or to an earlier disk of this node; use that port, or reset the consumer's offsets"
       : offset < start
         ? `names an event that retention has deleted, so the consumer misses ${start - offset} records; keep the topic longer`
         : "lies beyond the end, as after the restore of a backup; reset the consumer's offsets";
-    call.refused(`the offset ${offset} of ${name} (partition ${partition}) ${why}`);
-    this.#code = ErrorCode.OFFSET_OUT_OF_RANGE;
-    return undefined;
+    this.#round.call.refused(`the offset ${offset} of ${name} (partition ${partition}) ${why}`);
+    this.refuse(ErrorCode.OFFSET_OUT_OF_RANGE);
   }
 
   async #read(cursor: RecordCursor): Promise<Progress> {
@@ -172,13 +182,13 @@ export class PartitionFetch {
         hasLoaded = true;
       }
       const resumed = this.#resume(cursor);
-      if (stop === "turn") await resumed;
+      if (stop === "turn" || stop === "ledger") await resumed;
       // The other partitions do not wait for the archive.
       else if (stop !== "archive")
         await within(host.clock, round.patientUntilMs - host.clock.nowMs(), resumed, call.signal);
       if (this.#failure !== undefined) throw this.#failure;
       if (this.#isLoading) return "loading";
-      if (++turns >= TURNS_PER_ROUND || ledger.base !== this.#base) return "more";
+      if (++turns >= TURNS_PER_ROUND || ledger.isClosed) return "more";
     }
     reader.isFollowed = true;
     return "idle";
@@ -208,28 +218,34 @@ export class PartitionFetch {
   /** `hasWaited` is false if the request ends early, because other partitions have records. */
   answer(hasWaited: boolean): Answer {
     const { name, ledger, isCompacted } = this.topic;
-    const { partition: partitionIndex } = this.asked;
+    const { partition: partitionIndex, fetchOffset } = this.asked;
     const { call, host } = this.#round;
     const events = this.#cursor?.events;
-    if (this.#code === ErrorCode.NONE && ledger.base !== this.#base) this.refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    if (this.#code === ErrorCode.NONE && ledger.isClosed) this.refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     const failure = this.#failure ?? (events?.stop === "lost" && this.progress === "blocked" && lostEvents(this.topic));
     if (failure && this.bytes === 0 && this.#code === ErrorCode.NONE) {
       const code = codeOfFailure(failure, this.topic, call, host);
       if (hasWaited) this.refuse(code);
     }
+    const logStartOffset = ledger.startOf(partitionIndex);
+    const hasMissed = this.#code === ErrorCode.NONE && events?.hasPassedGone === true && !isCompacted;
+    // Retention may have overtaken the consumer during this request.
+    if (hasMissed && fetchOffset > 0 && fetchOffset < logStartOffset) this.#refuseOffset(fetchOffset);
     if (this.#code !== ErrorCode.NONE) return failedPartition(partitionIndex, this.#code);
-    if (events?.hasPassedGone && !isCompacted)
+    if (hasMissed)
       call.refused(`a consumer of ${name} misses events that retention has deleted, or whose loss was accepted`);
     const { holesEnd } = this;
     const batches = this.#batches;
-    const logStartOffset = ledger.startOf(partitionIndex);
-    if (holesEnd !== undefined)
+    // While the ledger catches up, its end can lie below an offset that it has given earlier.
+    let end = Math.max(ledger.endOf(partitionIndex), events === undefined && !ledger.isCurrent ? this.#from : 0);
+    if (holesEnd !== undefined && call.version !== VERSION_WITHOUT_EMPTY_BATCHES)
       batches.push(emptyBatch(holesEnd, ledger.epochAt(partitionIndex, Math.max(logStartOffset, holesEnd - 1)).epoch));
-    // No transaction is ever open, so both isolation levels get the same records.
-    const end = Math.max(ledger.endOf(partitionIndex), events === undefined && !ledger.isCurrent ? this.#from : 0);
+    // Without an empty batch, the consumer's lag reaches zero only if the partition ends where the holes begin.
+    else if (holesEnd === end) end = fetchOffset;
     return {
       partitionIndex,
       highWatermark: end,
+      // No transaction is ever open, so both isolation levels get the same records.
       lastStableOffset: end,
       logStartOffset,
       divergingEpoch: this.#divergingEpoch,
@@ -238,6 +254,8 @@ export class PartitionFetch {
     };
   }
 }
+
+const isInRange = ({ base }: Ledger, offset: number): boolean => offset >= base && offset < base + RANGE_OFFSETS;
 
 export const failedPartition = (partitionIndex: number, errorCode: ErrorCode): Answer => ({
   partitionIndex,

@@ -47,7 +47,7 @@ export function encodeBatch(
   let endedBy: Encoded["endedBy"] = "batch";
   for (;;) {
     const { timeMs } = event;
-    if (at + maxRecordBytes(event, cursor.value) > out.length || !Number.isSafeInteger(timeMs - baseMs)) break;
+    if (at + maxRecordBytes(event, cursor.value) > out.length) break;
     const next = writeRecord(event, out, at, events.offset - baseOffset, timeMs - baseMs, cursor.value);
     if (next > roomBytes && !(mayExceed && count === 0)) {
       endedBy = "room";
