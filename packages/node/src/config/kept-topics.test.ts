@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { keptTopics } from "./kept-topics.js";
+import { readVariable } from "./variables.js";
 
 test.each([
   [["sales", "orders"], { sales: {}, orders: {} }],
@@ -9,6 +10,7 @@ test.each([
   ["*=30d, sales", { "*": { days: 30 }, sales: {} }],
   [["@acme/*=1GB"], { "@acme/*": { bytes: 1e9 } }],
   [{ sales: { days: 30 } }, { sales: { days: 30 } }],
+  [{ _schemas: { compact: true } }, { "k_schemas--qg4u1": { compact: true } }],
 ])("%j is understood", (keep, expected) => {
   expect(Object.fromEntries(keptTopics(keep))).toEqual(expected);
 });
@@ -31,4 +33,10 @@ test("a misspelt limit causes a warning", async () => {
   const warned = new Promise<Error>((resolve) => process.once("warning", resolve));
   keptTopics({ sales: { day: 30 } as never });
   expect((await warned).message).toContain("did you mean days?");
+});
+
+test("a name with capitals in MESH_KEEP stands for the topic in lower case, and for Kafka's topic", () => {
+  const read = readVariable({ MESH_KEEP: "sales, shop.public.Items=30D,_schemas,@Acme/*" }, "MESH_KEEP");
+  expect(read).toBe("sales, shop.public.items=30d,shop.public.items--gfiu1kw=30d,k_schemas--qg4u1,@acme/*");
+  expect(readVariable({ MESH_KEEP: read }, "MESH_KEEP")).toBe(read);
 });

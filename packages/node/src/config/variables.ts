@@ -3,7 +3,7 @@
  * accept only the names in the table of settings.
  */
 import { userPath } from "@meshwork/base/system";
-import { toName } from "@meshwork/protocol";
+import { isTopicName, toName, typedTopicOf } from "@meshwork/protocol";
 import { type CommandVariable, type NodeVariable, ROWS, rangeOf, rowOf } from "./option-table.js";
 import type { Row } from "./rows/row.js";
 
@@ -49,9 +49,22 @@ export function isServiceLink(name: string, value = ""): boolean {
 export function readVariable(env: Environment, name: NodeVariable | CommandVariable): string | undefined {
   const value = env[name]?.trim();
   if (value === undefined || value === "" || isServiceLink(name, value)) return undefined;
+  if (name === "MESH_KEEP") return toName(withKafkaTopics(value));
   const unit = rowOf(name)?.unit;
   if (unit === "name" || unit === "name,…") return toName(value);
   return unit === "path" ? userPath(value) : value;
+}
+
+/**
+ * Letter case does not matter in a list of topics to keep, so `Items` means `items`. But it may also mean Kafka's topic
+ * `Items`, which has another name in the mesh. The node therefore keeps both.
+ */
+function withKafkaTopics(list: string): string {
+  return list.replace(/(^|,)\s*([^,=\s]+)([^,]*)/g, (item, comma: string, name: string, limit: string) => {
+    const topic = name.endsWith("*") ? name : typedTopicOf(name);
+    if (topic === name) return item;
+    return isTopicName(toName(name)) ? `${item},${topic}${limit}` : `${comma}${topic}${limit}`;
+  });
 }
 
 /**
