@@ -23,7 +23,7 @@ type Created = NonNullable<ResponseOf<"CreateTopics">["topics"]>[number];
 /** Connect's tasks and MirrorMaker create the topics for their data with these client ids, and their own with others. */
 const COPYING_CLIENT = /^connector-adminclient-|\|replication-target-admin$/;
 /** Kafka Streams and other programs give such names to their internal topics, of which not all are compacted. */
-const STATE_NAME = /^_|\.internal$|-(changelog|repartition|subscription-(registration|response)(-\d+)?-topic)$/i;
+export const STATE_NAME = /^_|\.internal$|-(changelog|repartition|subscription-(registration|response)(-\d+)?-topic)$/i;
 const MAX_LOGGED_SETTINGS = 10;
 
 export interface Creation {
@@ -71,7 +71,9 @@ export async function createTopic(wanted: Wanted, creation: Creation): Promise<C
   );
   const unmet = ignored.map(([name]) => name).concat(wanted.replicationFactor > 1 ? "replication factor" : []);
   if (created.isLocal && host.settings.copies > 0) unmet.push("--kafka-copies");
-  host.report({ kind: "status", level: unmet.length > 0 ? "warn" : "info", message: noticeOf(created, unmet) });
+  // Kafka Streams always asks for a size of segments, which changes nothing that a client could notice.
+  const level = unmet.every((name) => name.startsWith("segment.")) ? "info" : "warn";
+  host.report({ kind: "status", level, message: noticeOf(created, unmet) });
   return { ...answer, configs };
 }
 

@@ -2,6 +2,7 @@
 import { BROKER_ID, type BrokerHost, type Call } from "../call.js";
 import { ErrorCode } from "../wire/error-codes.js";
 import type { RequestOf, ResponseOf } from "../wire/messages.js";
+import { STATE_NAME } from "./create-topic.js";
 import { answerEach, refuse } from "./refusals.js";
 import type { FoundTopic, ServedTopics } from "./served-topics.js";
 
@@ -40,7 +41,8 @@ export async function metadata(
       return describe(found);
     }
     // A topic that this node keeps by a pattern appears with its first event, so its consumers only have to wait.
-    if (found.isKept) return { name, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
+    // Programs ask for their internal topics before they create them. Neither case needs a line in the log.
+    if (found.isKept || STATE_NAME.test(name)) return { name, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
     const why = `this node knows no topic ${name}. Unless the client creates it, consumers need --keep ${found.meshName}, and producers need --kafka-partitions ${found.meshName}=1`;
     throw refuse(call, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, why);
   };

@@ -1,6 +1,6 @@
 /** Answers the requests that list, describe, create and delete topics. Closing this area closes its `ServedTopics`. */
 import { type Area, BROKER_ID, type BrokerHost, type Call, type Handlers } from "../call.js";
-import { ErrorCode, Refusal } from "../wire/error-codes.js";
+import { ErrorCode } from "../wire/error-codes.js";
 import type { RequestOf, ResponseOf } from "../wire/messages.js";
 import { brokerConfigs, type Config, topicConfigs } from "./configs.js";
 import { createTopic } from "./create-topic.js";
@@ -65,16 +65,16 @@ export class TopicRequests implements Area {
     return new Set(await this.#host.events.storedTopics());
   }
 
-  #existing(found: FoundTopic, stored: ReadonlySet<string>): FoundTopic {
+  #existing(found: FoundTopic, call: Call, stored: ReadonlySet<string>): FoundTopic {
     if (this.#topics.exists(found, stored) || this.#topics.list.isPromised(found.name)) return found;
-    throw new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `this node knows no topic ${found.name}`);
+    throw refuse(call, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `this node knows no topic ${found.name}; check its name`);
   }
 
   /** A deletion needs both rights, so that neither a mere producer nor a mere consumer can destroy records. */
   #deletable(name: string, call: Call, stored: ReadonlySet<string>): FoundTopic {
     const found = this.#topics.find(name, call, "append");
     if (!call.may("read", found.meshName)) throw forbidden(call, "read", name);
-    return this.#existing(found, stored);
+    return this.#existing(found, call, stored);
   }
 
   async #delete({ name, meshName, local }: FoundTopic, call: Call) {
@@ -90,7 +90,7 @@ export class TopicRequests implements Area {
   #configsOf({ resourceType, resourceName }: Resource, call: Call, stored: ReadonlySet<string>): Config[] {
     const { settings, events } = this.#host;
     if (resourceType === TOPIC) {
-      const found = this.#existing(this.#topics.find(resourceName, call, "read", "append"), stored);
+      const found = this.#existing(this.#topics.find(resourceName, call, "read", "append"), call, stored);
       return topicConfigs(settings, found, events.retentionOf(found.topic));
     }
     // An empty name asks for the defaults of all brokers.

@@ -160,6 +160,8 @@ export class ServedTopics implements TopicSource {
     const topics = [...(await events.storedTopics()), ...events.namedTopics, ...configured];
     const ofMesh = topics.filter((topic) => isKafkaName(topic) && !isReservedOperation(topic));
     const names = [...ofMesh.map((topic) => this.list.kafkaNameOf(topic)), ...this.list.promised];
+    // `--keep Items` also keeps `items`, which must not be listed while nobody uses it.
+    const twins = new Set(names.filter((name) => /[A-Z]/.test(name)).map((name) => name.toLowerCase()));
     const listed: FoundTopic[] = [];
     for (const name of new Set([...events.localTopics.all.keys(), ...names])) {
       await call.share.turn();
@@ -168,7 +170,8 @@ export class ServedTopics implements TopicSource {
       const isForProducers = hasLedger || this.list.isPromised(name) || configured.includes(meshName);
       const isVisible = call.may("append", meshName) ? isKept || isForProducers : isKept && call.may("read", meshName);
       const isGone = events.removals.refusalOf(topic.key) !== undefined || this.list.isJustDeleted(name);
-      if (isVisible && !isGone && !isOfHubs(topic)) listed.push(found);
+      if (!isVisible || isGone || isOfHubs(topic)) continue;
+      if (!twins.has(name) || isForProducers || found.isLocal || !(await isEmpty(topic))) listed.push(found);
     }
     return listed;
   }
@@ -214,6 +217,12 @@ export class ServedTopics implements TopicSource {
     await this.ledgers.close();
   }
 }
+
+const isEmpty = (topic: Topic): Promise<boolean> =>
+  topic.position().then(
+    ({ count }) => count === 0,
+    () => false,
+  );
 
 const isOfHubs = ({ kind }: Topic): boolean => kind === "retained" || kind === "sessions";
 

@@ -87,7 +87,7 @@ describe("topics of the mesh", () => {
       expect(shop.lines.join("\n")).toMatch(
         /does not keep shop.public.Items; start it with --keep shop.public.Items.*no node that/s,
       );
-      const office = await start(mesh, "office", { keep: ["*"] });
+      const office = await start(mesh, "office", { keep: ["*", ITEMS.toLowerCase()] });
       await mesh.sleep(20_000);
       expect(await list(office.client)).toEqual([ITEMS]);
       expect([await fetch(office.client, ITEMS), await textsAt(office, meshNameOf(ITEMS))]).toEqual([["tea"], ["tea"]]);
@@ -220,6 +220,19 @@ describe("topics that clients create", () => {
       await create(client, "scratch", {}, { numPartitions: 2 });
       await produce(client, "scratch", "new", 1);
       expect([await fetch(client, "scratch"), await fetch(client, "scratch", 1)]).toEqual([[], ["new"]]);
+    }));
+
+  test("a client cannot create more topics than its share, and a full disk creates none", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { client, node, lines } = await start(mesh, "shop");
+      // The pool has 2,000 topics, and lends a further 1,000 to users who have few.
+      const taken = node.events.shares.inherited.count("topics", 2_999);
+      expect([(await create(client, "last")).errorCode, (await create(client, "more")).errorCode]).toEqual([0, 44]);
+      expect(lines.at(-1)).toContain("more cannot be created");
+      taken.release();
+      mesh.machine("shop").drive.setFull(true);
+      expect((await create(client, "more")).errorCode).toBe(56);
+      expect(await list(client)).toEqual(["last"]);
     }));
 
   test("settings are checked, and reported as they really apply", () =>
