@@ -34,7 +34,7 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/.cache/meshwork
-          key: programs-${{ hashFiles('.ci/install', 'interop/Cargo.lock', 'scripts/lib/nats-server.mjs', 'scripts/lib/postgres-programs.mjs') }}
+          key: programs-${{ hashFiles('.ci/install', 'interop/Cargo.lock', 'scripts/lib/kafka-programs.mjs', 'scripts/lib/nats-server.mjs', 'scripts/lib/postgres-programs.mjs') }}
           restore-keys: programs-
       - run: git config --global --add safe.directory '*' && apt-get update && apt-get install -y python3-pip
       - run: .ci/run --all

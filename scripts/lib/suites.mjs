@@ -21,6 +21,7 @@
  * | `fuzz` | hostile requests, telemetry and frames, ten seconds each |
  * | `differential` | random MQTT scripts at a hub and at Mosquitto, and at three hubs with cut links |
  * | `postgres` | sinks at a real PostgreSQL and PgBouncer, and their page of the manual |
+ * | `kafka-clients` | kcat, the Java client, confluent-kafka and kafkajs at the Kafka port |
  * | `shares` | a flood of each stream, operation, route and packet that a node accepts |
  * | `interop` | live Rust peers |
  *
@@ -44,6 +45,8 @@
  * more to install |
  * | `http-clients` | Python, Go, Java and Chromium at a node that restarts, also behind nginx; Schemathesis against
  * `/openapi.json` | 3; 1 more to install |
+ * | `kafka` | ten clients, Kafka's tools, franz-go's own tests, Flink, Streams and MirrorMaker at the Kafka port; Spark
+ * and Debezium across a cut link | 6; 5 more to install |
  * | `shares-full` | all flood tests, and 20 greedy users at a node with 512 MB | 20 |
  * | `entrances` | the benchmark of all entrances, which judges the turns of the event loop and the heap | |
  * | `limits` | that a test fails for each limit in docs/security.md that is removed | 6 |
@@ -134,6 +137,7 @@ export const CI_SUITES = [
   ...CHECK_SUITES,
   suite("page", 500, 300, node("scripts/test-browser.mjs", ...PAGE_TESTS), { MESH_TEST_CLUSTER: "none" }),
   suite("simulator", 35, 50, tests("unit", COMPUTING, TWO_WORKERS, ...MESH_SIMULATIONS)),
+  suite("kafka-clients", 60, 45, node("scripts/test-kafka.mjs")),
   suite("knip", 15, 20, npm("run", "knip")),
   suite("packages", 10, 12, npm("run", "packages")),
   suite("documents", 10, 12, node("scripts/generate-docs.mjs", "--check")),
@@ -181,6 +185,7 @@ export const FULL_SUITES = [
   { name: "seaweedfs", command: node("scripts/test-seaweedfs.mjs") },
   { name: "homes", command: node("scripts/test-homes.mjs") },
   { name: "http-clients", command: node("scripts/test-http-clients.mjs") },
+  { name: "kafka", command: node("scripts/test-kafka.mjs"), env: FULL },
   { name: "shares-full", command: node("scripts/test-shares.mjs"), env: FULL },
   { name: "entrances", command: npm("run", "bench", "--", "entrances", "--check") },
   { name: "limits", command: node("scripts/test-limits.mjs") },

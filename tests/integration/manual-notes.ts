@@ -117,6 +117,9 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     given: 'import { readFileSync } from "node:fs"; const { token } = JSON.parse(readFileSync(".mesh/console.json"));',
   },
   "docs/how-to/console.md": { before: ["mesh node --mesh mesh1 --type broker"] },
+  "docs/how-to/kafka.md": {
+    after: ["mesh read sales --key berlin | grep tea"],
+  },
   "docs/how-to/mqtt.md": {
     meanwhile: [
       [

@@ -45,6 +45,7 @@ const ENDLESS: [command: RegExp, ready: RegExp][] = [
   [/mesh node(?!.*--check)/, NODE_SEED],
   [/mesh console/, /console\.json|#token=/],
   [/--follow|mesh subscribe(?!.*--count)/, /./],
+  [/^kcat .* -G /, /Reached end of topic/],
   [/^node hq\.mjs/, /http:/],
   [/^node till\.mjs/, /^sold/m],
   [/^python3 delivery\.py/, /^delivered/m],
