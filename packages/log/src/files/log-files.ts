@@ -10,7 +10,7 @@
 
 import { invariant } from "@meshwork/base";
 import type { Batch } from "../batches/batch.js";
-import { type DiskFile, lengthOf } from "../disk/disk.js";
+import { type DiskFile, lengthOf, withFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import type { Absences } from "./absences.js";
 import { DamageScans } from "./damage-scans.js";
@@ -48,6 +48,8 @@ export class LogFiles {
   #current: DiskFile | undefined;
   /** If true, nothing more may be written to the last file, so the next write begins a new one. */
   #beginsFile = false;
+  /** The file that still holds the bytes of a failed write, because cutting them off has failed too. */
+  #uncut: LogFile | undefined;
   /** If true, the last file counts as full whatever its size. */
   #countsAsFull = false;
   /** The time of the newest event, by its writer's clock. Events with a timestamp in the future are ignored. */
@@ -209,6 +211,7 @@ export class LogFiles {
       this.#beginsFile ||= onEarly !== undefined;
       await file.truncate(entry.size).catch(() => {
         this.#beginsFile = true;
+        this.#uncut = entry;
       });
       throw error;
     }
@@ -264,6 +267,9 @@ export class LogFiles {
     const { disk } = this.#options;
     const last = this.#files.at(-1);
     await this.#finish();
+    // After a restart, readers would take these bytes for events, although the program has appended them again.
+    if (last !== undefined && last === this.#uncut)
+      await withFile(disk, last.name, (file) => file.truncate(last.size)).catch(() => {});
     await this.rescue.mark();
     if (last === undefined) await this.#absences.begin();
     const name = nextName(last?.name);
