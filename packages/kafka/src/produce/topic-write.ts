@@ -150,9 +150,12 @@ export class TopicWrite {
 
   /** While the ledger numbers a topic's older events, a stored batch would get its answer too late, and be repeated. */
   async #awaitLedger(): Promise<void> {
-    const { ledger } = this.#served;
-    await within(this.#parts.host.clock, this.#leftMs, ledger.caughtUp(), this.#call.signal);
-    if (!ledger.isCurrent && (this.#leftMs === 0 || this.#call.signal.aborted))
+    let isCaughtUp = false;
+    const caughtUp = this.#served.ledger.caughtUp().then(() => {
+      isCaughtUp = true;
+    });
+    await within(this.#parts.host.clock, this.#leftMs, caughtUp, this.#call.signal);
+    if (!isCaughtUp)
       throw new Refusal(
         ErrorCode.REQUEST_TIMED_OUT,
         "the topic's older events are still getting their offsets; producers go on by themselves afterwards",
