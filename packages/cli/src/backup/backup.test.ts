@@ -221,3 +221,18 @@ test("a header carries a size above 8 GiB", async () => {
   const header = { path: "data/large", size: 2 ** 33 + 1, modifiedMs: 1_000 };
   expect((await readTar(Readable.from([encodeHeader(header)])).next()).value).toMatchObject(header);
 });
+
+test("a restore offers new offsets for the Kafka port, and then leaves the ledgers out", async () => {
+  const [folder, checked] = [".mesh/office/topics/shop/sales", withChecksum({})];
+  const ledger = {
+    [`${folder}/offsets`]: checked,
+    [`${folder}/offsets.copy`]: checked,
+    [`${folder}/offsets.pages-1`]: "",
+  };
+  const { at, run } = await site({ ...ledger, ".mesh/office/kafka/ranges.json": checked });
+  const ledgerIn = (dir: string) => fs.readdirSync(at(dir, dirname(LOG))).filter((name) => name.startsWith("offsets"));
+  await run("backup shop.tar");
+  expect((await run("restore shop.tar same")).out).toContain("restore again with --new-offsets");
+  expect((await run("restore shop.tar new --new-offsets")).out).toContain("will begin new ranges");
+  expect([ledgerIn("same").length, ledgerIn("new"), fs.readdirSync(at("new/kafka"))]).toEqual([3, [], ["ranges.json"]]);
+});

@@ -22,7 +22,11 @@ const MAX_SMALL_BYTES = 16 * 1024 * 1024;
 function hasChecksum({ path, size }: FileCopy): boolean {
   const kind = kindOfPath(path.startsWith(DATA) ? path.slice(DATA.length) : path.slice(SETTINGS.length));
   if (kind === undefined || kind === "inbox-file" || size > MAX_SMALL_BYTES) return false;
-  const isJson = /\.(json|copy)$/.test(path) || kind === "archive-state" || kind.startsWith("authority");
+  const isJson =
+    /\.(json|copy)$/.test(path) ||
+    STORED_KINDS[kind].isNumbered ||
+    kind === "archive-state" ||
+    kind.startsWith("authority");
   return isJson && STORED_KINDS[kind].recovery !== "cache";
 }
 

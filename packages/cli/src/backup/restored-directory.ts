@@ -11,7 +11,15 @@ import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync, type
 import { chmod, chown, open, readdir, rename, rm, rmdir } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { attempt } from "@meshwork/base";
-import { makeDirectory, PRIVATE_FOLDER, RESTORING, syncDirectory, syncHandle, syncNewParents } from "@meshwork/log";
+import {
+  kindOfPath,
+  makeDirectory,
+  PRIVATE_FOLDER,
+  RESTORING,
+  syncDirectory,
+  syncHandle,
+  syncNewParents,
+} from "@meshwork/log";
 import { takeLock } from "@meshwork/node/parts";
 import { isInUse } from "../control/node-directories.js";
 import { undecided } from "../terminal/failure.js";
@@ -23,7 +31,16 @@ export const SETTINGS_FOLDER = "restored-settings";
 /** A directory that has only such entries counts as empty. */
 const NO_DATA = /^(lost\+found|lock|lock\.spare|control\.sock)$/;
 
+const LEDGER_KINDS: readonly unknown[] = ["kafka-checkpoint", "kafka-pages", "log-followed"];
+
+const isOfLedger = (path: string): boolean =>
+  path.startsWith(DATA) && LEDGER_KINDS.includes(kindOfPath(path.slice(DATA.length)));
+
 export class RestoredDirectory implements Receiver {
+  /** Whether the backup has files of Kafka ledgers. */
+  hasLedgers = false;
+  /** Without its ledger, a topic gets a new range of offsets. */
+  readonly #omitsLedgers: boolean;
   readonly #path: string;
   readonly #isLink: boolean;
   /** Undefined if the directory does not exist yet. */
@@ -37,7 +54,8 @@ export class RestoredDirectory implements Receiver {
   #ownsScratch = false;
 
   /** Throws MESH_E_USAGE if the directory has data, or if a node runs in it. */
-  constructor(given: string) {
+  constructor(given: string, omitsLedgers: boolean) {
+    this.#omitsLedgers = omitsLedgers;
     // systemd turns a service's directory into a symbolic link, which remains if its target is moved away.
     const target = attempt(() => resolve(realpathSync(dirname(given)), readlinkSync(given)));
     const path = attempt(() => realpathSync(given)) ?? target ?? given;
@@ -90,6 +108,12 @@ export class RestoredDirectory implements Receiver {
 
   async add({ path, modifiedMs, content }: TarEntry): Promise<void> {
     if (!this.#ownsScratch) await this.#begin();
+    this.hasLedgers ||= isOfLedger(path);
+    if (this.#omitsLedgers && isOfLedger(path)) {
+      // Read the entry all the same, because that verifies it.
+      for await (const _ of content);
+      return;
+    }
     const target = this.#targetOf(path);
     if (dirname(target) === this.#unfinished && (NO_DATA.test(basename(target)) || basename(target) === RESTORING))
       throw new BadBackup(`${path} does not belong into a backup`);

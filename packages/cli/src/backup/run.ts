@@ -22,11 +22,16 @@ import { BackupWriter } from "./write-backup.js";
 
 const PROGRESS_MS = 200;
 const MAX_PRINTED_DAMAGE = 20;
+const NEW_OFFSETS =
+  "The Kafka port will begin new ranges of offsets, so all stored offsets of its consumers are out of range.";
+const OLD_OFFSETS =
+  "The Kafka port will give the offsets after the backup to other events. Spark, Flink and other programs that store only offsets would not notice that. If they read at this port, restore again with --new-offsets.";
 
 export interface BackupFlags {
   readonly node?: string | undefined;
   readonly config?: string;
   readonly authority?: boolean;
+  readonly newOffsets?: boolean;
   readonly json?: boolean;
 }
 
@@ -93,13 +98,14 @@ export async function checkBackup(context: CommandContext, file: string, { json 
   if (reportDamage(io, summary)) context.setExitCode(EXIT.failed);
 }
 
-export async function restoreBackup(context: CommandContext, file: string, dir: string, { json }: BackupFlags) {
+export async function restoreBackup(context: CommandContext, file: string, dir: string, flags: BackupFlags) {
   const { io } = context;
+  const { json, newOffsets = false } = flags;
   const directory = resolve(io.cwd, dir);
   let restored: RestoredDirectory | undefined;
   let summary: Summary;
   try {
-    restored = new RestoredDirectory(directory);
+    restored = new RestoredDirectory(directory, newOffsets);
     summary = await read(io, file, "restored", io.untilInterrupted(), restored);
     await restored.finish();
   } catch (error) {
@@ -108,7 +114,9 @@ export async function restoreBackup(context: CommandContext, file: string, dir: 
     await restored?.close();
   }
   reportDamage(io, summary);
-  const { notes, commands } = nextSteps(summary, directory);
+  const steps = nextSteps(summary, directory);
+  const { commands } = steps;
+  const notes = [...(restored.hasLedgers ? [newOffsets ? NEW_OFFSETS : OLD_OFFSETS] : []), ...steps.notes];
   if (json) return printJson(context, { ...summary, directory, notes, commands });
   const made = minuteOf(Date.parse(summary.createdAt));
   const lines = [`restored ${eventsOf(summary)} into ${directory}, from a backup of ${made}`, ...notes];

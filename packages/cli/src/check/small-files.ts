@@ -14,7 +14,7 @@ export interface DamagedSmallFile {
 
 /** `folders` are the paths of the realms' and topics' folders below the data directory. */
 export function checkSmallFiles(dataDir: string, folders: readonly string[]): DamagedSmallFile[] {
-  const paths = ["", "invitations", ...folders].flatMap((folder) =>
+  const paths = ["", "invitations", "kafka", ...folders].flatMap((folder) =>
     entriesOf(join(dataDir, folder)).map(({ name }) => (folder === "" ? name : `${folder}/${name}`)),
   );
   const originals = paths.map((path) => (path.endsWith(COPY_SUFFIX) ? path.slice(0, -COPY_SUFFIX.length) : path));

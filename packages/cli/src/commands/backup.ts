@@ -33,6 +33,10 @@ export function addBackup(program: Command, context: CommandContext): void {
     .description("verify a backup, and unpack it as a node's data directory")
     .argument("<file>", "file from `mesh backup`; - reads standard input")
     .argument("<dir>", "new or empty data directory")
+    .option(
+      "--new-offsets",
+      "let the Kafka port begin new ranges of offsets, so that every consumer notices the restore",
+    )
     .addOption(jsonOption())
     .addHelpText("after", examples(["mesh restore office.tar office", "mesh restore - office-copy < office.tgz"]))
     .action(async (file: string, dir: string, flags: BackupFlags) =>

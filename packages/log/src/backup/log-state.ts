@@ -6,6 +6,8 @@
  *    The result is therefore a state that the log really had, as after a crash of its process.
  * 3. The capture is also repeated if the node is in the middle of a write or a deletion. A restored node would report
  *    such a state as a loss. If the state does not change, a crash or damage has caused it, and it is accepted.
+ * 4. The checkpoint of a Kafka ledger is read before the ledger's pages, which it counts. The capture is repeated if
+ *    the node has created or removed a file of pages meanwhile.
  */
 import { type DiskFile, withFile } from "../disk/disk.js";
 import { logNames } from "../files/file-names.js";
@@ -13,6 +15,7 @@ import { readFileHead } from "../files/log-file.js";
 import { sumsOf } from "../files/signature-sums.js";
 import { wholeSizeOf } from "../files/written-size.js";
 import { Position } from "../positions/position.js";
+import { kindOfPath } from "../stored/kinds.js";
 import type { CopyInMemory, FileCopy } from "./file-copy.js";
 import { memoryDisk } from "./memory-disk.js";
 import { codeOf, type OpenFiles, type ReadableDisk } from "./open-files.js";
@@ -44,19 +47,32 @@ export interface LogSource {
 
 const isOfLogFile = (name: string): boolean => /^\d{10}(\.\d+)?\.(log|sums)$/.test(name);
 
+async function listIn(prefix: string, disk: ReadableDisk) {
+  // In this order, the checkpoint `offsets` and its copy come before the pages.
+  const all = (await disk.list()).toSorted();
+  const { current } = await logNames({ list: async () => all });
+  return {
+    all,
+    current,
+    key: [
+      ...current,
+      ...all.filter((name) => !isOfLogFile(name) && kindOfPath(prefix + name) === "kafka-pages"),
+    ].join(),
+  };
+}
+
 export async function captureLog(source: LogSource): Promise<LogState> {
-  const { disk, pause } = source;
+  const { prefix, disk, pause } = source;
   const files = new Map<string, number>();
   let [previous, repeats] = ["", 0];
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-    const all = await disk.list();
-    const { current } = await logNames({ list: async () => all });
+    const { all, current, key } = await listIn(prefix, disk);
     await holdFiles(source, current, files);
     const last = current.at(-1);
     const lastSums = last && sumsOf(last);
     const others = await source.capture(all.filter((name) => !isOfLogFile(name) || name === lastSums));
     const isAtRest = last === undefined || (await measure(source, current, files, others).catch(() => false));
-    if ((await logNames(disk)).current.join() === current.join()) {
+    if ((await listIn(prefix, disk)).key === key) {
       const state = `${current[0]} ${last} ${files.get(last ?? "")}`;
       repeats = state === previous ? repeats + 1 : 0;
       previous = state;

@@ -171,3 +171,19 @@ test.for([
     expect((await checks.report()).damage.join()).toMatch(expected);
   },
 );
+
+test("a copy has the pages that the checkpoint of a Kafka ledger names, whenever the ledger replaces them", async () => {
+  for (let moment = 1, steps = 1; moment <= steps; moment++) {
+    const disk = new SimulatedDisk(new Random(1));
+    await (await filledLog(disk)).close();
+    const store = async (pages: string) => {
+      await disk.create(pages, Buffer.alloc(1));
+      await disk.create("offsets", Buffer.from(pages));
+    };
+    await store("offsets.pages-1");
+    steps = 0;
+    const step = async () => ++steps === moment && store("offsets.pages-2").then(() => disk.remove("offsets.pages-1"));
+    const copy = await copyOf({ tree: treeOf(disk, step) });
+    expect(await copy.list(), `step ${moment}`).toContain(Buffer.from(copy.bytesOf("offsets")).toString());
+  }
+});

@@ -29,6 +29,7 @@ const OVERWRITTEN_KINDS: readonly (StoredKind | undefined)[] = [
   "log-forgone",
   "log-missing",
   "log-bound",
+  "log-followed",
   "cursor",
   "kafka-commits",
 ];
