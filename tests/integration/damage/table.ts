@@ -46,6 +46,7 @@ export const TABLE: Record<string, readonly Row[] | string> = {
   "log-elsewhere": [planted("truck/topics/shop/readings/elsewhere", "readings", "")],
   "log-aside": [planted(`${SALES}/0000000001.log.1.aside`, "sales")],
   "log-unread": [planted(`${SALES}/0000000001.log.unread`, "sales", "")],
+  "log-followed": [planted(`${SALES}/followed`, "sales", "")],
   "archive-state": [row("office/topics/shop/history/archive", "history")],
   "gone-events": [planted(`${SALES}/gone`, "sales")],
   confirmations: [row("truck/topics/shop/readings/confirmed", "readings")],
@@ -106,6 +107,12 @@ export const TABLE: Record<string, readonly Row[] | string> = {
   "inbox-part": [planted("office/inbox/report.part", "names")],
 
   "inbox-file": "the file belongs to the user who has received it, and meshwork never reads it",
+  ...Object.fromEntries(
+    ["kafka-checkpoint", "kafka-pages", "kafka-ranges"].map((kind) => [
+      kind,
+      "only a Kafka port reads the file, and packages/kafka/src/ledger/ledger.test.ts damages it",
+    ]),
+  ),
   "kafka-commits": "only a Kafka port reads the files, and packages/kafka/src/groups/groups.test.ts damages them",
   settings: "the operator edits the file, so it has no checksum",
   "service-unit": "only systemd reads the file",

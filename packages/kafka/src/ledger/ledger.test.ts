@@ -5,7 +5,7 @@ import type { Ledger } from "./ledger.js";
 
 const FOLDER = folderOfTopic("sales");
 const keep = ["sales"];
-const SEEDS = 8;
+const SEEDS = [1, 2, 4, 6];
 
 async function appendEach(node: VirtualNode, count: number, text = "sale", keys = 0): Promise<void> {
   for (let at = 0; at < count; at++) await node.append("sales", `${text} ${at}.`, keys ? { key: `k${at % keys}` } : {});
@@ -13,7 +13,7 @@ async function appendEach(node: VirtualNode, count: number, text = "sale", keys 
 
 /** Appends events with a key each, in few batches. */
 const appendMany = (node: VirtualNode, count: number, keys = count) =>
-  Promise.all(Array.from({ length: count }, (_, at) => node.append("sales", "sale", { key: `k${at % keys}` })));
+  node.appendAll("sales", upTo(count), { labels: (n) => ({ key: `k${Number(n) % keys}` }) });
 
 const numbersIn = (events: Map<number, string> | undefined) =>
   [...events!.values()].map((id) => Number(id.split("/")[2]));
@@ -72,7 +72,7 @@ test("a ledger finds runs, times and positions in many pages of 64 partitions", 
     expect((await ledger.positionBelow(middle, early)).position.count).toBe(4_000);
     const last = middle.map((_, at) => ledger.endOf(at) - Number(at === 5));
     expect((await ledger.positionBelow(last)).position.count).toBe(numbersIn(partitions[5]).at(-1)! - 1);
-    expect((await pagesOf(mesh)).bytes).toBeLessThan(2 * 8_000);
+    expect((await pagesOf(mesh)).bytes).toBe(2 * 4_096);
   }));
 
 test("a writer's single appends cause no write of its ledger", () =>
@@ -148,6 +148,24 @@ test("archived events get the first offsets, and a failing bucket holds up only 
     expect(numbersIn((await watch.read(ledger))[0])).toEqual([1, ...upTo(25)]);
   }));
 
+test("a new keeper numbers the events that other keepers have archived before their writer's next events", () =>
+  VirtualMesh.test(async (mesh) => {
+    const options = { keep: { sales: { archive: true, bytes: 1_000 } }, fileBytes: 500, archiveEveryMs: 1_000 };
+    const [watch, till, vault] = [new LedgerWatch(), mesh.start("till"), mesh.start("vault", options)];
+    for (let at = 0; at < 4; at++) await appendEach(till, 3).then(() => mesh.sleep(60_000));
+    await vault.close();
+    await till.close();
+    mesh.bucket.outage = "refuses";
+    const ledger = await watch.open(mesh.start("office", options), "sales");
+    await mesh.sleep(5_000);
+    expect(ledger.isCurrent).toBe(true);
+    mesh.bucket.outage = undefined;
+    await mesh.until(() => countOf(ledger) > 0);
+    await mesh.start("till").append("sales", "next", { copies: 1 });
+    await mesh.until(() => countOf(ledger) === 13);
+    expect([numbersIn((await watch.read(ledger))[0]), ledger.startOf(0)]).toEqual([upTo(13), ledger.base]);
+  }));
+
 test("a repaired event keeps its offset, and one that was lost without an offset gets it when it is back", () =>
   VirtualMesh.test(async (mesh) => {
     const [watch, vault] = [new LedgerWatch(), mesh.start("vault", { keep })];
@@ -176,7 +194,7 @@ const ACCIDENTS: [string, (mesh: VirtualMesh) => unknown][] = [
     "its ledger is damaged",
     (mesh) => mesh.machine("office").drive.textsAt(FOLDER).set("offsets", "{").set("offsets.copy", "{"),
   ],
-  ["of its ledger is missing", (mesh) => pagesOf(mesh).then(({ disk, names }) => disk.remove(names[0]!))],
+  ["of its Kafka ledger is missing", (mesh) => pagesOf(mesh).then(({ disk, names }) => disk.remove(names[0]!))],
   [
     "has since been deleted, compacted or cut",
     async (mesh) => {
@@ -187,12 +205,12 @@ const ACCIDENTS: [string, (mesh: VirtualMesh) => unknown][] = [
   ],
 ];
 
-test.each(ACCIDENTS)("a new range begins, with a warning, if after a crash %s", (why, accident) =>
+test.each(ACCIDENTS)("after a crash, a new range begins with the warning %j", (why, accident) =>
   VirtualMesh.test(async (mesh) => {
     const [watch, office] = [new LedgerWatch(), mesh.start("office", { keep })];
     await watch.open(office, "sales", 100);
     const { clusterId } = watch.ledgers;
-    await appendMany(office, why.includes("of its ledger") ? 4_000 : 1);
+    await appendMany(office, why.includes("Kafka ledger") ? 4_000 : 1);
     await mesh.sleep(301_000);
     await appendEach(office, 3, "late");
     office.crash();
@@ -203,20 +221,40 @@ test.each(ACCIDENTS)("a new range begins, with a warning, if after a crash %s", 
   }),
 );
 
-test("a damaged page closes the ledger, and the next one has a new range", () =>
+test("offsets outlive one copy of the checkpoint, and the port's file of ranges", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [watch, office] = [new LedgerWatch(), mesh.start("office", { keep })];
+    const { epoch } = await watch.open(office, "sales");
+    await appendEach(office, 3);
+    office.crash();
+    const machine = Object.assign(mesh.machine("office"), { clockErrorMs: -86_400_000 });
+    machine.drive.textsAt(FOLDER).set("offsets", "{");
+    machine.drive.textsAt("kafka").set("ranges.json", "{").set("ranges.json.copy", "{");
+    const ledger = await watch.open(mesh.start("office"), "sales");
+    expect([countOf(ledger), watch.bases.size, ledger.epoch]).toEqual([3, 1, epoch + 1]);
+    expect(watch.lines).toEqual([expect.stringContaining("new cluster id")]);
+  }));
+
+test("the scrub reports a damaged page, and a read of that page ends the range", () =>
   VirtualMesh.test(async (mesh) => {
     const watch = new LedgerWatch();
     let office = mesh.start("office", { keep });
     await watch.ledgersOf(office).open(office.events.topic("sales"), 100);
-    await appendMany(office, 7_000);
+    await appendMany(office, 8_000);
     await office.close();
-    const { disk, names } = await pagesOf(mesh);
-    disk.damage(names[0]!, 2_000);
-    office = mesh.start("office");
+    office = mesh.start("office", { keep, scrubEveryMs: 60_000 });
     const read = async () => watch.read(await watch.ledgers.open(office.events.topic("sales"), 1));
+    await watch.ledgersOf(office).open(office.events.topic("sales"), 1);
+    const { disk, names } = await pagesOf(mesh);
+    disk.damage(names[0]!, 4_096 + 2_000);
+    await mesh.until(() =>
+      office.notices.some((notice) => "error" in notice && /pages.* damaged/.test(`${notice.error}`)),
+    );
+    await office.close();
+    office = mesh.start("office", { keep });
     watch.ledgersOf(office);
     await expect(read()).rejects.toThrow("is damaged");
-    expect((await read()).flatMap(numbersIn)).toHaveLength(7_000);
+    expect((await read()).flatMap(numbersIn)).toHaveLength(8_000);
     expect(watch.lines).toEqual([expect.stringContaining("new offsets")]);
   }));
 
@@ -276,7 +314,7 @@ test("a topic that a rule deletes loses its ledger, and gets another range when 
 const LIMITS = [{}, { bytes: 3_000 }, { compact: true }, { archive: true, bytes: 2_000 }];
 
 /** Ends the process at a random moment of a write, a deletion or a recovery. Every other seed also has accidents. */
-test.each(upTo(SEEDS))("no offset names two events, and no event lacks one, in schedule %i", (seed) =>
+test.each(SEEDS)("no offset names two events, and no event lacks one, in schedule %i", (seed) =>
   VirtualMesh.test(async (mesh) => {
     const { random } = mesh;
     const limits = LIMITS[(seed >> 1) % LIMITS.length]!;

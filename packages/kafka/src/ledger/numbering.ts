@@ -11,6 +11,7 @@ import { type Batch, type EventName, endOfEventAt, HEAD_BYTES, LENGTH_BYTES, typ
 import type { ProducerStates } from "../records/producer-states.js";
 import { StoredEvent } from "../records/stored-event.js";
 import type { Epoch } from "./epochs.js";
+import type { Author } from "./ledger.js";
 import { Entry, MAX_RUNS, MAX_TIME_MS } from "./page.js";
 import type { Pages } from "./pages.js";
 
@@ -44,6 +45,8 @@ export class Numbering {
   readonly state: NumberingState;
   readonly #self: string;
   readonly #ownRuns: OwnRun[] = [];
+  /** The author of the last batch. */
+  #author: Author = { writer: "", incarnation: "" };
 
   /** `self` is this node's id. */
   constructor(state: NumberingState, self: string) {
@@ -59,18 +62,21 @@ export class Numbering {
   add(batch: Batch): void {
     const { numbered } = this.state;
     const { writer, incarnation, origin, first, last } = batch;
-    numbered.incarnations.learnIfUnknown(writer, incarnation, origin);
+    if (this.#author.incarnation !== incarnation || this.#author.writer !== writer) {
+      this.#author = { writer, incarnation };
+      numbered.incarnations.learnIfUnknown(writer, incarnation, origin);
+    }
     for (const [from, to] of numbered.missing(writer, incarnation, first, last)) this.#addRange(batch, from, to);
     numbered.add(writer, incarnation, first, last);
   }
 
   #addRange(batch: Batch, first: number, last: number): void {
     const { pages, producers, base } = this.state;
-    const { bytes, writer, incarnation } = batch;
+    const { bytes, incarnation } = batch;
     const isOwn = batch.id === this.#self;
     let at = HEAD_BYTES;
     for (let n = batch.first; n < first; n++) at = endOfEventAt(bytes, at);
-    entry.author = { writer, incarnation };
+    entry.author = this.#author;
     entry.first = first;
     entry.count = entry.runs = entry.timeMs = 0;
     for (let n = first, previous = -1, offset = 0; n <= last; n++, offset++) {

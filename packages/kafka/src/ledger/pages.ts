@@ -140,9 +140,10 @@ export class Pages {
     for (const page of this.#unwritten.splice(0, pages.length)) cache.set(this.#keyOf(this.#writtenCount++), page);
   }
 
-  /** Rejects with `LedgerDamage` unless the file reaches to its last page. */
-  async checkEnd(): Promise<void> {
-    if (this.#writtenCount > 0) await this.#read(this.#writtenCount - 1, 1);
+  /** Reads the written pages from the index `first` on from the disk. Rejects with `LedgerDamage` if one is damaged. */
+  async check(first: number, signal?: AbortSignal): Promise<void> {
+    for (let index = first; index < this.#writtenCount && !signal?.aborted; index += SCAN_PAGES)
+      await this.#read(index, Math.min(SCAN_PAGES, this.#writtenCount - index));
   }
 
   async get(index: number): Promise<Buffer> {
@@ -168,7 +169,7 @@ export class Pages {
   }
 
   #damage(what: string): LedgerDamage {
-    return new LedgerDamage(`the file ${this.fileName} of its ledger ${what}`);
+    return new LedgerDamage(`the file ${this.fileName} of its Kafka ledger ${what}`);
   }
 
   /**
@@ -189,15 +190,17 @@ export class Pages {
   }
 
   /**
-   * Yields a reader for each page from the index `first` on. The last reader is that of the open page, and the caller
-   * must finish it without waiting, because that page may fill up meanwhile.
+   * Yields a reader for each page from the index `first` on. It ends with the page that is open at that moment,
+   * even if further pages follow meanwhile, because the caller may have missed the later entries of that page.
    */
   async *from(first: number): AsyncGenerator<PageReader> {
-    for (let index = first; index <= this.count; ) {
+    for (let index = first; ; ) {
       const count = Math.min(SCAN_PAGES, this.#writtenCount - index);
       const pages = index > first && count > 0 ? await this.#read(index, count) : [await this.get(index)];
       index += pages.length;
+      const isLast = pages[0] === this.open;
       for (const page of pages) yield new PageReader(page, this.partitions);
+      if (isLast) return;
     }
   }
 }

@@ -58,7 +58,12 @@ export async function recover(context: LedgerContext, partitions: number): Promi
     stored = readCheckpoint(topic.folder);
     if (stored === undefined) {
       const isLost = ranges.has(name) && knownTo(topic.log).writerCount > 0;
-      return begin(context, partitions, undefined, isLost ? "its ledger is missing" : undefined);
+      return begin(
+        context,
+        partitions,
+        undefined,
+        isLost ? "its ledger is missing, as after mesh restore --new-offsets" : undefined,
+      );
     }
     if (stored.format !== FORMAT) throw new Error("a later version of meshwork has written the ledger");
     if (stored.node !== host.self.id) return begin(context, partitions, undefined, "its ledger is another node's");
@@ -94,7 +99,8 @@ async function resume(context: LedgerContext, stored: Checkpoint): Promise<Numbe
   if (damage !== undefined) throw new LedgerDamage(damage);
   if (ranges.isAbandoned(name, base)) throw new LedgerDamage("its ledger is an old copy");
   const pages = new Pages({ folder, cache, partitions: starts.length }, stored.pages);
-  await pages.checkEnd();
+  // The last page shows whether the file is complete.
+  await pages.check(Math.max(0, pages.count - 1));
   const numbered = decodeEvents(stored.numbered, log.seen.incarnations);
   const state = { base, pages, numbered, producers: producersOf(stored), starts, epochs, rewrittenCount };
   const numbering = new Numbering(state, host.self.id);

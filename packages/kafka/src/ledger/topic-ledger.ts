@@ -18,6 +18,7 @@ import { Checkpoints } from "./checkpoints.js";
 import type { Ledger } from "./ledger.js";
 import { LedgerView } from "./ledger-view.js";
 import type { Numbering } from "./numbering.js";
+import { sequenceOf } from "./page.js";
 import { LedgerDamage, PAGES_PREFIX } from "./pages.js";
 import { emptyPages, hasAnyOf, type LedgerContext, type Recovered, recover } from "./recovery.js";
 import { moveStarts, needsRewrite, rewrite } from "./shrink.js";
@@ -48,10 +49,11 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
 
   static async open(context: LedgerContext, partitions: number): Promise<TopicLedger> {
     const { log } = context.topic;
+    if (log.isClosed) throw new MeshError("MESH_E_CLOSED", `the topic ${context.name}`);
     let ledger: TopicLedger | undefined;
     // Until the ledger has recovered, this follower keeps removals waiting. The catch-up finds the arrivals meanwhile.
     const waiting: LogFollower = {
-      ...{ onStored() {}, onWriteFailed() {}, onChanged() {} },
+      ...{ onStored() {}, onWriteFailed() {}, onChanged() {}, check: async () => {} },
       around: (remove, forgone) => opening.then(() => ledger?.around(remove, forgone) ?? remove()),
       close: () => opening.then(() => ledger?.close()),
     };
@@ -180,6 +182,16 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
         if (forgone !== undefined) checkpoints.hold();
         else if (!checkpoints.coversOlderFiles && !this.isClosed) await checkpoints.store().catch(() => {});
       }
+    });
+  }
+
+  /** A damaged page ends the range only when the page is needed, because retention may still delete its events. */
+  async check(): Promise<void> {
+    if (this.isClosed) return;
+    await this.#checkpoints.store();
+    await this.#shrinking.run(async () => {
+      const { pages, starts } = this.state;
+      if (!this.isClosed) await pages.check(await pages.findSequence(sequenceOf(starts)), this.#stop.signal);
     });
   }
 

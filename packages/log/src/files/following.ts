@@ -31,6 +31,8 @@ export interface LogFollower {
    * counts these events as deleted, although the log does not have them.
    */
   around<T>(remove: () => Promise<T>, forgone?: Position): Promise<T>;
+  /** Renews the follower's files for the scrub. Rejects if one of them is damaged beyond repair. */
+  check(): Promise<void>;
   /** Called when the log has closed its files. */
   close(): Promise<void>;
 }

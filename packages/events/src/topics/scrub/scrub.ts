@@ -209,7 +209,7 @@ export class Scrub {
     return (keys ?? []).filter((key) => removals.refusalOf(key) === undefined);
   }
 
-  /** Checks the files beside a log: its lists of deleted and lost events, and the passes of its writers. */
+  /** Checks the files beside a log: its lists of deleted and lost events, a Kafka ledger, and the passes of its writers. */
   async #checkRecords(replica: Replica, freshMs: number): Promise<void> {
     const { host, folders } = this.#topics;
     // A failure with these files must not keep the scrub from reading the log.
@@ -218,6 +218,7 @@ export class Scrub {
       host.report({ kind: "repaired", topic: replica.key, what: join(folders.of(replica.key).path, name) });
       this.#count(replica.key);
     }
+    if (replica.log.following.follower !== undefined) await replica.log.following.follower.check().catch(report);
     await this.#passes.restoreFile(replica.key, freshMs).catch(report);
     await this.#passes.run(replica).catch(report);
   }
