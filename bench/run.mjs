@@ -26,6 +26,7 @@ const LONG = [
   "kafka",
   "keeper",
   "leaves",
+  "ledger",
   "lifecycle",
   "membership",
   "memory",
