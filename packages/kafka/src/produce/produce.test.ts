@@ -117,7 +117,9 @@ describe("Produce", () => {
         [ErrorCode.INVALID_REQUIRED_ACKS, good, { acks: 2 }],
         [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, good, { index: 1 }],
       ];
-      for (const [code, records, how] of cases) {
+      for (const [at, [code, records, how]] of cases.entries()) {
+        // One client gets only a few lines of the log in a minute.
+        if (at % 8 === 7) await mesh.sleep(61_000);
         const { errorCode, errorMessage } = await produce(client, records, how);
         expect(errorCode).toBe(code);
         // The response in version 2 has no message.
