@@ -19,6 +19,8 @@
  *                --omit RULE disables one rule, --trace shows what the programs and faults do)
  *   hubs         MQTT hubs and their devices, and HTTP readers, under the faults of events (--seeds N, 1,000 by default;
  *                --omit RULE and --trace as for events)
+ *   kafka        Kafka ports with producers, consumers and groups, under the same faults and under damage and restores
+ *                (--seeds N, 10,000 by default; --omit RULE and --trace as for events)
  *   archive      keepers that fill one bucket while they, their disks and their uploads fail (--seeds N, 10,000 by default;
  *                --omit RULE and --trace as for events)
  *   disks        backups of a busy keeper, read-only cards, and small files between power cuts (--seeds N, 1,000 by default;
@@ -43,6 +45,7 @@ import {
   runParallel,
   runSwarm,
 } from "../packages/simulator/dist/index.js";
+import { KAFKA_FAULTS } from "../packages/simulator/dist/kafka/planted-faults.js";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 import { runAdmissionSeeds } from "./sim/admission.mjs";
 import { backbonePlan } from "./sim/backbone.mjs";
@@ -77,6 +80,7 @@ const COMMANDS = [
   "events",
   "groups",
   "hubs",
+  "kafka",
   "archive",
   "disks",
   "swarm",
@@ -145,6 +149,12 @@ else if (command === "topics") {
     traced: rest.includes("--trace") ? "" : undefined,
   };
   finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "hubs", ...options }));
+} else if (command === "kafka") {
+  const options = {
+    omit: choice("omit", Object.keys(KAFKA_FAULTS)),
+    traced: rest.includes("--trace") ? "" : undefined,
+  };
+  finish(await runTopicSeeds(range(10_000), report, { commit, workers, kind: "kafka", ...options }));
 } else if (command === "archive") {
   const options = {
     omit: choice("omit", Object.keys(ARCHIVE_FAULTS)),
@@ -169,7 +179,7 @@ else
 
 function list() {
   report.log(
-    "gates, boot, membership, scale, admission, backbone, topics, events, hubs, archive, disks, swarm --seeds N, replay SEED",
+    "gates, boot, membership, scale, admission, backbone, topics, events, hubs, kafka, archive, disks, swarm --seeds N, replay SEED",
   );
   report.log(`faults: ${FAULT_KINDS.join(", ")}`);
   report.pass("list");

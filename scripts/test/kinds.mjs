@@ -33,6 +33,7 @@ export const SCHEDULES = [
   "packages/simulator/src/disks/",
   "packages/simulator/src/events/",
   "packages/simulator/src/hubs/",
+  "packages/simulator/src/kafka/",
   "packages/simulator/src/topics/",
   "packages/log/src/compactions.test.ts",
   "packages/log/src/deferred-syncs.test.ts",

@@ -79,6 +79,20 @@ export class VirtualDrive {
     return this.#make(path).texts;
   }
 
+  /** Replaces the files of a directory, as a restore does. A string becomes a text file. All files are synced. */
+  replaceFolder(path: string, files: readonly (readonly [name: string, content: string | Uint8Array])[]): void {
+    const directory = this.#make(path);
+    const binary = new Map<string, Uint8Array>();
+    directory.texts.clear();
+    for (const [name, content] of files) {
+      if (typeof content === "string") directory.texts.set(name, content);
+      else binary.set(name, content);
+      directory.flushed.set(name, content.length);
+    }
+    directory.disk = this.#limit(new SimulatedDisk(this.#random.fork(), binary));
+    directory.disk.failsReads = this.#failsReadsAt(path);
+  }
+
   /** Lists the folders in a directory, without making that directory. */
   foldersAt(path: string): string[] {
     return [...(this.#directories.get(path)?.children ?? [])];

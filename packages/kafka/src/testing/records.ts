@@ -40,12 +40,13 @@ export function batchOf(records: readonly TestRecord[], producer?: BatchProducer
 }
 
 /**
- * Returns the records of the uncompressed batches in a response to Fetch, and the offset at which a consumer goes on.
- * Like a consumer, it leaves out the records below the offset `from`.
+ * Returns the records of the uncompressed batches in a response to Fetch, the offset at which a consumer goes on, and
+ * the epoch of the last batch. Like a consumer, it leaves out the records below the offset `from`.
  */
-export function recordsIn(batches: Buffer | null | undefined, from = 0): { records: FetchedRecord[]; next: number } {
+export function recordsIn(batches: Buffer | null | undefined, from = 0) {
   const records: FetchedRecord[] = [];
   let next = from;
+  let epoch = -1;
   for (let at = 0; batches && at < batches.length; ) {
     const batch = readBatch(batches, at);
     const reader = new RecordReader(batch);
@@ -63,7 +64,8 @@ export function recordsIn(batches: Buffer | null | undefined, from = 0): { recor
         records.push({ offset, leaderEpoch: batch.leaderEpoch, key, value, time: reader.time, headers });
     }
     next = Math.max(next, batch.baseOffset + batch.lastOffsetDelta + 1);
+    epoch = batch.leaderEpoch;
     at = batch.end;
   }
-  return { records, next };
+  return { records, next, epoch };
 }

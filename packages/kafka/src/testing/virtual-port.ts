@@ -8,10 +8,21 @@ import type { Incoming } from "../connection/incoming.js";
 import type { ClientList } from "../connection/login.js";
 import { TestClient } from "./client.js";
 
+/** Gets each warning and refusal at once. `stack` is set if an unexpected error has caused it. */
+type OnLine = (line: string, stack: string | undefined) => void;
+
 /** Returns the host of a port on a virtual node. `lines` receives the port's warnings and refusals. */
-export function virtualHost(node: VirtualNode, settings: Partial<PortSettings> = {}, lines: string[] = []): BrokerHost {
+export function virtualHost(
+  node: VirtualNode,
+  settings: Partial<PortSettings> = {},
+  lines: string[] = [],
+  onLine?: OnLine,
+): BrokerHost {
   const { self, clock, random, diskAt, members } = node.host;
-  const report = ({ message }: { message: string }) => void lines.push(message);
+  const report = ({ message, detail }: { message: string; detail?: string | undefined }) => {
+    lines.push(message);
+    onLine?.(message, detail);
+  };
   return brokerHostOf(
     { self: { ...self, name: node.name }, clock, random, diskAt, members, events: node.events, report },
     { partitions: new Map(), copies: 0, isTestMode: false, ...settings },
@@ -54,10 +65,10 @@ export class VirtualPort {
   }
 
   /** Starts a port that ends with its node. */
-  static async start(node: VirtualNode, settings: Partial<PortSettings> = {}): Promise<VirtualPort> {
+  static async start(node: VirtualNode, settings: Partial<PortSettings> = {}, onLine?: OnLine): Promise<VirtualPort> {
     const lines: string[] = [];
     const clients = new VirtualClients();
-    const broker = await Broker.start(virtualHost(node, settings, lines), clients);
+    const broker = await Broker.start(virtualHost(node, settings, lines, onLine), clients);
     node.attach({ drain: (drainMs) => broker.server.drain(drainMs), close: () => broker.close() });
     return new VirtualPort(node, broker, clients, lines);
   }

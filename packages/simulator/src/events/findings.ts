@@ -1,6 +1,6 @@
 /**
- * The checks of the simulations of events and of hubs. Each entry is a guarantee from the manual, with a list of the ways in which that
- * guarantee can be violated.
+ * The checks of the simulations of events, hubs and Kafka ports. Each entry is a guarantee from the manual, with a list
+ * of the ways in which that guarantee can be violated.
  */
 export const JUDGES = {
   /** Every event of a group ends as done or as failed. A failed event runs again when an operator retries it. */
@@ -88,6 +88,20 @@ export const JUDGES = {
    * Idempotency-Key stores nothing twice, and gets the same answer. No valid request fails for ever.
    */
   http: ["skipped", "short-export", "stored-twice", "repeat-refused", "wrong-id", "lost", "failed"],
+  /**
+   * At a Kafka port, an offset names one record, and a record keeps its offset. A consumer has to go back only after
+   * damage, a restore or a deletion.
+   */
+  offsets: ["names-two", "moved", "given-up"],
+  /** A record that a Kafka port has acknowledged reaches every keeper once, and comes back byte for byte. */
+  stored: ["lost", "twice", "changed"],
+  /**
+   * A Kafka consumer gets every event that its node keeps, in the order of each writer. It passes no offset of a lost
+   * event, ends with the latest value of each key, and resumes at its group's last commit.
+   */
+  consumed: ["skipped", "hole", "overtook", "wrong-value", "wrong-commit"],
+  /** A Kafka port starts, refuses no valid request, and serves producers and consumers once the faults are over. */
+  served: ["port-stays-down", "refused", "no-offset", "stuck"],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
   /**

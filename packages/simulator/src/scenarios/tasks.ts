@@ -6,6 +6,7 @@ import { runArchive } from "../archive/run-archive.js";
 import { runDisks } from "../disks/run-disks.js";
 import { runEvents } from "../events/run-events.js";
 import { runHubs } from "../hubs/run-hubs.js";
+import { runKafka } from "../kafka/run-kafka.js";
 import { runTopics } from "../topics/run-topics.js";
 import { runAdmission } from "./admission.js";
 import { runBackbone } from "./backbone/backbone.js";
@@ -23,6 +24,7 @@ const SCENARIOS = {
   disks: runDisks,
   events: runEvents,
   hubs: runHubs,
+  kafka: runKafka,
   "loaded-boot": runLoadedBoot,
   "loaded-loss": runLoadedLoss,
   "mass-failure": runMassFailure,

@@ -1,0 +1,29 @@
+/** The cases in which the manual does not keep a promise, because a fault has taken data from a disk. */
+import type { Site } from "./site.js";
+import type { KafkaWorld, Written } from "./world.js";
+
+/**
+ * A retry can store a record again if the port has lost what it knew of the first attempt. The ledger's knowledge can
+ * be rebuilt only from events that the node still has.
+ */
+export function mayBeStoredTwice(world: KafkaWorld, record: Written): boolean {
+  const { site, serial, atMs, acknowledgedAtMs = Number.POSITIVE_INFINITY, producer } = record;
+  const isMeanwhile = (harmMs: number) => atMs <= harmMs && harmMs <= acknowledgedAtMs;
+  const deletesEvents = !world.isKeeper(site.name) || world.plan.policy !== "keep";
+  const wasUnreadable = world.history
+    .since(atMs)
+    .some((each) => each.kind === "unreadable" && each.machine === site.name);
+  const isLedgerLost = deletesEvents && site.harmsMs.ledger.some(isMeanwhile);
+  return producer !== undefined && (world.isHarmed(serial) || isLedgerLost || wasUnreadable);
+}
+
+/** An event that the node has deleted gets a new offset if another node brings it back. */
+export const mayMove = (world: KafkaWorld, record: Written): boolean =>
+  mayBeStoredTwice(world, record) || (world.isHarmed(record.serial) && world.hasAcceptedLoss);
+
+/** Whether the port may have begun a new range, or taken offsets back. It then also moves the commits of its groups. */
+export function mayLoseOffsets({ plan }: KafkaWorld, { harmsMs }: Site): boolean {
+  // Without the port, or on a full disk, the log can remove a file before the ledger has stored its offsets.
+  const mayOutrun = plan.policy !== "keep" && (plan.mishaps.includes("no-port") || plan.faults.includes("full-disk"));
+  return mayOutrun || harmsMs.log.length + harmsMs.ledger.length + plan.damages.length > 0;
+}

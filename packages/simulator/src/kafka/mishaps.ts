@@ -1,0 +1,142 @@
+/** Injects the faults that end a process, and then change its disk or its options. */
+import { folderOfTopic, type VirtualDrive } from "@meshwork/events/testing";
+import { END_DAMAGES } from "@meshwork/log/testing";
+import { type Backup, backUpDrive, restoreDrive } from "../disks/drive-backup.js";
+import { batchesOn } from "../events/damages.js";
+import { isUsable } from "../events/stage.js";
+import type { Mishap } from "./plan.js";
+import type { Site } from "./site.js";
+import { type KafkaWorld, serialsIn, TOPIC } from "./world.js";
+
+const LOG_FOLDER = folderOfTopic(TOPIC);
+const PORT_FOLDER = "kafka";
+/** An epoch counts seconds, and a real restore takes at least a few of them. */
+const RESTORE_MS = 3_000;
+
+const serialsOn = (drive: VirtualDrive): number[] =>
+  batchesOn(drive.diskAt(LOG_FOLDER)).flatMap(({ batch }) => serialsIn(batch.bytes.toString("latin1")));
+
+const filesIn = (drive: VirtualDrive, folder: string, pattern: RegExp): [folder: string, name: string][] =>
+  [...drive.diskAt(folder).names, ...drive.textsAt(folder).keys()]
+    .filter((name) => pattern.test(name))
+    .map((name) => [folder, name]);
+
+const ledgerFilesOn = (drive: VirtualDrive) => [
+  ...filesIn(drive, LOG_FOLDER, /^offsets/),
+  ...filesIn(drive, PORT_FOLDER, /^ranges/),
+];
+
+async function remove(drive: VirtualDrive, [folder, name]: readonly [string, string]): Promise<void> {
+  if (!drive.textsAt(folder).delete(name)) await drive.diskAt(folder).remove(name);
+}
+
+export class Mishaps {
+  readonly counts: Record<string, number> = {};
+  readonly #world: KafkaWorld;
+  /** Holds the newest backup of each machine. */
+  readonly #backups = new Map<Site, Backup>();
+  readonly #busy = new Set<Site>();
+
+  constructor(world: KafkaWorld) {
+    this.#world = world;
+  }
+
+  step(): void {
+    const { random, plan, sites } = this.#world;
+    const site = random.pick(sites);
+    const { node } = site.machine;
+    if (plan.mishaps.length === 0 || node === undefined || !isUsable(node) || this.#busy.has(site)) return;
+    this.#busy.add(site);
+    void this.#inject(random.pick(plan.mishaps), site).finally(() => this.#busy.delete(site));
+  }
+
+  async #inject(mishap: Mishap, site: Site): Promise<void> {
+    const world = this.#world;
+    const { random } = world;
+    const { drive } = site.machine;
+    const node = site.machine.node!;
+    if (mishap === "restore" && (!this.#backups.has(site) || random.chance(0.2))) return this.#backUp(site);
+    const end = random.pick(["stop", "crash", "power"] as const);
+    world.log(`fault: ${mishap} after ${end} at ${site.name}`);
+    if (end === "stop") void world.stop(node, 0);
+    else node.crash({ losesPower: end === "power" });
+    await node.ended;
+    if (world.phase !== "faults") return;
+    this.counts[mishap] = (this.counts[mishap] ?? 0) + 1;
+    const before = serialsOn(drive);
+    await this.#changes[mishap](site, drive);
+    const after = new Set(serialsOn(drive));
+    const lost = new Set(before.filter((serial) => !after.has(serial)));
+    if (lost.size > 0) world.log(`${site.name} loses ${[...lost]}`);
+    for (const serial of lost) world.harmed.add(serial);
+  }
+
+  /** Copies the disk of a running node, as `mesh backup` does. */
+  async #backUp(site: Site): Promise<void> {
+    const { mesh, random } = this.#world;
+    const { drive, node } = site.machine;
+    this.#world.log(`a backup of ${site.name} begins`);
+    const pause = async () => void (random.chance(0.1) && (await node!.life.sleep(random.int(30))));
+    const copying = backUpDrive(drive, { pause, sleep: (ms) => mesh.sleep(ms) }).catch(() => undefined);
+    const backup = await Promise.race([copying, node!.ended]);
+    if (backup?.faults.length === 0) this.#backups.set(site, backup);
+    this.#world.log(`the backup of ${site.name} ends with ${backup?.faults.length} faults`);
+  }
+
+  /** The node can take the loss of the end of its log for an interrupted write, unless it has recorded that end. */
+  #harmLog(site: Site, isAtEnd: boolean): void {
+    const { history, nowMs } = this.#world;
+    const isUnclean = history.since(nowMs).some(({ kind, machine }) => machine === site.name && kind !== "stopped");
+    site.harmsMs.log.push(nowMs);
+    if (isAtEnd && isUnclean) site.setbacks++;
+  }
+
+  readonly #changes: Record<Mishap, (site: Site, drive: VirtualDrive) => unknown> = {
+    "no-port": (site) => {
+      site.startsWithoutPort = true;
+    },
+    "ledger-damage": async (site, drive) => {
+      const { random, nowMs } = this.#world;
+      site.harmsMs.ledger.push(nowMs);
+      for (const [folder, name] of random.sample(ledgerFilesOn(drive), random.intBetween(1, 3))) {
+        const [disk, texts] = [drive.diskAt(folder), drive.textsAt(folder)];
+        const how = random.pick(["flipped", "cut", "removed"]);
+        const text = texts.get(name);
+        const at = random.int(text?.length ?? disk.bytesOf(name).length);
+        this.#world.log(`${name} is ${how} at ${at}`);
+        if (how === "removed") await remove(drive, [folder, name]);
+        else if (text !== undefined)
+          texts.set(name, text.slice(0, at) + (how === "cut" ? "" : `?${text.slice(at + 1)}`));
+        else if (how === "cut") disk.cut(name, random.next());
+        else disk.damage(name, at);
+      }
+    },
+    "lost-ledger": async (site, drive) => {
+      const { random, nowMs } = this.#world;
+      const isWhole = random.chance(0.3);
+      site.harmsMs.ledger.push(nowMs);
+      for (const file of filesIn(drive, LOG_FOLDER, /^offsets/)) await remove(drive, file);
+      for (const file of isWhole ? filesIn(drive, PORT_FOLDER, /./) : []) await remove(drive, file);
+    },
+    "lost-log-file": async (site, drive) => {
+      const files = filesIn(drive, LOG_FOLDER, /\.log$/).sort();
+      if (files.length === 0) return;
+      const file = this.#world.random.pick(files);
+      this.#world.log(`${file[1]} is removed, of ${files.length} files`);
+      this.#harmLog(site, file === files.at(-1));
+      await remove(drive, file);
+    },
+    "damaged-log": (site, drive) => {
+      const how = this.#world.random.pick(END_DAMAGES);
+      this.#world.log(`the end of ${drive.diskAt(LOG_FOLDER).damageEnd(how)} is ${how}`);
+      this.#harmLog(site, how !== "flipped bit");
+    },
+    restore: (site, drive) => {
+      const { nowMs } = this.#world;
+      for (const times of Object.values(site.harmsMs)) times.push(nowMs);
+      site.setbacks++;
+      site.offUntilMs = nowMs + RESTORE_MS;
+      restoreDrive(drive, this.#backups.get(site)!);
+    },
+  };
+}

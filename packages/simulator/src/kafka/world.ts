@@ -1,0 +1,89 @@
+/** The machines of one run with Kafka ports, and all records that programs have written in it. */
+import type { KeepLimits } from "@meshwork/events";
+import type { TestRecord } from "@meshwork/kafka/testing";
+import { Random } from "@meshwork/protocol/testing";
+import { Stage } from "../events/stage.js";
+import { drawPlan, type KafkaPlan } from "./plan.js";
+import { Site } from "./site.js";
+
+export const TOPIC = "sales";
+const ARCHIVE_EVERY_MS = 2_000;
+
+/** A record from a producer, or an event from `append`. */
+export interface Written extends TestRecord {
+  /** The value and a header hold this number, so that it can be found in a fetched record and on a disk. */
+  readonly serial: number;
+  readonly key: string | Buffer | null;
+  readonly site: Site;
+  readonly atMs: number;
+  /** These two fields are set for a producer's record. */
+  readonly producer?: string;
+  readonly partition?: number;
+  acknowledgedAtMs?: number;
+}
+
+export const serialsIn = (text: string): number[] =>
+  [...text.matchAll(/"serial":(\d+)/g)].map(([, digits]) => Number(digits));
+
+export class KafkaWorld extends Stage<KafkaPlan> {
+  readonly mainTopic = TOPIC;
+  readonly sites: Site[] = [];
+  /** The index of each entry is its serial number. */
+  readonly written: Written[] = [];
+  /** The records that a mishap has removed from any disk. */
+  readonly harmed = new Set<number>();
+  /** Counts what the judges have checked, to show that they had something to judge. */
+  readonly counts: Record<string, number> = {};
+  hasAcceptedLoss = false;
+
+  constructor(seed: number, isTraced: boolean, changes: Partial<KafkaPlan> = {}) {
+    const random = new Random(seed, "kafka");
+    super(seed, random, drawPlan(random, changes), isTraced);
+    const { keepers, shop, policy, fileBytes, partitions, copies } = this.plan;
+    const bytes = 4 * Math.min(fileBytes, 2_048);
+    const limits: Record<typeof policy, KeepLimits> = {
+      keep: {},
+      compact: { compact: true },
+      retention: { bytes },
+      archive: { archive: true, bytes: bytes / 2 },
+    };
+    const keep = { [TOPIC]: limits[policy] };
+    for (let n = 1; n <= keepers; n++)
+      this.addMachine(`keeper${n}`, { keep, fileBytes, archiveEveryMs: ARCHIVE_EVERY_MS });
+    if (shop === "writer") this.addMachine("shop", { fileBytes });
+    if (shop === "leaf") this.addMachine("shop", { fileBytes, leaf: {} }).drive.syncEveryMs = random.pick([0, 5_000]);
+    const settings = { partitions: new Map([[TOPIC, partitions]]), copies };
+    for (const machine of this.mesh.machines) this.sites.push(new Site(this, machine, settings));
+  }
+
+  isKeeper(machine: string): boolean {
+    return machine.startsWith("keeper");
+  }
+
+  topicToDamage(): string {
+    return TOPIC;
+  }
+
+  siteOf(machine: string): Site {
+    return this.sites.find(({ name }) => name === machine)!;
+  }
+
+  override start(machine: Site["machine"]): void {
+    const site = this.siteOf(machine.name);
+    if (machine.isRunning || this.phase === "over") return;
+    if (site.offUntilMs > this.nowMs) this.mesh.clock.after(site.offUntilMs - this.nowMs, () => this.start(machine));
+    else {
+      super.start(machine);
+      site.start(machine.node!);
+    }
+  }
+
+  /** Whether any fault has removed or damaged a copy of the record. */
+  isHarmed(serial: number): boolean {
+    return this.harmed.has(serial) || this.casualtiesOf(TOPIC).damaged.has(serial);
+  }
+
+  count(name: string, by = 1): void {
+    this.counts[name] = (this.counts[name] ?? 0) + by;
+  }
+}
