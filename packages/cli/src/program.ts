@@ -82,7 +82,12 @@ const OWN_COMMANDS: CommandGroups = {
 const HELP_COMMAND = ["help [command]", "show help for a command"] as const;
 
 /** Builds the command tree for a command line that begins with `name`. */
-async function createProgram(context: CommandContext, moreCommands: MoreCommands, name?: string): Promise<Command> {
+async function createProgram(
+  context: CommandContext,
+  moreCommands: MoreCommands,
+  name?: string,
+  note?: (line: string) => void,
+): Promise<Command> {
   const program = new Command("mesh");
   program
     .description("meshwork: a peer-to-peer mesh that stores and streams events")
@@ -111,7 +116,7 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
   if (!isOwn) addCommands(program, context, await moreCommands());
   // Subcommands have inherited the first `help` command, which has no heading. Only the program's own gets one.
   program.commandsGroup("Help:").helpCommand(...HELP_COMMAND);
-  readAsTyped(program);
+  readAsTyped(program, note);
   return program;
 }
 
@@ -159,10 +164,13 @@ export async function runCommand(
   };
   let release = () => {};
   try {
-    const program = await createProgram(context, moreCommands, args[0]);
+    const notes: string[] = [];
+    const program = await createProgram(context, moreCommands, args[0], (line) => notes.push(line));
     program.hook("preAction", async (_, command) => {
       if (beside === undefined) await leaveToNode(context, command, args);
       else release = await prepareBeside(context, command, beside);
+      // A command that the node runs is parsed twice, so only the process that runs it prints the notes.
+      for (const line of notes) io.err(line);
     });
     await program.parseAsync(withHelp(args), { from: "user" });
     return exitCode;

@@ -2,7 +2,7 @@
 
 import type { MeshError } from "@meshwork/base";
 import type { AppendAllOptions, MeshNode } from "@meshwork/node";
-import { isKey, typedTopicOf } from "@meshwork/protocol";
+import { isKey } from "@meshwork/protocol";
 import { type Command, InvalidArgumentError } from "commander";
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
 import { describeFailure, EXIT, ReportedError, usage } from "../terminal/failure.js";
@@ -19,7 +19,7 @@ interface AppendFlags extends NodeFlags, BodyFlags, EventFlags {
 
 export function addAppend(program: Command, context: CommandContext): void {
   withNode(program.command("append").description("store events in a topic, from which readers get them now or later"))
-    .argument("<topic>", "name of the topic", typedTopicOf)
+    .argument("<topic>", "name of the topic")
     .option("--data <text>", "the event as text")
     .option("--file <path>", "file with the event; - for standard input")
     .option("--lines", "store each line of --file, or of standard input, as one event")

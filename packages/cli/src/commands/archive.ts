@@ -2,7 +2,6 @@
  * Defines `mesh archive check`, `restore`, `adopt` and `forget`, which need no running node. They are implemented in
  * ../../archive.
  */
-import { typedTopicOf } from "@meshwork/protocol";
 import type { Command } from "commander";
 import type { ForgetFlags } from "../archive/local-archives.js";
 import { flagsOf } from "../settings/flags.js";
@@ -31,7 +30,7 @@ export function addArchive(program: Command, context: CommandContext): void {
     .addHelpText("after", examples([check, restore]));
   const add = (name: string, example: string, notes = NOTES): Command =>
     withFlags(archive.command(name), flagsOf("MESH_ARCHIVE", "MESH_ARCHIVE_KEY_FILE"))
-      .argument("<topic>", "name of the topic", typedTopicOf)
+      .argument("<topic>", "name of the topic")
       .option("--mesh <mesh>", "mesh of the topic (default: MESH_ID)")
       .option("--config <file>", "file with a keeper's settings, or off (default: MESH_CONFIG, then ./mesh.env)")
       .option("--data-dir <path>", "data directory of a keeper; use the archive with which that keeper last started")
@@ -66,7 +65,7 @@ export function addArchive(program: Command, context: CommandContext): void {
   archive
     .command("forget")
     .description("let a keeper that no longer archives a topic delete the topic's events again")
-    .argument("<topic>", "name of the topic", typedTopicOf)
+    .argument("<topic>", "name of the topic")
     .option("--data-dir <path>", "data directory of the keeper (default: that of the node in this directory)")
     .option("--yes", "do not ask for confirmation")
     .addOption(jsonOption())

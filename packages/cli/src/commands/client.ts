@@ -7,7 +7,6 @@ import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import type { Permissions } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
-import { typedTopicOf } from "@meshwork/protocol";
 import type { Command } from "commander";
 import {
   answeredBy,
@@ -188,8 +187,7 @@ async function permissionsIn(flags: RightFlags): Promise<Permissions> {
     if (wrong !== undefined)
       throw usage(`--${flag} ${JSON.stringify(wrong)}: give a filter of MQTT, such as home/lamp/# or home/+/state`);
   }
-  const topics = { append: append.map(typedTopicOf), read: read.map(typedTopicOf), work: work.map(typedTopicOf) };
-  return { ...topics, call, mqtt, mqttPublish, mqttSubscribe, mqttIds, origins: origin.map(originOf) };
+  return { append, read, work, call, mqtt, mqttPublish, mqttSubscribe, mqttIds, origins: origin.map(originOf) };
 }
 
 /** Reads a password from a file. It strips the trailing newline and the byte order mark that editors may add. */

@@ -1,7 +1,7 @@
 /** `mesh read TOPIC`: prints the stored events of a topic. */
 
 import type { TopicEvent } from "@meshwork/node";
-import { FAILED_HEADER, typedTopicOf } from "@meshwork/protocol";
+import { FAILED_HEADER } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { type CommandContext, examples, quantity } from "../terminal/command.js";
 import { plainColumn } from "../terminal/plain-text.js";
@@ -26,7 +26,7 @@ interface ReadFlags extends NodeFlags {
 
 export function addRead(program: Command, context: CommandContext): void {
   withNode(program.command("read").description("print the stored events of a topic"))
-    .argument("<topic>", "name of the topic", typedTopicOf)
+    .argument("<topic>", "name of the topic")
     .option(
       "-n, --last <events>",
       "print only this many of the newest events",

@@ -14,7 +14,6 @@ import {
   type Rule,
   SITES_TOPIC,
   toName,
-  typedTopicOf,
 } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { localArchives } from "../archive/local-archives.js";
@@ -110,7 +109,7 @@ ${examples([
 
 function checkedTopic(text: string | undefined): string | undefined {
   if (text === undefined) return undefined;
-  const topic = typedTopicOf(text.trim());
+  const topic = text.trim();
   if (!isRulePattern(topic)) throw usage(`${JSON.stringify(text)} is neither a topic nor a pattern such as 'logs.*'`);
   if (isReservedOperation(topic) && topic !== SITES_TOPIC)
     throw usage(`${topic} belongs to the mesh itself, and follows the rule of its topic`);

@@ -1,5 +1,4 @@
 /** `mesh sink TOPIC URL`: copies a topic into a PostgreSQL table. The sink is implemented in ../../sink. */
-import { typedTopicOf } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { type CommandContext, examples } from "../terminal/command.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
@@ -12,7 +11,7 @@ interface SinkFlags extends NodeFlags {
 
 export function addSink(program: Command, context: CommandContext): void {
   withNode(program.command("sink").description("copy a topic into a table of PostgreSQL, each event once"))
-    .argument("<topic>", "name of the topic", typedTopicOf)
+    .argument("<topic>", "name of the topic")
     .argument("<url>", "the database: postgres://USER@HOST:PORT/DATABASE")
     .option("--table <name>", "NAME or SCHEMA.NAME; it is created if needed (default: the topic's name)")
     .option("--password-file <path>", "file that contains the password of the database's user")

@@ -1,8 +1,6 @@
 /** `mesh table TOPIC`: prints the newest value of each key, or sets or deletes a key. */
-
 import { textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
-import { typedTopicOf } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { type CommandContext, examples } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
@@ -20,7 +18,7 @@ interface TableFlags extends NodeFlags {
 
 export function addTable(program: Command, context: CommandContext): void {
   withNode(program.command("table").description("print the newest value of each key of a topic, or change one"))
-    .argument("<topic>", "name of the topic", typedTopicOf)
+    .argument("<topic>", "name of the topic")
     .argument("[key]", "only the value of this key")
     .option("--set <json>", "give the key this value")
     .option("--delete", "delete the key")

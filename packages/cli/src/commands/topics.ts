@@ -1,7 +1,7 @@
 /** `mesh topics`: lists the topics of a mesh, with the nodes that subscribe to them and those that keep their events. */
 
 import type { MeshNode } from "@meshwork/node";
-import { kafkaNameOf, keepsTopic, SITES_TOPIC, typedTopicOf } from "@meshwork/protocol";
+import { kafkaNameOf, keepsTopic, SITES_TOPIC } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { topicsAt } from "../authority/topic-use.js";
 import { isLeaf } from "../control/leaf-commands.js";
@@ -34,7 +34,6 @@ export function addTopics(program: Command, context: CommandContext): void {
     .argument(
       "[topic]",
       "show the progress of this topic's keepers, groups and named readers, and the events that have not reached a keeper",
-      typedTopicOf,
     )
     .option("--failed <group>", "list the events that have failed in this group, with their ids and errors")
     .option("--retry <group>", "run this group's failed events again")

@@ -54,3 +54,17 @@ test("times and sizes have units, and ambiguous numbers are refused", () => {
   expect(() => optionsOf(["--count", "60.000"])).toThrow(/--count.*60 or 60000/);
   expect(() => optionsOf(["--count", "5,000"])).toThrow(/--count.*5 or 5000/);
 });
+
+test("a topic is in lower case unless it is marked as Kafka's, and --keep keeps both", () => {
+  const [program, notes] = [new Command(), [] as string[]];
+  program.option("--read <topic>", "", collect).option("--keep <topic>", "", collect);
+  readAsTyped(program, (line) => notes.push(line));
+  program.parse(["--read", "kafka:shop.public.Items,Sales,kafka:Shop.*", "--keep", "shop.public.Items"], {
+    from: "user",
+  });
+  const items = "shop.public.items--gfiu1kw";
+  expect(program.opts()).toEqual({ read: [items, "sales", "shop.*"], keep: ["shop.public.items", items] });
+  expect(notes).toEqual([
+    expect.stringMatching(/^Sales is read as sales; for Kafka's topic, write kafka:Sales or sales--/),
+  ]);
+});

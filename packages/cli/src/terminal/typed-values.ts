@@ -3,22 +3,44 @@
  * value is a name or a path, as in `--mesh <mesh>` and `--data-dir <path>`.
  */
 import { userPath } from "@meshwork/node";
-import { toName } from "@meshwork/protocol";
+import { readVariable } from "@meshwork/node/parts";
+import { isKafkaName, KAFKA_MARK, toName, typedTopicOf } from "@meshwork/protocol";
 import { Argument, type Command, type Option } from "commander";
 
 const READERS: readonly (readonly [placeholder: RegExp, read: (text: string) => string])[] = [
-  [/^(?:mesh|type|name|topic|operation|id|node id|name-or-id|fault)$|^(?:name|state|type=count),…$/, toName],
+  [/^(?:mesh|type|name|operation|id|node id|name-or-id|fault)$|^(?:name|state|type=count),…$/, toName],
   [/^(?:path|dir|file|report)$/, userPath],
 ];
 
-/** Makes the command and all its subcommands normalise the names and paths that the user types. */
-export function readAsTyped(command: Command): void {
+/** These commands use the topics of publish and subscribe, which Kafka's clients do not see. */
+const WITHOUT_KAFKA = ["publish", "subscribe"];
+
+/**
+ * Makes the command and all its subcommands normalise the names and paths that the user types. `note` is told of a
+ * topic that may have been meant as one of Kafka's.
+ */
+export function readAsTyped(command: Command, note?: (line: string) => void): void {
   for (const part of [...command.options, ...command.registeredArguments]) {
     const placeholder = part instanceof Argument ? part.name() : (/[<[]([^>\]]+)/.exec(part.flags)?.[1] ?? "");
-    const read = READERS.find(([pattern]) => pattern.test(placeholder))?.[1];
+    const read =
+      placeholder === "topic"
+        ? topicReaderOf(part, WITHOUT_KAFKA.includes(command.name()) ? undefined : note)
+        : READERS.find(([pattern]) => pattern.test(placeholder))?.[1];
     if (read !== undefined) takeFirst(part, read);
   }
-  for (const each of command.commands) readAsTyped(each);
+  for (const each of command.commands) readAsTyped(each, note);
+}
+
+function topicReaderOf(part: Option | Argument, note?: (line: string) => void): (text: string) => string {
+  if (part.name() === "keep") return (text) => readVariable({ MESH_KEEP: text }, "MESH_KEEP") ?? "";
+  const read = (typed: string): string => {
+    const topic = typedTopicOf(typed);
+    if (typed.startsWith(KAFKA_MARK)) return topic;
+    if (topic !== typed && isKafkaName(typed))
+      note?.(`${typed} is read as ${toName(typed)}; for Kafka's topic, write ${KAFKA_MARK}${typed} or ${topic}\n`);
+    return typed;
+  };
+  return (text) => toName(text.replace(/[^,\s]+/g, read));
 }
 
 /** Runs `read` on the value first, and passes the result to the existing parser of the option or argument. */

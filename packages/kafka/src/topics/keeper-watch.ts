@@ -87,7 +87,7 @@ export class KeeperWatch {
 }
 
 const withoutKeeper = (name: string, topic: string): string =>
-  `Kafka's clients produce to ${name}, but no node that this node can reach keeps ${topic}. The records stay on this disk until a keeper appears. If the mesh has none, start one with --keep ${name}`;
+  `Kafka's clients produce to ${name}, but no node that this node can reach keeps ${topic}. The records stay on this disk until a keeper appears. If the mesh has none, start one with --keep ${topic}`;
 
 const copied = ({ label }: LocalTopic, topic: string): string =>
   `a client has created ${label} at this Kafka port, and the mesh keeps ${topic} too, so this node copies the records there. Consumers at this port get only the records that were produced here. To use the mesh's topic directly, stop the producers, wait a minute, and delete ${label} with a Kafka client`;

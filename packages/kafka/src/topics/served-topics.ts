@@ -103,7 +103,7 @@ export class ServedTopics implements TopicSource {
     if (this.list.isJustDeleted(name))
       throw refuse(call, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `a client has deleted ${name}; create it again`);
     if (right === "read" && !found.isKept) {
-      const why = `this node does not keep ${name}; start it with --keep ${keepNameOf(found)}, or consume at a keeper's port`;
+      const why = `this node does not keep ${name}; start it with --keep ${found.meshName}, or consume at a keeper's port`;
       throw refuse(call, ErrorCode.TOPIC_AUTHORIZATION_FAILED, why);
     }
     const refusal = this.#refusalByRules(found.topic, right);
@@ -225,6 +225,3 @@ const isEmpty = (topic: Topic): Promise<boolean> =>
   );
 
 const isOfHubs = ({ kind }: Topic): boolean => kind === "retained" || kind === "sessions";
-
-/** `--keep` takes Kafka's names, but reads a name that begins with `mesh.` as one of the mesh's own. */
-const keepNameOf = ({ name, meshName }: FoundTopic): string => (isReservedOperation(name) ? meshName : name);

@@ -85,7 +85,7 @@ describe("topics of the mesh", () => {
       expect(await fetch(shop.client, ITEMS)).toBe(29);
       await mesh.sleep(11_000);
       expect(shop.lines.join("\n")).toMatch(
-        /does not keep shop.public.Items; start it with --keep shop.public.Items.*no node that/s,
+        /does not keep shop.public.Items; start it with --keep shop.public.items--gfiu1kw.*no node that/s,
       );
       const office = await start(mesh, "office", { keep: ["*", ITEMS.toLowerCase()] });
       await mesh.sleep(20_000);

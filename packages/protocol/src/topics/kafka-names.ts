@@ -55,14 +55,17 @@ export function kafkaNameOf(topic: string): string {
   return isKafkaName(name) && meshNameOf(name) === topic ? name : topic;
 }
 
+/** Commands ignore letter case, so an operator marks a name as Kafka's, as in `kafka:shop.public.Items`. */
+export const KAFKA_MARK = "kafka:";
+
 /**
- * Converts a topic or a pattern such as `Shop.*` that an operator has typed, if it is valid only in Kafka. Any other
- * text is returned unchanged.
+ * Converts a topic or a pattern such as `Shop.*` that an operator has typed, if it has the mark or is valid only in
+ * Kafka. Any other text is returned unchanged.
  */
 export function typedTopicOf(text: string): string {
-  const isPattern = text.endsWith("*");
-  const name = isPattern ? text.slice(0, -1) : text;
-  if (isOperationName(name) || !isKafkaName(name)) return text;
+  const [isMarked, isPattern] = [text.startsWith(KAFKA_MARK), text.endsWith("*")];
+  const name = text.slice(isMarked ? KAFKA_MARK.length : 0, isPattern ? -1 : undefined);
+  if (!isKafkaName(name) || (isOperationName(name) && !isMarked)) return text;
   return isPattern ? `${meshBeginningOf(name)}*` : meshNameOf(name);
 }
 
