@@ -4,18 +4,23 @@
  *
  * `--rows` and `--peers` select a part. For example, `--rows copy-keys --peers release` takes seconds and needs no
  * Java. A peer may also be the absolute path of another built checkout.
+ *
+ * In the rows that begin with `port-`, Kafka's Java client also works with a node's Kafka port. These rows need Java
+ * even with `--peers none`.
  */
 import { isAbsolute } from "node:path";
 import { fileURLToPath } from "node:url";
 import { hasCommit, packageOfCommit } from "../tests/kit/earlier-version.mjs";
 import { hasJava, SETUPS, startKafka } from "./lib/kafka/brokers.mjs";
-import { checksOf, figuresOf, goalsOf, OWN } from "./lib/kafka/figures.mjs";
+import { checksOf, figuresOf, goalsOf, OWN, PORT } from "./lib/kafka/figures.mjs";
 import { startNodes } from "./lib/kafka/nodes.mjs";
+import { portOf } from "./lib/kafka/port.mjs";
 import { ROWS, STAGES } from "./lib/kafka/rows.mjs";
 import { takeTurns } from "./lib/turns.mjs";
 
 export { tableOf } from "./lib/kafka/figures.mjs";
 
+const CHECKOUT = fileURLToPath(new URL("..", import.meta.url));
 const RELEASE = { version: "0.5.0", commit: "2699efa6" };
 const ROW_IDS = ROWS.map(({ id }) => id);
 const PEERS = ["release", ...Object.keys(SETUPS)];
@@ -43,28 +48,41 @@ function listOf(choices, isValid) {
 
 export async function run({ log, options: { rows: rowIds, peers: peerIds, ...plan } }) {
   const [programs, results, skipped, peers] = [[], [], [], {}];
+  const stages = STAGES.map((stage) => ({ ...stage, rows: stage.rows.filter(({ id }) => rowIds.includes(id)) })).filter(
+    ({ rows }) => rows.length > 0,
+  );
+  /** The programs that take part in the stage of the port, and those that take part in the other stages. */
+  const [ofPort, ofLibrary] = [[], []];
+  const join = (program, ...lists) => {
+    for (const list of [programs, ...lists]) list.push(program);
+  };
   try {
-    programs.push(await startNodes(OWN, fileURLToPath(new URL("..", import.meta.url))));
-    for (const checkout of peerIds.filter(isAbsolute)) programs.push(await startNodes(checkout, checkout));
-    if (peerIds.includes("release") && hasCommit(RELEASE.commit)) {
-      programs.push(await startNodes("release", await packageOfCommit(RELEASE.commit)));
-      peers.meshwork = RELEASE.version;
-    } else if (peerIds.includes("release")) skipped.push({ id: "release", reason: "needs the history of git" });
+    if (stages.some(({ isOfPort }) => !isOfPort)) {
+      join(await startNodes(OWN, CHECKOUT), ofLibrary);
+      for (const checkout of peerIds.filter(isAbsolute)) join(await startNodes(checkout, checkout), ofLibrary);
+      if (peerIds.includes("release") && hasCommit(RELEASE.commit)) {
+        join(await startNodes("release", await packageOfCommit(RELEASE.commit)), ofLibrary);
+        peers.meshwork = RELEASE.version;
+      } else if (peerIds.includes("release")) skipped.push({ id: "release", reason: "needs the history of git" });
+    }
+    if (stages.some(({ isOfPort }) => isOfPort)) {
+      if (hasJava()) join(portOf(CHECKOUT), ofPort);
+      else skipped.push({ id: PORT, reason: "needs Java 17 and Maven" });
+    }
     const setups = peerIds.filter((id) => id in SETUPS);
     if (setups.length > 0 && hasJava()) {
       log("starting Kafka; the first time, it is downloaded");
-      programs.push(await startKafka(setups));
+      join(await startKafka(setups), ofPort, ofLibrary);
       peers.Kafka = programs.at(-1).version;
     } else if (setups.length > 0) skipped.push({ id: "Kafka", reason: "needs Java 17 and Maven" });
 
-    for (const { kind, rows: all } of STAGES) {
-      const rows = all.filter(({ id }) => rowIds.includes(id));
-      if (rows.length === 0) continue;
-      log(`${Math.round(process.uptime())} s: measuring ${rows.map(({ id }) => id).join(", ")}`);
+    for (const stage of stages) {
+      const players = stage.isOfPort ? ofPort : ofLibrary;
+      log(`${Math.round(process.uptime())} s: measuring ${stage.rows.map(({ id }) => id).join(", ")}`);
       const entrants = [];
-      for (const program of programs) entrants.push(...(await program.beginStage({ kind, rows })));
+      for (const program of players) entrants.push(...(await program.beginStage(stage)));
       results.push(...(await takeTurns(entrants, plan)));
-      for (const program of programs) await program.endStage(results);
+      for (const program of players) await program.endStage(results);
     }
   } finally {
     await Promise.all(programs.map((program) => program.close()));

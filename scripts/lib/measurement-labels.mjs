@@ -57,6 +57,13 @@ export const SECTIONS = {
         ["reading a long history from a keeper, in batches", "% events/s, %2 times Kafka's rate", "perSecond.read from a keeper", "ratios.read from a keeper"],
         ["reading a long history from a keeper, event by event", "% events/s", "perSecond.read from a keeper, one by one"],
         ["Kafka's consumer", "% events/s", "perSecond.Kafka, consume"],
+        ["Kafka's producer at the Kafka port, with keys", "% events/s, with %2 times the node's CPU time of `appendAll`", "perSecond.Kafka port, produce with keys", "port.port-produce.cpu"],
+        ["the same producer at Kafka", "% events/s", "perSecond.Kafka, produce with keys"],
+        ["Kafka's producer at the Kafka port, with keys and its default batches of 16 KiB", "% events/s, with %2 times the node's CPU time of `appendAll`", "perSecond.Kafka port, produce small batches", "port.port-small.cpu"],
+        ["the same producer at Kafka", "% events/s", "perSecond.Kafka, produce small batches"],
+        ["Kafka's consumer at the Kafka port, with keys", "% events/s, with %2 times the node's CPU time of `read`", "perSecond.Kafka port, consume with keys", "port.port-fetch.cpu"],
+        ["the same consumer at Kafka", "% events/s", "perSecond.Kafka, consume with keys"],
+        ["Kafka's producer at the Kafka port, one event at a time", "% events/s, %2 times the rate of a Java program over HTTP", "perSecond.Kafka port, wait for each record", "port.port-one.rate"],
       ],
     },
     topics: {

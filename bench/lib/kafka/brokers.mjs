@@ -46,8 +46,9 @@ const fetching = (bytes) => ({
   "fetch.max.wait.ms": 5,
 });
 /** The first stage that uses an order tries all its settings. Later stages use the fastest settings of each setup. */
-const WAYS = {
+export const WAYS = {
   produce: { "batches of 128 KiB": producing(128 * 1024), "batches of 1 MB": producing(1_000_000) },
+  "produce-small": { "default batches of 16 KiB": {} },
   "produce-each": { "single events": { "linger.ms": 0 } },
   consume: {
     "fetches of 1 MiB": fetching(MIB),
@@ -57,7 +58,7 @@ const WAYS = {
 };
 
 const runProgram = promisify(execFile);
-const linesOfSettings = (settings) => Object.entries(settings).map((pair) => pair.join("="));
+export const linesOfSettings = (settings) => Object.entries(settings).map((pair) => pair.join("="));
 
 export const hasJava = () => ["javac", "mvn"].every((program) => spawnSync(program, ["-version"]).status === 0);
 
@@ -92,8 +93,10 @@ export async function startKafka(setupIds) {
   const fastestWays = new Map();
   let [stages, topics, entrants] = [0, [], []];
 
-  const entrantsOf = (id, { kind, rows }, topic) => {
-    const { side, brokers: brokerCount } = SETUPS[id];
+  const entrantsOf = (id, { kind, rows, isOfPort }, topic) => {
+    const { side, brokers: brokerCount, hasTls } = SETUPS[id];
+    // The benchmark's Kafka port does not encrypt.
+    if (isOfPort && hasTls) return [];
     const fitting = rows.filter(({ work, kafkaWork }) => kafkaWork && (brokerCount === 1 || work.endsWith("WithCopy")));
     let stored = 0;
     const run = async (order, settings, count) => {
@@ -150,7 +153,7 @@ export async function startKafka(setupIds) {
 }
 
 /** Returns the directory of the jars. Throws if Maven cannot get them. */
-function installKafka() {
+export function installKafka() {
   const pom = join(PINNED, "pom.xml");
   const directory = join(
     CACHE_DIR,
@@ -222,7 +225,7 @@ async function startBroker(jars, directory, id, ports, tls) {
   return broker;
 }
 
-async function startClient(jars, directory, brokers) {
+export async function startClient(jars, directory, brokers) {
   const sales = join(directory, "sales.ndjson");
   await writeFile(sales, BODIES.join("\n"));
   const classes = ["-cp", [join(jars, "*"), directory].join(delimiter)];

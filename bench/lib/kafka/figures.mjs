@@ -8,6 +8,8 @@ import { ROWS } from "./rows.mjs";
 
 /** The side that stands for this checkout. */
 export const OWN = "meshwork";
+/** The side on which Kafka's client works with the Kafka port of this checkout. */
+export const PORT = "Kafka port";
 const [PLAIN, TLS, PAIR] = [SETUPS.kafka.side, SETUPS.tls.side, SETUPS.pair.side];
 
 /** Each goal has a level, a row, a factor, and the peer whose rate the factor multiplies. */
@@ -25,8 +27,14 @@ const GOALS = [
   ["aim at", "read from a keeper", 1.25, TLS],
 ];
 
+/** Each goal has a row, and the factor by which the port's CPU time may exceed that of the same work in the library. */
+const CPU_GOALS = [
+  ["port-produce", 1.5],
+  ["port-fetch", 2],
+];
+
 const nameOf = (side, name) => (side === OWN ? name : `${side}, ${name}`);
-const isKafka = (side) => [PLAIN, TLS, PAIR].includes(side);
+const isKafka = (side) => [PLAIN, TLS, PAIR, PORT].includes(side);
 /** Returns the name of the figure with which a row is compared on one side. */
 const counterpartOf = (row, side) => nameOf(side, isKafka(side) ? row.kafkaName : row.name);
 
@@ -52,7 +60,27 @@ export function figuresOf(results) {
       compared.map((row) => [row.name, round(perSecond[row.name] / perSecond[counterpartOf(row, side)], 2)]),
     );
   }
-  return { perSecond, cpuUs, ratios: ratiosTo[PLAIN], ratiosTo, ways, compilerShares, rounds };
+  return {
+    perSecond,
+    cpuUs,
+    ratios: ratiosTo[PLAIN],
+    ratiosTo,
+    port: portRatios(perSecond, cpuUs),
+    ways,
+    compilerShares,
+    rounds,
+  };
+}
+
+/** For each measured row of the port, divides the port's figures by those of the library or of HTTP. */
+function portRatios(perSecond, cpuUs) {
+  const measured = ROWS.filter((row) => row.name in cpuUs && counterpartOf(row, PORT) in cpuUs);
+  const ratiosOf = (row, name = counterpartOf(row, PORT)) => ({
+    // The library runs in the node's own process, which counts as the client.
+    cpu: round(cpuUs[name].server / (cpuUs[row.name].server || cpuUs[row.name].client), 2),
+    rate: round(perSecond[name] / perSecond[row.name], 2),
+  });
+  return Object.fromEntries(measured.map((row) => [row.id, ratiosOf(row)]));
 }
 
 /** A Kafka that is still compiling is too slow, so a goal could be met for the wrong reason. */
@@ -72,7 +100,7 @@ export function checksOf({ compilerShares }) {
 }
 
 /** Returns the goals whose row and peer were measured. */
-export function goalsOf({ perSecond, ratiosTo }) {
+export function goalsOf({ perSecond, ratiosTo, port }) {
   const inFlight = perSecond["append, 5000 in flight"];
   return [
     ...(inFlight === undefined ? [] : [{ id: "append, 5,000 in flight ≥ 150,000/s", ok: inFlight >= 150_000 }]),
@@ -80,6 +108,11 @@ export function goalsOf({ perSecond, ratiosTo }) {
       id: `${row} ≥ ${factor} × ${side} (${level})`,
       ok: ratiosTo[side][row] >= factor,
     })),
+    ...CPU_GOALS.filter(([id]) => id in port).map(([id, factor]) => ({
+      id: `${id}: the node's CPU time ≤ ${factor} × the library's`,
+      ok: port[id].cpu <= factor,
+    })),
+    ...("port-one" in port ? [{ id: "port-one: the rate ≥ that over HTTP", ok: port["port-one"].rate >= 1 }] : []),
   ];
 }
 

@@ -10,16 +10,32 @@ const PROGRAM = fileURLToPath(new URL("./node-child.mjs", import.meta.url));
 const PLAIN_ENV = { TOKIO_WORKER_THREADS: undefined, MALLOC_ARENA_MAX: undefined };
 const BURST_EVENTS = 20_000;
 
+export const ask = (host, work, input) => host.call(work, 0, { input });
+
+/** Starts a process that runs node-child.mjs with the library of a checkout. */
+export async function startHost(checkout, env = {}) {
+  const host = new Host(
+    { BENCH_LIBRARY: join(checkout, "packages/meshwork/dist/index.js"), ...env },
+    undefined,
+    PROGRAM,
+  );
+  await Promise.race([host.up, host.exited]);
+  return host;
+}
+
+/** The processes exit by themselves, so that `NODE_OPTIONS=--cpu-prof` gets their profiles. */
+export async function closeHosts(hosts) {
+  for (const host of hosts) if (host.child.connected) host.child.disconnect();
+  await Promise.all(hosts.map(({ exited }) => exited));
+}
+
 /**
  * @param {string} side The name of this version in the figures.
  * @param {string} checkout The directory of a built checkout.
  * @returns {Promise<import("./rows.mjs").Program>}
  */
 export async function startNodes(side, checkout) {
-  const env = { BENCH_LIBRARY: join(checkout, "packages/meshwork/dist/index.js") };
-  const [writer, keeper] = [{ ...env, ...PLAIN_ENV }, env].map((variables) => new Host(variables, undefined, PROGRAM));
-  const ask = (host, work, input) => host.call(work, 0, { input });
-  await Promise.all([writer, keeper].map((host) => Promise.race([host.up, host.exited])));
+  const [writer, keeper] = await Promise.all([startHost(checkout, PLAIN_ENV), startHost(checkout)]);
   let directory;
   return {
     async beginStage({ kind, rows }) {
@@ -51,10 +67,6 @@ export async function startNodes(side, checkout) {
       for (const host of [writer, keeper]) await ask(host, "stop");
       rmSync(directory, { recursive: true });
     },
-    /** The processes exit by themselves, so that `NODE_OPTIONS=--cpu-prof` gets their profiles. */
-    async close() {
-      for (const host of [writer, keeper]) if (host.child.connected) host.child.disconnect();
-      await Promise.all([writer.exited, keeper.exited]);
-    },
+    close: () => closeHosts([writer, keeper]),
   };
 }

@@ -7,11 +7,11 @@
  * @typedef {object} Row
  * @property {string} id The word that selects the row in `--rows`.
  * @property {string} name The name of meshwork's figures.
- * @property {string} work The function of node-child.mjs that meshwork runs.
+ * @property {string} work The function of node-child.mjs that meshwork runs, or the order for Java's HTTP client.
  * @property {string} [kafkaName] The name of Kafka's figures. Kafka runs only once for rows that share this name.
- * @property {"produce" | "produce-each" | "consume"} [kafkaWork] The order that Kafka's client gets.
+ * @property {"produce" | "produce-small" | "produce-each" | "consume"} [kafkaWork] The order that Kafka's client gets.
  *
- * @typedef {{ kind: Kind, rows: Row[] }} Stage
+ * @typedef {{ kind: Kind, rows: Row[], isOfPort?: boolean }} Stage
  *
  * @typedef {object} Program A version of meshwork, or Kafka.
  * @property {(stage: Stage) => Promise<import("../turns.mjs").Entrant[]>} beginStage
@@ -45,6 +45,17 @@ export const STAGES = [
   bothDirections("json", "JSON"),
   bothDirections("keys", "keys"),
   bothDirections("json-keys", "JSON and keys"),
+  {
+    // In these rows, Kafka's client also works with the Kafka port of a node (port.mjs).
+    isOfPort: true,
+    kind: "keys",
+    rows: [
+      row("port-produce", "appendAll at a keeper, keys", "appendAllKept", "produce with keys", "produce"),
+      row("port-small", "appendAll, beside small batches", "appendAllKept", "produce small batches", "produce-small"),
+      row("port-fetch", "read at a keeper, keys", "read", "consume with keys", "consume"),
+      row("port-one", "one at a time over HTTP", "post-each", "wait for each record", "produce-each"),
+    ],
+  },
   {
     kind: "bytes",
     rows: [

@@ -3,6 +3,8 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,8 +72,9 @@ public class Client {
     switch (words.get(0)) {
       case "create" -> create(settings, topic, count);
       case "delete" -> delete(settings, topic);
-      case "produce" -> produce(producerOf(settings), topic, isJson, hasKeys, count);
+      case "produce", "produce-small" -> produce(producerOf(settings), topic, isJson, hasKeys, count);
       case "produce-each" -> produceEach(producerOf(settings), topic, count);
+      case "post-each" -> postEach(settings, topic, count);
       case "consume" -> count = consume(consumerOf(settings), topic, isJson, hasKeys, count);
       default -> throw new IllegalArgumentException(words.get(0));
     }
@@ -132,6 +135,21 @@ public class Client {
   static void produceEach(KafkaProducer<String, byte[]> producer, String topic, int count) throws Exception {
     for (int sent = 0; sent < count; sent++) {
       producer.send(new ProducerRecord<>(topic, bodies[sent % bodies.length])).get();
+    }
+  }
+
+  /** Does the same as `produceEach` over HTTP. Java keeps the connection open between the requests. */
+  static void postEach(Map<String, Object> settings, String topic, int count) throws Exception {
+    var url = URI.create(settings.get("url") + "/topics/" + topic).toURL();
+    for (int sent = 0; sent < count; sent++) {
+      var request = (HttpURLConnection) url.openConnection();
+      request.setDoOutput(true);
+      request.setRequestProperty("Content-Type", "application/json");
+      request.setRequestProperty("Authorization", "Bearer " + settings.get("token"));
+      request.getOutputStream().write(bodies[sent % bodies.length]);
+      try (var answer = request.getInputStream()) {
+        answer.readAllBytes();
+      }
     }
   }
 
