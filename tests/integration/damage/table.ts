@@ -113,6 +113,12 @@ export const TABLE: Record<string, readonly Row[] | string> = {
       "only a Kafka port reads the file, and packages/kafka/src/ledger/ledger.test.ts damages it",
     ]),
   ),
+  ...Object.fromEntries(
+    ["local-topics", "local-copy", "kafka-purged", "kafka-names"].map((kind) => [
+      kind,
+      "only Kafka's clients cause the file, and packages/kafka/src/topics/topics.test.ts damages it",
+    ]),
+  ),
   "kafka-commits": "only a Kafka port reads the files, and packages/kafka/src/groups/groups.test.ts damages them",
   settings: "the operator edits the file, so it has no checksum",
   "service-unit": "only systemd reads the file",

@@ -235,6 +235,38 @@ describe("topics that clients create", () => {
       expect(await list(client)).toEqual(["last"]);
     }));
 
+  test("damaged files repeat no record, and without any list of its topics the port does not start", () =>
+    VirtualMesh.test(async (mesh) => {
+      const long = "Long".repeat(50);
+      const office = await start(mesh, "office", { keep: ["*"] });
+      let shop = await start(mesh, "shop");
+      const purge = async () => {
+        const topics = [{ name: "sales", partitions: [{ partitionIndex: 0, offset: 0 }] }];
+        return (await shop.client.call("DeleteRecords", { topics })).topics[0]!.partitions[0]!.errorCode;
+      };
+      const damage = (folder: string, file: string) => {
+        const texts = mesh.machine("shop").drive.textsAt(folder);
+        texts.set(file, texts.get(file)!.slice(0, -9));
+      };
+      await create(shop.client, "sales");
+      for (const name of ["sales", long]) await produce(shop.client, name, "before");
+      await purge();
+      await mesh.sleep(6_000);
+      const folder = `topics/shop/${shop.node.events.localTopics.all.get("sales")!.name}`;
+      await shop.node.close();
+      damage("", "local-topics.json");
+      damage("kafka", "names.json");
+      for (const file of ["copied", "purged"]) damage(folder, file);
+      shop = await start(mesh, "shop");
+      await produce(shop.client, "sales", "after");
+      await mesh.sleep(8_000);
+      for (const { client } of [shop, office]) expect(await fetch(client, "sales")).toEqual(["before", "after"]);
+      expect([await purge(), await list(shop.client)]).toEqual([0, [meshNameOf(long), "sales"]]);
+      await shop.node.close();
+      for (const file of ["local-topics.json", "local-topics.json.copy"]) damage("", file);
+      await expect(start(mesh, "shop")).rejects.toMatchObject({ code: "MESH_E_DATA_DIR" });
+    }));
+
   test("settings are checked, and reported as they really apply", () =>
     VirtualMesh.test(async (mesh) => {
       const { client, lines, node } = await start(mesh, "shop");
