@@ -125,7 +125,7 @@ export class CatchUp {
         this.failure = undefined;
       } catch (error) {
         this.failure = error as Error;
-        const why = `the Kafka port cannot give offsets to some events of ${context.name}: ${this.failure.message}`;
+        const why = `some events of ${context.name} cannot get their offsets yet: ${this.failure.message}`;
         if (!isOver()) context.host.warn(why);
       }
       this.review();

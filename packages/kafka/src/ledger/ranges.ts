@@ -54,7 +54,7 @@ export class Ranges {
       });
     } catch (error) {
       if (!(error instanceof DamagedFile)) throw error;
-      this.#host.warn(`${this.#file.path} is damaged, so the Kafka port takes a new cluster id; check the disk`);
+      this.#host.warn(`${this.#file.path} is damaged, so the port takes a new cluster id; check the disk`);
       return undefined;
     }
   }
@@ -119,7 +119,7 @@ export class Ranges {
     try {
       this.#store();
     } catch (error) {
-      this.#host.warn(`the Kafka port cannot write ${this.#file.path}: ${(error as Error).message}`);
+      this.#host.warn(`${this.#file.path} cannot be written: ${(error as Error).message}`);
     }
   }
 

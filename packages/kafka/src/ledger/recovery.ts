@@ -86,7 +86,7 @@ function begin(context: LedgerContext, partitions: number, earlier: Checkpoint |
   const numbered = new Position(new Incarnations(topic.log.seen.incarnations));
   const [starts, epochs] = [[...pages.ends], withEpoch([], ranges.epoch, pages.ends)];
   const state = { base, pages, numbered, producers, starts, epochs, rewrittenCount: 0 };
-  const warning = `the Kafka port gives ${name} new offsets, which begin at ${base}, because ${why}. No event is lost by this, but the offsets that consumers have stored are now out of range. Let these consumers read from the earliest offset, or from a time`;
+  const warning = `${name} gets new offsets, which begin at ${base}, because ${why}. No event is lost by this, but the offsets that consumers have stored are now out of range. Let these consumers read from the earliest offset, or from a time`;
   return { numbering: new Numbering(state, host.self.id), checkpoint: undefined, ...(why && { warning }) };
 }
 

@@ -241,9 +241,7 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
       return;
     }
     const { host, name } = this.context;
-    host.warn(
-      `the Kafka port cannot store the offsets of ${name}: ${error.message}; check the disk and its free space`,
-    );
+    host.warn(`the offsets of ${name} cannot be stored: ${error.message}; check the disk and its free space`);
     if (this.unwrittenBytes > MAX_UNWRITTEN_BYTES) void this.close();
   }
 
