@@ -179,6 +179,19 @@ describe("topics that clients create", () => {
       }
     }));
 
+  test("a signed rule refuses this node's type the topics of the mesh, but not its local topics", () =>
+    VirtualMesh.test(async (mesh) => {
+      mesh.isClosed = true;
+      const { client, lines } = await start(mesh, "shop", { keep: ["sales"] });
+      mesh.signRules([{ topic: "*", writers: ["till"], readers: ["billing"], keepers: ["office"] }], "shop");
+      await mesh.sleep(1_000);
+      expect([(await produce(client, "sales", "tea")).errorCode, await fetch(client, "sales")]).toEqual([29, 29]);
+      expect(lines.join()).toMatch(/are writers of shop\/sales.*mesh rules.*are readers of shop\/sales/);
+      await create(client, "connect-offsets", COMPACT);
+      await produce(client, "connect-offsets", "7");
+      expect(await fetch(client, "connect-offsets")).toEqual(["7"]);
+    }));
+
   test("data that a shop has stored before it met the office reaches the office", () =>
     VirtualMesh.test(async (mesh) => {
       const shop = await start(mesh, "shop");
