@@ -32,7 +32,7 @@ import { appendAll } from "./programs/append-all.js";
 import type { OnStored } from "./programs/bulk-append.js";
 import { serveChange } from "./programs/change-request.js";
 import { clientRecords, type LoadRecord } from "./programs/client-records.js";
-import { KafkaProgress, type ProgressQuery } from "./programs/kafka-progress.js";
+import { type KafkaNames, KafkaProgress, type ProgressQuery } from "./programs/kafka-progress.js";
 import { readNamed } from "./programs/named-reader.js";
 import { type ReadClient, readTopic } from "./programs/read.js";
 import { work } from "./programs/work.js";
@@ -120,8 +120,8 @@ export class Events {
   }
 
   /** Loads the record in which this node publishes how far a group of its Kafka port has read a kept topic. */
-  kafkaProgress(topic: Topic, group: string, query: ProgressQuery): Promise<KafkaProgress | undefined> {
-    return KafkaProgress.load(this.#topics, topic, group, query);
+  kafkaProgress(topic: Topic, names: KafkaNames, query: ProgressQuery): Promise<KafkaProgress | undefined> {
+    return KafkaProgress.load(this.#topics, topic, names, query);
   }
 
   /** The topics that this node has created at run time, and that no other node stores. */

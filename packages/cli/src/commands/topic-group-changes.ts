@@ -133,14 +133,14 @@ async function groupNamed(node: MeshNode, mesh: string, { topic, name: given }: 
  * The offsets of a Kafka group are stored at its port, and the mesh has only a report of them. `--forget` removes the
  * report of a port that no longer runs. Every other change needs Kafka's tools.
  */
-function checkKafkaGroup({ kafka }: GroupFigures, { action, topic, sinceMs }: GroupCommand): void {
+function checkKafkaGroup({ kafka }: GroupFigures, { action, sinceMs }: GroupCommand): void {
   if (kafka === undefined || (action === "forget" && !kafka.isServed)) return;
   const why = `${kafka.group} is a Kafka group, whose offsets are stored at the port of ${kafka.node}`;
   if (action !== "forget" && action !== "rewind")
     throw new ReportedError("MESH_E_REFUSED", why, "a Kafka group has no failed events");
   // The hint is meant for a shell, and any client may have chosen the name.
   const name = /^\w[\w.-]*$/.test(kafka.group) ? kafka.group : "NAME";
-  const reset = `--topic ${topic} --reset-offsets --to-datetime ${new Date(sinceMs).toISOString()} --execute`;
+  const reset = `--topic ${kafka.topic} --reset-offsets --to-datetime ${new Date(sinceMs).toISOString()} --execute`;
   const tool = `kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group ${name}`;
   const hint = `stop its consumers, and run ${tool} ${action === "forget" ? "--delete" : reset}`;
   throw new ReportedError("MESH_E_REFUSED", why, hint);

@@ -37,9 +37,9 @@ interface Known {
   reading: Promise<void>;
 }
 
-const kafkaFiguresOf = ({ group, node, members, isConstant }: KafkaGroup, isServed: boolean) => ({
+const kafkaFiguresOf = ({ group, topic, node, members, isConstant }: KafkaGroup, isServed: boolean) => ({
   members: isServed ? members : 0,
-  kafka: { group, node, isConstant, isServed },
+  kafka: { group, topic, node, isConstant, isServed },
 });
 
 export class GroupProgress {

@@ -176,7 +176,7 @@ function bytesOf(record: RecordContent): number {
     bytes += BYTES.position + 2 * key.length + Math.ceil(memoryOf(done) / 2);
   for (const { name, node } of members) bytes += BYTES.row + 2 * (name.length + node.length);
   for (const { id } of attempts) bytes += BYTES.row + 2 * id.length;
-  if (kafka) bytes += BYTES.row + 2 * (kafka.group.length + kafka.node.length) + 8 * kafka.partitions.length;
+  if (kafka) bytes += BYTES.row + 2 * (kafka.group + kafka.topic + kafka.node).length + 8 * kafka.partitions.length;
   sizes.set(record, bytes);
   return bytes;
 }

@@ -2,7 +2,7 @@
  * Publishes how far a group of this node's Kafka port has read a topic. The progress is stored like the cursor of a
  * named reader, so every keeper reports its lag, even while the port's node is cut off.
  *
- * The record's name is a digest of this node's id and the group's name. Groups of one name at two ports therefore have
+ * The record's name is a digest of this node's id and of Kafka's names. Groups of one name at two ports therefore have
  * separate records. The port owns each `KafkaProgress`, which holds the position that was published last.
  */
 import { createHash } from "node:crypto";
@@ -20,14 +20,16 @@ import { loadReader } from "./reader-store.js";
 
 export type ProgressQuery = Pick<ReadQuery, "from" | "timeoutMs" | "signal" | "share">;
 
+export type KafkaNames = Pick<KafkaGroup, "group" | "topic">;
+
 /** Earlier versions show the record's name, so it includes the beginning of the group's name. */
-function recordNameOf(node: string, group: string): string {
+function recordNameOf(node: string, { group, topic }: KafkaNames): string {
   const stem = group
     .slice(0, 9)
     .toLowerCase()
     .replace(/[^a-z0-9]/g, "-")
     .slice(0, 9);
-  return `kafka-${stem}-${createHash("sha256").update(`${node} ${group}`).digest("hex").slice(0, 16)}`;
+  return `kafka-${stem}-${createHash("sha256").update(`${node} ${topic} ${group}`).digest("hex").slice(0, 16)}`;
 }
 
 const shown = (name: string): string =>
@@ -36,22 +38,22 @@ const shown = (name: string): string =>
 export class KafkaProgress {
   readonly #host: EventsHost;
   readonly #store: RecordStore;
-  readonly #group: string;
+  readonly #names: KafkaNames;
   #published: Pick<GroupRecord, "done" | "running" | "members" | "kafka"> | undefined;
 
-  private constructor(host: EventsHost, store: RecordStore, group: string, known: GroupRecord | undefined) {
+  private constructor(host: EventsHost, store: RecordStore, names: KafkaNames, known: GroupRecord | undefined) {
     this.#host = host;
     this.#store = store;
-    this.#group = group;
+    this.#names = names;
     this.#published = known;
   }
 
   /** Resolves with undefined if the topic's name is so long that the topic can have no readers with a name. */
-  static async load(topics: Topics, topic: Topic, group: string, query: ProgressQuery) {
+  static async load(topics: Topics, topic: Topic, names: KafkaNames, query: ProgressQuery) {
     if (!isOperationName(groupsTopicOf(topic.name))) return undefined;
-    const name = recordNameOf(topics.host.self.id, group);
+    const name = recordNameOf(topics.host.self.id, names);
     const { store, known } = await loadReader(topics, { topic, name, copyMs: undefined }, query);
-    return new KafkaProgress(topics.host, store, group, known);
+    return new KafkaProgress(topics.host, store, names, known);
   }
 
   /** The partitions for which the group had commits when its progress was last published. */
@@ -63,9 +65,10 @@ export class KafkaProgress {
    * Replaces the published progress, which may also move back. Writes nothing if nothing has changed. `ahead` counts
    * the committed events that `done` lacks. It is stored as `running`, which an incremental update can change.
    */
-  async publish(done: Position, ahead: number, about: Omit<KafkaGroup, "group">): Promise<void> {
+  async publish(done: Position, ahead: number, about: Omit<KafkaGroup, keyof KafkaNames>): Promise<void> {
     const { node, members: count, isConstant, partitions } = about;
-    const kafka = { group: shown(this.#group), node: shown(node), members: count, isConstant, partitions };
+    const { group, topic } = this.#names;
+    const kafka = { group: shown(group), topic, node: shown(node), members: count, isConstant, partitions };
     const [before, members] = [this.#published, [this.#port]];
     const isForward = before === undefined || done.contains(before.done);
     const isSame = JSON.stringify([before?.kafka, before?.members]) === JSON.stringify([kafka, members]);

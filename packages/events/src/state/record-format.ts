@@ -4,7 +4,7 @@
  * `again`, `running` and `members`. From `members`, they read only each worker's name and node.
  */
 import { KEEPERS_WORD, type Position, type PositionGate, positionToText, weightOf } from "@meshwork/log";
-import { MAX_TIME_MS } from "@meshwork/protocol";
+import { isKafkaName, MAX_TIME_MS } from "@meshwork/protocol";
 import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-position.js";
 
 /**
@@ -14,13 +14,15 @@ import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-posit
  */
 const MAX_PARKED_CHARS = 512 * 1024;
 
-/** The names in a `KafkaGroup` have at most this many characters. */
+/** The names of the group and the node in a `KafkaGroup` have at most this many characters. */
 export const MAX_KAFKA_NAME_CHARS = 150;
 const MAX_KAFKA_PARTITIONS = 1_024;
 
 /** Describes the group of Kafka's clients whose progress a reader's record reports. */
 export interface KafkaGroup {
   readonly group: string;
+  /** The name under which Kafka's clients know the topic. */
+  readonly topic: string;
   /** The name of the node at whose port the group reads. */
   readonly node: string;
   /** The number of the group's members that subscribe to the topic. */
@@ -193,11 +195,12 @@ function parkedPositionIn(
   return position;
 }
 
-function kafkaGroupIn({ group, node, members, isConstant, partitions }: Fields): KafkaGroup {
+function kafkaGroupIn({ group, topic, node, members, isConstant, partitions }: Fields): KafkaGroup {
   const isList = Array.isArray(partitions) && partitions.length <= MAX_KAFKA_PARTITIONS;
   const nameIn = (value: unknown) => checked<string>(value, stringIn(value).length <= MAX_KAFKA_NAME_CHARS);
   return {
     group: nameIn(group),
+    topic: checked<string>(topic, isKafkaName(stringIn(topic))),
     node: nameIn(node),
     members: countIn(members),
     isConstant: isConstant === true,

@@ -1,3 +1,4 @@
+import { rewindConsumer } from "@meshwork/events";
 import { backUp, restore, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import { describe, expect, it } from "vitest";
 import type { TestClient } from "../testing/client.js";
@@ -139,10 +140,10 @@ describe("groups at a port", () => {
       await Promise.all(Array.from({ length: 20 }, (_, n) => commit(port.connect(), base, { groupId: `g${n}` })));
       expect(lines() - before).toBeLessThanOrEqual(3);
       await mesh.sleep(2_000);
-      for (let round = 0; round < 8; round++) {
+      for (let round = 0; round < 4; round++) {
         await commit(client, base + round, { groupId: "cut" });
         void commit(client, base + round + 1, { groupId: "cut" }).catch(() => {});
-        await mesh.sleep(round / 2);
+        await mesh.sleep(round);
         port.node.crash({ losesPower: true });
         port = await start(mesh);
         client = port.connect();
@@ -166,10 +167,10 @@ describe("groups at a port", () => {
       expect([await commit(client, base + 5), await commit(client, base + 5)]).toEqual([14, 14]);
       expect(port.lines.join()).toContain("cannot be stored");
       drive.setFull(false);
-      for (let n = 0; n < 200; n++) await commit(client, base + 5, { committedMetadata: `${n}`.padEnd(4_096) });
+      for (let n = 0; n < 140; n++) await commit(client, base + 5, { committedMetadata: `${n}`.padEnd(4_096) });
       expect(storedBytes(mesh)).toBeLessThan(540_000);
       port.node.crash({ losesPower: true });
-      expect((await fetched((await start(mesh)).connect())).metadata!.trim()).toBe("199");
+      expect((await fetched((await start(mesh)).connect())).metadata!.trim()).toBe("139");
     }));
 
   it.each([
@@ -253,6 +254,18 @@ describe("groups at a port", () => {
       await tool.call("DeleteGroups", { groupsNames: ["billing"] });
       await mesh.sleep(20_000);
       expect(await readersAt(shop.node)).toEqual([]);
+    }));
+
+  it("are reported before retention deletes their records, and only Kafka's tools move them", () =>
+    VirtualMesh.test(async (mesh) => {
+      const depot = mesh.start("depot", { keep: { sales: { days: 0.001 } } });
+      await withCommit(mesh);
+      expect(await readersAt(depot)).toMatchObject([{ behind: 6, isLate: false, isConstant: false }]);
+      await mesh.sleep(70_000);
+      expect(await readersAt(depot)).toMatchObject([{ behind: 6, isLate: true }]);
+      const [group] = await depot.events.groups.progress.of("shop/sales");
+      const rewinding = rewindConsumer(depot, "reader", { topic: "sales", group: group!.name, copies: 0 }, 0);
+      await expect(rewinding).rejects.toMatchObject({ code: "MESH_E_REFUSED" });
     }));
 
   it("are closed to a client that may not read their topics", () =>

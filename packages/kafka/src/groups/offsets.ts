@@ -177,7 +177,7 @@ export class Offsets {
     const begins = entry === undefined && coordinator.subscribersOf(group, served.name) > 0;
     if (begins && this.#beginnings.allows(`${served.name} ${quoted(group)}`, host.clock.nowMs())) {
       const message = `the Kafka group ${quoted(group)} has no commits for ${served.name}, so it begins where its auto.offset.reset says`;
-      host.report({ kind: "log", level: "info", message });
+      host.report({ kind: "status", level: "info", message });
     }
     const known = new Map(entry?.commits.map((commit) => [commit.partition, commit]));
     // A request can repeat a group or a partition, so its answer can be far larger than the request.

@@ -168,16 +168,16 @@ export class Publisher {
     );
   }
 
-  async #load(group: string, { topic }: ServedTopic): Promise<KafkaProgress | undefined> {
+  async #load(group: string, { topic, name }: ServedTopic): Promise<KafkaProgress | undefined> {
     const { events, clock } = this.#parts.host;
     if (clock.nowMs() < this.#asksKeepersUntilMs) {
       try {
-        return await events.kafkaProgress(topic, group, { timeoutMs: PATIENCE_MS });
+        return await events.kafkaProgress(topic, { group, topic: name }, { timeoutMs: PATIENCE_MS });
       } catch {
         this.#asksKeepersUntilMs = 0;
       }
     }
-    return events.kafkaProgress(topic, group, { from: "disk" });
+    return events.kafkaProgress(topic, { group, topic: name }, { from: "disk" });
   }
 
   sizes(): Record<string, number> {

@@ -113,6 +113,8 @@ export interface GroupFigures {
   readonly kafka?: {
     /** The name that the consumers use. A long name is truncated. */
     readonly group: string;
+    /** The name under which the consumers know the topic. */
+    readonly topic: string;
     /** The name of the node at whose Kafka port the group reads. */
     readonly node: string;
     /** Whether the group is expected to keep up, as in `TopicReaderFigures`. */
