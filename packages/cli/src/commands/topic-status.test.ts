@@ -24,7 +24,7 @@ test("lists a Kafka group by its own name, and leaves its offsets to Kafka's too
   const figures = { name: "kafka-billing-1", kind: "reader", done: 4, running: 0, waiting: 6, failed: 0, members: 0 };
   const kafka = { group: "billing", topic: "Sales", node: "home.hub.bbbbbb", isConstant: true, isServed: true };
   // The first keeper runs an earlier version.
-  const groupsAt = { a: [figures], b: [{ ...figures, kafka }] };
+  const groupsAt = { a: [{ ...figures, idleMs: 0 }], b: [{ ...figures, idleMs: 0, kafka }] };
   const entries = ["a", "b"].map((id) => ({ id: id.repeat(64), name: id, record: { keeps: ["sales"] } }));
   const statusOf = (id) => ({ keeps: true, bytes: 0, waiting: 0, position: "", groups: groupsAt[id[0]] });
   const node = {

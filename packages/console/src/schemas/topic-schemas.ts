@@ -150,8 +150,8 @@ export const TopicView = z
         z.object({
           name: z.string(),
           /**
-           * If the reader is an HTTP client, this field names the client and the node that serves it. Null if the
-           * reader is a node.
+           * If the reader is an HTTP client, this field names the client and the node that serves it. A Kafka group
+           * has a name such as `Kafka/billing`. Null if the reader is a node.
            */
           client: unknownOr(z.object({ name: z.string(), node: z.string() })),
           keeper: z.string(),

@@ -32,8 +32,9 @@ export function clientsOf(topics: readonly TopicView[]): readonly ClientRow[] {
   };
   for (const { topic, clients, readers } of topics) {
     for (const { name, node, events, idleMs } of clients) rowOf(name, node).appends.push({ topic, events, idleMs });
+    // Keepers report a Kafka group like a client's reader, but it does not use HTTP.
     for (const reader of readers)
-      if (reader.client !== null)
+      if (reader.client !== null && !reader.client.name.startsWith("Kafka/"))
         rowOf(reader.client.name.replace(/\/.*/, ""), reader.client.node).reads.push({ topic, reader });
   }
   return [...rows.values()].sort(

@@ -7,6 +7,7 @@ import {
   type DirectoryEntry,
   encodeTopicStatusRequest,
   type GroupFigures,
+  isKafkaName,
   type KeeperTrouble,
   type ScrubFigures,
   TOPIC_OPERATIONS,
@@ -40,6 +41,11 @@ function isScrub(scrub: Partial<ScrubFigures> | null): boolean {
   return isSize(found) && isSize(missingPasses) && isProgress(logs) && isProgress(objects);
 }
 
+function isKafkaGroup(kafka: Partial<GroupFigures["kafka"]> | null): boolean {
+  const { group, topic, node } = kafka ?? {};
+  return typeof group === "string" && typeof node === "string" && typeof topic === "string" && isKafkaName(topic);
+}
+
 /** Validates each field of a status reply, because a member can send arbitrary data. */
 function isStatus(status: Partial<TopicStatus> | null): boolean {
   const { bytes, waiting, position, missing = 0, troubles = [], groups = [], compression, archive } = status ?? {};
@@ -54,6 +60,7 @@ function isStatus(status: Partial<TopicStatus> | null): boolean {
     Array.isArray(groups) &&
     groups.every((group: Partial<GroupFigures> | null) => {
       const { name, done, running, waiting, failed, members, idleMs, oldestMs = 0 } = group ?? {};
+      if (group?.kafka !== undefined && !isKafkaGroup(group.kafka)) return false;
       return typeof name === "string" && [done, running, waiting, failed, members, idleMs, oldestMs].every(isSize);
     }) &&
     Array.isArray(troubles) &&
