@@ -15,8 +15,8 @@ import { ErrorCode, Refusal } from "../wire/error-codes.js";
 import { RecordReader } from "../wire/record-reader.js";
 
 /**
- * The log signs a batch's events without a pause, once for every 12 keys, so their number needs a limit. A megabyte of
- * the smallest records with keys stays below it. Java's producer splits a batch that is refused as too large.
+ * The log stores a batch's events without a pause, so their number needs a limit. A megabyte of the smallest records
+ * with keys stays below it. Java's producer splits a batch that is refused as too large.
  */
 const MAX_RECORDS = 2 ** 17;
 const MAX_PLAIN_BYTES = MAX_REQUEST_BYTES;

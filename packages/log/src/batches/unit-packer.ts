@@ -7,18 +7,25 @@
 import { HEAD_BYTES, LENGTH_BYTES } from "./batch.js";
 import { EventPacker, FEW_EVENTS, type KeyName, type PackedEvents } from "./event-packer.js";
 
+/**
+ * The log signs all batches of a unit without a pause. After this many batches, the packer therefore ignores keys, and
+ * begins a new batch only when the last one is full. A megabyte of events of 200 bytes needs at most 420 batches.
+ */
+const MAX_KEYED_BATCHES = 512;
+
 export class UnitPacker {
   #parts: PackedEvents[] = [];
   readonly #packer = new EventPacker((events) => this.#parts.push(events));
   /** The draft of the current event, if that event is too large to share a batch. */
   #large: Buffer | undefined;
+  #batchCount = 0;
 
   /**
    * Makes room for an encoded event of up to `length` bytes, which must not exceed `MAX_EVENT_BYTES`. The caller writes
    * the event at the offset `eventAt` of the result, and then calls `added`.
    */
   bufferFor(length: number, key: KeyName): Buffer {
-    const shared = this.#packer.bufferFor(length, key);
+    const shared = this.#packer.bufferFor(length, this.#batchCount < MAX_KEYED_BATCHES ? key : undefined);
     if (shared !== undefined) return shared;
     this.#packer.flush();
     this.#large = Buffer.allocUnsafeSlow(HEAD_BYTES + LENGTH_BYTES + length);
@@ -35,6 +42,7 @@ export class UnitPacker {
   }
 
   added(length: number): void {
+    if (this.#large !== undefined || this.#packer.beginsDraft) this.#batchCount++;
     if (this.#large === undefined) return void this.#packer.added(length);
     const bytes = this.#large.subarray(0, this.#large.writeUInt32BE(length, HEAD_BYTES) + length);
     this.#large = undefined;
@@ -46,6 +54,7 @@ export class UnitPacker {
     this.#packer.flush();
     const parts = this.#parts;
     this.#parts = [];
+    this.#batchCount = 0;
     if (parts.length === 1) return parts[0]!;
     return {
       drafts: parts.flatMap(({ drafts }) => drafts),
