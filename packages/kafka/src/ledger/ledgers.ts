@@ -7,6 +7,7 @@
 import { MeshError, type Share } from "@meshwork/base";
 import type { Topic } from "@meshwork/events";
 import type { BrokerHost } from "../call.js";
+import { ProducerStates } from "../records/producer-states.js";
 import { readCheckpoint } from "./checkpoint.js";
 import type { Ledger } from "./ledger.js";
 import { ledgerError } from "./ledger-view.js";
@@ -17,6 +18,8 @@ import { TopicLedger } from "./topic-ledger.js";
 interface Slot {
   readonly opening: Promise<TopicLedger>;
   ledger?: TopicLedger;
+  /** The number of the ledger's producer states at its last change. */
+  producerCount?: number;
 }
 
 export class Ledgers {
@@ -90,9 +93,16 @@ export class Ledgers {
     slot.opening.then((ledger) => {
       slot.ledger = ledger;
       if (ledger.isClosed) void ledger.close().then(forget);
-      else ledger.onChange(() => ledger.isClosed && void ledger.close().then(forget));
+      else ledger.onChange(() => (ledger.isClosed ? void ledger.close().then(forget) : this.#limitProducers(slot)));
     }, forget);
     return slot.opening;
+  }
+
+  #limitProducers(slot: Slot): void {
+    const { producers } = slot.ledger!;
+    if (producers.size > (slot.producerCount ?? 0))
+      ProducerStates.limitTogether([...this.#slots.values()].flatMap(({ ledger }) => ledger?.producers ?? []));
+    slot.producerCount = producers.size;
   }
 
   async #open(topic: Topic, partitions: number, share: Share | undefined, earlier: TopicLedger | undefined) {

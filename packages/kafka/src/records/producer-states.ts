@@ -6,13 +6,15 @@
  * 1. A state never moves back, even if older events come back from keepers after newer events.
  * 2. A batch has an offset only if its records so far have consecutive offsets.
  *
- * The ledger owns the instance. A state is removed after `MAX_IDLE_MS`, or when it is the oldest of `MAX_STATES`.
+ * The ledger owns the instance. A state is removed after `MAX_IDLE_MS`, or when it is the oldest of too many.
  */
-import { DecodeError, setNewest } from "@meshwork/base";
+import { DecodeError, dropOldest, setNewest } from "@meshwork/base";
 import { FLAG, sequenceAfter, sequenceDistance } from "./kafka-label.js";
 import type { StoredEvent } from "./stored-event.js";
 
 export const MAX_STATES = 10_000;
+/** The states of all topics of a port together, which take between 250 and 900 bytes each. */
+export const MAX_PORT_STATES = 50_000;
 /** Kafka forgets a producer after a day too. Clients give a batch up after a few minutes. */
 const MAX_IDLE_MS = 24 * 3_600_000;
 /** The times of the events measure idleness. One step counts at most this much, in case the clock has jumped. */
@@ -116,6 +118,17 @@ export class ProducerStates {
     state.usedAtMs = this.#elapsedMs;
     setNewest(this.#states, key, state, MAX_STATES);
     return state;
+  }
+
+  /**
+   * Keeps the topics of a port within `MAX_PORT_STATES`. The topic with the most states loses its oldest ones, so a
+   * client that makes up producers cannot push out the states of a smaller topic.
+   */
+  static limitTogether(all: readonly ProducerStates[]): void {
+    while (all.reduce((sum, { size }) => sum + size, 0) > MAX_PORT_STATES) {
+      const largest = all.reduce((one, other) => (other.size > one.size ? other : one));
+      dropOldest(largest.#states, Math.floor(0.9 * largest.size));
+    }
   }
 
   progressOf(id: number, partition: number): Progress | undefined {

@@ -16,7 +16,7 @@ import { ErrorCode } from "../wire/error-codes.js";
 import { partitionOfKey } from "../wire/murmur2.js";
 import { RecordReader } from "../wire/record-reader.js";
 import { maxRecordBytes, writeRecord } from "./event-to-record.js";
-import { MAX_STATES, ProducerStates } from "./producer-states.js";
+import { MAX_PORT_STATES, MAX_STATES, ProducerStates } from "./producer-states.js";
 import { type Placement, RecordEncoder } from "./record-to-event.js";
 import { StoredEvent } from "./stored-event.js";
 
@@ -167,6 +167,11 @@ describe("a record as an event", () => {
     refused({ time: 2n ** 62n }, ErrorCode.INVALID_TIMESTAMP);
   });
 
+  test("needs a limited number of signatures, however many keys its batch has", () => {
+    const { drafts } = pack(Array.from({ length: 10_000 }, (_, at) => ({ key: `${at}` })));
+    expect(drafts.length).toBeLessThan(520);
+  });
+
   test("keeps its partition, unless the port has another number of partitions", () => {
     const key = Buffer.from([1, 2, 3]);
     const event = read(eventOf({ key }, { partition: 5, partitions: 6 }));
@@ -273,10 +278,16 @@ describe("the states of producers", () => {
     expect(feed(states, [eventOf({})], 1, laterMs + 24 * 3_600_000).size).toBe(0);
   });
 
-  test("are bounded", () => {
-    const states = new ProducerStates();
+  test("are bounded in each topic, and in all topics at the expense of the largest", () => {
     const event = read(eventOf({}, from(0)));
-    for (event.producerId = 0; event.producerId <= MAX_STATES; event.producerId++) states.add(event, 0);
-    expect([states.size, states.progressOf(0, 0)]).toEqual([MAX_STATES, undefined]);
+    const withProducers = (count: number) => {
+      const states = new ProducerStates();
+      for (event.producerId = 0; event.producerId < count; event.producerId++) states.add(event, 0);
+      return states;
+    };
+    const [small, large] = [withProducers(5), withProducers(MAX_STATES + 1)];
+    expect([large.size, large.progressOf(0, 0)]).toEqual([MAX_STATES, undefined]);
+    ProducerStates.limitTogether([small, ...Array.from({ length: MAX_PORT_STATES / MAX_STATES }, () => large)]);
+    expect([small.size, large.size]).toEqual([5, 0.9 * MAX_STATES]);
   });
 });
