@@ -131,6 +131,7 @@ export class FetchRequest implements Round {
         const filling = partition.fill();
         if (filling !== undefined) await filling;
         if (filling !== undefined || ++filled % 256 === 0) await call.share.turn();
+        if (call.signal.aborted) return false;
         found.add(partition.progress);
       }
       this.#memory.set(this.#heldBytes);
@@ -138,8 +139,7 @@ export class FetchRequest implements Round {
       const isBusy = found.has("more") || found.has("loading");
       const untilMs = isBusy && this.bytes === 0 ? this.patientUntilMs : this.#untilMs;
       if (nowMs >= untilMs) return true;
-      if (hasFailed || found.has("failed") || found.has("full") || call.signal.aborted || found.size === 0)
-        return false;
+      if (hasFailed || found.has("failed") || found.has("full") || found.size === 0) return false;
       if (this.bytes >= this.#request.minBytes && (this.bytes > 0 || !isBusy)) return this.bytes === 0;
       if (found.has("more")) continue;
       await this.#alarm.sleepUntil(found.has("blocked") ? Math.min(untilMs, nowMs + RETRY_MS) : untilMs);

@@ -89,6 +89,8 @@ export class OffsetQuery {
     work: (topic: OpenTopic) => Promise<T>,
   ): Promise<T | { errorCode: ErrorCode }> {
     const call = this.#call;
+    // A request can ask for thousands of searches, which must not go on for a client that has gone.
+    if (call.signal.aborted) return { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
     await call.share.turn();
     if (typeof topic === "number") return { errorCode: topic };
     const errorCode = checkPartition(topic, partition, epoch, call);
