@@ -72,6 +72,7 @@ const NODE_PLACES = [
   "packages/supervisor/",
   "packages/clients/",
   "packages/mqtt/",
+  "packages/kafka/src/part.integration.test.ts",
   ...["streams", "profile", "stats", "identity", "network"].map((name) => `packages/node/src/${name}/`),
   ...["client-groups", "library", "mqtt", "mqtt-clients", "replaced-promise"].map(
     (name) => `tests/integration/${name}.test.ts`,

@@ -11,6 +11,7 @@ import { type MeshNode, type NodeOptions, startNode } from "meshwork";
 import { connectAsync } from "mqtt";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { freePort } from "../kit/free-port.mjs";
+import { connectKafka, produceTo } from "../kit/kafka-requests.js";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
 import { eventually, sleep } from "../kit/wait.mjs";
 import { canMount, MIB, TinyDisk } from "./tiny-disk.js";
@@ -93,6 +94,15 @@ const ENTRANCES: readonly Entrance[] = [
     },
   },
   MQTT,
+  {
+    name: "Kafka",
+    options: (kafka) => ({ kafka }),
+    open: async (_, address) => {
+      const client = connectKafka(Number(address.split(":")[1]));
+      onTestFinished(() => client.close());
+      return () => produceTo(client, "devices", EVENT);
+    },
+  },
 ];
 
 const FILLS = [
@@ -125,6 +135,7 @@ describe.runIf(canMount())("a full disk", () => {
       { role: "writer", options: () => ({}) },
       { role: "hub", options: (mqtt: string) => ({ mqtt }) },
       { role: "HTTP server", options: (http: string) => ({ http }) },
+      { role: "Kafka port", options: (kafka: string) => ({ kafka }) },
     ])("a $role starts again and again, and holds its directory", async ({ options }) => {
       const [disk, desk] = [new TinyDisk(16), await start("desk", { keep: ["sales"] })];
       const given = {

@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import { addClient, type Permissions, serveClients } from "@meshwork/clients";
+import { serveKafka } from "@meshwork/kafka";
 import { serveMqtt } from "@meshwork/mqtt";
 import { Authority, LinksFile, type MeshNode, type NodeOptions, RulesFile, startNode } from "@meshwork/node";
 import { parseSeedList } from "@meshwork/protocol";
@@ -122,6 +123,8 @@ export async function startShop(nodes: MeshNode[]) {
   const officeUrl = `http://127.0.0.1:${await serveClients(office, { http: "127.0.0.1:0" })}`;
   const kioskUrl = `http://127.0.0.1:${await serveClients(kiosk, { http: "127.0.0.1:0" })}`;
   const mqttUrl = `mqtt://127.0.0.1:${await serveMqtt(office, { mqtt: "127.0.0.1:0" })}`;
+  const officeKafka = (await serveKafka(office, { kafka: "0", kafkaLogin: true }))!;
+  const kioskKafka = (await serveKafka(kiosk, { kafka: "0", kafkaLogin: true }))!;
 
   await till.append("sales", { text: SECRET }, { key: "first", copies: 1 });
   const failing = await billing.work("sales", { group: GROUP, retries: 0 }, () => {
@@ -147,7 +150,8 @@ export async function startShop(nodes: MeshNode[]) {
     );
 
   const guests = { lima: lima.node, oslo: oslo.node };
-  return { office, till, billing, clerk, kiosk, untyped, ...guests, tokens, kioskToken, officeUrl, kioskUrl, mqttUrl };
+  const ports = { officeUrl, kioskUrl, mqttUrl, officeKafka, kioskKafka };
+  return { office, till, billing, clerk, kiosk, untyped, ...guests, tokens, kioskToken, ...ports };
 }
 
 export type Shop = Awaited<ReturnType<typeof startShop>>;

@@ -20,35 +20,46 @@ import {
   textsOf,
   untilStored,
 } from "./rights-mesh.js";
-import { Refusal, TARGETS, type Ways, waysOfNode, waysOverHttp, waysOverMqtt } from "./rights-ways.js";
+import { Refusal, TARGETS, type Ways, waysOfNode, waysOverHttp, waysOverKafka, waysOverMqtt } from "./rights-ways.js";
 
 /**
  * Says which user (row) may read in which way (column). The column `named` uses a named reader, `records` reads the
  * companion topic `mesh.groups.sales`, and `source` derives another topic from `sales`. `console` asks a console that
  * runs on the user's node. With `keep`, the user's node claims to be a keeper, so that writers might push events to it.
+ * A Kafka client has the rights of the HTTP client with the same token, but the port serves no internal topics.
  */
 const READING = `
-  user             read  live  table  group  named  failed  records  devices  retained  sessions  source  console  keep
-  writer           no    no    no     no     no     no      no       no       no        no        no      no       no
-  reader           YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       YES     YES      no
-  writer-reader    YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       YES     YES      no
-  keeper           YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       YES     YES      YES
-  other-type       no    no    no     no     no     no      no       no       no        no        no      no       no
-  no-type          no    no    no     no     no     no      no       no       no        no        no      no       no
-  guest-offer      YES   YES   YES    no     no     no      no       YES      no        no        YES     -        -
-  guest-no-offer   no    no    no     no     no     no      no       no       no        no        no      -        -
-  http-exact       YES   YES   YES    YES    YES    no      no       YES      no        no        -       -        -
-  http-reader      YES   YES   YES    no     YES    no      no       YES      no        no        -       -        -
-  http-writer      no    no    no     no     no     no      no       no       no        no        -       -        -
-  http-worker      no    no    no     YES    no     no      no       no       no        no        -       -        -
-  http-companions  no    no    no     no     no     YES     YES      no       YES       YES       -       -        -
-  http-patterns    no    no    no     no     no     no      no       no       no        no        -       -        -
-  http-both        YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       -       -        -
-  http-star        YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       -       -        -
-  http-none        no    no    no     no     no     no      no       no       no        no        -       -        -
-  http-at-kiosk    no    no    no     no     no     no      no       no       no        no        -       -        -
-  mqtt-owner       -     -     -      -      -      -       -        YES      YES       YES       -       -        -
-  mqtt-stranger    -     -     -      -      -      -       -        no       no        no        -       -        -
+  user              read  live  table  group  named  failed  records  devices  retained  sessions  source  console  keep
+  writer            no    no    no     no     no     no      no       no       no        no        no      no       no
+  reader            YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       YES     YES      no
+  writer-reader     YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       YES     YES      no
+  keeper            YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       YES     YES      YES
+  other-type        no    no    no     no     no     no      no       no       no        no        no      no       no
+  no-type           no    no    no     no     no     no      no       no       no        no        no      no       no
+  guest-offer       YES   YES   YES    no     no     no      no       YES      no        no        YES     -        -
+  guest-no-offer    no    no    no     no     no     no      no       no       no        no        no      -        -
+  http-exact        YES   YES   YES    YES    YES    no      no       YES      no        no        -       -        -
+  http-reader       YES   YES   YES    no     YES    no      no       YES      no        no        -       -        -
+  http-writer       no    no    no     no     no     no      no       no       no        no        -       -        -
+  http-worker       no    no    no     YES    no     no      no       no       no        no        -       -        -
+  http-companions   no    no    no     no     no     YES     YES      no       YES       YES       -       -        -
+  http-patterns     no    no    no     no     no     no      no       no       no        no        -       -        -
+  http-both         YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       -       -        -
+  http-star         YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       -       -        -
+  http-none         no    no    no     no     no     no      no       no       no        no        -       -        -
+  http-at-kiosk     no    no    no     no     no     no      no       no       no        no        -       -        -
+  mqtt-owner        -     -     -      -      -      -       -        YES      YES       YES       -       -        -
+  mqtt-stranger     -     -     -      -      -      -       -        no       no        no        -       -        -
+  kafka-exact       YES   -     -      -      YES    no      no       YES      no        no        -       -        -
+  kafka-reader      YES   -     -      -      YES    no      no       YES      no        no        -       -        -
+  kafka-writer      no    -     -      -      no     no      no       no       no        no        -       -        -
+  kafka-worker      no    -     -      -      no     no      no       no       no        no        -       -        -
+  kafka-companions  no    -     -      -      no     YES     no       no       no        no        -       -        -
+  kafka-patterns    no    -     -      -      no     no      no       no       no        no        -       -        -
+  kafka-both        YES   -     -      -      YES    YES     no       YES      no        no        -       -        -
+  kafka-star        YES   -     -      -      YES    YES     no       YES      no        no        -       -        -
+  kafka-none        no    -     -      -      no     no      no       no       no        no        -       -        -
+  kafka-at-kiosk    no    -     -      -      no     no      no       no       no        no        -       -        -
 `;
 
 /**
@@ -58,27 +69,37 @@ const READING = `
  * derive only topics of its own mesh, and a keeper does not call itself.
  */
 const WRITING = `
-  user             append  set  target  via  publish  toFailed  targetFailed  viaFailed  toRecords  toRetained  toSessions
-  writer           YES     no   no      YES  YES      no        no            no         no         no          no
-  reader           no      no   no      no   no       no        no            no         no         no          no
-  writer-reader    YES     YES  YES     YES  YES      no        no            no         no         no          no
-  keeper           YES     YES  YES     -    YES      no        no            -          no         no          no
-  other-type       no      no   no      no   no       no        no            no         no         no          no
-  no-type          no      no   no      no   no       no        no            no         no         no          no
-  guest-offer      no      no   -       no   no       no        -             no         no         no          no
-  guest-no-offer   no      no   -       no   no       no        -             no         no         no          no
-  http-exact       YES     YES  -       -    YES      no        -             -          no         no          no
-  http-reader      no      no   -       -    no       no        -             -          no         no          no
-  http-writer      YES     YES  -       -    YES      no        -             -          no         no          no
-  http-worker      no      no   -       -    no       no        -             -          no         no          no
-  http-companions  no      no   -       -    no       no        -             -          no         no          no
-  http-patterns    no      no   -       -    no       no        -             -          no         no          no
-  http-both        YES     YES  -       -    YES      no        -             -          no         no          no
-  http-star        YES     YES  -       -    YES      no        -             -          no         no          no
-  http-none        no      no   -       -    no       no        -             -          no         no          no
-  http-at-kiosk    no      no   -       -    no       no        -             -          no         no          no
-  mqtt-owner       -       -    -       -    YES      -         -             -          -          YES         -
-  mqtt-stranger    -       -    -       -    no       -         -             -          -          no          -
+  user              append  set  target  via  publish  toFailed  targetFailed  viaFailed  toRecords  toRetained  toSessions
+  writer            YES     no   no      YES  YES      no        no            no         no         no          no
+  reader            no      no   no      no   no       no        no            no         no         no          no
+  writer-reader     YES     YES  YES     YES  YES      no        no            no         no         no          no
+  keeper            YES     YES  YES     -    YES      no        no            -          no         no          no
+  other-type        no      no   no      no   no       no        no            no         no         no          no
+  no-type           no      no   no      no   no       no        no            no         no         no          no
+  guest-offer       no      no   -       no   no       no        -             no         no         no          no
+  guest-no-offer    no      no   -       no   no       no        -             no         no         no          no
+  http-exact        YES     YES  -       -    YES      no        -             -          no         no          no
+  http-reader       no      no   -       -    no       no        -             -          no         no          no
+  http-writer       YES     YES  -       -    YES      no        -             -          no         no          no
+  http-worker       no      no   -       -    no       no        -             -          no         no          no
+  http-companions   no      no   -       -    no       no        -             -          no         no          no
+  http-patterns     no      no   -       -    no       no        -             -          no         no          no
+  http-both         YES     YES  -       -    YES      no        -             -          no         no          no
+  http-star         YES     YES  -       -    YES      no        -             -          no         no          no
+  http-none         no      no   -       -    no       no        -             -          no         no          no
+  http-at-kiosk     no      no   -       -    no       no        -             -          no         no          no
+  mqtt-owner        -       -    -       -    YES      -         -             -          -          YES         -
+  mqtt-stranger     -       -    -       -    no       -         -             -          -          no          -
+  kafka-exact       YES     -    -       -    YES      no        -             -          no         no          no
+  kafka-reader      no      -    -       -    no       no        -             -          no         no          no
+  kafka-writer      YES     -    -       -    YES      no        -             -          no         no          no
+  kafka-worker      no      -    -       -    no       no        -             -          no         no          no
+  kafka-companions  no      -    -       -    no       no        -             -          no         no          no
+  kafka-patterns    no      -    -       -    no       no        -             -          no         no          no
+  kafka-both        YES     -    -       -    YES      no        -             -          no         no          no
+  kafka-star        YES     -    -       -    YES      no        -             -          no         no          no
+  kafka-none        no      -    -       -    no       no        -             -          no         no          no
+  kafka-at-kiosk    no      -    -       -    no       no        -             -          no         no          no
 `;
 
 function usersOf(shop: Shop): Record<string, Ways> {
@@ -86,6 +107,7 @@ function usersOf(shop: Shop): Record<string, Ways> {
   // These HTTP clients connect to the keeper, whose node type has every right. Only their tokens can therefore restrict
   // them.
   const client = (name: ClientName) => waysOverHttp(shop.officeUrl, shop.tokens[name]);
+  const kafka = (name: ClientName) => waysOverKafka(shop.officeKafka, name, shop.tokens[name]);
   return {
     writer: node("till"),
     reader: node("billing"),
@@ -107,6 +129,16 @@ function usersOf(shop: Shop): Record<string, Ways> {
     "http-at-kiosk": waysOverHttp(shop.kioskUrl, shop.kioskToken),
     "mqtt-owner": waysOverMqtt(shop, "owner"),
     "mqtt-stranger": waysOverMqtt(shop, "stranger"),
+    "kafka-exact": kafka("exact"),
+    "kafka-reader": kafka("reader"),
+    "kafka-writer": kafka("writer"),
+    "kafka-worker": kafka("worker"),
+    "kafka-companions": kafka("companions"),
+    "kafka-patterns": kafka("patterns"),
+    "kafka-both": kafka("both"),
+    "kafka-star": kafka("star"),
+    "kafka-none": kafka("none"),
+    "kafka-at-kiosk": waysOverKafka(shop.kioskKafka, "star", shop.kioskToken),
   };
 }
 

@@ -4,6 +4,7 @@ import type { MeshNode } from "@meshwork/node";
 import { encodeEvent, encodeTopicAppend, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { connect, type IClientOptions } from "mqtt";
 import { onTestFinished } from "vitest";
+import { fetchFrom, KafkaError, produceTo, succeeded, type TestClient, withKafka } from "../kit/kafka-requests.js";
 import { type ClientName, FAILED, RECORDS, SECRET, type Shop, SLEEPER, textsOf, untilStored } from "./rights-mesh.js";
 
 export interface Attempt {
@@ -247,5 +248,35 @@ export function waysOverMqtt({ office, mqttUrl, tokens }: Shop, username: Client
     },
     publish: ({ mark }) => publish(mark, false),
     toRetained: ({ mark }) => publish(mark, true),
+  };
+}
+
+/** Kafka's codes for a topic that the port does not serve, and for a missing right to a topic and to a group. */
+const KAFKA_REFUSALS = [17, 29, 30];
+
+export function waysOverKafka(port: number, name: ClientName, token: string): Ways {
+  const use = (work: (client: TestClient) => Promise<string>) =>
+    withKafka(port, name, token, work).catch((error) => {
+      const isRefused = error instanceof KafkaError && KAFKA_REFUSALS.includes(error.errorCode);
+      throw isRefused ? new Refusal(error.message) : error;
+    });
+  return {
+    ...plainWays(
+      (topic) => use((client) => fetchFrom(client, topic)),
+      (topic, { mark }) => use(async (client) => `${await produceTo(client, topic, mark)}`),
+    ),
+    // The port maps a name that begins with `mesh.` to an ordinary topic. The test checks that nothing reaches `RECORDS`.
+    toRecords: async ({ mark }) => {
+      await use(async (client) => `${await produceTo(client, RECORDS, mark)}`);
+      throw new Refusal("the record has gone to another topic");
+    },
+    // A Kafka group reads with Fetch like any other consumer. Only its commits need a check of their own.
+    named: ({ mark }) =>
+      use(async (client) => {
+        const topics = [{ name: "sales", partitions: [{ committedOffset: 0 }] }];
+        const answer = await client.call("OffsetCommit", { groupId: mark, generationIdOrMemberEpoch: -1, topics });
+        succeeded(answer.topics[0]!.partitions[0]!);
+        return SECRET;
+      }),
   };
 }

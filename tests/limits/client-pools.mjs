@@ -1,8 +1,10 @@
-/** The pools that limit HTTP and MQTT clients, each with a test that fails without it (see scripts/test-limits.mjs). */
+/** The pools that limit clients, each with a test that fails without it (see scripts/test-limits.mjs). */
 const http = (name, test) => ({ file: `packages/clients/src/${name}.test.ts`, test });
 const mqtt = (name, test) => ({ file: `packages/mqtt/src/${name}.test.ts`, test });
+const kafka = (name, test) => ({ file: `packages/kafka/src/${name}.test.ts`, test });
 const refusing = (pool) => ({ pool, ...http("limits", `its share of ${pool} is refused`) });
 const PLACES = "packages/clients/src/tcp/places.ts";
+const KAFKA_CONNECTION = "packages/kafka/src/connection/connection.ts";
 
 export const CLIENT_POOLS = [
   ...["httpConnections", "httpStreams", "keeperStreams", "httpCalls", "httpReaders", "httpGroups"].map(refusing),
@@ -23,6 +25,25 @@ export const CLIENT_POOLS = [
   { pool: "mqttRetained", ...mqtt("limits", "the limit retained-messages") },
   { pool: "mqttRetainedBytes", ...mqtt("limits", "the limit retained-bytes") },
   { pool: "mqttMailboxes", ...mqtt("pools", "did not fit into its user's cache") },
+  { pool: "kafkaConnections", ...kafka("part.integration", "one user cannot take all connections") },
+  { pool: "kafkaRequests", ...kafka("connection/connection", "a large request waits") },
+  {
+    pool: "memory",
+    part: "unread answers of Kafka clients",
+    ...kafka("connection/connection", "a client that never reads"),
+  },
+  {
+    limit: "Kafka connections",
+    part: "bytes before the login",
+    ...kafka("connection/connection", "a stranger can do nothing but log in"),
+    remove: { in: KAFKA_CONNECTION, from: "MAX_STRANGER_BYTES = 16 * 1024", to: "MAX_STRANGER_BYTES = 2 ** 24" },
+  },
+  {
+    limit: "Kafka connections",
+    part: "overlapping requests",
+    ...kafka("connection/connection", "only 128 Produce requests overlap"),
+    remove: { in: KAFKA_CONNECTION, from: "running.length < MAX_OVERLAPPING", to: "true" },
+  },
   {
     limit: "HTTP connections that have not shown a token",
     ...http("http/connections", "connections without a token"),

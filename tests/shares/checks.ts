@@ -25,15 +25,16 @@ const BACKLOGS = ["pool.time", "pool.diskQueue", "pool.mqttDeliveries", "pool.pa
 const REMEMBERED = 3;
 /**
  * Matches the entries of `stats().sizes` that need not return to their initial value after a flood. These entries are
- * refusal counters, the roster's sizes, and bounded caches of recent broadcasts, peers, clients, groups and indexes.
+ * refusal counters, the roster's sizes, and bounded caches of recent broadcasts, peers, clients, groups, indexes
+ * and batches.
  */
 const COUNTS =
-  /^(telemetryRefused|broadcastsRejected|mqttRefusals|mqttClientsLeft|httpAppended|groupsKnown|topicIndexBytes|timeAccounts|receivedIds|cached(Bytes|Messages)|roster(Sites|Bytes|Changes|Answers|EmptyAnswers))$/;
+  /^(telemetryRefused|broadcastsRejected|(mqtt|kafka)Refusals|kafkaTopicUsers|kafkaFetchCacheBytes|mqttClientsLeft|httpAppended|groupsKnown|topicIndexBytes|timeAccounts|receivedIds|cached(Bytes|Messages)|roster(Sites|Bytes|Changes|Answers|EmptyAnswers))$/;
 
 interface RowBasis {
   /**
    * The stream, operation, route or packet type under test, such as `stream sync`, `broadcast obituary`, `mesh.ping`,
-   * `GET /tables/{topic}` or `MQTT subscribe`.
+   * `GET /tables/{topic}`, `MQTT subscribe` or `Kafka Fetch`.
    */
   readonly entrance: string;
   readonly needs?: readonly Parameters<Stand["prepare"]>[0][];

@@ -1,7 +1,7 @@
 /**
  * Tests that no peer or client can make a node unavailable to others (docs/security.md, "Limits"). The test floods
- * every "entrance" of a node: each kind of stream, broadcast, operation, HTTP route and MQTT packet. The entrances are
- * read from the running code, so a new one fails this test until it has a test case (`Row`). `checks.ts` describes what
+ * every "entrance" of a node: each kind of stream, broadcast, operation, HTTP route, MQTT packet and Kafka API.
+ * The entrances are read from the running code, so a new one fails this test until it has a test case (`Row`). `checks.ts` describes what
  * is checked for each flood.
  *
  * The pools, the stored data and the floods are small here. `bench/entrances.mjs` runs the same rows at full size.
@@ -13,9 +13,11 @@ import { POOLS, shareOf } from "@meshwork/base";
 import * as protocol from "@meshwork/protocol";
 import { StreamTag } from "@meshwork/transport";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { API_VERSIONS } from "../../packages/kafka/dist/wire/codec.js";
 import { PacketType } from "../../packages/mqtt/src/packets/packet-types.js";
 import { failuresOf, type Row, type Trial } from "./checks.js";
 import type { Progress } from "./floods.js";
+import { KAFKA_ROWS } from "./kafka-rows.js";
 import { plantedRow, ROWS, titleOf } from "./rows.js";
 import { Stand } from "./stand.js";
 
@@ -66,7 +68,10 @@ const FEW_BYTES = { ...BEYOND_SHARE, bytes: 128 * 1024 };
 const TRIAL: Trial = {
   // The ordinary requests cost more than most floods. They are therefore divided among the three floods of each input.
   ways: {
-    repeatedly: { effort: FEW_BYTES, requests: ["a repeated append over HTTP", "an append and a job of a node"] },
+    repeatedly: {
+      effort: FEW_BYTES,
+      requests: ["a repeated append over HTTP", "an append and a job of a node", "a record over Kafka"],
+    },
     unfinished: {
       effort: BEYOND_SHARE,
       requests: ["an append over HTTP", "a retained message over MQTT", "a call of a node"],
@@ -97,6 +102,7 @@ async function entrancesOf(): Promise<string[]> {
     ...stand.node.operations,
     ...["HTTP without a token", "GET /openapi.json", "GET /mqtt", ...routes],
     ...Object.keys(PacketType).map((type) => `MQTT ${type}`),
+    ...API_VERSIONS.map(({ name }) => `Kafka ${name}`),
   ];
 }
 
@@ -145,10 +151,13 @@ describe.runIf(process.platform === "linux")("every entrance", () => {
     });
 
     // The rows that leave data behind run last, because some of that data expires, which could hide a leak.
-    const rows = ROWS.filter((row) => !leavesGroups(row));
+    const rows = ROWS.filter((row) => !leavesGroups(row) && !KAFKA_ROWS.includes(row));
     testOnOneNode([...rows.filter((row) => !leavesData(row)), ...rows.filter(leavesData)]);
   });
 
   // These rows get a new node, because each of their groups would read the data that the other rows leave behind.
   describe("with lasting groups", () => testOnOneNode(ROWS.filter(leavesGroups)));
+
+  // These rows get a new node too, because each row needs a client of its own, and a node keeps at most 64 topics.
+  describe("of the Kafka port", () => testOnOneNode(KAFKA_ROWS));
 });

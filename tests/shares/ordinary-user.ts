@@ -1,6 +1,6 @@
 /**
- * Simulates a well-behaved user, who makes small requests over HTTP, over MQTT and from another node. The node under
- * test must serve these requests even while another user floods it.
+ * Simulates a well-behaved user, who makes small requests over HTTP, MQTT and Kafka, and from another node. The node
+ * under test must serve these requests even while another user floods it.
  */
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
@@ -10,6 +10,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type MeshNode, startNode } from "meshwork";
 import { generate, type Packet, parser } from "mqtt-packet";
+import { exchangeRecord } from "../kit/kafka-requests.js";
 import { eventually } from "../kit/wait.mjs";
 
 /** The timeout of a request. It is generous, because it only has to tell a hanging request from a slow one. */
@@ -21,6 +22,7 @@ export interface Doors {
   readonly ticket: string;
   readonly http: number;
   readonly mqtt: number;
+  readonly kafka: number;
   readonly token: string;
   readonly directory: string;
 }
@@ -137,6 +139,7 @@ export class OrdinaryUser {
         this.#fetch("PUT", "/tables/stock/tea", "1").then(() => this.#fetch("GET", "/tables/stock")),
       "a call over HTTP": () => this.#fetch("POST", `/call/${id}/ordinary?timeout=30s`, "{}"),
       "a retained message over MQTT": () => this.#exchangeMessage(),
+      "a record over Kafka": () => exchangeRecord(this.doors.kafka, "ordinary", this.doors.token, "orders"),
       "a call of a node": () => node.request(id, "ordinary", "", { timeoutMs: UNANSWERED_MS }),
       "an append and a job of a node": () => this.#work(`job/${++this.#round}`),
     };

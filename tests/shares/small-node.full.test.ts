@@ -11,6 +11,7 @@ import { afterAll, expect, test } from "vitest";
 import type { Row } from "./checks.js";
 import { FLOODS } from "./floods.js";
 import { HTTP_ROWS } from "./http-rows.js";
+import { KAFKA_ROWS } from "./kafka-rows.js";
 import { MQTT_ROWS } from "./mqtt-rows.js";
 import { startOrdinaryProcess } from "./ordinary-process.js";
 import { PEER_ROWS } from "./peer-rows.js";
@@ -27,6 +28,7 @@ const KINDS: Readonly<Record<string, readonly Row[]>> = {
   guest: PEER_ROWS.filter(({ right }) => right === "guest"),
   HTTP: HTTP_ROWS,
   MQTT: MQTT_ROWS,
+  Kafka: KAFKA_ROWS,
 };
 
 /** Returns undefined if this user may not create a control group. */

@@ -41,7 +41,7 @@ export interface StandOptions {
 }
 
 /**
- * A client that floods the node under test. Its token works for both HTTP and MQTT, and gives access to the topics
+ * A client that floods the node under test. Its token works for HTTP, MQTT and Kafka, and gives access to the topics
  * `history`, `prices` and `greedy.*`.
  */
 export interface GreedyClient {
@@ -70,7 +70,7 @@ export class Stand {
   /** What the node has written to its standard error. */
   errors = "";
   node!: { id: string; addresses: string[]; operations: string[]; ticket: string };
-  ports!: { http: number; mqtt: number };
+  ports!: { http: number; mqtt: number; kafka: number };
   links!: Uint8Array;
   ordinary!: OrdinaryUser;
   readonly #clients: GreedyClient[] = [];
@@ -136,12 +136,14 @@ export class Stand {
       call: ["office"],
       mqtt: ["home/#"],
     });
-    this.ports = { http: await freePort(), mqtt: await freePort() };
+    this.ports = { http: await freePort(), mqtt: await freePort(), kafka: await freePort() };
     const options = {
       ...{ mesh: "m", type: "office", dataDir, authority: this.authority.path, control: false },
       ...{
         http: `${this.ports.http}`,
         mqtt: `${this.ports.mqtt}`,
+        kafka: `${this.ports.kafka}`,
+        kafkaLogin: true,
         ramBudgetBytes: SMALL_MACHINE_BYTES,
         profiling: "mesh",
       },

@@ -1,0 +1,138 @@
+/** Tests the port's settings and listeners on a real node, with real sockets, certificates and tokens. */
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { connect, type Socket } from "node:net";
+import { networkInterfaces, tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect as connectTls } from "node:tls";
+import { addClient, removeClient } from "@meshwork/clients";
+import { type NodeOptions, startNode } from "@meshwork/node";
+import { runtimeOf, settingsOf } from "@meshwork/node/parts";
+import { expect, onTestFinished, test } from "vitest";
+import { kafkaSettings } from "./options.js";
+import { kafkaPart } from "./part.js";
+import { ConnectionClosed, TestClient } from "./testing/client.js";
+
+const OWN_ADDRESSES = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+const OUTER_ADDRESS = OWN_ADDRESSES.find(({ internal, family }) => !internal && family === "IPv4")?.address;
+
+function newDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "meshwork-kafka-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+async function startPort(options: NodeOptions) {
+  const dataDir = newDirectory();
+  const token = addClient(dataDir, "till", { read: ["sales"] });
+  const node = await startNode({ mesh: "shop", type: "office", keep: ["sales"], dataDir, sharedProcess: true });
+  onTestFinished(() => node.close());
+  const runtime = runtimeOf(node);
+  const lines: string[] = [];
+  const host = { ...runtime.host, report: ({ message }: { message: string }) => void lines.push(message) };
+  const part = await kafkaPart.start(host, kafkaPart.plan(settingsOf(options))!);
+  runtime.attach(part);
+  return { node, token, lines, port: part.port!, open: (ip = "127.0.0.1") => clientOn(connect(part.port!, ip)) };
+}
+
+function clientOn(socket: Socket): TestClient {
+  onTestFinished(() => void socket.destroy());
+  return new TestClient(socket);
+}
+
+async function advertisedTo(client: TestClient): Promise<string> {
+  const { brokers } = await client.call("Metadata", { topics: [] });
+  return brokers.map(({ host, port }) => `${host}:${port}`).join();
+}
+
+test.each<[NodeOptions, string]>([
+  [{ kafka: "0.0.0.0:9092" }, "would send tokens unencrypted"],
+  [{ kafka: "9092", kafkaKey: "key.pem" }, "must be given together"],
+  [{ kafka: "9092", kafkaHost: "0.0.0.0:9092" }, "no client can connect"],
+  [{ kafka: "9092", kafkaHost: "http://office" }, "write it as events.example.org"],
+  [{ kafka: "9092", kafkaPartitions: { sales: 1.5 } }, "write it as sales=6"],
+  [{ kafka: "9092", kafkaPartitions: { "a/b": 2 } }, "write it as sales=6"],
+])("the settings are refused: %j", (options, words) => {
+  expect(() => kafkaSettings(settingsOf(options))).toThrow(words);
+});
+
+test("variables are read like options", () => {
+  const read = (MESH_KAFKA_HOST: string) =>
+    kafkaSettings(settingsOf({}, { MESH_KAFKA: "9092", MESH_KAFKA_PARTITIONS: "Items=6, *=2", MESH_KAFKA_HOST }))!;
+  expect(Object.fromEntries(read("office").partitions)).toEqual({ Items: 6, "*": 2 });
+  expect(["office", "office:19092", "[2001:db8::7]"].map((text) => read(text).advertised)).toEqual([
+    { host: "office" },
+    { host: "office", port: 19092 },
+    { host: "2001:db8::7" },
+  ]);
+});
+
+test("both addresses of localhost lead to one broker, which counts its requests and frees its port", async () => {
+  const { node, port, open } = await startPort({ kafka: "0" });
+  const ips = OWN_ADDRESSES.some(({ address }) => address === "::1") ? ["127.0.0.1", "::1"] : ["127.0.0.1"];
+  for (const ip of ips) expect(await advertisedTo(open(ip))).toBe(`127.0.0.1:${port}`);
+  expect(node.stats()).toMatchObject({
+    kafka: { requests: { Metadata: ips.length }, refusals: 0 },
+    sizes: { kafkaClients: ips.length },
+  });
+  await node.close();
+  for (const ip of ips) await expect(once(connect(port, ip), "connect")).rejects.toThrow("ECONNREFUSED");
+});
+
+test.runIf(OUTER_ADDRESS)(
+  "a client from another machine must log in, and is told the address that it used",
+  async () => {
+    const { node, port, token, open, lines } = await startPort({ kafka: `${OUTER_ADDRESS}:0`, kafkaPlain: true });
+    await expect(advertisedTo(open(OUTER_ADDRESS))).rejects.toThrow(ConnectionClosed);
+    expect(lines).toEqual([expect.stringContaining("without a login")]);
+    const client = open(OUTER_ADDRESS);
+    await client.logIn("till", token);
+    expect(await advertisedTo(client)).toBe(`${OUTER_ADDRESS}:${port}`);
+    removeClient(node.dataDir, "till");
+    await client.closed;
+  },
+);
+
+test("--kafka-host replaces the address, and --kafka-login applies to local programs", async () => {
+  const { token, open, lines } = await startPort({ kafka: "0", kafkaHost: "office.example:19092", kafkaLogin: true });
+  await expect(advertisedTo(open())).rejects.toThrow(ConnectionClosed);
+  expect(await open().logIn(token, "till")).toMatchObject({ errorCode: 58 });
+  expect(lines.join()).not.toContain(token);
+  const client = open();
+  await client.logIn("till", token);
+  expect(await advertisedTo(client)).toBe("office.example:19092");
+});
+
+test("with TLS, a client is told a name that fits the certificate, and a plain client is explained", async () => {
+  const [kafkaCertificate, kafkaKey] = ["chain.pem", "key.pem"].map((name) => join(newDirectory(), name));
+  const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", kafkaKey!];
+  const names = ["-subj", "/CN=office", "-addext", "subjectAltName=DNS:*.shop.example,DNS:office"];
+  execFileSync("openssl", ["req", "-x509", ...key, ...names, "-out", kafkaCertificate!], { stdio: "ignore" });
+  const { port, open, lines } = await startPort({
+    kafka: "0",
+    kafkaCertificate: kafkaCertificate!,
+    kafkaKey: kafkaKey!,
+  });
+  const secure = { port, host: "127.0.0.1", ca: readFileSync(kafkaCertificate!) };
+  const named = connectTls({ ...secure, servername: "paris.shop.example" });
+  expect(await advertisedTo(clientOn(named))).toBe(`paris.shop.example:${port}`);
+  const unnamed = connectTls({ ...secure, checkServerIdentity: () => undefined });
+  expect(await advertisedTo(clientOn(unnamed))).toBe(`office:${port}`);
+  const plain = open();
+  plain.stream.removeAllListeners("data").resume();
+  plain.send("ApiVersions", {});
+  await plain.closed;
+  await expect.poll(() => lines).toEqual([expect.stringMatching(/at 127.0.0.1: it does not use TLS/)]);
+});
+
+test("one user cannot take all connections", async () => {
+  const { node, token, open, lines } = await startPort({ kafka: "0" });
+  runtimeOf(node).events.shares.configure("kafkaConnections", { perUser: 2 });
+  for (const client of [open(), open()]) await advertisedTo(client);
+  await expect(advertisedTo(open())).rejects.toThrow(ConnectionClosed);
+  expect(lines).toEqual([expect.stringContaining("too many connections")]);
+  const other = open();
+  await other.call("ApiVersions", {});
+  expect(await other.logIn("till", token)).toMatchObject({ errorCode: 0 });
+});
