@@ -155,6 +155,17 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
       "a linked mesh without a limit stores as much as is free, and then only its own events are refused",
     ],
   ],
+  "Kafka clients on other machines log in": [
+    ["packages/kafka/src/connection/connection.test.ts", "a stranger can do nothing but log in with PLAIN"],
+    ["packages/kafka/src/connection/connection.test.ts", "a failed login is answered with its reason"],
+    ["packages/kafka/src/part.integration.test.ts", "a client from another machine must log in"],
+  ],
+  "Tokens need TLS.": [["packages/kafka/src/part.integration.test.ts", "the settings are refused"]],
+  "A Kafka client has the same rights as over HTTP,": [
+    ["tests/integration/rights-table.test.ts", "each kind of user reaches a topic only in the ways"],
+    ["packages/kafka/src/connection/connection.test.ts", "a client has the rights that its entry has now"],
+  ],
+  "Web pages cannot use the Kafka port.": [["packages/kafka/src/connection/connection.test.ts", "it speaks HTTP"]],
   "false identities": [
     ["packages/transport/src/testing/acceptance.ts", "a dial fails if another key answers at the address"],
     [
