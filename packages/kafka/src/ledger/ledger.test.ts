@@ -1,3 +1,4 @@
+import { env } from "node:process";
 import { backUp, damageText, folderOfTopic, restore, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import { expect, test } from "vitest";
 import { LedgerWatch } from "../testing/ledger-watch.js";
@@ -5,7 +6,9 @@ import type { Ledger } from "./ledger.js";
 
 const FOLDER = folderOfTopic("sales");
 const keep = ["sales"];
-const SEEDS = [1, 2, 4, 6];
+const IS_FULL = env.MESH_TEST_FULL === "1";
+/** These tests fill several pages or run many processes, which takes seconds. */
+const slowTest = test.runIf(IS_FULL);
 
 async function appendEach(node: VirtualNode, count: number, text = "sale", keys = 0): Promise<void> {
   for (let at = 0; at < count; at++) await node.append("sales", `${text} ${at}.`, keys ? { key: `k${at % keys}` } : {});
@@ -87,7 +90,7 @@ test("a writer's single appends cause no write of its ledger", () =>
     expect([stored(), countOf(ledger)]).toEqual([before, 21]);
   }));
 
-test.each([
+slowTest.each([
   ["retention", { bytes: 40_000 }],
   ["compaction", { compact: true }],
 ])("the pages shrink with %s", (how, limits) =>
@@ -128,7 +131,7 @@ test("a consumer at the old end is out of range if retention deleted events whil
     expect(second.startOf(0)).toBeGreaterThan(first.endOf(0));
   }));
 
-test("archived events get the first offsets, and a failing bucket holds up only their writer", () =>
+slowTest("archived events get the first offsets, and a failing bucket holds up only their writer", () =>
   VirtualMesh.test(async (mesh) => {
     const options = { keep: { sales: { archive: true, bytes: 1_000 } }, fileBytes: 500, archiveEveryMs: 1_000 };
     const [watch, till] = [new LedgerWatch(), mesh.start("till")];
@@ -146,7 +149,8 @@ test("archived events get the first offsets, and a failing bucket holds up only 
     await mesh.until(() => countOf(ledger) === 26);
     await mesh.sleep(120_000);
     expect(numbersIn((await watch.read(ledger))[0])).toEqual([1, ...upTo(25)]);
-  }));
+  }),
+);
 
 test("a new keeper numbers the events that other keepers have archived before their writer's next events", () =>
   VirtualMesh.test(async (mesh) => {
@@ -208,16 +212,37 @@ const ACCIDENTS: [string, (mesh: VirtualMesh) => unknown][] = [
 test.each(ACCIDENTS)("after a crash, a new range begins with the warning %j", (why, accident) =>
   VirtualMesh.test(async (mesh) => {
     const [watch, office] = [new LedgerWatch(), mesh.start("office", { keep })];
-    await watch.open(office, "sales", 100);
+    await watch.open(office, "sales", 2);
     const { clusterId } = watch.ledgers;
     await appendMany(office, why.includes("Kafka ledger") ? 4_000 : 1);
-    await mesh.sleep(301_000);
+    await (await logOf(office)).following.follower!.check();
     await appendEach(office, 3, "late");
     office.crash();
     await accident(mesh);
-    await watch.read(await watch.open(mesh.start("office"), "sales", 100));
+    await watch.read(await watch.open(mesh.start("office"), "sales", 2));
     expect([watch.bases.size, watch.conflicts, watch.lines]).toEqual([2, [], [expect.stringContaining(why)]]);
     expect(watch.ledgers.clusterId).not.toBe(clusterId);
+  }),
+);
+
+test.each([
+  ["keeps the range", 0, 1],
+  ["of confirmed events costs the range", 1_000, 2],
+])("a sector of zeros in the middle of the last write %s", (_, pauseMs, ranges) =>
+  VirtualMesh.test(async (mesh) => {
+    const [watch, office] = [new LedgerWatch(), mesh.start("office", { keep })];
+    const { base, epoch } = await watch.ledgersOf(office).open(office.events.topic("sales"), 1);
+    await appendEach(office, 1).then(() => mesh.sleep(1_000));
+    await appendEach(office, 3, "x".repeat(1_500)).then(() => mesh.sleep(pauseMs));
+    office.crash();
+    const disk = mesh.machine("office").drive.diskAt(FOLDER);
+    await disk.create("0000000001.log", Buffer.from(disk.bytesOf("0000000001.log")).fill(0, 2_560, 3_072));
+    // The process that finds the damage has no port.
+    const next = mesh.start("office");
+    await logOf(next).then(() => next.close());
+    const ledger = await watch.open(mesh.start("office"), "sales");
+    expect([numbersIn((await watch.read(ledger))[0]), watch.bases.add(base).size]).toEqual([[1, 2, 4], ranges]);
+    if (ranges === 1) expect(ledger.endOfEpoch(0, epoch)?.end).toBe(base + 2);
   }),
 );
 
@@ -235,7 +260,7 @@ test("offsets outlive one copy of the checkpoint, and the port's file of ranges"
     expect(watch.lines).toEqual([expect.stringContaining("new cluster id")]);
   }));
 
-test("the scrub reports a damaged page, and a read of that page ends the range", () =>
+slowTest("the scrub reports a damaged page, and a read of that page ends the range", () =>
   VirtualMesh.test(async (mesh) => {
     const watch = new LedgerWatch();
     let office = mesh.start("office", { keep });
@@ -256,7 +281,8 @@ test("the scrub reports a damaged page, and a read of that page ends the range",
     await expect(read()).rejects.toThrow("is damaged");
     expect((await read()).flatMap(numbersIn)).toHaveLength(8_000);
     expect(watch.lines).toEqual([expect.stringContaining("new offsets")]);
-  }));
+  }),
+);
 
 test("after a restore, the old epoch ends where the backup ends, even if events came back without the port", () =>
   VirtualMesh.test(async (mesh) => {
@@ -314,7 +340,7 @@ test("a topic that a rule deletes loses its ledger, and gets another range when 
 const LIMITS = [{}, { bytes: 3_000 }, { compact: true }, { archive: true, bytes: 2_000 }];
 
 /** Ends the process at a random moment of a write, a deletion or a recovery. Every other seed also has accidents. */
-test.each(SEEDS)("no offset names two events, and no event lacks one, in schedule %i", (seed) =>
+test.each(IS_FULL ? upTo(100) : [2, 4])("no offset names two events, and no event lacks one, in schedule %i", (seed) =>
   VirtualMesh.test(async (mesh) => {
     const { random } = mesh;
     const limits = LIMITS[(seed >> 1) % LIMITS.length]!;

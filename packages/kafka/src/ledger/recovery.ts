@@ -125,7 +125,7 @@ async function numberEnd(log: Log, stored: Checkpoint, numbering: Numbering): Pr
   for (const writer of stored.behind) wanted.removeAll(reached.onlyWriter(writer));
   let isDamaged = false;
   const onDamage = () => {
-    isDamaged = true;
+    isDamaged = !log.following.isTorn;
   };
   for await (const batches of log.read(new Position(), { offset: { ...end }, onDamage })) {
     for (const batch of batches) if (hasAnyOf(wanted, batch)) numbering.add(batch);

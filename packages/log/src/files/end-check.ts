@@ -19,7 +19,7 @@ import { SignatureSums, sumsOf } from "./signature-sums.js";
 import { writtenSizeOf } from "./written-size.js";
 
 /** A disk writes this many bytes either whole or not at all. */
-const SECTOR_BYTES = 512;
+export const SECTOR_BYTES = 512;
 
 export type EndState =
   | { readonly kind: "whole" }

@@ -18,6 +18,8 @@ import type { LogFilesOptions } from "./options.js";
 export const FOLLOWED = "followed";
 /** A node opens its logs before it starts its parts, which takes far less than this time. */
 const PATIENCE_MS = 10_000;
+/** This byte after the position in the file stands for `isTorn`. */
+const TORN = Uint8Array.of(1);
 
 export interface LogFollower {
   /** Called after each write, in the order of the files, before an append resolves. The bytes may change afterwards. */
@@ -41,6 +43,8 @@ export class Following {
   follower: LogFollower | undefined;
   /** The events that the log had, or had lost, when its follower stopped without `unmark`. */
   reached: Position | undefined;
+  /** Whether a torn write follows the events in `reached`. Its damage then hides no event that the follower has seen. */
+  isTorn = false;
   readonly #options: LogFilesOptions;
   #waitsUntilMs = 0;
   #endWait: (() => void) | undefined;
@@ -49,14 +53,20 @@ export class Following {
     this.#options = options;
   }
 
-  /** Call this if the log finds the file `followed`, before it stores anything. `known` holds its events. */
-  async resume(known: Position): Promise<void> {
+  /** Call this if the log finds the file `followed`, before it stores anything. `known` holds its events. Only the first call counts. */
+  async resume(known: Position, isTorn = false): Promise<void> {
+    if (this.reached !== undefined) return;
     const { disk, clock } = this.#options;
-    const stored = await withFile(disk, FOLLOWED, (file) => readFileHead(file, disk.known)).catch(() => undefined);
-    this.reached = stored?.before ?? known;
+    const stored = await withFile(disk, FOLLOWED, async (file) => {
+      const head = await readFileHead(file, disk.known);
+      return head && { reached: head.before, isTorn: (await file.size()) > head.length };
+    }).catch(() => undefined);
+    this.reached = stored?.reached ?? known;
+    this.isTorn = stored?.isTorn ?? isTorn;
     this.#waitsUntilMs = clock.nowMs() + PATIENCE_MS;
     // The log must open on a full disk too. It stores no events there, so the next process finds the same ones.
-    if (stored === undefined) await this.#store(encodeFileHead(known)).catch(() => {});
+    if (stored === undefined)
+      await this.#store(Buffer.concat([encodeFileHead(known), ...(isTorn ? [TORN] : [])])).catch(() => {});
   }
 
   attach(follower: LogFollower): void {
@@ -72,6 +82,7 @@ export class Following {
   async mark(): Promise<void> {
     await this.#store(new Uint8Array(0));
     this.reached = undefined;
+    this.isTorn = false;
   }
 
   /** Records that the follower has stored all that it needs. */

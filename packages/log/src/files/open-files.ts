@@ -24,6 +24,7 @@ import { recover, timesOf } from "./recovery.js";
 import type { Rescue } from "./rescue.js";
 import { copyAside } from "./side-files.js";
 import { onlyInStale } from "./stale-files.js";
+import { eventsBeforeTornWrite } from "./torn-write.js";
 import { writtenSizeOf } from "./written-size.js";
 import { ZEROS_BLOCK_BYTES } from "./zeros.js";
 
@@ -109,6 +110,12 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
   if (bound !== undefined && isForeign(bound, seen)) bound = undefined;
   const sizeOnDisk = last?.size ?? 0;
   const areZerosReadable = last === undefined || (await leaveOutZeros(options, last, end, bound));
+  const isFollowed = names.includes(FOLLOWED);
+  if (isFollowed && last !== undefined && !sectors.has(last.name)) {
+    // Record a torn write now. The log is about to begin a new file, after which no later process could recognise it.
+    const stored = await eventsBeforeTornWrite(disk, last, damage, bound);
+    if (stored !== undefined) await log.files.following.resume(stored, true);
+  }
   const endBound = await boundWithLastBatch(disk, { last, end, seen, writer }, bound);
   const state = endStateOf(last, end, endBound, last !== undefined && sectors.has(last.name), seen);
   const isCut = state.kind === "torn" && (await cutAside(options, last!, end));
@@ -160,7 +167,7 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
   // Store the last file's index now. Storing it only on close would not be enough, because a machine that is simply
   // switched off never closes its logs.
   if (damage.length === 0) indexes.checkpoint();
-  return { bound, stale, onlyCopies, isFollowed: names.includes(FOLLOWED) };
+  return { bound, stale, onlyCopies, isFollowed };
 }
 
 /**
