@@ -27,6 +27,8 @@ export const CLIENT_POOLS = [
   { pool: "mqttMailboxes", ...mqtt("pools", "did not fit into its user's cache") },
   { pool: "kafkaConnections", ...kafka("part.integration", "one user cannot take all connections") },
   { pool: "kafkaRequests", ...kafka("connection/connection", "a large request waits") },
+  { pool: "kafkaMembers", ...kafka("groups/groups", "only the client whose share is full") },
+  { pool: "kafkaCommits", ...kafka("groups/groups", "only the client whose share is full") },
   {
     pool: "memory",
     part: "unread answers of Kafka clients",
