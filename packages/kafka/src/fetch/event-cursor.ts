@@ -50,6 +50,10 @@ export class EventCursor {
   #run = 0;
   #author: Author | undefined;
   #cached: CachedBatch | undefined;
+  /** The offset of the last event, where it ends in its batch, and how many events of its run follow it there. */
+  #lastOffset = -1;
+  #eventEnd = 0;
+  #following = 0;
   /** For each author, the events that were found gone since the last wait. */
   #gone: Map<Author, { readonly first: number; readonly last: number }> | undefined;
   #stepsLeft = STEPS_PER_TURN;
@@ -65,6 +69,20 @@ export class EventCursor {
 
   /** Moves to the first event from `offset` on, and reads it into `event`. Returns false if it stops before that. */
   next(end: number): boolean {
+    // Fast path: the event follows the last event in its run and in its batch.
+    if (this.#following > 0 && this.offset < end && this.offset === this.#lastOffset + 1) {
+      this.#following--;
+      this.#lastOffset++;
+      this.n++;
+      this.#eventEnd = readEventAt(this.batch, this.#eventEnd);
+      return true;
+    }
+    return this.#search(end);
+  }
+
+  #search(end: number): boolean {
+    this.#stepsLeft += this.#following;
+    this.#following = 0;
     while (this.offset < end) {
       if (this.#stepsLeft-- <= 0) return this.stopFor("turn");
       const runs = this.#runs;
@@ -88,7 +106,10 @@ export class EventCursor {
         if (!found) return false;
       }
       this.n = n;
-      readEvent(this.#cached!, n);
+      this.#lastOffset = this.offset;
+      this.#following = Math.min(begin + runs.counts[run]! - this.offset - 1, this.batch.last - n) | 0;
+      this.#stepsLeft -= this.#following;
+      this.#eventEnd = readEventAt(this.batch, startOfEvent(this.#cached!, n));
       return true;
     }
     return this.stopFor("end");
@@ -157,6 +178,8 @@ export class EventCursor {
   /** Call this before any wait, because the log may delete events meanwhile. */
   stopFor(stop: Stop): false {
     this.stop = stop;
+    this.#stepsLeft += this.#following;
+    this.#following = 0;
     this.#author = this.#cached = this.#gone = undefined;
     return false;
   }
@@ -179,7 +202,9 @@ export class EventCursor {
 /** The event at which a cursor has arrived last. All cursors share it, so it is valid only until the next wait. */
 export const event: StoredEvent = new StoredEvent();
 
-export function readEvent(cached: CachedBatch, n: number): void {
-  const at = startOfEvent(cached, n);
-  event.read(cached.batch, at + LENGTH_BYTES, endOfEventAt(cached.batch.bytes, at));
+/** Reads the event whose length lies at the offset `at` of the batch, and returns the offset after the event. */
+export function readEventAt(batch: Batch, at: number): number {
+  const end = endOfEventAt(batch.bytes, at);
+  event.read(batch, at + LENGTH_BYTES, end);
+  return end;
 }

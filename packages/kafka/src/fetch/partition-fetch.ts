@@ -250,7 +250,7 @@ export class PartitionFetch {
       logStartOffset,
       divergingEpoch: this.#divergingEpoch,
       abortedTransactions: [],
-      records: batches.length > 1 ? Buffer.concat(batches) : (batches[0] ?? NO_BYTES),
+      records: batches,
     };
   }
 }

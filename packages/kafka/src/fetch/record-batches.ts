@@ -1,6 +1,6 @@
 /**
- * Encodes the records of a cursor as uncompressed batches of Kafka. Each batch is built in one reused buffer and then
- * copied, so an answer holds exactly the memory that it needs.
+ * Encodes the records of a cursor as uncompressed batches of Kafka. Each batch is built in a shared buffer. A batch that
+ * nearly fills the buffer takes it along, and a smaller one is copied, so an answer holds little more than its size.
  */
 import type { EpochEnd } from "../ledger/ledger.js";
 import { maxRecordBytes, writeRecord } from "../records/event-to-record.js";
@@ -64,7 +64,9 @@ export function encodeBatch(
   if (count === 0) return { batch: undefined, endedBy };
   const batch = out.subarray(0, at);
   writeHead(batch, { baseOffset, nextOffset: events.offset, epoch, count, baseMs, maxMs });
-  return { batch: out === workspace ? Buffer.from(batch) : batch, endedBy };
+  if (at < 0.875 * out.length) return { batch: Buffer.from(batch), endedBy };
+  if (out === workspace) workspace = undefined;
+  return { batch, endedBy };
 }
 
 /**

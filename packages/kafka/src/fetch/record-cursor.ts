@@ -8,7 +8,8 @@ import type { Call } from "../call.js";
 import { isSame } from "../records/bytes.js";
 import type { ServedTopic } from "../topics/served-topic.js";
 import { ErrorCode, Refusal } from "../wire/error-codes.js";
-import { EventCursor, event, readEvent } from "./event-cursor.js";
+import { startOfEvent } from "./batch-cache.js";
+import { EventCursor, event, readEventAt } from "./event-cursor.js";
 import type { OutdatedValues } from "./outdated-values.js";
 import type { TopicReader } from "./readers.js";
 
@@ -82,7 +83,7 @@ export class RecordCursor {
       if (state === "gone") return undefined;
       const cached = events.batchOf({ writer, incarnation, n: part }, state);
       if (cached === undefined) return false;
-      readEvent(cached, part);
+      readEventAt(cached.batch, startOfEvent(cached, part));
       if (part === n) break;
       if (!event.isPart) return undefined;
       this.#parts.push(event.bytes.subarray(event.valueAt, event.valueEnd));

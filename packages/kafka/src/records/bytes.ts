@@ -14,6 +14,37 @@ export function copyBytes(bytes: Buffer, from: number, end: number, to: Buffer, 
   return at + end - from;
 }
 
+/** Copying words is faster than `Buffer.copy` up to this many bytes. */
+const MAX_WORD_LOOP_BYTES = 512;
+
+const viewOf = ({ buffer, byteOffset, length }: Buffer): DataView => new DataView(buffer, byteOffset, length);
+
+/** Like `copyBytes`, but faster for many ranges between the same two buffers. It keeps the last two buffers alive. */
+export class RangeCopier {
+  #source: Buffer = Buffer.alloc(0);
+  #target = this.#source;
+  #sourceView = viewOf(this.#source);
+  #targetView = this.#sourceView;
+
+  copy(bytes: Buffer, from: number, end: number, to: Buffer, at: number): number {
+    const length = end - from;
+    if (length < 16 || length > MAX_WORD_LOOP_BYTES) return copyBytes(bytes, from, end, to, at);
+    if (bytes !== this.#source) [this.#source, this.#sourceView] = [bytes, viewOf(bytes)];
+    if (to !== this.#target) [this.#target, this.#targetView] = [to, viewOf(to)];
+    const source = this.#sourceView;
+    const target = this.#targetView;
+    for (let done = 0; done < length; done += 16) {
+      // The last step overlaps the step before it.
+      const index = Math.min(done, length - 16);
+      target.setInt32(at + index, source.getInt32(from + index, true), true);
+      target.setInt32(at + index + 4, source.getInt32(from + index + 4, true), true);
+      target.setInt32(at + index + 8, source.getInt32(from + index + 8, true), true);
+      target.setInt32(at + index + 12, source.getInt32(from + index + 12, true), true);
+    }
+    return at + length;
+  }
+}
+
 /** Returns the size of a protobuf field with that many bytes of content. */
 export const fieldSize = (length: number): number => 1 + varintSize(length) + length;
 

@@ -3,12 +3,15 @@
  * Any other event becomes a record with its key, its headers and the time of its batch. A deletion has a null value.
  */
 import { APPENDED_FOR_HEADER, varintSize, writeVarint } from "@meshwork/protocol";
-import { copyBytes, VarintReader } from "./bytes.js";
+import { copyBytes, RangeCopier, VarintReader } from "./bytes.js";
 import type { StoredEvent } from "./stored-event.js";
 
 /** A record is at most this much longer than its event, besides the header `appended-for`. */
 const MAX_GROWTH_BYTES = 64;
+/** A signed varint below this limit has at most two bytes. */
+const SHORT_LIMIT = 8_192;
 const APPENDED_FOR = Buffer.from(APPENDED_FOR_HEADER);
+const copier = new RangeCopier();
 const hidden = new VarintReader();
 /** The number of headers that `writeHeaders` has found in its last call. */
 let headerCount = 0;
@@ -33,7 +36,8 @@ export function writeRecord(
   const { recordKeyAt: keyAt, recordKeyEnd: keyEnd } = event;
   const valueAt = value === undefined ? event.valueAt : 0;
   const valueEnd = value === undefined ? event.valueEnd : value.length;
-  const headerBytes = writeHeaders(event, undefined, 0);
+  headerCount = 0;
+  const headerBytes = event.hasHeaders ? writeHeaders(event, undefined, 0) : 0;
   const numbersSize = 1 + signedSize(timeDelta) + signedSize(offsetDelta) + signedSize(headerCount);
   let at = writeSigned(out, from, numbersSize + fieldSize(keyAt, keyEnd) + fieldSize(valueAt, valueEnd) + headerBytes);
   out[at++] = 0;
@@ -75,7 +79,7 @@ const fieldSize = (from: number, end: number): number => (from < 0 ? 1 : signedS
 /** Writes the bytes between `from` and `end` with their length. If `from` is negative, it writes null. */
 function writeField(bytes: Buffer, from: number, end: number, out: Buffer | undefined, at: number): number {
   if (out === undefined) return at + fieldSize(from, end);
-  return from < 0 ? writeSigned(out, at, -1) : copyBytes(bytes, from, end, out, writeSigned(out, at, end - from));
+  return from < 0 ? writeSigned(out, at, -1) : copier.copy(bytes, from, end, out, writeSigned(out, at, end - from));
 }
 
 /**
@@ -83,6 +87,13 @@ function writeField(bytes: Buffer, from: number, end: number, out: Buffer | unde
  * large difference of times would not be a safe integer.
  */
 function writeSigned(out: Buffer, at: number, value: number): number {
+  if (value >= 0 && value < SHORT_LIMIT) {
+    const doubled = value << 1;
+    out[at] = doubled < 0x80 ? doubled : doubled | 0x80;
+    if (doubled < 0x80) return at + 1;
+    out[at + 1] = doubled >> 7;
+    return at + 2;
+  }
   const amount = value < 0 ? -value - 1 : value;
   const first = 2 * (amount % 64) + (value < 0 ? 1 : 0);
   out[at] = amount < 64 ? first : first | 0x80;
@@ -91,5 +102,5 @@ function writeSigned(out: Buffer, at: number, value: number): number {
 
 function signedSize(value: number): number {
   const amount = value < 0 ? -value - 1 : value;
-  return amount < 64 ? 1 : 1 + varintSize(Math.floor(amount / 64));
+  return amount < 64 ? 1 : amount < SHORT_LIMIT ? 2 : 1 + varintSize(Math.floor(amount / 64));
 }

@@ -222,6 +222,11 @@ export class StoredEvent {
     }
   }
 
+  /** Whether the record has headers of any kind. */
+  get hasHeaders(): boolean {
+    return this.#headersAt >= 0 || this.hiddenAt < this.hiddenEnd || this.appendedForAt >= 0;
+  }
+
   /** Makes `nextHeader` begin with the first header of the event. */
   beginHeaders(): void {
     this.#fields.begin(this.bytes, this.#headersAt, this.#headersEnd);

@@ -59,6 +59,19 @@ const BYTES: Content<Buffer> = {
   empty: () => NO_BYTES,
 };
 
+/** A sender may give record batches as a list, which saves joining them. */
+const RECORDS: Content<Buffer | readonly Buffer[]> = {
+  ...BYTES,
+  write(writer, value, length) {
+    const parts = Buffer.isBuffer(value) ? [value] : value;
+    length.write(
+      writer,
+      parts.reduce((sum, part) => sum + part.length, 0),
+    );
+    for (const part of parts) writer.raw(part);
+  },
+};
+
 const STRING: Content<string> = {
   read: (reader, length) => reader.string(length),
   // An error message that quotes a client's string can be too long for the protocol, so it is cut.
@@ -103,7 +116,8 @@ function fieldLayout([, type, options, fields]: Field, version: number, isFlexib
     if (fields !== undefined) return structLayout(fields, version, isFlexible);
     if (name === "string") return sized(STRING, length(2), isNullable, isNullable);
     // The schemas allow null for records, but librdkafka takes it for a broken response.
-    return FIXED[name as ScalarType] ?? sized(BYTES, length(4), isNullable, isNullable && name !== "records");
+    if (name === "records") return sized(RECORDS, length(4), isNullable, false);
+    return FIXED[name as ScalarType] ?? sized(BYTES, length(4), isNullable, isNullable);
   };
   const isNullable = version >= (options?.nullFrom ?? Number.POSITIVE_INFINITY);
   const layout = type.endsWith("[]")

@@ -13,7 +13,9 @@ type Sparse<T> = T extends Buffer | string | number | boolean | null
   ? T
   : T extends readonly (infer Item)[]
     ? readonly Sparse<Item>[]
-    : { readonly [Name in keyof T]?: Sparse<T[Name]> | undefined };
+    : {
+        readonly [Name in keyof T]?: Sparse<T[Name]> | (Name extends "records" ? readonly Buffer[] : never) | undefined;
+      };
 
 /** A request as a handler gets it. Its buffers are views of the frame, so copy a buffer that you keep. */
 export type RequestOf<A extends ApiName> = Requests[A];
