@@ -32,16 +32,19 @@ onLinux("CPU time comes from schedstat or else from ticks, and a thread that has
 });
 
 onLinux("the CPU time of this process's main thread is measured", () => {
-  const before = readThreads();
   const cpu = process.cpuUsage();
-  while (process.cpuUsage(cpu).user < 50_000);
-  const { user, system } = process.cpuUsage(cpu);
-  const after = readThreads();
-  if (before === undefined || after === undefined) throw new Error("no threads on Linux");
-  const shares = threadShares(before, after);
-  expect(shares.filter(({ role }) => role === "main")).toHaveLength(1);
-  const mainMs = shares.find(({ role }) => role === "main")?.cpuMs ?? 0;
-  expect(mainMs).toBeGreaterThan(0.5 * ((user + system) / 1_000));
+  const processMs = () => (process.cpuUsage(cpu).user + process.cpuUsage(cpu).system) / 1_000;
+  const before = readThreads()!;
+  const shares = () => threadShares(before, readThreads()!);
+  const mainOf = (all: ReturnType<typeof shares>) => all.filter(({ role }) => role === "main");
+  // V8's other threads may take any part of the process's time, so the loop watches the main thread itself.
+  while (mainOf(shares())[0]!.cpuMs < 100 && processMs() < 5_000);
+  const all = shares();
+  const [totalMs, expectedMs] = [all.reduce((sum, { cpuMs }) => sum + cpuMs, 0), processMs()];
+  expect(mainOf(all)).toHaveLength(1);
+  expect(mainOf(all)[0]!.cpuMs).toBeGreaterThanOrEqual(100);
+  expect(totalMs).toBeGreaterThan(0.5 * expectedMs);
+  expect(totalMs).toBeLessThan(2 * expectedMs);
 });
 
 test("each thread shows what it used between two readings; new threads start from zero, and ended threads are left out", () => {
