@@ -1,10 +1,10 @@
 /** Tests that the commands in the manual exist. `tests/integration/manual.full.test.ts` runs them. */
-import { readFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { meshWith } from "@meshwork/cli/testing";
 import { TESTBED_COMMANDS } from "@meshwork/testbed";
-import ts from "typescript";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { NOTES } from "../integration/manual-notes.js";
 import { blocksOf, commandsOf, PAGES, ROOT, textOf } from "../kit/manual.js";
 
@@ -15,7 +15,8 @@ const LANGUAGES = ["sh", "console", "text", "js", "ts", "json", "rust", "bash", 
  * TypeScript's error codes for an undefined name and an undefined shorthand property. They are ignored, because the
  * manual's examples may use variables that the reader has to define.
  */
-const LEFT_TO_READER = [2304, 18004];
+const LEFT_TO_READER = /error TS(2304|18004):/;
+const TSC = join(ROOT, "node_modules/typescript-native/bin/tsc");
 
 test("every block names its language, so that its commands are found", () => {
   const blocks = PAGES.flatMap((page) => blocksOf(page).map((block) => ({ page, ...block })));
@@ -53,32 +54,17 @@ test("commands in blocks, tables and sentences use commands, options and scripts
 });
 
 test("programs of the manual compile with `strict`, as a reader copies them into a TypeScript file", () => {
-  const options = {
-    strict: true,
-    noEmit: true,
-    skipLibCheck: true,
-    target: ts.ScriptTarget.ES2023,
-    types: ["node"],
-    module: ts.ModuleKind.NodeNext,
-    moduleResolution: ts.ModuleResolutionKind.NodeNext,
-  };
-  const programs = new Map(
-    PAGES.flatMap((page) =>
-      commandsOf(page)
-        .filter(({ input }) => input.startsWith("import "))
-        .map(({ input }, index) => [
-          join(ROOT, "packages/meshwork", `${page.replaceAll("/", "-")}-${index}.mts`),
-          input,
-        ]),
-    ),
-  );
-  const host = ts.createCompilerHost(options);
-  const { fileExists, readFile } = host;
-  host.fileExists = (path) => programs.has(path) || fileExists(path);
-  host.readFile = (path) => programs.get(path) ?? readFile(path);
-  const all = ts.getPreEmitDiagnostics(ts.createProgram([...programs.keys()], options, host));
-  const problems = all.filter(({ code }) => !LEFT_TO_READER.includes(code));
-  expect(
-    problems.map(({ file, messageText }) => `${file?.fileName}: ${ts.flattenDiagnosticMessageText(messageText, " ")}`),
-  ).toEqual([]);
+  // The programs must lie inside the project, so that their imports resolve.
+  const folder = mkdtempSync(join(ROOT, "out", "manual-programs-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const page of PAGES)
+    for (const [index, { input }] of commandsOf(page).entries())
+      if (input.startsWith("import ")) writeFileSync(join(folder, `${page.replaceAll("/", "-")}-${index}.mts`), input);
+  // This program shows that the compiler has checked the types, and has found the library's declarations.
+  writeFileSync(join(folder, "wrong.mts"), 'import { startNode } from "meshwork";\nawait startNode(1);');
+  const compilerOptions = { strict: true, skipLibCheck: true, target: "es2023", types: ["node"], module: "nodenext" };
+  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions }));
+  const { stdout } = spawnSync(process.execPath, [TSC, "--noEmit"], { cwd: folder, encoding: "utf8" });
+  const problems = stdout.split("\n").filter((line) => /error TS\d+/.test(line) && !LEFT_TO_READER.test(line));
+  expect(problems).toEqual([expect.stringMatching(/^wrong\.mts\(2,/)]);
 });
