@@ -69,19 +69,23 @@ async function startKafka(): Promise<Site> {
   return site;
 }
 
-test("MirrorMaker copies a topic into a real Kafka, and goes on after the node was killed", async (context) => {
+test("MirrorMaker copies topics to and from a real Kafka, and goes on after the node was killed", async (context) => {
   needs(context, kcatProgram, ...(["kafka", "mirror"] as const).map((name) => () => jarsOf(name)));
   const site = await Site.create();
-  await site.start(["--keep", "sales", "--kafka-partitions", "sales=3"]);
+  await site.start(["--keep", "sales,kafka.orders", "--kafka-partitions", "sales=3"]);
   const [early, late] = [numbered("early", 5_000), numbered("late", 5_000)];
   await site.produce("sales", early);
   const kafka = await startKafka();
+  const orders = numbered("order", 1_000);
+  await kafka.produce("orders", orders);
   site.writeProperties("mirror.properties", {
     clusters: "shop,kafka",
     "shop.bootstrap.servers": site.server,
     "kafka.bootstrap.servers": kafka.server,
     "shop->kafka.enabled": true,
     "shop->kafka.topics": "sales",
+    "kafka->shop.enabled": true,
+    "kafka->shop.topics": "orders",
     "offset-syncs.topic.location": "target",
     "sync.topic.acls.enabled": false,
     "emit.heartbeats.enabled": false,
@@ -94,6 +98,10 @@ test("MirrorMaker copies a topic into a real Kafka, and goes on after the node w
   site.run(java(join(jarsOf("mirror"), "*"), "org.apache.kafka.connect.mirror.MirrorMaker", "mirror.properties"));
   await expect.poll(() => kafka.kcat("-L").finish()).toContain('  topic "shop.sales" with 3 partitions:');
   await kafka.values("shop.sales", early.length);
+  await expect.poll(() => site.kcat("-L").finish()).toContain('  topic "kafka.orders" with 1 partitions:');
+  await site.values("kafka.orders", orders.length);
+  const events = await site.mesh("read", "kafka.orders", "--json");
+  expect(events.map((line) => JSON.parse(line).text)).toEqual(orders);
 
   await site.crash();
   await site.produce("sales", late);

@@ -8,6 +8,7 @@
  * | ConsumeRegex | The test expects the topic `__consumer_offsets`. |
  * | ConsumeMaxDecompressBatchBytes, Pooling | The tests expect compressed answers, and the port does not compress. |
  * | IssueFetchLargerThanBrokerMaxReadBytes | The test produces a record of 5 MiB, and an event has at most 1 MiB. |
+ * | IssueProduceBrokerTooOldFailsRecords | The test skips itself, because the port announces Produce from version 0. |
  * | 848RegexBrokerResolves, the cases `848` of GroupETL and GroupSimple | The port has only the classic group protocol. |
  * | ShareGroup…, ConsumeRegexShareSkipsInternal | The port has no share groups. |
  * | SCRAMAuth…, OAuthAuth | The port has only SASL PLAIN. |
@@ -20,8 +21,7 @@ import { Site, startLab } from "./site.js";
 const PASSING = `UnknownGroupOffsetFetchPinned Ping Issue1034 Issue325 ConsumeTopicRetrieval ConsumeTopicRetrieval_Many
   Issue337 DirectPartitionPurge Issue434 AddRemovePartitions PauseIssue489 PauseIssueOct2023 Issue523 Issue648 Issue810
   Issue865 GroupSimple HookPollStart GroupETL Client_Produce Issue769
-  IssueProduceBrokerTooOldFailsRecords IssueProduceSyncManualPartitionNegativeDoesNotPanic Issue831
-  Client_ProduceLargeMessages`.split(/\s+/);
+  IssueProduceSyncManualPartitionNegativeDoesNotPanic Issue831 Client_ProduceLargeMessages`.split(/\s+/);
 
 test("franz-go's own tests pass", async (context) => {
   needs(context, franzGoTests);
