@@ -7,12 +7,15 @@ import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
 import { addClient, removeClient } from "@meshwork/clients";
-import { type NodeOptions, startNode } from "@meshwork/node";
+import { Authority, type MeshNode, type NodeOptions, startNode } from "@meshwork/node";
 import { runtimeOf, settingsOf } from "@meshwork/node/parts";
+import { TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, onTestFinished, test } from "vitest";
+import { serveKafka } from "./index.js";
 import { kafkaSettings } from "./options.js";
 import { kafkaPart } from "./part.js";
 import { ConnectionClosed, TestClient } from "./testing/client.js";
+import { batchOf } from "./testing/records.js";
 
 const OWN_ADDRESSES = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
 const OUTER_ADDRESS = OWN_ADDRESSES.find(({ internal, family }) => !internal && family === "IPv4")?.address;
@@ -23,11 +26,16 @@ function newDirectory(): string {
   return directory;
 }
 
+async function start(options: NodeOptions): Promise<MeshNode> {
+  const node = await startNode({ dataDir: options.dataDir ?? newDirectory(), sharedProcess: true, ...options });
+  onTestFinished(() => node.close());
+  return node;
+}
+
 async function startPort(options: NodeOptions) {
   const dataDir = newDirectory();
   const token = addClient(dataDir, "till", { read: ["sales"] });
-  const node = await startNode({ mesh: "shop", type: "office", keep: ["sales"], dataDir, sharedProcess: true });
-  onTestFinished(() => node.close());
+  const node = await start({ mesh: "shop", type: "office", keep: ["sales"], dataDir });
   const runtime = runtimeOf(node);
   const lines: string[] = [];
   const host = { ...runtime.host, report: ({ message }: { message: string }) => void lines.push(message) };
@@ -124,6 +132,42 @@ test("with TLS, a client is told a name that fits the certificate, and a plain c
   plain.send("ApiVersions", {});
   await plain.closed;
   await expect.poll(() => lines).toEqual([expect.stringMatching(/at 127.0.0.1: it does not use TLS/)]);
+});
+
+test("a topic's figures list the clients that have produced and fetched", async () => {
+  const { node, token, open } = await startPort({ kafka: "0" });
+  const partitionData = [{ records: batchOf([{ value: "tea" }, { value: "milk" }, { value: "cake" }]) }];
+  await open().call("Produce", { acks: 1, timeoutMs: 30_000, topicData: [{ name: "sales", partitionData }] });
+  const reader = open();
+  await reader.logIn("till", token);
+  const topics = [{ topic: "sales", partitions: [{ partitionMaxBytes: 1_000 }] }];
+  await reader.call("Fetch", { maxWaitMs: 30_000, minBytes: 1, topics });
+  const figures = (await node.request(node.id, TOPIC_OPERATIONS.figures, "")).json<{ topic: string }[]>();
+  expect(figures.find(({ topic }) => topic === "sales")).toMatchObject({
+    kafka: [
+      { id: "test", user: "till", address: "127.0.0.1", produced: 0, behind: 0 },
+      { id: "test", produced: 3 },
+    ],
+  });
+});
+
+test("a local program may begin with a large request", async () => {
+  const { open } = await startPort({ kafka: "0" });
+  const topicData = [{ name: "sales", partitionData: [{ records: batchOf([{ value: Buffer.alloc(500_000) }]) }] }];
+  const { responses } = await open().call("Produce", { acks: 1, timeoutMs: 30_000, topicData });
+  expect(responses[0]?.partitionResponses).toMatchObject([{ errorCode: 0 }]);
+});
+
+test("a leaf takes records, and passes them to a keeper", async () => {
+  const authority = join(newDirectory(), "shop.authority");
+  Authority.create(authority, "shop", "closed");
+  const office = await start({ mesh: "shop", type: "office", keep: ["sales"], authority });
+  const leaf = await start({ ticket: office.admission.invite({ type: "till" }), leaf: true });
+  const client = clientOn(connect((await serveKafka(leaf, { kafka: "0" }))!, "127.0.0.1"));
+  const topicData = [{ name: "sales", partitionData: [{ records: batchOf([{ key: "paris", value: "tea" }]) }] }];
+  await client.call("Produce", { acks: -1, timeoutMs: 30_000, topicData });
+  const { value: event } = await office.read("sales")[Symbol.asyncIterator]().next();
+  expect([event.key, event.text()]).toEqual(["paris", "tea"]);
 });
 
 test("one user cannot take all connections", async () => {

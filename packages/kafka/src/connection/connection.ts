@@ -139,6 +139,7 @@ export class Connection {
 
   /** Closes the connection if its client has lost its login, or has been silent for too long. */
   check(nowMs: number): void {
+    if (this.#isStopped) return;
     const silentMs = this.#running.length > 0 || this.#isWaiting ? 0 : nowMs - this.#activeMs;
     if (this.#login.isRevoked) this.destroy("its client was removed, has a new token, or has expired");
     else if (this.#room !== undefined && silentMs > STALLED_MS)

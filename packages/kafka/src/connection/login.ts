@@ -31,10 +31,12 @@ export class Login {
   #state: "new" | "expects token" | "expects bare token" | "settled" = "new";
   /** Undefined before the login, and for a local program that needs none. */
   #client: Client | undefined;
-  #isTrusted = false;
+  #isTrusted: boolean;
 
   constructor(options: LoginOptions) {
     this.#options = options;
+    // A local program is no stranger: it may stay silent after it has connected, or begin with a large request.
+    this.#isTrusted = !options.needsLogin && options.trust("");
   }
 
   get user(): string {
@@ -75,12 +77,10 @@ export class Login {
     const { needsLogin, trust } = this.#options;
     if (this.#state === "settled" || api === "SaslHandshake" || api === "SaslAuthenticate") return undefined;
     if (this.#state !== "new") return `it has sent ${api} in the middle of its login`;
-    // Clients often open a connection in advance, and then send only ApiVersions. It must not wait for a login.
-    if (!needsLogin) this.#isTrusted ||= trust("");
     if (api === "ApiVersions") return undefined;
     if (needsLogin) return `it has sent ${api} without a login; ${HOW_TO_LOG_IN}`;
     this.#state = "settled";
-    return this.#isTrusted ? undefined : TOO_MANY;
+    return this.#isTrusted || trust("") ? undefined : TOO_MANY;
   }
 
   readonly handlers: Handlers = {

@@ -28,6 +28,7 @@ export class Server {
   readonly #connections = new Set<Connection>();
   readonly #log: LimitedLog;
   readonly #stopChecks: () => void;
+  readonly #removeStatus: () => void;
   /** Set when the server has stopped accepting connections. It resolves when the last connection has ended. */
   #emptied: Promise<void> | undefined;
   #onEmpty = () => {};
@@ -42,7 +43,7 @@ export class Server {
       return { errorCode: isKnown ? ErrorCode.NONE : ErrorCode.UNSUPPORTED_VERSION, apiKeys };
     };
     const topicUsers = new TopicUsers(clock);
-    host.events.addStatus((key) => ({ kafka: topicUsers.of(key) }));
+    this.#removeStatus = host.events.addStatus((key) => ({ kafka: topicUsers.of(key) }));
     this.#host = host;
     this.#log = new LimitedLog(
       (message) => report({ kind: "status", level: "warn", message }),
@@ -103,6 +104,7 @@ export class Server {
   close(): Promise<void> {
     const emptied = this.#stopAccepting();
     this.#stopChecks();
+    this.#removeStatus();
     for (const connection of this.#connections) connection.destroy();
     return emptied;
   }
