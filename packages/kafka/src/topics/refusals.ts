@@ -12,9 +12,11 @@ export function refuse(call: Call, code: ErrorCode, message: string, cause?: unk
   return new Refusal(code, message, { cause });
 }
 
-export function forbidden(call: Call, right: Right, name: string): Refusal {
-  const command = `mesh client allow ${call.user} --${right} ${meshNameOf(name)}`;
-  const why = `the client may not ${right === "read" ? "read" : "append to"} ${name}; run ${command}`;
+/** Any one of `rights` would have been enough. Metadata needs either right, and does not say which one the client wants. */
+export function forbidden(call: Call, rights: readonly Right[], name: string): Refusal {
+  const verbs = rights.map((right) => (right === "read" ? "read" : "append to")).join(" or ");
+  const flags = rights.map((right) => `--${right} ${meshNameOf(name)}`).join(" or ");
+  const why = `the client may not ${verbs} ${name}; run mesh client allow ${call.user} ${flags}`;
   return refuse(call, ErrorCode.TOPIC_AUTHORIZATION_FAILED, why);
 }
 

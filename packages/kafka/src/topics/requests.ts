@@ -73,7 +73,7 @@ export class TopicRequests implements Area {
   /** A deletion needs both rights, so that neither a mere producer nor a mere consumer can destroy records. */
   #deletable(name: string, call: Call, stored: ReadonlySet<string>): FoundTopic {
     const found = this.#topics.find(name, call, "append");
-    if (!call.may("read", found.meshName)) throw forbidden(call, "read", name);
+    if (!call.may("read", found.meshName)) throw forbidden(call, ["read"], name);
     return this.#existing(found, call, stored);
   }
 

@@ -87,7 +87,7 @@ export class ServedTopics implements TopicSource {
       throw refuse(call, ErrorCode.INVALID_TOPIC_EXCEPTION, why);
     }
     const meshName = meshNameOf(name);
-    if (!rights.some((right) => call.may(right, meshName))) throw forbidden(call, rights[0], name);
+    if (!rights.some((right) => call.may(right, meshName))) throw forbidden(call, rights, name);
     const found = this.#find(name);
     if (isOfHubs(found.topic)) {
       const why = `${name} holds the records of MQTT hubs; choose another name`;
