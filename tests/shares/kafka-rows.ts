@@ -14,7 +14,7 @@ import { overTcp } from "./wires.js";
 
 const MIB = 2 ** 20;
 /** The ledger of a topic stays open with its log, and the port remembers the topic's name. */
-const LEDGERS = either(TOPICS, /^kafka(Ledgers|LedgerBytes|TopicNames)$/);
+const LEDGERS = either(TOPICS, /^kafka(Ledgers|TopicNames)$/);
 const PRODUCERS = /^kafkaProducer(Entries|States)$/;
 /** Members stay until their session is over, and committed offsets stay for days. */
 const GROUPS = either(

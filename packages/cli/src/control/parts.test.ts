@@ -174,13 +174,14 @@ test("a part whose port is taken leaves nothing behind in its node, and can star
       const plan = part.plan(settings, cwd);
       if (!plan?.ports?.length) continue;
       listeners++;
-      const { handlers } = node.stats().sizes;
+      // The parts of earlier rounds still run, and have their own handlers and reads.
+      const { handlers, topicReadings } = node.stats().sizes;
       await expect(runtimeOf(node).startPart(part, plan)).rejects.toMatchObject({ code: "MESH_E_PORT_TAKEN" });
-      await expect.poll(() => node.stats().sizes).toMatchObject({ handlers, topicReadings: 0 });
+      await expect.poll(() => node.stats().sizes).toMatchObject({ handlers, topicReadings });
       await runtimeOf(node).startPart(part, part.plan(settingsOf({}, valid(0)), cwd)!);
     }
   }
-  expect(listeners).toBe(2);
+  expect(listeners).toBe(3);
   await node.close();
 });
 
