@@ -38,7 +38,9 @@ const FORGONE = "forgone";
 export function vanishedAtEnd(deleted: Position, known: Position): Position {
   const vanished = deleted.without(known);
   for (const writer of [...vanished.writers])
-    for (const { incarnation, n } of vanished.endsOf(writer)) vanished.add(writer, incarnation, 1, n);
+    // A branch without any vanished event proves nothing. Its gaps may be events that the log has never received.
+    for (const { incarnation, n, gaps } of vanished.endsOf(writer))
+      if (gaps.count < n) vanished.add(writer, incarnation, 1, n);
   return vanished.without(known);
 }
 

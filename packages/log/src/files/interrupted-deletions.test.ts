@@ -4,6 +4,7 @@ import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import type { Log } from "../log.js";
 import type { LogOptions } from "../open-log.js";
+import { Position } from "../positions/position.js";
 import { SimulatedDisk } from "../testing/simulated-disk.js";
 import { openLog } from "../testing/test-log.js";
 import { VirtualClock } from "../testing/virtual-clock.js";
@@ -51,4 +52,23 @@ test("no loss is reported if a version that ignores the file missing has asked f
   // This file has an intact hash, and lists nothing.
   await disk.create("missing", createHash("sha256").digest().subarray(0, 16));
   expect((await open(disk)).missing.count).toBe(0);
+});
+
+test("events that a log has never received do not count as lost when it has deleted later events", async () => {
+  const writer = await openLog(new SimulatedDisk(new Random(1)), { id: "02".repeat(32) });
+  for (const text of ["a", "b", "c", "d"]) await writer.append(Buffer.from(text));
+  const disk = new SimulatedDisk(new Random(2));
+  const options = { maxFileBytes: 1, keeps: "within limits" } as const;
+  const keeper = await openLog(disk, options);
+  for await (const batches of writer.read(new Position()))
+    for (const batch of batches) if (batch.first !== 2) await keeper.take(batch);
+  await keeper.retention.beginFile();
+  await keeper.retention.trim(0);
+  await keeper.close();
+  const reopened = await openLog(disk, {
+    ...options,
+    onDamage: ({ file }) => expect.fail(`${file} counts as damaged`),
+  });
+  expect([reopened.deleted.count, reopened.missing.count]).toEqual([3, 0]);
+  await Promise.all([reopened.close(), writer.close()]);
 });
