@@ -32,7 +32,7 @@ const TAG = { end: 0, skip: 1, author: 2, entry: 3 } as const;
 const [ENTRY_BYTES, RUN_BYTES, SKIP_BYTES] = [40, 5, 11];
 
 /** The header takes less than a fifth of a page. */
-export const pageBytesOf = (partitions: number): number => 4_096 * Math.ceil(partitions / 128);
+const pageBytesOf = (partitions: number): number => 4_096 * Math.ceil(partitions / 128);
 
 export const offsetBefore = (page: Buffer, partition: number): number =>
   page.readUIntBE(OFFSETS_AT + partition * NUMBER_BYTES, NUMBER_BYTES);
