@@ -1,8 +1,9 @@
-/** Runs each of Kafka's clients through the same three scenarios, with its default settings where possible. */
+/** Runs each of Kafka's clients through the same scenarios, with its default settings where possible. */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { pipeline } from "node:stream";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { TestClient } from "../../packages/kafka/dist/testing/client.js";
 import { CLIENTS, type Client, KCAT } from "./clients.js";
 import { type Command, needs, type Program } from "./program.js";
 import { numbered, Site } from "./site.js";
@@ -11,6 +12,8 @@ const PARTITIONS = 3;
 const KEYS = 10;
 /** Each codec shrinks this string, so a compressed value does not appear on the wire. */
 const PADDING = "x".repeat(200);
+/** Matches the beginning of a Fetch in hex: a length below 256, the API's key, and a version from 10 to 12. */
+const FETCH_REQUEST = /000000[4-9a-f].0001000[a-c]/g;
 
 /** Returns lines with a key and a value. */
 const salesOf = (label: string): string[] =>
@@ -101,6 +104,27 @@ describe.each(CLIENTS)("$name", (client) => {
     expect(refused.stderr).toMatch(/transactional.?id.?authorization|no transactions/i);
     await site.node.printed(/transaction/);
   });
+
+  test.runIf(process.env.MESH_TEST_FULL === "1")(
+    "begins at the offset 0, and passes holes at the end",
+    async (context) => {
+      needs(context, client.command);
+      const site = await Site.create();
+      const { address, sent } = await forwardTo(site.port);
+      await site.start(["--keep", "sales", "--kafka-host", address]);
+      await site.mesh("append", "sales", "--data", "expired", "--expires", "1ms");
+      const admin = new TestClient(connect(site.port, "127.0.0.1"));
+      const topics = [{ name: "sales", partitions: [{ partitionIndex: 0, committedOffset: 0 }] }];
+      const committed = await admin.call("OffsetCommit", { groupId: "billing", topics });
+      admin.close();
+      expect(committed.topics[0]?.partitions[0]?.errorCode).toBe(0);
+
+      const consumer = order(site, client, { SERVER: address }, "consume", "1");
+      await expect.poll(() => sent().toString("hex").match(FETCH_REQUEST)?.length ?? 0).toBeGreaterThan(1);
+      await site.kcat("-P", "-K:", "-t", "sales").finish("berlin:tea\n");
+      expect((await consumer.finish()).map((line) => parse(line).sale)).toEqual(["berlin tea"]);
+    },
+  );
 });
 
 test("kcat is told that its token is wrong", async (context) => {
