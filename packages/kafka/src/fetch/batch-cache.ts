@@ -99,6 +99,7 @@ export class BatchCache {
 export class CachedTopic {
   readonly cache: BatchCache;
   readonly #segments = new Map<string, Segment[]>();
+  #last = { writer: "", incarnation: "", author: "" };
   /** The chunk that takes further batches, and the memory in which its last batch lies. */
   #open: Chunk | undefined;
   #memory: ArrayBufferLike | undefined;
@@ -108,7 +109,10 @@ export class CachedTopic {
   }
 
   find(id: EventId): CachedBatch | undefined {
-    return this.#findIn(this.#segments.get(authorOf(id)), id.n);
+    // Most calls ask for the same author as the call before, so its name need not be built and hashed again.
+    if (id.incarnation !== this.#last.incarnation || id.writer !== this.#last.writer)
+      this.#last = { ...id, author: authorOf(id) };
+    return this.#findIn(this.#segments.get(this.#last.author), id.n);
   }
 
   #findIn(segments: readonly Segment[] = [], n: number): CachedBatch | undefined {

@@ -16,8 +16,11 @@ import { MAX_TIME_MS } from "@meshwork/protocol";
 import { EventCursor, event, type PartitionSource } from "./event-cursor.js";
 import { NewestChanges } from "./newest-changes.js";
 
-/** The scan runs this many events ahead of a consumer, so that the consumer finds their batches in the cache. */
-const AHEAD_EVENTS = 8_192;
+/**
+ * One step of all partitions together covers this many events. The scans of a topic and their consumers then move
+ * through the log side by side, and find each other's batches in the cache.
+ */
+const STEP_EVENTS = 16_384;
 /** The results are pages of bits, one bit for each offset. A page exists only if it has an outdated value. */
 const PAGE_OFFSETS = 2_048;
 const PAGE_BYTES = PAGE_OFFSETS / 8 + 200;
@@ -76,7 +79,7 @@ export class OutdatedValues {
     return page !== undefined && (page[bit >> 3]! & (1 << (bit & 7))) !== 0;
   }
 
-  /** Scans until `end` is beyond the offset. If a scan is running, this only waits for that scan. */
+  /** Scans one step for a consumer at this offset. If a step is running, this only waits for that step. */
   extend(offset: number): Promise<void> {
     this.#running ??= this.#extend(offset).then(
       () => (this.#running = undefined),
@@ -93,14 +96,15 @@ export class OutdatedValues {
     const cursor = new EventCursor(this.#source, this.end);
     const end = ledger.endOf(partition);
     // Each step may need a second pass once keys are forgotten, so the steps then grow with the partition.
-    let aheadEvents = this.#newest.forgottenMs > Number.NEGATIVE_INFINITY ? this.#scannedEvents / 2 : AHEAD_EVENTS;
+    const hasForgotten = this.#newest.forgottenMs > Number.NEGATIVE_INFINITY;
+    let leftEvents = Math.max(STEP_EVENTS / ledger.partitions, hasForgotten ? this.#scannedEvents / 2 : 0);
     for (let isDone = false; !isDone && !this.#isClosed; ) {
       while (!isDone && cursor.next(end)) {
         this.#judge(cursor);
         this.#scannedEvents++;
         if (this.#hasTooManyPages) this.#dropPagesBelow(Math.min(offset, cursor.offset));
         const isAhead = cursor.offset++ >= offset;
-        isDone = this.#inDoubt.isFull || (isAhead && (--aheadEvents <= 0 || this.#hasTooManyPages));
+        isDone = --leftEvents <= 0 || this.#inDoubt.isFull || (isAhead && this.#hasTooManyPages);
       }
       if (isDone || cursor.stop === "end") break;
       if (cursor.stop === "lost") this.#passLost(cursor);

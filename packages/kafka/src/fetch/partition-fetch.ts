@@ -236,8 +236,9 @@ export class PartitionFetch {
       call.refused(`a consumer of ${name} misses events that retention has deleted, or whose loss was accepted`);
     const { holesEnd } = this;
     const batches = this.#batches;
-    // While the ledger catches up, its end can lie below an offset that it has given earlier.
-    let end = Math.max(ledger.endOf(partitionIndex), events === undefined && !ledger.isCurrent ? this.#from : 0);
+    let end = ledger.endOf(partitionIndex);
+    // While the ledger catches up, a consumer must not conclude that it has read the whole partition.
+    if (!ledger.isCurrent) end = Math.max(end, this.#from) + 1;
     if (holesEnd !== undefined && call.version !== VERSION_WITHOUT_EMPTY_BATCHES)
       batches.push(emptyBatch(holesEnd, ledger.epochAt(partitionIndex, Math.max(logStartOffset, holesEnd - 1)).epoch));
     // Without an empty batch, the consumer's lag reaches zero only if the partition ends where the holes begin.

@@ -4,10 +4,14 @@ import { type EventId, type Pacing, Position } from "@meshwork/log";
 import { endOfEpoch, epochAt } from "./epochs.js";
 import type { Covered, EpochEnd, Runs } from "./ledger.js";
 import type { NumberingState } from "./numbering.js";
-import { offsetBefore, PageReader, sequenceOf } from "./page.js";
+import { offsetBefore, sequenceOf } from "./page.js";
+import { noRuns } from "./page-runs.js";
 import { LedgerDamage, type Pages } from "./pages.js";
 import type { LedgerContext } from "./recovery.js";
-import { applyBetween, firstAtTime, offsetOfEvent, pageOfOffset, runsIn, sequenceAt } from "./searches.js";
+import { applyBetween, firstAtTime, offsetOfEvent, pageOfOffset, sequenceAt } from "./searches.js";
+
+/** With many partitions, a page has only a few runs of each. So one search returns the runs of several pages. */
+const PAGES_PER_SEARCH = 4;
 
 export abstract class LedgerView {
   readonly partitions: number;
@@ -52,11 +56,24 @@ export abstract class LedgerView {
 
   runsFrom(partition: number, offset: number): Runs | Promise<Runs> {
     const from = Math.max(0, offset - this.base);
-    const runsOf = (page: Buffer) =>
-      runsIn(new PageReader(page, this.partitions), partition, from, this.ends[partition]!, this.base);
+    const runsOf = (pages: readonly Buffer[]): Runs => {
+      const runs = noRuns();
+      let end = from;
+      for (const page of pages)
+        end = this.context.cache
+          .runsOf(page, this.partitions)
+          .addTo(runs, partition, from, this.ends[partition]!, this.base);
+      return { ...runs, end: this.base + end };
+    };
     const { open } = this.state.pages;
-    if (offsetBefore(open, partition) <= from) return runsOf(open);
-    return this.search(async (pages) => runsOf(await pages.get(await pageOfOffset(pages, partition, from))));
+    if (offsetBefore(open, partition) <= from) return runsOf([open]);
+    return this.search(async (pages) => {
+      const first = await pageOfOffset(pages, partition, from);
+      const count = Math.min(PAGES_PER_SEARCH, pages.count + 1 - first);
+      const found: Buffer[] = [];
+      while (found.length < count) found.push(await pages.get(first + found.length));
+      return runsOf(found);
+    });
   }
 
   async firstAtTime(partition: number, timeMs: number, offset: number, pacing: Pacing = {}) {

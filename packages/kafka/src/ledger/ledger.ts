@@ -13,8 +13,8 @@ export interface Author {
 
 /**
  * Runs of one partition, as columns, in the order of their offsets. Run `i` gives the offsets from `offsets[i]` on to
- * `counts[i]` events of `authors[i]`, whose numbers begin with `firsts[i]`. Within one list, an author is always the
- * same object.
+ * `counts[i]` events of `authors[i]`, whose numbers begin with `firsts[i]`. Within one page of the ledger, an author is
+ * always the same object.
  */
 export interface Runs {
   readonly authors: readonly Author[];

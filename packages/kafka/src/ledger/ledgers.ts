@@ -121,7 +121,10 @@ export class Ledgers {
     const ledgers = [...this.#slots.values()].flatMap(({ ledger }) => ledger ?? []);
     return {
       kafkaLedgers: this.#slots.size,
-      kafkaLedgerBytes: ledgers.reduce((sum, ledger) => sum + ledger.unwrittenBytes, this.#cache.bytes),
+      kafkaLedgerBytes: ledgers.reduce(
+        (sum, ledger) => sum + ledger.unwrittenBytes,
+        this.#cache.bytes + this.#cache.runsBytes,
+      ),
       kafkaProducerStates: ledgers.reduce((sum, ledger) => sum + ledger.producers.size, 0),
     };
   }

@@ -2,11 +2,16 @@
  * Keeps the pages that the ledgers of a port have used last. `Ledgers` owns the cache. It drops the page that was used
  * longest ago when it exceeds `MAX_BYTES`.
  */
+import { PageRuns } from "./page-runs.js";
 
 /** This holds the upper steps of the binary searches in a hundred ledgers, or the pages of four million keyed events. */
 const MAX_BYTES = 4 * 1024 * 1024;
+/** This holds the decoded runs of 170,000 keyed events, which is more than one Fetch returns. */
+const MAX_RUNS_BYTES = 8 * 1024 * 1024;
 
 export class PageCache {
+  runsBytes = 0;
+  readonly #runs = new Map<Buffer, PageRuns>();
   bytes = 0;
   readonly #pages = new Map<string, Buffer>();
 
@@ -23,6 +28,22 @@ export class PageCache {
     while (this.bytes > MAX_BYTES) this.#delete(this.#pages.keys().next().value!);
   }
 
+  /** Returns the decoded runs of a page. The pages that were decoded first are dropped first. */
+  runsOf(page: Buffer, partitions: number): PageRuns {
+    const known = this.#runs.get(page);
+    const runs = known ?? new PageRuns(page, partitions);
+    this.runsBytes -= known?.bytes ?? 0;
+    runs.update();
+    this.runsBytes += runs.bytes;
+    this.#runs.set(page, runs);
+    while (this.runsBytes > MAX_RUNS_BYTES) {
+      const [oldest, { bytes }] = this.#runs.entries().next().value!;
+      this.#runs.delete(oldest);
+      this.runsBytes -= bytes;
+    }
+    return runs;
+  }
+
   #delete(key: string): void {
     this.bytes -= this.#pages.get(key)?.length ?? 0;
     this.#pages.delete(key);
@@ -30,6 +51,7 @@ export class PageCache {
 
   clear(): void {
     this.#pages.clear();
-    this.bytes = 0;
+    this.#runs.clear();
+    this.bytes = this.runsBytes = 0;
   }
 }

@@ -148,6 +148,8 @@ export class PageReader extends Entry {
       else if (tag === TAG.author) this.#readAuthor();
       else return this.#readEntry(tag - TAG.entry);
     }
+    // An open page may get further entries in place of this tag.
+    this.#reader.at--;
     return false;
   }
 

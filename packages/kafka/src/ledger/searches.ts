@@ -1,6 +1,6 @@
 /** Finds events and offsets in a ledger's pages. All offsets here are relative to the beginning of the range. */
 import type { EventId, Pacing, Position } from "@meshwork/log";
-import type { Author, Runs } from "./ledger.js";
+import type { Author } from "./ledger.js";
 import { MAX_TIME_MS, offsetBefore, PageReader, timeBefore } from "./page.js";
 import type { Pages } from "./pages.js";
 
@@ -14,29 +14,6 @@ function forEachRun(reader: PageReader, partition: number, visit: (offset: numbe
     }
     n += count;
   }
-}
-
-/** Returns the runs of one page between the offsets `from` and `to`. It adds `base` to the offsets of the result. */
-export function runsIn(reader: PageReader, partition: number, from: number, to: number, base: number): Runs {
-  const runs = { authors: [] as Author[], firsts: [] as number[], counts: [] as number[], offsets: [] as number[] };
-  const { authors, firsts, counts, offsets } = runs;
-  const add = (begin: number, n: number, length: number) => {
-    const start = Math.max(begin, from);
-    const [offset, first, count] = [base + start, n + start - begin, Math.min(begin + length, to) - start];
-    if (count <= 0) return;
-    const last = counts.length - 1;
-    const isSameAuthor = last >= 0 && authors[last] === reader.author;
-    if (isSameAuthor && firsts[last]! + counts[last]! === first && offsets[last]! + counts[last]! === offset) {
-      counts[last]! += count;
-      return;
-    }
-    authors.push(reader.author);
-    firsts.push(first);
-    counts.push(count);
-    offsets.push(offset);
-  };
-  while (reader.next()) if (reader.offsets[partition]! + reader.count > from) forEachRun(reader, partition, add);
-  return { ...runs, end: base + Math.min(reader.offsets[partition]!, to) };
 }
 
 export const pageOfOffset = (pages: Pages, partition: number, offset: number): Promise<number> =>

@@ -17,29 +17,39 @@ export function copyBytes(bytes: Buffer, from: number, end: number, to: Buffer, 
 /** Copying words is faster than `Buffer.copy` up to this many bytes. */
 const MAX_WORD_LOOP_BYTES = 512;
 
-const viewOf = ({ buffer, byteOffset, length }: Buffer): DataView => new DataView(buffer, byteOffset, length);
-
-/** Like `copyBytes`, but faster for many ranges between the same two buffers. It keeps the last two buffers alive. */
+/** Like `copyBytes`, but faster for many ranges in the same memory. It keeps the memory of the last call alive. */
 export class RangeCopier {
-  #source: Buffer = Buffer.alloc(0);
+  #source: DataView = new DataView(new ArrayBuffer(0));
   #target = this.#source;
-  #sourceView = viewOf(this.#source);
-  #targetView = this.#sourceView;
+  #lastBytes: Buffer | undefined;
+  #lastTo: Buffer | undefined;
+  #sourceAt = 0;
+  #targetAt = 0;
 
   copy(bytes: Buffer, from: number, end: number, to: Buffer, at: number): number {
     const length = end - from;
     if (length < 16 || length > MAX_WORD_LOOP_BYTES) return copyBytes(bytes, from, end, to, at);
-    if (bytes !== this.#source) [this.#source, this.#sourceView] = [bytes, viewOf(bytes)];
-    if (to !== this.#target) [this.#target, this.#targetView] = [to, viewOf(to)];
-    const source = this.#sourceView;
-    const target = this.#targetView;
+    if (bytes !== this.#lastBytes) {
+      if (bytes.buffer !== this.#source.buffer) this.#source = new DataView(bytes.buffer);
+      this.#lastBytes = bytes;
+      this.#sourceAt = bytes.byteOffset;
+    }
+    if (to !== this.#lastTo) {
+      this.#target = new DataView(to.buffer);
+      this.#lastTo = to;
+      this.#targetAt = to.byteOffset;
+    }
+    const source = this.#source;
+    const target = this.#target;
+    const sourceAt = this.#sourceAt + from;
+    const targetAt = this.#targetAt + at;
     for (let done = 0; done < length; done += 16) {
       // The last step overlaps the step before it.
       const index = Math.min(done, length - 16);
-      target.setInt32(at + index, source.getInt32(from + index, true), true);
-      target.setInt32(at + index + 4, source.getInt32(from + index + 4, true), true);
-      target.setInt32(at + index + 8, source.getInt32(from + index + 8, true), true);
-      target.setInt32(at + index + 12, source.getInt32(from + index + 12, true), true);
+      target.setInt32(targetAt + index, source.getInt32(sourceAt + index, true), true);
+      target.setInt32(targetAt + index + 4, source.getInt32(sourceAt + index + 4, true), true);
+      target.setInt32(targetAt + index + 8, source.getInt32(sourceAt + index + 8, true), true);
+      target.setInt32(targetAt + index + 12, source.getInt32(sourceAt + index + 12, true), true);
     }
     return at + length;
   }

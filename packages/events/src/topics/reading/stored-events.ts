@@ -45,6 +45,14 @@ export class StoredEvents {
 
   /** Returns the state of the event `first`, and how far up to `last` the following events share that state. */
   stateOf(writer: string, incarnation: string, first: number, last: number): StateRange {
+    const { seen, deleted } = this.#replica.log;
+    // Fast path: a reader asks about each batch, and nearly all of them are on the disk.
+    const isKept = deleted.endsOf(writer).every(({ n }) => n < first);
+    if (isKept && seen.missing(writer, incarnation, first, last).length === 0) return { state: "held", last };
+    return this.#stateOf(writer, incarnation, first, last);
+  }
+
+  #stateOf(writer: string, incarnation: string, first: number, last: number): StateRange {
     const { log, archive, archiveFailure } = this.#replica;
     let end = last;
     /** Whether the position has the event `first`. Shortens the range to the events for which the answer is the same. */
@@ -65,7 +73,7 @@ export class StoredEvents {
       return view !== undefined && view.losses.length > 0 && !isIn(view.uploaded) ? "lost" : "gone";
     };
     const isSeen = isIn(log.seen);
-    const state = isSeen && (log.deleted.writerCount === 0 || !isIn(log.deleted)) ? "held" : stateOfAbsent(isSeen);
+    const state = isSeen && !isIn(log.deleted) ? "held" : stateOfAbsent(isSeen);
     return { state, last: end };
   }
 
