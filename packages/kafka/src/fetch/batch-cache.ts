@@ -22,6 +22,8 @@ export interface CachedBatch {
 interface Segment {
   readonly chunk: Chunk;
   readonly batches: CachedBatch[];
+  /** The number of each batch's last event. A search through this list need not touch the batches. */
+  readonly lasts: number[];
   readonly first: number;
   last: number;
 }
@@ -117,12 +119,13 @@ export class CachedTopic {
 
   #findIn(segments: readonly Segment[] = [], n: number): CachedBatch | undefined {
     for (let index = segments.length - 1; index >= 0; index--) {
-      const { first, last, batches, chunk } = segments[index]!;
-      if (n < first || n > last) continue;
+      const segment = segments[index]!;
+      if (n < segment.first || n > segment.last) continue;
+      const { batches, lasts, chunk } = segment;
       let low = 0;
       for (let high = batches.length - 1; low < high; ) {
         const middle = (low + high) >>> 1;
-        if (batches[middle]!.batch.last < n) low = middle + 1;
+        if (lasts[middle]! < n) low = middle + 1;
         else high = middle;
       }
       if (batches[low]!.batch.first > n) continue;
@@ -156,8 +159,9 @@ export class CachedTopic {
       const cached: CachedBatch = { batch, starts: undefined };
       if (newest?.chunk === chunk && newest.last < first) {
         newest.batches.push(cached);
+        newest.lasts.push(last);
         newest.last = last;
-      } else segments.push({ chunk, batches: [cached], first, last });
+      } else segments.push({ chunk, batches: [cached], lasts: [last], first, last });
       // A batch keeps all the memory alive that it shares with the batches of the same read.
       const { buffer } = batch.bytes;
       bytes += (buffer === this.#memory ? 0 : buffer.byteLength) + BATCH_OBJECT_BYTES + 4 * (last - first);

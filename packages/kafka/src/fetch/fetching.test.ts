@@ -375,6 +375,37 @@ test("two ports of a compacted topic end with the table's value of each key", ()
     expect(shown(await restarted.read(followed.next))).toEqual(["milk=null"]);
   }, COMPACTED));
 
+test("after a compaction, the remaining values keep their offsets, and the cache does not bring others back", () =>
+  withOffice(
+    async (consumer, office, mesh) => {
+      const values = texts(40, 1_000);
+      await consumer.produce([{ key: "milk", value: "first" }]);
+      for (const value of values) {
+        await consumer.produce([{ key: "tea", value }]);
+        await consumer.fetch(0, { maxBytes: 1 });
+      }
+      await mesh.sleep(10_000);
+      const { count } = await office.events.topic("sales").deleted();
+      expect(count).toBeGreaterThan(20);
+      const answer = await consumer.fetch(0);
+      expect(answer.values).toEqual(["first", ...values.slice(count)]);
+      expect(answer.offsets.slice(0, 2)).toEqual([0, 1 + count]);
+      expect((await consumer.fetch(5)).offsets[0]).toBe(1 + count);
+    },
+    { ...COMPACTED, fileBytes: 4_096 },
+  ));
+
+test("if a client ignores an empty batch and asks again, the search goes on behind the holes", () =>
+  withOffice(async (consumer, office, mesh) => {
+    await office.append("sales", "expired", { expiresMs: 1 });
+    await mesh.sleep(10);
+    expect(await consumer.fetch(0)).toMatchObject({ values: [], next: 1 });
+    // The next fetch must not look at this hole again. If it did, it would now find a record there.
+    mesh.machine("office").clockErrorMs = -60_000;
+    expect((await consumer.fetch(0)).values).toEqual([]);
+    expect((await consumer.other().fetch(0)).values).toEqual(["expired"]);
+  }));
+
 test("a value that may have lost against a lost event waits for the repair", () =>
   withOffice(async (consumer, office, mesh) => {
     const change = (key: string, value: string, changedAtMs?: number) =>
