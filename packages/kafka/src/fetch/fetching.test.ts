@@ -136,6 +136,19 @@ test("a fetch waits for minBytes, for maxWaitMs, or until its connection or its 
     expect((await last).tookMs).toBeLessThan(200);
   }));
 
+test("writers do not hold their events back while a consumer waits for them", () =>
+  withOffice(async (consumer, office, mesh) => {
+    const till = mesh.start("till");
+    mesh.setLatency(office, till, 1);
+    await appendEach(till, ["first"], 1);
+    for (const offset of [1, 2, 3]) {
+      const waiting = consumer.fetch(offset, { maxWaitMs: 60_000 });
+      await mesh.sleep(offset === 3 ? 59_000 : 50);
+      await till.append("sales", "next");
+      expect((await timed(mesh, waiting)).tookMs).toBeLessThan(50);
+    }
+  }));
+
 test("only an answer's first record exceeds a limit, and a partition without room comes first next time", () =>
   withOffice(
     async (consumer) => {

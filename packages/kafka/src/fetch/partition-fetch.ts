@@ -107,7 +107,7 @@ export class PartitionFetch {
       );
     else {
       this.progress = "idle";
-      reader.isFollowed = true;
+      reader.follow();
     }
     return undefined;
   }
@@ -190,7 +190,7 @@ export class PartitionFetch {
       if (this.#isLoading) return "loading";
       if (++turns >= TURNS_PER_ROUND || ledger.isClosed) return "more";
     }
-    reader.isFollowed = true;
+    reader.follow();
     return "idle";
   }
 

@@ -23,8 +23,6 @@ export class TopicReader {
   readonly batches: TopicBatches;
   /** Each request that waits for the ledger adds a function, and removes it afterwards. */
   readonly waiters: Set<() => void> = new Set();
-  /** New batches are cached while this is true, because a consumer has lately reached the end of a partition. */
-  isFollowed = false;
   idleSweeps = 0;
   readonly #context: ScanContext;
   readonly #scans = new Map<number, OutdatedValues>();
@@ -32,6 +30,10 @@ export class TopicReader {
   /** The value of `generation` from which the scans stem. */
   #scanned = "";
   #closed: MeshError | undefined;
+  /** Whether a consumer has reached the end of a partition since the last sweep. */
+  #isFollowed = false;
+  /** Set while the port counts as a live reader. It resolves with the function that ends this. */
+  #live: Promise<(() => void) | undefined> | undefined;
 
   constructor({ topic, ledger }: ServedTopic, stores: BatchStores, context: ScanContext, onClosed: () => void) {
     this.ledger = ledger;
@@ -39,9 +41,32 @@ export class TopicReader {
     this.#context = context;
     this.#stopListening = ledger.onChange((batches) => {
       if (ledger.isClosed) onClosed();
-      else if (batches.length > 0 && (this.isFollowed || this.waiters.size > 0)) this.batches.add(batches);
+      else if (batches.length > 0 && this.#live !== undefined) this.batches.add(batches);
       for (const wake of this.waiters) wake();
     });
+  }
+
+  /** Call this when a consumer is at the end of a partition. Writers then send at once, and new batches are cached. */
+  follow(): void {
+    if (this.#closed !== undefined) return;
+    this.#isFollowed = true;
+    // If the log cannot be opened, the next read reports that.
+    this.#live ??= this.batches.open().then(
+      () => this.batches.stored?.readLive(),
+      () => undefined,
+    );
+  }
+
+  /** Ends the live read if no consumer has been at the end since the last call. */
+  sweep(): void {
+    if (!this.#isFollowed && this.waiters.size === 0) void this.#endLive();
+    this.#isFollowed = false;
+  }
+
+  async #endLive(): Promise<void> {
+    const live = this.#live;
+    this.#live = undefined;
+    (await live)?.();
   }
 
   /** This string changes when an offset may have got or lost its event, other than by retention or compaction. */
@@ -70,11 +95,11 @@ export class TopicReader {
     this.#scans.clear();
   }
 
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.#closed = new MeshError("MESH_E_CLOSED", "the topic has closed");
     this.#stopListening();
     this.#closeScans();
-    return this.batches.close(this.#closed);
+    await Promise.all([this.batches.close(this.#closed), this.#endLive()]);
   }
 }
 
@@ -111,7 +136,7 @@ export class Readers {
   #sweep(): void {
     for (const cache of Object.values(this.#stores.caches)) cache.sweep();
     for (const [ledger, reader] of this.#readers) {
-      reader.isFollowed = false;
+      reader.sweep();
       if (ledger.isClosed || (++reader.idleSweeps > IDLE_SWEEPS && reader.waiters.size === 0)) this.#drop(ledger);
     }
   }

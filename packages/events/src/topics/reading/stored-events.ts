@@ -2,7 +2,7 @@
  * Reads a kept topic's events by their ids, and tells what has become of the events that are not on the disk. It reads
  * only this node's disk and the archive, and checks no rights.
  *
- * The object is a view of one open replica, holds nothing itself, and needs no `close`.
+ * The object is a view of one open replica, and needs no `close`.
  */
 import { type Batch, type EventId, type Loss, type Pacing, Position } from "@meshwork/log";
 import type { Replica } from "../storage/replica.js";
@@ -41,6 +41,11 @@ export class StoredEvents {
   /** This number grows whenever the log begins to want events back, even events that it had deleted on purpose. */
   get lossCount(): number {
     return this.#replica.log.lossCount;
+  }
+
+  /** Tells writers that somebody waits for their events, so that they buffer none. Returns a function that ends this. */
+  readLive(): () => void {
+    return this.#replica.server.readLive();
   }
 
   /** Returns the state of the event `first`, and how far up to `last` the following events share that state. */
