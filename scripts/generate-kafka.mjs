@@ -34,7 +34,7 @@ const SERVED = {
   ListOffsets: [1, 6],
   OffsetForLeaderEpoch: [2, 4],
   FindCoordinator: [0, 4],
-  JoinGroup: [0, 7],
+  JoinGroup: [0, 9],
   SyncGroup: [0, 5],
   Heartbeat: [0, 4],
   LeaveGroup: [0, 4],

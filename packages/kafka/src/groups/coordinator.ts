@@ -110,6 +110,7 @@ export class Coordinator {
       // Tools show the id, so it begins with a name that people know, as in Kafka.
       newId: `${(groupInstanceId ?? call.clientId).slice(0, 249)}-${random}`,
       needsKnownId: call.version >= 4,
+      canSkipAssignment: call.version >= 9,
       protocols: protocols.map(({ name, metadata }) => ({ name, metadata: copyOf(metadata) })),
       rebalanceTimeoutMs: request.rebalanceTimeoutMs < 0 ? sessionTimeoutMs : request.rebalanceTimeoutMs,
       release: () => hold.release(),

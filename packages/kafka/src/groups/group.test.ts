@@ -20,7 +20,8 @@ class Driver {
     const times = { sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: REBALANCE_MS };
     const release = () => void this.held--;
     this.held++;
-    const joiner = { ...who(""), newId, needsKnownId: false, ...client, ...times, protocols: offer("range"), release };
+    const abilities = { needsKnownId: false, canSkipAssignment: false };
+    const joiner = { ...who(""), newId, ...abilities, ...client, ...times, protocols: offer("range"), release };
     this.group.join({ ...joiner, ...more }, this.nowMs, (answer) => answers.push(answer));
     return answers;
   }
@@ -129,6 +130,14 @@ describe("a group", () => {
     d.pass(REBALANCE_MS, "b");
     expect([changed[0]!.leader, d.ids]).toEqual(["a3", ["a3", "b"]]);
     expect([d.group.leave(who("", "B"), d.nowMs), d.ids]).toEqual([0, ["a3"]]);
+  });
+
+  it("tells a restarted static leader that it still leads, if the leader can skip the assignment", () => {
+    const d = stable(true);
+    const restart = (id: string, groupInstanceId: string) => d.join(id, { groupInstanceId, canSkipAssignment: true });
+    expect(restart("a2", "A")).toMatchObject([{ leader: "a2", skipAssignment: true, members: { length: 2 } }]);
+    expect(restart("b2", "B")).toMatchObject([{ leader: "a2", skipAssignment: false, members: [] }]);
+    expect([String(d.sync("a2")[0]!.assignment), d.group.generation]).toEqual(["for a", 1]);
   });
 
   it("answers each request once and releases each member, whatever its clients do", () => {

@@ -34,6 +34,8 @@ export interface Joiner extends Identity {
   readonly newId: string;
   /** From version 4 on, a new member first gets its id, and then joins again. A lost answer so leaves no ghost. */
   readonly needsKnownId: boolean;
+  /** From version 9 on, a leader can be told to keep the current assignment (KIP-814). */
+  readonly canSkipAssignment: boolean;
   readonly user: string;
   readonly clientId: string;
   readonly address: string;
@@ -129,9 +131,12 @@ export class Group {
     this.#uninvite(id);
     this.#members.set(id, member);
     this.#touch(member, nowMs);
-    // A static leader that has restarted is told the id of its former self, so that it does not assign partitions again.
-    if (known !== undefined && this.#changesNothing(known, member))
-      return void answer(this.#joinAnswerOf(member, leader));
+    if (known !== undefined && this.#changesNothing(known, member)) {
+      // A static leader that has restarted must know that it leads, because only the leader watches for new topics.
+      // An older client would then assign the partitions again, so it is told the id of its former self.
+      const skipAssignment = joiner.canSkipAssignment && this.state === "Stable" && id === this.#leader;
+      return void answer({ ...this.#joinAnswerOf(member, skipAssignment ? id : leader), skipAssignment });
+    }
     member.onJoined = answer;
     this.#prepareRebalance(nowMs);
     if (known === undefined && this.#rebalance.isFirst)

@@ -78,15 +78,15 @@ describe("groups at a port", () => {
       const port = await start(mesh);
       const client = port.connect("till");
       const base = await startOf(client);
-      for (let step = 0; step <= 8; step++) {
+      for (let step = 0; step <= 9; step++) {
         const [groupId, upTo] = [`Größe/${step} \u001b`, (max: number, min = 0) => Math.max(min, Math.min(step, max))];
         const found = await client.call("FindCoordinator", { key: groupId, coordinatorKeys: [groupId] }, upTo(4));
         expect(found.coordinators[0] ?? found).toMatchObject({ errorCode: 0, port: 9092 });
         const protocols = [{ name: "range", metadata: subscription("sales") }];
         const request = { groupId, protocolType: "consumer", protocols, sessionTimeoutMs: 10_000 };
-        let joined = await client.call("JoinGroup", request, upTo(7));
+        let joined = await client.call("JoinGroup", request, upTo(9));
         expect(joined.errorCode).toBe(step < 4 ? 0 : ErrorCode.MEMBER_ID_REQUIRED);
-        if (step >= 4) joined = await client.call("JoinGroup", { ...request, memberId: joined.memberId }, upTo(7));
+        if (step >= 4) joined = await client.call("JoinGroup", { ...request, memberId: joined.memberId }, upTo(9));
         const { memberId, generationId } = joined;
         const [member, assignment] = [{ groupId, memberId, generationId }, Buffer.from("all")];
         const synced = await client.call("SyncGroup", { ...member, assignments: [{ memberId, assignment }] }, upTo(5));

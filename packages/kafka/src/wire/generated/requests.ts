@@ -147,6 +147,7 @@ export interface Requests {
       name: string;
       metadata: Buffer;
     }[];
+    reason: string | null;
   };
   SyncGroup: {
     groupId: string;

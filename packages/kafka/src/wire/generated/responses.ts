@@ -229,6 +229,7 @@ export interface Responses {
     protocolType: string | null;
     protocolName: string | null;
     leader: string;
+    skipAssignment: boolean;
     memberId: string;
     members: {
       memberId: string;

@@ -341,7 +341,7 @@ export const TABLES: Readonly<Record<keyof Requests, ApiTable>> = {
       ["errorMessage", "string", { nullFrom: 4 }],
     ]],
   ] },
-  JoinGroup: { key: 11, from: 0, to: 7, flexibleFrom: 6, request: [
+  JoinGroup: { key: 11, from: 0, to: 9, flexibleFrom: 6, request: [
     ["groupId", "string"],
     ["sessionTimeoutMs", "int32"],
     ["rebalanceTimeoutMs", "int32", { from: 1, default: -1 }],
@@ -352,6 +352,7 @@ export const TABLES: Readonly<Record<keyof Requests, ApiTable>> = {
       ["name", "string"],
       ["metadata", "bytes"],
     ]],
+    ["reason", "string", { from: 8, nullFrom: 8, default: null }],
   ], response: [
     ["throttleTimeMs", "int32", { from: 2 }],
     ["errorCode", "int16"],
@@ -359,6 +360,7 @@ export const TABLES: Readonly<Record<keyof Requests, ApiTable>> = {
     ["protocolType", "string", { from: 7, nullFrom: 7, default: null }],
     ["protocolName", "string", { nullFrom: 7 }],
     ["leader", "string"],
+    ["skipAssignment", "bool", { from: 9 }],
     ["memberId", "string"],
     ["members", "struct[]", {}, [
       ["memberId", "string"],
