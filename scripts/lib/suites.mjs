@@ -46,7 +46,7 @@
  * | `http-clients` | Python, Go, Java and Chromium at a node that restarts, also behind nginx; Schemathesis against
  * `/openapi.json` | 3; 1 more to install |
  * | `kafka` | ten clients, Kafka's tools, franz-go's own tests, Flink, Streams and MirrorMaker at the Kafka port; Spark
- * and Debezium across a cut link | 6; 5 more to install |
+ * and Debezium across a cut link | 15, beside other work; 10 more to install |
  * | `shares-full` | all flood tests, and 20 greedy users at a node with 512 MB | 20 |
  * | `entrances` | the benchmark of all entrances, which judges the turns of the event loop and the heap | |
  * | `limits` | that a test fails for each limit in docs/security.md that is removed | 6 |
@@ -138,7 +138,7 @@ export const CI_SUITES = [
   ...CHECK_SUITES,
   suite("page", 500, 300, node("scripts/test-browser.mjs", ...PAGE_TESTS), { MESH_TEST_CLUSTER: "none" }),
   suite("simulator", 35, 50, tests("unit", COMPUTING, TWO_WORKERS, ...MESH_SIMULATIONS)),
-  suite("kafka-clients", 60, 45, node("scripts/test-kafka.mjs")),
+  suite("kafka-clients", 130, 47, node("scripts/test-kafka.mjs")),
   suite("knip", 15, 20, npm("run", "knip")),
   suite("packages", 10, 12, npm("run", "packages")),
   suite("documents", 10, 12, node("scripts/generate-docs.mjs", "--check")),

@@ -28,6 +28,7 @@ const OTHER_SUITES = {
   "test:native": /^(packages\/iroh-native|tests\/native)\//,
   "test:browser": /^(packages\/dashboard|tests\/browser)\//,
   "test:lab": /^(packages\/chaos\/src\/lab|tests\/lab|tests\/networks)\//,
+  "test:full -- kafka-clients": /^(packages\/kafka|tests\/kafka)\//,
   "test:interop": /^(interop|tests\/interop)\//,
 };
 const UNLIMITED = { processorSeconds: Infinity, seconds: Infinity };
