@@ -20,7 +20,12 @@ export default defineConfig({
   test: {
     include: places.map((place) => `${place}/*.test.ts`),
     exclude: ["**/*.integration.test.ts", ...(isFull ? [] : ["**/*.full.test.ts"])],
-    setupFiles: ["tests/kit/file-cost.ts", "tests/kit/equal-bytes.ts", "tests/kit/property-runs.ts"],
+    setupFiles: [
+      "tests/kit/file-cost.ts",
+      "tests/kit/equal-bytes.ts",
+      "tests/kit/property-runs.ts",
+      "tests/kit/waits.ts",
+    ],
     // Nodes use the native library where it exists. The suite `npm-package` repeats tests on iroh's npm package.
     env: { MESH_IROH_BINDING: process.env.MESH_IROH_BINDING ?? (existsSync(NATIVE_LIBRARY) ? "native" : "npm") },
     testTimeout: isFull ? 1_200_000 : 60_000,

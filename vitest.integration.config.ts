@@ -13,7 +13,7 @@ export default defineConfig({
     include: [`tests/integration/*${isFull ? ".full" : ""}.test.ts`],
     exclude: isFull ? [] : ["**/*.full.test.ts"],
     globalSetup: isFull ? [] : ["tests/integration/shared-cluster.ts"],
-    setupFiles: ["tests/kit/file-cost.ts", "tests/kit/setup.ts"],
+    setupFiles: ["tests/kit/file-cost.ts", "tests/kit/setup.ts", "tests/kit/waits.ts"],
     testTimeout: isFull ? 1_200_000 : 300_000,
     hookTimeout: 300_000,
     expect: { poll: { timeout: isFull ? 110_000 : 60_000, interval: 50 } },

@@ -165,7 +165,6 @@ describe.each(Object.entries(CASES))("%s", (name, { valid, invalid }) => {
 });
 
 test("a part whose port is taken leaves nothing behind in its node, and can start again", async () => {
-  const node = await start({ MESH_KEEP: "*" });
   let listeners = 0;
   for (const { valid } of Object.values(CASES)) {
     const settings = settingsOf({}, valid(portOf(silent)));
@@ -174,15 +173,15 @@ test("a part whose port is taken leaves nothing behind in its node, and can star
       const plan = part.plan(settings, cwd);
       if (!plan?.ports?.length) continue;
       listeners++;
-      // The parts of earlier rounds still run, and have their own handlers and reads.
+      const node = await start({ MESH_KEEP: "*" });
       const { handlers, topicReadings } = node.stats().sizes;
       await expect(runtimeOf(node).startPart(part, plan)).rejects.toMatchObject({ code: "MESH_E_PORT_TAKEN" });
       await expect.poll(() => node.stats().sizes).toMatchObject({ handlers, topicReadings });
       await runtimeOf(node).startPart(part, part.plan(settingsOf({}, valid(0)), cwd)!);
+      await node.close();
     }
   }
   expect(listeners).toBe(3);
-  await node.close();
 });
 
 test("a closing node takes all parts through one step before the next, even if every step fails", async () => {

@@ -1,5 +1,5 @@
 /** Tests many concurrent calls to one peer over real connections, on which the frames of the calls interleave. */
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { implementations } from "../testing/implementations.js";
 import { StreamTag } from "../types.js";
 
@@ -33,7 +33,12 @@ test.each(implementations())("a thousand small frames fit into the queue of a st
     });
   });
   const writer = await a.openUni(b.id, StreamTag.message);
-  await Promise.all(Array.from({ length: 1_000 }, () => writer.write(new Uint8Array(10_000))));
+  // The queue allows a burst only for a short time, which a busy machine could exceed in the middle of this loop.
+  const nowMs = performance.now();
+  const clock = vi.spyOn(performance, "now").mockReturnValue(nowMs);
+  const written = Array.from({ length: 1_000 }, () => writer.write(new Uint8Array(10_000)));
+  clock.mockRestore();
+  await Promise.all(written);
   await writer.finish();
   expect(await received).toBe(1_000);
   await Promise.all([a.close(), b.close()]);
