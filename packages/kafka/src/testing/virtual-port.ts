@@ -68,9 +68,12 @@ export class VirtualPort {
   static async start(node: VirtualNode, settings: Partial<PortSettings> = {}, onLine?: OnLine): Promise<VirtualPort> {
     const lines: string[] = [];
     const clients = new VirtualClients();
-    const broker = await Broker.start(virtualHost(node, settings, lines, onLine), clients);
-    node.attach({ drain: (drainMs) => broker.server.drain(drainMs), close: () => broker.close() });
-    return new VirtualPort(node, broker, clients, lines);
+    const starting = Broker.start(virtualHost(node, settings, lines, onLine), clients);
+    node.attach({
+      drain: async (drainMs) => (await starting).server.drain(drainMs),
+      close: async () => (await starting).close(),
+    });
+    return new VirtualPort(node, await starting, clients, lines);
   }
 
   /** Connects a local client without a login. Its connection closes when the node's process ends. */

@@ -101,7 +101,7 @@ export const JUDGES = {
    */
   consumed: ["skipped", "hole", "overtook", "wrong-value", "wrong-commit"],
   /** A Kafka port starts, refuses no valid request, and serves producers and consumers once the faults are over. */
-  served: ["port-stays-down", "refused", "no-offset", "stuck"],
+  served: ["port-stays-down", "refused", "no-offset", "stuck", "spins"],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
   /**

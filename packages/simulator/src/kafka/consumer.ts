@@ -10,6 +10,8 @@ import type { Site } from "./site.js";
 import { type KafkaWorld, serialsIn, TOPIC, type Written } from "./world.js";
 
 const MAX_WAIT_MS = 20_000;
+/** Virtual time stands still while the port answers at once, so an endless series of such answers would hang the run. */
+const MAX_FETCHES_AT_ONCE = 200;
 const EARLIEST = -2;
 
 const RETRIABLE: readonly number[] = [
@@ -62,14 +64,16 @@ export class Consumer {
 
   async run(): Promise<void> {
     const world = this.#world;
-    for (let pauseMs = 200; world.phase !== "over"; pauseMs = Math.min(2 * pauseMs, 2_000)) {
+    while (world.phase !== "over") {
       const client = await this.site.connect("consumer");
       await this.#consume(client).catch((error) => {
         if (!(error instanceof ConnectionClosed || error instanceof TryAgain)) throw error;
       });
       this.isAtEnd = false;
       client.close();
-      await world.mesh.sleep(world.random.int(pauseMs));
+      // After a long pause, a restored port has given the consumer's next offsets to other records.
+      const isLong = world.phase === "faults" && world.random.chance(0.3);
+      await world.mesh.sleep(world.random.int(isLong ? 12_000 : 1_000));
     }
   }
 
@@ -83,8 +87,14 @@ export class Consumer {
     if (places === undefined) return;
     this.#places = places;
     for (const partition of places.keys()) await this.#validate(client, partition, epoch);
-    for (let isFirst = true; world.phase !== "over"; isFirst = false) {
-      const hasMoved = await this.#fetch(client, epoch, isFirst ? 0 : MAX_WAIT_MS);
+    for (let [fetches, idle] = [0, 0]; world.phase !== "over"; fetches++) {
+      const { nowMs } = world;
+      const hasMoved = await this.#fetch(client, epoch, fetches === 0 ? 0 : MAX_WAIT_MS);
+      idle = world.nowMs > nowMs ? 0 : idle + 1;
+      if (idle > MAX_FETCHES_AT_ONCE) {
+        world.find("served/spins", `${this.name} gets endless answers at once at ${JSON.stringify(places)}`);
+        await world.mesh.sleep(MAX_WAIT_MS);
+      }
       if (hasMoved && (await this.#member?.commit(client, places as Place[])) === false) return;
       if (this.#failures > 0) await world.mesh.sleep(250 * 2 ** Math.min(this.#failures, 5));
       // A slow consumer lets compaction and retention overtake it.

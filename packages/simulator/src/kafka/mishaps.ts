@@ -33,9 +33,8 @@ async function remove(drive: VirtualDrive, [folder, name]: readonly [string, str
 export class Mishaps {
   readonly counts: Record<string, number> = {};
   readonly #world: KafkaWorld;
-  /** Holds the newest backup of each machine. */
+  /** Holds the first backup that has succeeded, by its machine. */
   readonly #backups = new Map<Site, Backup>();
-  readonly #busy = new Set<Site>();
 
   constructor(world: KafkaWorld) {
     this.#world = world;
@@ -43,11 +42,23 @@ export class Mishaps {
 
   step(): void {
     const { random, plan, sites } = this.#world;
-    const site = random.pick(sites);
-    const { node } = site.machine;
-    if (plan.mishaps.length === 0 || node === undefined || !isUsable(node) || this.#busy.has(site)) return;
-    this.#busy.add(site);
-    void this.#inject(random.pick(plan.mishaps), site).finally(() => this.#busy.delete(site));
+    const mishap = random.pick(plan.mishaps);
+    const site = this.#pick(mishap === "restore" ? [...this.#backups.keys()] : sites);
+    if (site !== undefined) void this.#inject(mishap, site);
+  }
+
+  /** Begins a backup if the run may need one. */
+  backUp(): void {
+    const { plan, sites } = this.#world;
+    const site = plan.mishaps.includes("restore") && this.#backups.size === 0 ? this.#pick(sites) : undefined;
+    if (site !== undefined) void this.#backUp(site);
+  }
+
+  /** Prefers the first site, which is a keeper. */
+  #pick(sites: readonly Site[]): Site | undefined {
+    const { random } = this.#world;
+    const usable = sites.filter(({ machine }) => isUsable(machine.node!));
+    return usable[random.chance(0.5) ? 0 : random.int(usable.length)];
   }
 
   async #inject(mishap: Mishap, site: Site): Promise<void> {
@@ -55,7 +66,6 @@ export class Mishaps {
     const { random } = world;
     const { drive } = site.machine;
     const node = site.machine.node!;
-    if (mishap === "restore" && (!this.#backups.has(site) || random.chance(0.2))) return this.#backUp(site);
     const end = random.pick(["stop", "crash", "power"] as const);
     world.log(`fault: ${mishap} after ${end} at ${site.name}`);
     if (end === "stop") void world.stop(node, 0);
@@ -79,7 +89,7 @@ export class Mishaps {
     const pause = async () => void (random.chance(0.1) && (await node!.life.sleep(random.int(30))));
     const copying = backUpDrive(drive, { pause, sleep: (ms) => mesh.sleep(ms) }).catch(() => undefined);
     const backup = await Promise.race([copying, node!.ended]);
-    if (backup?.faults.length === 0) this.#backups.set(site, backup);
+    if (backup?.faults.length === 0 && this.#backups.size === 0) this.#backups.set(site, backup);
     this.#world.log(`the backup of ${site.name} ends with ${backup?.faults.length} faults`);
   }
 

@@ -30,18 +30,18 @@ export interface KafkaPlan extends FaultPlan {
 /** Draws a random plan. The fields of `changes` override the drawn values. */
 export function drawPlan(random: Random, changes: Partial<KafkaPlan>): KafkaPlan {
   const shop = random.pick(["none", "writer", "writer", "leaf"] as const);
-  const keepers = random.pick(shop === "none" ? [1, 2, 2, 2] : [1, 1, 2]);
+  const keepers = random.pick(shop === "none" ? [1, 2, 2] : [1, 1, 1, 1, 2]);
   const plan: KafkaPlan = {
     keepers,
     shop,
     policy: random.pick(["keep", "keep", "compact", "compact", "retention", "archive"] as const),
     partitions: random.pick([1, 2, 3]),
     copies: keepers > 1 && random.chance(0.15) ? 1 : 0,
-    fileBytes: random.pick([1_024, 1_024, 2_048, 65_536]),
+    fileBytes: random.pick([1_024, 1_024, 65_536]),
     hasShortPages: random.chance(0.6),
     faults: [random.pick(["crash", "power"] as const), ...random.sample(FAULTS, random.int(4))],
     damages: random.chance(0.25) ? random.sample(DAMAGES, 2) : [],
-    mishaps: random.sample(MISHAPS, random.int(3)),
+    mishaps: random.sample(MISHAPS, random.pick([0, 1, 1, 2])),
     ...changes,
   };
   // A restored port takes its epoch from the clock, so clients can notice a restore only if the clock is right.

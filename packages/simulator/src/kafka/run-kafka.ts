@@ -16,7 +16,7 @@ import { drawKey, drawValue, Producer } from "./producer.js";
 import { judge } from "./verdicts.js";
 import { KafkaWorld, TOPIC } from "./world.js";
 
-const STEPS = 10;
+const STEPS = 6;
 const MAX_RUN_MS = 3_600_000;
 /** Keepers compare their logs 10 s after a change. */
 const COMPARED_MS = 12_000;
@@ -71,13 +71,15 @@ async function play(world: KafkaWorld, faults: Faults, mishaps: Mishaps): Promis
   for (let step = 0; step < STEPS; step++) {
     for (const producer of random.sample(producers, random.intBetween(1, 2))) producer.produce();
     if (random.chance(0.4)) append(world);
+    if (step > 0) mishaps.backUp();
     // Sleep only briefly, so that requests and writes are often still under way when the fault begins.
     await mesh.sleep(random.length(random.pick([10, 500])));
-    if (random.chance(0.35)) faults.step();
-    else if (random.chance(0.5)) mishaps.step();
+    if (world.plan.mishaps.length > 0 && random.chance(0.45)) mishaps.step();
+    else if (random.chance(0.55)) faults.step();
     faults.damage();
     faults.damage();
-    await mesh.sleep(random.int(random.pick([10, 1_000, 3_000, 5_000])));
+    await mesh.sleep(1 + random.int(random.pick([10, 1_000, 3_000, 5_000])));
+    for (const machine of mesh.machines) if (random.chance(0.8)) world.start(machine);
   }
   world.log("the faults are over");
   world.phase = "healed";
@@ -87,6 +89,7 @@ async function play(world: KafkaWorld, faults: Faults, mishaps: Mishaps): Promis
     if (port === undefined && machine.isRunning) void world.stop(machine.node!);
     world.start(machine);
   }
+  producers[0]!.produce();
   await recover(world, producers);
   addConsumers(() => "new");
   let findings: Finding[] = [];

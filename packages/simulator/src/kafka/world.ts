@@ -8,6 +8,8 @@ import { Site } from "./site.js";
 
 export const TOPIC = "sales";
 const ARCHIVE_EVERY_MS = 2_000;
+/** This limit holds about a third of the records of a run. */
+const KEPT_BYTES = 3_000;
 
 /** A record from a producer, or an event from `append`. */
 export interface Written extends TestRecord {
@@ -40,12 +42,11 @@ export class KafkaWorld extends Stage<KafkaPlan> {
     const random = new Random(seed, "kafka");
     super(seed, random, drawPlan(random, changes), isTraced);
     const { keepers, shop, policy, fileBytes, partitions, copies } = this.plan;
-    const bytes = 4 * Math.min(fileBytes, 2_048);
     const limits: Record<typeof policy, KeepLimits> = {
       keep: {},
       compact: { compact: true },
-      retention: { bytes },
-      archive: { archive: true, bytes: bytes / 2 },
+      retention: { bytes: KEPT_BYTES },
+      archive: { archive: true, bytes: KEPT_BYTES / 2 },
     };
     const keep = { [TOPIC]: limits[policy] };
     for (let n = 1; n <= keepers; n++)

@@ -1,0 +1,57 @@
+/** Runs simulated Kafka clients against real ports under random faults. `npm run sim -- kafka` runs more schedules. */
+import { expect, test } from "vitest";
+import type { Verdict } from "../events/findings.js";
+import type { KafkaPlan } from "./plan.js";
+import type { KafkaFault } from "./planted-faults.js";
+import { runKafka } from "./run-kafka.js";
+
+const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 600 : 30;
+const GROUP = 30;
+
+test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP + 1))(
+  "the promises of the manual hold, and each judge has something to check: schedules from %i",
+  async (first) => {
+    const counted = new Set<string>();
+    for (let seed = first; seed < first + GROUP; seed++) {
+      const result = await runKafka({ seed });
+      expect({ seed, failure: result.failure }).toEqual({ seed, failure: undefined });
+      for (const [name, count] of Object.entries(result)) if (count) counted.add(name);
+    }
+    for (const name of ["acknowledged", "repeated batches", "fetched", "holes", "resumed commits", "new ranges"])
+      expect(counted).toContain(name);
+  },
+);
+
+test("a seed always gives the same schedule", async () => {
+  const traceOf = async () => (await runKafka({ seed: 8, traced: "" })).trace;
+  expect(await traceOf()).toEqual(await traceOf());
+});
+
+/** A change of the port can shift a schedule, so the test goes on to further seeds if the pinned seed finds nothing. */
+const MORE_SEEDS = 60;
+const SMALL: Partial<KafkaPlan> = {
+  ...{ keepers: 1, shop: "none", policy: "keep", partitions: 1, copies: 0, fileBytes: 1_024 },
+  ...{ faults: ["crash"], damages: [], mishaps: [] },
+};
+
+test.each<[KafkaFault, Verdict, seed: number, Partial<KafkaPlan>]>([
+  ["begin-new-range", "offsets/names-two", 2, { mishaps: ["lost-ledger"], policy: "retention" }],
+  ["keep-offset-at-repair", "offsets/moved", 9, { keepers: 2, mishaps: ["lost-log-file"] }],
+  ["keep-range", "offsets/given-up", 3, {}],
+  ["store-unknown-batches", "stored/lost", 1, {}],
+  ["recall-producers", "stored/twice", 1, {}],
+  ["keep-exact-times", "stored/changed", 1, {}],
+  ["tell-end-of-epoch", "consumed/skipped", 6, { mishaps: ["restore"] }],
+  ["wait-for-repair", "consumed/hole", 1, { mishaps: ["lost-log-file"] }],
+  ["number-in-order", "consumed/overtook", 1, { shop: "writer" }],
+  ["hide-outdated-values", "consumed/wrong-value", 1, { keepers: 2, policy: "compact", faults: ["split"] }],
+  ["store-commits", "consumed/wrong-commit", 1, {}],
+  ["pass-deleted-events", "served/stuck", 7, { mishaps: ["lost-log-file"] }],
+])("without the rule %s, the judges find %s", async (omit, verdict, first, changes) => {
+  const plan = { ...SMALL, ...changes };
+  const finds = async (seed: number) =>
+    (await runKafka({ seed, omit, plan })).findings.some((each) => each.verdict === verdict);
+  let seed = first;
+  while (!(await finds(seed))) expect(++seed).toBeLessThan(first + MORE_SEEDS);
+  expect((await runKafka({ seed, plan })).failure).toBeUndefined();
+});
