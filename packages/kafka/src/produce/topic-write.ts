@@ -135,6 +135,7 @@ export class TopicWrite {
         storedCount,
         partition,
         partitions,
+        separatesKeys: served.isLocal && served.isCompacted && partitions > 1,
         isOfProgram,
         changedAtMs,
       };

@@ -14,7 +14,7 @@ import type { RecordReader } from "../wire/record-reader.js";
 import { copyBytes, fieldSize, writeField } from "./bytes.js";
 import { FLAG, isRecordTime, ODD_TIME_BYTES, PRODUCER_ID_BYTES, TIME_BYTES } from "./kafka-label.js";
 import { RecordHeaders } from "./record-headers.js";
-import { isEventKey, isLongKey, standInSize, writeStandIn } from "./stand-in-keys.js";
+import { isEventKey, isLongKey, standInSize, writeHashedKey, writeHexKey } from "./stand-in-keys.js";
 
 /**
  * An event is at most this much longer than its key, value and headers: the marker, the flag `isOfProgram`, the time of
@@ -30,6 +30,8 @@ export interface Placement extends BatchProducer {
   readonly storedCount: number;
   readonly partition: number;
   readonly partitions: number;
+  /** If true, equal keys in different partitions get different event keys. */
+  readonly separatesKeys?: boolean;
   /** If true, each event gets the flag `isOfProgram`. */
   readonly isOfProgram: boolean;
   /** If this time is set, it replaces the time of the log's batch in the order of a key's values. */
@@ -57,9 +59,10 @@ export class RecordEncoder {
       throw new Refusal(ErrorCode.INVALID_TIMESTAMP, "a record has an impossible time; give it in milliseconds");
     headers.read(reader);
     const keyEnd = keyAt + keyLength;
-    const hasStandIn = keyLength >= 0 && !isEventKey(bytes, keyAt, keyEnd);
-    const hasLongKey = hasStandIn && isLongKey(keyLength);
-    const eventKeyLength = hasStandIn ? standInSize(keyLength) : Math.max(0, keyLength);
+    const { changedAtMs, isOfProgram, partition, separatesKeys = false } = this.#placement;
+    const hasStandIn = keyLength >= 0 && (separatesKeys || !isEventKey(bytes, keyAt, keyEnd));
+    const hasLongKey = hasStandIn && (separatesKeys || isLongKey(keyLength));
+    const eventKeyLength = hasStandIn ? standInSize(keyLength, hasLongKey) : Math.max(0, keyLength);
     const contentBytes =
       fieldSize(Math.max(0, valueLength)) + fieldSize(eventKeyLength) + (hasLongKey ? fieldSize(keyLength) : 0);
     const maxBytes = MAX_OVERHEAD_BYTES + contentBytes + headers.visibleBytes + headers.hiddenBytes;
@@ -73,10 +76,12 @@ export class RecordEncoder {
       at = writeField(LABEL_TAG.body, bytes, reader.valueAt, Math.max(0, valueLength), to, at);
     if (hasStandIn) {
       to[at] = LABEL_TAG.key;
-      at = writeStandIn(bytes, keyAt, keyEnd, to, writeVarint(to, at + 1, eventKeyLength));
+      at = writeVarint(to, at + 1, eventKeyLength);
+      at = hasLongKey
+        ? writeHashedKey(bytes.subarray(keyAt, keyEnd), separatesKeys ? `${partition}/` : "", to, at)
+        : writeHexKey(bytes, keyAt, keyEnd, to, at);
     } else if (keyLength >= 0) at = writeField(LABEL_TAG.key, bytes, keyAt, keyLength, to, at);
     if (headers.visibleBytes > 0) at = headers.writeVisible(bytes, to, at);
-    const { changedAtMs, isOfProgram } = this.#placement;
     if (changedAtMs !== undefined) at = writeNumber(LABEL_TAG.changedAtMs, changedAtMs, to, at);
     if (isOfProgram || headers.hasProductName) at = writeNumber(LABEL_TAG.isOfProgram, 1, to, at);
     packer.added(this.#writeLabel(reader, time, hasLongKey, to, at) - from);

@@ -5,7 +5,9 @@
  *
  * 1. Equal keys get the same event key at every port, and different keys get different ones. Compaction and tables
  *    therefore treat the keys as Kafka does. For this reason, a key that looks like a stand-in gets a stand-in too.
- * 2. These rules never change, or old and new values of one key would have different event keys.
+ * 2. Kafka compacts each partition by itself, and a log compacts the whole topic. In a compacted local topic with
+ *    several partitions, every key therefore gets a hash that covers its partition too.
+ * 3. These rules never change, or old and new values of one key would have different event keys.
  */
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
@@ -55,15 +57,18 @@ export function isEventKey(bytes: Buffer, from: number, end: number): boolean {
 /** Whether the stand-in for a key of this size is a hash, from which the key cannot be recovered. */
 export const isLongKey = (size: number): boolean => size > MAX_HEX_KEY_BYTES;
 
-export const standInSize = (size: number): number =>
-  isLongKey(size) ? HASH_PREFIX.length + HASH_DIGITS : HEX_PREFIX.length + 2 * size;
+export const standInSize = (size: number, isHashed: boolean): number =>
+  isHashed ? HASH_PREFIX.length + HASH_DIGITS : HEX_PREFIX.length + 2 * size;
 
-/** Writes the stand-in for the key between the offsets `from` and `end`. Returns the offset after the stand-in. */
-export function writeStandIn(bytes: Buffer, from: number, end: number, to: Buffer, start: number): number {
-  const prefix = isLongKey(end - from) ? HASH_PREFIX : HEX_PREFIX;
-  let at = copyBytes(prefix, 0, prefix.length, to, start);
-  if (prefix === HASH_PREFIX)
-    return at + to.write(createHash("sha256").update(bytes.subarray(from, end)).digest("hex"), at, "latin1");
+/** Writes the stand-in with the hash of `scope` and the key. Returns the offset after the stand-in. */
+export function writeHashedKey(key: Buffer, scope: string, to: Buffer, start: number): number {
+  const at = copyBytes(HASH_PREFIX, 0, HASH_PREFIX.length, to, start);
+  return at + to.write(createHash("sha256").update(scope).update(key).digest("hex"), at, "latin1");
+}
+
+/** Writes the stand-in in hex for the key between the offsets `from` and `end`. Returns the offset after the stand-in. */
+export function writeHexKey(bytes: Buffer, from: number, end: number, to: Buffer, start: number): number {
+  let at = copyBytes(HEX_PREFIX, 0, HEX_PREFIX.length, to, start);
   for (let index = from; index < end; index++) {
     to[at++] = DIGITS[bytes[index]! >> 4]!;
     to[at++] = DIGITS[bytes[index]! & 15]!;

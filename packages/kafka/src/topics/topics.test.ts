@@ -44,8 +44,8 @@ async function configsOf(client: TestClient, resourceName: string, resourceType 
   return Object.fromEntries(results[0]!.configs.map(({ name, value }) => [name, value]));
 }
 
-async function produce(client: TestClient, name: string, value: string, index = 0) {
-  const topicData = [{ name, partitionData: [{ index, records: batchOf([{ value }]) }] }];
+async function produce(client: TestClient, name: string, value: string, index = 0, key: string | null = null) {
+  const topicData = [{ name, partitionData: [{ index, records: batchOf([{ key, value }]) }] }];
   const { responses } = await client.call("Produce", { acks: -1, timeoutMs: 5_000, topicData });
   return responses[0]!.partitionResponses[0]!;
 }
@@ -233,6 +233,19 @@ describe("topics that clients create", () => {
       await create(client, "scratch", {}, { numPartitions: 2 });
       await produce(client, "scratch", "new", 1);
       expect([await fetch(client, "scratch"), await fetch(client, "scratch", 1)]).toEqual([[], ["new"]]);
+    }));
+
+  test("compaction keeps the last value of a key in each partition", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { client, port } = await start(mesh, "shop", { fileBytes: 1_000 });
+      await create(client, "counts", COMPACT, { numPartitions: 2 });
+      await produce(client, "counts", "only", 0, "total");
+      for (let count = 0; count < 20; count++) await produce(client, "counts", `${count}`, 1, "total");
+      const reader = port.connect();
+      await mesh.until(async () => ((await fetch(reader, "counts", 1)) as string[])[0] !== "0");
+      const topics = [{ topic: "counts", partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000 }] }];
+      const { records } = recordsIn((await reader.call("Fetch", { topics })).responses[0]!.partitions[0]!.records);
+      expect(records.map(({ key, value }) => `${key}=${value}`)).toEqual(["total=only"]);
     }));
 
   test("a client cannot create more topics than its share, and a full disk creates none", () =>
