@@ -56,6 +56,11 @@ export class OwnBatches {
     this.#seen = seen;
   }
 
+  /** The incarnation of this node's next event. It is undefined if that event will begin a new incarnation. */
+  get incarnation(): string | undefined {
+    return this.#run?.incarnation;
+  }
+
   /** Returns the batches of these events. Call `stored` or `failed` before the next call. */
   next(events: readonly OwnEvents[]): Batch[] {
     this.#run ??= this.#newRun(this.#options.randomIncarnation());

@@ -59,6 +59,8 @@ export interface Ledger {
   readonly isCurrent: boolean;
   /** What the events of this node say about their producers. Await `caughtUp` before you rely on it. */
   readonly producers: ProducerStates;
+  /** The incarnation of this node's next event. It is undefined if that event will begin a new incarnation. */
+  readonly incarnation: string | undefined;
   /** The offset of the partition's oldest event that was not deleted. In a compacted topic, the start does not move. */
   startOf(partition: number): number;
   /** The offset after the partition's newest event. */

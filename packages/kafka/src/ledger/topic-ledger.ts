@@ -130,6 +130,10 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
     return this.state.producers;
   }
 
+  get incarnation(): string | undefined {
+    return this.context.topic.log.own.incarnation;
+  }
+
   get unwrittenBytes(): number {
     return this.state.pages.unwrittenBytes;
   }
@@ -185,7 +189,7 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
     });
   }
 
-  /** A damaged page ends the range only when the page is needed, because retention may still delete its events. */
+  /** A damaged page ends the range only when the page is needed. Consumers at the end of the topic go on until then. */
   async check(): Promise<void> {
     if (this.isClosed) return;
     await this.#checkpoints.store();

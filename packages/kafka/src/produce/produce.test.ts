@@ -179,6 +179,28 @@ describe("Produce", () => {
       expect(port.lines.join()).toContain("Check the clock");
     }));
 
+  test("keeps each value of a key if the clock is set back during a write, and if writes fail afterwards", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { client } = await start(mesh, "office", { keep: { sales: { compact: true } } });
+      const machine = mesh.machine("office");
+      const set = (value: string) => codesOf(client, batchOf([{ key: "k", value }]));
+      await set("0");
+      const overlapping = [];
+      for (const value of numbers(1, 7)) {
+        overlapping.push(set(value));
+        await mesh.sleep(1);
+      }
+      machine.clockErrorMs = -3_600_000;
+      await Promise.all(overlapping);
+      for (const value of numbers(8, 5)) {
+        machine.drive.setFull(true);
+        expect(await set(value)).toEqual([KAFKA_STORAGE_ERROR]);
+        machine.drive.setFull(false);
+        await mesh.until(async () => (await set(value))[0] === NONE);
+      }
+      expect((await fetchAll(client)).map(({ value }) => `${value}`)).toEqual(numbers(0, 13));
+    }));
+
   test("waits for copies, also for a retry, and stores nothing more while a keeper is away", () =>
     VirtualMesh.test(async (mesh) => {
       const office = mesh.start("office", KEEPER);
