@@ -5,6 +5,8 @@
  *    copies are on the disk.
  * 2. The file also holds this node's last number in the target at that moment. After a crash, this node's later events
  *    in the target show which further events were copied.
+ * 3. So that those events tell the truth, a keeper gets a copy only after this disk has it, and no copy is stored after
+ *    one that has failed.
  */
 import {
   eventsOf,
@@ -17,7 +19,7 @@ import {
   SmallFile,
   writerOf,
 } from "@meshwork/log";
-import { appendTo, type OwnEvent, type Topic } from "../topic.js";
+import { appendTo, type OwnEvent, type Topic, WITHOUT_COPIES } from "../topic.js";
 
 /** The file is written again after this many bytes of copies, so that its sync costs little. */
 const STEP_BYTES = 4 * 2 ** 20;
@@ -47,13 +49,14 @@ export async function copyLocalTopic({ id, source, folder, target, openTarget, s
   // The margin covers events that programs append to the target before the read begins.
   const later = target.ownEvents(lastNumber() - (stored?.n ?? lastNumber()) + 10_000)[Symbol.asyncIterator]();
   let mayBeCopied = stored !== undefined && lastNumber() > stored.n;
+  const append = appenderOf(target);
   let bytes = 0;
   try {
     for await (const batches of source.read(position)) {
       const appends: Promise<unknown>[] = [];
       for (const event of batches.flatMap((batch) => [...eventsOf(batch)])) {
         mayBeCopied &&= await skipTo(later, event, stored?.n ?? 0);
-        if (!mayBeCopied) appends.push(appendTo(target, event));
+        if (!mayBeCopied) appends.push(append(event));
         bytes += event.length;
       }
       await Promise.all(appends);
@@ -67,6 +70,17 @@ export async function copyLocalTopic({ id, source, folder, target, openTarget, s
   } finally {
     await later.return?.();
   }
+}
+
+function appenderOf(target: Topic): (event: Uint8Array) => Promise<unknown> {
+  const series = { mustSync: true, error: undefined as unknown };
+  const append: Topic["append"] = (event, how, done) =>
+    target.append(event, how, (error, incarnation, n) => {
+      series.error ??= error;
+      done(error, incarnation, n);
+    });
+  const how = { ...WITHOUT_COPIES, series, hooks: { staysUntilStored: true } };
+  return (event) => appendTo({ append }, event, how);
 }
 
 /** Reads on until it finds a copy of the event with a number above `n`. Resolves with false if there is none. */

@@ -83,3 +83,22 @@ test("a copy that crashes interrupt brings each event to the mesh once, and in o
     await mesh.sleep(20_000);
     expect((await textsOf(office, "sales")).filter((text) => text !== "other")).toEqual(texts);
   }));
+
+test("a disk that fills during a copy repeats no event", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["sales"] });
+    const shop = mesh.start("shop");
+    const local = await create(shop);
+    const copy = () => shop.events.localTopics.copy(local, "sales", new AbortController().signal);
+    await shop.append(local.name, "a");
+    await copy();
+    await shop.append(local.name, "b");
+    await mesh.sleep(100);
+    mesh.machine("shop").drive.setFull(true);
+    await expect(copy()).rejects.toThrow();
+    await mesh.sleep(5_000);
+    mesh.machine("shop").drive.setFull(false);
+    await copy();
+    await mesh.sleep(20_000);
+    expect(await textsOf(office, "sales")).toEqual(["a", "b"]);
+  }));
