@@ -4,13 +4,15 @@
  *
  * `ServedTopics` owns this class. Its sets hold only topics on this disk, so the pool `topics` limits them.
  */
-import { every, type LocalTopic } from "@meshwork/events";
+import { every, type LocalTopic, within } from "@meshwork/events";
 import { meshNameOf } from "@meshwork/protocol";
 import type { BrokerHost } from "../call.js";
 import type { TopicList } from "./topic-list.js";
 
 /** The directory of a node that has just started fills within this time. */
 const CHECK_MS = 5_000;
+/** A node that stops goes on copying for at most this long. Its next start copies the rest. */
+const LAST_COPY_MS = 3_000;
 
 export class KeeperWatch {
   readonly #host: BrokerHost;
@@ -55,18 +57,24 @@ export class KeeperWatch {
   async #checkCreated(): Promise<void> {
     const { events, warn } = this.#host;
     const { signal } = this.#closing;
+    let stored: readonly string[] | undefined;
     for (const local of events.localTopics.all.values()) {
       const topic = meshNameOf(local.label);
       const isDeleted = () => events.localTopics.all.get(local.label) !== local;
       if (signal.aborted || isDeleted()) continue;
       // A leaf hears only of the keepers of topics that it uses.
       if (local.settings.isShared) events.host.leaf?.uses(topic);
-      if (!this.#list.hasKeeper(topic)) continue;
+      const hasKeeper = this.#list.hasKeeper(topic);
       if (!local.settings.isShared) {
-        if (this.#list.isNamed(topic)) this.#tell(local.name, keptApart(local, topic));
+        if (hasKeeper && this.#list.isNamed(topic)) this.#tell(local.name, keptApart(local, topic));
         continue;
       }
-      this.#tell(local.name, copied(local, topic));
+      if (hasKeeper) this.#tell(local.name, copied(local, topic));
+      else {
+        // Copying goes on while the keepers are away. Otherwise the local topic's retention would delete the records.
+        stored ??= await events.storedTopics().catch((): string[] => []);
+        if (!stored.includes(topic) || isDeleted()) continue;
+      }
       await events.localTopics.copy(local, topic, signal).catch((error: Error) => {
         if (signal.aborted || isDeleted()) return;
         warn(`the records of ${local.label} cannot be copied to the mesh, and the node tries again: ${error.message}`);
@@ -81,8 +89,10 @@ export class KeeperWatch {
 
   async close(): Promise<void> {
     this.#stopChecking();
+    const last = Promise.resolve(this.#copying).then(() => this.#checkCreated());
+    await within(this.#host.clock, LAST_COPY_MS, last);
     this.#closing.abort();
-    await this.#copying;
+    await last;
   }
 }
 

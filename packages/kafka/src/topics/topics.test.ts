@@ -221,6 +221,25 @@ describe("topics that clients create", () => {
       expect((await create(shop.client, "news")).errorCode).toBe(36);
     }));
 
+  test("a node copies its last records when it stops, and goes on copying while it is cut off", () =>
+    VirtualMesh.test(async (mesh) => {
+      const office = await start(mesh, "office", { keep: ["*"] });
+      let shop = await start(mesh, "shop");
+      await create(shop.client, "sales");
+      await produce(shop.client, "sales", "last");
+      await shop.node.close();
+      expect(await textsAt(office, "sales")).toEqual(["last"]);
+      mesh.split("shop");
+      shop = await start(mesh, "shop");
+      await mesh.until(() => shop.node.members.byId(office.node.id) === undefined);
+      await produce(shop.client, "sales", "cut off");
+      await mesh.sleep(10_000);
+      expect(await remove(shop.client, "sales")).toBe(0);
+      mesh.heal();
+      await mesh.sleep(30_000);
+      expect(await textsAt(office, "sales")).toEqual(["last", "cut off"]);
+    }));
+
   test("a deleted topic refuses its old producers, and comes back empty", () =>
     VirtualMesh.test(async (mesh) => {
       const { client, node } = await start(mesh, "shop");
