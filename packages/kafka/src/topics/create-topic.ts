@@ -20,8 +20,11 @@ import type { FoundTopic, ServedTopics } from "./served-topics.js";
 type Wanted = RequestOf<"CreateTopics">["topics"][number];
 type Created = NonNullable<ResponseOf<"CreateTopics">["topics"]>[number];
 
-/** Connect's tasks and MirrorMaker create the topics for their data with these client ids, and their own with others. */
-const COPYING_CLIENT = /^connector-adminclient-|\|replication-target-admin$/;
+/**
+ * Connect's tasks and MirrorMaker create the topics for their data with these client ids, and their own with others.
+ * A task's id ends with its number. Without the number, the id is that of a connector that creates its topic of offsets.
+ */
+const COPYING_CLIENT = /^connector-adminclient-.*-\d+$|\|replication-target-admin$/;
 /** Kafka Streams and other programs give such names to their internal topics, of which not all are compacted. */
 export const STATE_NAME = /^_|\.internal$|-(changelog|repartition|subscription-(registration|response)(-\d+)?-topic)$/i;
 const MAX_LOGGED_SETTINGS = 10;

@@ -240,6 +240,13 @@ describe("topics that clients create", () => {
       expect(await textsAt(office, "sales")).toEqual(["last", "cut off"]);
     }));
 
+  test("the offsets of one connector stay at its site", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { port, node } = await start(mesh, "shop", { keep: ["*"] });
+      await create(port.connect("connector-adminclient-debezium"), "debezium-offsets", COMPACT);
+      expect([...node.events.localTopics.all.keys()]).toEqual(["debezium-offsets"]);
+    }));
+
   test("a deleted topic refuses its old producers, and comes back empty", () =>
     VirtualMesh.test(async (mesh) => {
       const { client, node } = await start(mesh, "shop");
