@@ -10,11 +10,13 @@ import type { LocalTopic, Topic } from "@meshwork/events";
 import { isKafkaName, isReservedOperation, meshNameOf } from "@meshwork/protocol";
 import type { BrokerHost, Call, Right } from "../call.js";
 import { Ledgers } from "../ledger/ledgers.js";
-import { ErrorCode } from "../wire/error-codes.js";
+import { ErrorCode, Refusal } from "../wire/error-codes.js";
 import { KeeperWatch } from "./keeper-watch.js";
 import { forbidden, refuse } from "./refusals.js";
 import type { ServedTopic, TopicInfo, TopicSource } from "./served-topic.js";
 import { TopicList } from "./topic-list.js";
+
+const NONE: ReadonlySet<string> = new Set();
 
 export interface FoundTopic extends TopicInfo {
   /** The name to which the clients' rights refer. */
@@ -30,6 +32,8 @@ export class ServedTopics implements TopicSource {
   readonly #host: BrokerHost;
   readonly #watch: KeeperWatch;
   readonly #listeners = new Set<(name: string) => unknown>();
+  /** A request lists the topics on this disk at most once. */
+  readonly #storedAt = new WeakMap<Call, Promise<string[]>>();
   readonly #stopWatchingRemovals: () => void;
   /** The local topics whose deletion has not been announced to the listeners. */
   #locals: ReadonlyMap<string, LocalTopic>;
@@ -121,9 +125,20 @@ export class ServedTopics implements TopicSource {
   }
 
   async open(name: string, call: Call, right: Right): Promise<ServedTopic> {
-    const served = await this.serve(this.check(name, call, right), call);
+    const found = this.check(name, call, right);
+    if (right === "read" && !this.exists(found, NONE)) await this.#checkStored(found, call);
+    const served = await this.serve(found, call);
     if (!served.isKept) this.#watch.onProduce(served.topic.name);
     return served;
+  }
+
+  /** Opening a ledger creates its topic in the mesh. A consumer must not do that to a name that a pattern covers. */
+  async #checkStored({ name, meshName }: FoundTopic, call: Call): Promise<void> {
+    if (this.list.isPromised(name)) return;
+    const stored = this.#storedAt.get(call) ?? this.#host.events.storedTopics();
+    this.#storedAt.set(call, stored);
+    if (!(await stored).includes(meshName))
+      throw new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `${name} has no records yet`);
   }
 
   /** Opens the ledger of a topic that has been checked. A new ledger fixes the number of partitions. */

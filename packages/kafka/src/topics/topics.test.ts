@@ -247,6 +247,17 @@ describe("topics that clients create", () => {
       expect([...node.events.localTopics.all.keys()]).toEqual(["debezium-offsets"]);
     }));
 
+  test("a consumer does not create a topic that the node would keep by a pattern", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { port, client, node } = await start(mesh, "office", { keep: ["*"] });
+      const reader = await port.logIn("reader", { read: ["*"] });
+      const topics = [{ name: "connect-offsets", partitionIndexes: [0] }];
+      await reader.call("OffsetFetch", { groupId: "billing", topics }, 7);
+      await fetch(reader, "connect-offsets");
+      expect(await node.events.storedTopics()).not.toContain("connect-offsets");
+      expect((await create(client, "connect-offsets", COMPACT)).errorCode).toBe(0);
+    }));
+
   test("a deleted topic refuses its old producers, and comes back empty", () =>
     VirtualMesh.test(async (mesh) => {
       const { client, node } = await start(mesh, "shop");
