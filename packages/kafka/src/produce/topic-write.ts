@@ -123,8 +123,9 @@ export class TopicWrite {
     }
     try {
       const { topic, partitions } = served;
-      // Another node may know the topic as a companion, although this node does not.
-      const isOfProgram = topic.mayBeCompanion || classifyName(topic.key).kind !== "ordinary";
+      // Another node may know the topic as a companion, although this node does not. The events of a local topic may be
+      // copied to the mesh's topic, so the name that the client uses decides.
+      const isOfProgram = topic.mayBeCompanion || classifyName(served.name).kind !== "ordinary";
       const changedAtMs = changeTimes.next(served);
       const storedCount = stored.count;
       const placement = {

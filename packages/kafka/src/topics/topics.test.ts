@@ -258,6 +258,19 @@ describe("topics that clients create", () => {
       expect((await create(client, "connect-offsets", COMPACT)).errorCode).toBe(0);
     }));
 
+  test("a copied record cannot pass for a record of an MQTT hub", () =>
+    VirtualMesh.test(async (mesh) => {
+      const office = await start(mesh, "office", { keep: ["*"] });
+      const { client } = await start(mesh, "shop");
+      await create(client, "plant.retained");
+      await produce(client, "plant.retained", "x");
+      await mesh.sleep(10_000);
+      const flags = [];
+      for await (const events of office.node.events.topic("plant.retained").read({ live: false }))
+        flags.push(...events.map(({ labels }) => labels?.isOfProgram));
+      expect(flags).toEqual([true]);
+    }));
+
   test("a deleted topic refuses its old producers, and comes back empty", () =>
     VirtualMesh.test(async (mesh) => {
       const { client, node } = await start(mesh, "shop");
