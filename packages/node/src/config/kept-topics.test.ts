@@ -40,3 +40,8 @@ test("a name with capitals in MESH_KEEP stands for the topic in lower case, and 
   expect(read).toBe("sales, shop.public.items=30d,shop.public.items--gfiu1kw=30d,k_schemas--qg4u1,@acme/*");
   expect(readVariable({ MESH_KEEP: read }, "MESH_KEEP")).toBe(read);
 });
+
+test("a list with capitals that has no room for Kafka's topics stands only for the topics in lower case", () => {
+  const list = Array.from({ length: 25 }, (_, n) => `Plant${n}.Temperature`).join();
+  expect(readVariable({ MESH_KEEP: list }, "MESH_KEEP")).toBe(list.toLowerCase());
+});

@@ -3,7 +3,7 @@
  * accept only the names in the table of settings.
  */
 import { userPath } from "@meshwork/base/system";
-import { isTopicName, toName, typedTopicOf } from "@meshwork/protocol";
+import { excessOf, isTopicName, toName, typedTopicOf } from "@meshwork/protocol";
 import { type CommandVariable, type NodeVariable, ROWS, rangeOf, rowOf } from "./option-table.js";
 import type { Row } from "./rows/row.js";
 
@@ -57,14 +57,17 @@ export function readVariable(env: Environment, name: NodeVariable | CommandVaria
 
 /**
  * Letter case does not matter in a list of topics to keep, so `Items` means `items`. But it may also mean Kafka's topic
- * `Items`, which has another name in the mesh. The node therefore keeps both.
+ * `Items`, which has another name in the mesh. The node therefore keeps both, unless its record has no room for both.
  */
-function withKafkaTopics(list: string): string {
-  return list.replace(/(^|,)\s*([^,=\s]+)([^,]*)/g, (item, comma: string, name: string, limit: string) => {
+function withKafkaTopics(list: string, keepsBoth = true): string {
+  const items = list.replace(/(^|,)\s*([^,=\s]+)([^,]*)/g, (item, comma: string, name: string, limit: string) => {
     const topic = name.endsWith("*") ? name : typedTopicOf(name);
     if (topic === name) return item;
-    return isTopicName(toName(name)) ? `${item},${topic}${limit}` : `${comma}${topic}${limit}`;
+    if (!isTopicName(toName(name))) return `${comma}${topic}${limit}`;
+    return keepsBoth ? `${item},${topic}${limit}` : item;
   });
+  const keeps = [...new Set(items.split(",").map((item) => toName(item.replace(/=.*/s, "").trim())))];
+  return keepsBoth && excessOf({ keeps }) !== undefined ? withKafkaTopics(list, false) : items;
 }
 
 /**
