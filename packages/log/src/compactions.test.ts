@@ -53,6 +53,20 @@ test("a log whose events have no keys stays as it is", async () => {
   await log.close();
 });
 
+test("compactions come to an end in front of a file whose header is damaged", async () => {
+  const disk = new SimulatedDisk(new Random(1));
+  const log = await openLog(disk, { maxFileBytes: 300, keeps: "within limits" });
+  for (let n = 0; n < 20; n++) await log.append(encodeEvent({ key: "tea", body: Buffer.alloc(20) }));
+  const logFiles = () => disk.names.filter((name) => name.endsWith(".log")).sort();
+  disk.damage(logFiles()[3]!, 20);
+  await log.retention.compact();
+  const names = logFiles();
+  // A smaller result would make the next compaction due at once.
+  expect(await log.retention.compact()).toBe(log.bytes);
+  expect(logFiles()).toEqual(names);
+  await log.close();
+});
+
 test("results of a derived topic stay until a later event settles them", async () => {
   const log = await openLog(new SimulatedDisk(new Random(1)), { maxFileBytes: 300, keeps: "within limits" });
   const source = { topic: "m/sales", settles: Buffer.alloc(9) };

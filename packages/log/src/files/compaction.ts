@@ -75,7 +75,8 @@ export async function planCompaction(
   newest.free();
   const decided = candidates.decide();
   const { found, staying } = decided.bytes;
-  const isWorthwhile = found - staying >= MIN_SHARE * found;
+  // Rewriting one file without batches gains nothing. In front of a damaged header, it would be repeated without end.
+  const isWorthwhile = found - staying >= MIN_SHARE * found && (found > 0 || count > 1);
   if (before !== undefined && isWorthwhile && (staying <= roomBytes || count === 1))
     return { ...decided, files: files.slice(0, count), before, isPart: count < files.length - 1 };
   const fitting = candidates.countWithin(roomBytes);
