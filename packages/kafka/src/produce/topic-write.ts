@@ -21,7 +21,7 @@ import { type Idempotence, WriteSeries } from "./idempotence.js";
 import { checkedBatch, claimedProducer, type Packers } from "./packers.js";
 import { NOTHING_STORED } from "./sequence-check.js";
 
-export type PartitionData = RequestOf<"Produce">["topicData"][number]["partitionData"][number];
+type PartitionData = RequestOf<"Produce">["topicData"][number]["partitionData"][number];
 
 /** The offset of a stored batch's first record, which is -1 if the batch has no such offset, or the batch's refusal. */
 export type Outcome = number | Refusal;
@@ -269,7 +269,4 @@ const isStored = (outcome: Outcome): boolean =>
   typeof outcome === "number" || outcome.code === ErrorCode.DUPLICATE_SEQUENCE_NUMBER;
 
 const noPartition = ({ partitions }: ServedTopic): Refusal =>
-  new Refusal(
-    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-    `the topic has only the partitions 0 to ${partitions - 1}; choose one of them`,
-  );
+  new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `the topic has no such partition; choose one below ${partitions}`);

@@ -25,7 +25,7 @@ const FORMAT = 1;
 const [HEAD_BYTES, STATE_BYTES, BATCH_BYTES] = [25, 27, 20];
 
 /** A batch of a producer. After a crash, only its first records may be stored. */
-export interface KnownBatch {
+interface KnownBatch {
   readonly baseSequence: number;
   readonly count: number;
   /** The number of its records that were found in the log. */

@@ -16,7 +16,7 @@ import type { RecordReader } from "../wire/record-reader.js";
 import { copyBytes, fieldSize, isSame, writeField } from "./bytes.js";
 import { isText } from "./stand-in-keys.js";
 
-export const MAX_HEADERS = 1_024;
+const MAX_HEADERS = 1_024;
 /** As for programs, two headers stay free for the trace context. */
 const MAX_VISIBLE = EVENT_LIMITS.headers - 2;
 /** Readers trust the first name to say on whose behalf an event was appended. An object cannot hold the second name. */
