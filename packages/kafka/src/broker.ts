@@ -41,6 +41,7 @@ export class Broker {
       await topics.close();
       throw error;
     });
+    await topics.list.findUnlisted();
     const areas = [new Produce(host, topics), new Fetching(host, topics), groups, new TopicRequests(host, topics)];
     topics.start();
     return new Broker(host, areas, clients);

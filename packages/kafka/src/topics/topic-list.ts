@@ -9,9 +9,11 @@ import { SmallFile } from "@meshwork/log";
 import {
   ALL_TOPICS,
   isKafkaName,
+  isLocalTopic,
   isOperationName,
   kafkaNameOf,
   keepsTopic,
+  localTopicOf,
   meshNameOf,
   typedTopicOf,
 } from "@meshwork/protocol";
@@ -31,6 +33,8 @@ export class TopicList {
   readonly #promised = new Map<string, true>();
   /** The times at which clients have deleted their topics. */
   readonly #deletedAtMs = new Map<string, number>();
+  /** The local topics on this disk that the list of local topics has lost. */
+  #unlisted: readonly string[] = [];
   /** The topics and patterns that members keep. It is computed again after each change of the directory. */
   #keptNames: readonly string[] | undefined;
   readonly close: () => void;
@@ -43,6 +47,20 @@ export class TopicList {
     const long = [...stored, ...typed.map(([name]) => name).filter(isKafkaName)].filter(isLong);
     this.#longNames = new Map(long.map((name) => [meshNameOf(name), name]));
     this.close = host.members.onChange(() => (this.#keptNames = undefined));
+  }
+
+  /** Call this before the port serves clients. */
+  async findUnlisted(): Promise<void> {
+    const { events, warn } = this.#host;
+    const stored = await events.storedTopics().catch((): string[] => []);
+    this.#unlisted = stored
+      .flatMap((name) => (isLocalTopic(name) ? events.topic(name) : []))
+      .filter(({ kind, isKept }) => kind === "ordinary" && !isKept)
+      .flatMap(({ key, name }) => (events.removals.refusalOf(key) === undefined ? name : []));
+    for (const topic of this.#unlisted)
+      warn(
+        `local-topics.json lacks ${topic}, so Kafka's clients cannot use its records. Restore that file from a backup, or let the clients create the topic again`,
+      );
   }
 
   get size(): number {
@@ -121,12 +139,15 @@ export class TopicList {
   }
 
   /**
-   * Whether a client has just deleted its topic of this name. A producer that is still running must not turn the name
-   * into a topic of the mesh, because no client could delete that topic or create it with settings.
+   * Whether a client has just deleted its topic of this name, or the list of local topics has lost it. A producer that is
+   * still running must not turn the name into a topic of the mesh, because no client could delete that topic or create
+   * it with settings.
    */
   isJustDeleted(name: string): boolean {
     const atMs = this.#deletedAtMs.get(name);
-    return atMs !== undefined && this.#host.clock.nowMs() - atMs < DELETED_MS && !this.isNamed(meshNameOf(name));
+    const isRecent = atMs !== undefined && this.#host.clock.nowMs() - atMs < DELETED_MS;
+    const isLost = this.#unlisted.some((topic) => topic === localTopicOf(name, topic.slice(-8)));
+    return (isRecent || isLost) && !this.#host.events.localTopics.all.has(name) && !this.isNamed(meshNameOf(name));
   }
 }
 

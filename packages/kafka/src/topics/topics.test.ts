@@ -343,6 +343,20 @@ describe("topics that clients create", () => {
       await expect(start(mesh, "shop")).rejects.toMatchObject({ code: "MESH_E_DATA_DIR" });
     }));
 
+  test("a program's state does not go to the mesh when the list of local topics is missing", () =>
+    VirtualMesh.test(async (mesh) => {
+      let shop = await start(mesh, "shop");
+      await create(shop.client, "connect-offsets", COMPACT);
+      await shop.node.close();
+      for (const file of ["local-topics.json", "local-topics.json.copy"])
+        mesh.machine("shop").drive.textsAt("").delete(file);
+      shop = await start(mesh, "shop");
+      expect(shop.lines).toEqual([expect.stringContaining("local-topics.json lacks mesh.local.connect-offsets--")]);
+      expect((await produce(shop.client, "connect-offsets", "7")).errorCode).toBe(3);
+      await create(shop.client, "connect-offsets", COMPACT);
+      expect((await produce(shop.client, "connect-offsets", "7")).errorCode).toBe(0);
+    }));
+
   test("settings are checked, and reported as they really apply", () =>
     VirtualMesh.test(async (mesh) => {
       const { client, lines, node } = await start(mesh, "shop");
