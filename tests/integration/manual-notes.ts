@@ -118,7 +118,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
   },
   "docs/how-to/console.md": { before: ["mesh node --mesh mesh1 --type broker"] },
   "docs/how-to/kafka.md": {
-    after: ["mesh read sales --key berlin | grep tea"],
+    after: ["mesh read sales --key berlin | grep tea", until("mesh topics sales | grep billing")],
   },
   "docs/how-to/mqtt.md": {
     meanwhile: [
