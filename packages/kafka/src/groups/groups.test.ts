@@ -192,6 +192,20 @@ describe("groups at a port", () => {
     }),
   );
 
+  it("begin at the start of every partition if all their commits are lost", () =>
+    VirtualMesh.test(async (mesh) => {
+      const port = await start(mesh, "office", 2);
+      await append(port.node, 10);
+      await commit(port.connect(), await endOf(port.connect(), 1), { partitionIndex: 1 });
+      await mesh.sleep(6_000);
+      // The node is killed before the mesh learns of this commit.
+      await commit(port.connect(), (await startOf(port.connect())) + 1);
+      port.node.crash();
+      for (const name of ["commits.0", "commits.1"]) await diskOf(mesh).remove(name);
+      const client = (await start(mesh, "office", 2)).connect();
+      expect(await committed(client)).toBe(await startOf(client));
+    }));
+
   it("go back to the end of a restored log, although new records have passed their commit", () =>
     VirtualMesh.test(async (mesh) => {
       const { port, base } = await withCommit(mesh);

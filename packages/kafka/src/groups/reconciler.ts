@@ -6,7 +6,7 @@
  * |---|---|
  * | The ledger has begun a new range, or the topic was deleted. | At the start of each partition. |
  * | A restore or a power cut has taken committed offsets back. | At the first offset that was given anew. |
- * | The mesh knows of commits that this disk has lost. | At the start of those partitions. |
+ * | The mesh knows of commits that this disk has lost. | At the start of those partitions, or of all if no commit is left. |
  *
  * The members are removed then. Otherwise they would go on from their own offsets, and overwrite the moved commits.
  */
@@ -24,6 +24,8 @@ const at = (ledger: Ledger, partition: number, offset = ledger.startOf(partition
   metadata: "",
   epoch: ledger.epoch,
 });
+
+const startsOf = (ledger: Ledger) => Array.from({ length: ledger.partitions }, (_, partition) => at(ledger, partition));
 
 /** Returns the end of the offsets that still name the same events as at the time of the commit. */
 function validEndOf(ledger: Ledger, { partition, epoch }: Commit): number {
@@ -52,13 +54,11 @@ export class Reconciler {
   current(group: string, { name: topic, ledger }: ServedTopic): TopicCommits | undefined {
     const entry = this.#commits.get({ group, topic });
     if (entry === undefined) return undefined;
-    if (entry.base !== ledger.base) {
-      const commits = Array.from({ length: ledger.partitions }, (_, partition) => at(ledger, partition));
+    if (entry.base !== ledger.base)
       return this.#move(
-        { ...entry, base: ledger.base, commits },
+        { ...entry, base: ledger.base, commits: startsOf(ledger) },
         "from its start, because the topic has a new range of offsets",
       );
-    }
     const lost = entry.commits.filter((commit) => commit.offset > validEndOf(ledger, commit));
     if (lost.length === 0) return entry;
     if (!ledger.isCurrent)
@@ -83,10 +83,9 @@ export class Reconciler {
     const lost = published.filter((partition) => partition < ledger.partitions && !known.has(partition));
     if (lost.length === 0) return entry;
     const before = entry ?? this.begin(group, served, user);
-    const commits = merged(
-      before.commits,
-      lost.map((partition) => at(ledger, partition)),
-    );
+    // If all commits are lost, they may include partitions that the mesh has not heard of yet.
+    const moved = known.size === 0 ? startsOf(ledger) : lost.map((partition) => at(ledger, partition));
+    const commits = merged(before.commits, moved);
     const where = known.size === 0 ? "its start" : `the start of the partitions ${lost.join(", ")}`;
     return this.#move({ ...before, commits }, `from ${where}, because this disk has lost the group's commits`);
   }
