@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import type { TopicFigures } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { type TopicsOfNode, topicViews } from "./topic-views.js";
@@ -66,6 +67,18 @@ test("a group appears once, as the keeper says that knows most", () => {
     { name: "billing", done: 1, waiting: 0, failedTopic: null, oldestMs: null, standstillMs: 0 },
   ]);
   expect(sales?.groups[0]).toMatchObject({ idleMs: 900_000, standstillMs: 400_000 });
+});
+
+test("a Kafka group appears once, although a keeper of an earlier version takes it for a named reader", () => {
+  const name = "kafka-billing-d355bc086dda551e";
+  const group = { name, kind: "reader", done: 1, running: 0, waiting: 0, failed: 0, members: 0, idleMs: 5 } as const;
+  const id = createHash("sha256").update(name).digest("hex");
+  const reader = { id, name: "m.t.new", client: "Kafka/billing", behind: 0, isLate: false };
+  const [sales] = view(
+    node("old", { groups: [group, { ...group, name: "audit" }] }),
+    node("new", { readers: [reader] }),
+  );
+  expect(sales).toMatchObject({ groups: [{ name: "audit" }], readers: [{ name: "Kafka/billing at m.t.new" }] });
 });
 
 test("topics of one name in two meshes stay apart, and forks are named once", () => {

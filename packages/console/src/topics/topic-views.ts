@@ -1,4 +1,5 @@
 /** Builds one view of each kept topic from the answers of all nodes that store events of it. */
+import { createHash } from "node:crypto";
 import {
   type ArchiveFigures,
   failedTopicOf,
@@ -118,7 +119,11 @@ function readersOf(keepers: readonly Said[], named: (id: string) => string): Top
 }
 
 function groupsOf(keepers: readonly Said[]): TopicView["groups"] {
+  // A keeper of an earlier version takes a Kafka group for a named reader. Other keepers list the group among the
+  // readers, with the hash of that reader's name as its id.
+  const readerIds = new Set(keepers.flatMap(({ said }) => said.readers.map(({ id }) => id)));
   return newestGroups(keepers.map(({ said }) => said.groups ?? []))
+    .filter(({ name }) => !readerIds.has(createHash("sha256").update(name).digest("hex")))
     .sort((one, other) => other.waiting - one.waiting || one.name.localeCompare(other.name))
     .map((group) => {
       const { name, kind, done, running, waiting, failed, members, oldestMs, idleMs } = group;
