@@ -24,7 +24,7 @@ export const AT = {
 export const FORMAT = 2;
 
 /** The index of a name is its number in the attributes of a batch. */
-export const COMPRESSIONS = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
+const COMPRESSIONS = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
 export type Compression = (typeof COMPRESSIONS)[number];
 
 /** The time of a record, which can be any int64. It is a bigint only if it is not a safe integer. */

@@ -4,8 +4,6 @@ import type { Budget } from "./compression/budget.js";
 import { decompressGzip } from "./compression/gzip.js";
 import { decompressLz4 } from "./compression/lz4.js";
 
-export type { Budget };
-
 let snappy: typeof import("./compression/snappy.js") | undefined;
 let zstd: typeof import("./compression/zstd.js") | undefined;
 

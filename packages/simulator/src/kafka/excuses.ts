@@ -17,9 +17,17 @@ export function mayBeStoredTwice(world: KafkaWorld, record: Written): boolean {
   return producer !== undefined && (world.isHarmed(serial) || isLedgerLost || wasUnreadable);
 }
 
-/** An event that the node has deleted gets a new offset if another node brings it back. */
+/** Whether a node may have counted the record as lost, at least for a while. */
+export const mayHaveBeenLost = (world: KafkaWorld, { serial, atMs }: Written): boolean =>
+  world.isHarmed(serial) || world.history.since(atMs).some(({ kind }) => kind === "unreadable");
+
+/** Whether an operator may have given the record up. */
+export const mayBeGivenUp = (world: KafkaWorld, record: Written): boolean =>
+  world.hasAcceptedLoss && mayHaveBeenLost(world, record);
+
+/** An event that was given up gets a new offset if it comes back. */
 export const mayMove = (world: KafkaWorld, record: Written): boolean =>
-  mayBeStoredTwice(world, record) || (world.isHarmed(record.serial) && world.hasAcceptedLoss);
+  mayBeStoredTwice(world, record) || mayBeGivenUp(world, record);
 
 /** Whether the port may have begun a new range, or taken offsets back. It then also moves the commits of its groups. */
 export function mayLoseOffsets({ plan }: KafkaWorld, { harmsMs }: Site): boolean {

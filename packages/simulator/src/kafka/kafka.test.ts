@@ -36,7 +36,7 @@ const SMALL: Partial<KafkaPlan> = {
 
 test.each<[KafkaFault, Verdict, seed: number, Partial<KafkaPlan>]>([
   ["begin-new-range", "offsets/names-two", 2, { mishaps: ["lost-ledger"], policy: "retention" }],
-  ["keep-offset-at-repair", "offsets/moved", 9, { keepers: 2, mishaps: ["lost-log-file"] }],
+  ["keep-offset-at-repair", "offsets/moved", 13, { keepers: 2, mishaps: ["lost-log-file"] }],
   ["keep-range", "offsets/given-up", 3, {}],
   ["store-unknown-batches", "stored/lost", 1, {}],
   ["recall-producers", "stored/twice", 1, {}],

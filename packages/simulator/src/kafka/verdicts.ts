@@ -2,7 +2,7 @@
 import type { TopicEvent } from "@meshwork/events";
 import type { Finding, Verdict } from "../events/findings.js";
 import type { Consumer } from "./consumer.js";
-import { mayBeStoredTwice } from "./excuses.js";
+import { mayBeGivenUp, mayBeStoredTwice, mayHaveBeenLost } from "./excuses.js";
 import type { Site } from "./site.js";
 import { type KafkaWorld, serialsIn, TOPIC, type Written } from "./world.js";
 
@@ -26,7 +26,7 @@ export async function judge(world: KafkaWorld, consumers: readonly Consumer[]): 
     judgeStored(world, site, kept, report);
     for (const consumer of consumers.filter((each) => each.site === site)) {
       if (!consumer.isAtEnd) report("served/stuck", `${consumer.name} does not reach the end`);
-      if (values === undefined) judgeComplete(consumer, kept, report);
+      if (values === undefined) judgeComplete(world, consumer, kept, report);
       else judgeLastValues(world, consumer, values, report);
       judgeOrder(world, consumer, kept, report);
     }
@@ -77,10 +77,11 @@ function judgeStored(world: KafkaWorld, site: Site, kept: readonly Kept[], repor
       report("stored/lost", `${site.name} lacks the acknowledged record ${record.serial}`);
 }
 
-function judgeComplete({ name, received }: Consumer, kept: readonly Kept[], report: Report): void {
+function judgeComplete(world: KafkaWorld, { name, received }: Consumer, kept: readonly Kept[], report: Report): void {
   const got = new Set(received.map(({ record }) => record));
   for (const { record } of kept)
-    if (!got.has(record)) report("consumed/skipped", `${name} has not got the record ${record.serial}`);
+    if (!got.has(record) && !mayBeGivenUp(world, record))
+      report("consumed/skipped", `${name} has not got the record ${record.serial}`);
 }
 
 /** The last record of each key must hold the table's value, at every port. */
@@ -97,16 +98,18 @@ function judgeLastValues(world: KafkaWorld, consumer: Consumer, values: Map<stri
 
 /** Within a partition, the offsets follow the order of each writer's events, and of each producer's records. */
 function judgeOrder(world: KafkaWorld, { name, received }: Consumer, kept: readonly Kept[], report: Report): void {
-  const numbers = new Map(kept.map(({ record, event }) => [record, event.n]));
+  const events = new Map(kept.map(({ record, event }) => [record, event]));
   const latest = new Map<string, { readonly number: number; readonly offset: number }>();
   for (const { record, partition, offset, lineage } of received) {
     const { serial, producer, site } = record;
-    // An event that was lost for a while comes late, and a restored writer uses numbers again.
-    if (world.isHarmed(serial) || mayBeStoredTwice(world, record)) continue;
-    const writer = site.setbacks === 0 ? site.name : undefined;
+    // An event that was lost for a while comes late.
+    if (mayHaveBeenLost(world, record) || mayBeStoredTwice(world, record)) continue;
+    const event = events.get(record);
+    // After a crash or a restore, a writer can use numbers again, so only those of one incarnation are compared.
+    const writer = event && `${site.name} (${event.id.split("/")[1]})`;
     for (const [source, number] of [
       [producer, serial],
-      [writer, numbers.get(record)],
+      [writer, event?.n],
     ] as const) {
       if (source === undefined || number === undefined) continue;
       const key = `${source} ${partition} ${lineage}`;
