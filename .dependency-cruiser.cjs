@@ -78,7 +78,7 @@ module.exports = {
         "only the listeners of MQTT and Kafka use sockets and timers of Node; the rest also runs in the simulator",
       severity: "error",
       from: { path: "^packages/(mqtt|kafka)/src/", pathNot: "\\.test\\.ts$|/listeners/" },
-      to: { dependencyTypes: ["core"], pathNot: "^(node:)?(crypto|stream|zlib)$" },
+      to: { dependencyTypes: ["core"], pathNot: "^(node:)?(buffer|crypto|events|stream|zlib)$" },
     },
     {
       name: "no-deep-imports",

@@ -37,8 +37,8 @@ const FORGONE = "forgone";
  */
 export function vanishedAtEnd(deleted: Position, known: Position): Position {
   const vanished = deleted.without(known);
+  // A branch without any vanished event proves nothing. Its gaps may be events that the log has never received.
   for (const writer of [...vanished.writers])
-    // A branch without any vanished event proves nothing. Its gaps may be events that the log has never received.
     for (const { incarnation, n, gaps } of vanished.endsOf(writer))
       if (gaps.count < n) vanished.add(writer, incarnation, 1, n);
   return vanished.without(known);
