@@ -20,7 +20,6 @@ import { INCARNATION_BYTES, WRITER_BYTES } from "@meshwork/log";
 import { VarintReader } from "../records/bytes.js";
 import type { Author } from "./ledger.js";
 
-const MAX_PARTITIONS = 1_000;
 export const CHECKSUM_BYTES = 4;
 /** An entry has at most this many runs, so that the last entry of a page wastes less than a tenth of the page. */
 export const MAX_RUNS = 64;
