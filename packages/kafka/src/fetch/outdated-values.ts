@@ -37,6 +37,8 @@ export interface ScanContext {
   /** The scan serves all consumers, so it is charged to the node. */
   readonly share: Share;
   readonly seed: number;
+  /** Called for an outdated value, with the time of the value that has won. */
+  readonly onOutdated?: (winnerMs: number) => void;
 }
 
 export class OutdatedValues {
@@ -126,7 +128,11 @@ export class OutdatedValues {
     const slot = newest.slotOf(event);
     if (!newest.has(slot) && !isIgnored && changedAtMs > newest.forgottenMs) newest.add(slot);
     if (!newest.has(slot) && !isIgnored) this.#doubt();
-    else if (isIgnored || !newest.offer(slot, changedAtMs, batch, n)) this.#mark(offset);
+    else if (isIgnored) this.#mark(offset);
+    else if (!newest.offer(slot, changedAtMs, batch, n)) {
+      this.#mark(offset);
+      this.#context.onOutdated?.(newest.timeOf(slot));
+    }
     if (!newest.isFull) return;
     if (this.#mayDouble(newest)) newest.grow();
     else newest.forgetOlderHalf();

@@ -8,6 +8,7 @@ import { allSettled, MeshError } from "@meshwork/base";
 import { every } from "@meshwork/events";
 import type { BrokerHost } from "../call.js";
 import type { Ledger } from "../ledger/ledger.js";
+import { CLOCK_SLACK_MS } from "../records/future-keys.js";
 import type { ServedTopic } from "../topics/served-topic.js";
 import { BatchCache } from "./batch-cache.js";
 import { OutdatedValues, type ScanContext } from "./outdated-values.js";
@@ -104,13 +105,17 @@ export class TopicReader {
 }
 
 export class Readers {
+  readonly #host: BrokerHost;
   readonly #readers = new Map<Ledger, TopicReader>();
   readonly #stores: BatchStores;
   readonly #context: ScanContext;
   readonly #closing = new Set<Promise<void>>();
   readonly #stopSweeps: () => void;
 
-  constructor({ events: { shares }, clock, random }: BrokerHost) {
+  constructor(host: BrokerHost) {
+    const { clock, random } = host;
+    const { shares } = host.events;
+    this.#host = host;
     // The pool for reads follows the machine's memory, and has between 32 and 256 MiB.
     const { total } = shares.pool("readAhead").limits;
     const caches = {
@@ -123,14 +128,22 @@ export class Readers {
   }
 
   of(served: ServedTopic): TopicReader {
-    const { ledger } = served;
+    const { name, ledger } = served;
     let reader = this.#readers.get(ledger);
     if (reader === undefined) {
-      reader = new TopicReader(served, this.#stores, this.#context, () => this.#drop(ledger));
+      const context = { ...this.#context, onOutdated: (winnerMs: number) => this.#onOutdated(name, winnerMs) };
+      reader = new TopicReader(served, this.#stores, context, () => this.#drop(ledger));
       this.#readers.set(ledger, reader);
     }
     reader.idleSweeps = 0;
     return reader;
+  }
+
+  #onOutdated(name: string, winnerMs: number): void {
+    if (winnerMs - this.#host.clock.wallMs() > CLOCK_SLACK_MS)
+      this.#host.warn(
+        `consumers do not get some values of ${name}, because earlier values of the same keys have a time in the future. Check the clocks of the nodes, and set these keys again through a table, which always wins`,
+      );
   }
 
   #sweep(): void {

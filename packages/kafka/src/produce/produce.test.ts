@@ -201,6 +201,35 @@ describe("Produce", () => {
       expect((await fetchAll(client)).map(({ value }) => `${value}`)).toEqual(numbers(0, 13));
     }));
 
+  test.each([false, true])("a clock that was ahead affects only the keys written under it (restart: %s)", (restarts) =>
+    VirtualMesh.test(async (mesh) => {
+      const options = { keep: { sales: { compact: true } } };
+      let office = await start(mesh, "office", options);
+      const shop = await start(mesh, "shop", options);
+      const set = ({ client }: typeof shop, key: string, value: string) => produce(client, batchOf([{ key, value }]));
+      await produce(office.client, sequenced(0, 1));
+      mesh.machine("office").clockErrorMs = 365 * 86_400_000;
+      const early = set(office, "x", "ahead");
+      await mesh.sleep(1);
+      mesh.machine("office").clockErrorMs = 0;
+      await Promise.all([early, set(office, "x", "next")]);
+      if (restarts) {
+        office.node.crash();
+        office = await start(mesh, "office");
+      }
+      for (const value of numbers(0, 30)) await Promise.all([set(office, "x", value), set(office, "y", value)]);
+      // The times of the two keys are a year apart, which must not make the producer seem idle.
+      await produce(office.client, sequenced(0, 1));
+      await mesh.sleep(10_000);
+      await Promise.all([set(shop, "x", "shop"), set(shop, "y", "shop")]);
+      const records = await fetchAll(shop.client);
+      const valuesOf = (key: string) => records.filter((each) => `${each.key}` === key).map(({ value }) => `${value}`);
+      expect(valuesOf("y")).toEqual([...numbers(0, 30), "shop"]);
+      expect([valuesOf("x"), valuesOf("0")]).toEqual([["ahead", "next", ...numbers(0, 30)], ["0"]]);
+      expect(shop.port.lines).toEqual([expect.stringContaining("a time in the future")]);
+    }),
+  );
+
   test("waits for copies, also for a retry, and stores nothing more while a keeper is away", () =>
     VirtualMesh.test(async (mesh) => {
       const office = mesh.start("office", KEEPER);

@@ -15,7 +15,7 @@ import type { ServedTopic } from "../topics/served-topic.js";
 import type { Batch } from "../wire/batch.js";
 import { ErrorCode, Refusal } from "../wire/error-codes.js";
 import type { RequestOf } from "../wire/messages.js";
-import type { ChangeTimes } from "./change-times.js";
+import type { BatchTimes, ChangeTimes } from "./change-times.js";
 import type { CopyWaits } from "./copy-waits.js";
 import { type Idempotence, WriteSeries } from "./idempotence.js";
 import { checkedBatch, claimedProducer, type Packers } from "./packers.js";
@@ -53,6 +53,7 @@ interface Packed {
   readonly events: PackedEvents;
   readonly series: WriteSeries;
   readonly room: Hold;
+  readonly times: BatchTimes | undefined;
 }
 
 export class TopicWrite {
@@ -101,11 +102,13 @@ export class TopicWrite {
   }
 
   async #pack(at: number, partition: number, batch: Batch): Promise<void> {
-    const { idempotence, packers, copies, changeTimes } = this.#parts;
+    const { idempotence, packers, copies } = this.#parts;
     const [served, { share }] = [this.#served, this.#call];
     const { producerId, producerEpoch, baseSequence, count } = batch;
     const isIdempotent = producerId >= 0;
-    if (!served.ledger.isCurrent && (isIdempotent || this.#acks !== 0)) await this.#awaitLedger();
+    // While the ledger numbers a topic's older events, a stored batch would get its answer too late, and be repeated.
+    if (!served.ledger.isCurrent && (isIdempotent || this.#acks !== 0))
+      await this.#await(served.ledger.caughtUp(), "the topic's older events are still getting their offsets");
     if (!isIdempotent && copies.areNeededFor(this.#served, this.#acks)) copies.check(served);
     const { stored, series } = isIdempotent
       ? await idempotence.admit(served, partition, batch)
@@ -121,12 +124,13 @@ export class TopicWrite {
       this.#append();
       room = await room;
     }
+    let times: BatchTimes | undefined;
     try {
       const { topic, partitions } = served;
       // Another node may know the topic as a companion, although this node does not. The events of a local topic may be
       // copied to the mesh's topic, so the name that the client uses decides.
       const isOfProgram = topic.mayBeCompanion || classifyName(served.name).kind !== "ordinary";
-      const changedAtMs = changeTimes.next(served);
+      if (served.isCompacted) times = await this.#nextTimes();
       const storedCount = stored.count;
       const placement = {
         producerId,
@@ -138,41 +142,49 @@ export class TopicWrite {
         partitions,
         separatesKeys: served.isLocal && served.isCompacted && partitions > 1,
         isOfProgram,
-        changedAtMs,
+        changedAtMs: times?.changedAtMs,
+        futureKeys: times?.futureKeys,
       };
       const events = await packers.pack(batch, placement, share);
       room.set(events.byteCount);
-      this.#packed.push({ at, partition, batch, events, series, room });
+      this.#packed.push({ at, partition, batch, events, series, room, times });
       this.#packedBytes += events.byteCount;
     } catch (error) {
       room.release();
+      times?.release();
       throw error;
     }
   }
 
-  /** While the ledger numbers a topic's older events, a stored batch would get its answer too late, and be repeated. */
-  async #awaitLedger(): Promise<void> {
-    let isCaughtUp = false;
-    const caughtUp = this.#served.ledger.caughtUp().then(() => {
-      isCaughtUp = true;
+  async #nextTimes(): Promise<BatchTimes> {
+    for (;;) {
+      const times = this.#parts.changeTimes.next(this.#served);
+      if (!("then" in times)) return times;
+      this.#append();
+      await this.#await(times, "the port is still reading the topic, because its clock was set back");
+    }
+  }
+
+  /** Refuses the batch if the work fails, or does not end before the request's timeout. */
+  async #await(work: Promise<void>, why: string): Promise<void> {
+    let isDone = false;
+    const done = work.then(() => {
+      isDone = true;
     });
-    await within(this.#parts.host.clock, this.#leftMs, caughtUp, this.#call.signal);
-    if (!isCaughtUp)
-      throw new Refusal(
-        ErrorCode.REQUEST_TIMED_OUT,
-        "the topic's older events are still getting their offsets; producers go on by themselves afterwards",
-      );
+    await within(this.#parts.host.clock, this.#leftMs, done, this.#call.signal);
+    if (!isDone) throw new Refusal(ErrorCode.REQUEST_TIMED_OUT, `${why}; producers go on by themselves afterwards`);
   }
 
   #append(): void {
     const { name, topic } = this.#served;
-    for (const { at, partition, batch, events, series, room } of this.#packed) {
+    for (const { at, partition, batch, events, series, room, times } of this.#packed) {
       const { count } = events;
       const how = { copies: 0, timeoutMs: SPACE_WAIT_MS, series, hooks: { staysUntilStored: true } };
       const written = new Promise<EventName>((resolve, reject) => {
         this.#parts.host.events.appendPacked(topic, events, how, (error, incarnation, n) => {
           series.error ??= error;
           room.release();
+          times?.release();
           if (error === undefined) resolve({ incarnation, n: n - count + 1 });
           else reject(error);
         });

@@ -73,7 +73,8 @@ export class ProducerStates {
 
   /** Call this for each event of this node, in the order of the log, with the offset that the event has got. */
   add(event: StoredEvent, offset: number): void {
-    if (event.isFromKafka && event.changedAtMs !== this.#lastTimeMs) this.#advance(event.changedAtMs);
+    if (event.isFromKafka && event.storedAtMs !== this.#lastTimeMs) this.#advance(event.storedAtMs);
+    if (event.isFromKafka && event.changedAtMs > this.latestChangeMs) this.latestChangeMs = event.changedAtMs;
     if (event.flags & FLAG.isStamped) {
       this.#current = this.#stateOf(event);
       this.#baseSequence = event.baseSequence;
@@ -102,7 +103,6 @@ export class ProducerStates {
   #advance(timeMs: number): void {
     this.#elapsedMs += Math.min(Math.max(0, timeMs - this.#lastTimeMs), MAX_STEP_MS);
     this.#lastTimeMs = timeMs;
-    this.latestChangeMs = Math.max(this.latestChangeMs, timeMs);
     for (const [key, { usedAtMs }] of this.#states) {
       if (this.#elapsedMs - usedAtMs <= MAX_IDLE_MS) break;
       this.#states.delete(key);

@@ -42,6 +42,8 @@ export class StoredEvent {
   size = 0;
   /** The time of the record. */
   timeMs = 0;
+  /** The time at which the writer stored the event, by its clock. */
+  storedAtMs = 0;
   /** The time by which tables and compaction order the values of a key. */
   changedAtMs = 0;
   /** This time is infinite if the event never expires. */
@@ -111,7 +113,7 @@ export class StoredEvent {
   }
 
   #reset(timeMs: number): void {
-    this.timeMs = this.changedAtMs = timeMs;
+    this.timeMs = this.storedAtMs = this.changedAtMs = timeMs;
     this.expiresAtMs = Number.POSITIVE_INFINITY;
     this.keyAt = this.keyEnd = this.valueAt = this.valueEnd = this.appendedForAt = -1;
     this.hiddenAt = this.hiddenEnd = this.#headersAt = this.#headersEnd = this.#otherKeyAt = -1;
