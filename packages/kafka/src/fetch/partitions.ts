@@ -45,7 +45,7 @@ export function checkPartition({ name, ledger }: OpenTopic, partition: number, e
   // Every client has an old epoch after a restart of the node, and then asks for the new one.
   if (epoch < ledger.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
   call.refused(
-    `the client knows a later leader epoch of ${name} than this port, so it has used another port; restart it`,
+    `the client knows a later leader epoch of ${name} than this port, so it has used another port, or this node was restored; restart the client`,
   );
   return ErrorCode.UNKNOWN_LEADER_EPOCH;
 }

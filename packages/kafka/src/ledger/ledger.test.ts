@@ -47,9 +47,9 @@ test("events keep their offsets through a restart, and those from a run without 
     mesh.machine("office").clockErrorMs = -86_400_000;
     const second = await watch.open(mesh.start("office"), "sales", 6);
     expect(numbersIn((await watch.read(second))[0])).toEqual(upTo(6));
-    expect([second.base, second.partitions, second.epoch]).toEqual([first.base, 1, epoch + 1]);
+    expect([second.base, second.partitions, second.epoch > epoch]).toEqual([first.base, 1, true]);
     expect(second.endOfEpoch(0, epoch)).toEqual({ epoch, end: first.base + 4 });
-    expect(second.epochAt(0, first.base + 4)).toEqual({ epoch: epoch + 1, end: first.base + 6 });
+    expect(second.epochAt(0, first.base + 4)).toEqual({ epoch: second.epoch, end: first.base + 6 });
     expect([watch.conflicts, watch.lines]).toEqual([[], []]);
   }));
 
@@ -256,7 +256,7 @@ test("offsets outlive one copy of the checkpoint, and the port's file of ranges"
     machine.drive.textsAt(FOLDER).set("offsets", "{");
     machine.drive.textsAt("kafka").set("ranges.json", "{").set("ranges.json.copy", "{");
     const ledger = await watch.open(mesh.start("office"), "sales");
-    expect([countOf(ledger), watch.bases.size, ledger.epoch]).toEqual([3, 1, epoch + 1]);
+    expect([countOf(ledger), watch.bases.size, ledger.epoch > epoch]).toEqual([3, 1, true]);
     expect(watch.lines).toEqual([expect.stringContaining("new cluster id")]);
   }));
 
@@ -302,6 +302,25 @@ test("after a restore, the old epoch ends where the backup ends, even if events 
     const ledger = await watch.open(mesh.start("office"), "sales");
     await watch.read(ledger);
     expect([ledger.endOfEpoch(0, epoch), ledger.endOf(0)]).toEqual([{ epoch, end: base + 3 }, base + 7]);
+  }));
+
+test("a restore repeats no epoch after a start at which the clock was ahead", () =>
+  VirtualMesh.test(async (mesh) => {
+    const machine = Object.assign(mesh.machine("office"), { clockErrorMs: 365 * 86_400_000 });
+    const epochOfRun = async () => {
+      const office = mesh.start("office");
+      const { epoch } = new LedgerWatch().ledgersOf(office);
+      await office.close();
+      return epoch;
+    };
+    const ahead = await epochOfRun();
+    machine.clockErrorMs = 0;
+    const backup = new Map(machine.drive.textsAt("kafka"));
+    const lost = await epochOfRun();
+    for (const [name, text] of backup) machine.drive.textsAt("kafka").set(name, text);
+    const restored = await epochOfRun();
+    expect(restored).not.toBe(lost);
+    expect(Math.min(lost, restored)).toBeGreaterThan(ahead);
   }));
 
 test("a full disk stops neither deletions nor the offsets that were given", () =>

@@ -4,6 +4,7 @@
  *
  * 1. A topic never gets a range that the file lists for it.
  * 2. The epoch follows the clock, so that it also grows after a restore. It never goes back.
+ * 3. An epoch that is far ahead of the clock grows by a random step, so that a restore is unlikely to repeat it.
  *
  * `Ledgers` owns the instance. It forgets the oldest of `MAX_TOPICS` topics, and the oldest of a topic's `MAX_RANGES`.
  */
@@ -20,6 +21,10 @@ const MAX_RANGES = 100;
 const FIRST_EPOCH_MS = 1_577_836_800_000;
 /** A clock that gives a later epoch is wrong. Following it would use up the epochs, which have 31 bits. */
 const LAST_CLOCK_EPOCH = 2 ** 31 - 2 ** 24;
+/** A few quick restarts put the epoch ahead of a correct clock by less than this. */
+const MAX_LEAD = 60;
+/** The epochs last for 50,000 random steps. Above `LAST_CLOCK_EPOCH`, each step is 1. */
+const MAX_STEP = 2 ** 16;
 
 interface Content {
   readonly clusterId: string;
@@ -39,11 +44,18 @@ export class Ranges {
     this.#host = host;
     this.#file = new SmallFile(host.diskAt(PORT_FOLDER), "kafka-ranges", "ranges.json", host.warn);
     const stored = this.#read();
-    const byClock = Math.floor((host.clock.wallMs() - FIRST_EPOCH_MS) / 1_000);
-    this.epoch = Math.max((stored?.epoch ?? 0) + 1, byClock > LAST_CLOCK_EPOCH ? 0 : byClock);
+    this.epoch = this.#epochAfter(stored?.epoch ?? 0);
     this.clusterId = stored?.clusterId ?? this.#drawClusterId();
     this.#topics = new Map(stored?.topics);
     this.#tryToStore();
+  }
+
+  #epochAfter(last: number): number {
+    const { clock, random } = this.#host;
+    const seconds = Math.floor((clock.wallMs() - FIRST_EPOCH_MS) / 1_000);
+    const byClock = seconds > LAST_CLOCK_EPOCH ? 0 : seconds;
+    const isRandom = last > byClock + MAX_LEAD && last <= LAST_CLOCK_EPOCH;
+    return Math.max(byClock, last + 1 + (isRandom ? Math.floor(random.next() * MAX_STEP) : 0));
   }
 
   #read(): Content | undefined {
@@ -81,7 +93,7 @@ export class Ranges {
   adopt(name: string, base: number, epoch: number): void {
     const isKnown = this.#topics.get(name)?.at(-1) === base / RANGE_OFFSETS;
     if (isKnown && epoch <= this.epoch) return;
-    if (epoch > this.epoch) this.epoch = epoch + 1;
+    if (epoch > this.epoch) this.epoch = this.#epochAfter(epoch);
     if (!isKnown) this.#add(name, base / RANGE_OFFSETS);
     this.#tryToStore();
   }
