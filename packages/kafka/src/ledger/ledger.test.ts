@@ -284,6 +284,34 @@ slowTest("the scrub reports a damaged page, and a read of that page ends the ran
   }),
 );
 
+test("an unreadable page ends the range only after a minute, and not while the whole disk fails", () =>
+  VirtualMesh.test(async (mesh) => {
+    const watch = new LedgerWatch();
+    let office = mesh.start("office", { keep });
+    const open = () => watch.ledgers.open(office.events.topic("sales"), 100);
+    watch.ledgersOf(office);
+    const { base } = await open();
+    await appendMany(office, 8_000);
+    await office.close();
+    office = mesh.start("office");
+    await logOf(office);
+    watch.ledgersOf(office);
+    const { drive } = mesh.machine("office");
+    drive.setFailingReads((path) => path.includes("pages"));
+    await expect(open()).rejects.toThrow("i/o error");
+    drive.setFailingReads(false);
+    const ledger = await open();
+    const read = async () => ledger.runsFrom(0, base);
+    drive.setFailingReads(true);
+    await expect(read()).rejects.toThrow("i/o error");
+    await mesh.sleep(61_000);
+    await expect(read()).rejects.toThrow("i/o error");
+    expect([ledger.base, ledger.isClosed]).toEqual([base, false]);
+    drive.setFailingReads((path) => path.includes("pages"));
+    await expect(read()).rejects.toThrow("is damaged");
+    expect((await open()).base).not.toBe(base);
+  }));
+
 test("after a restore, the old epoch ends where the backup ends, even if events came back without the port", () =>
   VirtualMesh.test(async (mesh) => {
     const [watch, till] = [new LedgerWatch(), mesh.start("till")];

@@ -8,13 +8,15 @@
  * A `Numbering` owns the instance. Full pages stay in memory until `flush`, and no file stays open.
  */
 import { crc32 } from "node:zlib";
-import { type Disk, isDiskFault, withFile } from "@meshwork/log";
+import { BadSectors, type Clock, type Disk, type DiskFile, isDiskFault, withFile } from "@meshwork/log";
 import { CHECKSUM_BYTES, type Entry, offsetsBefore, PageReader, PageWriter, sequenceOf, timeBefore } from "./page.js";
 import type { PageCache } from "./page-cache.js";
 
 export const PAGES_PREFIX = "offsets.pages-";
 /** A scan reads this many pages at once. */
 const SCAN_PAGES = 16;
+/** A read error may pass, and a range cannot be brought back. So a page counts as damaged only after this time. */
+const UNREADABLE_MS = 60_000;
 
 /** A file of the ledger is missing or damaged, so that the ledger cannot tell which event an offset names. */
 export class LedgerDamage extends Error {}
@@ -22,6 +24,7 @@ export class LedgerDamage extends Error {}
 export interface PagesHome {
   readonly folder: Disk;
   readonly cache: PageCache;
+  readonly clock: Pick<Clock, "nowMs">;
   readonly partitions: number;
 }
 
@@ -156,11 +159,16 @@ export class Pages {
 
   async #read(first: number, count: number): Promise<Buffer[]> {
     const size = this.open.length;
-    const reading = withFile(this.#home.folder, this.fileName, (file) => file.read(first * size, count * size));
-    const bytes = await reading.catch((error) => {
+    const { folder, cache, clock } = this.#home;
+    const name = `${this.#keyOf(first)}+${count}`;
+    const read = (file: DiskFile) => file.read(first * size, count * size);
+    const bytes = await withFile(folder, this.fileName, read).catch((error) => {
       if (error.code === "ENOENT") throw this.#damage("is missing");
-      throw isDiskFault(error) ? this.#damage("cannot be read") : error;
+      if (!isDiskFault(error) || cache.onFailed(name, clock.nowMs()) < UNREADABLE_MS) throw error;
+      // This read fails if the whole disk does. Otherwise it returns zeros for a bad sector, which fail the checksum.
+      return withFile(new BadSectors(folder), this.fileName, read);
     });
+    cache.onRead(name);
     return Array.from({ length: count }, (_, at) => {
       const page = bytes.subarray(at * size, (at + 1) * size);
       if (page.length === size && page.readUInt32BE() === this.#checksumOf(page, first + at)) return page;

@@ -34,7 +34,7 @@ export interface Recovered {
 
 export function emptyPages({ host, topic, cache }: LedgerContext, partitions: number): Pages {
   const id = Buffer.from(host.random.bytes(6)).toString("hex");
-  return new Pages({ folder: topic.folder, cache, partitions }, { id, count: 0, open: "" });
+  return new Pages({ folder: topic.folder, cache, clock: host.clock, partitions }, { id, count: 0, open: "" });
 }
 
 /** Returns the events that the log has, has deleted, or has lost. */
@@ -98,7 +98,7 @@ async function resume(context: LedgerContext, stored: Checkpoint): Promise<Numbe
   const { base, starts, epochs, rewrittenCount, damage } = stored;
   if (damage !== undefined) throw new LedgerDamage(damage);
   if (ranges.isAbandoned(name, base)) throw new LedgerDamage("its ledger is an old copy");
-  const pages = new Pages({ folder, cache, partitions: starts.length }, stored.pages);
+  const pages = new Pages({ folder, cache, clock: host.clock, partitions: starts.length }, stored.pages);
   // The last page shows whether the file is complete.
   await pages.check(Math.max(0, pages.count - 1));
   const numbered = decodeEvents(stored.numbered, log.seen.incarnations);
