@@ -52,7 +52,10 @@ async function measure({ partitions, perBatch, eventOf }, events, collect) {
   const directory = temporaryDirectory();
   const home = { folder: new NodeFolder(directory), cache: new PageCache(), partitions };
   const pages = new Pages(home, { id: "0", count: 0, open: "" });
-  const numbering = new Numbering({ base: 0, pages, numbered: new Position(), producers: new ProducerStates() }, ID);
+  const numbering = new Numbering(
+    { base: 0, pages, numbered: new Position(), earlier: new Position(), producers: new ProducerStates() },
+    ID,
+  );
   const head = { id: ID, incarnation: "cd".repeat(6), origin: { from: 1 }, first: 1, timeMs: 1, before: NO_HASH };
   const content = Array.from({ length: perBatch }, (_, at) => eventOf(at));
   const batch = encodeBatch("shop/sales", { ...head, events: content }, () => new Uint8Array(64));

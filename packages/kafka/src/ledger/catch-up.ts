@@ -7,8 +7,8 @@
  */
 import { sleep } from "@meshwork/events";
 import { type Batch, Position } from "@meshwork/log";
-import type { Numbering } from "./numbering.js";
-import { hasAnyOf, knownTo, type LedgerContext } from "./recovery.js";
+import { hasAnyOf, type Numbering } from "./numbering.js";
+import { knownTo, type LedgerContext } from "./recovery.js";
 import type { Turns } from "./turns.js";
 
 /** Deletions wait while the log is read, so one turn reads at most this much. */

@@ -32,6 +32,8 @@ export interface Checkpoint {
   readonly rewrittenCount: number;
   /** The events that have an offset. Positions and the states of producers are stored in base64. */
   readonly numbered: string;
+  /** Includes the deleted events that have had an offset. */
+  readonly earlier: string;
   readonly producers: string;
   /** If true, the ledger went on numbering after this checkpoint. The next three fields say how to repeat that. */
   readonly isOpen: boolean;

@@ -146,6 +146,7 @@ export class Checkpoints {
       ...{ format: FORMAT, node: context.host.self.id, base, starts, epochs, rewrittenCount },
       pages: state.pages.stored,
       numbered: encodeEvents(numbered),
+      earlier: encodeEvents(state.earlier),
       producers: state.producers.encode().toString("base64"),
       isOpen: this.#closing === undefined,
       ...(newest && { end: { file: newest.name, at: newest.size } }),

@@ -131,6 +131,24 @@ test("a consumer at the old end is out of range if retention deleted events whil
     expect(second.startOf(0)).toBeGreaterThan(first.endOf(0));
   }));
 
+test.each([true, false])("deleted events that come back get offsets, with a warning if they had some (%s)", (had) =>
+  VirtualMesh.test(async (mesh) => {
+    const watch = new LedgerWatch();
+    mesh.start("vault", { keep });
+    const office = mesh.start("office", { keep: { sales: { bytes: 2_000 } }, fileBytes: 500 });
+    if (had) await watch.open(office, "sales");
+    for (let at = 0; at < 20; at++) await appendEach(office, 1).then(() => mesh.sleep(3_000));
+    if (!had) await watch.open(office, "sales");
+    const { count } = (await logOf(office)).deleted;
+    expect(count).toBeGreaterThan(0);
+    await office.close();
+    const ledger = await watch.open(mesh.start("office", { keep: { sales: {} } }), "sales");
+    await mesh.sleep(120_000);
+    expect(numbersIn((await watch.read(ledger))[0])).toEqual([...upTo(20, count + 1), ...upTo(count)]);
+    expect(watch.lines).toEqual(had ? [expect.stringContaining("a second time")] : []);
+  }),
+);
+
 slowTest("archived events get the first offsets, and a failing bucket holds up only their writer", () =>
   VirtualMesh.test(async (mesh) => {
     const options = { keep: { sales: { archive: true, bytes: 1_000 } }, fileBytes: 500, archiveEveryMs: 1_000 };

@@ -21,6 +21,8 @@ const MAX_OWN_RUNS = 512;
 export interface NumberingState {
   readonly base: number;
   readonly numbered: Position;
+  /** Includes all events that have left `numbered`, and only events that have had an offset in this range. */
+  readonly earlier: Position;
   readonly producers: ProducerStates;
   pages: Pages;
   /** The number of pages after the last rewrite. */
@@ -44,12 +46,14 @@ const entry = new Entry();
 export class Numbering {
   readonly state: NumberingState;
   readonly #self: string;
+  readonly #onRepeat: () => void;
   readonly #ownRuns: OwnRun[] = [];
   /** The author of the last batch. */
   #author: Author = { writer: "", incarnation: "" };
 
-  /** `self` is this node's id. */
-  constructor(state: NumberingState, self: string) {
+  /** `self` is this node's id. `onRepeat` is called when deleted events have come back and get a second offset. */
+  constructor(state: NumberingState, self: string, onRepeat = () => {}) {
+    this.#onRepeat = onRepeat;
     this.state = state;
     this.#self = self;
   }
@@ -60,13 +64,16 @@ export class Numbering {
 
   /** Numbers those events of the batch that have no offset yet. */
   add(batch: Batch): void {
-    const { numbered } = this.state;
+    const { numbered, earlier } = this.state;
     const { writer, incarnation, origin, first, last } = batch;
     if (this.#author.incarnation !== incarnation || this.#author.writer !== writer) {
       this.#author = { writer, incarnation };
       numbered.incarnations.learnIfUnknown(writer, incarnation, origin);
     }
-    for (const [from, to] of numbered.missing(writer, incarnation, first, last)) this.#addRange(batch, from, to);
+    for (const [from, to] of numbered.missing(writer, incarnation, first, last)) {
+      this.#addRange(batch, from, to);
+      if (hasAnyOf(earlier, { writer, incarnation, first: from, last: to })) this.#onRepeat();
+    }
     numbered.add(writer, incarnation, first, last);
   }
 
@@ -123,6 +130,15 @@ export class Numbering {
     return run && run.offset + n - run.first;
   }
 }
+
+export const hasAnyOf = (
+  events: Position,
+  { writer, incarnation, first, last }: Author & Pick<Batch, "first" | "last">,
+): boolean => {
+  if (events.writerCount === 0) return false;
+  const [lacking] = events.missing(writer, incarnation, first, last);
+  return lacking?.[0] !== first || lacking[1] !== last;
+};
 
 /** The pages do not count the entry that is being filled yet. */
 function nextOffsetOf({ ends }: Pages, partition: number): number {

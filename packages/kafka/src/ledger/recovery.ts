@@ -4,12 +4,12 @@
  * offset name a second event.
  */
 import type { FollowedLog } from "@meshwork/events";
-import { type Batch, DamagedFile, Incarnations, type Log, Position } from "@meshwork/log";
+import { DamagedFile, Incarnations, type Log, Position } from "@meshwork/log";
 import type { BrokerHost } from "../call.js";
 import { ProducerStates } from "../records/producer-states.js";
 import { type Checkpoint, decodeEvents, FORMAT, readCheckpoint } from "./checkpoint.js";
 import { withEpoch } from "./epochs.js";
-import { Numbering } from "./numbering.js";
+import { hasAnyOf, Numbering, type NumberingState } from "./numbering.js";
 import type { PageCache } from "./page-cache.js";
 import { LedgerDamage, Pages } from "./pages.js";
 import type { Ranges } from "./ranges.js";
@@ -44,11 +44,10 @@ export function knownTo({ seen, lost }: Log): Position {
   return known;
 }
 
-export const hasAnyOf = (events: Position, { writer, incarnation, first, last }: Batch): boolean => {
-  if (events.writerCount === 0) return false;
-  const [lacking] = events.missing(writer, incarnation, first, last);
-  return lacking?.[0] !== first || lacking[1] !== last;
-};
+function numberingOf({ host, name }: LedgerContext, state: NumberingState): Numbering {
+  const warning = `events of ${name} that this node had deleted have come back from other nodes, and get new offsets. Consumers that have read these events before get them a second time`;
+  return new Numbering(state, host.self.id, () => host.warn(warning));
+}
 
 /** A new ledger gets the number `partitions`. No file of the log may be removed until the promise has settled. */
 export async function recover(context: LedgerContext, partitions: number): Promise<Recovered> {
@@ -76,7 +75,7 @@ export async function recover(context: LedgerContext, partitions: number): Promi
 }
 
 function begin(context: LedgerContext, partitions: number, earlier: Checkpoint | undefined, why?: string): Recovered {
-  const { host, name, topic, ranges } = context;
+  const { name, topic, ranges } = context;
   if (earlier !== undefined && !ranges.isAbandoned(name, earlier.base))
     ranges.adopt(name, earlier.base, earlier.epochs.at(-1)!.epoch);
   const base = ranges.begin(name, why !== undefined);
@@ -85,9 +84,9 @@ function begin(context: LedgerContext, partitions: number, earlier: Checkpoint |
   producers.forgetOffsets();
   const numbered = new Position(new Incarnations(topic.log.seen.incarnations));
   const [starts, epochs] = [[...pages.ends], withEpoch([], ranges.epoch, pages.ends)];
-  const state = { base, pages, numbered, producers, starts, epochs, rewrittenCount: 0 };
+  const state = { base, pages, numbered, earlier: numbered.copy(), producers, starts, epochs, rewrittenCount: 0 };
   const warning = `${name} gets new offsets, which begin at ${base}, because ${why}. No event is lost by this, but the offsets that consumers have stored are now out of range. Let these consumers read from the earliest offset, or from a time`;
-  return { numbering: new Numbering(state, host.self.id), checkpoint: undefined, ...(why && { warning }) };
+  return { numbering: numberingOf(context, state), checkpoint: undefined, ...(why && { warning }) };
 }
 
 const producersOf = ({ producers }: Checkpoint) => ProducerStates.decode(Buffer.from(producers, "base64"));
@@ -102,8 +101,9 @@ async function resume(context: LedgerContext, stored: Checkpoint): Promise<Numbe
   // The last page shows whether the file is complete.
   await pages.check(Math.max(0, pages.count - 1));
   const numbered = decodeEvents(stored.numbered, log.seen.incarnations);
-  const state = { base, pages, numbered, producers: producersOf(stored), starts, epochs, rewrittenCount };
-  const numbering = new Numbering(state, host.self.id);
+  const earlier = decodeEvents(stored.earlier, log.seen.incarnations);
+  const state = { base, pages, numbered, earlier, producers: producersOf(stored), starts, epochs, rewrittenCount };
+  const numbering = numberingOf(context, state);
   if (stored.isOpen) await numberEnd(log, stored, numbering);
   ranges.adopt(name, base, epochs.at(-1)!.epoch);
   state.epochs = withEpoch(epochs, ranges.epoch, pages.ends);

@@ -28,6 +28,7 @@ export async function moveStarts(state: NumberingState, gone: Position, signal: 
       isKept = !isIn(gone, reader);
       if (!isKept) spans.add(reader.author, reader.first, reader.first + reader.count - 1);
     }
+    state.earlier.merge(numbered);
     spans.apply(numbered, "remove");
     state.starts = [...reader.offsets];
     if (isKept) return;
@@ -71,6 +72,7 @@ export async function rewrite(state: NumberingState, gone: Position, fresh: Page
   // Nothing waits from here on, so no event can be numbered in the old pages after they have been copied.
   copy(new PageReader(pages.open, pages.partitions));
   fresh.skipTo(pages.ends);
+  state.earlier.merge(numbered);
   numbered.removeAll(dropped);
   state.pages = fresh;
   state.rewrittenCount = fresh.count;

@@ -17,10 +17,10 @@ import { decodeEvents } from "./checkpoint.js";
 import { Checkpoints } from "./checkpoints.js";
 import type { Ledger } from "./ledger.js";
 import { LedgerView } from "./ledger-view.js";
-import type { Numbering } from "./numbering.js";
+import { hasAnyOf, type Numbering } from "./numbering.js";
 import { sequenceOf } from "./page.js";
 import { LedgerDamage, PAGES_PREFIX } from "./pages.js";
-import { emptyPages, hasAnyOf, type LedgerContext, type Recovered, recover } from "./recovery.js";
+import { emptyPages, type LedgerContext, type Recovered, recover } from "./recovery.js";
 import { moveStarts, needsRewrite, rewrite } from "./shrink.js";
 import { Turns } from "./turns.js";
 
