@@ -20,10 +20,10 @@ import { nextName } from "./file-names.js";
 import { Following } from "./following.js";
 import { Indexes, indexHeadOf } from "./indexes.js";
 import { type Damage, encodeFileHead, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
-import type { Loss } from "./loss-format.js";
+import { joinLosses, type Loss } from "./loss-format.js";
 import { describeLosses } from "./loss-periods.js";
 import type { LossRecords } from "./loss-records.js";
-import { snapshotOf } from "./losses.js";
+import { hasAnyOf, snapshotOf } from "./losses.js";
 import { openFiles } from "./open-files.js";
 import type { LogFilesOptions } from "./options.js";
 import { checkFile, recordBatch } from "./recovery.js";
@@ -137,6 +137,7 @@ export class LogFiles {
         return log.#bound.begin(stored);
       },
     });
+    if (log.records.missing.length > 0) await log.#restoreFirstCopies();
     return log;
   }
 
@@ -379,6 +380,7 @@ export class LogFiles {
   }
 
   async #lose(events: Position, losses: readonly Loss[]): Promise<void> {
+    if (losses.length > 0) void this.#restoreFirstCopies();
     this.records.forgetReturned();
     this.seen.removeAll(events);
     this.#losses++;
@@ -443,6 +445,17 @@ export class LogFiles {
       }
     });
     return hasRestored;
+  }
+
+  /** A missing event may once have been rescued from a file with read errors. That file then still has it. */
+  #restoreFirstCopies(): Promise<void> {
+    const search = async () => {
+      const { events } = joinLosses(this.records.missing);
+      for (const file of events.count > 0 ? [...this.#files] : [])
+        if (!this.#isClosed && (await hasAnyOf(await this.indexes.of(file), events)))
+          await this.#restoreFrom(file.name);
+    };
+    return this.scans.between(search).catch(() => {});
   }
 
   async #restore(found: readonly Batch[], name: string): Promise<boolean> {

@@ -9,6 +9,8 @@
  * present only if its batch is found on the disk.
  */
 import { ignoreMissing } from "../disk/disk.js";
+import type { Blocks, FileIndex } from "../indexes/file-index.js";
+import { spanDecoder } from "../indexes/spans.js";
 import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
 import { sequenceOf } from "./file-names.js";
@@ -88,6 +90,17 @@ export async function filesWith({ disk, files, seen }: Snapshot, events: Positio
     if (before !== undefined) seenAfter = events.sharedWith(before);
   }
   return found;
+}
+
+/** Whether the file with this index has one of the events. */
+export async function hasAnyOf(index: FileIndex, events: Position): Promise<boolean> {
+  const writers = new Set(events.writers);
+  const fromBlocks = ({ authors, blocks }: Blocks) =>
+    blocks.flatMap(({ spans }) => spanDecoder(authors, writers)(spans));
+  const found = new Position();
+  for (const span of (await index.summary?.spans(writers)) ?? fromBlocks(await index.blocks()))
+    recordBatch(found, span);
+  return events.sharedWith(found).count > 0;
 }
 
 /**

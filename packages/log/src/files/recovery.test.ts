@@ -149,6 +149,18 @@ test("a log whose only file is unreadable has its events again when the disk rea
   expect([again.missing.count, await countOf(again)]).toEqual([0, 6]);
 });
 
+test("events whose rescued copies are lost come back from their first file", async () => {
+  const machine = await new Machine().fill(5);
+  machine.disk.failsReads = (name) => name === FIRST;
+  await machine.fill(1);
+  machine.disk.failsReads = false;
+  await machine.fill(0);
+  const last = (await machine.names(".log")).at(-1)!;
+  machine.disk.cut(last, 0.25);
+  const log = await machine.open();
+  expect([await countOf(log), log.missing.count, await nextNumber(log)]).toEqual([6, 0, 7]);
+});
+
 test("a bad sector blocks neither the other events nor appends, and its file outlasts a keeper's confirmation", async () => {
   const machine = await new Machine().fill(20);
   machine.disk.breakSector(FIRST, 5_000);
