@@ -159,6 +159,15 @@ describe("groups at a port", () => {
       expect(await port.node.close()).toEqual({ timers: 0, files: 0, streams: 0 });
     }));
 
+  it("keep a reset to the earliest offset apart from a reset to the latest", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { port, client } = await withCommit(mesh);
+      expect([await commit(client, -1_001), await committed(client)]).toEqual([0, -1]);
+      expect([await commit(client, -2), await committed(client)]).toEqual([0, -2]);
+      await port.node.close();
+      expect(await committed((await start(mesh)).connect())).toBe(-2);
+    }));
+
   it("let clients retry while the disk is full, and keep their files small", () =>
     VirtualMesh.test(async (mesh) => {
       const { port, client, base } = await withCommit(mesh);

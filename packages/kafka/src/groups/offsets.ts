@@ -18,6 +18,8 @@ const MAX_ENTRY_BYTES = 2 ** 20;
 const ANSWER_BYTES = 100;
 const LOG_AGAIN_MS = 60_000;
 const RANGE_OFFSETS = 1e12;
+/** kafkajs commits this offset to reset a group to the beginning. It takes -1 for a reset to the end. */
+const EARLIEST = -2;
 /** Clients retry after this error. They would give up after `KAFKA_STORAGE_ERROR`, which Kafka never sends here. */
 const TRY_AGAIN = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
 
@@ -107,8 +109,9 @@ export class Offsets {
           return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `use only the topic's ${ledger.partitions} partition(s)`);
         if (Buffer.byteLength(metadata) > MAX_METADATA_BYTES)
           return refuse(ErrorCode.OFFSET_METADATA_TOO_LARGE, `shorten its metadata to ${MAX_METADATA_BYTES} bytes`);
-        // Programs use 0 for the beginning, and a negative offset for "no commit".
-        const offset = committedOffset === 0 ? ledger.startOf(partition) : Math.max(-1, committedOffset);
+        // Programs use 0 for the beginning, and any negative offset besides `EARLIEST` for "no commit".
+        const given = committedOffset === EARLIEST ? EARLIEST : Math.max(-1, committedOffset);
+        const offset = given === 0 ? ledger.startOf(partition) : given;
         if (offset >= 0 && (offset < ledger.base || offset >= ledger.base + RANGE_OFFSETS))
           return refuse(
             ErrorCode.OFFSET_OUT_OF_RANGE,
