@@ -131,13 +131,13 @@ export class Topics {
     host: EventsHost,
     { keep, keeperTypes, mqttTopic, fileBytes, archiveEveryMs, scrubEveryMs = 0 }: TopicsOptions,
   ) {
-    const rules = new TopicRules(host, mqttTopic);
+    const rules = new TopicRules(host, mqttTopic, (key) => this.local.find(key)?.target);
     this.local = new LocalTopics(host, this);
     const kept = new KeptSet(
       host.self.mesh,
       keep,
       (key) => rules.ownerOf(key),
-      (key) => this.local.limitsOf(key),
+      (key) => this.local.find(key)?.limits,
     );
     const family = new FamilyBytes(kept, rules);
     const realms = new TopicRealms(host);
@@ -312,6 +312,7 @@ export class Topics {
 
   #applyRules(): void {
     this.removals.apply();
+    this.local.applyRules();
     for (const { ruleDays } of this.replicas.opened) ruleDays.check();
     void this.#openForRules();
     void this.#applyRights();

@@ -53,15 +53,16 @@ export async function createTopic(wanted: Wanted, creation: Creation): Promise<C
   const answer = { name, errorMessage: null, numPartitions: partitions, replicationFactor: 1 };
   const isState = policiesIn(asked).includes("compact") || STATE_NAME.test(name) || host.settings.isTestMode;
   const isOfMesh = COPYING_CLIENT.test(call.clientId) || (found.isKept && !isState);
-  const refusal = isOfMesh ? host.events.refusalOfAppends(found.topic) : undefined;
+  const refusal = isOfMesh || !isState ? host.events.refusalOfAppends(found.topic) : undefined;
   if (refusal !== undefined) throw refuse(call, ErrorCode.TOPIC_AUTHORIZATION_FAILED, refusal.message);
   if (creation.validateOnly) return answer;
   if (isOfMesh) {
     await topics.serve({ ...found, partitions }, call);
     topics.list.onCreated(name);
   } else {
-    const settings = { partitions, isShared: !isState };
-    await topics.createLocal({ label: name, limits, settings }, call).catch((error) => {
+    const target = isState ? undefined : found.meshName;
+    const settings = { partitions };
+    await topics.createLocal({ label: name, target, limits, settings }, call).catch((error) => {
       if (!(error instanceof MeshError)) throw error;
       const code = error.code === "MESH_E_OVERLOADED" ? ErrorCode.POLICY_VIOLATION : ErrorCode.KAFKA_STORAGE_ERROR;
       throw refuse(call, code, `${name} cannot be created: ${error.message}`);
@@ -106,7 +107,7 @@ function noticeOf({ name, topic, local }: FoundTopic, unmet: readonly string[]):
   const where =
     local === undefined
       ? `It is the topic ${topic.name} of the mesh, whose keepers decide its retention`
-      : `Only this node stores it, as ${topic.name}${local.settings.isShared ? ", until a node keeps that name" : ""}`;
+      : `Only this node stores it, as ${topic.name}${local.target ? ", until a node keeps that name" : ""}`;
   const names = unmet.slice(0, MAX_LOGGED_SETTINGS).map((each) => JSON.stringify(each.slice(0, 50)));
   const settings = unmet.length === 0 ? "" : `. These settings do not apply as requested: ${names.join(", ")}`;
   return `a Kafka client has created ${name}. ${where}${settings}`;

@@ -63,9 +63,9 @@ export class KeeperWatch {
       const isDeleted = () => events.localTopics.all.get(local.label) !== local;
       if (signal.aborted || isDeleted()) continue;
       // A leaf hears only of the keepers of topics that it uses.
-      if (local.settings.isShared) events.host.leaf?.uses(topic);
+      if (local.target) events.host.leaf?.uses(topic);
       const hasKeeper = this.#list.hasKeeper(topic);
-      if (!local.settings.isShared) {
+      if (!local.target) {
         if (hasKeeper && this.#list.isNamed(topic)) this.#tell(local.name, keptApart(local, topic));
         continue;
       }

@@ -110,7 +110,8 @@ export class ServedTopics implements TopicSource {
       const why = `this node does not keep ${name}; start it with --keep ${found.meshName}, or consume at a keeper's port`;
       throw refuse(call, ErrorCode.TOPIC_AUTHORIZATION_FAILED, why);
     }
-    const refusal = this.#refusalByRules(found.topic, right);
+    const target = found.local?.target;
+    const refusal = this.#refusalByRules(target ? this.#host.events.topic(target) : found.topic, right);
     if (refusal !== undefined) throw refuse(call, ErrorCode.TOPIC_AUTHORIZATION_FAILED, refusal.message);
     return found;
   }

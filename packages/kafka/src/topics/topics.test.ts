@@ -240,6 +240,31 @@ describe("topics that clients create", () => {
       expect(await textsAt(office, "sales")).toEqual(["last", "cut off"]);
     }));
 
+  test("a rule for the mesh's topic also governs the local topic that stands in for it", () =>
+    VirtualMesh.test(async (mesh) => {
+      mesh.isClosed = true;
+      const { client, node } = await start(mesh, "shop");
+      for (const name of ["sales", "trial"]) await create(client, name);
+      await create(client, "counts", COMPACT);
+      for (const name of ["sales", "trial", "counts"]) await produce(client, name, "tea");
+      const rules = [
+        { topic: "counts", isDeleted: true },
+        { topic: "sales*", days: 1, writers: ["till"], readers: ["billing"] },
+        { topic: "trial", isDeleted: true },
+      ];
+      mesh.signRules(rules, "shop");
+      await mesh.sleep(1_000);
+      expect([
+        (await produce(client, "sales", "more")).errorCode,
+        await fetch(client, "sales"),
+        (await create(client, "sales.eu")).errorCode,
+        (await produce(client, "trial", "more")).errorCode,
+        (await configsOf(client, "sales"))["retention.ms"],
+        await fetch(client, "counts"),
+      ]).toEqual([29, 29, 29, 29, "86400000", ["tea"]]);
+      expect((await node.events.storedTopics()).join()).not.toContain("trial");
+    }));
+
   test("the offsets of one connector stay at its site", () =>
     VirtualMesh.test(async (mesh) => {
       const { port, node } = await start(mesh, "shop", { keep: ["*"] });

@@ -14,13 +14,15 @@ const MAX_CACHED = 4_096;
 export class TopicRules {
   readonly #host: EventsHost;
   readonly #mqttTopic: string | undefined;
+  readonly #targetOf: (key: string) => string | undefined;
   /** Caches the rule of each topic, because every append needs it. */
   readonly #cached = new Map<string, Rule | undefined>();
   readonly #listeners = new Set<() => void>();
   readonly stop: () => void;
 
-  /** `mqttTopic` is the topic of this node's own hub. */
-  constructor(host: EventsHost, mqttTopic?: string) {
+  /** `mqttTopic` is the topic of this node's own hub. `targetOf` returns the `target` of a local topic. */
+  constructor(host: EventsHost, mqttTopic: string | undefined, targetOf: (key: string) => string | undefined) {
+    this.#targetOf = targetOf;
     this.#host = host;
     this.#mqttTopic = mqttTopic;
     this.stop = host.access.onRulesChange(() => {
@@ -38,7 +40,8 @@ export class TopicRules {
   /** Returns the rule that applies to a topic. A companion topic inherits the rule of the topic that it belongs to. */
   of(key: string): Rule | undefined {
     if (this.#cached.has(key)) return this.#cached.get(key);
-    const rule = tenantOf(key) === undefined ? rightsRuleFor(this.#in(key), nameOf(key), this.#mqttTopic) : undefined;
+    const name = this.#targetOf(key) ?? nameOf(key);
+    const rule = tenantOf(key) === undefined ? rightsRuleFor(this.#in(key), name, this.#mqttTopic) : undefined;
     setNewest(this.#cached, key, rule, MAX_CACHED);
     return rule;
   }

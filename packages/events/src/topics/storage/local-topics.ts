@@ -24,6 +24,8 @@ export interface LocalTopic {
   readonly name: string;
   /** The name that the topic's creator has chosen. */
   readonly label: string;
+  /** The topic of the mesh for which this topic stands in, and whose rule it follows. A program's state has none. */
+  readonly target?: string | undefined;
   readonly limits: Pick<KeepLimits, "bytes" | "days" | "compact">;
   /** The creator's own settings, which this package only stores. */
   readonly settings: Readonly<Record<string, number | boolean>>;
@@ -60,9 +62,9 @@ export class LocalTopics {
   }
 
   /** Returns undefined for a topic that the list lacks. The node then deletes none of the topic's events. */
-  limitsOf(key: string): KeepLimits | undefined {
+  find(key: string): LocalTopic | undefined {
     try {
-      return this.all.size > 0 ? this.#byName.get(nameOf(key))?.limits : undefined;
+      return isLocalTopic(key) && this.all.size > 0 ? this.#byName.get(nameOf(key)) : undefined;
     } catch (error) {
       this.#host.report({ kind: "cannot-keep", error: this.#asDiskError(error) });
       return undefined;
@@ -92,6 +94,13 @@ export class LocalTopics {
     const removing = this.#parts.removals.remove(this.#keyOf(name));
     this.forgetDeleted();
     return removing;
+  }
+
+  /** Deletes the topics whose targets a rule has deleted. Call this when the rules have changed. */
+  applyRules(): void {
+    for (const topic of this.#byName.values())
+      if (topic.target !== undefined && this.#parts.removals.refusalOf(this.#keyOf(topic.target)))
+        void this.delete(topic);
   }
 
   /** Deletes the oldest log files as far as they hold only events of `unwanted`. */
