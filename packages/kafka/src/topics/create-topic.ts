@@ -61,7 +61,7 @@ export async function createTopic(wanted: Wanted, creation: Creation): Promise<C
     topics.list.onCreated(name);
   } else {
     const target = isState ? undefined : found.meshName;
-    const settings = { partitions };
+    const settings = { partitions, creator: call.user };
     await topics.createLocal({ label: name, target, limits, settings }, call).catch((error) => {
       if (!(error instanceof MeshError)) throw error;
       const code = error.code === "MESH_E_OVERLOADED" ? ErrorCode.POLICY_VIOLATION : ErrorCode.KAFKA_STORAGE_ERROR;

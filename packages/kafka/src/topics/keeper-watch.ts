@@ -4,6 +4,7 @@
  *
  * `ServedTopics` owns this class. Its sets hold only topics on this disk, so the pool `topics` limits them.
  */
+import { clientUser } from "@meshwork/base";
 import { every, type LocalTopic, within } from "@meshwork/events";
 import { meshNameOf } from "@meshwork/protocol";
 import type { BrokerHost } from "../call.js";
@@ -75,7 +76,8 @@ export class KeeperWatch {
         stored ??= await events.storedTopics().catch((): string[] => []);
         if (!stored.includes(topic) || isDeleted()) continue;
       }
-      await events.localTopics.copy(local, topic, signal).catch((error: Error) => {
+      const share = events.shares.open(clientUser(String(local.settings.creator)));
+      await events.localTopics.copy(local, topic, { share, signal }).catch((error: Error) => {
         if (signal.aborted || isDeleted()) return;
         warn(`the records of ${local.label} cannot be copied to the mesh, and the node tries again: ${error.message}`);
       });

@@ -265,6 +265,22 @@ describe("topics that clients create", () => {
       expect((await node.events.storedTopics()).join()).not.toContain("trial");
     }));
 
+  test("the topic that a copy creates in the mesh counts against the creator's share", () =>
+    VirtualMesh.test(async (mesh) => {
+      await start(mesh, "office", { keep: ["*"] });
+      const { port, node } = await start(mesh, "shop");
+      node.events.shares.configure("topics", { perUser: 2 });
+      const client = await port.logIn("till", { read: ["x.*"], append: ["x.*"] });
+      for (const name of ["x.a", "x.b", "x.c"]) {
+        await create(client, name);
+        await produce(client, name, "tea");
+        await mesh.sleep(6_000);
+        await remove(client, name);
+      }
+      expect((await node.events.storedTopics()).filter((name) => name.startsWith("x."))).toEqual(["x.a"]);
+      expect(port.lines.join()).toContain("the records of x.b cannot be copied");
+    }));
+
   test("the offsets of one connector stay at its site", () =>
     VirtualMesh.test(async (mesh) => {
       const { port, node } = await start(mesh, "shop", { keep: ["*"] });

@@ -73,13 +73,13 @@ test("a copy that crashes interrupt brings each event to the mesh once, and in o
       // In two rounds of three, the node forgets its progress, as if it had died before it could record it.
       const progress = mesh.machine("shop").drive.textsAt(folderOfTopic(local.name));
       const before = [...progress].filter(([file]) => file.startsWith("copied"));
-      await shop.events.localTopics.copy(local, "sales", signal);
+      await shop.events.localTopics.copy(local, "sales", { signal });
       if (round % 3 > 0) for (const [file, text] of before) progress.set(file, text);
       shop.crash();
       shop = mesh.start("shop");
       await shop.append("sales", "other");
     }
-    await shop.events.localTopics.copy(local, "sales", signal);
+    await shop.events.localTopics.copy(local, "sales", { signal });
     await mesh.sleep(20_000);
     expect((await textsOf(office, "sales")).filter((text) => text !== "other")).toEqual(texts);
   }));
@@ -89,7 +89,7 @@ test("a disk that fills during a copy repeats no event", () =>
     const office = mesh.start("office", { keep: ["sales"] });
     const shop = mesh.start("shop");
     const local = await create(shop);
-    const copy = () => shop.events.localTopics.copy(local, "sales", new AbortController().signal);
+    const copy = () => shop.events.localTopics.copy(local, "sales", new AbortController());
     await shop.append(local.name, "a");
     await copy();
     await shop.append(local.name, "b");

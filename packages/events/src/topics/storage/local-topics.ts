@@ -28,7 +28,12 @@ export interface LocalTopic {
   readonly target?: string | undefined;
   readonly limits: Pick<KeepLimits, "bytes" | "days" | "compact">;
   /** The creator's own settings, which this package only stores. */
-  readonly settings: Readonly<Record<string, number | boolean>>;
+  readonly settings: Readonly<Record<string, number | string>>;
+}
+
+interface Copying {
+  readonly share?: Share;
+  readonly signal: AbortSignal;
 }
 
 /** These parts of `Topics` are created after this class, because they need its limits. */
@@ -109,12 +114,15 @@ export class LocalTopics {
     await log.retention.trim(0, unwanted);
   }
 
-  /** Appends the events that it has not copied yet to a topic of the mesh. Only one call may run for each topic. */
-  async copy({ name }: LocalTopic, target: string, signal: AbortSignal): Promise<void> {
+  /**
+   * Appends the events that it has not copied yet to a topic of the mesh. If that topic is new, it is charged to `share`.
+   * Only one call may run for each topic.
+   */
+  async copy({ name }: LocalTopic, target: string, { share, signal }: Copying): Promise<void> {
     const { replicas } = this.#parts;
     const { log: source } = await replicas.open(this.#keyOf(name));
     const folder = this.#host.diskAt(`topics/${this.#keyOf(name)}`);
-    const openTarget = async () => (await replicas.open(this.#keyOf(target))).log;
+    const openTarget = async () => (await replicas.open(this.#keyOf(target), share)).log;
     await copyLocalTopic({
       id: this.#host.self.id,
       source,
