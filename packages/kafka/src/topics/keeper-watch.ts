@@ -24,7 +24,7 @@ export class KeeperWatch {
   readonly #told = new Set<string>();
   readonly #closing = new AbortController();
   readonly #stopChecking: () => void;
-  #copying: Promise<void> | undefined;
+  readonly #copying = new Map<LocalTopic, Promise<void>>();
 
   constructor(host: BrokerHost, list: TopicList) {
     this.#host = host;
@@ -33,7 +33,7 @@ export class KeeperWatch {
   }
 
   get size(): number {
-    return this.#producedAtMs.size + this.#told.size;
+    return this.#producedAtMs.size + this.#told.size + this.#copying.size;
   }
 
   /** Call this for each Produce to a topic that this node does not keep. */
@@ -52,36 +52,43 @@ export class KeeperWatch {
       if (this.#list.hasKeeper(topic)) this.#told.delete(topic);
       else this.#tell(topic, withoutKeeper(this.#list.kafkaNameOf(topic), topic));
     }
-    this.#copying ??= this.#checkCreated().finally(() => (this.#copying = undefined));
+    this.#checkAll((local) => !this.#copying.has(local));
   }
 
-  async #checkCreated(): Promise<void> {
+  /** Each local topic has its own queue of checks, so that a copy that is stuck delays no other topic. */
+  #checkAll(isDue: (local: LocalTopic) => boolean): void {
+    const { events } = this.#host;
+    let stored: Promise<readonly string[]> | undefined;
+    const listStored = () => (stored ??= events.storedTopics().catch(() => []));
+    for (const local of [...events.localTopics.all.values()].filter(isDue)) {
+      const copying: Promise<void> = Promise.resolve(this.#copying.get(local))
+        .then(() => this.#checkCreated(local, listStored))
+        .finally(() => this.#copying.get(local) === copying && this.#copying.delete(local));
+      this.#copying.set(local, copying);
+    }
+  }
+
+  async #checkCreated(local: LocalTopic, listStored: () => Promise<readonly string[]>): Promise<void> {
     const { events, warn } = this.#host;
     const { signal } = this.#closing;
-    let stored: readonly string[] | undefined;
-    for (const local of events.localTopics.all.values()) {
-      const topic = meshNameOf(local.label);
-      const isDeleted = () => events.localTopics.all.get(local.label) !== local;
-      if (signal.aborted || isDeleted()) continue;
-      // A leaf hears only of the keepers of topics that it uses.
-      if (local.target) events.host.leaf?.uses(topic);
-      const hasKeeper = this.#list.hasKeeper(topic);
-      if (!local.target) {
-        if (hasKeeper && this.#list.isNamed(topic)) this.#tell(local.name, keptApart(local, topic));
-        continue;
-      }
-      if (hasKeeper) this.#tell(local.name, copied(local, topic));
-      else {
-        // Copying goes on while the keepers are away. Otherwise the local topic's retention would delete the records.
-        stored ??= await events.storedTopics().catch((): string[] => []);
-        if (!stored.includes(topic) || isDeleted()) continue;
-      }
-      const share = events.shares.open(clientUser(String(local.settings.creator)));
-      await events.localTopics.copy(local, topic, { share, signal }).catch((error: Error) => {
-        if (signal.aborted || isDeleted()) return;
-        warn(`the records of ${local.label} cannot be copied to the mesh, and the node tries again: ${error.message}`);
-      });
+    const topic = meshNameOf(local.label);
+    const hasEnded = () => signal.aborted || events.localTopics.all.get(local.label) !== local;
+    if (hasEnded()) return;
+    // A leaf hears only of the keepers of topics that it uses.
+    if (local.target) events.host.leaf?.uses(topic);
+    const hasKeeper = this.#list.hasKeeper(topic);
+    if (!local.target) {
+      if (hasKeeper && this.#list.isNamed(topic)) this.#tell(local.name, keptApart(local, topic));
+      return;
     }
+    if (hasKeeper) this.#tell(local.name, copied(local, topic));
+    // Copying goes on while the keepers are away. Otherwise the local topic's retention would delete the records.
+    else if (!(await listStored()).includes(topic) || hasEnded()) return;
+    const share = events.shares.open(clientUser(String(local.settings.creator)));
+    await events.localTopics.copy(local, topic, { share, signal }).catch((error: Error) => {
+      if (hasEnded()) return;
+      warn(`the records of ${local.label} cannot be copied to the mesh, and the node tries again: ${error.message}`);
+    });
   }
 
   #tell(topic: string, message: string): void {
@@ -91,7 +98,8 @@ export class KeeperWatch {
 
   async close(): Promise<void> {
     this.#stopChecking();
-    const last = Promise.resolve(this.#copying).then(() => this.#checkCreated());
+    this.#checkAll(() => true);
+    const last = Promise.all(this.#copying.values());
     await within(this.#host.clock, LAST_COPY_MS, last);
     this.#closing.abort();
     await last;

@@ -281,6 +281,19 @@ describe("topics that clients create", () => {
       expect(port.lines.join()).toContain("the records of x.b cannot be copied");
     }));
 
+  test("a copy that is stuck does not delay the copies of other topics", () =>
+    VirtualMesh.test(async (mesh) => {
+      const office = await start(mesh, "office", { keep: ["*"] });
+      const { client, node } = await start(mesh, "shop");
+      const { localTopics } = node.events;
+      const copy = localTopics.copy.bind(localTopics);
+      localTopics.copy = (local, ...rest) => (local.label === "stuck" ? mesh.sleep(20_000) : copy(local, ...rest));
+      for (const name of ["stuck", "sales"]) await create(client, name);
+      await produce(client, "sales", "tea");
+      await mesh.sleep(7_000);
+      expect(await textsAt(office, "sales")).toEqual(["tea"]);
+    }));
+
   test("the offsets of one connector stay at its site", () =>
     VirtualMesh.test(async (mesh) => {
       const { port, node } = await start(mesh, "shop", { keep: ["*"] });
