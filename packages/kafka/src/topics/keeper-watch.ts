@@ -81,11 +81,13 @@ export class KeeperWatch {
       if (hasKeeper && this.#list.isNamed(topic)) this.#tell(local.name, keptApart(local, topic));
       return;
     }
+    // Only the first copy with a keeper checks for a restore, because the check asks all keepers.
+    const onBehind = hasKeeper && !this.#told.has(local.name) ? () => warn(repeated(local, topic)) : undefined;
     if (hasKeeper) this.#tell(local.name, copied(local, topic));
     // Copying goes on while the keepers are away. Otherwise the local topic's retention would delete the records.
     else if (!(await listStored()).includes(topic) || hasEnded()) return;
     const share = events.shares.open(clientUser(String(local.settings.creator)));
-    await events.localTopics.copy(local, topic, { share, signal }).catch((error: Error) => {
+    await events.localTopics.copy(local, topic, { share, signal, onBehind }).catch((error: Error) => {
       if (hasEnded()) return;
       warn(`the records of ${local.label} cannot be copied to the mesh, and the node tries again: ${error.message}`);
     });
@@ -111,6 +113,9 @@ const withoutKeeper = (name: string, topic: string): string =>
 
 const copied = ({ label }: LocalTopic, topic: string): string =>
   `a client has created ${label} at this Kafka port, and the mesh keeps ${topic} too, so this node copies the records there. Consumers at this port get only the records that were produced here. To use the mesh's topic directly, stop the producers, wait a minute, and delete ${label} with a Kafka client`;
+
+const repeated = ({ label }: LocalTopic, topic: string): string =>
+  `this disk lacks events that this node has appended to ${topic}, as after a restore. The records of ${label} that were still waiting for their copy at the time of the backup may now reach ${topic} a second time`;
 
 const keptApart = ({ label }: LocalTopic, topic: string): string =>
   `a client has created ${label} at this Kafka port for a program's state, so its records stay on this node, although the mesh has a topic ${topic}. If they belong there, delete ${label} with a Kafka client, and produce them again`;

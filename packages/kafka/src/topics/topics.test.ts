@@ -1,4 +1,4 @@
-import { VirtualMesh } from "@meshwork/events/testing";
+import { restore, VirtualMesh } from "@meshwork/events/testing";
 import { meshNameOf } from "@meshwork/protocol";
 import { describe, expect, test } from "vitest";
 import type { PortSettings } from "../call.js";
@@ -292,6 +292,27 @@ describe("topics that clients create", () => {
       await produce(client, "sales", "tea");
       await mesh.sleep(7_000);
       expect(await textsAt(office, "sales")).toEqual(["tea"]);
+    }));
+
+  test("a restored node warns once that it may copy records a second time", () =>
+    VirtualMesh.test(async (mesh) => {
+      await start(mesh, "office", { keep: ["*"] });
+      let shop = await start(mesh, "shop");
+      await create(shop.client, "sales");
+      const folder = `topics/shop/${shop.node.events.localTopics.all.get("sales")!.name}`;
+      const warnings = [];
+      for (const isRestored of [false, true, false]) {
+        await shop.node.close();
+        if (isRestored) {
+          for (const file of ["copied", "copied.copy"]) mesh.machine("shop").drive.textsAt(folder).delete(file);
+          await restore(mesh, "shop", "sales", new Map());
+        }
+        shop = await start(mesh, "shop");
+        await produce(shop.client, "sales", "tea");
+        await mesh.sleep(8_000);
+        warnings.push(shop.lines.filter((line) => line.includes("a second time")).length);
+      }
+      expect(warnings).toEqual([0, 1, 0]);
     }));
 
   test("the offsets of one connector stay at its site", () =>

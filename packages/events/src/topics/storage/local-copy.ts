@@ -7,6 +7,7 @@
  *    in the target show which further events were copied.
  * 3. So that those events tell the truth, a keeper gets a copy only after this disk has it, and no copy is stored after
  *    one that has failed.
+ * 4. A restore takes back both the file and the target's log. The copies since the backup are then made again.
  */
 import {
   eventsOf,
@@ -24,22 +25,26 @@ import { appendTo, type OwnEvent, type Topic, WITHOUT_COPIES } from "../topic.js
 /** The file is written again after this many bytes of copies, so that its sync costs little. */
 const STEP_BYTES = 4 * 2 ** 20;
 
-interface LocalCopy {
+export interface LocalCopy {
   readonly id: string;
   readonly source: Log;
   readonly folder: Folder;
   readonly target: Topic;
   readonly openTarget: () => Promise<Log>;
   readonly signal: AbortSignal;
+  /** It is called before the first event is copied, if a keeper has events of this node that the target's log lacks. */
+  readonly onBehind?: (() => void) | undefined;
 }
 
-export async function copyLocalTopic({ id, source, folder, target, openTarget, signal }: LocalCopy): Promise<void> {
+export async function copyLocalTopic(copy: LocalCopy): Promise<void> {
+  const { id, source, folder, target, openTarget, signal, onBehind } = copy;
   const file = new SmallFile(folder, "local-copy", "copied");
   const stored = file.read(({ position, n }) => ({ position: positionFromText(String(position)), n: Number(n) }));
   const position = (stored?.position ?? new Position()).rebasedOn(source.seen.incarnations);
   const all = source.held.copy();
   if (position.contains(all)) return;
   const log = await openTarget();
+  if (onBehind !== undefined && (await target.isBehindKeepers())) onBehind();
   const lastNumber = () => Math.max(0, ...log.seen.endsOf(writerOf(id)).map(({ n }) => n));
   const store = async () => {
     await log.sync();

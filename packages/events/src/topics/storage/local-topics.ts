@@ -15,7 +15,7 @@ import type { EventsHost } from "../../host.js";
 import { nameOf } from "../../topic-keys.js";
 import { textOf } from "../../values/user-values.js";
 import type { Topic } from "../topic.js";
-import { copyLocalTopic } from "./local-copy.js";
+import { copyLocalTopic, type LocalCopy } from "./local-copy.js";
 import type { Removals } from "./removals.js";
 import type { Replicas } from "./replicas.js";
 
@@ -31,9 +31,8 @@ export interface LocalTopic {
   readonly settings: Readonly<Record<string, number | string>>;
 }
 
-interface Copying {
+interface Copying extends Pick<LocalCopy, "signal" | "onBehind"> {
   readonly share?: Share;
-  readonly signal: AbortSignal;
 }
 
 /** These parts of `Topics` are created after this class, because they need its limits. */
@@ -118,7 +117,7 @@ export class LocalTopics {
    * Appends the events that it has not copied yet to a topic of the mesh. If that topic is new, it is charged to `share`.
    * Only one call may run for each topic.
    */
-  async copy({ name }: LocalTopic, target: string, { share, signal }: Copying): Promise<void> {
+  async copy({ name }: LocalTopic, target: string, { share, signal, onBehind }: Copying): Promise<void> {
     const { replicas } = this.#parts;
     const { log: source } = await replicas.open(this.#keyOf(name));
     const folder = this.#host.diskAt(`topics/${this.#keyOf(name)}`);
@@ -130,6 +129,7 @@ export class LocalTopics {
       target: this.#parts.at(this.#keyOf(target)),
       openTarget,
       signal,
+      onBehind,
     });
   }
 
