@@ -211,7 +211,8 @@ export class ServedTopics implements TopicSource {
     const locals = events.localTopics.all;
     const gone = [...this.#locals.values()].filter((local) => locals.get(local.label) !== local);
     this.#locals = locals;
-    for (const { label } of gone) this.list.onDeleted(label);
+    // If the records of a topic were going to a keeper anyway, its producers may go on with the mesh's topic.
+    for (const { label, target } of gone) if (!target || !this.list.hasKeeper(target)) this.list.onDeleted(label);
     const ruled = (events.host.access.rulesOf(self.mesh)?.rules ?? []).flatMap((rule) =>
       rule.isDeleted ? rule.topic : [],
     );

@@ -315,6 +315,18 @@ describe("topics that clients create", () => {
       expect(warnings).toEqual([0, 1, 0]);
     }));
 
+  test("after its local topic is deleted, a name leads to the topic that a keeper of * has", () =>
+    VirtualMesh.test(async (mesh) => {
+      const office = await start(mesh, "office", { keep: ["*"] });
+      const { client } = await start(mesh, "shop");
+      await create(client, "sales");
+      await produce(client, "sales", "copied");
+      await mesh.sleep(6_000);
+      expect([await remove(client, "sales"), (await produce(client, "sales", "direct")).errorCode]).toEqual([0, 0]);
+      await mesh.sleep(1_000);
+      expect(await textsAt(office, "sales")).toEqual(["copied", "direct"]);
+    }));
+
   test("the offsets of one connector stay at its site", () =>
     VirtualMesh.test(async (mesh) => {
       const { port, node } = await start(mesh, "shop", { keep: ["*"] });
