@@ -37,6 +37,8 @@ export interface TopicCommits {
   readonly isConstant: boolean;
   /** The group's last use of the topic. It can be up to a day too early. */
   readonly used: Moment;
+  /** Whether the partitions without a commit count as committed at their start. */
+  readonly isFromStart?: true;
   /** The list is sorted by partition. */
   readonly commits: readonly Commit[];
 }

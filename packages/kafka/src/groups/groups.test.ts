@@ -249,6 +249,25 @@ describe("groups at a port", () => {
       expect(await commit(client, base + 5)).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
     }));
 
+  it("take no more memory when their topic returns with more partitions", () =>
+    VirtualMesh.test(async (mesh) => {
+      const port = await VirtualPort.start(mesh.start("office"));
+      const client = port.connect();
+      const create = (numPartitions: number) =>
+        client.call("CreateTopics", { topics: [{ name: "sales", numPartitions, replicationFactor: 1 }] });
+      const taken = () => port.node.events.shares.pool("kafkaCommits").taken;
+      await create(1);
+      await commit(client, 0);
+      const before = taken();
+      await client.call("DeleteTopics", { topicNames: ["sales"] });
+      await create(256);
+      expect(await committed(client)).toBe(await startOf(client));
+      await mesh.sleep(6_000);
+      expect(taken()).toBeLessThanOrEqual(before);
+      await commit(client, 0, { partitionIndex: 1 });
+      expect(await committed(client)).toBe(await startOf(client));
+    }));
+
   it("show their lag at every keeper, also without members, and never apply at another port", () =>
     VirtualMesh.test(async (mesh) => {
       const [office, shop] = [await start(mesh, "office", 3), await start(mesh, "shop", 3)];

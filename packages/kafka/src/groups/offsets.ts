@@ -7,7 +7,7 @@ import type { RequestOf, ResponseOf } from "../wire/messages.js";
 import { bytesOf, type Commit, type TopicCommits } from "./commits.js";
 import { quoted } from "./coordinator.js";
 import type { Publisher, PublisherParts } from "./publisher.js";
-import { merged } from "./reconciler.js";
+import { commitsOf, merged } from "./reconciler.js";
 import { afterCommit } from "./use.js";
 
 /** This is Kafka's default of `offset.metadata.max.bytes`. */
@@ -173,7 +173,7 @@ export class Offsets {
   async #commitsOf(group: string, served: ServedTopic, asked: readonly number[] | undefined, call: Call) {
     const { host, reconciler, coordinator, commits } = this.#parts;
     const before = commits.get({ group, topic: served.name });
-    const isComplete = asked === undefined || before?.commits.length === served.partitions;
+    const isComplete = asked === undefined || commitsOf(before, served.ledger).length === served.partitions;
     const published = isComplete ? [] : await this.#publisher.partitionsOf(group, served);
     const entry = reconciler.recovered(group, served, published, call.user);
     if (entry !== undefined && entry !== before) this.#publisher.changed(entry);
@@ -182,7 +182,7 @@ export class Offsets {
       const message = `the Kafka group ${quoted(group)} has no commits for ${served.name}, so it begins where its auto.offset.reset says`;
       host.report({ kind: "status", level: "info", message });
     }
-    const known = new Map(entry?.commits.map((commit) => [commit.partition, commit]));
+    const known = new Map(commitsOf(entry, served.ledger).map((commit) => [commit.partition, commit]));
     // A request can repeat a group or a partition, so its answer can be far larger than the request.
     const memory = call.share.hold("memory", 0);
     return (asked ?? [...known.keys()]).map((partitionIndex) => {

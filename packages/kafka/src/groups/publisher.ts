@@ -13,7 +13,7 @@ import type { ServedTopic, TopicSource } from "../topics/served-topic.js";
 import { Refusal } from "../wire/error-codes.js";
 import { type Commits, type CommitsName, keyOf, type TopicCommits } from "./commits.js";
 import type { Coordinator } from "./coordinator.js";
-import type { Reconciler } from "./reconciler.js";
+import { commitsOf, type Reconciler } from "./reconciler.js";
 
 const PAUSE_MS = 5_000;
 const LANES = 8;
@@ -155,7 +155,7 @@ export class Publisher {
       node: host.self.name,
       members,
       isConstant: entry.isConstant || members > 0,
-      partitions: entry.commits.map(({ partition }) => partition),
+      partitions: commitsOf(entry, ledger).map(({ partition }) => partition),
     });
     return covered;
   }

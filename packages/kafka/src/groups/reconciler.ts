@@ -25,7 +25,8 @@ const at = (ledger: Ledger, partition: number, offset = ledger.startOf(partition
   epoch: ledger.epoch,
 });
 
-const startsOf = (ledger: Ledger) => Array.from({ length: ledger.partitions }, (_, partition) => at(ledger, partition));
+/** Moves all partitions to their start. The entry does not grow by this, so it needs no room in its share. */
+const FROM_START = { isFromStart: true, commits: [] } as const;
 
 /** Returns the end of the offsets that still name the same events as at the time of the commit. */
 function validEndOf(ledger: Ledger, { partition, epoch }: Commit): number {
@@ -38,6 +39,13 @@ export const merged = (earlier: readonly Commit[], later: readonly Commit[]): Co
   [...new Map([...earlier, ...later].map((commit) => [commit.partition, commit])).values()].sort(
     (one, other) => one.partition - other.partition,
   );
+
+/** Returns an entry's commits, including those that `isFromStart` stands for. */
+export function commitsOf(entry: TopicCommits | undefined, ledger: Ledger): readonly Commit[] {
+  if (!entry?.isFromStart) return entry?.commits ?? [];
+  const starts = Array.from({ length: ledger.partitions }, (_, partition) => at(ledger, partition));
+  return merged(starts, entry.commits);
+}
 
 export class Reconciler {
   readonly #host: BrokerHost;
@@ -56,7 +64,7 @@ export class Reconciler {
     if (entry === undefined) return undefined;
     if (entry.base !== ledger.base)
       return this.#move(
-        { ...entry, base: ledger.base, commits: startsOf(ledger) },
+        { ...entry, ...FROM_START, base: ledger.base },
         "from its start, because the topic has a new range of offsets",
       );
     const lost = entry.commits.filter((commit) => commit.offset > validEndOf(ledger, commit));
@@ -79,15 +87,16 @@ export class Reconciler {
   recovered(group: string, served: ServedTopic, published: readonly number[], user: string): TopicCommits | undefined {
     const { ledger } = served;
     const entry = this.current(group, served);
-    const known = new Set(entry?.commits.map(({ partition }) => partition));
+    const known = new Set(commitsOf(entry, ledger).map(({ partition }) => partition));
     const lost = published.filter((partition) => partition < ledger.partitions && !known.has(partition));
     if (lost.length === 0) return entry;
     const before = entry ?? this.begin(group, served, user);
+    const why = "because this disk has lost the group's commits";
     // If all commits are lost, they may include partitions that the mesh has not heard of yet.
-    const moved = known.size === 0 ? startsOf(ledger) : lost.map((partition) => at(ledger, partition));
+    if (known.size === 0) return this.#move({ ...before, ...FROM_START }, `from its start, ${why}`);
+    const moved = lost.map((partition) => at(ledger, partition));
     const commits = merged(before.commits, moved);
-    const where = known.size === 0 ? "its start" : `the start of the partitions ${lost.join(", ")}`;
-    return this.#move({ ...before, commits }, `from ${where}, because this disk has lost the group's commits`);
+    return this.#move({ ...before, commits }, `from the start of the partitions ${lost.join(", ")}, ${why}`);
   }
 
   /** Returns an entry without commits. */
