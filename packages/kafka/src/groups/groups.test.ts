@@ -268,6 +268,17 @@ describe("groups at a port", () => {
       expect(await committed(client)).toBe(await startOf(client));
     }));
 
+  it("show their new lag after a restore with new offsets, although no consumer runs", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { port } = await withCommit(mesh);
+      await port.node.close();
+      const texts = mesh.machine("office").drive.textsAt("topics/shop/sales");
+      for (const file of ["offsets", "offsets.copy"]) texts.delete(file);
+      const restored = await start(mesh);
+      await mesh.sleep(20_000);
+      expect(await readersAt(restored.node)).toMatchObject([{ behind: 10 }]);
+    }));
+
   it("show their lag at every keeper, also without members, and never apply at another port", () =>
     VirtualMesh.test(async (mesh) => {
       const [office, shop] = [await start(mesh, "office", 3), await start(mesh, "shop", 3)];

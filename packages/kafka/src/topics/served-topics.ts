@@ -156,7 +156,9 @@ export class ServedTopics implements TopicSource {
 
   async openKept(name: string): Promise<ServedTopic | undefined> {
     const found = isKafkaName(name) ? this.#find(name) : undefined;
-    if (!found?.isKept || !found.hasLedger || this.#host.events.removals.refusalOf(found.topic.key)) return undefined;
+    if (!found?.isKept || this.#host.events.removals.refusalOf(found.topic.key)) return undefined;
+    // Opening a ledger would create an absent topic. A topic with events may have lost its ledger in a restore.
+    if (!found.hasLedger && (await isEmpty(found.topic))) return undefined;
     return { ...found, ledger: await this.ledgers.open(found.topic, found.partitions) };
   }
 
