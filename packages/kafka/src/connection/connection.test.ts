@@ -224,6 +224,7 @@ describe("logins", () => {
       expect(rights()).toEqual([false, true, false]);
       clients.remove("till");
       expect(rights()).toEqual([false, false, false]);
+      call.refused("the client may not read sales; run mesh client allow");
       await client.closed;
       expect(lines).toEqual([expect.stringMatching(/^Kafka client till "test" at 192.0.2.7: its client was removed/)]);
     }),

@@ -36,6 +36,7 @@ const IDLE_MS = 600_000;
 const STALLED_MS = 30_000;
 /** An ended connection is destroyed after this time, even if its client has not read the last answer. */
 const ENDING_MS = 1_000;
+const REVOKED = "its client was removed, has a new token, or has expired";
 
 export interface ConnectionOptions {
   readonly host: BrokerHost;
@@ -141,7 +142,7 @@ export class Connection {
   check(nowMs: number): void {
     if (this.#isStopped) return;
     const silentMs = this.#running.length > 0 || this.#isWaiting ? 0 : nowMs - this.#activeMs;
-    if (this.#login.isRevoked) this.destroy("its client was removed, has a new token, or has expired");
+    if (this.#login.isRevoked) this.destroy(REVOKED);
     else if (this.#room !== undefined && silentMs > STALLED_MS)
       this.destroy(`it has stalled for ${STALLED_MS / 1_000} s in the middle of a request; check its network`);
     else if (silentMs > IDLE_MS) this.destroy();
@@ -287,7 +288,7 @@ export class Connection {
       signal: this.#ending.signal,
       may: (right, topic) => login.may(right, topic),
       mayReadFailed: (topic) => login.mayReadFailed(topic),
-      refused: (message) => this.#refused(message),
+      refused: (message) => this.#refused(login.isRevoked ? REVOKED : message),
       used: (topicKey, use) => this.#options.topicUsers.note(call, topicKey, use),
     };
     return call;
