@@ -13,16 +13,20 @@ import type { ServedTopic } from "../topics/served-topic.js";
 import { ErrorCode, Refusal } from "../wire/error-codes.js";
 
 const PROBE_MS = 10_000;
+/** A wait that takes this long is logged, because the request's own timeout may be minutes away. */
+const SLOW_MS = 5_000;
 
 export class CopyWaits {
+  readonly #host: BrokerHost;
   readonly #copies: number;
   /** The topics in which the last wait has failed. */
   readonly #behind = new WeakSet<Ledger>();
   readonly #probed = new WeakSet<Ledger>();
   readonly #closing = new AbortController();
 
-  constructor({ settings }: BrokerHost) {
-    this.#copies = settings.copies;
+  constructor(host: BrokerHost) {
+    this.#host = host;
+    this.#copies = host.settings.copies;
   }
 
   /** Whether a request with these `acks` has to wait for keepers. A topic that only this node stores has none. */
@@ -32,7 +36,12 @@ export class CopyWaits {
 
   /** Resolves when enough keepers have the records that are stored so far. Otherwise it rejects with a `Refusal`. */
   async wait(served: ServedTopic, timeoutMs: number, signal: AbortSignal): Promise<void> {
-    if (await this.#confirm(served, timeoutMs, signal)) return;
+    const cancel = this.#host.clock.inBackground(SLOW_MS, () =>
+      this.#host.warn(
+        `producers of ${served.name} are waiting, because fewer than ${this.#copies} other keepers confirm their records; start a keeper, or lower --kafka-copies`,
+      ),
+    );
+    if (await this.#confirm(served, timeoutMs, signal).finally(cancel)) return;
     throw new Refusal(
       ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
       `the records are on this disk, but fewer than ${this.#copies} other keepers have confirmed them; start a keeper, or lower --kafka-copies`,

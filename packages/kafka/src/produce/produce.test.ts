@@ -230,6 +230,16 @@ describe("Produce", () => {
     }),
   );
 
+  test("says in the log what a producer waits for, long before its timeout", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { client, port } = await start(mesh, "office", KEEPER, { copies: 1 });
+      const topicData = [{ name: "sales", partitionData: [{ index: 0, records: sequenced(0, 1) }] }];
+      const answer = client.call("Produce", { acks: -1, timeoutMs: 30_000, topicData });
+      await mesh.sleep(8_000);
+      expect(port.lines).toEqual([expect.stringContaining("lower --kafka-copies")]);
+      await answer;
+    }));
+
   test("waits for copies, also for a retry, and stores nothing more while a keeper is away", () =>
     VirtualMesh.test(async (mesh) => {
       const office = mesh.start("office", KEEPER);
