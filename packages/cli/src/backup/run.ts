@@ -25,7 +25,7 @@ const MAX_PRINTED_DAMAGE = 20;
 const NEW_OFFSETS =
   "The Kafka port will begin new ranges of offsets, so all stored offsets of its consumers are out of range.";
 const OLD_OFFSETS =
-  "The Kafka port will give the offsets after the backup to other events. Spark, Flink and other programs that store only offsets would not notice that. If they read at this port, restore again with --new-offsets.";
+  "If Spark, Flink or another program that stores only offsets reads at this node's Kafka port, restore again with --new-offsets. Otherwise it would not notice that the offsets after the backup now name other events.";
 
 export interface BackupFlags {
   readonly node?: string | undefined;
