@@ -47,13 +47,13 @@ export class CatchUp {
   running: Promise<void> | undefined;
   readonly #options: CatchUpOptions;
   /** The writers whose oldest events without offsets may be in the archive. */
-  #archived: ReadonlySet<string> = new Set();
+  #archived: ReadonlySet<string>;
   #undelivered = new Position();
   #cancelTimer = () => {};
 
   constructor(options: CatchUpOptions) {
     this.#options = options;
-    this.behind = new Set(options.behind);
+    this.behind = this.#archived = new Set(options.behind);
     options.signal.addEventListener("abort", () => this.#cancelTimer());
   }
 
@@ -107,7 +107,7 @@ export class CatchUp {
     // Until the bucket has answered, the last checkpoint tells which deleted events the archive did not have.
     const writers = events
       ? writersIn(lacking.sharedWith(events))
-      : [...writersIn(lacking.without(absent())), ...writersIn(lacking).filter((writer) => this.behind.has(writer))];
+      : [...writersIn(lacking.without(absent())), ...writersIn(lacking).filter((each) => this.#archived.has(each))];
     if (!context.topic.isBehindArchive()) return writers;
     // The bucket may fill the gaps in a writer's events, of which the log does not know yet.
     const known = knownTo(log);

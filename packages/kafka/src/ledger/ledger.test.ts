@@ -149,6 +149,20 @@ test.each([true, false])("deleted events that come back get offsets, with a warn
   }),
 );
 
+test("a failing bucket does not hold up a writer whose deleted events the archive does not have", () =>
+  VirtualMesh.test(async (mesh) => {
+    const watch = new LedgerWatch();
+    let office = mesh.start("office", { keep: { sales: { bytes: 2_000 } }, fileBytes: 500 });
+    const first = await watch.open(office, "sales");
+    await appendEach(office, 20);
+    await mesh.until(() => first.startOf(0) > first.base);
+    await office.close();
+    mesh.bucket.outage = "refuses";
+    office = mesh.start("office", { keep: { sales: { archive: true } } });
+    await office.append("sales", "before the port starts");
+    expect(numbersIn((await watch.read(await watch.open(office, "sales")))[0]).at(-1)).toBe(21);
+  }));
+
 slowTest("archived events get the first offsets, and a failing bucket holds up only their writer", () =>
   VirtualMesh.test(async (mesh) => {
     const options = { keep: { sales: { archive: true, bytes: 1_000 } }, fileBytes: 500, archiveEveryMs: 1_000 };
