@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BUILT_PACKAGES } from "../kit/built-packages.mjs";
+import { HANG_LIMIT_MS } from "../kit/wait.mjs";
 
 const isFull = process.env.MESH_TEST_FULL === "1";
 
@@ -14,7 +15,7 @@ export default defineConfig({
     server: { deps: { external: [BUILT_PACKAGES] } },
     testTimeout: isFull ? 900_000 : 300_000,
     hookTimeout: 300_000,
-    expect: { poll: { timeout: 120_000, interval: 1_000 } },
+    expect: { poll: { timeout: HANG_LIMIT_MS, interval: 1_000 } },
     pool: "forks",
     maxWorkers: 1,
   },
