@@ -35,6 +35,7 @@ export const SCHEDULES = [
   "packages/simulator/src/hubs/",
   "packages/simulator/src/kafka/",
   "packages/simulator/src/topics/",
+  "packages/kafka/src/ledger/ledger.test.ts",
   "packages/log/src/compactions.test.ts",
   "packages/log/src/deferred-syncs.test.ts",
   "packages/log/src/indexes.test.ts",

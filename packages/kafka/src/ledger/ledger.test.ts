@@ -7,8 +7,6 @@ import type { Ledger } from "./ledger.js";
 const FOLDER = folderOfTopic("sales");
 const keep = ["sales"];
 const IS_FULL = env.MESH_TEST_FULL === "1";
-/** These tests fill several pages or run many processes, which takes seconds. */
-const slowTest = test.runIf(IS_FULL);
 
 async function appendEach(node: VirtualNode, count: number, text = "sale", keys = 0): Promise<void> {
   for (let at = 0; at < count; at++) await node.append("sales", `${text} ${at}.`, keys ? { key: `k${at % keys}` } : {});
@@ -90,7 +88,7 @@ test("a writer's single appends cause no write of its ledger", () =>
     expect([stored(), countOf(ledger)]).toEqual([before, 21]);
   }));
 
-slowTest.each([
+test.each([
   ["retention", { bytes: 40_000 }],
   ["compaction", { compact: true }],
 ])("the pages shrink with %s", (how, limits) =>
@@ -163,7 +161,7 @@ test("a failing bucket does not hold up a writer whose deleted events the archiv
     expect(numbersIn((await watch.read(await watch.open(office, "sales")))[0]).at(-1)).toBe(21);
   }));
 
-slowTest("archived events get the first offsets, and a failing bucket holds up only their writer", () =>
+test("archived events get the first offsets, and a failing bucket holds up only their writer", () =>
   VirtualMesh.test(async (mesh) => {
     const options = { keep: { sales: { archive: true, bytes: 1_000 } }, fileBytes: 500, archiveEveryMs: 1_000 };
     const [watch, till] = [new LedgerWatch(), mesh.start("till")];
@@ -181,8 +179,7 @@ slowTest("archived events get the first offsets, and a failing bucket holds up o
     await mesh.until(() => countOf(ledger) === 26);
     await mesh.sleep(120_000);
     expect(numbersIn((await watch.read(ledger))[0])).toEqual([1, ...upTo(25)]);
-  }),
-);
+  }));
 
 test("a new keeper numbers the events that other keepers have archived before their writer's next events", () =>
   VirtualMesh.test(async (mesh) => {
@@ -292,7 +289,7 @@ test("offsets outlive one copy of the checkpoint, and the port's file of ranges"
     expect(watch.lines).toEqual([expect.stringContaining("new cluster id")]);
   }));
 
-slowTest("the scrub reports a damaged page, and a read of that page ends the range", () =>
+test("the scrub reports a damaged page, and a read of that page ends the range", () =>
   VirtualMesh.test(async (mesh) => {
     const watch = new LedgerWatch();
     let office = mesh.start("office", { keep });
@@ -313,8 +310,7 @@ slowTest("the scrub reports a damaged page, and a read of that page ends the ran
     await expect(read()).rejects.toThrow("is damaged");
     expect((await read()).flatMap(numbersIn)).toHaveLength(8_000);
     expect(watch.lines).toEqual([expect.stringContaining("new offsets")]);
-  }),
-);
+  }));
 
 test("an unreadable page ends the range only after a minute, and not while the whole disk fails", () =>
   VirtualMesh.test(async (mesh) => {
