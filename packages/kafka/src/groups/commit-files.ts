@@ -5,8 +5,8 @@
  * 1. A write is synced before it resolves.
  * 2. A new snapshot replaces the older file. The only file with a complete snapshot is never replaced.
  * 3. Nothing is appended behind a write that has failed, or behind a write of an earlier process.
- * 4. If the newer file is damaged, its intact lines apply on top of the older file. Damage can thus bring an older
- *    value back, but it removes a key only if both files lack that key.
+ * 4. A damaged line is skipped. If the newer file's snapshot is damaged, that file applies on top of the older file.
+ *    Damage can thus bring an older value back, but it removes a key only if both files lack that key.
  *
  * `Commits` owns this class, and runs one write at a time.
  */
@@ -33,6 +33,7 @@ interface Found<T> {
   readonly turn: number;
   readonly lines: readonly Line<T>[];
   readonly hasSnapshot: boolean;
+  readonly isSnapshotIntact: boolean;
   readonly fault: string | undefined;
 }
 
@@ -57,7 +58,7 @@ export class CommitFiles<T> {
     if (!NAMES.some((name) => listed.includes(name))) return { values, fault: undefined };
     const files = await Promise.all(NAMES.map((name, at) => this.#read(at, listed.includes(name))));
     const [older, newer] = files.sort((one, other) => one.turn - other.turn) as [Found<T>, Found<T>];
-    for (const { lines } of newer.fault === undefined ? [newer] : [older, newer])
+    for (const { lines } of newer.isSnapshotIntact ? [newer] : [older, newer])
       for (const [key, value] of lines.flatMap(({ changes }) => changes))
         if (value === null) values.delete(key);
         else values.set(key, value);
@@ -70,7 +71,7 @@ export class CommitFiles<T> {
   }
 
   async #read(at: number, exists: boolean): Promise<Found<T>> {
-    const none = { at, turn: 0, lines: [], hasSnapshot: false };
+    const none = { at, turn: 0, lines: [], hasSnapshot: false, isSnapshotIntact: false };
     if (!exists) return { ...none, fault: "is missing" };
     const text = await this.#textOf(NAMES[at]!).catch((error: unknown) => {
       if (!isDiskFault(error)) throw error;
@@ -81,10 +82,12 @@ export class CommitFiles<T> {
       .split("\n")
       .map((line) => parseCheckedLine<Line<T>>(line));
     const lines = parsed.filter((line) => line !== undefined);
-    const hasSnapshot = lines.some(({ endsSnapshot }) => endsSnapshot);
+    const snapshotEnd = parsed.findIndex((line) => line?.endsSnapshot);
+    const hasSnapshot = snapshotEnd >= 0;
+    const isSnapshotIntact = hasSnapshot && !parsed.slice(0, snapshotEnd).includes(undefined);
     const isIntact = hasSnapshot && lines.length === parsed.length;
     const fault = isIntact ? undefined : "is damaged, or a write to it was interrupted";
-    return { at, turn: lines[0]?.turn ?? 0, lines, hasSnapshot, fault };
+    return { at, turn: lines[0]?.turn ?? 0, lines, hasSnapshot, isSnapshotIntact, fault };
   }
 
   async #textOf(name: string): Promise<string> {

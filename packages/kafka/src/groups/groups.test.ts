@@ -201,6 +201,19 @@ describe("groups at a port", () => {
     }),
   );
 
+  it("stay deleted if a later write is torn", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { port, base } = await withCommit(mesh);
+      await port.node.close();
+      // The first write after a start is a snapshot.
+      const next = await start(mesh);
+      await next.connect().call("DeleteGroups", { groupsNames: ["billing"] });
+      await commit(next.connect(), base, { groupId: "torn" });
+      next.node.crash();
+      diskOf(mesh).damage("commits.0", diskOf(mesh).bytesOf("commits.0").length - 20);
+      expect(await listed((await start(mesh)).connect())).toEqual([]);
+    }));
+
   it("begin at the start of every partition if all their commits are lost", () =>
     VirtualMesh.test(async (mesh) => {
       const port = await start(mesh, "office", 2);
