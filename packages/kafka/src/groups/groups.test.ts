@@ -214,6 +214,17 @@ describe("groups at a port", () => {
       expect(await listed((await start(mesh)).connect())).toEqual([]);
     }));
 
+  it("stay deleted if a full disk has refused the first attempt", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { port, client } = await withCommit(mesh);
+      for (const isFull of [true, false]) {
+        mesh.machine("office").drive.setFull(isFull);
+        await client.call("DeleteGroups", { groupsNames: ["billing"] });
+      }
+      port.node.crash();
+      expect(await committed((await start(mesh)).connect())).toBe(-1);
+    }));
+
   it("begin at the start of every partition if all their commits are lost", () =>
     VirtualMesh.test(async (mesh) => {
       const port = await start(mesh, "office", 2);

@@ -197,7 +197,8 @@ export class Groups implements Area {
       return entries.length === 0 ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.NONE;
     };
     const results = await inTurns(groupsNames, call, (groupId) => ({ groupId, errorCode: codeOf(groupId) }));
-    if (results.some(({ errorCode }) => errorCode === ErrorCode.NONE)) await this.#publisher.flush();
+    // A retry finds no commits, but the mesh may still have the record that the first attempt could not remove.
+    if (this.#publisher.hasDeletions) await this.#publisher.flush();
     const failure = (await this.#commits.stored()) ? ErrorCode.NONE : ErrorCode.COORDINATOR_NOT_AVAILABLE;
     return { results: results.map(({ groupId, errorCode }) => ({ groupId, errorCode: failure || errorCode })) };
   }

@@ -77,6 +77,11 @@ export class Publisher {
     this.#cache.delete(keyOf(name));
   }
 
+  /** Whether the mesh may still have the record of a deleted entry. */
+  get hasDeletions(): boolean {
+    return this.#deleted.size > 0;
+  }
+
   /** Publishes the changes without the usual pause. */
   flush(): Promise<void> {
     return within(this.#parts.host.clock, PATIENCE_MS, this.#rounds.request());
