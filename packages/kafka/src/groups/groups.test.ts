@@ -225,6 +225,17 @@ describe("groups at a port", () => {
       expect(await committed((await start(mesh)).connect())).toBe(-1);
     }));
 
+  it("publish no commit that is not on the disk", () =>
+    VirtualMesh.test(async (mesh) => {
+      const port = await start(mesh);
+      await append(port.node, 10);
+      diskOf(mesh).capacityBytes = 0;
+      expect(await commit(port.connect(), await endOf(port.connect()))).toBe(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+      await mesh.sleep(6_000);
+      port.node.crash();
+      expect(await committed((await start(mesh)).connect())).toBe(-1);
+    }));
+
   it("begin at the start of every partition if all their commits are lost", () =>
     VirtualMesh.test(async (mesh) => {
       const port = await start(mesh, "office", 2);

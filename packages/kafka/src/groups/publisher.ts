@@ -10,7 +10,7 @@ import { memoryOf } from "@meshwork/log";
 import type { BrokerHost } from "../call.js";
 import type { Covered } from "../ledger/ledger.js";
 import type { ServedTopic, TopicSource } from "../topics/served-topic.js";
-import { Refusal } from "../wire/error-codes.js";
+import { ErrorCode, Refusal } from "../wire/error-codes.js";
 import { type Commits, type CommitsName, keyOf, type TopicCommits } from "./commits.js";
 import type { Coordinator } from "./coordinator.js";
 import { commitsOf, type Reconciler } from "./reconciler.js";
@@ -148,7 +148,7 @@ export class Publisher {
     record: KafkaProgress,
     previous?: Covered,
   ): Promise<Covered> {
-    const { host, coordinator } = this.#parts;
+    const { host, commits, coordinator } = this.#parts;
     const offsets = Array.from({ length: ledger.partitions }, (_, partition) => ledger.startOf(partition));
     for (const { partition, offset } of entry.commits)
       offsets[partition] = Math.max(offsets[partition]!, Math.min(offset, ledger.endOf(partition)));
@@ -156,6 +156,9 @@ export class Publisher {
     // The position ends at the first unread event. The group may have come further in other partitions.
     const ahead = offsets.reduce((sum, offset) => sum + offset - entry.base, 0) - covered.sequence;
     const members = coordinator.subscribersOf(entry.group, entry.topic);
+    // After a crash, a published commit that the disk lacks would count as lost, and move the group to the start.
+    if (this.#isClosed || !(await commits.stored()))
+      throw new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the commits are not stored");
     await record.publish(covered.position.copy(), Math.max(0, ahead), {
       node: host.self.name,
       members,
