@@ -83,7 +83,7 @@ export class Ranges {
     return this.#topics.has(name);
   }
 
-  /** Whether the topic has left this range. A ledger with such a range has come back from an old copy. */
+  /** Whether the topic has left this range. Its ledger is then an old copy, or the new ledger was never stored. */
   isAbandoned(name: string, base: number): boolean {
     const ranges = this.#topics.get(name) ?? [];
     return ranges.includes(base / RANGE_OFFSETS) && ranges.at(-1) !== base / RANGE_OFFSETS;

@@ -96,7 +96,8 @@ async function resume(context: LedgerContext, stored: Checkpoint): Promise<Numbe
   const { log, folder } = topic;
   const { base, starts, epochs, rewrittenCount, damage } = stored;
   if (damage !== undefined) throw new LedgerDamage(damage);
-  if (ranges.isAbandoned(name, base)) throw new LedgerDamage("its ledger is an old copy");
+  if (ranges.isAbandoned(name, base))
+    throw new LedgerDamage("its ledger is an old copy, or an earlier attempt to begin a new range was interrupted");
   const pages = new Pages({ folder, cache, clock: host.clock, partitions: starts.length }, stored.pages);
   // The last page shows whether the file is complete.
   await pages.check(Math.max(0, pages.count - 1));
