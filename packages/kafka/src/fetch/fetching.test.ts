@@ -190,6 +190,13 @@ test("the partitions of a topic get each event of several writers once, also fro
     { partitions: 3 },
   ));
 
+test("a consumer that asks for more of the last records than exist gets all of them", () =>
+  withOffice(async (consumer, office) => {
+    expect(await consumer.fetch(-10)).toMatchObject({ errorCode: 0, values: [], next: 0 });
+    await appendEach(office, texts(3));
+    expect(await consumer.fetch(3 - 10)).toMatchObject({ errorCode: 0, values: texts(3) });
+  }));
+
 test("the offset 0 means the beginning, and an offset of another port or of a deleted event is refused", () =>
   withOffice(
     async (consumer, office, mesh) => {
@@ -201,7 +208,7 @@ test("the offset 0 means the beginning, and an offset of another port or of a de
       await mesh.sleep(10_000);
       const { offset: start } = await consumer.list(EARLIEST);
       expect(start).toBeGreaterThan(5);
-      expect((await consumer.fetch(zero)).offsets[0]).toBe(start);
+      for (const offset of [zero, -10]) expect((await consumer.fetch(offset)).offsets[0]).toBe(start);
       for (const offset of [-1e12 + 7, 1e12 + 7, start - 1, 56])
         expect((await consumer.fetch(offset)).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
       expect(consumer.port.lines.join()).toMatch(/another port.*retention has deleted.*beyond the end/s);

@@ -1,7 +1,7 @@
 /** Collects the records that one Fetch returns for one partition. It keeps them while the request waits for more. */
 import { within } from "@meshwork/events";
 import type { BrokerHost, Call } from "../call.js";
-import type { Ledger } from "../ledger/ledger.js";
+import { isInRange, meansBeginning } from "../ledger/ranges.js";
 import { NO_BYTES } from "../wire/bytes.js";
 import { ErrorCode } from "../wire/error-codes.js";
 import type { RequestOf, ResponseOf } from "../wire/messages.js";
@@ -9,8 +9,6 @@ import { checkPartition, codeOfFailure, lostEvents } from "./partitions.js";
 import { emptyBatch, encodeBatch } from "./record-batches.js";
 import { type OpenTopic, RecordCursor } from "./record-cursor.js";
 
-/** Offsets of other ports lie at least this far from those of this port. */
-const RANGE_OFFSETS = 1e12;
 /**
  * In one round, the partitions of a topic begin this many loads together. They then all stop at the same place of the
  * log, and no partition runs so far ahead that it pushes the batches of the others out of the cache.
@@ -118,9 +116,9 @@ export class PartitionFetch {
     const { partition, fetchOffset, lastFetchedEpoch } = this.asked;
     const { call } = this.#round;
     const [start, end] = [ledger.startOf(partition), ledger.endOf(partition)];
-    // Programs ask for the offset 0 when they mean the beginning.
-    const offset = fetchOffset === 0 && ledger.base > 0 ? Math.max(start, this.#from) : fetchOffset;
-    const isOwn = isInRange(ledger, offset);
+    const offset =
+      meansBeginning(ledger.base, fetchOffset) && ledger.base > 0 ? Math.max(start, this.#from) : fetchOffset;
+    const isOwn = isInRange(ledger.base, offset);
     if (isOwn && offset > end && !ledger.isCurrent) return undefined;
     const last = isOwn && lastFetchedEpoch >= 0 ? ledger.endOfEpoch(partition, lastFetchedEpoch) : undefined;
     if (last !== undefined && (last.epoch < lastFetchedEpoch || last.end < offset)) {
@@ -137,7 +135,7 @@ export class PartitionFetch {
     const { name, ledger } = this.topic;
     const { partition } = this.asked;
     const start = ledger.startOf(partition);
-    const why = !isInRange(ledger, offset)
+    const why = !isInRange(ledger.base, offset)
       ? "belongs to another port, or to an earlier disk of this node; use that port, or reset the consumer's offsets"
       : offset < start
         ? `names an event that retention has deleted, so the consumer misses ${start - offset} records; keep the topic longer`
@@ -230,7 +228,8 @@ export class PartitionFetch {
     const logStartOffset = ledger.startOf(partitionIndex);
     const hasMissed = this.#code === ErrorCode.NONE && events?.hasPassedGone === true && !isCompacted;
     // Retention may have overtaken the consumer during this request.
-    if (hasMissed && fetchOffset > 0 && fetchOffset < logStartOffset) this.#refuseOffset(fetchOffset);
+    if (hasMissed && !meansBeginning(ledger.base, fetchOffset) && fetchOffset < logStartOffset)
+      this.#refuseOffset(fetchOffset);
     if (this.#code !== ErrorCode.NONE) return failedPartition(partitionIndex, this.#code);
     if (hasMissed)
       call.refused(`a consumer of ${name} misses events that retention has deleted, or whose loss was accepted`);
@@ -255,8 +254,6 @@ export class PartitionFetch {
     };
   }
 }
-
-const isInRange = ({ base }: Ledger, offset: number): boolean => offset >= base && offset < base + RANGE_OFFSETS;
 
 export const failedPartition = (partitionIndex: number, errorCode: ErrorCode): Answer => ({
   partitionIndex,

@@ -162,6 +162,8 @@ describe("groups at a port", () => {
   it("keep a reset to the earliest offset apart from a reset to the latest", () =>
     VirtualMesh.test(async (mesh) => {
       const { port, client } = await withCommit(mesh);
+      const first = await startOf(client);
+      expect([await commit(client, first - 10), await committed(client)]).toEqual([0, first]);
       expect([await commit(client, -1_001), await committed(client)]).toEqual([0, -1]);
       expect([await commit(client, -2), await committed(client)]).toEqual([0, -2]);
       await port.node.close();

@@ -1,6 +1,7 @@
 /** Answers OffsetCommit and OffsetFetch for one group, whose rights the caller has checked. */
 import { MeshError, RepeatLimit } from "@meshwork/base";
 import type { Call } from "../call.js";
+import { isInRange, meansBeginning } from "../ledger/ranges.js";
 import type { ServedTopic } from "../topics/served-topic.js";
 import { ErrorCode, Refusal } from "../wire/error-codes.js";
 import type { RequestOf, ResponseOf } from "../wire/messages.js";
@@ -17,7 +18,6 @@ const MAX_ENTRY_BYTES = 2 ** 20;
 /** The estimated memory of one partition in an answer. */
 const ANSWER_BYTES = 100;
 const LOG_AGAIN_MS = 60_000;
-const RANGE_OFFSETS = 1e12;
 /** kafkajs commits this offset to reset a group to the beginning. It takes -1 for a reset to the end. */
 const EARLIEST = -2;
 /** Clients retry after this error. They would give up after `KAFKA_STORAGE_ERROR`, which Kafka never sends here. */
@@ -109,10 +109,10 @@ export class Offsets {
           return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `use only the topic's ${ledger.partitions} partition(s)`);
         if (Buffer.byteLength(metadata) > MAX_METADATA_BYTES)
           return refuse(ErrorCode.OFFSET_METADATA_TOO_LARGE, `shorten its metadata to ${MAX_METADATA_BYTES} bytes`);
-        // Programs use 0 for the beginning, and any negative offset besides `EARLIEST` for "no commit".
+        // Programs use any negative offset besides `EARLIEST` for "no commit".
         const given = committedOffset === EARLIEST ? EARLIEST : Math.max(-1, committedOffset);
-        const offset = given === 0 ? ledger.startOf(partition) : given;
-        if (offset >= 0 && (offset < ledger.base || offset >= ledger.base + RANGE_OFFSETS))
+        const offset = meansBeginning(ledger.base, given) ? ledger.startOf(partition) : given;
+        if (offset >= 0 && !isInRange(ledger.base, offset))
           return refuse(
             ErrorCode.OFFSET_OUT_OF_RANGE,
             "its offset comes from another port or an earlier range; restart the consumer",

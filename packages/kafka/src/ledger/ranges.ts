@@ -13,6 +13,8 @@ import { DamagedFile, SmallFile } from "@meshwork/log";
 import { type BrokerHost, PORT_FOLDER } from "../call.js";
 
 const RANGE_OFFSETS = 1e12;
+/** No partition is expected to reach this many last offsets of its range. */
+const OFFSETS_BEFORE_RANGE = 1e9;
 /** The last range leaves room for 10^15 offsets below 2^53, above which clients in JavaScript cannot count. */
 const LAST_RANGE = 8_000;
 const MAX_TOPICS = 10_000;
@@ -25,6 +27,15 @@ const LAST_CLOCK_EPOCH = 2 ** 31 - 2 ** 24;
 const MAX_LEAD = 60;
 /** The epochs last for 50,000 random steps. Above `LAST_CLOCK_EPOCH`, each step is 1. */
 const MAX_STEP = 2 ** 16;
+
+export const isInRange = (base: number, offset: number): boolean => offset >= base && offset < base + RANGE_OFFSETS;
+
+/**
+ * Programs expect a partition to begin at 0, and give that offset when they mean the beginning. To get the last records,
+ * they subtract a number from the end and stop at 0, which can leave them just before the range.
+ */
+export const meansBeginning = (base: number, offset: number): boolean =>
+  offset === 0 || (offset > 0 && offset < base && offset >= base - OFFSETS_BEFORE_RANGE);
 
 interface Content {
   readonly clusterId: string;
