@@ -395,6 +395,21 @@ test("two ports of a compacted topic end with the table's value of each key", ()
     expect(shown(await restarted.read(followed.next))).toEqual(["milk=null"]);
   }, COMPACTED));
 
+test("the port warns if a producer and the port put a compacted key into different partitions", () =>
+  withOffice(
+    async (consumer, office) => {
+      await office.append("sales", "1", { key: "tea" });
+      const placed = (await consumer.fetchAll([0, 0])).findIndex(({ values }) => values.length > 0);
+      const warnsAfter = async (partition: number) => {
+        await consumer.produce([{ key: "tea", value: "2" }], partition);
+        await consumer.fetchAll([0, 0]);
+        return consumer.port.lines.join().includes("murmur2_random");
+      };
+      expect([await warnsAfter(placed), await warnsAfter(1 - placed)]).toEqual([false, true]);
+    },
+    { ...COMPACTED, partitions: 2 },
+  ));
+
 test("after a compaction, the remaining values keep their offsets, and the cache does not bring others back", () =>
   withOffice(
     async (consumer, office, mesh) => {

@@ -39,6 +39,8 @@ export interface ScanContext {
   readonly seed: number;
   /** Called for an outdated value, with the time of the value that has won. */
   readonly onOutdated?: (winnerMs: number) => void;
+  /** Called while `event` holds a value with a key. */
+  readonly onValue?: () => void;
 }
 
 export class OutdatedValues {
@@ -121,6 +123,7 @@ export class OutdatedValues {
   #judge({ offset, batch, n }: EventCursor): void {
     const { keyAt, changedAtMs } = event;
     if (keyAt < 0 || event.isPart || event.partCount > 0) return;
+    this.#context.onValue?.();
     if (changedAtMs <= this.#lostUntilMs) this.undecidedEnd = offset + 1;
     // Tables ignore such a change, because no later change could replace it.
     const isIgnored = changedAtMs > MAX_TIME_MS;

@@ -11,6 +11,7 @@ import type { Ledger } from "../ledger/ledger.js";
 import { CLOCK_SLACK_MS } from "../records/future-keys.js";
 import type { ServedTopic } from "../topics/served-topic.js";
 import { BatchCache } from "./batch-cache.js";
+import { event } from "./event-cursor.js";
 import { OutdatedValues, type ScanContext } from "./outdated-values.js";
 import { type BatchStores, TopicBatches } from "./topic-batches.js";
 
@@ -131,12 +132,31 @@ export class Readers {
     const { name, ledger } = served;
     let reader = this.#readers.get(ledger);
     if (reader === undefined) {
-      const context = { ...this.#context, onOutdated: (winnerMs: number) => this.#onOutdated(name, winnerMs) };
+      const onOutdated = (winnerMs: number) => this.#onOutdated(name, winnerMs);
+      const context = { ...this.#context, onOutdated, onValue: this.#watchPartitioners(served) };
       reader = new TopicReader(served, this.#stores, context, () => this.#drop(ledger));
       this.#readers.set(ledger, reader);
     }
     reader.idleSweeps = 0;
     return reader;
+  }
+
+  /**
+   * Returns a function that warns once if the port places some keys, and producers place keys differently. A key can then
+   * be in two partitions, whose scans and consumers cannot tell which value is the newest.
+   */
+  #watchPartitioners({ name, ledger }: ServedTopic): () => void {
+    let [hasPlaced, hasDiffered] = [false, false];
+    return () => {
+      const { partitions } = ledger;
+      if (partitions === 1 || (hasPlaced && hasDiffered)) return;
+      if (event.hasChosen(partitions)) hasDiffered ||= event.chosenPartition !== event.defaultPartitionOf(partitions);
+      else hasPlaced = true;
+      if (hasPlaced && hasDiffered)
+        this.#host.warn(
+          `consumers of ${name} may end with an old value of a key, because its producers choose other partitions for keys than the port does for the topic's other events. Give the producers Java's partitioner, as with partitioner=murmur2_random in librdkafka`,
+        );
+    };
   }
 
   #onOutdated(name: string, winnerMs: number): void {

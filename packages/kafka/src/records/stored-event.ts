@@ -266,7 +266,16 @@ export class StoredEvent {
    */
   partitionOf(partitions: number): number {
     if (partitions === 1) return 0;
-    if (this.isFromKafka && this.chosenAmong === partitions) return this.chosenPartition;
+    return this.hasChosen(partitions) ? this.chosenPartition : this.defaultPartitionOf(partitions);
+  }
+
+  /** Whether a producer has chosen the event's partition among that many. */
+  hasChosen(partitions: number): boolean {
+    return this.isFromKafka && this.chosenAmong === partitions;
+  }
+
+  /** Returns the partition that the event gets if no producer has chosen one among that many. */
+  defaultPartitionOf(partitions: number): number {
     this.findRecordKey();
     if (this.recordKeyAt >= 0)
       return partitionOfKey(partitions, this.recordKeyBytes, this.recordKeyAt, this.recordKeyEnd);
