@@ -55,12 +55,18 @@ export class CopyWaits {
     if (!this.#probed.has(ledger)) {
       this.#probed.add(ledger);
       const end = () => this.#probed.delete(ledger);
-      void this.#confirm(served, PROBE_MS, this.#closing.signal).then(end, end);
+      void this.#probe(served).then(end, end);
     }
     throw new Refusal(
       ErrorCode.NOT_ENOUGH_REPLICAS,
       `fewer than ${this.#copies} other keepers have confirmed the earlier records; start a keeper, or lower --kafka-copies`,
     );
+  }
+
+  async #probe(served: ServedTopic): Promise<void> {
+    // No keeper can confirm a record that this disk no longer has, so only a new record can show that they are back.
+    if ((await served.topic.lastAbsentOwnEvent(1)) > 0) this.#behind.delete(served.ledger);
+    else await this.#confirm(served, PROBE_MS, this.#closing.signal);
   }
 
   async #confirm({ topic, ledger }: ServedTopic, timeoutMs: number, signal: AbortSignal): Promise<boolean> {

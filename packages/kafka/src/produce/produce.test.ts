@@ -261,6 +261,17 @@ describe("Produce", () => {
       });
       expect(await textsOf(office, "sales")).toEqual(numbers(0, 6));
     }));
+
+  test("does not wait for ever for the copy of a record that retention has deleted", () =>
+    VirtualMesh.test(async (mesh) => {
+      const { node, client } = await start(mesh, "office", KEEPER, { copies: 1 });
+      expect(await codesOf(client, batchOf(sales(0, 1)))).toEqual([ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND]);
+      const { log } = await node.events.topic("sales").followed();
+      await log.retention.beginFile();
+      expect(await log.retention.trim(0)).toBe(1);
+      mesh.start("second", KEEPER);
+      await mesh.until(async () => (await produce(client, batchOf(sales(1, 1)))).errorCode === NONE, 60_000);
+    }));
 });
 
 /** Stores the batch 0, crashes while the batch 1 to 40 is being written, and restarts. `tear` changes the log file. */
