@@ -29,6 +29,10 @@ export const mayBeGivenUp = (world: KafkaWorld, record: Written): boolean =>
 export const mayMove = (world: KafkaWorld, record: Written): boolean =>
   mayBeStoredTwice(world, record) || mayBeGivenUp(world, record);
 
+/** Compaction at a keeper may have deleted this value for a newer one, which a fault has then destroyed. */
+export const mayHaveGivenWay = (world: KafkaWorld, { key, atMs }: Written): boolean =>
+  world.written.some((other) => other.key === key && other.atMs >= atMs && world.isHarmed(other.serial));
+
 /** Whether the port may have begun a new range, or taken offsets back. It then also moves the commits of its groups. */
 export function mayLoseOffsets({ plan }: KafkaWorld, { harmsMs }: Site): boolean {
   // Without the port, or on a full disk, the log can remove a file before the ledger has stored its offsets.

@@ -143,6 +143,8 @@ async function recover(world: KafkaWorld, producers: readonly Producer[]): Promi
     }
     return pendingCount();
   });
-  if (pendingCount() > 0) world.find("served/stuck", `${pendingCount()} batches are never acknowledged`);
+  for (const producer of producers)
+    if (producer.pendingCount > 0 && !(await producer.waitsInVain()))
+      world.find("served/stuck", `${producer.pendingCount} batches are never acknowledged`);
   await world.mesh.sleep(world.keepers.length > 1 ? COMPARED_MS : 1_000);
 }

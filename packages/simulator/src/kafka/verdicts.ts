@@ -2,7 +2,7 @@
 import type { TopicEvent } from "@meshwork/events";
 import type { Finding, Verdict } from "../events/findings.js";
 import type { Consumer } from "./consumer.js";
-import { mayBeGivenUp, mayBeStoredTwice, mayHaveBeenLost } from "./excuses.js";
+import { mayBeGivenUp, mayBeStoredTwice, mayHaveBeenLost, mayHaveGivenWay } from "./excuses.js";
 import type { Site } from "./site.js";
 import { type KafkaWorld, serialsIn, TOPIC, type Written } from "./world.js";
 
@@ -90,8 +90,10 @@ function judgeLastValues(world: KafkaWorld, consumer: Consumer, values: Map<stri
   for (const key of new Set([...last.keys(), ...values.keys()])) {
     const record = last.get(key);
     const serial = record?.value ? record.serial : undefined;
+    const wanted = world.written[values.get(key) ?? -1];
     // The consumer may have got a value before a fault destroyed it.
-    if (serial !== values.get(key) && !(record !== undefined && world.isHarmed(record.serial)))
+    if (record !== undefined && world.isHarmed(record.serial)) continue;
+    if (serial !== values.get(key) && !(wanted !== undefined && mayHaveGivenWay(world, wanted)))
       report("consumed/wrong-value", `${consumer.name} ends with ${record?.serial} for ${key}, not ${values.get(key)}`);
   }
 }
