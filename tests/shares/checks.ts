@@ -110,7 +110,8 @@ export async function failuresOf(row: Row, stand: Stand, trial: Trial): Promise<
   const refused = (when: string, refusals: readonly string[] = []) =>
     failures.push(...refusals.map((what) => ({ check: "others" as const, what: `${when}: ${what}` })));
 
-  const start = await stand.sizes();
+  // The node publishes the commits of an earlier row after a pause. They must not count as this row's leftovers.
+  const start = await settled(stand, hangMs, (sizes) => !sizes.kafkaUnpublished);
   await meter?.start();
   const { inputs, leave } = await greedyFor(row, stand);
   for (const input of inputs) {

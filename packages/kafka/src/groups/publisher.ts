@@ -50,6 +50,8 @@ export class Publisher {
   readonly #cache = new Map<string, Cached>();
   readonly #rounds = new SharedWrite(() => this.#round());
   readonly #longNames = new RepeatLimit(WARN_AGAIN_MS);
+  /** The number of entries that have left `#due`, and are being published now. */
+  #publishing = 0;
   #asksKeepersUntilMs: number;
   #cancelPause: (() => void) | undefined;
   #isClosed = false;
@@ -107,6 +109,7 @@ export class Publisher {
     return forEachLimited(LANES, [...this.#due], async ([key, name]) => {
       if (this.#isClosed) return;
       this.#due.delete(key);
+      this.#publishing++;
       await this.#publish(key, name).catch((error: Error) => {
         this.changed(name);
         if (error instanceof Refusal || this.#isClosed || (error as MeshError).code === "MESH_E_CLOSED") return;
@@ -114,6 +117,7 @@ export class Publisher {
           `the lag of the Kafka groups of ${name.topic} cannot be published, so it may be shown too high: ${error.message}`,
         );
       });
+      this.#publishing--;
     });
   }
 
@@ -189,7 +193,7 @@ export class Publisher {
   }
 
   sizes(): Record<string, number> {
-    return { kafkaUnpublished: this.#due.size, kafkaPositions: this.#cache.size };
+    return { kafkaUnpublished: this.#due.size + this.#publishing, kafkaPositions: this.#cache.size };
   }
 
   /** The next start publishes whatever is left. */
