@@ -3,7 +3,7 @@
  * batch until the port has acknowledged it. It also loses answers, as a client does whose connection breaks.
  */
 import { batchOf, ConnectionClosed, ErrorCode, partitionOfKey, type TestClient } from "@meshwork/kafka/testing";
-import { mayBeStoredTwice } from "./excuses.js";
+import { mayBeStoredTwice, mayLoseOffsets } from "./excuses.js";
 import type { Site } from "./site.js";
 import { type KafkaWorld, TOPIC, type Written } from "./world.js";
 
@@ -153,9 +153,7 @@ export class Producer {
 
   /** The port has lost track of the producer. The producer gives up the batches that it has sent, and takes a new id. */
   #beginAgain(errorCode: number, { records }: Pending): false {
-    const { harmsMs } = this.#site;
-    const isExcused = harmsMs.log.length + harmsMs.ledger.length > 0 || this.#world.plan.damages.length > 0;
-    if (errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER || !isExcused)
+    if (errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER || !mayLoseOffsets(this.#world, this.#site))
       this.#world.find("served/refused", `${this.#name} gets the error ${errorCode} for ${records[0]!.serial}`);
     this.#pending = this.#pending.filter(({ baseSequence }) => baseSequence === undefined);
     this.#id = undefined;
