@@ -59,7 +59,9 @@ export class SmallFile {
   readonly #copyName: string;
   readonly #warn: (error: MeshError) => void;
   /** The revision of the last `writeAsync`. */
-  #revision: number | undefined;
+  #revision = 0;
+  /** Whether the last `writeAsync` has synced both the file and its copy. */
+  #areBothWritten = false;
 
   constructor(folder: Folder, kind: StoredKind, name: string, warn = emitWarning) {
     this.folder = folder;
@@ -119,12 +121,20 @@ export class SmallFile {
    */
   async writeAsync(content: object): Promise<void> {
     const names = [this.name, this.#copyName];
-    this.#revision = (this.#revision ?? Math.max(...names.map((name) => revisionOf(this.#findForWrite(name))))) + 1;
-    const text = withChecksum({ ...content, revision: this.#revision });
+    if (!this.#areBothWritten) {
+      // The last write may have been interrupted. The newest intact version has to outlast the first half of this one.
+      const [ofFile = 0, ofCopy = 0] = names.map((name) => revisionOf(this.#findForWrite(name)));
+      if (ofFile > ofCopy) names.reverse();
+      this.#revision = Math.max(this.#revision, ofFile, ofCopy);
+      if (ofFile + ofCopy > 0) await this.folder.flushText(names[1]!);
+    }
+    this.#areBothWritten = false;
+    const text = withChecksum({ ...content, revision: ++this.#revision });
     for (const name of names) {
       await this.folder.replaceText(name, text);
       await this.folder.flushText(name);
     }
+    this.#areBothWritten = true;
   }
 
   /** Removes the file and its copy, so that a power failure does not bring them back. */

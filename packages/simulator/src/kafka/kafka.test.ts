@@ -22,6 +22,13 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
   },
 );
 
+test.each([
+  [510, "the rescued copies of events are lost"],
+  [9078, "two power cuts each tear a write of the ledger's checkpoint"],
+])("the port keeps its promises in schedule %i, in which %s", async (seed) => {
+  expect((await runKafka({ seed })).failure).toBeUndefined();
+});
+
 test("a seed always gives the same schedule", async () => {
   const traceOf = async () => (await runKafka({ seed: 8, traced: "" })).trace;
   expect(await traceOf()).toEqual(await traceOf());
