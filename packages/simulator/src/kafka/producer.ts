@@ -54,11 +54,16 @@ export class Producer {
     return this.#pending.length;
   }
 
-  /** Whether retention has deleted the producer's last record before another keeper had it, so that no copy can come. */
+  /** Whether the node has deleted the producer's last record before another keeper had it, so that no copy can come. */
   async waitsInVain(): Promise<boolean> {
     const { policy, copies } = this.#world.plan;
     const topic = this.#site.machine.node?.events.topic(TOPIC);
-    return policy === "retention" && copies > 0 && topic?.isKept === true && (await topic.lastAbsentOwnEvent(1)) > 0;
+    return (
+      ["retention", "compact"].includes(policy) &&
+      copies > 0 &&
+      topic?.isKept === true &&
+      (await topic.lastAbsentOwnEvent(1)) > 0
+    );
   }
 
   /** Sends a few new records. */
