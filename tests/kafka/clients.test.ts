@@ -105,26 +105,24 @@ describe.each(CLIENTS)("$name", (client) => {
     await site.node.printed(/transaction/);
   });
 
-  test.runIf(process.env.MESH_TEST_FULL === "1")(
-    "begins at the offset 0, and passes holes at the end",
-    async (context) => {
-      needs(context, client.command);
-      const site = await Site.create();
-      const { address, sent } = await forwardTo(site.port);
-      await site.start(["--keep", "sales", "--kafka-host", address]);
-      await site.mesh("append", "sales", "--data", "expired", "--expires", "1ms");
-      const admin = new TestClient(connect(site.port, "127.0.0.1"));
-      const topics = [{ name: "sales", partitions: [{ partitionIndex: 0, committedOffset: 0 }] }];
-      const committed = await admin.call("OffsetCommit", { groupId: "billing", topics });
-      admin.close();
-      expect(committed.topics[0]?.partitions[0]?.errorCode).toBe(0);
+  if (process.env.MESH_TEST_FULL !== "1") return;
+  test("begins at the offset 0, and passes holes at the end", async (context) => {
+    needs(context, client.command);
+    const site = await Site.create();
+    const { address, sent } = await forwardTo(site.port);
+    await site.start(["--keep", "sales", "--kafka-host", address]);
+    await site.mesh("append", "sales", "--data", "expired", "--expires", "1ms");
+    const admin = new TestClient(connect(site.port, "127.0.0.1"));
+    const topics = [{ name: "sales", partitions: [{ partitionIndex: 0, committedOffset: 0 }] }];
+    const committed = await admin.call("OffsetCommit", { groupId: "billing", topics });
+    admin.close();
+    expect(committed.topics[0]?.partitions[0]?.errorCode).toBe(0);
 
-      const consumer = order(site, client, { SERVER: address }, "consume", "1");
-      await expect.poll(() => sent().toString("hex").match(FETCH_REQUEST)?.length ?? 0).toBeGreaterThan(1);
-      await site.kcat("-P", "-K:", "-t", "sales").finish("berlin:tea\n");
-      expect((await consumer.finish()).map((line) => parse(line).sale)).toEqual(["berlin tea"]);
-    },
-  );
+    const consumer = order(site, client, { SERVER: address }, "consume", "1");
+    await expect.poll(() => sent().toString("hex").match(FETCH_REQUEST)?.length ?? 0).toBeGreaterThan(1);
+    await site.kcat("-P", "-K:", "-t", "sales").finish("berlin:tea\n");
+    expect((await consumer.finish()).map((line) => parse(line).sale)).toEqual(["berlin tea"]);
+  });
 });
 
 test("kcat is told that its token is wrong", async (context) => {
