@@ -105,11 +105,11 @@ test("a killed console still has its alerts, its traces and its timeline", async
   const { marks } = await cluster.api<HistoryView>("/api/history");
   const { pid } = (await cluster.api<ClusterSummary>("/api/cluster")).console;
   const [kept, mark] = [traces.at(-1)!, marks.find(({ kind }) => kind === "node.joined")!];
-  // The trace and the timeline entry that were chosen above must be on disk before the test kills the console. The
-  // console saves its history every two seconds. Both are therefore saved once the console lists a trace that is five
-  // seconds newer than they are.
+  // The alert, the trace and the timeline entry must be on disk before the test kills the console. The console saves
+  // its history every two seconds, so they are saved once it lists a trace that begins five seconds from now.
+  const savedAtMs = Date.now() + 5_000;
   const newest = async () => (await cluster.api<TraceList>("/api/traces")).traces[0]!.startedAtMs;
-  await expect.poll(newest).toBeGreaterThan(Math.max(traces[0]!.startedAtMs, mark.atMs) + 5_000);
+  await expect.poll(newest).toBeGreaterThan(savedAtMs);
   process.kill(pid, "SIGKILL");
   const pidNow = async () => (await cluster.api<ClusterSummary>("/api/cluster").catch(() => null))?.console.pid ?? pid;
   await expect.poll(pidNow).not.toBe(pid);

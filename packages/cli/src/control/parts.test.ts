@@ -174,9 +174,9 @@ test("a part whose port is taken leaves nothing behind in its node, and can star
       if (!plan?.ports?.length) continue;
       listeners++;
       const node = await start({ MESH_KEEP: "*" });
-      const { handlers, topicReadings } = node.stats().sizes;
+      const { handlers } = node.stats().sizes;
       await expect(runtimeOf(node).startPart(part, plan)).rejects.toMatchObject({ code: "MESH_E_PORT_TAKEN" });
-      await expect.poll(() => node.stats().sizes).toMatchObject({ handlers, topicReadings });
+      await expect.poll(() => node.stats().sizes).toMatchObject({ handlers, topicReadings: 0 });
       await runtimeOf(node).startPart(part, part.plan(settingsOf({}, valid(0)), cwd)!);
       await node.close();
     }
