@@ -176,7 +176,8 @@ public class Client {
     long sum = 0;
     for (var each : records) {
       sum += isJson ? JSON_READER.<Sale>readValue(each.value()).cents() : each.value()[0];
-      if (hasKeys) sum += each.key().length();
+      // At Kafka, the topic also has the few records of `produceEach`, which have no key.
+      if (hasKeys && each.key() != null) sum += each.key().length();
     }
     return sum;
   }
