@@ -19,7 +19,7 @@ import { SignatureSums, sumsOf } from "./signature-sums.js";
 import { writtenSizeOf } from "./written-size.js";
 
 /** A disk writes this many bytes either whole or not at all. */
-export const SECTOR_BYTES = 512;
+const SECTOR_BYTES = 512;
 
 export type EndState =
   | { readonly kind: "whole" }
@@ -100,14 +100,23 @@ export async function endBeyondFiles(
   }
 }
 
+/**
+ * Whether `bytes`, which begin at the offset `at` of their file, have only zeros in one of the disk's sectors. The
+ * search covers the sectors that hold the first `length` bytes.
+ */
+export function hasSectorOfZeros(bytes: Buffer, at: number, length = bytes.length): boolean {
+  for (let from = -(at % SECTOR_BYTES); from < length; from += SECTOR_BYTES)
+    if (!bytes.subarray(Math.max(0, from), from + SECTOR_BYTES).some(Boolean)) return true;
+  return false;
+}
+
 /** `tail` begins at the offset `at` of its file. The header of the returned batch may be damaged. */
 function writtenBatchIn(tail: Buffer, at: number): Batch | undefined {
   try {
     const length = batchLength(tail) ?? Number.POSITIVE_INFINITY;
     if (length > tail.length) return undefined;
-    for (let from = -(at % SECTOR_BYTES); from < length; from += SECTOR_BYTES)
-      if (!tail.subarray(Math.max(0, from), Math.min(length, from + SECTOR_BYTES)).some(Boolean)) return undefined;
-    return decodeUnchecked(tail.subarray(0, length));
+    const bytes = tail.subarray(0, length);
+    return hasSectorOfZeros(bytes, at) ? undefined : decodeUnchecked(bytes);
   } catch (error) {
     if (error instanceof DecodeError) return undefined;
     throw error;

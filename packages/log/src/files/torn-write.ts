@@ -7,7 +7,7 @@ import { withFile } from "../disk/disk.js";
 import { addSpan } from "../indexes/spans.js";
 import type { Position } from "../positions/position.js";
 import type { EndBound } from "./end-bound.js";
-import { SECTOR_BYTES } from "./end-check.js";
+import { hasSectorOfZeros } from "./end-check.js";
 import { type Damage, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 
 /** Damage that lies further from the end of the log belongs to an earlier write, which was complete. */
@@ -30,10 +30,7 @@ export async function eventsBeforeTornWrite(
   if (hole === undefined || hole.at < confirmedBytes || last.size - hole.at > MAX_WRITE_BYTES) return undefined;
   const end = Math.min(last.size, hole.at + MAX_BATCH_BYTES);
   const bytes = await withFile(disk, last.name, (file) => file.read(hole.at, end - hole.at));
-  let hasZeros = false;
-  for (let from = -(hole.at % SECTOR_BYTES); from < Math.min(hole.bytes, bytes.length); from += SECTOR_BYTES)
-    hasZeros ||= !bytes.subarray(Math.max(0, from), from + SECTOR_BYTES).some(Boolean);
-  if (!hasZeros) return undefined;
+  if (!hasSectorOfZeros(bytes, hole.at, Math.min(hole.bytes, bytes.length))) return undefined;
   return withLogFile(disk, last.name, async (file) => {
     const events = file.head?.before;
     if (events === undefined) return undefined;
