@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { LedgerWatch } from "../testing/ledger-watch.js";
 
 const PARTITIONS = 128;
-/** So many events fill about one page of the ledger, and one file of the log. */
+/** The number of events in each round. It is about enough to fill one ledger page and one log file. */
 const ROUND_EVENTS = 1_300;
 
 /** Calls `step` before each change of the topic's folder. */
