@@ -2,12 +2,11 @@
  * Sends one HTTP request and reads its whole response. There is no overall timeout, but the request fails if the
  * transfer stalls.
  */
-import { type ClientRequest, Agent as HttpAgent, type IncomingHttpHeaders, request } from "node:http";
-import { Agent as HttpsAgent } from "node:https";
-import { slowHandshakes } from "@meshwork/base/system";
+import type { Agent, ClientRequest, IncomingHttpHeaders } from "node:http";
+import { outgoingAgent, outgoingRequest } from "@meshwork/base/system";
 
 export interface Exchange {
-  readonly agent: HttpAgent;
+  readonly agent: Agent;
   readonly method: string;
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -43,13 +42,12 @@ const SEND_BUFFER_BYTES = 4 << 20;
  */
 const BYTES_PER_STALL = 256 << 10;
 
-export function agentFor(origin: string): HttpAgent {
-  const Agent = origin.startsWith("https:") ? HttpsAgent : HttpAgent;
-  return new Agent({ keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS, ...slowHandshakes() });
+export function agentFor(origin: string): Agent {
+  return outgoingAgent(origin, { keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS });
 }
 
 export async function exchange(origin: string, { body, maxBytes, stallMs, ...options }: Exchange): Promise<Answer> {
-  const outgoing = request(origin, options);
+  const outgoing = outgoingRequest(origin, options);
   let timer: NodeJS.Timeout | undefined;
   let isOver = false;
   try {

@@ -3,7 +3,6 @@
  * --synthetic` builds its synthetic members from them. The module is not part of the public API.
  */
 
-export { allowSlowHandshakes } from "@meshwork/base/system";
 export { openBucket } from "@meshwork/buckets";
 export { isRedeemed } from "./admission/follow-authorities.js";
 export { REMOVED_NODE } from "./admission/redeem-server.js";

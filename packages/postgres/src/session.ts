@@ -4,10 +4,9 @@
  *
  * To close the connection, abort the signal that was passed to `openSession`.
  */
-import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { MeshError } from "@meshwork/base";
-import { allowSlowHandshakes } from "@meshwork/node/parts";
+import { outgoingSocket } from "@meshwork/base/system";
 import pg from "pg";
 import { badSetting, type Database } from "./database.js";
 
@@ -69,8 +68,7 @@ async function connect(database: Database, hasTls: boolean, signal: AbortSignal)
   signal.throwIfAborted();
   const { host, port, user, name } = database;
   const { password, tls } = database.secrets();
-  allowSlowHandshakes();
-  const socket = new Socket();
+  const socket = outgoingSocket();
   const client = new pg.Client({
     ...{ host, port, user, database: name, application_name: "mesh sink", ssl: hasTls && tls },
     stream: () => socket,

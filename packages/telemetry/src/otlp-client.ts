@@ -7,6 +7,7 @@
  * number of requests, because they come from a bounded queue of telemetry. `close` aborts them all.
  */
 import type { Agent, ClientRequest, IncomingMessage } from "node:http";
+import { outgoingAgent, outgoingRequest } from "@meshwork/base/system";
 import { context } from "@opentelemetry/api";
 import { suppressTracing } from "@opentelemetry/core";
 import { publicUrl } from "./public-url.js";
@@ -49,9 +50,8 @@ export class OtlpClient {
   /** Sends one export request. The promise never rejects, because failures are returned as outcomes. */
   async post(body: Uint8Array): Promise<OtlpOutcome> {
     const { url, headers } = this.#target;
-    const http = url.startsWith("https:") ? await import("node:https") : await import("node:http");
     if (this.#closed) return unavailable(new Error("the sink is closed"));
-    this.#agent ??= new http.Agent({ keepAlive: true, maxFreeSockets: 1 });
+    this.#agent ??= outgoingAgent(url, { keepAlive: true, maxFreeSockets: 1 });
     const options = {
       method: "POST",
       agent: this.#agent,
@@ -65,7 +65,7 @@ export class OtlpClient {
     try {
       // Suppress tracing. Otherwise an instrumented program would record a span for each export, and then export that
       // span too.
-      const request = context.with(suppressTracing(context.active()), () => http.request(url, options));
+      const request = context.with(suppressTracing(context.active()), () => outgoingRequest(url, options));
       return await this.#exchange(request, body);
     } catch (error) {
       return { kind: "refused", error: error as Error }; // `request` throws if a header is invalid

@@ -1,4 +1,6 @@
 /** Small helpers that use the APIs of Node.js. */
-export { allowSlowHandshakes, slowHandshakes } from "./slow-handshakes.js";
+export { outgoingAgent, outgoingRequest, outgoingSocket } from "./outgoing.js";
+export { outgoingFetch } from "./outgoing-fetch.js";
+export { SecretFile } from "./secret-file.js";
 export { decoderFor, decodeText, readTextFile } from "./text-file.js";
 export { authorityList, pathList, userPath } from "./user-paths.js";

@@ -5,9 +5,9 @@
  * `httpPart` owns this object and closes it. The node's limit on running handlers also limits these calls, and each
  * local server gets at most `MAX_SOCKETS` connections.
  */
-import { Agent, request as httpRequest, type IncomingMessage } from "node:http";
-import { Agent as TlsAgent, request as tlsRequest } from "node:https";
+import type { Agent, IncomingMessage } from "node:http";
 import { MeshError, peerUser, type Shares } from "@meshwork/base";
+import { outgoingAgent, outgoingRequest } from "@meshwork/base/system";
 import type { IncomingRequest, MeshNode } from "@meshwork/node";
 import { injectHeaders } from "@meshwork/telemetry";
 import { mediaTypeOf } from "../http/answer.js";
@@ -24,13 +24,13 @@ const MAX_SHOWN_CHARS = 500;
 
 export class LocalPrograms {
   readonly #shares: Shares;
-  readonly #agents: readonly (Agent | TlsAgent)[];
+  readonly #agents: readonly Agent[];
   readonly #ends: readonly (() => void)[];
 
   constructor(node: Pick<MeshNode, "handle">, programs: ReadonlyMap<string, URL>, shares: Shares) {
     this.#shares = shares;
     const settings = { keepAlive: true, maxSockets: MAX_SOCKETS, timeout: IDLE_MS };
-    const [plain, encrypted] = [new Agent(settings), new TlsAgent(settings)];
+    const [plain, encrypted] = [outgoingAgent("http:", settings), outgoingAgent("https:", settings)];
     this.#agents = [plain, encrypted];
     this.#ends = [...programs].map(([operation, url]) =>
       node.handle(operation, (incoming) => this.#ask(url, url.protocol === "https:" ? encrypted : plain, incoming)),
@@ -73,7 +73,6 @@ export class LocalPrograms {
     { operation, from, body, signal, remainingMs }: IncomingRequest,
   ): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
-      const send = url.protocol === "https:" ? tlsRequest : httpRequest;
       const headers = {
         ...injectHeaders(),
         "content-type": mediaTypeOf(body),
@@ -87,7 +86,10 @@ export class LocalPrograms {
         ...(from.guest?.via !== undefined && { "mesh-from-via": from.guest.via }),
         "mesh-timeout-ms": String(Math.round(remainingMs())),
       };
-      send(url, { method: "POST", agent, headers, signal }, resolve).on("error", reject).end(body);
+      outgoingRequest(url, { method: "POST", agent, headers, signal })
+        .once("response", resolve)
+        .on("error", reject)
+        .end(body);
     });
   }
 

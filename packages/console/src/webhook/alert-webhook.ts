@@ -6,7 +6,7 @@
  * refuses a message, the message is dropped at once.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { allowSlowHandshakes } from "@meshwork/node/parts";
+import { outgoingFetch } from "@meshwork/base/system";
 import type { AlertView } from "../schemas/api-types.js";
 import { ConsoleError } from "../schemas/errors.js";
 import { ChatLimit, chatMessage, isChat } from "./chat-messages.js";
@@ -100,14 +100,11 @@ export class AlertWebhook {
 
   /** Posts one message. In the result, `isFinal` means that the server would also refuse a retry. */
   async #post(body: string): Promise<{ readonly failure?: string; readonly isFinal?: boolean }> {
-    allowSlowHandshakes();
     try {
-      const response = await fetch(this.#url, {
+      const response = await outgoingFetch(this.#url, {
         method: "POST",
         body,
         headers: { "content-type": "application/json" },
-        // Do not follow redirects, which would turn the POST into a GET without a body.
-        redirect: "manual",
         signal: AbortSignal.any([this.#closing.signal, AbortSignal.timeout(TIMEOUT_MS)]),
       });
       await response.body?.cancel();
@@ -131,9 +128,9 @@ export class AlertWebhook {
 
 /** Describes a failure without quoting the error's message, which may contain the secret URL. */
 function reasonOf(error: unknown): string {
-  const { name, cause } = error as { name?: string; cause?: { code?: unknown } };
+  const { name, code } = error as { name?: string; code?: unknown };
   if (name === "TimeoutError") return `it did not answer within ${TIMEOUT_MS / 1_000} s`;
-  return typeof cause?.code === "string" ? `it cannot be reached (${cause.code})` : "it cannot be reached";
+  return typeof code === "string" ? `it cannot be reached (${code})` : "it cannot be reached";
 }
 
 function checkedUrl(text: string): string {

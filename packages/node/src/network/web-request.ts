@@ -6,7 +6,7 @@
  * Each request opens and closes its own connection.
  */
 import type { IncomingMessage } from "node:http";
-import { slowHandshakes } from "@meshwork/base/system";
+import { outgoingRequest } from "@meshwork/base/system";
 
 export interface WebRequest {
   readonly signal: AbortSignal;
@@ -44,13 +44,10 @@ export async function requestWeb(url: string, request: WebRequest): Promise<WebA
 }
 
 /** `authorities` replaces the CAs that Node.js trusts. */
-async function exchange(url: string, options: WebRequest, authorities?: readonly string[]): Promise<WebAnswer> {
+function exchange(url: string, options: WebRequest, authorities?: readonly string[]): Promise<WebAnswer> {
   const { signal, maxBytes, body } = options;
-  // Import `node:http` or `node:https` lazily, because most nodes need neither.
-  const http = url.startsWith("https:") ? await import("node:https") : await import("node:http");
   return new Promise<WebAnswer>((resolve, reject) => {
-    const request = http.request(url, {
-      ...slowHandshakes(),
+    const request = outgoingRequest(url, {
       signal,
       method: body === undefined ? "GET" : "PUT",
       headers: { connection: "close", ...(body === undefined ? {} : { "content-length": body.length }) },
