@@ -68,3 +68,4 @@ export type { FollowedLog } from "./topics/storage/followed-log.js";
 export type { LocalTopic } from "./topics/storage/local-topics.js";
 export { appendTo, checkWritable, type OwnEvent, type Topic, WITHOUT_COPIES } from "./topics/topic.js";
 export { HAS_OWN_REQUEST_NAME } from "./values/arguments.js";
+export { bodyFields, eventJson } from "./values/event-json.js";

@@ -1,9 +1,9 @@
 /** `mesh subscribe TOPIC`: prints the messages of a topic as they come. */
 
+import { bodyFields } from "@meshwork/events";
 import type { MeshNode, TopicMessage } from "@meshwork/node";
 import type { Command } from "commander";
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
-import { bodyFields } from "./support/body-fields.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
 
 export function addSubscribe(program: Command, context: CommandContext): void {

@@ -10,10 +10,10 @@
  */
 
 import type { Share } from "@meshwork/base";
-import type { Groups, HostClock, Joining, Topic } from "@meshwork/events";
+import { eventJson, type Groups, type HostClock, type Joining, type Topic } from "@meshwork/events";
 import type { GroupJob, GroupResult } from "@meshwork/protocol";
 import type { EventCheck } from "../access/permissions.js";
-import { framed, lineOf } from "../topics/event-lines.js";
+import { framed } from "../topics/event-lines.js";
 import type { EventStream } from "../topics/event-streams.js";
 import type { HeldEvent, HeldEvents } from "./held-events.js";
 
@@ -170,9 +170,7 @@ export class Program {
     let text = "";
     while (this.#unsent.length > 0 && text.length < PORTION_CHARS) {
       const job = this.#unsent.shift()!;
-      const n = Number(job.id.slice(job.id.lastIndexOf("/") + 1));
-      const line = lineOf({ ...groups.eventOf(topic, job), n, missed: 0 }, "none");
-      text += framed(`${line.slice(0, -1)},"attempt":${job.attempt}}`, stream.format, undefined);
+      text += framed(eventJson(groups.eventOf(topic, job), `,"attempt":${job.attempt}`), stream.format, undefined);
     }
     return text;
   }

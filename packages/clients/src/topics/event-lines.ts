@@ -2,8 +2,8 @@
  * Encodes events for HTTP clients, either as JSON lines with the fields of `mesh read --json`, or as server-sent
  * events.
  */
-import { isUtf8 } from "node:buffer";
 import type { IncomingMessage } from "node:http";
+import { eventJson } from "@meshwork/events";
 import type { TopicEvent } from "@meshwork/node";
 
 export type Format = "lines" | "sse";
@@ -25,30 +25,8 @@ export const HEARTBEAT: Readonly<Record<Format, string>> = { lines: "\n", sse: "
  */
 export type Place = "none" | "mark" | "position";
 
-type Shown = "topic" | "key" | "headers" | "from" | "n" | "id" | "time" | "missed" | "body" | "text";
-
-/**
- * Encodes an event as JSON. The JSON is concatenated by hand, because `JSON.stringify` of whole events would take half
- * of a read's total time. A body that is not UTF-8 also gets the field `base64`, because `text` would lose bytes.
- */
-export function lineOf(
-  event: Pick<TopicEvent, Shown> & Partial<Pick<TopicEvent, "position" | "mark">>,
-  place: Place,
-): string {
-  const { topic, key, headers, from, n, id, time, missed, body } = event;
-  const name = from.name === undefined ? "null" : JSON.stringify(from.name);
-  let line = `{"topic":"${topic}",`;
-  if (key !== undefined) line += `"key":${JSON.stringify(key)},`;
-  for (const _ in headers) {
-    line += `"headers":${JSON.stringify(headers)},`;
-    break;
-  }
-  line += `"from":${name},"writer":"${from.id}","n":${n},"id":"${id}","time":${time},"missed":${missed},"text":${JSON.stringify(event.text())},"bytes":${body.length}`;
-  if (!isUtf8(body)) line += `,"base64":"${Buffer.from(body).toString("base64")}"`;
-  if (place === "position") line += `,"position":"${event.position}"`;
-  else if (place === "mark") line += `,"mark":"${event.mark}"`;
-  return `${line}}`;
-}
+export const lineOf = (event: TopicEvent, place: Place): string =>
+  eventJson(event, place === "none" ? "" : `,"${place}":"${event[place]}"`);
 
 /** Characters that must be escaped. JSON allows them in a string, but Python and Java treat them as line ends. */
 const LINE_BREAKS = { "\u0085": "\\u0085", "\u2028": "\\u2028", "\u2029": "\\u2029" };

@@ -5,6 +5,7 @@
 
 import { DecodeError, type Hold, MeshError, type Share } from "@meshwork/base";
 import { KEEPERS_WORD, memoryOf, Position, type PositionGate } from "@meshwork/log";
+import { EVENT_FIELDS, type EventFieldType } from "@meshwork/protocol";
 import { type ClientList, checkOfEvents, checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";
@@ -27,24 +28,22 @@ const LIVE: Parameter = {
   about: "With 0, the answer ends after the events that the running keepers have stored or this node has appended.",
   type: "boolean",
 };
+const SCHEMA_OF_TYPE: Readonly<Record<EventFieldType, object>> = {
+  text: { type: "string", nullable: true },
+  name: { type: "string" },
+  count: { type: "integer", format: "int64" },
+  time: { type: "integer", format: "int64" },
+  flag: { type: "boolean" },
+  headers: { type: "object", additionalProperties: { type: "string" } },
+};
 const EVENT = {
   title: "Event",
   type: "object",
-  required: ["topic", "writer", "n", "id", "time", "missed", "text", "bytes"],
+  required: [...EVENT_FIELDS.filter((field) => "isRequired" in field).map(({ name }) => name), "text", "bytes"],
   properties: {
-    topic: { type: "string" },
-    key: { type: "string" },
-    headers: { type: "object", additionalProperties: { type: "string" } },
-    from: { type: "string", nullable: true, description: "The name of the node that appended the event." },
-    writer: { type: "string", description: "The id of that node." },
-    n: { type: "integer", format: "int64" },
-    id: { type: "string", description: "The event's name, which never repeats." },
-    time: { type: "integer", format: "int64", description: "Unix time in ms." },
-    missed: {
-      type: "integer",
-      format: "int64",
-      description: "How many earlier events of this writer are lost or late.",
-    },
+    ...Object.fromEntries(
+      EVENT_FIELDS.map(({ name, type, about }) => [name, { ...SCHEMA_OF_TYPE[type], description: about }]),
+    ),
     text: { type: "string" },
     bytes: { type: "integer", description: "The size of the event." },
     base64: { type: "string", description: "The event itself if it is not text." },

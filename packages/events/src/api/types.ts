@@ -166,6 +166,8 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   readonly id: string;
   /** The Unix time in ms at which the event was appended, by the writer's clock. */
   readonly time: number;
+  /** The Unix time in ms from which consumers skip the event. It is undefined if the event never expires. */
+  readonly expires: number | undefined;
   /**
    * A string that records how far the read has come, up to and including this event. Store it together with the result
    * of processing the event, and pass it as `after` to resume.
@@ -354,10 +356,14 @@ export interface WorkEvent<T = unknown> extends Content<T> {
   readonly isDeletion: boolean;
   /** The node that appended the event. */
   readonly from: { readonly id: string; readonly name: string | undefined };
+  /** The event's number among the events of its writer. */
+  readonly n: number;
   /** The unique id of the event. It is the same in each attempt, so you can use it as an idempotency key. */
   readonly id: string;
   /** The Unix time in ms at which the event was appended, by the writer's clock. */
   readonly time: number;
+  /** The Unix time in ms from which the group skips the event. It is undefined if the event never expires. */
+  readonly expires: number | undefined;
   /** The first attempt has the number 1. The count may begin again if another keeper becomes the group's leader. */
   readonly attempt: number;
   /** The signal aborts when `timeoutMs` is over, or when the node has stopped waiting for the handler. */

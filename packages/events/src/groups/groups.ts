@@ -128,12 +128,14 @@ export class Groups {
   /** Turns a job into the event that a program gets. */
   eventOf<T>(
     { name: topic }: Topic,
-    { id, key, timeMs: time, attempt, body, isDeletion = false, headers: pairs }: GroupJob,
+    { id, key, timeMs: time, expiresAtMs: expires, attempt, body, isDeletion = false, headers: pairs }: GroupJob,
   ): Omit<WorkEvent<T>, "signal"> {
     const { text, json } = readersOf(body);
     const writer = writerOfId(id);
     const from = { id: writer, name: this.#topics.host.members.byId(writer)?.name };
-    return { topic, key, headers: Object.fromEntries(pairs), isDeletion, from, id, time, attempt, body, text, json };
+    const headers = Object.fromEntries(pairs);
+    const n = Number(id.slice(id.lastIndexOf("/") + 1));
+    return { topic, key, headers, isDeletion, from, n, id, time, expires, attempt, body, text, json };
   }
 
   join(topic: Topic, { onJob, onJoined, onLost, onLeft, finished, user, prefetches, ...join }: Joining): Membership {

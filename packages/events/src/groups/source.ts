@@ -9,7 +9,7 @@ import type { CoreJob } from "./core-types.js";
 import type { Fate } from "./election.js";
 
 /** A job is an event of the topic, or a failed event that an operator has asked to retry. */
-export interface LeaderJob extends CoreJob, Omit<GroupJob, "attempt" | "key"> {
+export interface LeaderJob extends CoreJob, Omit<GroupJob, "attempt" | "key" | "expiresAtMs"> {
   /** Whether the job comes from the topic of failed events. */
   readonly isAgain: boolean;
   /** Adds the job's event to a position. */

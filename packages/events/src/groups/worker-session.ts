@@ -48,8 +48,13 @@ export class WorkerSession {
   }
 
   #add({ job, attempt, isPrefetched }: Assignment): void {
-    const { id, timeMs, body, key, headers, isDeletion, isOfProgram, bytes } = job;
-    const labels = { headers, ...(key !== undefined && { key }), ...(isDeletion && { isDeletion }) };
+    const { id, timeMs, expiresAtMs, body, key, headers, isDeletion, isOfProgram, bytes } = job;
+    const labels = {
+      headers,
+      ...(expiresAtMs !== undefined && { expiresAtMs }),
+      ...(key !== undefined && { key }),
+      ...(isDeletion && { isDeletion }),
+    };
     const deadline = isPrefetched && { startWithinMs: this.#startWithinMs(job) };
     this.#jobs.push({ id, timeMs, attempt, body, ...labels, ...(isOfProgram && { isOfProgram }), ...deadline });
     this.#bytes += bytes;

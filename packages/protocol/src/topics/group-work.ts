@@ -93,6 +93,8 @@ export interface GroupJob {
   readonly body: Uint8Array;
   readonly key?: string;
   readonly headers: readonly (readonly [string, string])[];
+  /** The Unix time from which the event counts as expired. A leader of an earlier version does not send it. */
+  readonly expiresAtMs?: number;
   /** True if the event deletes its key from a table. */
   readonly isDeletion?: boolean;
   /**
@@ -168,6 +170,7 @@ const JOB = new Message({
   isDeletion: optional(flag(7)),
   isOfProgram: optional(flag(8)),
   startWithinMs: optional(uint(9)),
+  expiresAtMs: optional(uint(15)),
 });
 const RESULT = new Message({
   id: eventId(1),

@@ -10,8 +10,8 @@
  * The printer may hold back one event. The command must call `end` when it finishes, to print that event.
  */
 
+import { eventJson } from "@meshwork/events";
 import type { TopicEvent } from "@meshwork/node";
-import { bodyFields } from "./body-fields.js";
 
 /** Positions up to this length are printed on every line. That is enough for about ten writers. */
 const SHORT_POSITION_CHARS = 520;
@@ -55,26 +55,9 @@ export class EventPrinter {
     // version.
     const mark = needsPosition ? undefined : event.mark;
     const position = mark === undefined ? event.position : undefined;
-    const line = `${JSON.stringify({ ...fieldsOf(event), position, mark })}\n`;
+    const line = `${eventJson(event, mark === undefined ? `,"position":"${position}"` : `,"mark":"${mark}"`)}\n`;
     this.#positionChars = position?.length ?? this.#positionChars;
     this.#charsSincePosition = position === undefined ? this.#charsSincePosition + line.length : 0;
     this.#out(line);
   }
-}
-
-function fieldsOf(event: TopicEvent) {
-  const { topic, key, headers, from, n, id, time, missed } = event;
-  return {
-    topic,
-    ...(key !== undefined && { key }),
-    ...(Object.keys(headers).length > 0 && { headers }),
-    from: from.name ?? null,
-    writer: from.id,
-    n,
-    id,
-    time,
-    missed,
-    ...(event.isDeletion && { isDeletion: true }),
-    ...bodyFields(event),
-  };
 }

@@ -153,6 +153,7 @@ export class ReadEvent implements TopicEvent {
   readonly from: TopicEvent["from"];
   readonly n: number;
   readonly time: number;
+  readonly expires: number | undefined;
   missed: number;
   readonly text: TopicEvent["text"];
   readonly json: TopicEvent["json"];
@@ -176,6 +177,7 @@ export class ReadEvent implements TopicEvent {
     this.from = run.from;
     this.n = n;
     this.time = run.batch.timeMs;
+    this.expires = labels?.expiresAtMs;
     this.missed = missed;
     // A program may destructure or spread an event, so these two functions belong to the event and need no `this`.
     this.text = BODY_READERS.text.bind(body);
