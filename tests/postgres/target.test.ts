@@ -2,9 +2,9 @@
 import type { ReadEvent } from "@meshwork/events";
 import { VirtualMesh } from "@meshwork/events/testing";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { SetupError } from "../../packages/events/dist/sinks/sink.js";
 import { parseDatabase } from "../../packages/postgres/src/database.js";
 import { postgresTarget } from "../../packages/postgres/src/postgres-target.js";
-import { SetupError } from "../../packages/postgres/src/session.js";
 import { sinkSettings } from "../../packages/postgres/src/settings.js";
 import { PASSWORD, startPostgres } from "../kit/postgres.mjs";
 import { HANG_LIMIT_MS } from "../kit/wait.mjs";

@@ -1,5 +1,3 @@
-/** The sink that copies topics into PostgreSQL (docs/how-to/postgres.md). */
-export { badSetting, parseDatabase } from "./database.js";
-export { postgresTarget } from "./postgres-target.js";
-export { codeOf, SetupError } from "./session.js";
-export { type SinkSettings, sinkSettings } from "./settings.js";
+/** The target of a sink that copies a topic into PostgreSQL (docs/how-to/postgres.md). */
+export { parseDatabase } from "./database.js";
+export { planPostgres } from "./postgres-target.js";

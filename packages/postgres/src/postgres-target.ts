@@ -1,11 +1,23 @@
 /** Implements a sink's target, which stores events in a PostgreSQL table. */
-import type { Checkpoint, ConnectToTarget, SinkBatch, SinkConnection } from "@meshwork/events/sink";
+import type { Checkpoint, ConnectToTarget, PlanTarget, SinkBatch, SinkConnection } from "@meshwork/events/sink";
+import { parseDatabase } from "./database.js";
 import { insertAll, insertEach, isRowFault } from "./rows.js";
 import { codeOf, explained, openSession, type Session } from "./session.js";
-import type { SinkSettings, TableName } from "./settings.js";
+import { type SinkSettings, sinkSettings, type TableName } from "./settings.js";
 import { Tables } from "./tables.js";
 
 const UNDEFINED_TABLE = "42P01";
+
+export const planPostgres: PlanTarget = ({ topic, address, cwd, table, passwordFile, nameOf }) => {
+  const database = parseDatabase(address, nameOf("address"), cwd, passwordFile);
+  const settings = sinkSettings(nameOf("table"), database, topic, table);
+  return {
+    label: settings.label,
+    noun: "table",
+    missedIn: "the column missed",
+    open: (host) => postgresTarget(settings, host.topic.key),
+  };
+};
 
 /** Returns a function that connects a sink to its table. `topic` includes the realm, as in `shop/sales`. */
 export function postgresTarget({ database, table }: SinkSettings, topic: string): ConnectToTarget {

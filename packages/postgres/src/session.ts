@@ -7,6 +7,7 @@
 import type { Duplex } from "node:stream";
 import { MeshError } from "@meshwork/base";
 import { outgoingSocket } from "@meshwork/base/system";
+import { SetupError } from "@meshwork/events/sink";
 import pg from "pg";
 import { badSetting, type Database } from "./database.js";
 
@@ -24,13 +25,6 @@ const NO_TLS = "The server does not support SSL connections";
  * distinguishes a refusal from an outage.
  */
 const POOLER_REFUSAL = /authentication failed|^no such (user|database)|^database ".*" does not exist/;
-
-/** Waiting does not fix this error: somebody has to change a setting or the database. */
-export class SetupError extends MeshError {
-  constructor(detail: string, hint: string) {
-    super("MESH_E_SINK", detail, { hint });
-  }
-}
 
 export async function openSession(database: Database, signal: AbortSignal): Promise<Session> {
   const { sslMode, host } = database;

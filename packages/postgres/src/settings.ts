@@ -1,5 +1,4 @@
 /** Parses the sink settings, which map topics to PostgreSQL tables. */
-import { parseKeptName } from "@meshwork/protocol";
 import { badSetting, type Database } from "./database.js";
 
 /**
@@ -25,13 +24,10 @@ export interface SinkSettings {
 }
 
 /**
- * Validates a sink's topic and table name, and throws MESH_E_BAD_OPTION if either is invalid. `source` is the setting's
+ * Validates a sink's table name, and throws MESH_E_BAD_OPTION if it is invalid. `source` is the setting's
  * name for the error message.
  */
 export function sinkSettings(source: string, database: Database, topic: string, table?: string): SinkSettings {
-  // The error message does not quote `topic`, because the user may have put a URL with a password there by mistake.
-  if (topic.includes("*") || parseKeptName(topic) === undefined)
-    throw badSetting(`${source} needs the name of a topic, such as sales`);
   const text = table ?? topic.replace(/[^a-zA-Z0-9]/g, "_");
   const parts = text.split(".");
   const isName = (part: string) => part !== "" && Buffer.byteLength(part) <= MAX_NAME_BYTES && !/\p{Cc}/u.test(part);

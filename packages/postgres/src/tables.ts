@@ -9,10 +9,11 @@
 
 import { attempt } from "@meshwork/base";
 import type { Checkpoint, SinkBatch } from "@meshwork/events/sink";
+import { SetupError } from "@meshwork/events/sink";
 import { positionFromText } from "@meshwork/log";
 import pg from "pg";
 import { COLUMNS } from "./rows.js";
-import { type Query, SetupError } from "./session.js";
+import type { Query } from "./session.js";
 import { POSITIONS_TABLE, type TableName } from "./settings.js";
 
 /** Sinks take this advisory lock before they create or repair anything. The number is "mesh" in ASCII. */

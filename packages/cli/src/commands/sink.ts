@@ -1,18 +1,20 @@
-/** `mesh sink TOPIC URL`: copies a topic into a PostgreSQL table. The sink is implemented in ../../sink. */
+/** `mesh sink TOPIC URL`: copies a topic into a target such as a database. The sink is implemented in ../sink. */
+import type { TargetOptions } from "@meshwork/events/sink";
 import type { Command } from "commander";
 import { type CommandContext, examples } from "../terminal/command.js";
+import { pastTimeIn } from "../terminal/past-time.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
 import { untilKept } from "./support/topic-keepers.js";
 
-interface SinkFlags extends NodeFlags {
-  readonly table?: string;
-  readonly passwordFile?: string;
+interface SinkFlags extends NodeFlags, TargetOptions {
+  readonly since?: string;
 }
 
 export function addSink(program: Command, context: CommandContext): void {
   withNode(program.command("sink").description("copy a topic into a table of PostgreSQL, each event once"))
     .argument("<topic>", "name of the topic")
     .argument("<url>", "the database: postgres://USER@HOST:PORT/DATABASE")
+    .option("--since <time>", "a new target begins at this date, such as 2026-12-22, or this long ago, such as 2h")
     .option("--table <name>", "NAME or SCHEMA.NAME; it is created if needed (default: the topic's name)")
     .option("--password-file <path>", "file that contains the password of the database's user")
     .addHelpText(
@@ -27,14 +29,17 @@ ${examples([
     )
     .action(async (topic: string, url: string, flags: SinkFlags) => {
       // Import these modules on demand, because no other command needs them.
-      const { parseDatabase, sinkSettings } = await import("@meshwork/postgres");
+      const { OPTIONS, planSink } = await import("../sink/targets.js");
       const { sinkInForeground } = await import("../sink/foreground.js");
-      const database = parseDatabase(url, "the database's URL", context.io.cwd, flags.passwordFile);
-      const settings = sinkSettings("mesh sink", database, topic, flags.table);
+      const { cwd, env } = context.io;
+      const nameOf = (value: "address" | keyof TargetOptions) =>
+        value === "address" ? "the URL" : OPTIONS[value].flag;
+      const sinceMs = flags.since === undefined ? undefined : pastTimeIn("--since", flags.since);
+      const sink = await planSink("mesh sink", { ...flags, topic, address: url, cwd, env, nameOf }, sinceMs);
       const signal = context.io.untilInterrupted();
       await useNode(context, flags, async (node, mesh) => {
         await untilKept(node, mesh, topic);
-        await sinkInForeground(context, node, settings, { mesh, signal, isJson: flags.json === true });
+        await sinkInForeground(context, node, sink, { mesh, signal, isJson: flags.json === true });
       });
     });
 }

@@ -1,6 +1,6 @@
 /** The operator's commands for a group or named reader, such as `mesh topics sales --retry fraud`. */
 
-import { MeshError, readQuantity } from "@meshwork/base";
+import { MeshError } from "@meshwork/base";
 import { askForStatus, forEachFailed } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { FAILED_HEADER, type GroupFigures } from "@meshwork/protocol";
@@ -8,6 +8,7 @@ import { isLeaf } from "../control/leaf-commands.js";
 import { changeGroup, type GroupRef, targetOf } from "../repairs/group-changes.js";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { ReportedError, usage } from "../terminal/failure.js";
+import { pastTimeIn } from "../terminal/past-time.js";
 import { plainColumn } from "../terminal/plain-text.js";
 import { untilKept } from "./support/topic-keepers.js";
 import { newestOf } from "./topic-groups.js";
@@ -42,24 +43,14 @@ export function groupCommandIn(topic: string | undefined, flags: GroupFlags): Gr
   if (action === undefined) return undefined;
   if (topic === undefined || more.length > 0)
     throw usage("name the topic and one group: mesh topics sales --retry fraud");
-  return { action, topic, name: flags[action]!, event, sinceMs: since === undefined ? 0 : timeIn(since), json };
-}
-
-function timeIn(text: string): number {
-  const spanMs = /^\d+$/.test(text) ? undefined : readQuantity("time", text);
-  const timeMs =
-    typeof spanMs === "number" ? Date.now() - spanMs : /^\d{4}-/.test(text) ? Date.parse(text) : Number.NaN;
-  if (Number.isNaN(timeMs) || isNoDay(text))
-    throw usage(`--since is ${JSON.stringify(text)}; it must be a date such as 2026-12-22, or a time such as 2h`);
-  return Math.max(0, Math.floor(timeMs));
-}
-
-/**
- * Returns true if the string begins with a date that does not exist. `Date.parse` would read 31 February as 3 March.
- */
-function isNoDay(text: string): boolean {
-  const [day] = /^\d{4}-\d\d-\d\d/.exec(text) ?? [];
-  return day !== undefined && new Date(day).toJSON()?.startsWith(day) !== true;
+  return {
+    action,
+    topic,
+    name: flags[action]!,
+    event,
+    sinceMs: since === undefined ? 0 : pastTimeIn("--since", since),
+    json,
+  };
 }
 
 export async function runGroupCommand(context: CommandContext, node: MeshNode, mesh: string, command: GroupCommand) {

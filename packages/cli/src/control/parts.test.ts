@@ -170,14 +170,14 @@ test("a part whose port is taken leaves nothing behind in its node, and can star
     const settings = settingsOf({}, valid(portOf(silent)));
     for (const { load } of PARTS) {
       const part = await load();
-      const plan = part.plan(settings, cwd);
+      const plan = await part.plan(settings, cwd);
       if (!plan?.ports?.length) continue;
       listeners++;
       const node = await start({ MESH_KEEP: "*" });
       const { handlers } = node.stats().sizes;
       await expect(runtimeOf(node).startPart(part, plan)).rejects.toMatchObject({ code: "MESH_E_PORT_TAKEN" });
       await expect.poll(() => node.stats().sizes).toMatchObject({ handlers, topicReadings: 0 });
-      await runtimeOf(node).startPart(part, part.plan(settingsOf({}, valid(0)), cwd)!);
+      await runtimeOf(node).startPart(part, (await part.plan(settingsOf({}, valid(0)), cwd))!);
       await node.close();
     }
   }

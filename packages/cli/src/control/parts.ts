@@ -18,6 +18,11 @@ import {
 import type { Place } from "../terminal/io.js";
 import { distinct } from "./free-ports.js";
 
+/** Like `NodePart`, but its `plan` may load further code. */
+interface LoadedPart extends Pick<NodePart<object, RealHost>, "start"> {
+  plan(settings: Settings, cwd?: string, env?: Place["env"]): PartNeeds | undefined | Promise<PartNeeds | undefined>;
+}
+
 interface PartEntry {
   /** Names the part in the reason for which a failed start closes the node. */
   readonly name: string;
@@ -25,7 +30,7 @@ interface PartEntry {
   readonly settings: readonly (keyof Settings)[];
   /** If true, only `mesh node` runs the part. A program that calls `startNode` ignores the part's variables. */
   readonly isOfCommand?: boolean;
-  readonly load: () => Promise<NodePart<object, RealHost>>;
+  readonly load: () => Promise<LoadedPart>;
 }
 
 /** The parts start in this order. MQTT comes after HTTP, because its WebSockets use the HTTP port. */
@@ -37,7 +42,7 @@ export const PARTS: readonly PartEntry[] = [
     name: "sinks",
     settings: ["MESH_SINK"],
     isOfCommand: true,
-    load: async () => (await import("../sink/postgres-part.js")).postgresPart,
+    load: async () => (await import("../sink/sink-part.js")).sinkPart,
   },
 ];
 
@@ -62,11 +67,11 @@ export async function planParts(
   command?: Pick<Place, "cwd">,
 ): Promise<PlannedParts> {
   const settings = settingsOf(options, env);
-  const planned: { name: string; part: NodePart<object, RealHost>; plan: PartNeeds }[] = [];
+  const planned: { name: string; part: LoadedPart; plan: PartNeeds }[] = [];
   for (const { name, settings: names, isOfCommand, load } of PARTS) {
     if ((isOfCommand && command === undefined) || names.every((one) => settings[one] === undefined)) continue;
     const part = await load();
-    const plan = part.plan(settings, command?.cwd);
+    const plan = await part.plan(settings, command?.cwd, env);
     if (plan !== undefined) planned.push({ name, part, plan });
   }
   const needed = planned.flatMap(({ plan }) => Object.entries(plan.keep ?? {}));

@@ -9,8 +9,10 @@ import { attempt } from "@meshwork/base";
 import { FLAGS } from "./flags.js";
 
 const SECRET_OPTIONS = FLAGS.filter(({ row }) => row.isSecret).map(({ long }) => long);
-const DATABASE_WITH_PASSWORD = /^\s*postgres(ql)?:\/\/.*(:.*@|password=)/is;
+const ADDRESS_WITH_PASSWORD = /^\s*(postgres(ql)?:\/\/.*(:.*@|password=)|(parquet:)?[a-z][a-z\d+]*:\/\/[^/]*:[^/]*@)/is;
 const HIDDEN = "…";
+
+export const hasPassword = (address: string): boolean => ADDRESS_WITH_PASSWORD.test(address);
 
 export function hideSecrets(): void {
   // On Windows, `process.title` sets only the title of the window.
@@ -28,7 +30,7 @@ export function hideSecrets(): void {
 /** Returns the arguments with all secrets masked. A `-` is kept, because it only stands for standard input. */
 export function withoutSecrets(args: readonly string[]): string[] {
   return args.map((arg, at) => {
-    if (DATABASE_WITH_PASSWORD.test(arg)) return HIDDEN;
+    if (hasPassword(arg)) return HIDDEN;
     const [option = ""] = arg.split("=", 1);
     if (SECRET_OPTIONS.includes(option) && arg !== option) return `${option}=${HIDDEN}`;
     return at > 0 && SECRET_OPTIONS.includes(args[at - 1] as string) && arg !== "-" ? HIDDEN : arg;

@@ -3,7 +3,7 @@
 import type { LostEvents } from "@meshwork/base";
 import { RepeatLimit } from "@meshwork/base";
 import type { HostClock } from "@meshwork/events";
-import type { SinkReport } from "@meshwork/events/sink";
+import type { PlannedTarget, SinkReport } from "@meshwork/events/sink";
 import { describeFailure } from "../terminal/failure.js";
 
 /**
@@ -26,6 +26,8 @@ export interface SinkMessage {
   readonly lost?: LostEvents;
 }
 
+type Words = Pick<PlannedTarget, "noun" | "missedIn">;
+
 const count = (events: number): string => `${events.toLocaleString("en")} ${events === 1 ? "event" : "events"}`;
 
 /**
@@ -33,6 +35,7 @@ const count = (events: number): string => `${events.toLocaleString("en")} ${even
  * `progressMs`.
  */
 export function inWords(
+  target: Words,
   clock: HostClock,
   print: (message: SinkMessage) => void,
   progressMs: number,
@@ -46,7 +49,7 @@ export function inWords(
   let failure = "";
   return (report) => {
     const { kind: event, ...figures } = report;
-    const message = textOf(report);
+    const message = textOf(report, target);
     if (event === "recovered" || (event === "failed" && message !== failure)) problems.forget("failed");
     if (event === "failed") failure = message;
     if (limits[event]?.allows(event, clock.nowMs()) === false) return;
@@ -56,24 +59,28 @@ export function inWords(
   };
 }
 
-function textOf(report: SinkReport): string {
+function textOf(report: SinkReport, { noun, missedIn }: Words): string {
   switch (report.kind) {
     case "started":
-      return `connected; ${report.events === 0 ? "beginning with the first event" : `resuming after ${count(report.events)}`}`;
+      if (report.events > 0) return `connected; resuming after ${count(report.events)}`;
+      if (report.sinceMs === undefined) return "connected; beginning with the first event";
+      return `connected; beginning with the events since ${new Date(report.sinceMs).toISOString()}`;
     case "progress":
       return `${count(report.events)} stored${report.left ? `, about ${report.left.toLocaleString("en")} to go` : ""}`;
     case "caught-up":
       return `caught up with ${count(report.events)}; waiting for new events`;
     case "rewound":
-      return `the table was restored or emptied; its position is back at ${count(report.events)}, and the rest is copied again`;
+      return `the ${noun} was restored or emptied; its position is back at ${count(report.events)}, and the rest is copied again`;
     case "spare":
-      return "another sink fills the table; this sink waits as a spare";
+      return `another sink fills the ${noun}; this sink waits as a spare`;
     case "took-over":
       return "the other sink stores nothing; this sink takes over";
+    case "notice":
+      return report.message;
     case "recovered":
       return "the sink works again";
     case "missed":
-      return `the keeper lacks ${count(report.missed)}, deleted or late; the column missed shows this gap and all further gaps`;
+      return `the keeper lacks ${count(report.missed)}, deleted or late; ${missedIn} shows this gap and all further gaps`;
     case "lost":
       if (report.error === undefined) return "no lost event is awaited any more";
       return `${report.error.message}. The sink goes on, and copies these events if they come back.`;

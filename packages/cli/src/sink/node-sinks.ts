@@ -8,8 +8,9 @@
 
 import { allSettled } from "@meshwork/base";
 import type { Events } from "@meshwork/events";
-import { type ConnectToTarget, Sink, type SinkOptions } from "@meshwork/events/sink";
+import { Sink, type SinkOptions } from "@meshwork/events/sink";
 import type { AttachedPart } from "@meshwork/node/parts";
+import type { PlannedSink } from "./targets.js";
 
 /**
  * A sink's label is cut to this length, because it becomes part of the name under which the sink reads. That name has
@@ -23,13 +24,8 @@ interface Running {
   readonly ended: Promise<void>;
 }
 
-interface RunOptions extends Pick<SinkOptions, "clock" | "random" | "report" | "isFatal"> {
-  readonly topic: string;
+interface RunOptions extends PlannedSink, Pick<SinkOptions, "clock" | "random" | "report" | "isFatal"> {
   readonly mesh?: string;
-  /** Names the target. */
-  readonly label: string;
-  /** `key` is the topic's name with its realm, as in `shop/sales`. */
-  readonly targetOf: (key: string) => ConnectToTarget;
   readonly signal?: AbortSignal;
 }
 
@@ -51,11 +47,15 @@ export class NodeSinks implements AttachedPart {
   }
 
   /** Runs a sink until the signal aborts or the node closes. */
-  async run({ topic: topicName, mesh, label, targetOf, signal, ...options }: RunOptions): Promise<void> {
+  async run({ topic: topicName, mesh, target, signal, ...options }: RunOptions): Promise<void> {
     if (signal?.aborted) return;
     const topic = this.#events.topic(topicName, mesh);
-    const name = this.#freeName(label);
-    const sink = new Sink({ ...options, topic, name, connect: targetOf(topic.key) });
+    const name = this.#freeName(target.label);
+    const connect = target.open({
+      ...{ topic, events: this.#events, clock: options.clock },
+      notify: (level, message) => options.report({ kind: "notice", level, message }),
+    });
+    const sink = new Sink({ ...options, topic, name, connect, limits: target.limits });
     const stopped = new AbortController();
     const stop = () => stopped.abort();
     signal?.addEventListener("abort", stop);

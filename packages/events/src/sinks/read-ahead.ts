@@ -12,6 +12,7 @@ import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
 import { positionAfter } from "../values/arguments.js";
+import type { BatchLimits } from "./target.js";
 
 /**
  * The most events in one transaction. Smaller batches would slow down catching up, because the database idles between
@@ -24,11 +25,22 @@ export const BATCH_BYTES = 4 * 1024 * 1024;
 /** Names the sink in the warning about lost events. */
 const WHAT = "the sink";
 
+export interface ReadAheadOptions extends Pick<ReadQuery, "sinceMs" | "onLoss"> {
+  readonly topic: Topic;
+  readonly clock: Clock;
+  /** Keepers list the sink among the topic's readers under this name. */
+  readonly name: string;
+  readonly after: string;
+  readonly limits: BatchLimits;
+}
+
 export class ReadAhead {
   /** How the read has ended, or undefined while it runs. There is no `error` if the node has closed. */
   ended: { readonly error?: unknown } | undefined;
   readonly #topic: Topic;
   readonly #clock: Clock;
+  readonly #limits: BatchLimits;
+  readonly #sinceMs: number | undefined;
   readonly #closed = new AbortController();
   readonly #events: ReadEvent[] = [];
   #bytes = 0;
@@ -41,11 +53,9 @@ export class ReadAhead {
   #onRoom = (): void => {};
   #onChange = (): void => {};
 
-  /**
-   * `name` is the name under which keepers list the sink among the topic's readers. `onLoss` is told which lost events
-   * the sink lacks.
-   */
-  constructor(topic: Topic, clock: Clock, name: string, after: string, onLoss: ReadQuery["onLoss"]) {
+  constructor({ topic, clock, name, after, limits, sinceMs, onLoss }: ReadAheadOptions) {
+    this.#limits = limits;
+    this.#sinceMs = sinceMs;
     this.#topic = topic;
     this.#clock = clock;
     this.#stored = positionAfter(after);
@@ -56,8 +66,13 @@ export class ReadAhead {
     return this.#events.length;
   }
 
+  /** The position of the events that the target has stored. The caller must not modify it. */
+  get stored(): Position {
+    return this.#stored;
+  }
+
   get hasFullBatch(): boolean {
-    return this.size >= BATCH_EVENTS || this.#bytes >= BATCH_BYTES;
+    return this.size >= this.#limits.events || this.#bytes >= this.#limits.bytes;
   }
 
   /** Estimates how many events of the history are left. Undefined until `findEnd` has an answer. */
@@ -75,7 +90,7 @@ export class ReadAhead {
     if (this.#end !== undefined) return;
     this.#end = "asking";
     try {
-      const query = { after: this.#stored, last: 1, includeExpired: true, signal: this.#closed.signal, what: WHAT };
+      const query = { ...this.#query, last: 1 };
       let event: ReadEvent | undefined;
       for await (const events of this.#topic.read(query)) event = events.at(-1);
       this.#end = { event };
@@ -94,13 +109,7 @@ export class ReadAhead {
   async findObstacle(): Promise<unknown> {
     const after = this.#stored;
     try {
-      for await (const events of this.#topic.read({
-        after,
-        includeExpired: true,
-        signal: this.#closed.signal,
-        what: WHAT,
-      }))
-        if (events.length > 0) break;
+      for await (const events of this.#topic.read(this.#query)) if (events.length > 0) break;
     } catch (error) {
       if (this.ended === undefined && this.size === 0 && this.#stored === after) return error;
     }
@@ -109,9 +118,9 @@ export class ReadAhead {
 
   /** Returns the oldest buffered events. They stay in the buffer until they are passed to `confirm`. */
   nextBatch(): readonly ReadEvent[] {
-    const most = Math.min(this.size, BATCH_EVENTS);
+    const most = Math.min(this.size, this.#limits.events);
     let count = 0;
-    for (let bytes = 0; count < most && bytes < BATCH_BYTES; count++) bytes += sizeOf(this.#events[count]!);
+    for (let bytes = 0; count < most && bytes < this.#limits.bytes; count++) bytes += sizeOf(this.#events[count]!);
     return this.#events.slice(0, count);
   }
 
@@ -138,14 +147,19 @@ export class ReadAhead {
     this.#onChange();
   }
 
+  /** Includes expired events, so that the content of the target does not depend on when the sink ran. */
+  get #query(): ReadQuery {
+    const { signal } = this.#closed;
+    return { after: this.#stored, sinceMs: this.#sinceMs, includeExpired: true, signal, what: WHAT };
+  }
+
   async #read(client: string, onLoss: ReadQuery["onLoss"]): Promise<void> {
     const { signal } = this.#closed;
     const tracking = { client, untaken: () => this.size };
-    // Include expired events, so that the content of the sink's database does not depend on when the sink ran.
-    const query = { after: this.#stored, live: true, includeExpired: true, tracking, signal, onLoss, what: WHAT };
+    const query = { ...this.#query, live: true, tracking, onLoss };
     try {
       for await (const events of this.#topic.read(query)) {
-        while (!signal.aborted && (this.size >= 2 * BATCH_EVENTS || this.#bytes >= 2 * BATCH_BYTES))
+        while (!signal.aborted && (this.size >= 2 * this.#limits.events || this.#bytes >= 2 * this.#limits.bytes))
           await new Promise<void>((resolve) => (this.#onRoom = resolve));
         if (signal.aborted) break;
         for (const event of events) {

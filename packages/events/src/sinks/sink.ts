@@ -16,14 +16,14 @@
 
 import type { MeshError } from "@meshwork/base";
 import { backOffMs } from "@meshwork/base";
-import type { Clock } from "@meshwork/log";
+import type { Clock, Position } from "@meshwork/log";
 import { sleep } from "../timers.js";
 import type { Topic } from "../topics/topic.js";
-import { ReadAhead } from "./read-ahead.js";
-import type { Checkpoint, ConnectToTarget } from "./target.js";
+import { BATCH_BYTES, BATCH_EVENTS, ReadAhead } from "./read-ahead.js";
+import type { BatchLimits, Checkpoint, ConnectToTarget } from "./target.js";
 import { TargetLink } from "./target-link.js";
 
-export type * from "./target.js";
+export * from "./target.js";
 
 const CHECK_MS = 5_000;
 /**
@@ -46,9 +46,11 @@ const EXPLAIN_MS = 60_000;
 /** What a sink reports about its progress. `events` is the number of events that the sink's database has stored. */
 export type SinkReport =
   | {
-      readonly kind: "started" | "caught-up" | "rewound" | "spare" | "took-over" | "recovered";
+      readonly kind: "caught-up" | "rewound" | "spare" | "took-over" | "recovered";
       readonly events: number;
     }
+  | { readonly kind: "started"; readonly events: number; readonly sinceMs?: number }
+  | { readonly kind: "notice"; readonly level: "info" | "warn"; readonly message: string }
   | { readonly kind: "progress"; readonly events: number; readonly left: number | undefined }
   | { readonly kind: "missed"; readonly missed: number }
   /** The sink lacks the lost events that `error` describes. Without `error`, they are back or have been given up. */
@@ -60,6 +62,14 @@ export interface SinkOptions {
   /** Keepers list the sink among the topic's readers under this name. */
   readonly name: string;
   readonly connect: ConnectToTarget;
+  readonly limits?: Partial<BatchLimits> | undefined;
+  /** If the target has no position, the sink begins with the events from this Unix time. */
+  readonly sinceMs?: number | undefined;
+  /**
+   * Returns the Unix time before which the position `stored` covers all events of the topic, if that time is known. The
+   * sink asks after each batch and every few seconds, if its target has the method `markComplete`.
+   */
+  readonly completeUntilMs?: (stored: Position) => number | undefined;
   readonly clock: Clock;
   readonly random: () => number;
   readonly report: (report: SinkReport) => void;
@@ -73,6 +83,7 @@ export interface SinkOptions {
 export class Sink {
   readonly #options: SinkOptions;
   readonly #link: TargetLink;
+  readonly #limits: BatchLimits;
   #readAhead: ReadAhead | undefined;
   #expected: Checkpoint | undefined;
   /**
@@ -80,6 +91,8 @@ export class Sink {
    * During that time, the sink does not know whether the batch is committed.
    */
   #inDoubt: string | undefined;
+  /** The time that this sink has last passed to `markComplete`. */
+  #markedMs: number | undefined;
   #isSpare = false;
   #hasCaughtUp = false;
   #failures = 0;
@@ -90,6 +103,7 @@ export class Sink {
   constructor(options: SinkOptions) {
     this.#options = options;
     this.#link = new TargetLink(options.connect, options.clock);
+    this.#limits = { events: BATCH_EVENTS, bytes: BATCH_BYTES, lingerMs: LINGER_MS, ...options.limits };
   }
 
   /** Counts the events that wait in memory. */
@@ -151,7 +165,10 @@ export class Sink {
     const isUsable = isExpected && this.#readAhead!.ended === undefined;
     const readAhead = isUsable ? this.#readAhead! : this.#readAfter(found.position);
     this.#expected = found;
-    if (expected === undefined) this.#tell("started");
+    if (!isExpected) this.#markedMs = undefined;
+    const { sinceMs, report } = this.#options;
+    if (expected === undefined)
+      report({ kind: "started", events: found.events, ...(sinceMs !== undefined && { sinceMs }) });
     else if (found.events < expected.events) {
       this.#hasCaughtUp = false;
       this.#tell("rewound");
@@ -162,21 +179,23 @@ export class Sink {
     return readAhead;
   }
 
-  #readAfter(position: string): ReadAhead {
+  #readAfter(after: string): ReadAhead {
     const { topic, clock, name, report } = this.#options;
-    this.#readAhead?.close();
-    this.#readAhead = new ReadAhead(topic, clock, name, position, (error) => {
+    const onLoss = (error: MeshError | undefined) => {
       const count = error?.lost?.count ?? 0;
       if (count !== this.#lost) report({ kind: "lost", error });
       this.#lost = count;
-    });
+    };
+    const sinceMs = after === "" ? this.#options.sinceMs : undefined;
+    this.#readAhead?.close();
+    this.#readAhead = new ReadAhead({ topic, clock, name, after, limits: this.#limits, sinceMs, onLoss });
     return this.#readAhead;
   }
 
   async #standBy(readAhead: ReadAhead): Promise<void> {
     await readAhead.until(() => readAhead.size > 0, CHECK_MS);
     if (readAhead.size === 0) return;
-    await readAhead.until(() => false, CHECK_MS);
+    await readAhead.until(() => false, CHECK_MS + this.#limits.lingerMs);
     if (readAhead.ended !== undefined) return;
     const { position } = await this.#link.call("checkpoint", (target, timeoutMs) => target.checkpoint(timeoutMs));
     if (position !== this.#expected!.position) return;
@@ -192,6 +211,7 @@ export class Sink {
     if (!this.#hasCaughtUp) void readAhead.findEnd();
     const catchesUpNow = () => !this.#hasCaughtUp && readAhead.left === 0;
     do {
+      await this.#markComplete(readAhead);
       await readAhead.until(() => readAhead.size > 0 || catchesUpNow(), CHECK_MS);
       if (catchesUpNow()) {
         this.#hasCaughtUp = true;
@@ -201,8 +221,16 @@ export class Sink {
         if (!this.#hasCaughtUp) void this.#explainStall(readAhead);
         return;
       }
-      await readAhead.until(() => readAhead.hasFullBatch, LINGER_MS);
+      await readAhead.until(() => readAhead.hasFullBatch, this.#limits.lingerMs);
     } while (readAhead.ended === undefined && (await this.#store(readAhead)));
+  }
+
+  async #markComplete({ stored }: ReadAhead): Promise<void> {
+    const untilMs = this.#link.canMarkComplete ? this.#options.completeUntilMs?.(stored) : undefined;
+    if (untilMs === undefined || untilMs === this.#markedMs) return;
+    const at = this.#expected!;
+    await this.#link.call("markComplete", (target, timeoutMs) => target.markComplete!(at, untilMs, timeoutMs));
+    this.#markedMs = untilMs;
   }
 
   async #explainStall(readAhead: ReadAhead): Promise<void> {
@@ -242,7 +270,9 @@ export class Sink {
     this.#failures = 0;
   }
 
-  #tell(kind: Exclude<SinkReport["kind"], "progress" | "missed" | "lost" | "failed" | "stalled">): void {
+  #tell(
+    kind: Exclude<SinkReport["kind"], "started" | "notice" | "progress" | "missed" | "lost" | "failed" | "stalled">,
+  ): void {
     this.#options.report({ kind, events: this.#expected!.events });
   }
 }

@@ -23,11 +23,15 @@ export class TargetLink {
    * The timeout of each kind of call. After a call, the timeout adapts to twice that call's duration, so that calls to
    * a slow database can still finish.
    */
-  readonly #timeoutsMs = { checkpoint: ANSWER_MS, store: ANSWER_MS };
+  readonly #timeoutsMs = { checkpoint: ANSWER_MS, store: ANSWER_MS, markComplete: ANSWER_MS };
 
   constructor(connect: ConnectToTarget, clock: Clock) {
     this.#connect = connect;
     this.#clock = clock;
+  }
+
+  get canMarkComplete(): boolean {
+    return this.#connection?.markComplete !== undefined;
   }
 
   async call<T>(

@@ -1,11 +1,18 @@
-/** Defines the interface between a sink and its target, the database into which it copies a topic. */
+/**
+ * Defines the interface between a sink and its target, such as a table or a stream. A target is first planned from its
+ * address (`PlanTarget`), then opened on a running node (`PlannedTarget.open`), and then connected to.
+ */
+import { MeshError } from "@meshwork/base";
+import type { Clock } from "@meshwork/log";
+import type { Events } from "../events.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
+import type { Topic } from "../topics/topic.js";
 
 export interface Checkpoint {
-  /** The position that covers exactly the events in the database. It is an empty string before the first event. */
+  /** The position that covers exactly the events in the target. It is an empty string before the first event. */
   readonly position: string;
   /**
-   * The number of events that sinks have stored in the database. If no position is stored in the database, the count
+   * The number of events that sinks have stored in the target. If no position is stored in the target, the count
    * restarts at 0.
    */
   readonly events: number;
@@ -19,25 +26,104 @@ export interface SinkBatch {
 }
 
 /**
- * A connection to a sink's database. The sink makes one call at a time, and closes the connection after a failure or a
- * timeout.
+ * A connection to a sink's target. The sink makes one call at a time, calls `checkpoint` first, and closes the
+ * connection after a failure or a timeout.
  */
 export interface SinkConnection {
   /**
-   * Prepares the database if necessary, and resolves with the checkpoint that is stored there. If the database has lost
-   * its events, the checkpoint's position is empty.
+   * Prepares the target if necessary, and resolves with the checkpoint that is stored there. If the target has lost its
+   * events, the checkpoint's position is empty.
    */
   checkpoint(timeoutMs: number): Promise<Checkpoint>;
   /**
-   * Stores the batch's events and its new checkpoint (`batch.to`) in one transaction. If the database is no longer at
-   * the batch's starting position (`batch.from`), this method stores nothing, and resolves with false. If the promise
-   * rejects, the database may still commit the transaction at any later time.
+   * Stores the batch's events and its new checkpoint (`batch.to`). If the target is no longer at the batch's starting
+   * position (`batch.from`), this method stores nothing, and resolves with false. If the promise rejects, the target
+   * may still store the batch at any later time.
+   *
+   * A target without transactions may have stored the first events of a batch that fails. Its checkpoint then has the
+   * `position` of the last of those events.
    */
   store(batch: SinkBatch, timeoutMs: number): Promise<boolean>;
+  /**
+   * Records that the target has all events from before the Unix time `untilMs`. It records nothing if the target is no
+   * longer at the checkpoint `at`.
+   */
+  markComplete?(at: Checkpoint, untilMs: number, timeoutMs: number): Promise<void>;
 }
 
 /**
- * Opens a connection to a sink's database. The connection must close when the signal aborts, even while it is still
- * being opened.
+ * Opens a connection to a sink's target. The connection must close when the signal aborts, even while it is still being
+ * opened.
  */
 export type ConnectToTarget = (signal: AbortSignal) => Promise<SinkConnection>;
+
+/** Says how a sink divides the events into batches. */
+export interface BatchLimits {
+  readonly events: number;
+  /** Events are added to a batch until it reaches this size. */
+  readonly bytes: number;
+  /** A batch that is not full waits this long for more events. */
+  readonly lingerMs: number;
+}
+
+/** The options that only some targets take. */
+export interface TargetOptions {
+  readonly table?: string | undefined;
+  readonly passwordFile?: string | undefined;
+}
+
+/** What the user has asked for, with `mesh sink` or with MESH_SINK. */
+export interface TargetRequest extends TargetOptions {
+  /** The topic's name, which is known to be valid. */
+  readonly topic: string;
+  /** The address may contain a password, so no message may quote it. */
+  readonly address: string;
+  /** Relative paths count from this directory. */
+  readonly cwd: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** Returns the flag or variable with which the user has given a value, for error messages. */
+  readonly nameOf: (value: "address" | keyof TargetOptions) => string;
+}
+
+/**
+ * Checks a request, and throws MESH_E_BAD_OPTION if it is invalid. It may read files, but it connects to nothing and
+ * writes nothing, because `mesh node --check` calls it too.
+ */
+export type PlanTarget = (request: TargetRequest) => PlannedTarget;
+
+export interface PlannedTarget {
+  /** Names the target in messages and among the topic's readers. It contains no secret. */
+  readonly label: string;
+  /** What messages call the target, as in "table". */
+  readonly noun: string;
+  /** Where the target shows that events are missing, as in "the column missed". */
+  readonly missedIn: string;
+  /** If true, several topics may have this same target. */
+  readonly isShared?: boolean;
+  readonly limits?: Partial<BatchLimits>;
+  /** Called once for each sink. It starts nothing: all work belongs to a connection, and ends with it. */
+  open(host: TargetHost): ConnectToTarget;
+}
+
+/** What a target gets from the node in which its sink runs. */
+export interface TargetHost {
+  /** The topic's `key` is its name with its realm, as in `shop/sales`. */
+  readonly topic: Topic;
+  readonly events: Events;
+  readonly clock: Clock;
+  /** Prints a line of the target's own. The target itself has to limit how often it calls this. */
+  readonly notify: (level: "info" | "warn", message: string) => void;
+}
+
+/**
+ * Waiting does not fix this error: somebody has to change a setting or the target. If the first connection fails with
+ * it, `mesh sink` ends. Otherwise the sink warns and tries again.
+ */
+export class SetupError extends MeshError {
+  constructor(detail: string, hint: string) {
+    super("MESH_E_SINK", detail, { hint });
+  }
+}
+
+export const badSinkSetting = (detail: string): MeshError =>
+  new MeshError("MESH_E_BAD_OPTION", detail, { hint: "see docs/how-to/sinks.md" });

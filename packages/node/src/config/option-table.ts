@@ -28,7 +28,7 @@ const NODE_SECTIONS = {
   "The node's process": PROCESS,
   Telemetry: TELEMETRY,
 };
-const COMMAND_SECTIONS = { "Running `mesh node`": NODE_COMMAND, "PostgreSQL sink": SINK, Console: CONSOLE, Demo: DEMO };
+const COMMAND_SECTIONS = { "Running `mesh node`": NODE_COMMAND, Sinks: SINK, Console: CONSOLE, Demo: DEMO };
 
 /** The type that has the rows of all these sections. */
 type Merged<Sections> = { [Key in keyof Sections]: (rows: Sections[Key]) => void }[keyof Sections] extends (

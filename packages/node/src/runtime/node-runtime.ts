@@ -280,7 +280,7 @@ export class NodeRuntime implements MeshNode, PartRuntime {
     this.#loadTimer = setInterval(() => this.#sampleLoad(), LOAD_SAMPLE_INTERVAL_MS).unref();
   }
 
-  async startPart<Plan>(part: NodePart<Plan, RealHost>, plan: Plan): Promise<AttachedPart> {
+  async startPart<Plan>(part: Pick<NodePart<Plan, RealHost>, "start">, plan: Plan): Promise<AttachedPart> {
     const calledAtMs = performance.now();
     const started = await part.start(this.host, plan);
     this.bootMs += performance.now() - calledAtMs;

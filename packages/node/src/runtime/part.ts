@@ -80,7 +80,7 @@ export interface PartRuntime {
   readonly events: Events;
   readonly host: RealHost;
   /** Starts a part, and closes it when the node closes. The node's `bootMs` grows by the time that the start takes. */
-  startPart<Plan>(part: NodePart<Plan, RealHost>, plan: Plan): Promise<AttachedPart>;
+  startPart<Plan>(part: Pick<NodePart<Plan, RealHost>, "start">, plan: Plan): Promise<AttachedPart>;
   /** Makes the node close something that already runs. It does no harm to attach the same object again. */
   attach(part: AttachedPart): void;
 }

@@ -90,13 +90,17 @@ export const NODE_COMMAND = {
 
 export const SINK = {
   MESH_SINK: {
-    unit: "topic[=table],…",
-    text: "The topics that `mesh node` copies into PostgreSQL. See docs/how-to/postgres.md#as-a-service.",
+    unit: "topic[=table or address],…",
+    text: "The topics that `mesh node` copies to targets outside the mesh. See docs/how-to/sinks.md#as-a-service.",
   },
   MESH_SINK_URL: {
     unit: "URL",
-    text: "The database for MESH_SINK, as `postgres://USER@HOST:PORT/DATABASE`.",
+    text: "The target for the topics in MESH_SINK that have no address of their own, such as `postgres://USER@HOST:PORT/DATABASE`.",
     isSecret: true,
+  },
+  MESH_SINK_SINCE: {
+    unit: "date",
+    text: "A target that has no position yet begins with the events since this date, such as 2026-12-22.",
   },
   MESH_SINK_PASSWORD_FILE: {
     unit: "path",

@@ -2,24 +2,27 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { settingsOf } from "@meshwork/node/parts";
+import { parseDatabase } from "@meshwork/postgres";
 import { afterAll, expect, test } from "vitest";
-import { postgresPart } from "./postgres-part.js";
+import { sinkPart } from "./sink-part.js";
 
 const cwd = mkdtempSync(join(tmpdir(), "meshwork-sink-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-const sinksOf = (env: Record<string, string>) =>
-  postgresPart.plan(settingsOf({}, { MESH_SINK: "sales", MESH_SINK_URL: "postgres://me@db/shop", ...env }), cwd)!.sinks;
+const sinksOf = async (env: Record<string, string>) =>
+  (await sinkPart.plan(settingsOf({}, { MESH_SINK: "sales", MESH_SINK_URL: "postgres://me@db/shop", ...env }), cwd))!
+    .sinks;
 
-test("each topic gets a table", () => {
+test("each topic gets a table", async () => {
   const env = {
     MESH_SINK: "sales.fraud.failed, prices=Reports.prices",
     MESH_SINK_URL: "postgresql://a%40b:pw@[::1]:6/x",
   };
-  expect(sinksOf(env)).toMatchObject([
-    { table: { schema: undefined, name: "sales_fraud_failed" }, database: { host: "::1", port: 6, user: "a@b" } },
-    { topic: "prices", table: { schema: "Reports", name: "prices" } },
+  expect(await sinksOf(env)).toMatchObject([
+    { topic: "sales.fraud.failed", target: { label: "::1:6/x/sales_fraud_failed" } },
+    { topic: "prices", target: { label: "::1:6/x/Reports.prices" } },
   ]);
+  expect(parseDatabase(env.MESH_SINK_URL, "URL", cwd)).toMatchObject({ host: "::1", port: 6, user: "a@b" });
 });
 
 test.each([
@@ -42,21 +45,23 @@ test.each([
     "a=mesh_sinks",
     `a=${"ä".repeat(32)}`,
   ].map((list) => ["MESH_SINK", list]),
-])("%s=%s is refused without showing a password", (name, value) => {
-  expect(() => sinksOf({ [name]: value })).toThrow(name);
-  expect(() => sinksOf({ [name]: value })).not.toThrow("s3cret");
+])("%s=%s is refused without showing a password", async (name, value) => {
+  await expect(sinksOf({ [name]: value })).rejects.toThrow(name);
+  await expect(sinksOf({ [name]: value })).rejects.not.toThrow("s3cret");
 });
 
-test.each(["sslrootcert", "sslcert", "sslkey"])("%s must be in PEM format", (name) => {
+test.each(["sslrootcert", "sslcert", "sslkey"])("%s must be in PEM format", async (name) => {
   writeFileSync(join(cwd, "wrong.pem"), "<html>Not found</html>");
-  expect(() => sinksOf({ MESH_SINK_URL: `postgres://me@db/shop?${name}=wrong.pem` })).toThrow(`${name} must name`);
+  await expect(sinksOf({ MESH_SINK_URL: `postgres://me@db/shop?${name}=wrong.pem` })).rejects.toThrow(
+    `${name} must name`,
+  );
 });
 
-test("the password file is read for each connection, as any editor saves it", () => {
+test("the password file is read for each connection, as any editor saves it", async () => {
   const [env, path] = [{ MESH_SINK_PASSWORD_FILE: "db.key" }, join(cwd, "db.key")];
-  expect(() => sinksOf(env)).toThrow("the password file cannot be read");
+  await expect(sinksOf(env)).rejects.toThrow("the password file cannot be read");
   writeFileSync(path, "old");
-  const { database } = sinksOf(env)[0]!;
+  const database = parseDatabase("postgres://me@db/shop", "URL", cwd, "db.key");
   for (const content of ["pä ss ", "pä ss \n", "\ufeffpä ss \r\n", Buffer.from("\ufeffpä ss \r\n", "utf16le")]) {
     writeFileSync(path, content);
     expect(database.secrets().password).toBe("pä ss ");

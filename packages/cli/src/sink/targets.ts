@@ -1,0 +1,69 @@
+/**
+ * Chooses a sink's target by its address, and loads the code of only that target. `mesh sink`, MESH_SINK and
+ * `mesh node --check` all plan their sinks here.
+ *
+ * To add a target, implement `PlanTarget` and add an entry to `TARGETS`.
+ */
+import {
+  badSinkSetting,
+  type PlannedTarget,
+  type PlanTarget,
+  type TargetOptions,
+  type TargetRequest,
+} from "@meshwork/events/sink";
+import { parseKeptName } from "@meshwork/protocol";
+
+export type OptionName = keyof TargetOptions;
+
+interface TargetEntry {
+  readonly name: string;
+  readonly pattern: RegExp;
+  /** Shows the form of the address in messages. */
+  readonly form: string;
+  readonly options: readonly OptionName[];
+  readonly load: () => Promise<PlanTarget>;
+}
+
+const TARGETS: readonly TargetEntry[] = [
+  {
+    name: "PostgreSQL",
+    pattern: /^postgres(ql)?:/i,
+    form: "postgres://USER@HOST:PORT/DATABASE",
+    options: ["table", "passwordFile"],
+    load: async () => (await import("@meshwork/postgres")).planPostgres,
+  },
+];
+
+/** The flag of `mesh sink` and the variable of `mesh node` for each option of a target. */
+export const OPTIONS = {
+  table: { flag: "--table", variable: "MESH_SINK" },
+  passwordFile: { flag: "--password-file", variable: "MESH_SINK_PASSWORD_FILE" },
+} as const satisfies Record<OptionName, { flag: string; variable: string }>;
+
+export const OPTION_NAMES = Object.keys(OPTIONS) as OptionName[];
+
+/** Returns undefined if the text is not the address of a target. */
+export const targetAt = (address: string): TargetEntry | undefined =>
+  TARGETS.find(({ pattern }) => pattern.test(address.trim()));
+
+export interface PlannedSink {
+  readonly topic: string;
+  readonly target: PlannedTarget;
+  /** A target without a position begins with the events from this Unix time. */
+  readonly sinceMs: number | undefined;
+}
+
+/** Throws MESH_E_BAD_OPTION if the request is invalid. `source` names the command or variable that gave the topic. */
+export async function planSink(source: string, request: TargetRequest, sinceMs?: number): Promise<PlannedSink> {
+  const { topic, address, nameOf } = request;
+  // The error message does not quote `topic`, because the user may have put a URL with a password there by mistake.
+  if (topic.includes("*") || parseKeptName(topic) === undefined)
+    throw badSinkSetting(`${source} needs the name of a topic, such as sales`);
+  const entry = targetAt(address);
+  if (entry === undefined)
+    throw badSinkSetting(`${nameOf("address")} must have the form ${TARGETS.map(({ form }) => form).join(" or ")}`);
+  const foreign = OPTION_NAMES.find((name) => request[name] !== undefined && !entry.options.includes(name));
+  if (foreign !== undefined)
+    throw badSinkSetting(`${foreign === "table" ? "a table" : nameOf(foreign)} does not apply to ${entry.name}`);
+  return { topic, sinceMs, target: (await entry.load())({ ...request, address: address.trim() }) };
+}
