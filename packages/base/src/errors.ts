@@ -43,8 +43,8 @@ export const MESH_ERRORS = {
     hint: "check the machine's date and its time server",
   },
   MESH_E_SINK: {
-    what: "the sink cannot use its database",
-    hint: "check that PostgreSQL runs, and that this machine reaches it",
+    what: "the sink cannot use its target",
+    hint: "check that the target runs, and that this machine reaches it",
   },
   MESH_E_OUTPUT: {
     what: "not all output could be written",

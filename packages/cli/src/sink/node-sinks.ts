@@ -7,7 +7,7 @@
  */
 
 import { allSettled } from "@meshwork/base";
-import type { Events } from "@meshwork/events";
+import { type Events, within } from "@meshwork/events";
 import { Sink, type SinkOptions } from "@meshwork/events/sink";
 import type { AttachedPart } from "@meshwork/node/parts";
 import type { PlannedSink } from "./targets.js";
@@ -17,11 +17,13 @@ import type { PlannedSink } from "./targets.js";
  * at most 128 bytes.
  */
 const MAX_LABEL_CHARS = 110;
+/** After Ctrl+C, a sink has this long to finish its batch. A node gives its jobs the same time by default. */
+const STOP_MS = 10_000;
 
 interface Running {
   readonly sink: Sink;
-  readonly stop: () => void;
-  readonly ended: Promise<void>;
+  /** Stops the sink gracefully, and cuts it off after `timeoutMs`. */
+  readonly stop: (timeoutMs: number) => Promise<void>;
 }
 
 interface RunOptions extends PlannedSink, Pick<SinkOptions, "clock" | "random" | "report" | "isFatal"> {
@@ -57,15 +59,21 @@ export class NodeSinks implements AttachedPart {
     });
     const sink = new Sink({ ...options, topic, name, connect, limits: target.limits });
     const stopped = new AbortController();
-    const stop = () => stopped.abort();
-    signal?.addEventListener("abort", stop);
     const ended = sink.run(stopped.signal);
-    this.#running.set(name, { sink, stop, ended });
+    const stop = async (timeoutMs: number) => {
+      sink.stop();
+      if (timeoutMs > 0) await within(options.clock, timeoutMs, ended);
+      stopped.abort();
+      await ended.catch(() => {});
+    };
+    const onAbort = () => void stop(STOP_MS);
+    signal?.addEventListener("abort", onAbort);
+    this.#running.set(name, { sink, stop });
     try {
       await ended;
     } finally {
       this.#running.delete(name);
-      signal?.removeEventListener("abort", stop);
+      signal?.removeEventListener("abort", onAbort);
     }
   }
 
@@ -74,9 +82,12 @@ export class NodeSinks implements AttachedPart {
     return { sinks: running.length, sinkEvents: running.reduce((sum, { sink }) => sum + sink.size, 0) };
   }
 
-  async close(): Promise<void> {
-    for (const { stop } of this.#running.values()) stop();
-    await allSettled([...this.#running.values()].map(({ ended }) => ended));
+  async drain(drainMs: number): Promise<void> {
+    await allSettled([...this.#running.values()].map(({ stop }) => stop(drainMs)));
+  }
+
+  close(): Promise<void> {
+    return this.drain(0);
   }
 
   /** Returns a reader name that no other sink uses, because keepers track only one reader per name and node. */

@@ -1,9 +1,9 @@
 /**
- * Reads a topic ahead of a sink, and buffers the events until the sink's database has stored them. When keepers report
+ * Reads a topic ahead of a sink, and buffers the events until the sink's target has stored them. When keepers report
  * how far the sink lags behind, they count the buffered events as unread.
  *
- * A `Sink` owns the read-ahead, and replaces it if the position stored in the database differs from what the sink
- * expects. The read-ahead stops reading when it holds the events for two full transactions. Events arrive in arrays,
+ * A `Sink` owns the read-ahead, and replaces it if the position stored in the target differs from what the sink
+ * expects. The read-ahead stops reading when it holds the events for two full batches. Events arrive in arrays,
  * and the read-ahead can hold up to two such arrays beyond that limit.
  */
 import type { Clock, Position } from "@meshwork/log";
@@ -47,7 +47,7 @@ export class ReadAhead {
   #stored: Position;
   /**
    * Where the topic's history ends, according to the keepers that `findEnd` has asked. `event` is the topic's last
-   * event, or undefined if the sink's database already had all events.
+   * event, or undefined if the sink's target already had all events.
    */
   #end: { readonly event: ReadEvent | undefined } | "asking" | undefined;
   #onRoom = (): void => {};
@@ -117,8 +117,8 @@ export class ReadAhead {
   }
 
   /** Returns the oldest buffered events. They stay in the buffer until they are passed to `confirm`. */
-  nextBatch(): readonly ReadEvent[] {
-    const most = Math.min(this.size, this.#limits.events);
+  nextBatch(maxEvents = this.#limits.events): readonly ReadEvent[] {
+    const most = Math.min(this.size, this.#limits.events, maxEvents);
     let count = 0;
     for (let bytes = 0; count < most && bytes < this.#limits.bytes; count++) bytes += sizeOf(this.#events[count]!);
     return this.#events.slice(0, count);

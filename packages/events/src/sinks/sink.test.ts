@@ -4,18 +4,19 @@ import { VirtualMesh } from "../testing/virtual-mesh.js";
 import type { VirtualNode } from "../testing/virtual-node.js";
 import { VirtualTarget } from "../testing/virtual-target.js";
 import { BATCH_BYTES, BATCH_EVENTS } from "./read-ahead.js";
-import { Sink, type SinkReport } from "./sink.js";
+import { Sink, type SinkOptions, type SinkReport } from "./sink.js";
 
 // biome-ignore lint/style/noRestrictedGlobals: the variable only chooses how many schedules run
 const SEEDS = process.env.MESH_TEST_FULL === "1" ? 200 : 4;
 const numbers = (length: number): number[] => Array.from({ length }, (_, n) => n);
 
-function startSink(mesh: VirtualMesh, { connect }: VirtualTarget, name = "sink") {
+function startSink(mesh: VirtualMesh, { connect }: VirtualTarget, name = "sink", more: Partial<SinkOptions> = {}) {
   const node = mesh.start(name);
   const [reports, stopped] = [[] as SinkReport[], new AbortController()];
   const sink = new Sink({
     ...{ topic: node.events.topic("sales"), name, connect, clock: node.events.clock, random: mesh.random.fork().next },
     report: (report) => reports.push(report),
+    ...more,
   });
   const ended = sink.run(stopped.signal);
   const kinds = () => reports.map(({ kind }) => kind).filter((kind) => kind !== "progress");
@@ -23,7 +24,7 @@ function startSink(mesh: VirtualMesh, { connect }: VirtualTarget, name = "sink")
     stopped.abort();
     return ended;
   };
-  return { node, sink, reports, kinds, stop };
+  return { node, sink, reports, kinds, stop, ended };
 }
 
 const inShop = (body: (mesh: VirtualMesh, office: VirtualNode, target: VirtualTarget) => Promise<void>, seed = 1) =>
@@ -55,6 +56,33 @@ test("a sink copies the history in bounded batches, shows its progress, and leav
     await stop();
     expect(target.connections).toBe(0);
     expect(await node.close()).toEqual({ timers: 0, files: 0, streams: 0 });
+  }));
+
+test("the history does not linger, and a graceful stop stores what does", () =>
+  inShop(async (mesh, office, target) => {
+    await office.append("sales", "history");
+    const { sink, kinds, ended } = startSink(mesh, target, "sink", { limits: { lingerMs: () => 200_000 } });
+    await mesh.until(() => kinds().includes("caught-up"), 5_000);
+    await office.append("sales", "new");
+    await mesh.sleep(2_000);
+    expect(target.content.ids).toHaveLength(1);
+    sink.stop();
+    await ended;
+    expect([target.content.ids.length, target.connections]).toEqual([2, 0]);
+  }));
+
+test("only a target without a position begins at the given time", () =>
+  inShop(async (mesh, office, target) => {
+    for (const round of numbers(2)) {
+      await office.append("sales", "before");
+      await mesh.sleep(1_000);
+      const sinceMs = office.events.clock.wallMs();
+      await office.append("sales", "after");
+      const { kinds, stop } = startSink(mesh, target, `sink${round}`, { sinceMs });
+      await mesh.until(() => kinds().includes("caught-up"));
+      await stop();
+    }
+    expect(target.content.ids.map((id) => id.split("/")[2])).toEqual(["2", "3", "4"]);
   }));
 
 test("an idle sink notices a restored database", () =>

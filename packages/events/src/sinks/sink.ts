@@ -7,6 +7,7 @@
  * 3. If that position is not the expected one, the sink reads the topic again from there.
  * 4. If another sink has moved the position forward, this sink goes on standby. It takes over again if the same events
  *    stay unstored from one check to the next. This rule only saves work: rule 1 alone prevents duplicates.
+ *    A target without transactions, such as a webhook, decides itself which sink stands by (`Checkpoint.isTaken`).
  * 5. The read stays open while the target fails, so that keepers see the lag grow.
  *
  * The caller of `run` owns the sink. A sink has one `ReadAhead`, which buffers events, and one `TargetLink`.
@@ -20,7 +21,7 @@ import type { Clock, Position } from "@meshwork/log";
 import { sleep } from "../timers.js";
 import type { Topic } from "../topics/topic.js";
 import { BATCH_BYTES, BATCH_EVENTS, ReadAhead } from "./read-ahead.js";
-import type { BatchLimits, Checkpoint, ConnectToTarget } from "./target.js";
+import { type BatchLimits, type Checkpoint, type ConnectToTarget, TryLater } from "./target.js";
 import { TargetLink } from "./target-link.js";
 
 export * from "./target.js";
@@ -28,12 +29,12 @@ export * from "./target.js";
 const CHECK_MS = 5_000;
 /**
  * A batch that is not full waits this long for more events. Larger batches are cheaper, because the transaction of each
- * batch also has to rewrite the sink's position in the database.
+ * batch also has to rewrite the sink's position in the target.
  */
 const LINGER_MS = 50;
 const [FIRST_RETRY_MS, MAX_RETRY_MS] = [250, 10_000];
 /**
- * If the sink cannot load its position from the database within this time, it reports all events of the topic as
+ * If the sink cannot load its position from the target within this time, it reports all events of the topic as
  * unread. That raises the alert M024, "Reader is behind".
  */
 const UNKNOWN_MS = 300_000;
@@ -43,7 +44,7 @@ const UNKNOWN_MS = 300_000;
  */
 const EXPLAIN_MS = 60_000;
 
-/** What a sink reports about its progress. `events` is the number of events that the sink's database has stored. */
+/** What a sink reports about its progress. `events` is the number of events that the sink's target has stored. */
 export type SinkReport =
   | {
       readonly kind: "caught-up" | "rewound" | "spare" | "took-over" | "recovered";
@@ -84,10 +85,15 @@ export class Sink {
   readonly #options: SinkOptions;
   readonly #link: TargetLink;
   readonly #limits: BatchLimits;
+  readonly #stopping = new AbortController();
+  /** Whether a stopping sink may still store a batch. That is false once the signal of `run` has aborted. */
+  #mayFinish = true;
+  /** Whether the sink is connecting or asking for the position. A stop need not wait for that. */
+  #isAsking = false;
   #readAhead: ReadAhead | undefined;
   #expected: Checkpoint | undefined;
   /**
-   * The position at the end of the batch that was last sent to the database. It is set until the database replies.
+   * The position at the end of the batch that was last sent to the target. It is set until the target replies.
    * During that time, the sink does not know whether the batch is committed.
    */
   #inDoubt: string | undefined;
@@ -111,28 +117,33 @@ export class Sink {
     return this.#readAhead?.size ?? 0;
   }
 
-  /** Copies events until the signal aborts, and then resolves. */
+  /** Copies events until the signal aborts or `stop` is called, and then resolves. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, random, report, isFatal } = this.#options;
     const startedAtMs = clock.nowMs();
+    const stopping = this.#stopping.signal;
     const close = () => {
+      this.#mayFinish = false;
       this.#link.disconnect();
-      this.#readAhead?.close();
+      this.stop();
     };
     signal.addEventListener("abort", close);
+    if (signal.aborted) close();
     try {
-      while (!signal.aborted) {
+      while (!stopping.aborted) {
         try {
-          await this.#round(signal);
+          await this.#round(stopping);
         } catch (error) {
-          if (signal.aborted) return;
+          if (stopping.aborted) break;
           if (isFatal?.(error, this.#expected !== undefined)) throw error;
           report({ kind: "failed", error });
           if (this.#readAhead === undefined && clock.nowMs() - startedAtMs >= UNKNOWN_MS) this.#readAfter("");
-          const pauseMs = backOffMs(FIRST_RETRY_MS, MAX_RETRY_MS, this.#failures++);
-          await sleep(clock, pauseMs * (0.75 + random() / 2), signal);
+          const pauseMs = backOffMs(FIRST_RETRY_MS, MAX_RETRY_MS, this.#failures++) * (0.75 + random() / 2);
+          await sleep(clock, Math.max(pauseMs, error instanceof TryLater ? error.afterMs : 0), stopping);
         }
       }
+      if (this.#link.offers("finish"))
+        await this.#link.call("finish", (target, timeoutMs) => target.finish!(timeoutMs)).catch(() => {});
     } finally {
       signal.removeEventListener("abort", close);
       close();
@@ -140,23 +151,48 @@ export class Sink {
   }
 
   /**
-   * Reads the position that is stored in the database, and copies the events after it into the database. Returns when
-   * no more events arrive, or when the database refuses a batch. If another sink is writing to the database, this sink
+   * Stops the sink gracefully: `run` resolves when the target has stored the batch that is on its way or that waits for
+   * more events. The signal of `run` still ends the sink at once.
+   */
+  stop(): void {
+    this.#stopping.abort();
+    this.#readAhead?.close();
+    if (this.#isAsking) this.#link.disconnect();
+  }
+
+  /** Asks the target for its position. */
+  async #ask(): Promise<Checkpoint> {
+    this.#isAsking = true;
+    try {
+      return await this.#link.call("checkpoint", (target, timeoutMs) => target.checkpoint(timeoutMs));
+    } finally {
+      this.#isAsking = false;
+    }
+  }
+
+  get #lingerMs(): number {
+    const { lingerMs } = this.#limits;
+    return typeof lingerMs === "number" ? lingerMs : lingerMs();
+  }
+
+  /**
+   * Reads the position that is stored in the target, and copies the events after it into the target. Returns when
+   * no more events arrive, or when the target refuses a batch. If another sink is writing to the target, this sink
    * stands by instead of copying.
    */
   async #round(signal: AbortSignal): Promise<void> {
-    const found = await this.#link.call("checkpoint", (target, timeoutMs) => target.checkpoint(timeoutMs));
+    const found = await this.#ask();
     if (signal.aborted) return;
     const readAhead = this.#adopt(found);
-    if (this.#isSpare) await this.#standBy(readAhead);
-    else await this.#copy(readAhead);
+    if (!this.#isSpare) await this.#copy(readAhead);
+    else if (found.isTaken === undefined) await this.#standBy(readAhead);
     if (readAhead.ended?.error !== undefined) throw readAhead.ended.error;
     if (readAhead.ended === undefined) this.#succeeded();
     else await sleep(this.#options.clock, CHECK_MS, signal);
   }
 
   /**
-   * Makes the sink continue from the position that it found in the database. Returns a `ReadAhead`, which reads and
+   * Makes the sink continue from the position that it found in the target. Returns a `ReadAhead`, which reads and
    * buffers the events after that position.
    */
   #adopt(found: Checkpoint): ReadAhead {
@@ -172,11 +208,14 @@ export class Sink {
     else if (found.events < expected.events) {
       this.#hasCaughtUp = false;
       this.#tell("rewound");
-    } else if (!isExpected && found.position !== this.#inDoubt && !this.#isSpare) {
-      this.#isSpare = true;
-      this.#tell("spare");
-    }
+    } else if (!isExpected && found.position !== this.#inDoubt && found.isTaken === undefined) this.#setSpare(true);
+    if (found.isTaken !== undefined) this.#setSpare(found.isTaken);
     return readAhead;
+  }
+
+  #setSpare(isSpare: boolean): void {
+    if (isSpare !== this.#isSpare) this.#tell(isSpare ? "spare" : "took-over");
+    this.#isSpare = isSpare;
   }
 
   #readAfter(after: string): ReadAhead {
@@ -195,38 +234,39 @@ export class Sink {
   async #standBy(readAhead: ReadAhead): Promise<void> {
     await readAhead.until(() => readAhead.size > 0, CHECK_MS);
     if (readAhead.size === 0) return;
-    await readAhead.until(() => false, CHECK_MS + this.#limits.lingerMs);
+    await readAhead.until(() => false, CHECK_MS + this.#lingerMs);
     if (readAhead.ended !== undefined) return;
-    const { position } = await this.#link.call("checkpoint", (target, timeoutMs) => target.checkpoint(timeoutMs));
-    if (position !== this.#expected!.position) return;
-    this.#isSpare = false;
-    this.#tell("took-over");
+    const { position } = await this.#ask();
+    if (position === this.#expected!.position) this.#setSpare(false);
   }
 
   /**
-   * Writes batches of events to the database. Stops when no more events arrive, or when the position that is stored in
-   * the database differs from the position that this sink expects.
+   * Writes batches of events to the target. Stops when no more events arrive, or when the position that is stored in
+   * the target differs from the position that this sink expects.
    */
   async #copy(readAhead: ReadAhead): Promise<void> {
     if (!this.#hasCaughtUp) void readAhead.findEnd();
     const catchesUpNow = () => !this.#hasCaughtUp && readAhead.left === 0;
-    do {
+    const hasHistory = () => !this.#hasCaughtUp && (readAhead.left ?? Number.POSITIVE_INFINITY) <= readAhead.size;
+    while (readAhead.ended === undefined) {
       await this.#markComplete(readAhead);
       await readAhead.until(() => readAhead.size > 0 || catchesUpNow(), CHECK_MS);
       if (catchesUpNow()) {
         this.#hasCaughtUp = true;
         this.#tell("caught-up");
       }
-      if (readAhead.size === 0) {
+      if (readAhead.size === 0 || readAhead.ended !== undefined) {
         if (!this.#hasCaughtUp) void this.#explainStall(readAhead);
         return;
       }
-      await readAhead.until(() => readAhead.hasFullBatch, this.#limits.lingerMs);
-    } while (readAhead.ended === undefined && (await this.#store(readAhead)));
+      await readAhead.until(() => readAhead.hasFullBatch || hasHistory(), this.#lingerMs);
+      const isWanted = this.#stopping.signal.aborted ? this.#mayFinish : readAhead.ended === undefined;
+      if (!isWanted || !(await this.#store(readAhead))) return;
+    }
   }
 
   async #markComplete({ stored }: ReadAhead): Promise<void> {
-    const untilMs = this.#link.canMarkComplete ? this.#options.completeUntilMs?.(stored) : undefined;
+    const untilMs = this.#link.offers("markComplete") ? this.#options.completeUntilMs?.(stored) : undefined;
     if (untilMs === undefined || untilMs === this.#markedMs) return;
     const at = this.#expected!;
     await this.#link.call("markComplete", (target, timeoutMs) => target.markComplete!(at, untilMs, timeoutMs));
@@ -244,11 +284,11 @@ export class Sink {
 
   async #store(readAhead: ReadAhead): Promise<boolean> {
     const { report } = this.#options;
-    const [from, events] = [this.#expected!, readAhead.nextBatch()];
+    const [from, events] = [this.#expected!, readAhead.nextBatch(this.#link.maxEvents)];
     const to = { position: events.at(-1)!.position, events: from.events + events.length };
     const isRetry = to.position === this.#inDoubt;
     // If the read has skipped events, report their number before storing the batch. Afterwards could be too late: if
-    // the database commits the batch but its reply is lost, the sink resumes after the batch and never sees this number
+    // the target commits the batch but its reply is lost, the sink resumes after the batch and never sees this number
     // again.
     const missed = events.reduce((sum, event) => sum + event.missed, 0);
     if (missed > 0 && !isRetry) report({ kind: "missed", missed });

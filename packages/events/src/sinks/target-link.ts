@@ -1,6 +1,6 @@
 /**
- * A sink's connection to its database. Each call has a deadline, because a half-open connection reports no error. After
- * any failure, the next call connects again.
+ * A sink's connection to its target. Each call has a deadline, because a half-open connection reports no error. After
+ * any failure but `TryLater`, the next call connects again.
  *
  * A `Sink` owns this class, which has at most one connection open.
  */
@@ -8,11 +8,13 @@
 import { MeshError } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
 import { unlessAborted } from "../timers.js";
-import type { ConnectToTarget, SinkConnection } from "./target.js";
+import { type ConnectToTarget, type SinkConnection, TryLater } from "./target.js";
 
 const ANSWER_MS = 30_000;
-/** The longest timeout for a call to the sink's database. This time is enough to send a full batch at 256 kbit/s. */
+/** The longest timeout for a call to the sink's target. This time is enough to send a full batch at 256 kbit/s. */
 const MAX_ANSWER_MS = 480_000;
+
+type Call = Exclude<keyof SinkConnection, "maxEvents">;
 
 export class TargetLink {
   readonly #connect: ConnectToTarget;
@@ -21,23 +23,25 @@ export class TargetLink {
   #connection: SinkConnection | undefined;
   /**
    * The timeout of each kind of call. After a call, the timeout adapts to twice that call's duration, so that calls to
-   * a slow database can still finish.
+   * a slow target can still finish.
    */
-  readonly #timeoutsMs = { checkpoint: ANSWER_MS, store: ANSWER_MS, markComplete: ANSWER_MS };
+  readonly #timeoutsMs = { checkpoint: ANSWER_MS, store: ANSWER_MS, markComplete: ANSWER_MS, finish: ANSWER_MS };
 
   constructor(connect: ConnectToTarget, clock: Clock) {
     this.#connect = connect;
     this.#clock = clock;
   }
 
-  get canMarkComplete(): boolean {
-    return this.#connection?.markComplete !== undefined;
+  /** Whether the target is connected, and has this optional method. */
+  offers(kind: Call): boolean {
+    return this.#connection?.[kind] !== undefined;
   }
 
-  async call<T>(
-    kind: keyof SinkConnection,
-    work: (connection: SinkConnection, timeoutMs: number) => Promise<T>,
-  ): Promise<T> {
+  get maxEvents(): number | undefined {
+    return this.#connection?.maxEvents;
+  }
+
+  async call<T>(kind: Call, work: (connection: SinkConnection, timeoutMs: number) => Promise<T>): Promise<T> {
     this.#connection ??= await this.#within(ANSWER_MS, this.#connect(this.#closed.signal));
     const [timeoutMs, startedAtMs] = [this.#timeoutsMs[kind], this.#clock.nowMs()];
     try {
@@ -57,13 +61,17 @@ export class TargetLink {
 
   async #within<T>(timeoutMs: number, work: Promise<T>): Promise<T> {
     const cancel = this.#clock.after(timeoutMs, () => {
-      const why = `the database has not answered for ${Math.round(timeoutMs / 1_000)} s`;
-      this.disconnect(new MeshError("MESH_E_SINK", why, { hint: "check the network, and who locks the table" }));
+      const why = `the target has not answered for ${Math.round(timeoutMs / 1_000)} s`;
+      this.disconnect(
+        new MeshError("MESH_E_SINK", why, {
+          hint: "check the network, and whether the target is overloaded or locked",
+        }),
+      );
     });
     try {
       return await unlessAborted(work, this.#closed.signal);
     } catch (error) {
-      this.disconnect();
+      if (!(error instanceof TryLater)) this.disconnect();
       throw error;
     } finally {
       cancel();

@@ -16,6 +16,11 @@ export interface Checkpoint {
    * restarts at 0.
    */
   readonly events: number;
+  /**
+   * A target that cannot refuse a batch lets only one sink write, and says here whether that is another sink. Before it
+   * resolves with true, it waits a few seconds for its turn. Other targets leave this field out.
+   */
+  readonly isTaken?: boolean;
 }
 
 export interface SinkBatch {
@@ -30,6 +35,8 @@ export interface SinkBatch {
  * connection after a failure or a timeout.
  */
 export interface SinkConnection {
+  /** If this is set, the next batch has at most this many events. */
+  readonly maxEvents?: number | undefined;
   /**
    * Prepares the target if necessary, and resolves with the checkpoint that is stored there. If the target has lost its
    * events, the checkpoint's position is empty.
@@ -49,6 +56,8 @@ export interface SinkConnection {
    * longer at the checkpoint `at`.
    */
   markComplete?(at: Checkpoint, untilMs: number, timeoutMs: number): Promise<void>;
+  /** The last call of a sink that stops gracefully. */
+  finish?(timeoutMs: number): Promise<void>;
 }
 
 /**
@@ -62,8 +71,11 @@ export interface BatchLimits {
   readonly events: number;
   /** Events are added to a batch until it reaches this size. */
   readonly bytes: number;
-  /** A batch that is not full waits this long for more events. */
-  readonly lingerMs: number;
+  /**
+   * A batch that is not full waits this long for more events, unless it has the end of the topic's history. A function
+   * is called for each batch. A standby also waits this much longer before it takes over.
+   */
+  readonly lingerMs: number | (() => number);
 }
 
 /** The options that only some targets take. */
@@ -100,6 +112,8 @@ export interface PlannedTarget {
   readonly missedIn: string;
   /** If true, several topics may have this same target. */
   readonly isShared?: boolean;
+  /** If true, the target stores its position among the topic's readers, so the sink need not publish it there. */
+  readonly hasOwnRecord?: boolean;
   readonly limits?: Partial<BatchLimits>;
   /** Called once for each sink. It starts nothing: all work belongs to a connection, and ends with it. */
   open(host: TargetHost): ConnectToTarget;
@@ -122,6 +136,17 @@ export interface TargetHost {
 export class SetupError extends MeshError {
   constructor(detail: string, hint: string) {
     super("MESH_E_SINK", detail, { hint });
+  }
+}
+
+/** The target cannot take a batch now. Unlike after other errors, the sink keeps its connection. */
+export class TryLater extends MeshError {
+  /** The sink pauses for at least this long. */
+  readonly afterMs: number;
+
+  constructor(detail: string, hint: string, afterMs = 0) {
+    super("MESH_E_SINK", detail, { hint });
+    this.afterMs = afterMs;
   }
 }
 
