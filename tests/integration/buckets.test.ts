@@ -1,11 +1,13 @@
 /** Tests both kinds of bucket: a directory with real files, and S3 with a scripted server on loopback. */
+
 import { existsSync, mkdirSync, renameSync, utimesSync, writeFileSync } from "node:fs";
 import type { ServerResponse } from "node:http";
-import { join } from "node:path";
+import { Socket } from "node:net";
+import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { SecretFile } from "@meshwork/base/system";
 import { openBucket } from "@meshwork/node/parts";
-import { beforeEach, expect, onTestFinished, test } from "vitest";
-import { agentFor } from "../../packages/buckets/dist/http-exchange.js";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { parseS3Address } from "../../packages/buckets/dist/s3-address.js";
 import { S3Bucket } from "../../packages/buckets/dist/s3-bucket.js";
 import { acceptBucket } from "../kit/bucket-acceptance.js";
@@ -26,7 +28,12 @@ beforeEach(async () => {
 });
 
 function s3(times = {}, path = "/events"): S3Bucket {
-  const bucket = new S3Bucket({ address: parseS3Address(server.origin + path), keyFile, backOffMs: 1, ...times });
+  const bucket = new S3Bucket({
+    address: parseS3Address(server.origin + path),
+    keyFile: new SecretFile("the key file", keyFile),
+    backOffMs: 1,
+    ...times,
+  });
   onTestFinished(() => bucket.close());
   return bucket;
 }
@@ -212,7 +219,20 @@ test("a bucket with versions is reported once for uploads and once for deletions
   }
 });
 
-test("connections to a store get time for a slow handshake", () => {
-  const { options } = agentFor("https://s3.example.org") as unknown as { options: Record<string, number> };
-  expect(options.autoSelectFamilyAttemptTimeout).toBeGreaterThan(3_000);
+test("connections to a store get time for a slow handshake", async () => {
+  const connect = vi.spyOn(Socket.prototype, "connect");
+  onTestFinished(() => connect.mockRestore());
+  await s3().put("f", "a", BODY, signal);
+  expect(connect.mock.calls.flat(2)[0]).toMatchObject({ autoSelectFamilyAttemptTimeout: 4_000 });
+});
+
+test("a refusal says why a replaced key has not taken effect", async () => {
+  const bucket = s3();
+  server.script = [refusal(403, "InvalidAccessKeyId"), refusal(403, "InvalidAccessKeyId")];
+  vi.stubEnv("CREDENTIALS_DIRECTORY", dirname(keyFile));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const hintOf = () => bucket.get("f", "a", signal).catch(({ hint }) => hint);
+  expect(await hintOf()).toContain("restart the service");
+  writeFileSync(keyFile, "");
+  expect(await hintOf()).toMatch(/earlier key.*no access key id/);
 });

@@ -1,11 +1,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { SecretFile } from "@meshwork/base/system";
 import { afterAll, expect, test } from "vitest";
 import { readKeyFile } from "./key-file.js";
 
 const directory = mkdtempSync(join(tmpdir(), "mesh-key-"));
 const path = join(directory, "bucket.key");
+const file = new SecretFile("the key file", path);
 afterAll(() => rmSync(directory, { recursive: true }));
 
 test.each([
@@ -22,7 +24,7 @@ test.each([
   const windows = `\ufeff${text}\n`.replaceAll("\n", "\r\n");
   for (const content of [text, windows, Buffer.from(windows, "utf16le")]) {
     writeFileSync(path, content);
-    expect(readKeyFile(path)).toEqual({ accessKeyId: "ID1", secretAccessKey: "a/b+c=" });
+    expect(readKeyFile(file)).toEqual({ accessKeyId: "ID1", secretAccessKey: "a/b+c=" });
   }
 });
 
@@ -33,5 +35,5 @@ test.each([
   ["[a]\naccess_key=hidden\n[b]\naccess_key=other", "several keys"],
 ])("%j is refused without being shown", (text, why) => {
   writeFileSync(path, text);
-  expect(() => readKeyFile(path)).toThrow(new RegExp(`^(?!.*hidden).*${why}`));
+  expect(() => readKeyFile(file)).toThrow(new RegExp(`^(?!.*hidden).*${why}`));
 });

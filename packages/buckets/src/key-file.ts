@@ -2,9 +2,7 @@
  * Reads a bucket's access key from a file, in any of the formats that storage providers use, such as JSON or CSV. Error
  * messages never quote the file's content.
  */
-import { statSync } from "node:fs";
-import { MeshError } from "@meshwork/base";
-import { readTextFile } from "@meshwork/base/system";
+import type { SecretFile } from "@meshwork/base/system";
 
 export interface AccessKey {
   readonly accessKeyId: string;
@@ -14,22 +12,22 @@ export interface AccessKey {
 
 type Field = readonly [name: string, value: string];
 
-const MAX_FILE_BYTES = 64 << 10;
+const MAX_FILE_CHARS = 64 << 10;
 /** These patterns match field names after they were lower-cased and stripped of spaces and punctuation. */
 const SECRET = /(secret(access)?(key)?|applicationkey)$/;
 const ID = /((?<!secret)accesskey(id)?|applicationkeyid|^keyid|accessid)$/;
 const TOKEN = /sessiontoken$/;
 
-export function readKeyFile(path: string): AccessKey {
+export function readKeyFile(file: SecretFile): AccessKey {
+  const text = file.text();
   try {
-    if (statSync(path).size > MAX_FILE_BYTES) throw new Error("it is too large to be a key file");
-    return parseKey(readTextFile(path));
+    if (text.length > MAX_FILE_CHARS) throw new Error("it is too large to be a key file");
+    return parseKey(text);
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const why = code === "ENOENT" ? "it does not exist" : message;
-    throw new MeshError("MESH_E_BAD_OPTION", `the archive's key file ${path} cannot be used: ${why}`, {
-      hint: "save the lines AWS_ACCESS_KEY_ID=… and AWS_SECRET_ACCESS_KEY=… in a file that this user may read",
-    });
+    throw file.unusable(
+      (error as Error).message,
+      "save the lines AWS_ACCESS_KEY_ID=… and AWS_SECRET_ACCESS_KEY=… in it",
+    );
   }
 }
 

@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { MeshError } from "@meshwork/base";
-import { userPath } from "@meshwork/base/system";
+import { SecretFile, userPath } from "@meshwork/base/system";
 import { DirectoryBucket } from "./directory-bucket.js";
 import type { OpenedBucket } from "./opened-bucket.js";
 import { parseS3Address } from "./s3-address.js";
@@ -29,7 +29,7 @@ export function openBucket({ url, keyFile }: BucketOptions, dataDir?: string): O
       throw bad(
         `the archive ${address.url} needs a key file; name it in archive.keyFile, --archive-key-file or MESH_ARCHIVE_KEY_FILE`,
       );
-    return new S3Bucket({ address, keyFile: resolve(userPath(keyFile)), onVersions });
+    return new S3Bucket({ address, keyFile: new SecretFile("the archive's key file", keyFile), onVersions });
   }
   if (keyFile !== undefined)
     throw bad("the archive's address is a directory, which needs no key file; a bucket's address begins with https://");

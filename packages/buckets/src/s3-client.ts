@@ -6,6 +6,7 @@ import { createHash, subtle } from "node:crypto";
 import type { Agent } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inThreadPool, type MeshError } from "@meshwork/base";
+import type { SecretFile } from "@meshwork/base/system";
 import aws4 from "aws4";
 import { type Answer, agentFor, exchange } from "./http-exchange.js";
 import { type AccessKey, readKeyFile } from "./key-file.js";
@@ -16,7 +17,7 @@ import { parseError } from "./s3-xml.js";
 
 export interface S3Settings {
   readonly address: S3Address;
-  readonly keyFile: string;
+  readonly keyFile: SecretFile;
   /** Called when an answer shows that the bucket keeps versions, at most once for uploads and once for deletions. */
   readonly onVersions?: ((warning: MeshError) => void) | undefined;
   /** A request fails if no byte moves for this long. */
@@ -58,6 +59,8 @@ export class S3Client {
   readonly #agent: Agent;
   #address: S3Address;
   #key: AccessKey;
+  /** Why the key file could not be read at the last attempt. The client then still uses the key from before. */
+  #keyFault: string | undefined;
   #skewMs = 0;
 
   constructor(settings: S3Settings, key: AccessKey) {
@@ -124,7 +127,15 @@ export class S3Client {
       return { result: request.ifMissing() };
     if (status < 404) this.#learn(answer, fields);
     const failure = failureOfAnswer(status, fields);
-    return signedWith === this.#signingState() ? failure : { ...failure, isTransient: true };
+    if (signedWith !== this.#signingState()) return { ...failure, isTransient: true };
+    return status === 401 || status === 403 || fields.get("Code") === "ExpiredToken"
+      ? { ...failure, hint: this.#hintForRefusal(failure.hint) }
+      : failure;
+  }
+
+  #hintForRefusal(hint = "check the key"): string {
+    if (this.#keyFault !== undefined) return `the request was signed with the earlier key, because ${this.#keyFault}`;
+    return this.#settings.keyFile.hintForRefusal(hint);
   }
 
   #signingState(): string {
@@ -142,9 +153,11 @@ export class S3Client {
   #reloadKey(): void {
     try {
       this.#key = readKeyFile(this.#settings.keyFile);
-    } catch {
+      this.#keyFault = undefined;
+    } catch (error) {
       // Keep the last valid access key, because another process may be replacing the key file right now. If the S3
       // server refuses that key, the caller reports the refusal.
+      this.#keyFault = (error as MeshError).detail;
     }
   }
 }

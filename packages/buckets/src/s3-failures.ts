@@ -19,7 +19,7 @@ const HINTS = new Map([
   ["AccessDenied", "allow the key to list the bucket, and to get, put and delete its objects"],
   ["InvalidAccessKeyId", "put a key of this store into the key file"],
   ["SignatureDoesNotMatch", "check the secret in the key file, and that no proxy changes the Host header"],
-  ["ExpiredToken", "put a new key into the key file; the node reads it without a restart"],
+  ["ExpiredToken", "put a new key into the key file"],
   ["AuthorizationHeaderMalformed", "add ?region=NAME with the bucket's region to the address"],
   ["RequestTimeTooSkewed", "set the clocks of this machine and of the store"],
   ["InvalidObjectState", "move the object back from cold storage, and remove the lifecycle rule that put it there"],

@@ -3,10 +3,9 @@
  * may contain a password.
  */
 import { userInfo } from "node:os";
-import { resolve } from "node:path";
 import type { ConnectionOptions } from "node:tls";
 import { attempt, MeshError } from "@meshwork/base";
-import { readTextFile, userPath } from "@meshwork/node";
+import { SecretFile } from "@meshwork/base/system";
 
 const SSL_MODES = ["disable", "prefer", "require", "verify-ca", "verify-full"] as const;
 const PARAMETERS = ["sslmode", "sslrootcert", "sslcert", "sslkey", "host"];
@@ -25,6 +24,8 @@ export interface Database {
    * cannot be read.
    */
   secrets(): { readonly password: string | undefined; readonly tls: ConnectionOptions };
+  /** The file with the password or the key with which the sink logs in. */
+  readonly secretFile: SecretFile | undefined;
 }
 
 export const badSetting = (detail: string): MeshError =>
@@ -49,9 +50,11 @@ export function parseDatabase(text: string, source: string, cwd: string, passwor
   // public certificate authority, so this mode is allowed only with the user's own root certificate.
   if (sslMode === "verify-ca" && (root ?? "system") === "system")
     throw badSetting(`sslmode=verify-ca in ${source} needs the file of an authority in sslrootcert`);
-  const pem = (name: string) => (parameters.has(name) ? readPem(name, cwd, parameters.get(name)!) : undefined);
+  const file = passwordFile === undefined ? undefined : new SecretFile("the password file", passwordFile, cwd);
+  const pemFiles = new Map([...parameters].map(([name, path]) => [name, new SecretFile(name, path, cwd)]));
+  const pem = (name: string) => (pemFiles.has(name) ? pemIn(pemFiles.get(name)!, name) : undefined);
   const secrets: Database["secrets"] = () => ({
-    password: passwordFile === undefined ? password || undefined : readPassword(cwd, passwordFile),
+    password: file?.line() ?? (password || undefined),
     tls: {
       host,
       ca: root === "system" ? undefined : pem("sslrootcert"),
@@ -63,7 +66,16 @@ export function parseDatabase(text: string, source: string, cwd: string, passwor
   });
   secrets();
   const { port, name } = parts;
-  return { host, port, name, user, sslMode, secrets, label: `${host}:${port}/${name}` };
+  return {
+    host,
+    port,
+    name,
+    user,
+    sslMode,
+    secrets,
+    secretFile: file ?? pemFiles.get("sslkey"),
+    label: `${host}:${port}/${name}`,
+  };
 }
 
 function partsOf(text: string, source: string) {
@@ -90,25 +102,10 @@ function partsOf(text: string, source: string) {
   };
 }
 
-function readPassword(cwd: string, path: string): string {
-  const password = readFile("the password file", cwd, path).replace(/[\r\n]+$/, "");
-  if (password === "" || /[\r\n\0]/.test(password))
-    throw badSetting(`the password file ${path} must have one line, with only the password`);
-  return password;
-}
-
-function readPem(parameter: string, cwd: string, path: string): string {
-  const text = readFile(parameter, cwd, path);
+function pemIn(file: SecretFile, parameter: string): string {
+  const text = file.text();
   const label = parameter === "sslkey" ? "PRIVATE KEY" : "CERTIFICATE";
   if (!text.includes(`${label}-----`))
     throw badSetting(`${parameter} must name a file with a ${label.toLowerCase()} in PEM format`);
   return text;
-}
-
-function readFile(what: string, cwd: string, path: string): string {
-  try {
-    return readTextFile(resolve(cwd, userPath(path)));
-  } catch (error) {
-    throw badSetting(`${what} cannot be read: ${(error as Error).message}`);
-  }
 }

@@ -87,7 +87,9 @@ async function connect(database: Database, hasTls: boolean, signal: AbortSignal)
     return client;
   } catch (error) {
     socket.destroy();
-    throw error;
+    const refusal = explained(error);
+    if (!(refusal instanceof SetupError) || !/^(28|08P01)/.test(codeOf(error))) throw error;
+    throw new SetupError(refusal.detail!, database.secretFile?.hintForRefusal(refusal.hint) ?? refusal.hint);
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Opens all outgoing TCP connections: to buckets, the targets of sinks, webhooks, collectors and consoles.
- * `tests/repository/outgoing-connections.test.ts` fails if other code connects by itself.
+ * `tests/scripts/outgoing-connections.test.ts` fails if other code connects by itself.
  *
  * If a name has several addresses, Node.js gives up on each address but the last after 250 or 500 ms. On a satellite
  * uplink without IPv6, no attempt would ever succeed. So each address gets more time here, and addresses without a

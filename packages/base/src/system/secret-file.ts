@@ -31,7 +31,7 @@ export class SecretFile {
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       const hint = code === "EACCES" ? "let this user read it; a service can get it with LoadCredential=" : undefined;
-      throw this.unusable(code === "ENOENT" ? "it does not exist" : message, hint);
+      throw this.unusable(code === "ENOENT" ? "it does not exist (ENOENT)" : message, hint, error);
     }
   }
 
@@ -43,9 +43,9 @@ export class SecretFile {
   }
 
   /** Returns the error for a file that cannot be read, or whose content has the wrong form. */
-  unusable(why: string, hint?: string): MeshError {
+  unusable(why: string, hint?: string, cause?: unknown): MeshError {
     const detail = `${this.#what} ${this.path} cannot be used: ${why}`;
-    return new MeshError("MESH_E_BAD_OPTION", detail, hint === undefined ? {} : { hint });
+    return new MeshError("MESH_E_BAD_OPTION", detail, { hint, cause });
   }
 
   /** Adds to the hint for a refused secret what the user must also do, if replacing the file is not enough. */

@@ -2,9 +2,9 @@
  * Reads a command's ticket from an argument, a file or standard input. Files and standard input are safer, because a
  * ticket is a secret, and every user of the machine can see the arguments of a running command.
  */
-import { resolve } from "node:path";
-import { readTextFile } from "@meshwork/node";
-import { orUsageError } from "../terminal/failure.js";
+import type { MeshError } from "@meshwork/base";
+import { readTextFile, SecretFile } from "@meshwork/base/system";
+import { orUsageError, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 
 /** Returns the given ticket, or reads the ticket from standard input if `given` is `-`. */
@@ -14,5 +14,13 @@ export function ticketOf(io: Io, given: string, option = "--ticket"): string {
   return orUsageError(`${option} -`, () => readTextFile(0));
 }
 
-export const ticketInFile = (io: Io, path: string, option = "--ticket-file"): string =>
-  orUsageError(`${option} ${path}`, () => readTextFile(resolve(io.cwd, path)));
+export const ticketInFile = (io: Io, path: string, option = "--ticket-file"): string => secretIn(option, path, io.cwd);
+
+/** Returns the text of the file with a secret that `option` names. A file that cannot be read is a usage error. */
+export function secretIn(option: string, path: string, cwd: string): string {
+  try {
+    return new SecretFile(option, path, cwd).text();
+  } catch (error) {
+    throw usage((error as MeshError).detail!);
+  }
+}

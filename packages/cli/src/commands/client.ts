@@ -3,11 +3,11 @@
  * (docs/how-to/clients.md).
  */
 
-import { readFile } from "node:fs/promises";
-import { resolve } from "node:path";
+import { decodeText } from "@meshwork/base/system";
 import type { Permissions } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
 import type { Command } from "commander";
+import { secretIn } from "../authority/ticket-source.js";
 import {
   answeredBy,
   type CommandContext,
@@ -192,12 +192,8 @@ async function permissionsIn(flags: RightFlags): Promise<Permissions> {
 
 /** Reads a password from a file. It strips the trailing newline and the byte order mark that editors may add. */
 async function passwordIn({ io }: CommandContext, path: string): Promise<string> {
-  const reading = path === "-" ? io.readInput() : readFile(resolve(io.cwd, path));
-  const bytes = await reading.catch((error: Error) => {
-    throw usage(`--password-file cannot be read: ${error.message}`);
-  });
-  const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe;
-  const password = new TextDecoder(isUtf16 ? "utf-16le" : "utf-8").decode(bytes).replace(/[\r\n]+$/, "");
+  const text = path === "-" ? decodeText(await io.readInput()) : secretIn("--password-file", path, io.cwd);
+  const password = text.replace(/[\r\n]+$/, "");
   if (/^[^\r\n\ufffd]{1,1000}$/.test(password)) return password;
   throw usage("--password-file must hold one line of UTF-8 text, with 1 to 1,000 characters");
 }

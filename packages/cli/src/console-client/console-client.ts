@@ -8,6 +8,7 @@
  */
 import { join, resolve } from "node:path";
 import { checkedToken, defined, MeshError } from "@meshwork/base";
+import { outgoingFetch } from "@meshwork/base/system";
 import {
   type Answer,
   ApiFailure,
@@ -104,7 +105,12 @@ export class ConsoleClient {
    */
   constructor(address: ConsoleAddress, isExact: boolean, onSynthetic?: (nodes: string) => void) {
     this.#isExact = isExact;
-    this.#api = new ConsoleApi({ ...address, timeoutMs: CALL_TIMEOUT_MS, ...defined({ onSynthetic }) });
+    this.#api = new ConsoleApi({
+      ...address,
+      fetch: outgoingFetch,
+      timeoutMs: CALL_TIMEOUT_MS,
+      ...defined({ onSynthetic }),
+    });
   }
 
   get url(): string {

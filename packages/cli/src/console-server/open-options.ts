@@ -4,12 +4,13 @@ import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { resolve } from "node:path";
 import { checkedToken, isLoopback, listItems, MeshError } from "@meshwork/base";
-import { type MeshNode, readTextFile } from "@meshwork/node";
+import type { MeshNode } from "@meshwork/node";
 import { readVariable } from "@meshwork/node/parts";
 import { isMeshName, parseSeedList } from "@meshwork/protocol";
 import { authorityHere, dataDirectories } from "../authority/find-authority.js";
 import { localSeeds, nodesNear } from "../authority/local-nodes.js";
-import { orUsageError, usage } from "../terminal/failure.js";
+import { secretIn } from "../authority/ticket-source.js";
+import { usage } from "../terminal/failure.js";
 import type { Io, Place } from "../terminal/io.js";
 import { consoleAddress, type ServerFlags } from "./listen-address.js";
 
@@ -89,13 +90,8 @@ function checkReach(seeds: string): void {
 function tokenOf({ token, tokenFile }: ConsoleFlags, env: Io["env"], cwd: string): string | undefined {
   if (token !== undefined && tokenFile !== undefined) throw usage("give --token or --token-file, not both");
   if (token !== undefined) return checked("--token", token);
-  if (tokenFile !== undefined) {
-    const source = `--token-file ${tokenFile}`;
-    return checked(
-      source,
-      orUsageError(source, () => readTextFile(resolve(cwd, tokenFile)).trim()),
-    );
-  }
+  if (tokenFile !== undefined)
+    return checked(`--token-file ${tokenFile}`, secretIn("--token-file", tokenFile, cwd).trim());
   return checked("MESH_CONSOLE_TOKEN", readVariable(env, "MESH_CONSOLE_TOKEN"));
 }
 

@@ -7,8 +7,8 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { connect } from "node:net";
 import { resolve } from "node:path";
+import { outgoingSocket } from "@meshwork/base/system";
 import type { MeshNode } from "@meshwork/node";
 import { readVariable } from "@meshwork/node/parts";
 import type { Command } from "commander";
@@ -124,7 +124,7 @@ export async function leaveToNode({ io }: CommandContext, command: Command, args
 async function isListening(url: string): Promise<boolean> {
   const { hostname, port, protocol } = new URL(url);
   const host = hostname.replace(/^\[|\]$/g, "");
-  const socket = connect(Number(port) || (protocol === "https:" ? 443 : 80), host);
+  const socket = outgoingSocket().connect(Number(port) || (protocol === "https:" ? 443 : 80), host);
   try {
     await once(socket, "connect", { signal: AbortSignal.timeout(CONNECT_MS) });
     return true;

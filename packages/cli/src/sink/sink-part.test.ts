@@ -59,7 +59,7 @@ test.each(["sslrootcert", "sslcert", "sslkey"])("%s must be in PEM format", asyn
 
 test("the password file is read for each connection, as any editor saves it", async () => {
   const [env, path] = [{ MESH_SINK_PASSWORD_FILE: "db.key" }, join(cwd, "db.key")];
-  await expect(sinksOf(env)).rejects.toThrow("the password file cannot be read");
+  await expect(sinksOf(env)).rejects.toThrow(/the password file .* cannot be used: it does not exist/);
   writeFileSync(path, "old");
   const database = parseDatabase("postgres://me@db/shop", "URL", cwd, "db.key");
   for (const content of ["pä ss ", "pä ss \n", "\ufeffpä ss \r\n", Buffer.from("\ufeffpä ss \r\n", "utf16le")]) {

@@ -3,9 +3,9 @@
  * every few weeks. Each server owns its `Certificate`.
  */
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { readFileSync, statSync } from "node:fs";
 import { createSecureContext, type Server } from "node:tls";
-import { MeshError } from "@meshwork/base";
+import { attempt, MeshError } from "@meshwork/base";
+import { SecretFile } from "@meshwork/base/system";
 
 export interface TlsFiles {
   readonly certificate: string;
@@ -15,21 +15,23 @@ export interface TlsFiles {
 const LOOK_MS = 60_000;
 
 export class Certificate {
-  readonly #files: TlsFiles;
+  readonly #certificate: SecretFile;
+  readonly #key: SecretFile;
   readonly #option: string;
-  #stamp: string;
+  /** The content of both files when the server last took them. */
+  #stamp: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   /** `option` is the flag to mention in error messages, such as `--http`. */
   constructor(files: TlsFiles, option: string) {
-    this.#files = files;
+    this.#certificate = new SecretFile(`${option}-certificate`, files.certificate);
+    this.#key = new SecretFile(`${option}-key`, files.key);
     this.#option = option;
     this.#stamp = this.#now();
   }
 
   /** Reads the certificate and the key. Throws MESH_E_BAD_OPTION if they are unreadable or do not belong together. */
-  read(): { readonly cert: Buffer; readonly key: Buffer } {
-    const { certificate, key } = this.#files;
+  read(): { readonly cert: string; readonly key: string } {
     const about = <T>(files: string, work: () => T): T => {
       try {
         return work();
@@ -39,11 +41,8 @@ export class Certificate {
         });
       }
     };
-    const [ofCertificate, ofKey] = [`the certificate ${certificate}`, `the key ${key}`];
-    const pair = {
-      cert: about(ofCertificate, () => readFileSync(certificate)),
-      key: about(ofKey, () => readFileSync(key)),
-    };
+    const [ofCertificate, ofKey] = [`the certificate ${this.#certificate.path}`, `the key ${this.#key.path}`];
+    const pair = { cert: this.#certificate.text(), key: this.#key.text() };
     const leaf = about(ofCertificate, () => new X509Certificate(pair.cert));
     const secret = about(ofKey, () => createPrivateKey(pair.key));
     about(`${ofCertificate} and ${ofKey}`, () => {
@@ -70,9 +69,8 @@ export class Certificate {
     }, LOOK_MS).unref();
   }
 
-  #now(): string {
-    const stampOf = (path: string) => statSync(path, { throwIfNoEntry: false })?.mtimeMs;
-    return [this.#files.certificate, this.#files.key].map(stampOf).join();
+  #now(): string | undefined {
+    return attempt(() => this.#certificate.text() + this.#key.text());
   }
 
   stop(): void {

@@ -163,11 +163,11 @@ function parsedJson(text: string): unknown {
   }
 }
 
-/** `fetch` puts the actual reason (e.g. ECONNREFUSED) into the error's `cause`. */
+/** Returns the reason, such as ECONNREFUSED. The `fetch` of Node.js puts it into the error's `cause`. */
 function reasonOf(error: unknown): string {
-  const cause = error instanceof Error ? error.cause : undefined;
-  if (cause instanceof Error) return (cause as { readonly code?: string }).code ?? cause.message;
-  return error instanceof Error ? error.message : String(error);
+  if (!(error instanceof Error)) return String(error);
+  const { code, message } = (error.cause instanceof Error ? error.cause : error) as Error & { readonly code?: unknown };
+  return typeof code === "string" ? code : message;
 }
 
 /**

@@ -4,12 +4,14 @@
  *
  * `close` stops the cluster. The launcher also stops the cluster if the soak test's process dies.
  */
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { MeshError } from "@meshwork/base";
+import { outgoingFetch } from "@meshwork/base/system";
 import {
   abilitiesOf,
   type ChaosEnvironment,
@@ -105,7 +107,7 @@ async function attach(launcher: ChildProcess, { consolePid, url, token }: Starte
   await createDelayDevices(nodes, owner);
   const consoleSizes = async () => {
     const headers = { authorization: `Bearer ${token}` };
-    const answer = await fetch(`${url}/metrics`, { headers, signal: AbortSignal.timeout(METRICS_TIMEOUT_MS) });
+    const answer = await outgoingFetch(`${url}/metrics`, { headers, signal: AbortSignal.timeout(METRICS_TIMEOUT_MS) });
     const lines = (await answer.text()).matchAll(/^meshwork_console_collection_items\{collection="([^"]+)"\} (\d+)/gm);
     return Object.fromEntries([...lines].map(([, name, size]) => [name, Number(size)]));
   };
