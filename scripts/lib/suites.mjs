@@ -38,6 +38,7 @@
  * | `fuzz-full` | longer fuzzing | 30 |
  * | `differential-full` | 2,000 new MQTT scripts, and 200 at three hubs | |
  * | `postgres-full` | 100 kills of sinks, a half-open connection, and the alert for a stuck sink | |
+ * | `sinks` | one acceptance suite over all targets of sinks, with real servers and 100 kills each | |
  * | `tracing` | traces in a real Jaeger and OpenTelemetry Collector, built with Go | |
  * | `seaweedfs` | the archive in a real S3 server; 10 GiB through small keepers, while the keepers and the S3 server
  * get killed | 21, beside other work |
@@ -182,6 +183,7 @@ export const FULL_SUITES = [
   { name: "fuzz-full", command: npm("run", "fuzz", "--", "all", "--seconds", "600") },
   { name: "differential-full", command: node("scripts/test-differential.mjs"), env: FULL },
   { name: "postgres-full", command: node("scripts/test-postgres.mjs"), env: FULL },
+  { name: "sinks", command: node("scripts/test-sinks.mjs"), env: FULL },
   { name: "tracing", command: node("scripts/test-tracing.mjs") },
   { name: "seaweedfs", command: node("scripts/test-seaweedfs.mjs") },
   { name: "homes", command: node("scripts/test-homes.mjs") },

@@ -1,15 +1,10 @@
 /** Tests sinks as users run them: by following the manual, as a command, and from a node's settings file. */
-import { once } from "node:events";
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+import { readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { installDuckDb } from "../../scripts/lib/postgres-programs.mjs";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
-import { commandsOf, PROGRAM, ROOT } from "../kit/manual.js";
+import { commandsOf } from "../kit/manual.js";
 import { MESH_BIN } from "../kit/mesh-command.mjs";
 import { PASSWORD, startPostgres } from "../kit/postgres.mjs";
 import { runningCommand } from "../kit/running-command.mjs";
@@ -29,12 +24,9 @@ test("docs/how-to/postgres.md runs as written, with other ports", async () => {
   if (username !== "mesh") await db.sql(`CREATE USER "${username}" SUPERUSER PASSWORD '${PASSWORD}'`);
   writeFileSync(join(cwd, "db.key"), `${PASSWORD}\n`);
   writeFileSync(join(cwd, "mesh"), `#!/bin/sh\nexec "${process.execPath}" "${MESH_BIN}" "$@"`, { mode: 0o755 });
-  mkdirSync(join(cwd, "node_modules"));
-  symlinkSync(join(ROOT, "packages/meshwork"), join(cwd, "node_modules/meshwork"));
-  const env = { ...db.env, ...LOCAL, PATH: `${cwd}:${installDuckDb()}:${db.env.PATH}`, PGPASSWORD: PASSWORD };
-  const commands = commandsOf("docs/how-to/postgres.md");
+  const env = { ...db.env, ...LOCAL, PATH: `${cwd}:${db.env.PATH}`, PGPASSWORD: PASSWORD };
   const running = [];
-  for (const { text: line } of commands.filter(({ text }) => text !== PROGRAM)) {
+  for (const { text: line } of commandsOf("docs/how-to/postgres.md")) {
     const program = start("sh", ["-c", `exec ${line.replace(":5432", `:${db.port}`)}`], cwd, env);
     if (/^mesh (node|sink)/.test(line)) {
       running.push(program);
@@ -45,21 +37,6 @@ test("docs/how-to/postgres.md runs as written, with other ports", async () => {
         output: expect.stringMatching(line.includes("SELECT") ? /berlin.*tea/ : ""),
       });
   }
-
-  const posts: string[] = [];
-  const receiver = createServer(async (request, response) => {
-    const count = posts.push(`${request.headers["idempotency-key"]} ${await text(request)}`);
-    response.writeHead(count === 1 ? 500 : 200).end();
-  });
-  await once(receiver.listen(0, "127.0.0.1"), "listening");
-  const { port } = receiver.address() as AddressInfo;
-  writeFileSync(join(cwd, "webhook.mjs"), commands.at(-1)!.input.replace(":8000", `:${port}`));
-  const seed = /^seed +(\S+)/m.exec(running[0]!.output())![1]!;
-  const webhook = start(process.execPath, ["webhook.mjs"], cwd, { ...LOCAL, MESH_SEED_NODES: seed });
-  const [{ id }] = await db.sql("SELECT id FROM sales");
-  await expect.poll(() => posts.slice(0, 2)).toEqual(Array(2).fill(`${id} {"item":"tea","price":3}`));
-  await webhook.stop();
-  receiver.close();
   expect((await running[1]!.stop("SIGINT")).code).toBe(0);
   await expect.poll(() => db.sql("SELECT FROM pg_stat_activity WHERE application_name = 'mesh sink'")).toEqual([]);
   await running[0]!.stop();
