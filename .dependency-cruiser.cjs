@@ -9,7 +9,7 @@ const ROWS = [
   ["chaos"],
   ["cli", "dashboard", "simulator"],
   ["mqtt", "kafka", "console"],
-  ["clients", "postgres", "supervisor"],
+  ["clients", "postgres", "parquet", "supervisor"],
   ["node"],
   ["buckets"],
   ["events"],
@@ -42,7 +42,7 @@ module.exports = {
       comment:
         "the code that runs at a user's site must not import the code that launches, harms or simulates clusters",
       severity: "error",
-      from: { path: "^packages/(cli|node|clients|mqtt|kafka|postgres)/" },
+      from: { path: "^packages/(cli|node|clients|mqtt|kafka|postgres|parquet)/" },
       to: { path: "^packages/(chaos|simulator|supervisor|testbed)/" },
     },
     {

@@ -22,6 +22,7 @@ const PACKAGES = [
   "buckets",
   "node",
   "postgres",
+  "parquet",
   "supervisor",
   "console",
   "cli",

@@ -39,6 +39,7 @@ export const SCHEDULES = [
   "packages/log/src/compactions.test.ts",
   "packages/log/src/deferred-syncs.test.ts",
   "packages/log/src/indexes.test.ts",
+  "packages/parquet/src/parquet-target.test.ts",
   "packages/protocol/src/membership/membership-bounds.test.ts",
   "packages/events/src/archive/costs.test.ts",
   "packages/events/src/archive/repair.test.ts",

@@ -1,15 +1,15 @@
 /**
- * Implements an archive's bucket on a directory, which several keepers may share.
+ * Implements a bucket on a directory, which several keepers or sinks may share.
  *
- * An upload is written under a temporary name, synced and renamed, so a crash leaves the whole object or none. The
- * directory itself is never created, because a missing directory usually means that its disk is not mounted.
+ * An upload is written under a temporary name, synced and renamed, so a crash leaves the whole object or none. An
+ * archive's directory is never created, because a missing directory usually means that its disk is not mounted.
  */
 import { randomUUID } from "node:crypto";
 import { mkdir, open, readdir, readFile, rename, stat, unlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { ListedObject, Listing } from "@meshwork/events";
-import { ignoreMissing, syncDirectory, syncHandle } from "@meshwork/log";
-import { DirectoryMarker, MARKER_FILE } from "./directory-marker.js";
+import { ignoreMissing, makeDirectory, syncDirectory, syncHandle, syncNewParents } from "@meshwork/log";
+import { type DirectoryMarker, MARKER_FILE } from "./directory-marker.js";
 import {
   archiveError,
   compareNames,
@@ -31,20 +31,30 @@ const MAX_SCANS = 20;
 
 export class DirectoryBucket implements OpenedBucket {
   readonly url: string;
-  readonly #marker: DirectoryMarker;
+  readonly #marker: DirectoryMarker | undefined;
+  /** The permissions of new folders, before the umask. Files get the same without the right to execute. */
+  readonly #mode: number;
   #isClosed = false;
 
-  /** `root` is an absolute path. */
-  constructor(root: string, dataDir: string | undefined) {
+  /**
+   * `root` is an absolute path. An archive has a `marker`. Without one, the directory is an export for other programs:
+   * it is created if it is missing, and only the umask limits who may read it.
+   */
+  constructor(root: string, marker: DirectoryMarker | undefined) {
     this.url = root;
-    this.#marker = new DirectoryMarker(root, dataDir);
+    this.#marker = marker;
+    this.#mode = marker === undefined ? 0o777 : 0o770;
   }
 
   put(folder: string, name: string, body: Uint8Array, signal: AbortSignal): Promise<void> {
     return this.#request(`writing ${folder}/${name}`, signal, async (isMarked) => {
       const path = join(this.url, ...segmentsOf(folder, name));
+      if (this.#marker === undefined) {
+        makeDirectory(this.url, this.#mode);
+        await syncNewParents(this.url, syncDirectory);
+      }
       await this.#deleteAbandonedUploads();
-      if (!isMarked) await this.#write(join(this.url, MARKER_FILE), new Uint8Array());
+      if (this.#marker !== undefined && !isMarked) await this.#write(join(this.url, MARKER_FILE), new Uint8Array());
       await this.#makeFolder(folder);
       await this.#write(path, body);
     });
@@ -109,15 +119,15 @@ export class DirectoryBucket implements OpenedBucket {
   }
 
   async #whileMounted<T>(work: (isMarked: boolean) => Promise<T>): Promise<T> {
-    const result = await work(await this.#marker.check());
-    await this.#marker.check();
+    const result = await work((await this.#marker?.check()) === true);
+    await this.#marker?.check();
     return result;
   }
 
   async #makeFolder(folder: string): Promise<void> {
     let parent = this.url;
     for (const segment of segmentsOf(folder)) {
-      await mkdir(join(parent, segment), 0o770).catch((error: NodeJS.ErrnoException) => {
+      await mkdir(join(parent, segment), this.#mode).catch((error: NodeJS.ErrnoException) => {
         if (error.code !== "EEXIST") throw error;
       });
       // Sync the parent directory even if the folder already existed. The keeper that created the folder may have died
@@ -129,7 +139,7 @@ export class DirectoryBucket implements OpenedBucket {
 
   async #write(path: string, body: Uint8Array): Promise<void> {
     const temporary = join(this.url, UPLOAD_PREFIX + randomUUID());
-    const file = await open(temporary, "wx", 0o660);
+    const file = await open(temporary, "wx", this.#mode & 0o666);
     try {
       await file.writeFile(body);
       await syncHandle(file);

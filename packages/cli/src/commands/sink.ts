@@ -17,6 +17,7 @@ export function addSink(program: Command, context: CommandContext): void {
     .option("--since <time>", "a new target begins at this date, such as 2026-12-22, or this long ago, such as 2h")
     .option("--table <name>", "NAME or SCHEMA.NAME; it is created if needed (default: the topic's name)")
     .option("--password-file <path>", "file that contains the password of the database's user")
+    .option("--key-file <path>", "file that contains the access key of a bucket for Parquet files")
     .addHelpText(
       "after",
       `

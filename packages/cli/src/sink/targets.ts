@@ -32,12 +32,20 @@ const TARGETS: readonly TargetEntry[] = [
     options: ["table", "passwordFile"],
     load: async () => (await import("@meshwork/postgres")).planPostgres,
   },
+  {
+    name: "Parquet",
+    pattern: /^parquet:/i,
+    form: "parquet:DIRECTORY",
+    options: ["keyFile"],
+    load: async () => (await import("@meshwork/parquet")).planParquet,
+  },
 ];
 
 /** The flag of `mesh sink` and the variable of `mesh node` for each option of a target. */
 export const OPTIONS = {
   table: { flag: "--table", variable: "MESH_SINK" },
   passwordFile: { flag: "--password-file", variable: "MESH_SINK_PASSWORD_FILE" },
+  keyFile: { flag: "--key-file", variable: "MESH_SINK_KEY_FILE" },
 } as const satisfies Record<OptionName, { flag: string; variable: string }>;
 
 export const OPTION_NAMES = Object.keys(OPTIONS) as OptionName[];

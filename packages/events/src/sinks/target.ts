@@ -82,6 +82,7 @@ export interface BatchLimits {
 export interface TargetOptions {
   readonly table?: string | undefined;
   readonly passwordFile?: string | undefined;
+  readonly keyFile?: string | undefined;
 }
 
 /** What the user has asked for, with `mesh sink` or with MESH_SINK. */

@@ -102,6 +102,10 @@ export const SINK = {
     unit: "date",
     text: "A target that has no position yet begins with the events since this date, such as 2026-12-22.",
   },
+  MESH_SINK_KEY_FILE: {
+    unit: "path",
+    text: "The file with the access key of the bucket into which a sink writes Parquet files.",
+  },
   MESH_SINK_PASSWORD_FILE: {
     unit: "path",
     text: "The file with the password for `MESH_SINK_URL`.",

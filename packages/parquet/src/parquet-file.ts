@@ -1,0 +1,72 @@
+/** Writes events as a Parquet file, and reads back which events a file has. */
+import { gunzipSync } from "node:zlib";
+import type { ReadEvent } from "@meshwork/events";
+import { decodeChecked, withChecksum } from "@meshwork/log";
+import { type FileMetaData, parquetMetadata, parquetReadObjects } from "hyparquet";
+import { ByteWriter, ParquetWriter } from "hyparquet-writer";
+import { columnsOf, SCHEMA } from "./columns.js";
+import type { IdRanges } from "./id-set.js";
+
+/** The key of the sink's entry in a file's key-value metadata. */
+const FOOTER_KEY = "meshwork";
+/** The events of one row group are encoded in one step, which blocks the node's event loop. */
+const GROUP_EVENTS = 10_000;
+
+export interface Footer {
+  /** The topic with its realm, as in `shop/sales`. */
+  readonly topic: string;
+  /** Saves a sink from reading the earlier files of the folder. Not every file has a summary. */
+  readonly summary?: {
+    /** A digest of the names and sizes of the earlier files. If those files have changed, the summary is void. */
+    readonly earlier: string;
+    /** The events of this file and of the earlier files. */
+    readonly ids: IdRanges;
+  };
+}
+
+/** Calls `pause` after each row group, so that the node can do other work. */
+export async function encodeFile(
+  events: readonly ReadEvent[],
+  footer: Footer,
+  pause: () => Promise<void>,
+): Promise<Uint8Array> {
+  const writer = new ByteWriter();
+  const kvMetadata = [{ key: FOOTER_KEY, value: withChecksum(footer) }];
+  const file = new ParquetWriter({ writer, schema: SCHEMA, kvMetadata });
+  for (let at = 0; at < events.length; at += GROUP_EVENTS) {
+    await file.write({ columnData: columnsOf(events.slice(at, at + GROUP_EVENTS)), rowGroupSize: GROUP_EVENTS });
+    await pause();
+  }
+  await file.finish();
+  return writer.getBytes();
+}
+
+export class ParquetFile {
+  /** Undefined if another program has written the file. */
+  readonly footer: Footer | undefined;
+  readonly #file: ArrayBuffer;
+  readonly #metadata: FileMetaData;
+
+  /** Throws if the bytes are not a whole Parquet file. */
+  constructor(bytes: Uint8Array) {
+    this.#file = new Uint8Array(bytes).buffer;
+    this.#metadata = parquetMetadata(this.#file);
+    const text = this.#metadata.key_value_metadata?.find(({ key }) => key === FOOTER_KEY)?.value;
+    this.footer = text === undefined ? undefined : (decodeChecked(text).content as Footer);
+  }
+
+  /** Yields the column `id` of each row group. */
+  async *ids(): AsyncGenerator<string[]> {
+    const source = { file: this.#file, metadata: this.#metadata, columns: ["id"], compressors: { GZIP: gunzip } };
+    let rowStart = 0;
+    for (const group of this.#metadata.row_groups) {
+      const rowEnd = rowStart + Number(group.num_rows);
+      const rows = await parquetReadObjects({ ...source, rowStart, rowEnd });
+      if (rows.some(({ id }) => typeof id !== "string")) throw new Error("it has no ids of events");
+      yield rows.map(({ id }) => id as string);
+      rowStart = rowEnd;
+    }
+  }
+}
+
+const gunzip = (bytes: Uint8Array, maxOutputLength: number): Uint8Array => gunzipSync(bytes, { maxOutputLength });

@@ -1,0 +1,331 @@
+/** Runs the Parquet target on the virtual mesh. Real readers and real stores are tested in tests/sinks. */
+import type { Bucket, ReadEvent } from "@meshwork/events";
+import { type Checkpoint, SetupError, Sink, type SinkConnection } from "@meshwork/events/sink";
+import { VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
+import { parquetMetadata, parquetReadObjects } from "hyparquet";
+import { parquetWriteBuffer } from "hyparquet-writer";
+import { expect, test } from "vitest";
+import { Pace } from "./pace.js";
+import { FILE_LIMITS, ParquetTarget } from "./parquet-target.js";
+
+const IS_FULL = process.env.MESH_TEST_FULL === "1";
+const SEEDS = IS_FULL ? 100 : 1;
+const DAY_MS = 86_400_000;
+const numbers = (length: number): number[] => Array.from({ length }, (_, n) => n);
+const bufferOf = (body: Uint8Array) => new Uint8Array(body).buffer;
+const parsed = new WeakMap<Uint8Array, string[]>();
+
+/** A keeper, the virtual bucket, and sinks that a test drives call by call. */
+class Shop {
+  readonly mesh: VirtualMesh;
+  readonly office: VirtualNode;
+  readonly events: ReadEvent[] = [];
+  readonly warnings: string[] = [];
+  #ids = 0;
+
+  constructor(mesh: VirtualMesh) {
+    this.mesh = mesh;
+    this.office = mesh.start("office", { keep: ["sales"] });
+    mesh.bucket.delayMs = [1, 1];
+  }
+
+  get objects() {
+    return this.mesh.bucket.objects;
+  }
+
+  get files(): string[] {
+    return [...this.objects.keys()].filter((path) => path.endsWith(".parquet")).sort();
+  }
+
+  /** Appends one event for each number, which says on which day it happens. */
+  async append(...days: number[]): Promise<void> {
+    const after = this.events.at(-1)?.reached;
+    for (const day of days) {
+      const till = this.mesh.machine(`till${day}`);
+      till.clockErrorMs = (day - 100) * DAY_MS;
+      await (till.node ?? this.mesh.start(till.name)).append("sales", day, { copies: 1 });
+    }
+    for await (const batch of this.office.events.topic("sales").read({ from: "disk", ...(after && { after }) }))
+      this.events.push(...batch);
+  }
+
+  target(node = this.office, topic = "shop/sales"): ParquetTarget {
+    const newId = () => (this.#ids++ * 0x9e3779b1).toString(16).padStart(12, "0").slice(-12);
+    return new ParquetTarget({ topic, newId, clock: node.events.clock, notify: (_, text) => this.warnings.push(text) });
+  }
+
+  connect(wrap = (bucket: Bucket) => bucket, topic?: string): SinkConnection {
+    const bucket = wrap(this.mesh.bucket.clientOf(this.office.life));
+    return this.target(this.office, topic).connect(bucket, new AbortController().signal);
+  }
+
+  /** Does what a sink does, with batches of `size` events, until the target has all events. */
+  async copy(size = 100, target = this.connect()): Promise<Checkpoint> {
+    for (;;) {
+      const from = await target.checkpoint(0);
+      const events = this.events.slice(from.events, from.events + size);
+      if (events.length === 0) return from;
+      const to = { position: events.at(-1)!.position, events: from.events + events.length };
+      await target.store({ from, to, events }, 0);
+    }
+  }
+
+  /** Returns what a reader sees. It fails if a file is not whole. */
+  async ids(): Promise<string[]> {
+    const ids: string[] = [];
+    for (const { body } of this.files.map((path) => this.objects.get(path)!)) {
+      if (!parsed.has(body))
+        parsed.set(
+          body,
+          (await parquetReadObjects({ file: bufferOf(body), columns: ["id"] })).map(({ id }) => id),
+        );
+      ids.push(...parsed.get(body)!);
+    }
+    return ids.sort();
+  }
+
+  async expectAll(events = this.events, message?: string): Promise<void> {
+    expect(await this.ids(), message).toEqual(events.map(({ id }) => id).sort());
+  }
+
+  remove(isChosen: (path: string) => boolean): void {
+    for (const path of this.objects.keys()) if (isChosen(path)) this.objects.delete(path);
+  }
+}
+
+const inShop = (body: (shop: Shop) => Promise<void>, seed = 1) =>
+  VirtualMesh.test((mesh) => body(new Shop(mesh)), seed);
+
+/** Passes each request of a bucket through `around`. */
+const intercepted =
+  (around: (request: () => Promise<unknown>, method: string, folder: string, name: string) => Promise<unknown>) =>
+  (bucket: Bucket): Bucket =>
+    new Proxy(bucket, {
+      get: (_, method: keyof Bucket) =>
+        method === "url"
+          ? bucket.url
+          : (...call: [string, string]) =>
+              around(() => Reflect.apply(bucket[method], bucket, call), method, call[0], call[1]),
+    });
+
+test("the files have fixed columns, and a late event gets a new file in the folder of its day", () =>
+  inShop(async (shop) => {
+    await shop.append(0, 1);
+    await shop.copy();
+    const before = shop.files.map((path) => shop.objects.get(path));
+    await shop.append(0);
+    await shop.copy();
+    const [first, second] = [0, 1].map((at) => new Date(shop.events[at]!.time).toISOString().slice(0, 10));
+    expect(shop.files.map((path) => path.replace(/-\w{12}\./, "."))).toEqual([
+      `day=${first}/part-000001.parquet`,
+      `day=${first}/part-000002.parquet`,
+      `day=${second}/part-000001.parquet`,
+    ]);
+    for (const object of before) expect([...shop.objects.values()]).toContain(object);
+    expect(shop.mesh.bucket.namesIn("_meshwork")).toHaveLength(2);
+    // Readers expect the same columns in all files. A new field of events therefore needs a note in docs/upgrade.md.
+    const { schema } = parquetMetadata(bufferOf(before[0]!.body));
+    expect(
+      schema
+        .slice(1)
+        .map(({ name }) => name)
+        .sort()
+        .join(" "),
+    ).toBe("body body_bytes expires headers id is_deletion key missed n time topic writer writer_name");
+  }));
+
+const FATES = ["takes effect late", "only pauses", "is lost", "takes effect", "is undone by a power cut"] as const;
+
+test.for(IS_FULL ? FATES : FATES.slice(0, 2))("at each step, the sink stops and its request %s", (fate) =>
+  inShop(async (shop) => {
+    await shop.append(0, 0, 1);
+    for (let step = 0, hasStopped = true; hasStopped; step++) {
+      shop.objects.clear();
+      hasStopped = false;
+      let left = step;
+      let afterwards = async (): Promise<unknown> => undefined;
+      const succeed = async () => {
+        const synced = new Set<string>();
+        const noting = intercepted((request, method, folder) => {
+          if (method === "put") synced.add(folder);
+          return request();
+        });
+        await shop.copy(3, shop.connect(noting));
+        await shop.expectAll(shop.events, `step ${step}`);
+        return synced;
+      };
+      const stopping = intercepted(async (request, method, folder, name) => {
+        if (left-- !== 0) return request();
+        hasStopped = true;
+        if (fate === "only pauses") return succeed().then(request);
+        if (fate === "takes effect late") afterwards = request;
+        else if (fate !== "is lost") await request();
+        const synced = await succeed();
+        // A directory forgets a new name at a power cut, unless a later write has synced the folder.
+        if (fate === "is undone by a power cut" && method === "put" && !synced.has(folder))
+          shop.objects.delete(`${folder}/${name}`);
+        throw new Error("stopped");
+      });
+      await shop.copy(2, shop.connect(stopping)).catch((error) => expect(error.message).toBe("stopped"));
+      await afterwards();
+      await shop.expectAll(shop.events, `step ${step}`);
+      await succeed();
+      if (!hasStopped) expect(step).toBeGreaterThan(20);
+    }
+  }),
+);
+
+if (IS_FULL)
+  test("at each step, the directory is emptied or restored under the running sink", () =>
+    inShop(async (shop) => {
+      await shop.append(0);
+      await shop.copy();
+      const backups = [new Map(), new Map(shop.objects)];
+      await shop.append(1, 2);
+      for (const backup of backups)
+        for (let step = 0, left = -1; left < 0; step++) {
+          shop.objects.clear();
+          left = step;
+          const restoring = intercepted((request) => {
+            if (left-- !== 0) return request();
+            shop.objects.clear();
+            for (const [path, object] of backup) shop.objects.set(path, object);
+            return request();
+          });
+          const target = shop.connect(restoring);
+          await shop.copy(1, target).catch((error) => expect(error.message).toMatch("was deleted while"));
+          const rest = left;
+          left = -1;
+          await shop.copy(1, target);
+          await shop.expectAll(shop.events, `step ${step}`);
+          left = rest;
+        }
+    }));
+
+test("any file that disappears is replaced, and a lost or old position duplicates nothing", () =>
+  inShop(async (shop) => {
+    await shop.append(0, 0, 1);
+    await shop.copy(1);
+    const old = [...shop.objects].filter(([path]) => path.startsWith("_"));
+    await shop.append(1, 0);
+    const running = shop.connect();
+    await shop.copy(1, running);
+    for (const at of numbers(5)) {
+      shop.objects.delete(shop.files[at]!);
+      for (const _ of numbers(2)) await shop.copy(1, running);
+      await shop.expectAll();
+    }
+    expect(shop.warnings).toHaveLength(5);
+    const files = shop.files;
+    for (const journal of [[], old, old.map(([path, object]) => [path, { ...object, body: Buffer.of(1) }] as const)]) {
+      shop.remove((path) => path.startsWith("_"));
+      for (const [path, object] of journal) shop.objects.set(path, object);
+      expect(await shop.copy(2)).toMatchObject({ events: 5 });
+      expect(shop.files).toEqual(files);
+    }
+    shop.remove((path) => path.endsWith(".parquet"));
+    await shop.copy();
+    await shop.expectAll();
+  }));
+
+test("old days that the user deletes or merges stay as they are, also during a repair", () =>
+  inShop(async (shop) => {
+    await shop.append(0, 1, 1, 2, 2);
+    await shop.copy(1);
+    const [expired, one, other, lost] = shop.files as [string, string, string, string];
+    const data = shop.events.slice(1, 3).map(({ id }) => id);
+    const body = new Uint8Array(parquetWriteBuffer({ columnData: [{ name: "id", data, type: "STRING" }] }));
+    shop.objects.set(one.replace(/part.*/, "merged.parquet"), { body, storedAtMs: 0 });
+    shop.remove((path) => [expired, one, other, lost].includes(path));
+    await shop.copy();
+    await shop.expectAll(shop.events.slice(1));
+    shop.remove((path) => path.startsWith("_"));
+    await shop.copy();
+    await shop.expectAll();
+  }));
+
+test("a cut file and the folder of another topic are refused", () =>
+  inShop(async (shop) => {
+    await shop.append(0, 0);
+    await shop.copy(1);
+    const asOther = () => shop.copy(1, shop.connect(undefined, "shop/returns"));
+    await expect(asOther()).rejects.toThrow("holds the topic shop/sales, not shop/returns");
+    const [path, object] = [shop.files[0]!, shop.objects.get(shop.files[0]!)!];
+    shop.objects.set(path, { ...object, body: object.body.subarray(0, 100) });
+    await expect(shop.copy()).rejects.toThrow(SetupError);
+    shop.objects.delete(path);
+    await shop.copy();
+    await shop.expectAll();
+    shop.remove((path) => path.startsWith("_"));
+    await expect(asOther()).rejects.toThrow("holds the topic shop/sales, not shop/returns");
+  }));
+
+test("a start needs no more requests after many days, and failed attempts leave nothing behind", () =>
+  inShop(async (shop) => {
+    const costs: number[] = [];
+    for (const days of [numbers(8), numbers(16)]) {
+      await shop.append(...days);
+      await shop.copy(1);
+      await shop.append(days.at(-1)!);
+      const before = shop.mesh.bucket.requestCount;
+      await shop.copy();
+      costs.push(shop.mesh.bucket.requestCount - before);
+    }
+    expect(costs[1]).toBe(costs[0]);
+    await shop.append(0);
+    const full = intercepted(async (request, method, _, name) => {
+      if (method === "put" && !name.endsWith("000000000000")) throw new Error("ENOSPC");
+      return request();
+    });
+    for (const _ of numbers(5)) await expect(shop.copy(1, shop.connect(full))).rejects.toThrow("ENOSPC");
+    expect(shop.mesh.bucket.namesIn("_meshwork")).toHaveLength(3);
+    await shop.copy();
+    await shop.expectAll();
+  }));
+
+test.for([1_000, 30_000, 200_000])("with an event each %i ms, a day has about 360 files", (everyMs) => {
+  const pace = new Pace();
+  let files = 0;
+  for (let nowMs = 0; nowMs < DAY_MS; nowMs = (Math.floor(nowMs / everyMs) + 1) * everyMs, files++) {
+    nowMs += pace.waitMs(nowMs);
+    pace.addSmallFile(nowMs);
+  }
+  expect(files).toBeLessThan(380);
+  expect(pace.waitMs(DAY_MS + 3_600_000)).toBe(1_000);
+});
+
+test.for(numbers(SEEDS))("two sinks store each event once through crashes and late uploads, seed %i", (seed) =>
+  inShop(async (shop) => {
+    const { mesh } = shop;
+    const { random, bucket } = mesh;
+    const start = (name: string) => {
+      const node = mesh.start(name);
+      const [target, client] = [shop.target(node), bucket.clientOf(node.life)];
+      const sink = new Sink({
+        ...{ topic: node.events.topic("sales"), name, clock: node.events.clock, random: random.fork().next },
+        limits: { ...FILE_LIMITS, events: 1 + random.int(4), lingerMs: random.int(500) },
+        connect: async (signal) => target.connect(client, signal),
+        report: () => {},
+      });
+      void sink.run(new AbortController().signal);
+      return node;
+    };
+    bucket.delayMs = [5, 300];
+    bucket.faultOfUpload = () =>
+      random.chance(0.1) ? { landsAfterMs: random.int(60_000), fails: random.chance(0.7) } : undefined;
+    const sinks = ["one", "two"].map(start);
+    for (const _ of numbers(IS_FULL ? 20 : 8)) {
+      await shop.append(random.int(3), random.int(3));
+      await mesh.sleep(random.int(6_000));
+      bucket.outage = random.chance(0.1) ? "refuses" : undefined;
+      const at = random.int(4);
+      sinks[at]?.crash({ losesPower: true });
+      if (at < sinks.length) sinks[at] = start(sinks[at]!.name);
+      const seen = await shop.ids();
+      expect(new Set(seen).size).toBe(seen.length);
+    }
+    [bucket.outage, bucket.faultOfUpload] = [undefined, undefined];
+    await mesh.sleep(90_000);
+    await shop.expectAll();
+  }, seed),
+);

@@ -1,0 +1,196 @@
+/**
+ * Stores a sink's events as Parquet files in a bucket or a directory, each event exactly once.
+ *
+ * 1. An event is written only if no file in the folder of its day has it (`DayFolder`). The stored position says only
+ *    where to go on reading, so a position that is too old or lost duplicates nothing.
+ * 2. No file appears that another sink does not know of when it applies rule 1 (`Journal`).
+ * 3. A position is stored only after all its events are in files, and is given up if such files disappear (`State`).
+ * 4. A file appears whole, and never changes.
+ */
+import type { Bucket, ReadEvent } from "@meshwork/events";
+import type { BatchLimits, Checkpoint, SinkBatch, SinkConnection, TargetHost } from "@meshwork/events/sink";
+import { positionFromText } from "@meshwork/log";
+import { DayFolder, folderOf, type NewFile, type Place, type StoredFile } from "./day-folder.js";
+import { Journal, type JournalRecord } from "./journal.js";
+import { Pace } from "./pace.js";
+import { ParquetFile } from "./parquet-file.js";
+import { afterAudit, afterBatch, dayNumberOf, dayOf, EMPTY_STATE, isIntact } from "./state.js";
+
+/** A batch becomes one file for each of its days. The sink holds two batches in memory. */
+export const FILE_LIMITS = { events: 100_000, bytes: 16 << 20 } satisfies Partial<BatchLimits>;
+
+export interface ParquetHost extends Pick<TargetHost, "clock" | "notify"> {
+  /** The topic with its realm, as in `shop/sales`. */
+  readonly topic: string;
+  /** Returns 12 random hexadecimal digits. */
+  readonly newId: () => string;
+}
+
+/** Holds what a sink keeps from one connection to the next. */
+export class ParquetTarget {
+  readonly #host: ParquetHost;
+  readonly #pace = new Pace();
+  /** If reading a large folder takes longer than a call may last, the next connection goes on from here. */
+  readonly #folders = new Map<string, DayFolder>();
+
+  constructor(host: ParquetHost) {
+    this.#host = host;
+  }
+
+  /** How long a batch that is not full should wait for more events. */
+  get lingerMs(): number {
+    return this.#pace.waitMs(this.#host.clock.nowMs());
+  }
+
+  connect(bucket: Bucket, signal: AbortSignal): SinkConnection {
+    const { topic, clock, notify, newId } = this.#host;
+    const pause = async (): Promise<void> => {
+      await new Promise<void>((resolve) => clock.after(0, resolve));
+      signal.throwIfAborted();
+    };
+    const place = { bucket, topic, signal, pause, warn: (message: string) => notify("warn", message) };
+    const onSmallFile = () => this.#pace.addSmallFile(clock.nowMs());
+    return new Connection(place, new Journal(place, newId), this.#folders, onSmallFile);
+  }
+}
+
+class Connection implements SinkConnection {
+  readonly #place: Place;
+  readonly #journal: Journal;
+  readonly #folders: Map<string, DayFolder>;
+  readonly #onSmallFile: () => void;
+  #state = EMPTY_STATE;
+  #audits = 0;
+
+  constructor(place: Place, journal: Journal, folders: Map<string, DayFolder>, onSmallFile: () => void) {
+    this.#place = place;
+    this.#journal = journal;
+    this.#folders = folders;
+    this.#onSmallFile = onSmallFile;
+  }
+
+  async checkpoint(): Promise<Checkpoint> {
+    const before = this.#state.events;
+    await this.#adopt(await this.#journal.read());
+    const { position, events } = this.#state;
+    // A standby counts the files of the active sink, so that it expects the same wait.
+    if (before > 0 && events > before) {
+      this.#onSmallFile();
+      this.#forgetUnguarded();
+    }
+    return { position, events };
+  }
+
+  async store({ from, to, events }: SinkBatch): Promise<boolean> {
+    const days = byDay(events);
+    const isCurrent = () => this.#state.position === from.position;
+    await this.#adopt(await this.#journal.read(), [...days.keys()]);
+    if (!isCurrent()) return false;
+    if (!this.#journal.hasTerm && !((await this.#beginTerm()) && isCurrent())) return false;
+    const state = this.#state;
+    const storedBefore = state.repair && positionFromText(state.repair.before);
+    const written: string[] = [];
+    for (const [day, all] of days) {
+      const mayBeDeleted = storedBefore !== undefined && !state.repair!.days.includes(day);
+      const wanted = mayBeDeleted ? all.filter((event) => !event.isIn(storedBefore)) : all;
+      if (wanted.length === 0) continue;
+      const folder = this.#folder(day);
+      // `#adopt` has listed and checked the guarded days. Another listing could hide a deletion from the next audit.
+      if (!state.guards.some((guard) => guard.day === day)) await folder.list(this.#place);
+      const planned = await folder.fileFor(this.#place, wanted);
+      if (planned !== undefined && !(await this.#publish(planned.file))) return false;
+      planned?.onStored();
+      written.push(day);
+    }
+    const next = afterBatch(state, to, written, this.#filesOf);
+    if (!(await this.#journal.write({ state: next }))) return false;
+    this.#state = next;
+    this.#forgetUnguarded();
+    if (!isLarge(events)) this.#onSmallFile();
+    return true;
+  }
+
+  /** Takes over from the sink that wrote last, and uploads the file that this other sink may have left unfinished. */
+  async #beginTerm(): Promise<boolean> {
+    const record = await this.#journal.claim();
+    await this.#adopt(record);
+    if (record.file === undefined || !this.#journal.hasTerm) return this.#journal.hasTerm;
+    const { day, name, content } = record.file;
+    const folder = this.#folder(day);
+    await folder.list(this.#place);
+    // Upload the file even if it is listed, because a sink that died may not have synced the file's name. But if the
+    // record comes from a backup, other files may have its events by now.
+    if (!folder.files.some((file) => file.name === name)) {
+      const held = await folder.ids(this.#place);
+      for await (const ids of new ParquetFile(content).ids()) if (ids.some((id) => held.has(id))) return true;
+    }
+    if (!(await this.#publish(record.file))) return false;
+    folder.expire();
+    await this.#audit([day]);
+    return true;
+  }
+
+  async #publish(file: NewFile): Promise<boolean> {
+    const { bucket, signal } = this.#place;
+    if (!(await this.#journal.write({ state: this.#state, file }))) return false;
+    await bucket.put(folderOf(file.day), file.name, file.content, signal);
+    return true;
+  }
+
+  /**
+   * Takes the state of a new record, and checks all its guarded days. Without a new record, it checks the given days,
+   * and one more in turn.
+   */
+  async #adopt(record: JournalRecord | undefined, days: readonly string[] = []): Promise<void> {
+    if (record !== undefined) {
+      this.#state = record.state;
+      for (const folder of this.#folders.values()) folder.expire();
+    }
+    const guarded = this.#state.guards.map(({ day }) => day);
+    const inTurn = guarded.at(-1 - (this.#audits++ % guarded.length));
+    await this.#audit(guarded.filter((day) => record !== undefined || day === inTurn || days.includes(day)));
+  }
+
+  async #audit(days: readonly string[]): Promise<void> {
+    for (const day of days) await this.#folder(day).list(this.#place);
+    const { guards } = this.#state;
+    if (guards.every((guard) => isIntact(guard, this.#filesOf(guard.day)))) return;
+    for (const { day } of guards) {
+      this.#folder(day).expire();
+      await this.#folder(day).list(this.#place);
+    }
+    const { state, damaged } = afterAudit(this.#state, this.#filesOf);
+    this.#state = state;
+    if (damaged.length === 0) return;
+    const folders = damaged.map(folderOf).join(", ");
+    this.#place.warn(
+      `files have gone from ${folders}; the sink writes their events again, if the topic still has them`,
+    );
+  }
+
+  readonly #filesOf = (day: string): readonly StoredFile[] => this.#folder(day).files;
+
+  #folder(day: string): DayFolder {
+    const folder = this.#folders.get(day) ?? new DayFolder(day);
+    this.#folders.set(day, folder);
+    return folder;
+  }
+
+  #forgetUnguarded(): void {
+    for (const day of this.#folders.keys())
+      if (!this.#state.guards.some((guard) => guard.day === day)) this.#folders.delete(day);
+  }
+}
+
+function byDay(events: readonly ReadEvent[]): Map<string, ReadEvent[]> {
+  const days = new Map<number, ReadEvent[]>();
+  for (const event of events) {
+    const day = dayNumberOf(event.time);
+    if (days.get(day)?.push(event) === undefined) days.set(day, [event]);
+  }
+  return new Map([...days].map(([day, events]) => [dayOf(day), events]));
+}
+
+const isLarge = (events: readonly ReadEvent[]): boolean =>
+  events.length >= FILE_LIMITS.events / 2 ||
+  events.reduce((sum, { body }) => sum + body.length, 0) >= FILE_LIMITS.bytes / 2;

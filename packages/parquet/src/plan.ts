@@ -1,0 +1,46 @@
+/** Checks an address such as `parquet:reports/sales`, and connects a `ParquetTarget` to that directory or bucket. */
+import { randomBytes } from "node:crypto";
+import { MeshError } from "@meshwork/base";
+import { openSinkBucket } from "@meshwork/buckets";
+import { badSinkSetting, type PlanTarget, SetupError } from "@meshwork/events/sink";
+import { FILE_LIMITS, ParquetTarget } from "./parquet-target.js";
+
+/** Waiting does not fix these errors of a directory, nor these answers of a store. */
+const LASTING = /\b(EACCES|EPERM|EROFS|ENOTDIR|EEXIST|ENAMETOOLONG):|the store (answers 40[0-4]|redirects)/;
+
+export const planParquet: PlanTarget = ({ address, cwd, keyFile, nameOf }) => {
+  const url = address.replace(/^parquet:/i, "").trim();
+  if (url === "")
+    throw badSinkSetting(`${nameOf("address")} needs a directory or a bucket, as in parquet:reports/sales`);
+  const open = () => openSinkBucket({ url, keyFile, cwd, keyFileOption: nameOf("keyFile") });
+  const checked = open();
+  checked.close();
+  let target: ParquetTarget;
+  return {
+    label: `parquet:${checked.url}`,
+    noun: "folder",
+    missedIn: "the column missed",
+    limits: { ...FILE_LIMITS, lingerMs: () => target.lingerMs },
+    open({ topic, clock, notify }) {
+      target = new ParquetTarget({ topic: topic.key, clock, notify, newId: () => randomBytes(6).toString("hex") });
+      return async (signal) => {
+        signal.throwIfAborted();
+        const bucket = open();
+        signal.addEventListener("abort", () => bucket.close(), { once: true });
+        const connection = target.connect(bucket, signal);
+        return {
+          checkpoint: (timeoutMs) => connection.checkpoint(timeoutMs).catch(explain),
+          store: (batch, timeoutMs) => connection.store(batch, timeoutMs).catch(explain),
+        };
+      };
+    },
+  };
+};
+
+/** A bucket reports its failures as those of an archive. */
+function explain(error: Error): never {
+  if (!(error instanceof MeshError)) throw new MeshError("MESH_E_SINK", error.message, { cause: error });
+  if (error.code !== "MESH_E_ARCHIVE") throw error;
+  const { detail, hint } = error;
+  throw LASTING.test(detail) ? new SetupError(detail, hint) : new MeshError("MESH_E_SINK", detail, { hint });
+}
