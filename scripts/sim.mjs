@@ -25,6 +25,7 @@
  *                --omit RULE and --trace as for events)
  *   disks        backups of a busy keeper, read-only cards, and small files between power cuts (--seeds N, 1,000 by default;
  *                --omit RULE as for events)
+ *   webhooks     two sinks that send to one webhook while nodes and the receiver fail (--seeds N, 1,000 by default)
  *   swarm        random faults with seeds 1 to N (--first S starts at S); --safety checks only the invariants,
  *                --observers N adds N observers
  *   replay       one seed of a swarm run, with details (--observers N as in that run)
@@ -83,6 +84,7 @@ const COMMANDS = [
   "kafka",
   "archive",
   "disks",
+  "webhooks",
   "swarm",
   "replay",
 ];
@@ -164,6 +166,8 @@ else if (command === "topics") {
 } else if (command === "disks") {
   const omit = choice("omit", Object.keys(DISK_FAULTS));
   finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "disks", omit }));
+} else if (command === "webhooks") {
+  finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "webhooks" }));
 } else if (command === "backbone") await plan(backbonePlan({ meshes: number("meshes"), ...range(1) }));
 else if (command === "boot") await plan(bootPlan({ nodes: number("nodes") }));
 else if (command === "scale") await plan(scalePlan({ nodes: number("nodes") }));
@@ -179,7 +183,7 @@ else
 
 function list() {
   report.log(
-    "gates, boot, membership, scale, admission, backbone, topics, events, hubs, kafka, archive, disks, swarm --seeds N, replay SEED",
+    "gates, boot, membership, scale, admission, backbone, topics, events, hubs, kafka, archive, disks, webhooks, swarm --seeds N, replay SEED",
   );
   report.log(`faults: ${FAULT_KINDS.join(", ")}`);
   report.pass("list");

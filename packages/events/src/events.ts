@@ -35,6 +35,7 @@ import { clientRecords, type LoadRecord } from "./programs/client-records.js";
 import { type KafkaNames, KafkaProgress, type ProgressQuery } from "./programs/kafka-progress.js";
 import { readNamed } from "./programs/named-reader.js";
 import { type ReadClient, readTopic } from "./programs/read.js";
+import { type WebhookIdentity, WebhookLedger } from "./programs/webhook-ledger.js";
 import { work } from "./programs/work.js";
 import type { RetentionClock } from "./retention-clock.js";
 import { RosterClient } from "./sites/roster-client.js";
@@ -122,6 +123,11 @@ export class Events {
   /** Loads the record in which this node publishes how far a group of its Kafka port has read a kept topic. */
   kafkaProgress(topic: Topic, names: KafkaNames, query: ProgressQuery): Promise<KafkaProgress | undefined> {
     return KafkaProgress.load(this.#topics, topic, names, query);
+  }
+
+  /** Opens the position and the dead letters of a webhook, until the signal aborts. */
+  webhookLedger(topic: Topic, webhook: WebhookIdentity, signal: AbortSignal): WebhookLedger {
+    return new WebhookLedger(this.#topics, this.groups, topic, webhook, signal);
   }
 
   /** The topics that this node has created at run time, and that no other node stores. */

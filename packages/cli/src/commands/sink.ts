@@ -11,21 +11,31 @@ interface SinkFlags extends NodeFlags, TargetOptions {
 }
 
 export function addSink(program: Command, context: CommandContext): void {
-  withNode(program.command("sink").description("copy a topic into a table of PostgreSQL, each event once"))
+  withNode(program.command("sink").description("copy a topic to PostgreSQL, a webhook, Parquet files or NATS"))
     .argument("<topic>", "name of the topic")
-    .argument("<url>", "the database: postgres://USER@HOST:PORT/DATABASE")
+    .argument(
+      "<url>",
+      "the target: postgres://USER@HOST/DATABASE, https://HOST/PATH, parquet:DIRECTORY or nats://HOST/STREAM",
+    )
     .option("--since <time>", "a new target begins at this date, such as 2026-12-22, or this long ago, such as 2h")
-    .option("--table <name>", "NAME or SCHEMA.NAME; it is created if needed (default: the topic's name)")
-    .option("--password-file <path>", "file that contains the password of the database's user")
+    .option(
+      "--table <name>",
+      "table of PostgreSQL, as NAME or SCHEMA.NAME; it is created if needed (default: the topic's name)",
+    )
+    .option("--password-file <path>", "file that contains the target's password, or the bearer token of a webhook")
+    .option("--secret-file <path>", "file that contains the secret with which the requests of a webhook are signed")
+    .option("--batch", "send many events in each request of a webhook, as JSON Lines")
     .option("--key-file <path>", "file that contains the access key of a bucket for Parquet files")
     .addHelpText(
       "after",
       `
-The position is stored with the rows, so the sink resumes after any stop, and a second sink for the same table waits as a standby.
+The sink resumes after any stop, and a second sink for the same target waits as a standby. See docs/how-to/sinks.md.
 To run it as a service, put MESH_SINK and MESH_SINK_URL into the node's mesh.env.
 ${examples([
   "mesh sink sales postgres://db/shop --table sales --password-file db.key",
-  "mesh sink sales 'postgres://mesh@db/shop?sslmode=verify-full' --password-file db.key",
+  "mesh sink sales https://erp.example.org/hooks/sales --secret-file hook.key",
+  "mesh sink sales parquet:reports/sales --since 2026-12-22",
+  "mesh sink sales nats://localhost:4222/SALES",
 ])}`,
     )
     .action(async (topic: string, url: string, flags: SinkFlags) => {

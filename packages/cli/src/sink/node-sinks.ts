@@ -54,7 +54,7 @@ export class NodeSinks implements AttachedPart {
     const topic = this.#events.topic(topicName, mesh);
     const name = this.#freeName(target.label);
     const connect = target.open({
-      ...{ topic, events: this.#events, clock: options.clock },
+      ...{ topic, events: this.#events, clock: options.clock, sinceMs: options.sinceMs },
       notify: (level, message) => options.report({ kind: "notice", level, message }),
     });
     const sink = new Sink({ ...options, topic, name, connect, limits: target.limits });

@@ -33,6 +33,13 @@ const TARGETS: readonly TargetEntry[] = [
     load: async () => (await import("@meshwork/postgres")).planPostgres,
   },
   {
+    name: "a webhook",
+    pattern: /^https?:/i,
+    form: "https://HOST/PATH",
+    options: ["secretFile", "passwordFile", "batch"],
+    load: async () => (await import("./webhook.js")).planWebhook,
+  },
+  {
     name: "Parquet",
     pattern: /^parquet:/i,
     form: "parquet:DIRECTORY",
@@ -45,6 +52,8 @@ const TARGETS: readonly TargetEntry[] = [
 export const OPTIONS = {
   table: { flag: "--table", variable: "MESH_SINK" },
   passwordFile: { flag: "--password-file", variable: "MESH_SINK_PASSWORD_FILE" },
+  secretFile: { flag: "--secret-file", variable: "MESH_SINK_SECRET_FILE" },
+  batch: { flag: "--batch", variable: "MESH_SINK_BATCH" },
   keyFile: { flag: "--key-file", variable: "MESH_SINK_KEY_FILE" },
 } as const satisfies Record<OptionName, { flag: string; variable: string }>;
 

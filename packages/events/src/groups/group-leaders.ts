@@ -14,6 +14,7 @@ import { leaderOf } from "./election.js";
 import { GroupLeader } from "./group-leader.js";
 import { LeaseSource } from "./lease-source.js";
 import { TopicSource } from "./topic-source.js";
+import { rightToJoin } from "./webhook-name.js";
 
 /** The approximate memory of one job id in a worker's join message. */
 const ID_BYTES = 150;
@@ -71,9 +72,7 @@ export class GroupLeaders {
     const { realms, rights } = this.#topics;
     if (from.guest !== undefined) throw new MeshError("MESH_E_REFUSED", "groups are for members of the mesh");
     const join = decodeJoinGroup(body);
-    // A worker normally needs the right to read. With `isAlone`, the group acts as a lock, which a node acquires in
-    // order to write to the topic. The worker then needs the right to write.
-    const [key, right] = [realms.keyOf(join.topic), join.isAlone ? "writers" : "readers"] as const;
+    const [key, right] = [realms.keyOf(join.topic), rightToJoin(join)] as const;
     rights.check(key, from, right);
     const stopWatching = rights.watch(key, from, right, (refusal) => channel.reset(refusal));
     const stop = () => channel.destroy();

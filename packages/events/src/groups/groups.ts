@@ -26,6 +26,7 @@ import { GroupLeaders } from "./group-leaders.js";
 import { GroupProgress } from "./group-progress.js";
 import { GroupWorker } from "./group-worker.js";
 import { LocalChannel } from "./local-channel.js";
+import { rightToJoin } from "./webhook-name.js";
 
 /** If no leader has accepted a new worker within this time, the worker's promise `joined` resolves with false. */
 const JOINING_MS = 5_000;
@@ -146,7 +147,7 @@ export class Groups {
     checkGroupOf(this.#topics, topic, join.group);
     this.#topics.removals.check(topic.key);
     if (this.#isClosing) throw new MeshError("MESH_E_CLOSED", "the node is closing");
-    this.#topics.rights.checkOwn(topic.key, join.isAlone ? "writers" : "readers");
+    this.#topics.rights.checkOwn(topic.key, rightToJoin(join));
     const share = host.shares.open(user ?? host.shares.own.user);
     share.hold("memberships");
     let [settle, reject] = [(_: boolean) => {}, (_: unknown) => {}];

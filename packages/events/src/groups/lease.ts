@@ -31,6 +31,8 @@ export interface LeaseOptions {
   readonly topic: Topic;
   /** An arbitrary string that distinguishes the leases of one topic. */
   readonly purpose: string;
+  /** The name under which keepers know the lease. By default, it is a digest of `purpose`. */
+  readonly name?: string;
   /** The node gives the lease back, or stops waiting for it, when this signal aborts. */
   readonly signal: AbortSignal;
   /**
@@ -41,13 +43,14 @@ export interface LeaseOptions {
 }
 
 /** Resolves when this node holds the lease, with a signal that aborts when the node has lost it. */
-export function acquireLease({ groups, clock, topic, purpose, signal, onBusy }: LeaseOptions): Promise<AbortSignal> {
+export function acquireLease(options: LeaseOptions): Promise<AbortSignal> {
+  const { groups, clock, topic, purpose, name, signal, onBusy } = options;
   const held = new AbortController();
   return new Promise((resolve, reject) => {
     const giveBack: (() => void)[] = [];
     let cancelBusy = () => {};
     const { joined, leave } = groups.join(topic, {
-      group: createHash("sha256").update(purpose).digest("hex").slice(0, NAME_DIGITS),
+      group: name ?? createHash("sha256").update(purpose).digest("hex").slice(0, NAME_DIGITS),
       parallel: 1,
       retries: Number.MAX_SAFE_INTEGER,
       isAlone: true,

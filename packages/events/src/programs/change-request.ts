@@ -3,7 +3,7 @@
  * The request is needed if the topic has a rule, because only keepers may then write that progress. A keeper accepts
  * such requests from other keepers and from the authority (`mesh.topic.change` in docs/protocol/topics.proto).
  */
-import { MeshError, NotOffered } from "@meshwork/base";
+import { attempt, MeshError, NotOffered } from "@meshwork/base";
 import {
   type DirectoryEntry,
   decodeTopicChange,
@@ -16,6 +16,7 @@ import { meshOf } from "../topic-keys.js";
 import type { SharedCall } from "../topics/peer-share.js";
 import type { Topics } from "../topics/topics.js";
 import { forgetConsumer, type GroupChange, type Program, rewindConsumer, settleFailed } from "./operator.js";
+import { DEAD_LETTER, serveRefused } from "./refused-events.js";
 
 const ACTIONS = ["retry", "discard", "forget", "rewind"] as const;
 /**
@@ -75,13 +76,18 @@ export async function changeConsumer(
 
 /**
  * Handles `mesh.topic.change`. The reply is the number of affected events, or null if the topic has no rule or this
- * node does not keep it.
+ * node does not keep it. The request also serves the sinks of webhooks, which ask for a dead letter to be stored.
  */
 export async function serveChange(topics: Topics, program: Program, call: SharedCall): Promise<Uint8Array> {
   const { host, realms, rights } = topics;
   const { from, share } = call;
   const { topic, change: json } = decodeTopicChange(call.body);
   const key = realms.keyOf(topic);
+  const fields = json.length > MAX_BYTES ? undefined : attempt(() => JSON.parse(Buffer.from(json).toString()));
+  if (fields?.action === DEAD_LETTER && rights.isKeeper(key)) {
+    await serveRefused(topics, key, fields, call);
+    return Buffer.from("1");
+  }
   const rule = rights.ruleOf(key);
   if (rule === undefined || !rights.isKeeper(key)) return Buffer.from("null");
   const keepers = rule.keepers ?? [host.self.type];
@@ -90,15 +96,13 @@ export async function serveChange(topics: Topics, program: Program, call: Shared
     throw new NotOffered(
       `${key} has a rule, so only its keepers and the authority change its groups and readers; run the command with the --data-dir of a keeper, or with --mesh, --authority and --seed`,
     );
-  const { group, ...change } = changeIn(json);
+  const { group, ...change } = changeIn(fields ?? {});
   await share.queue("topicFigures", 1);
   return Buffer.from(JSON.stringify(await apply(program, { topic, group, copies: 0 }, change)));
 }
 
-function changeIn(bytes: Uint8Array): Change & { readonly group: string } {
+function changeIn({ action, kind, group, event, sinceMs = 0 }: Change & { readonly group: string }) {
   const bad = new MeshError("MESH_E_BAD_ARGUMENT", "the request is not a change of a group");
-  if (bytes.length > MAX_BYTES) throw bad;
-  const { action, kind, group, event, sinceMs = 0 } = JSON.parse(Buffer.from(bytes).toString()) ?? {};
   const isNamed = ACTIONS.includes(action) && ["group", "reader"].includes(kind) && typeof group === "string";
   const isExact = ["undefined", "string"].includes(typeof event) && Number.isSafeInteger(sinceMs);
   if (!isNamed || !isExact || !isGroupName(group)) throw bad;

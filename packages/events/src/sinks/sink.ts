@@ -249,6 +249,10 @@ export class Sink {
     const catchesUpNow = () => !this.#hasCaughtUp && readAhead.left === 0;
     const hasHistory = () => !this.#hasCaughtUp && (readAhead.left ?? Number.POSITIVE_INFINITY) <= readAhead.size;
     while (readAhead.ended === undefined) {
+      if (this.#link.hasRetries) {
+        await this.#link.call("retry", (target, timeoutMs) => target.retry!(timeoutMs));
+        continue;
+      }
       await this.#markComplete(readAhead);
       await readAhead.until(() => readAhead.size > 0 || catchesUpNow(), CHECK_MS);
       if (catchesUpNow()) {

@@ -14,7 +14,7 @@ const ANSWER_MS = 30_000;
 /** The longest timeout for a call to the sink's target. This time is enough to send a full batch at 256 kbit/s. */
 const MAX_ANSWER_MS = 480_000;
 
-type Call = Exclude<keyof SinkConnection, "maxEvents">;
+type Call = Exclude<keyof SinkConnection, "maxEvents" | "hasRetries">;
 
 export class TargetLink {
   readonly #connect: ConnectToTarget;
@@ -25,7 +25,7 @@ export class TargetLink {
    * The timeout of each kind of call. After a call, the timeout adapts to twice that call's duration, so that calls to
    * a slow target can still finish.
    */
-  readonly #timeoutsMs = { checkpoint: ANSWER_MS, store: ANSWER_MS, markComplete: ANSWER_MS, finish: ANSWER_MS };
+  readonly #timeoutsMs: Partial<Record<Call, number>> = {};
 
   constructor(connect: ConnectToTarget, clock: Clock) {
     this.#connect = connect;
@@ -37,13 +37,17 @@ export class TargetLink {
     return this.#connection?.[kind] !== undefined;
   }
 
+  get hasRetries(): boolean {
+    return this.#connection?.hasRetries === true;
+  }
+
   get maxEvents(): number | undefined {
     return this.#connection?.maxEvents;
   }
 
   async call<T>(kind: Call, work: (connection: SinkConnection, timeoutMs: number) => Promise<T>): Promise<T> {
     this.#connection ??= await this.#within(ANSWER_MS, this.#connect(this.#closed.signal));
-    const [timeoutMs, startedAtMs] = [this.#timeoutsMs[kind], this.#clock.nowMs()];
+    const [timeoutMs, startedAtMs] = [this.#timeoutsMs[kind] ?? ANSWER_MS, this.#clock.nowMs()];
     try {
       return await this.#within(timeoutMs, work(this.#connection, timeoutMs));
     } finally {

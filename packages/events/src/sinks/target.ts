@@ -56,6 +56,10 @@ export interface SinkConnection {
    * longer at the checkpoint `at`.
    */
   markComplete?(at: Checkpoint, untilMs: number, timeoutMs: number): Promise<void>;
+  /** Whether an operator has asked for dead letters to be sent again. The sink then calls `retry` before each batch. */
+  readonly hasRetries?: boolean;
+  /** Sends the next of these dead letters. */
+  retry?(timeoutMs: number): Promise<void>;
   /** The last call of a sink that stops gracefully. */
   finish?(timeoutMs: number): Promise<void>;
 }
@@ -82,6 +86,8 @@ export interface BatchLimits {
 export interface TargetOptions {
   readonly table?: string | undefined;
   readonly passwordFile?: string | undefined;
+  readonly secretFile?: string | undefined;
+  readonly batch?: boolean | undefined;
   readonly keyFile?: string | undefined;
 }
 
@@ -125,6 +131,8 @@ export interface TargetHost {
   /** The topic's `key` is its name with its realm, as in `shop/sales`. */
   readonly topic: Topic;
   readonly events: Events;
+  /** The sink begins with the events from this Unix time if the target has no position. */
+  readonly sinceMs?: number | undefined;
   readonly clock: Clock;
   /** Prints a line of the target's own. The target itself has to limit how often it calls this. */
   readonly notify: (level: "info" | "warn", message: string) => void;

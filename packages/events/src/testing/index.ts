@@ -6,3 +6,4 @@ export type { UploadFault } from "./virtual-bucket.js";
 export { VirtualDrive } from "./virtual-drive.js";
 export { type MachineOptions, VirtualMachine, VirtualMesh } from "./virtual-mesh.js";
 export { VirtualNode } from "./virtual-node.js";
+export { type Reaction, VirtualReceiver } from "./virtual-receiver.js";

@@ -8,6 +8,7 @@ import { runEvents } from "../events/run-events.js";
 import { runHubs } from "../hubs/run-hubs.js";
 import { runKafka } from "../kafka/run-kafka.js";
 import { runTopics } from "../topics/run-topics.js";
+import { runWebhooks } from "../webhooks/run-webhooks.js";
 import { runAdmission } from "./admission.js";
 import { runBackbone } from "./backbone/backbone.js";
 import { runLoadedBoot, runLoadedLoss } from "./loaded-boot.js";
@@ -22,6 +23,7 @@ const SCENARIOS = {
   archive: runArchive,
   backbone: runBackbone,
   disks: runDisks,
+  webhooks: runWebhooks,
   events: runEvents,
   hubs: runHubs,
   kafka: runKafka,

@@ -102,6 +102,18 @@ export const SINK = {
     unit: "date",
     text: "A target that has no position yet begins with the events since this date, such as 2026-12-22.",
   },
+  MESH_SINK_SECRET_FILE: {
+    unit: "path",
+    text: "The file with the secret that signs the requests of webhooks.",
+    isFile: true,
+    isCheckedOnUse: true,
+  },
+  MESH_SINK_BATCH: {
+    kind: "switch",
+    unit: "0 or 1",
+    default: "0",
+    text: "With 1, webhooks get many events in each request, as JSON Lines.",
+  },
   MESH_SINK_KEY_FILE: {
     unit: "path",
     text: "The file with the access key of the bucket into which a sink writes Parquet files.",

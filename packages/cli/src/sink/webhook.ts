@@ -1,0 +1,126 @@
+/**
+ * Plans a webhook from its address, reads its secrets, and sends its requests over HTTP. Error messages never quote the
+ * address, because its path or query may contain a token.
+ */
+import type { Agent, IncomingMessage } from "node:http";
+import { attempt } from "@meshwork/base";
+import { outgoingAgent, outgoingRequest, SecretFile } from "@meshwork/base/system";
+import { badSinkSetting, type PlanTarget } from "@meshwork/events/sink";
+import {
+  isWebhookName,
+  WEBHOOK_PREFIX,
+  type WebhookAnswer,
+  type WebhookRequest,
+  webhookNameFor,
+  webhookTarget,
+} from "@meshwork/events/webhook";
+
+/** The sink reads an answer's body for this long and up to this size. After that, it gives up the connection. */
+const BODY = { ms: 1_000, bytes: 64 * 1024 } as const;
+/** Common servers accept headers up to this size. Some answer larger headers by closing the connection. */
+const SAFE_HEADER_BYTES = 8_192;
+const HEADERS_TOO_LARGE = 431;
+/** A NAT may forget an idle connection silently, and the next request would then run into its timeout. */
+const IDLE_MS = 20_000;
+
+export const planWebhook: PlanTarget = ({ address, cwd, secretFile, passwordFile, batch, nameOf }) => {
+  const { url, user, password, name } = partsOf(address, nameOf("address"));
+  if (password !== "" && passwordFile !== undefined)
+    throw badSinkSetting(`${nameOf("address")} has a password, and a password file is named too; remove one of them`);
+  const secret = secretFile === undefined ? undefined : new SecretFile("the secret file", secretFile, cwd);
+  const login = passwordFile === undefined ? undefined : new SecretFile("the password file", passwordFile, cwd);
+  const keys = () => (secret === undefined ? [] : keysIn(secret));
+  const authorization = (): Record<string, string> => {
+    if (user === "" && password === "") return login === undefined ? {} : { authorization: `Bearer ${tokenIn(login)}` };
+    return { authorization: `Basic ${Buffer.from(`${user}:${login?.line() ?? password}`).toString("base64")}` };
+  };
+  keys();
+  authorization();
+  return webhookTarget({
+    ...{ name, keys, host: url.host, isBatched: batch === true },
+    explain: (hint) => (login ?? secret)?.hintForRefusal(hint) ?? hint,
+    connect: (closed) => {
+      const agent = outgoingAgent(url, { keepAlive: true, maxSockets: 1, timeout: IDLE_MS });
+      closed.addEventListener("abort", () => agent.destroy());
+      return ({ headers, body }, signal) =>
+        post(url, agent, { headers: { ...headers, ...authorization() }, body }, signal, closed);
+    },
+  });
+};
+
+function partsOf(address: string, source: string) {
+  const url = attempt(() => new URL(address));
+  const [user, password] = [url?.username, url?.password].map((part = "") => attempt(() => decodeURIComponent(part)));
+  if (url === undefined || user === undefined || password === undefined)
+    throw badSinkSetting(`${source} must have the form https://HOST/PATH, with special characters written as in %2F`);
+  const given = url.hash.slice(1);
+  Object.assign(url, { username: "", password: "", hash: "" });
+  const prefix = given.startsWith(WEBHOOK_PREFIX) ? "" : WEBHOOK_PREFIX;
+  const name = given === "" ? webhookNameFor(url.href) : prefix + given;
+  if (!isWebhookName(name))
+    throw badSinkSetting(`the name after # in ${source} may have up to 24 lower-case letters, digits, - and _`);
+  return { url, user, password, name };
+}
+
+/** Each line is one secret in the specification's form: `whsec_`, which may be left out, and the key in base64. */
+function keysIn(file: SecretFile): Uint8Array[] {
+  const lines = file
+    .text()
+    .trim()
+    .split(/\s*\n\s*/);
+  const keys = lines.map((line) => Buffer.from(/^(?:whsec_)?([A-Za-z\d+/]+)={0,2}$/.exec(line)?.[1] ?? "", "base64"));
+  if (keys.every((key) => key.length > 0)) return keys;
+  const hint = 'create one with: echo "whsec_$(openssl rand -base64 32)"';
+  throw file.unusable("each line must be whsec_ and a key in base64", hint);
+}
+
+function tokenIn(file: SecretFile): string {
+  const token = file.line().trim();
+  if (/^[!-~]+$/.test(token)) return token;
+  throw file.unusable(
+    "a token has only ASCII characters, and no spaces",
+    "for a password, put a user into the address",
+  );
+}
+
+function post(url: URL, agent: Agent, message: WebhookRequest, signal: AbortSignal, closed: AbortSignal) {
+  const { headers, body } = message;
+  return new Promise<WebhookAnswer>((resolve, reject) => {
+    const all = { ...headers, "content-length": body.length, "user-agent": "meshwork" };
+    const request = outgoingRequest(url, { method: "POST", agent, signal, headers: all });
+    let isAnswered = false;
+    request.on("response", (response) => {
+      isAnswered = true;
+      resolve(answerOf(response));
+    });
+    request.on("error", (error: NodeJS.ErrnoException) => {
+      if (isAnswered) return;
+      // If a name has several addresses, the error is an AggregateError without a message.
+      if (closed.aborted || !/^(ECONNRESET|EPIPE)$/.test(error.code ?? ""))
+        reject(error instanceof AggregateError ? error.errors[0] : error);
+      // The receiver has closed the idle connection just as the request left. The agent now opens a new connection.
+      else if (request.reusedSocket) resolve(post(url, agent, message, signal, closed));
+      else if (Object.values(headers).join().length <= SAFE_HEADER_BYTES) reject(error);
+      else resolve({ status: HEADERS_TOO_LARGE, text: "it closed the connection, and the event has large headers" });
+    });
+    request.end(body);
+  });
+}
+
+/** The status counts even if the rest of the answer never arrives. */
+function answerOf(response: IncomingMessage): Promise<WebhookAnswer> {
+  const { statusCode: status = 0, headers } = response;
+  const timer = setTimeout(() => response.destroy(), BODY.ms);
+  let text = "";
+  response.setEncoding("utf8").on("data", (chunk: string) => {
+    text += chunk;
+    if (text.length > BODY.bytes) response.destroy();
+  });
+  return new Promise((resolve) => {
+    response.on("error", () => {});
+    response.on("close", () => {
+      clearTimeout(timer);
+      resolve({ status, text, retryAfter: headers["retry-after"], date: headers.date });
+    });
+  });
+}

@@ -1,0 +1,203 @@
+/**
+ * The target of a sink that sends events to an HTTP server, at least once and in order. It does no I/O itself, so it
+ * also runs in the simulator. `WebhookLedger` stores its position and its dead letters.
+ *
+ * 1. Each call of the sink makes at most one request, so a crash repeats at most that request.
+ * 2. If the receiver refuses a batch, the next batch has half as many events. Only a single event becomes a dead letter.
+ * 3. After any other failure, the sink sends the same request again, for as long as it takes.
+ *
+ * @module @meshwork/events/webhook
+ */
+import { createHash } from "node:crypto";
+import { MeshError, RepeatLimit } from "@meshwork/base";
+import { jobOf } from "../../groups/jobs.js";
+import type { LeaderJob } from "../../groups/source.js";
+import { WEBHOOK_PREFIX } from "../../groups/webhook-name.js";
+import type { SentEvent, WebhookLedger } from "../../programs/webhook-ledger.js";
+import { unlessAborted, withTimeout } from "../../timers.js";
+import {
+  type Checkpoint,
+  type PlannedTarget,
+  SetupError,
+  type SinkBatch,
+  type SinkConnection,
+  type TargetHost,
+  TryLater,
+} from "../target.js";
+import { doubtMs, errorOf, hintFor, retryAfterMs, verdictOf, type WebhookAnswer } from "./answers.js";
+import { batchRequestFor, requestFor, signed, type WebhookRequest } from "./requests.js";
+
+export { isWebhookName, WEBHOOK_PREFIX } from "../../groups/webhook-name.js";
+export type { WebhookAnswer, WebhookRequest };
+
+const SINGLE = { events: 1, lingerMs: 0 };
+/** With its fields, a batch of small events stays below 1 MiB, which is the default limit of nginx. */
+const BATCH = { events: 1_000, bytes: 256 * 1024 };
+/** A request ends this long before the deadline of the sink's call, which would also end the lease. */
+const RESERVE_MS = 2_000;
+const WARN_EVERY_MS = 60_000;
+
+/** Sends one request, and rejects if there is no answer. The request ends when the signal aborts. */
+export type Post = (request: WebhookRequest, signal: AbortSignal) => Promise<WebhookAnswer>;
+
+export interface WebhookSettings {
+  readonly name: string;
+  /** The receiver's host and port. The rest of the address may be a secret. */
+  readonly host: string;
+  readonly isBatched: boolean;
+  /** Returns the keys that sign the next request. */
+  readonly keys: () => readonly Uint8Array[];
+  /** Opens a pool of connections, which closes when the signal aborts. */
+  readonly connect: (signal: AbortSignal) => Post;
+  /** Adds to the hint for a refused login or signature. */
+  readonly explain?: (hint: string) => string;
+}
+
+export const webhookNameFor = (address: string): string =>
+  WEBHOOK_PREFIX + createHash("sha256").update(address).digest("hex").slice(0, 8);
+
+/** What a sink remembers of its receiver's refusals. It outlives a connection. */
+interface Refusals {
+  lettersInRow: number;
+  /** The event that is being tried again although it was refused, and the time of its first refusal. */
+  doubted: { readonly id: string; readonly sinceMs: number } | undefined;
+  readonly warnings: RepeatLimit;
+}
+
+export function webhookTarget(settings: WebhookSettings): PlannedTarget {
+  const { name, isBatched } = settings;
+  const label = `${settings.host}/${name}`;
+  return {
+    ...{ label, noun: "webhook", missedIn: "the field missed", isShared: true, hasOwnRecord: true },
+    limits: isBatched ? BATCH : SINGLE,
+    open: (host) => {
+      const { events, topic, sinceMs } = host;
+      const refusals = { lettersInRow: 0, doubted: undefined, warnings: new RepeatLimit(WARN_EVERY_MS) };
+      return async (signal) => {
+        // `mesh sink` may run inside a node of an earlier version.
+        if (!("webhookLedger" in events))
+          throw new SetupError("the running node is too old for a webhook", "restart the node");
+        if (events.host.leaf !== undefined)
+          throw new SetupError("a leaf cannot run the sink of a webhook", "run it on a full member");
+        try {
+          const ledger = events.webhookLedger(topic, { name, label, sinceMs }, signal);
+          return new Connection(settings, host, ledger, refusals, settings.connect(signal));
+        } catch (error) {
+          throw error instanceof MeshError ? new SetupError(error.detail, "choose another topic or name") : error;
+        }
+      };
+    },
+  };
+}
+
+class Connection implements SinkConnection {
+  maxEvents: number | undefined;
+  readonly #settings: WebhookSettings;
+  readonly #host: TargetHost;
+  readonly #ledger: WebhookLedger;
+  readonly #refusals: Refusals;
+  readonly #post: Post;
+
+  constructor(settings: WebhookSettings, host: TargetHost, ledger: WebhookLedger, refusals: Refusals, post: Post) {
+    this.#settings = settings;
+    this.#host = host;
+    this.#ledger = ledger;
+    this.#refusals = refusals;
+    this.#post = post;
+  }
+
+  async checkpoint(): Promise<Checkpoint> {
+    const found = await this.#ledger.checkpoint();
+    if (found !== undefined) return found;
+    throw new TryLater(`no keeper of ${this.#host.topic.name} answers`, "start one, because it has the position");
+  }
+
+  async store(batch: SinkBatch, timeoutMs: number): Promise<boolean> {
+    const { events } = batch;
+    if (!this.#ledger.isAt(batch.from)) return false;
+    const { maxEvents = BATCH.events } = this;
+    // If the request fails, the next batch has the same events, and therefore the same id.
+    this.maxEvents = events.length;
+    const refusal = await this.#send(events, timeoutMs);
+    if (refusal === undefined) {
+      this.maxEvents = Math.max(maxEvents, 2 * events.length);
+      this.#refusals.lettersInRow = 0;
+    } else if (events.length > 1) {
+      this.maxEvents = Math.ceil(events.length / 2);
+      return false;
+    } else {
+      this.#checkDoubt(events[0]!.id, refusal);
+      await this.#deadLetter(jobOf(events[0]!), refusal);
+      this.#refusals.lettersInRow++;
+    }
+    await this.#ledger.advance(batch);
+    return true;
+  }
+
+  get hasRetries(): boolean {
+    return this.#ledger.hasRetries;
+  }
+
+  async retry(timeoutMs: number): Promise<void> {
+    const retry = await this.#ledger.nextRetry();
+    if (retry === undefined || !this.#ledger.isCurrent) return;
+    const { job, event } = retry;
+    const refusal = event && (await this.#send([event], timeoutMs));
+    if (event === undefined) this.#warn(`the event ${job.id} cannot be sent again, because its topic has deleted it`);
+    if (refusal !== undefined) await this.#deadLetter(job, refusal);
+    await this.#ledger.settle(retry);
+  }
+
+  finish(): Promise<void> {
+    return this.#ledger.finish();
+  }
+
+  /** Resolves with the answer if the receiver refuses the events for good. Throws `TryLater` after other failures. */
+  async #send(events: readonly SentEvent[], timeoutMs: number): Promise<WebhookAnswer | undefined> {
+    const { clock } = this.#host.events;
+    const { isBatched, keys, explain = (hint) => hint } = this.#settings;
+    const request = isBatched ? batchRequestFor(events) : requestFor(events[0]!);
+    const limitMs = timeoutMs - RESERVE_MS;
+    const answer = await withTimeout(clock, limitMs, async (signal) => {
+      try {
+        return await unlessAborted(this.#post(signed(request, keys(), clock.wallMs()), signal), signal);
+      } catch (error) {
+        if (error instanceof MeshError) throw new TryLater(error.detail, error.hint);
+        const why = signal.aborted ? `has not answered for ${Math.round(limitMs / 1_000)} s` : "cannot be reached";
+        const cause = signal.aborted ? "" : `: ${(error as Error).message}`;
+        throw new TryLater(`the receiver ${why}${cause}`, "check the address, and that the receiver runs");
+      }
+    });
+    const verdict = verdictOf(answer);
+    if (verdict !== "later") return verdict === "refused" ? answer : undefined;
+    const { status } = answer;
+    const afterMs = retryAfterMs(answer, clock.wallMs());
+    const pause = afterMs > 0 ? `, and asks for a pause of ${Math.ceil(afterMs / 1_000)} s` : "";
+    const hint = status === 401 || status === 403 ? explain(hintFor(status)) : hintFor(status);
+    throw new TryLater(`the receiver answered ${status}${pause}`, hint, afterMs);
+  }
+
+  /** Throws `TryLater` while the refusal may be the fault of a setting, and not of this event. */
+  #checkDoubt(id: string, { status }: WebhookAnswer): void {
+    const refusals = this.#refusals;
+    const nowMs = this.#host.clock.nowMs();
+    if (refusals.doubted?.id !== id) refusals.doubted = { id, sinceMs: nowMs };
+    if (nowMs - refusals.doubted.sinceMs >= doubtMs(refusals.lettersInRow)) return;
+    throw new TryLater(
+      `the receiver has refused ${refusals.lettersInRow + 1} events in a row, the last with ${status}`,
+      "check the address and the secret, because the sink now stores dead letters ever more slowly",
+    );
+  }
+
+  async #deadLetter(job: LeaderJob, answer: WebhookAnswer): Promise<void> {
+    await this.#ledger.deadLetter(job, errorOf(answer));
+    const [topic, { name }] = [this.#host.topic.name, this.#settings];
+    this.#warn(
+      `the receiver answered ${answer.status}, so the event ${job.id} is a dead letter; mesh topics ${topic} --failed ${name} lists all of them, and --retry ${name} sends them again`,
+    );
+  }
+
+  #warn(message: string): void {
+    if (this.#refusals.warnings.allows("", this.#host.clock.nowMs())) this.#host.notify("warn", message);
+  }
+}
