@@ -102,6 +102,24 @@ export function lockedOut(
   });
 }
 
+/**
+ * Returns the rights that every member gets when a topic's rule changes from `before` to `after`, although a list of
+ * types has restricted them. A deleted topic's rule keeps its lists, so clearing that rule can open the topic too.
+ */
+export const openedRights = (before: Rule | undefined, after: Rule | undefined): Right[] =>
+  after?.isDeleted
+    ? []
+    : RIGHTS.filter((right) => !allows(before, right, undefined) && allows(after, right, undefined));
+
+/**
+ * Returns the node types that gain a right because another rule applies after `--clear`. The operator has not named
+ * these types in the command.
+ */
+export const addedTypes = (before: Rule | undefined, after: Rule | undefined, right: Right): string[] =>
+  [...new Set([after?.writers, after?.readers, after?.keepers].flatMap((types) => types ?? []))].filter(
+    (type) => !allows(before, right, type) && allows(after, right, type),
+  );
+
 function allows(rule: Rule | undefined, right: Right, type: string | undefined): boolean {
   const list = { write: rule?.writers, read: rule?.readers, keep: rule?.keepers }[right];
   return list === undefined || (type !== undefined && [...list, ...(rule?.keepers ?? [])].includes(type));

@@ -78,3 +78,18 @@ test.each([
   expect((await rules(...args)).err).toContain(why);
   expect(new RulesFile(authority).signed).toBeUndefined();
 });
+
+test("a change that opens a restricted topic says so, also after a deletion", async () => {
+  const restrict = () => rules("wages", "--readers", "hr", "--writers", "hr", "--keepers", "office");
+  await restrict();
+  expect((await rules("wages", "--delete")).err).not.toContain("Every member");
+  expect((await rules("wages", "--clear")).err).toContain(
+    "Every member may then write, read and keep wages. To restrict it again, run: mesh rules wages --writers hr --readers hr --keepers office\n",
+  );
+  await restrict();
+  expect(JSON.parse((await rules("wages", "--readers", "", "--json")).out).opened).toEqual(["read"]);
+  await rules("*", "--writers", "till", "--keepers", "office");
+  expect((await rules("wages", "--clear")).err).toContain(
+    "By the rule of *, these types may then write wages too: till",
+  );
+});

@@ -29,9 +29,11 @@ import { openAuthority } from "../authority/find-authority.js";
 import { findSeeds } from "../authority/find-seeds.js";
 import type { Member } from "../authority/members.js";
 import {
+  addedTypes,
   changedRules,
   type LockedOut,
   lockedOut,
+  openedRights,
   RIGHTS,
   type RuleChange,
   ruleBefore,
@@ -93,7 +95,7 @@ export function addRules(program: Command, context: CommandContext): void {
 The mesh's authority signs the rules, and every node enforces them, even offline. The longest match applies: logs.web, then logs.*, then *.
 A flag changes only its own part of a rule. A new rule begins as a copy of the rule that applied to its topic before, such as the rule of *.
 Only a closed mesh can restrict a topic to certain node types.
-Before it signs, the command names the members that lose a right, and lists the history that the keepers will delete. On a terminal it asks for confirmation. Afterwards it names the members that have not received the new rules yet.
+Before it signs, the command names the members that lose a right and the rights that it opens to all members, and lists the history that the keepers will delete. On a terminal it asks for confirmation. Afterwards it names the members that have not received the new rules yet.
 Without a terminal, days that apply to an archive need --yes.
 Exit code 3: no member could be reached, and a change is only saved beside the authority's file.
 ${examples([
@@ -165,7 +167,7 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
   else if (own !== undefined && signed !== undefined && textOf(own.rules) !== textOf(signed.rules))
     io.err("The mesh has newer rules than this file had. They replace each change that this file has not delivered.\n");
   let lacking: readonly Lacking[] | undefined = seen?.found.lacking;
-  let signing: Signing | undefined = { losers: [], deletes: [] };
+  let signing: Signing | undefined = { losers: [], opened: [], deletes: [] };
   if (topic !== undefined && change !== undefined) {
     const { use = UNKNOWN_USE, doomed = NOTHING_KNOWN } = seen?.found ?? {};
     signing = await sign(context, authority, { topic, change, use, doomed, members: seen?.members ?? [] }, flags);
@@ -188,6 +190,7 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
       rules: shown,
       lacking: lacking ?? null,
       lockedOut: signing.losers,
+      opened: signing.opened,
       deletes: signing.deletes,
     });
     return;
@@ -217,6 +220,8 @@ const NOTHING_KNOWN: DoomedHistory = { places: [], silent: [] };
 interface Signing {
   /** The members that lose a right. */
   readonly losers: readonly LockedOut[];
+  /** The rights that every member gains. */
+  readonly opened: readonly string[];
   readonly deletes: readonly Doomed[];
 }
 
@@ -251,7 +256,8 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
       `MQTT hubs use ${namesOf(hubs)}. Without --mqtt, the rule does not cover their retained messages and sessions on every node.\n`,
     );
   const losers = change.isDeleted ? [] : lockedOut(members, before, after, use);
-  const sentences = consequencesOf(topic, before, after, losers);
+  const opened = openedRights(before, after);
+  const sentences = [...openingsOf(order, before, after), ...consequencesOf(topic, before, after, losers)];
   const rulesChange = { pattern: topic, before: file.rules, after: next };
   const deletes = shortens(rulesChange, topic);
   const { silent } = order.doomed;
@@ -273,7 +279,7 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
   if (newest.signed?.serial !== file.signed?.serial)
     throw undecided("another command has changed the rules in the meantime", "run this command again");
   if (textOf(next) !== textOf(file.rules)) newest.change(next);
-  return { losers, deletes: places };
+  return { losers, opened, deletes: places };
 }
 
 /** Adds the archives of the keepers on this machine, which cannot report them while they are stopped or unreachable. */
@@ -304,6 +310,24 @@ function checkChange({ mesh, charter }: Authority, { topic, change }: Order, bef
   }
   if (before?.isDeleted && !change.isCleared && !change.isDeleted)
     throw undecided(`${topic} is deleted`, `to use the name again, first run: mesh rules ${topic} --clear`);
+}
+
+/** Says who gains a right that the old rule has restricted, apart from the types that the command itself names. */
+function openingsOf({ topic, change }: Order, before: Rule | undefined, after: Rule | undefined): string[] {
+  const opened = openedRights(before, after);
+  const sentences = RIGHTS.filter((right) => change.isCleared && !opened.includes(right)).flatMap((right) => {
+    const types = addedTypes(before, after, right);
+    return types.length === 0
+      ? []
+      : `By the rule of ${after!.topic}, these types may then ${right} ${topic} too: ${namesOf(types)}`;
+  });
+  if (opened.length === 0) return sentences;
+  const lists = (["writers", "readers", "keepers"] as const).flatMap((list) =>
+    before?.[list] === undefined ? [] : `--${list} ${before[list].join()}`,
+  );
+  const name = topic.endsWith("*") ? `'${topic}'` : topic;
+  const undo = change.isCleared ? ` To restrict it again, run: mesh rules ${name} ${lists.join(" ")}` : "";
+  return [...sentences, `Every member may then ${new Intl.ListFormat("en-GB").format(opened)} ${topic}.${undo}`];
 }
 
 function consequencesOf(
