@@ -9,6 +9,7 @@ import { DESPITE_LOSS, FAILED_HEADER } from "@meshwork/protocol";
 import type { Table, TableTexts } from "../ports/repairs.js";
 import type * as api from "../schemas/api-types.js";
 import { ConsoleError } from "../schemas/errors.js";
+import { optionalFieldsOf } from "../schemas/event-fields.js";
 import * as endpoints from "../schemas/topic-schemas.js";
 import { pageByKey } from "../topics/pages.js";
 import { activityOf, keepersOf } from "../topics/topic-keepers.js";
@@ -16,6 +17,7 @@ import { FoundEvents, MAX_EVENTS, NEWEST, TopicSearches } from "../topics/topic-
 import type { ApiContext } from "./context.js";
 
 const MAX_TEXT = 2_000;
+const MAX_HEADER_CHARS = 200;
 const MAX_ROWS = 500;
 /**
  * The time limit for reading events in one request. It is shorter than the time for which a client of the console's API
@@ -94,8 +96,10 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     const { mesh, topic, id, atMs: since } = c.req.valid("query");
     const signal = AbortSignal.any([AbortSignal.timeout(SEARCH_MS), c.req.raw.signal]);
     for await (const event of read(node, mesh, topic, { since, signal }))
-      if (event.id === id)
-        return c.json({ event: named(event), base64: Buffer.from(event.body).toString("base64") }, 200);
+      if (event.id === id) {
+        const whole = { ...named(event), ...optionalFieldsOf(event) };
+        return c.json({ event: whole, base64: Buffer.from(event.body).toString("base64") }, 200);
+      }
     throw new ConsoleError("MESH_E_NO_SUCH_EVENT", id);
   });
 }
@@ -133,6 +137,8 @@ async function* read(node: MeshNode, mesh: string, topic: string, options: ReadT
 
 function eventOf(event: TopicEvent, writer: string | undefined): api.TopicEvents["events"][number] {
   const { id, time, from, key = null, n, missed, body } = event;
+  const { headers, ...others } = optionalFieldsOf(event);
+  const shortHeaders = Object.entries(headers ?? {}).map(([name, value]) => [name, value.slice(0, MAX_HEADER_CHARS)]);
   return {
     id,
     atMs: time,
@@ -144,5 +150,7 @@ function eventOf(event: TopicEvent, writer: string | undefined): api.TopicEvents
     bytes: body.length,
     text: event.text().slice(0, MAX_TEXT),
     error: event.headers[FAILED_HEADER.error]?.slice(0, MAX_TEXT) ?? null,
+    ...(headers && { headers: Object.fromEntries(shortHeaders) }),
+    ...others,
   };
 }

@@ -1,6 +1,7 @@
 /** Schemas and endpoints of the kept topics (docs/how-to/keep-events.md). */
 import { z } from "@hono/zod-openapi";
 import { fails, get, REQUIRED } from "./endpoint-parts.js";
+import { OPTIONAL_FIELDS } from "./event-fields.js";
 import { count, label, unknownOr } from "./schema-parts.js";
 
 const TopicArchive = z
@@ -263,6 +264,8 @@ const TopicEvent = z
     text: z.string(),
     /** Why the event failed, if a group has dead-lettered it. */
     error: unknownOr(z.string()),
+    // In a list of events, each value of `headers` is cut after 200 characters.
+    ...OPTIONAL_FIELDS,
   })
   .openapi("TopicEvent");
 

@@ -58,7 +58,11 @@ export function EventTable({ mesh, topic, events, receivedAtMs }: EventTableProp
                   onClick={() => setOpen(isOpen ? null : id)}
                   data-testid="topic-event-open"
                 >
-                  {isBinary(text) ? <i>binary</i> : text.slice(0, SHOWN_CHARS) || <i>empty</i>}
+                  {isBinary(text) ? (
+                    <i>binary</i>
+                  ) : (
+                    text.slice(0, SHOWN_CHARS) || <i>{event.isDeletion ? "deleted" : "empty"}</i>
+                  )}
                 </button>
                 {typeof error === "string" && (
                   <span className="warn" data-testid="topic-event-error">
@@ -81,6 +85,7 @@ export function EventTable({ mesh, topic, events, receivedAtMs }: EventTableProp
             {isOpen && (
               <tr className="detail-row">
                 <td className="event-cell" colSpan={heads.length}>
+                  <EventFields event={event} />
                   <EventDetail mesh={mesh} topic={topic} event={event} />
                 </td>
               </tr>
@@ -89,6 +94,22 @@ export function EventTable({ mesh, topic, events, receivedAtMs }: EventTableProp
         );
       })}
     </Table>
+  );
+}
+
+/** Shows the fields of an event that the table has no column for. */
+function EventFields({ event }: { readonly event: TopicEvents["events"][number] }) {
+  const { id, headers = {}, expires } = event;
+  const times = Object.entries({ expires }).flatMap(([name, atMs]) =>
+    atMs === undefined ? [] : `${name} ${new Date(atMs).toLocaleString()}`,
+  );
+  const lines = [`id ${id}`, ...times, ...Object.entries(headers).map(([name, value]) => `${name}: ${value}`)];
+  return (
+    <div className="muted mono wrap" data-testid="topic-event-fields">
+      {lines.map((line) => (
+        <div key={line}>{line}</div>
+      ))}
+    </div>
   );
 }
 
