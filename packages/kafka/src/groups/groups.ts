@@ -68,6 +68,7 @@ export class Groups implements Area {
   readonly #topics: TopicSource;
   readonly #commits: Commits;
   readonly #coordinator: Coordinator;
+  readonly #reconciler: Reconciler;
   readonly #publisher: Publisher;
   readonly #offsets: Offsets;
   readonly #stops: readonly (() => void)[];
@@ -129,6 +130,7 @@ export class Groups implements Area {
     this.#topics = topics;
     this.#commits = commits;
     this.#coordinator = coordinator;
+    this.#reconciler = parts.reconciler;
     this.#publisher = new Publisher(parts);
     this.#offsets = new Offsets(parts, this.#publisher);
     this.#stops = [
@@ -211,7 +213,7 @@ export class Groups implements Area {
   /** The groups remember that they read the topic. If it returns, they read it from its start instead of skipping it. */
   #topicDeleted(name: string): Promise<unknown> {
     for (const entry of this.#commits.all.filter(({ topic, base }) => topic === name && base >= 0)) {
-      this.#commits.set({ ...entry, base: -1, commits: [] });
+      this.#reconciler.topicDeleted(entry);
       this.#publisher.uncache(entry);
     }
     return this.#commits.stored();

@@ -9,6 +9,7 @@
  * | The mesh knows of commits that this disk has lost. | At the start of those partitions, or of all if no commit is left. |
  *
  * The members are removed then. Otherwise they would go on from their own offsets, and overwrite the moved commits.
+ * Members that have all joined after the deletion of a topic have no such offsets, and stay.
  */
 import type { BrokerHost } from "../call.js";
 import type { Ledger } from "../ledger/ledger.js";
@@ -16,6 +17,7 @@ import type { ServedTopic } from "../topics/served-topic.js";
 import { ErrorCode, Refusal } from "../wire/error-codes.js";
 import type { Commit, Commits, TopicCommits } from "./commits.js";
 import { type Coordinator, quoted } from "./coordinator.js";
+import type { Group } from "./group.js";
 
 const at = (ledger: Ledger, partition: number, offset = ledger.startOf(partition)): Commit => ({
   partition,
@@ -47,10 +49,15 @@ export function commitsOf(entry: TopicCommits | undefined, ledger: Ledger): read
   return merged(starts, entry.commits);
 }
 
+/** The `base` of an entry whose topic was deleted. */
+const DELETED = -1;
+
 export class Reconciler {
   readonly #host: BrokerHost;
   readonly #commits: Commits;
   readonly #coordinator: Coordinator;
+  /** The groups that had members when one of their topics was deleted. A group ends with its last member. */
+  readonly #interrupted = new WeakSet<Group>();
 
   constructor(host: BrokerHost, commits: Commits, coordinator: Coordinator) {
     this.#host = host;
@@ -58,15 +65,25 @@ export class Reconciler {
     this.#coordinator = coordinator;
   }
 
+  /** Drops the commits for a topic that was deleted. */
+  topicDeleted(entry: TopicCommits): void {
+    this.#commits.set({ ...entry, base: DELETED, commits: [] });
+    const group = this.#coordinator.get(entry.group);
+    if (group !== undefined) this.#interrupted.add(group);
+  }
+
   /** Returns the group's valid commits. Throws a `Refusal` if the ledger cannot tell yet. */
   current(group: string, { name: topic, ledger }: ServedTopic): TopicCommits | undefined {
     const entry = this.#commits.get({ group, topic });
     if (entry === undefined) return undefined;
-    if (entry.base !== ledger.base)
+    if (entry.base !== ledger.base) {
+      const members = this.#coordinator.get(group);
       return this.#move(
         { ...entry, ...FROM_START, base: ledger.base },
         "from its start, because the topic has a new range of offsets",
+        entry.base === DELETED && members !== undefined && !this.#interrupted.has(members),
       );
+    }
     const lost = entry.commits.filter((commit) => commit.offset > validEndOf(ledger, commit));
     if (lost.length === 0) return entry;
     if (!ledger.isCurrent)
@@ -105,13 +122,13 @@ export class Reconciler {
     return { group, topic, user, protocolType: "", base: ledger.base, isConstant: false, used, commits: [] };
   }
 
-  #move(entry: TopicCommits, how: string): TopicCommits {
+  #move(entry: TopicCommits, how: string, keepsMembers = false): TopicCommits {
     this.#commits.set(entry);
     void this.#commits.stored();
     this.#host.warn(
       `the Kafka group ${quoted(entry.group)} reads ${entry.topic} ${how}. It may get records again. To choose another offset, stop its consumers, and run kafka-consumer-groups.sh --reset-offsets`,
     );
-    this.#coordinator.run(entry.group, (group) => group.clear(ErrorCode.UNKNOWN_MEMBER_ID));
+    if (!keepsMembers) this.#coordinator.run(entry.group, (group) => group.clear(ErrorCode.UNKNOWN_MEMBER_ID));
     return entry;
   }
 }
