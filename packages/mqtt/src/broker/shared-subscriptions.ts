@@ -243,7 +243,7 @@ export class SharedSubscriptions {
   #offer(group: Group, job: GroupJob, content: Omit<KeyedEvent, "expiresAtMs">, answer: Answer): void {
     if (group.members.size === 0) return void answer({ isBack: true });
     if (group.ready.size === 0) return void group.early.push(() => this.#offer(group, job, content, answer));
-    const found = messageOf({ ...content, expiresAtMs: undefined });
+    const found = messageOf({ ...content, expiresAtMs: job.expiresAtMs });
     const message = found && this.#options.checked(found, job);
     if (message === undefined) return void answer({});
     if (group.unwanted && hasEvent(group.unwanted, job.id)) {
