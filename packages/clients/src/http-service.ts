@@ -69,7 +69,7 @@ export class HttpService {
     };
   }
 
-  /** Ends the live streams, and waits up to `drainMs` for the reads that are not live. */
+  /** Ends the live streams, and waits up to `drainMs` for the other reads and for the confirmations of readers. */
   drain(drainMs: number): Promise<void> {
     return this.#streams.drain(drainMs);
   }

@@ -2,7 +2,7 @@
  * `Events` is the entry point of this package, and combines topics, groups, tables, derived topics and the roster. The
  * node forwards its program's calls to this class, and routes the calls of other nodes to `peerHandlers`.
  *
- * The node shuts `Events` down in three steps: `drain`, `endLiveReads` and `close`.
+ * The node shuts `Events` down in these steps: `finishWork`, `drain`, `endLiveReads`, `finishCalls` and `close`.
  */
 
 import type { MeshError, Share, Shares } from "@meshwork/base";
@@ -76,6 +76,7 @@ export class Events {
   readonly #derived: DerivedTopics;
   /** How long `close` may take to tell a keeper of the roster that this node is stopping. */
   #lastWordsMs = 0;
+  #finishing: Promise<void> | undefined;
 
   constructor(host: EventsHost, options: EventsOptions) {
     const topics = new Topics(host, options);
@@ -175,7 +176,18 @@ export class Events {
 
   /** Throws if an argument is not valid. Errors that occur after this check are passed to the callback `done`. */
   append(topic: string, value: unknown, options: AppendOptions | undefined, done: Appended, hooks?: AppendHooks): void {
-    appendValue(this.#topics, topic, value, options, done, hooks);
+    const topics = this.#topics;
+    const end = topics.unfinished.begin(options?.copies ? topics.get(topic, options.mesh).key : "", options?.copies);
+    const onEnd: Appended = (error, incarnation, n) => {
+      end();
+      done(error, incarnation, n);
+    };
+    try {
+      appendValue(topics, topic, value, options, onEnd, hooks);
+    } catch (error) {
+      end();
+      throw error;
+    }
   }
 
   /** Returns how many bytes `append` would store. Throws if an argument is not valid. */
@@ -259,13 +271,34 @@ export class Events {
   }
 
   /**
-   * Finishes the running jobs, and passes this node's events on to a keeper. The node must still be a member of its
+   * Hands out no more events to this node's workers, live named readers and derivations. Waits up to `drainMs` for the
+   * events that they have, and then for the appends and confirmations that have been called.
+   */
+  finishWork(drainMs: number): Promise<void> {
+    this.#finishing ??= this.#finishWork(drainMs);
+    return this.#finishing;
+  }
+
+  async #finishWork(drainMs: number): Promise<void> {
+    const { unfinished, replicas } = this.#topics;
+    const endMs = this.clock.nowMs() + drainMs;
+    // A slow handler may leave no time for the hand-over, so buffered events go out now.
+    for (const { replicator } of replicas.opened) replicator.sendNow();
+    await Promise.all([
+      this.#derived.close(drainMs),
+      this.groups.close(drainMs),
+      unfinished.stopReaders("live", drainMs),
+    ]);
+    await unfinished.finish(endMs - this.clock.nowMs());
+  }
+
+  /**
+   * Finishes the running work, and passes this node's events on to a keeper. The node must still be a member of its
    * mesh. Resolves with the part of `drainMs` that is left.
    */
   async drain(drainMs: number, maxHandOverMs: number): Promise<number> {
     const startedAtMs = this.clock.nowMs();
-    await this.#derived.close();
-    await this.groups.close(drainMs);
+    await this.finishWork(drainMs);
     const leftMs = Math.max(0, drainMs - (this.clock.nowMs() - startedAtMs));
     const handOverMs = Math.min(leftMs, maxHandOverMs);
     await this.#siteService.stop();
@@ -277,6 +310,19 @@ export class Events {
   /** Ends the live reads. Other reads go on, because the node's running handlers may still need their events. */
   endLiveReads(): void {
     this.#topics.readings.endLive();
+  }
+
+  /**
+   * Call this when the node's handlers have ended. It stops the remaining named readers, and waits up to `timeoutMs`
+   * for the appends and confirmations that have been called since `finishWork`.
+   */
+  async finishCalls(timeoutMs: number): Promise<void> {
+    const { unfinished } = this.#topics;
+    const endMs = this.clock.nowMs() + timeoutMs;
+    // A program may confirm its last event after its loop has ended, which takes some promise callbacks.
+    await new Promise<void>((resolve) => this.clock.soon(resolve));
+    await unfinished.stopReaders("all", timeoutMs);
+    await unfinished.finish(endMs - this.clock.nowMs());
   }
 
   /** Stores what was appended, and closes all files. */

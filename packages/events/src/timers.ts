@@ -36,6 +36,14 @@ export async function within(clock: Clock, ms: number, work: Promise<unknown>, s
   signal?.removeEventListener("abort", end);
 }
 
+const POLL_MS = 10;
+
+/** Resolves when the condition holds, or after `ms`. It polls, so use it only for rare waits, such as in a shutdown. */
+export async function pollUntil(clock: Clock, ms: number, condition: () => boolean): Promise<void> {
+  for (const endMs = clock.nowMs() + ms; !condition() && clock.nowMs() < endMs; )
+    await sleep(clock, Math.min(POLL_MS, endMs - clock.nowMs()));
+}
+
 /** Runs `work` with a signal that aborts after `ms`, like that of `AbortSignal.timeout`. */
 export async function withTimeout<T>(
   clock: HostClock,

@@ -1,5 +1,6 @@
 /** Composes the areas of the port on a node, which may be real or simulated. The broker opens no socket. */
 import { MeshError, RepeatLimit } from "@meshwork/base";
+import { pollUntil } from "@meshwork/events";
 import type { PartHost } from "@meshwork/node/parts";
 import type { Area, BrokerHost, PortSettings } from "./call.js";
 import type { ClientList } from "./connection/login.js";
@@ -11,6 +12,8 @@ import { TopicRequests } from "./topics/requests.js";
 import { ServedTopics } from "./topics/served-topics.js";
 
 const WARN_AGAIN_MS = 60_000;
+/** A stopping port keeps this part of its time for the running requests. */
+const ANSWER_MS = 2_000;
 
 export function brokerHostOf(node: PartHost, settings: PortSettings): BrokerHost {
   const { self, clock, random, diskAt, events, members, report } = node;
@@ -28,9 +31,16 @@ export class Broker {
   readonly server: Server;
   /** The areas close in this order. */
   readonly #areas: readonly Area[];
+  readonly #clock: BrokerHost["clock"];
+  readonly #fetching: Fetching;
+  readonly #groups: Groups;
   #closing: Promise<void> | undefined;
 
-  private constructor(host: BrokerHost, areas: readonly Area[], clients: ClientList) {
+  private constructor(host: BrokerHost, topics: ServedTopics, groups: Groups, clients: ClientList) {
+    this.#clock = host.clock;
+    this.#fetching = new Fetching(host, topics);
+    this.#groups = groups;
+    const areas = [new Produce(host, topics), this.#fetching, groups, new TopicRequests(host, topics)];
     this.#areas = areas;
     this.server = new Server(host, Object.assign({}, ...areas.map(({ handlers }) => handlers)), clients);
   }
@@ -42,13 +52,27 @@ export class Broker {
       throw error;
     });
     await topics.list.findUnlisted();
-    const areas = [new Produce(host, topics), new Fetching(host, topics), groups, new TopicRequests(host, topics)];
+    const broker = new Broker(host, topics, groups, clients);
     topics.start();
-    return new Broker(host, areas, clients);
+    return broker;
   }
 
   sizes(): Record<string, number> {
     return Object.assign(this.server.sizes(), ...this.#areas.map((area) => area.sizes()));
+  }
+
+  /**
+   * Sends no more records, and waits until the groups have committed the records that their members have got. It then
+   * answers the running requests. Both steps together take at most `drainMs`.
+   */
+  async drain(drainMs: number): Promise<void> {
+    const endMs = this.#clock.nowMs() + drainMs;
+    let sent = this.#fetching.stopSending();
+    await pollUntil(this.#clock, drainMs - Math.min(ANSWER_MS, drainMs / 2), () => {
+      sent = this.#groups.uncommitted(sent);
+      return sent.length === 0 || !this.server.hasConnections;
+    });
+    await this.server.drain(endMs - this.#clock.nowMs());
   }
 
   /** Closes all connections, waits for their handlers, and closes the areas. The node's topics must still be open. */

@@ -30,7 +30,7 @@ export const kafkaPart: NodePart<{ readonly settings: KafkaSettings }, RealHost>
       port: listeners.port,
       sizes: () => ({ ...listeners.sizes(), ...broker.sizes() }),
       stats: () => ({ kafka: structuredClone(broker.server.counts) }),
-      drain: (drainMs) => broker.server.drain(drainMs),
+      drain: (drainMs) => broker.drain(drainMs),
       close: () => listeners.close(),
       flush: () => broker.close(),
     };

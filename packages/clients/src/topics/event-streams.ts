@@ -9,7 +9,8 @@
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { MeshError } from "@meshwork/base";
-import { every, type HostClock, within } from "@meshwork/events";
+import { every, type HostClock, pollUntil } from "@meshwork/events";
+import type { Position } from "@meshwork/log";
 import { CLIENT_LEFT } from "../errors.js";
 import { COMMON_HEADERS } from "../http/answer.js";
 import { cancelAtHalfClose } from "../http/half-close.js";
@@ -35,6 +36,8 @@ export interface StreamInfo {
   /** The stream's named reader, as `<client>/<name>`. */
   readonly reader: string | undefined;
   readonly mayGoOn: () => boolean;
+  /** Returns whether the stream's named reader has confirmed this event. */
+  readonly hasConfirmed?: ((event: Position) => boolean) | undefined;
 }
 
 type StreamExchange = Pick<Exchange, "response" | "share" | "onWritten">;
@@ -50,6 +53,8 @@ export class EventStream {
   #stuckSinceMs: number | undefined;
   #isQuiet = true;
   events = 0;
+  /** If the stream has a named reader, this position holds only the last event that the stream has sent. */
+  lastEvent: Position | undefined;
   /** Resolves when the response's write buffer has drained, or the client has disconnected. */
   taken: Promise<void> = Promise.resolve();
 
@@ -137,7 +142,6 @@ export class EventStreams {
   readonly #clock: HostClock;
   readonly #streams = new Set<EventStream>();
   #isDraining = false;
-  #onEmpty = () => {};
   #stopBeating: (() => void) | undefined;
 
   constructor(clock: HostClock) {
@@ -167,7 +171,6 @@ export class EventStreams {
     if (this.#isDraining) stream.end();
     response.once("close", () => {
       this.#streams.delete(stream);
-      if (this.#isDraining && !this.#hasExports) this.#onEmpty();
       if (this.#streams.size > 0) return;
       this.#stopBeating?.();
       this.#stopBeating = undefined;
@@ -183,15 +186,16 @@ export class EventStreams {
     return [...this.#streams].some(({ info }) => info.kind === "export");
   }
 
-  /** Ends the live streams, and waits up to `drainMs` for the exports (reads that are not live) to finish. */
+  /**
+   * Ends the live streams. Waits up to `drainMs` until the exports (reads that are not live) have finished, and until
+   * the named readers of all these streams have confirmed their events.
+   */
   async drain(drainMs: number): Promise<void> {
     this.#isDraining = true;
-    for (const stream of this.#streams) if (stream.info.kind === "live") stream.end();
-    if (!this.#hasExports) return;
-    const empty = new Promise<void>((resolve) => {
-      this.#onEmpty = resolve;
-    });
-    await within(this.#clock, drainMs, empty);
+    const open = [...this.#streams];
+    for (const stream of open) if (stream.info.kind === "live") stream.end();
+    const isConfirmed = ({ info, lastEvent }: EventStream) => lastEvent === undefined || info.hasConfirmed!(lastEvent);
+    await pollUntil(this.#clock, drainMs, () => !this.#hasExports && open.every(isConfirmed));
   }
 
   close(): void {

@@ -150,6 +150,7 @@ export function readRoutes({ host, clients, streams, readers, groups, warn }: Re
       topic: handle.key,
       reader: reader && `${client.name}/${name}`,
       mayGoOn: () => mayStill(host, clients, client, "read", topic, mesh),
+      hasConfirmed: reader && ((event: Position) => readers.hasConfirmed(reader, event)),
     };
     if (response.destroyed) return;
     const stream = streams.open(info, exchange, format);

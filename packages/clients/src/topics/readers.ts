@@ -108,6 +108,11 @@ export class Readers {
     return this.#readers.get(idOf(name))?.cursor.position.distinctCount ?? 0;
   }
 
+  /** Also returns true if the reader was deleted together with its topic. */
+  hasConfirmed(name: ReaderName, events: Position): boolean {
+    return this.#readers.get(idOf(name))?.cursor.position.contains(events) ?? true;
+  }
+
   /**
    * Adds the events in `position` to the reader's cursor, and resolves when the cursor is on the disk. Throws
    * MESH_E_INVALID_INPUT if the position is invalid or too long, and MESH_E_OVERLOADED if the client's share is used

@@ -2,7 +2,7 @@
 
 import type { Share } from "@meshwork/base";
 import { type ReadEvent, sleep } from "@meshwork/events";
-import type { Position } from "@meshwork/log";
+import { Position } from "@meshwork/log";
 import type { TopicEvent } from "@meshwork/node";
 import type { EventCheck } from "../access/permissions.js";
 import type { HttpHost } from "../host.js";
@@ -114,6 +114,10 @@ async function sendUntilSlow(
       last = event;
     }
     if (last === undefined) return undefined;
+    if (stream.info.hasConfirmed !== undefined) {
+      stream.lastEvent = new Position();
+      (last as ReadEvent).addTo(stream.lastEvent);
+    }
     onSent((last as ReadEvent).reached);
     return { isTaken: stream.write(text) };
   };

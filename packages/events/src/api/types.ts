@@ -190,8 +190,8 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   readonly more: boolean;
   /**
    * Acknowledges this event and all earlier events for a named `reader`. Resolves when a keeper has stored the
-   * progress. In a live read, it waits for a keeper without a time limit, and rejects if the node closes or the read's
-   * signal aborts.
+   * progress. In a live read, it waits for a keeper without a time limit, and rejects if no keeper has answered when
+   * the node has closed, or soon after the read's signal has aborted.
    */
   done(): Promise<void>;
 }
@@ -298,7 +298,7 @@ export interface DeriveOptions<T = unknown> {
    * the deletion is not copied to the derived topic. Default: the key and the headers of the source event.
    */
   readonly labels?: ((event: TopicEvent<T>) => Pick<AppendOptions, "key" | "headers">) | undefined;
-  /** The signal ends the derivation, as `close` does. Default: none. */
+  /** The signal ends the derivation, without waiting for a running call of your function. Default: none. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -311,8 +311,8 @@ export type DeriveFunction<T = unknown> = (event: TopicEvent<T>) => unknown;
 
 export interface DerivedTopic {
   /**
-   * Stops the derivation, and resolves when all results so far are stored. It waits at most two seconds for a keeper
-   * that does not answer.
+   * Stops the derivation, and resolves when all results so far are stored. It waits at most ten seconds for a running
+   * call of your function, and two seconds for a keeper that does not answer.
    */
   close(): Promise<void>;
 }

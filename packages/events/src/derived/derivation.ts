@@ -17,7 +17,7 @@ import type { DeriveFunction, DeriveOptions } from "../api/types.js";
 import type { Groups } from "../groups/groups.js";
 import { acquireLease } from "../groups/lease.js";
 import type { Notice } from "../notices.js";
-import { sleep, unlessAborted } from "../timers.js";
+import { pollUntil, sleep, unlessAborted } from "../timers.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
@@ -83,6 +83,9 @@ export class Derivation {
   readonly #running: Promise<void>;
   #resolveReady: () => void = () => {};
   #outbox: Outbox | undefined;
+  #isCalling = false;
+  /** Set by `close`. The derivation calls it as soon as the program's function has returned. */
+  #abortNow: (() => void) | undefined;
   readonly #ties = new Ties();
   readonly #reports = new RepeatLimit(REPORT_EVERY_MS);
 
@@ -105,8 +108,12 @@ export class Derivation {
     return this.#stop.signal.aborted;
   }
 
-  async close(reason: unknown = new MeshError("MESH_E_CLOSED", this.#options.to.key)): Promise<void> {
-    this.#stop.abort(reason);
+  /** Waits up to `finishMs` for a running call of the program's function, so that no other node has to repeat it. */
+  async close(reason: unknown = new MeshError("MESH_E_CLOSED", this.#options.to.key), finishMs = 0): Promise<void> {
+    this.#abortNow = () => this.#stop.abort(reason);
+    if (this.#isCalling && finishMs > 0)
+      await pollUntil(this.#options.topics.host.clock, finishMs, () => !this.#isCalling);
+    this.#abortNow();
     await this.#running;
   }
 
@@ -234,7 +241,7 @@ export class Derivation {
     if (earlier?.includes(to.key)) return undefined;
     // An event that deletes a key of a table also deletes that key in the derived topic.
     const returned = event.isDeletion ? DELETION : result(event);
-    const value = isThenable(returned) ? await unlessAborted(returned, signal) : returned;
+    const value = isThenable(returned) ? await this.#awaitCall(returned, signal) : returned;
     if (value === undefined) return undefined;
     const isDeletion = value === DELETION;
     const { key, headers } = this.#labelsOf(event);
@@ -255,6 +262,16 @@ export class Derivation {
       throw new MeshError("MESH_E_BODY_TOO_LARGE", `${bytes.length} bytes, at most ${MAX_EVENT_BYTES}`);
     progress.settled.merge(marked);
     return bytes;
+  }
+
+  async #awaitCall(call: PromiseLike<unknown>, signal: AbortSignal): Promise<unknown> {
+    this.#isCalling = true;
+    try {
+      return await unlessAborted(call, signal);
+    } finally {
+      this.#isCalling = false;
+      this.#abortNow?.();
+    }
   }
 
   #labelsOf(event: ReadEvent): Pick<EventLabels, "key" | "headers"> {

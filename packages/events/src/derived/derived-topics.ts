@@ -1,7 +1,7 @@
 /**
  * Implements `derive`, and tracks the topics that this node derives from other topics (docs/how-to/keep-events.md).
  *
- * `Events` owns this object, and closes it before closing the node's groups. The object holds one entry for each
+ * `Events` owns this object, and closes it together with the node's groups. The object holds one entry for each
  * running `derive` of the program.
  */
 import { MeshError } from "@meshwork/base";
@@ -13,6 +13,9 @@ import type { Topics } from "../topics/topics.js";
 import { reportUnknown } from "../values/arguments.js";
 import { checkedSignal, describe } from "../values/user-values.js";
 import { Derivation } from "./derivation.js";
+
+/** The method `close` of a derived topic waits this long for a running call of the program's function. */
+const FINISH_MS = 10_000;
 
 export class DerivedTopics {
   readonly #topics: Topics;
@@ -79,23 +82,24 @@ export class DerivedTopics {
       result: result as DeriveFunction,
     });
     this.#running.set(name, derivation);
-    const close = async () => {
-      signal?.removeEventListener("abort", close);
-      await derivation.close(signal?.reason);
+    const close = async (finishMs: number) => {
+      await derivation.close(signal?.reason, finishMs);
+      signal?.removeEventListener("abort", abort);
       if (this.#running.get(name) === derivation) this.#running.delete(name);
     };
-    signal?.addEventListener("abort", close);
+    const abort = () => close(0);
+    signal?.addEventListener("abort", abort);
     try {
       await derivation.ready;
     } catch (error) {
-      await close();
+      await abort();
       throw error;
     }
-    return { close };
+    return { close: () => close(FINISH_MS) };
   }
 
-  async close(): Promise<void> {
-    await Promise.all([...this.#running.values()].map((derivation) => derivation.close()));
+  async close(finishMs: number): Promise<void> {
+    await Promise.all([...this.#running.values()].map((derivation) => derivation.close(undefined, finishMs)));
     this.#running.clear();
   }
 }

@@ -47,6 +47,12 @@ export async function appendAll(
     const stored = storedLabels(topics.host, own, tracing);
     bulk.add(typeof value === "string" ? value : borrowedBody(value), stored);
   };
+  // A closing node waits for a whole list. It cannot wait for a stream, which may never end.
+  let finished = Symbol.iterator in events ? topics.unfinished.begin(topic.key, copies.copies) : undefined;
+  const end = () => {
+    finished ??= topics.unfinished.begin(topic.key, copies.copies);
+    return bulk.end().finally(finished);
+  };
   try {
     if (Symbol.iterator in events) {
       for (const value of events) {
@@ -57,10 +63,10 @@ export async function appendAll(
   } catch (error) {
     // Wait for the pending writes. If one of them fails, `bulk.end` throws that write's error, which takes precedence
     // over `error`.
-    await bulk.end();
+    await end();
     throw bulk.withCount(error);
   }
-  return bulk.end();
+  return end();
 }
 
 /**

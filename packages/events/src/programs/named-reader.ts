@@ -4,11 +4,15 @@
  *
  * If no keeper is reachable, a live reader waits indefinitely, both to load its cursor and to store it.
  *
+ * A closing node stops the reader between two events, and waits for its confirmation (`reader-gate.ts`).
+ *
  * Each read holds one cursor, for as long as the program iterates.
  */
 
+import { once } from "node:events";
 import { MeshError } from "@meshwork/base";
 import { Position } from "@meshwork/log";
+import { groupsTopicOf } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/types.js";
 import { checkGroupOf } from "../groups/groups.js";
 import { Cursor } from "../state/cursor.js";
@@ -23,6 +27,7 @@ import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { checkGroupName } from "../values/arguments.js";
 import { checkedQuery } from "./read.js";
+import { ReaderGate } from "./reader-gate.js";
 import { loadReader } from "./reader-store.js";
 
 /** A live reader stores its cursor again if no keeper has confirmed the write within this time. */
@@ -51,6 +56,7 @@ interface NamedRead {
    * with `done` afterwards.
    */
   readonly end: AbortController;
+  readonly gate: ReaderGate;
   /** The Unix time at which the program called `read`. */
   readonly calledAtMs: number;
 }
@@ -69,10 +75,14 @@ export function readNamed(
   const topic = topics.get(name, options.mesh);
   checkGroupOf(topics, topic, reader);
   const end = new AbortController();
-  const read = { topics, topic, reader, end, calledAtMs: topics.host.clock.wallMs() };
-  const batches = batchesOf(read, options, () => events.untaken);
-  const events: BatchIterator<ReadEvent> = topics.readings.deliver(batches, { signal: options.signal }, (reason) =>
-    end.abort(reason),
+  const gate = new ReaderGate(options.live ?? true);
+  end.signal.addEventListener("abort", () => gate.stop());
+  const read = { topics, topic, reader, end, gate, calledAtMs: topics.host.clock.wallMs() };
+  const events: BatchIterator<ReadEvent> = topics.readings.deliver(
+    batchesOf(read, options, () => events.untaken),
+    { signal: options.signal },
+    (reason) => end.abort(reason),
+    (event) => gate.passes(event),
   );
   return events;
 }
@@ -82,7 +92,7 @@ async function* batchesOf(
   options: ReadTopicOptions,
   untaken: () => number,
 ): AsyncGenerator<readonly ReadEvent[]> {
-  const { topics, topic, end } = read;
+  const { topics, topic, end, gate } = read;
   const { after, since, last } = options;
   if (after !== undefined || since !== undefined || (last !== undefined && last !== 0))
     throw new MeshError(
@@ -93,6 +103,7 @@ async function* batchesOf(
   const forgetSignal = onAbort(query.signal, (reason) => end.abort(reason));
   const forgetNode = topics.readings.endWithNode(end, query);
   let opened: Opened | undefined;
+  topics.unfinished.readers.add(gate);
   try {
     opened = await waitForCursor({ ...read, query });
     if (opened === undefined) return;
@@ -102,11 +113,18 @@ async function* batchesOf(
     const tracking = query.live && !options.looks ? { untaken } : undefined;
     const what = `the reader ${read.reader}`;
     const rest = { ...query, last: undefined, after: cursor.position, signal: end.signal, tracking, what };
+    const confirm = (event: ReadEvent) => {
+      gate.confirmed(event);
+      return topics.unfinished.track(groupsTopicOf(topic.key), topic.isKept ? 0 : 1, cursor.confirm(event.reached));
+    };
     for await (const batch of topics.readings.batches(topic.key, rest)) {
-      for (const event of batch) event.done = () => cursor.confirm(event.reached);
+      for (const event of batch) event.done = () => confirm(event);
       yield batch;
+      // The loop ends only with the node's other reads, because the code after it might end the process too early.
+      if (gate.hasWithheld && !end.signal.aborted) await once(end.signal, "abort");
     }
   } finally {
+    topics.unfinished.readers.delete(gate);
     forgetSignal();
     forgetNode();
     await opened?.store.finish();

@@ -30,6 +30,7 @@ export class OpenTable {
   readonly ready: Promise<void>;
   readonly #host: EventsHost;
   readonly #topic: Topic;
+  readonly #unfinished: Topics["unfinished"];
   readonly #programs: Topics["programs"];
   readonly #share: Share | undefined;
   readonly #stop = new AbortController();
@@ -46,6 +47,7 @@ export class OpenTable {
     this.#host = topics.host;
     this.#topic = topic;
     this.#programs = topics.programs;
+    this.#unfinished = topics.unfinished;
     this.#share = limits.share;
     this.view = new TableView(topics.host, topic.key, limits);
     this.#catchUp = new CatchUp({
@@ -213,7 +215,7 @@ export class OpenTable {
     // readers. Values from the node's own programs are not checked. Such a program chooses its own limits when it opens
     // the table, so they say nothing about the limits at other nodes.
     if (body !== undefined && this.#share !== undefined) this.view.checkRoom(key, body.length);
-    await this.view.change(key, (changedAtMs) => {
+    const changing = this.view.change(key, (changedAtMs) => {
       const onStored = ({ incarnation, n }: EventName) => {
         const change = { key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, text };
         // A closed table must not write its cache file any more, so use `restore`, which changes only the values in
@@ -225,6 +227,7 @@ export class OpenTable {
       const topic = AS_OPERATOR in options ? this.#topic : this.#programs.viewOf(this.#topic);
       return appendTo(topic, encodeEvent({ ...labels, changedAtMs, body }), { ...copies, hooks: { onStored } });
     });
+    await this.#unfinished.track(this.#topic.key, copies.copies, changing);
   }
 
   /**

@@ -215,6 +215,7 @@ export class VirtualNode {
     network.refusesCalls = true;
     events.endLiveReads();
     network.endIncoming();
+    await events.finishCalls(drainedAtMs - life.clock.nowMs());
     await life.sleep(1);
     this.#isDrained = true;
     await events.close();
@@ -230,7 +231,7 @@ export class VirtualNode {
 
   async #closeParts(drainMs: number): Promise<void> {
     const parts = this.#parts;
-    await Promise.all([this.events.groups.close(drainMs), ...parts.map((part) => part.drain?.(drainMs))]);
+    await Promise.all([this.events.finishWork(drainMs), ...parts.map((part) => part.drain?.(drainMs))]);
     await Promise.all([...parts.map((part) => part.close()), ...parts.map((part) => part.flush?.())]);
   }
 

@@ -44,6 +44,7 @@ import { Replica, type ReplicaContext } from "./storage/replica.js";
 import { Replicas } from "./storage/replicas.js";
 import { TopicFolders } from "./storage/topic-folders.js";
 import { type Topic, TopicHandle, type TopicParts } from "./topic.js";
+import { UnfinishedWork } from "./unfinished-work.js";
 
 export interface TopicsOptions {
   /** The topics of the node's own mesh that it keeps. */
@@ -94,6 +95,7 @@ export class Topics {
   readonly replicas: Replicas;
   readonly removals: Removals;
   readonly readings: Readings;
+  readonly unfinished: UnfinishedWork;
   readonly losses: Losses;
   readonly scrub: Scrub;
   readonly claims = new Claims();
@@ -202,6 +204,7 @@ export class Topics {
     this.folders = folders;
     this.replicas = replicas;
     this.readings = readings;
+    this.unfinished = new UnfinishedWork(host.clock, replicas);
     this.losses = new Losses({ host, realms, rights, keepers, folders, replicas });
     this.family = family;
     this.programs = new ProgramEvents({ kept, rules, rights, readings });
@@ -409,6 +412,7 @@ export class Topics {
       topicClaims: this.claims.size,
       topicHeldBytes: this.host.shares.pool("memory").taken,
       topicReadings: this.readings.size,
+      topicUnfinishedCalls: this.unfinished.size,
       topicTenants: this.tenants.size,
       topicNamesElsewhere: this.#linked.size,
       topicReaders: opened.reduce((sum, { activity }) => sum + (activity?.size ?? 0), 0),

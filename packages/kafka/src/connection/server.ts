@@ -75,6 +75,10 @@ export class Server {
     };
   }
 
+  get hasConnections(): boolean {
+    return this.#connections.size > 0;
+  }
+
   accept(incoming: Incoming): void {
     if (this.#emptied === undefined) this.#connections.add(new Connection(incoming, this.#options));
     else incoming.stream.destroy();

@@ -34,6 +34,9 @@ export interface LastFetch {
   readonly holes: ReadonlyMap<string, { readonly from: number; readonly end: number; readonly generation: string }>;
 }
 
+/** Called for each partition that is about to be answered with records. It may refuse the partition. */
+type BeforeRecords = (topic: string, partition: PartitionFetch) => void;
+
 const nameOf = (topic: string, partition: number): string => `${partition} ${topic}`;
 
 export class FetchRequest implements Round {
@@ -46,19 +49,21 @@ export class FetchRequest implements Round {
   bytes = 0;
   readonly #context: FetchContext;
   readonly #request: RequestOf<"Fetch">;
+  readonly #beforeRecords: BeforeRecords;
   readonly #untilMs: number;
   readonly #alarm: Alarm;
   readonly #memory: Hold;
   /** The partitions in the order in which they are filled. */
   #partitions: PartitionFetch[] = [];
 
-  constructor(context: FetchContext, request: RequestOf<"Fetch">, call: Call) {
+  constructor(context: FetchContext, request: RequestOf<"Fetch">, call: Call, beforeRecords: BeforeRecords) {
     const { host } = context;
     const nowMs = host.clock.nowMs();
     this.host = host;
     this.call = call;
     this.#context = context;
     this.#request = request;
+    this.#beforeRecords = beforeRecords;
     this.maxBytes = Math.min(request.maxBytes, MAX_FETCH_BYTES);
     this.#untilMs = nowMs + Math.min(request.maxWaitMs, MAX_WAIT_MS);
     this.patientUntilMs = Math.max(this.#untilMs, nowMs + PATIENCE_MS);
@@ -154,6 +159,7 @@ export class FetchRequest implements Round {
       if (!(error instanceof Refusal)) throw error;
       for (const partition of partitions) partition.refuse(error.code);
     }
+    for (const partition of partitions) if (partition.bytes > 0) this.#beforeRecords(name, partition);
     return partitions.map((partition) => partition.answer(hasWaited));
   }
 

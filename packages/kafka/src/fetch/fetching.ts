@@ -14,8 +14,10 @@ import { ErrorCode } from "../wire/error-codes.js";
 import type { RequestOf, ResponseOf } from "../wire/messages.js";
 import { FetchRequest, type LastFetch } from "./fetch-request.js";
 import { OffsetQuery } from "./list-offsets.js";
+import type { PartitionFetch } from "./partition-fetch.js";
 import type { FetchContext } from "./partitions.js";
 import { Readers } from "./readers.js";
+import { type SentOffset, SentOffsets } from "./sent-offsets.js";
 
 export class Fetching implements Area {
   readonly handlers: Handlers = {
@@ -26,7 +28,9 @@ export class Fetching implements Area {
   readonly #context: FetchContext;
   /** All calls of a connection have the same signal, so an entry ends with its connection. */
   readonly #lastFetches = new WeakMap<AbortSignal, LastFetch | undefined>();
+  readonly #sent = new SentOffsets();
   #running = 0;
+  #isStopping = false;
 
   constructor(host: BrokerHost, topics: TopicSource) {
     this.#context = { host, topics, readers: new Readers(host) };
@@ -35,7 +39,9 @@ export class Fetching implements Area {
   async #fetch(request: RequestOf<"Fetch">, call: Call): Promise<ResponseOf<"Fetch">> {
     // Each answer has the session id 0, which declines a session. A client that has one has got it from another broker.
     if (request.sessionId !== 0 && request.sessionEpoch > 0) return { errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
-    const fetch = new FetchRequest(this.#context, request, call);
+    const fetch = new FetchRequest(this.#context, request, call, (topic, partition) =>
+      this.#send(call, topic, partition),
+    );
     this.#running++;
     try {
       const response = await fetch.run(this.#lastFetches.get(call.signal));
@@ -46,8 +52,20 @@ export class Fetching implements Area {
     }
   }
 
+  #send(call: Call, topic: string, partition: PartitionFetch): void {
+    // A broker of Kafka answers with the same code when it shuts down. Clients then wait and ask again.
+    if (this.#isStopping) partition.refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    else this.#sent.record(call, topic, partition.asked.partition, partition.next);
+  }
+
+  /** From now on, consumers get no records. Returns how far they have come. */
+  stopSending(): readonly SentOffset[] {
+    this.#isStopping = true;
+    return this.#sent.all;
+  }
+
   sizes(): Record<string, number> {
-    return { kafkaFetches: this.#running, ...this.#context.readers.sizes() };
+    return { kafkaFetches: this.#running, kafkaSentOffsets: this.#sent.size, ...this.#context.readers.sizes() };
   }
 
   close(): Promise<void> {

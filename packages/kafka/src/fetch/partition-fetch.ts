@@ -81,6 +81,11 @@ export class PartitionFetch {
     return this.bytes === 0 && this.#code === ErrorCode.NONE && offset > this.asked.fetchOffset ? offset : undefined;
   }
 
+  /** The offset after the records of this fetch. */
+  get next(): number {
+    return this.#cursor?.events.offset ?? this.asked.fetchOffset;
+  }
+
   /** The number of offsets that the client has not got with this fetch. */
   get behind(): number {
     const offset = this.#cursor?.events.offset;

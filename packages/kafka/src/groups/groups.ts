@@ -7,6 +7,7 @@
  */
 import { every } from "@meshwork/events";
 import { type Area, BROKER_ID, type BrokerHost, type Call, type Handlers } from "../call.js";
+import { nameOfClient, type SentOffset } from "../fetch/sent-offsets.js";
 import type { TopicSource } from "../topics/served-topic.js";
 import { ErrorCode } from "../wire/error-codes.js";
 import type { RequestOf, ResponseOf } from "../wire/messages.js";
@@ -236,6 +237,22 @@ export class Groups implements Area {
       );
     }
     void this.#commits.stored();
+  }
+
+  /** Returns the offsets that a member of a group has reached, and that its group has not committed. */
+  uncommitted(sent: readonly SentOffset[]): SentOffset[] {
+    const groupsOf = new Map<string, Set<string>>();
+    for (const group of this.#coordinator.ids)
+      for (const joiner of this.#coordinator.get(group)!.joiners) {
+        const client = nameOfClient(joiner);
+        groupsOf.set(client, (groupsOf.get(client) ?? new Set()).add(group));
+      }
+    return sent.filter(({ client, topic, partition, next }) =>
+      [...(groupsOf.get(client) ?? [])].some((group) => {
+        const commit = this.#commits.get({ group, topic })?.commits.find((each) => each.partition === partition);
+        return (commit?.offset ?? -1) < next && this.#coordinator.subscribersOf(group, topic) > 0;
+      }),
+    );
   }
 
   sizes(): Record<string, number> {

@@ -70,7 +70,7 @@ export class VirtualPort {
     const clients = new VirtualClients();
     const starting = Broker.start(virtualHost(node, settings, lines, onLine), clients);
     node.attach({
-      drain: async (drainMs) => (await starting).server.drain(drainMs),
+      drain: async (drainMs) => (await starting).drain(drainMs),
       close: async () => (await starting).close(),
     });
     return new VirtualPort(node, await starting, clients, lines);

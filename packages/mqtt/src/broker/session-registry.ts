@@ -5,7 +5,7 @@
  */
 
 import type { MeshError, Shares } from "@meshwork/base";
-import { every, type HostClock, SharedWrite, sleep } from "@meshwork/events";
+import { every, type HostClock, pollUntil, SharedWrite } from "@meshwork/events";
 import { Incarnations, Position, positionFromText, positionToText } from "@meshwork/log";
 import { type HubLimits, noRoom } from "../limits.js";
 import { parseShared } from "../packets/filters.js";
@@ -39,7 +39,6 @@ const QUIET_CHECKPOINTS = 120;
  * publishes such a will, so that the client has time to reconnect.
  */
 const RETURN_MS = 60_000;
-const DRAIN_CHECK_MS = 20;
 
 export interface SessionRegistryOptions {
   readonly clock: HostClock;
@@ -201,8 +200,7 @@ export class SessionRegistry {
     const lasting = [...this.connected].filter(({ isLasting, subscriptions }) => isLasting && !subscriptions.hasShared);
     const isBusy = ({ isClosed, outbox }: Session) => !isClosed && outbox.inFlight.length > 0;
     for (const { outbox } of lasting) outbox.close();
-    for (const endMs = clock.nowMs() + drainMs; lasting.some(isBusy) && clock.nowMs() < endMs; )
-      await sleep(clock, DRAIN_CHECK_MS);
+    await pollUntil(clock, drainMs, () => !lasting.some(isBusy));
   }
 
   /** Starts sending to the session. Call this after its CONNACK. */

@@ -497,11 +497,11 @@ export class NodeRuntime implements MeshNode, PartRuntime {
   async #close(reason: string, drainMs: number): Promise<void> {
     const { telemetry, transport, identity, spool } = this.#components;
     const startedAtMs = performance.now();
-    // First let this node's group workers and its parts, such as the HTTP server, finish their work in progress. Close
+    // First let this node's consumers and its parts, such as the HTTP server, finish their work in progress. Close
     // the parts only afterwards, because a client that works in a group needs the server in order to confirm its
     // running job.
     const parts = this.#parts;
-    if (parts.size > 0) await allSettled([this.events.groups.close(drainMs), parts.drain(drainMs)]);
+    if (parts.size > 0) await allSettled([this.events.finishWork(drainMs), parts.drain(drainMs)]);
     const partsClosed = parts.close();
     if (parts.size > 0) await parts.flush();
     const restMs = Math.max(0, drainMs - (performance.now() - startedAtMs));
@@ -518,6 +518,7 @@ export class NodeRuntime implements MeshNode, PartRuntime {
       this.events.endLiveReads();
       await Promise.all([this.#requestServer.drain(leftMs), this.#messageServer.drain(leftMs)]);
       await this.#streams.drain(Math.max(0, drainedAtMs - performance.now()));
+      await this.events.finishCalls(drainedAtMs - performance.now());
       this.#isDrained = true;
       this.#remote.stop();
       this.#pubsub.stop();

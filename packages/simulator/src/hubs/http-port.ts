@@ -21,9 +21,11 @@ import type { HubWorld } from "./world.js";
 /** A connection buffers this many writes before the node has to wait for the program. */
 const BUFFERED_WRITES = 2;
 const CLIENT: Client = {
-  ...{ name: "shop", token: "", append: ["*"], read: ["*"], work: [], call: [] },
+  ...{ name: "shop", token: "", append: ["*"], read: ["*"], work: ["*"], call: [] },
   ...{ mqtt: [], mqttPublish: [], mqttSubscribe: [], mqttIds: [], origins: [] },
 };
+
+type PortWorld = Pick<HubWorld, "log" | "find" | "call">;
 
 export interface HttpRequest {
   readonly method: "GET" | "POST" | "PUT";
@@ -145,8 +147,8 @@ class VirtualResponse extends EventEmitter {
   }
 }
 
-class HttpPort {
-  readonly #world: HubWorld;
+export class HttpPort {
+  readonly #world: PortWorld;
   readonly #random: Random;
   readonly #node: VirtualNode;
   readonly #service: HttpService;
@@ -156,7 +158,7 @@ class HttpPort {
   readonly #changing = new Set<Promise<void>>();
   #isListening = true;
 
-  constructor(world: HubWorld, random: Random, node: VirtualNode) {
+  constructor(world: PortWorld, random: Random, node: VirtualNode) {
     const host = { ...node.host, events: node.events, request: node.request.bind(node) };
     this.#world = world;
     this.#random = random;

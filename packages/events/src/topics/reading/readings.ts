@@ -110,22 +110,23 @@ export class Readings {
 
   /**
    * Wraps batches in an iterator that skips expired events and starts an OpenTelemetry span for each traced event. The
-   * iterator calls `stop` to cancel the underlying read.
+   * iterator calls `stop` to cancel the underlying read. It skips the events for which `passes` returns false.
    */
   deliver(
     batches: Batches,
     { includeExpired, signal }: Pick<ReadQuery, "includeExpired" | "signal">,
     stop: (reason: MeshError) => void,
+    passes?: (event: ReadEvent) => boolean,
   ): BatchIterator<ReadEvent> {
     const { host } = this.#options;
     const spans: (() => void)[] = [];
     return new BatchIterator(batches, {
       onNext: (event) => {
         const { labels } = event;
-        if (labels === undefined) return true;
         // Check the expiry again, because the program may have spent a long time on the previous event.
-        if (!includeExpired && isExpired(labels, host.clock)) return false;
-        if (event.headers.traceparent !== undefined) spans.push(host.tracing.begin(event));
+        if (labels !== undefined && !includeExpired && isExpired(labels, host.clock)) return false;
+        if (passes?.(event) === false) return false;
+        if (labels !== undefined && event.headers.traceparent !== undefined) spans.push(host.tracing.begin(event));
         return true;
       },
       onDone: () => {
