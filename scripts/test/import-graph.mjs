@@ -3,7 +3,7 @@
  * make every file depend on whole packages. This graph follows each imported name to the file that declares it.
  */
 import { posix } from "node:path";
-import ts from "typescript";
+import { parseSync } from "vite";
 
 /**
  * One import or export that names another module. `names` maps each local name to the name that the other module
@@ -87,33 +87,29 @@ function parse(file, text, resolve) {
     const from = resolve(specifier);
     if (from !== undefined) links.push({ from, names });
   };
-  for (const statement of ts.createSourceFile(file, text, ts.ScriptTarget.Latest).statements) {
-    if (ts.isImportDeclaration(statement)) {
-      const { isTypeOnly, name, namedBindings } = statement.importClause ?? {};
-      if (!isTypeOnly) link(module.imports, statement.moduleSpecifier.text, name ? undefined : namesOf(namedBindings));
-    } else if (ts.isExportDeclaration(statement) && statement.moduleSpecifier !== undefined) {
-      if (!statement.isTypeOnly)
-        link(module.reexports, statement.moduleSpecifier.text, namesOf(statement.exportClause));
-    } else {
-      for (const name of declaredBy(statement)) module.declared.add(name);
-      const code = text.slice(statement.pos, statement.end);
-      for (const pattern of [RELATIVE_FILE, DYNAMIC_PACKAGE])
-        for (const [, specifier] of code.matchAll(pattern)) link(module.imports, specifier, undefined);
-    }
+  // The parser lists the imports and exports itself. Reading its syntax tree would take many times as long.
+  const { staticImports, staticExports } = parseSync(file, text).module;
+  let code = text;
+  /** Hides a static import from the search for paths below. @param {{ start: number, end: number }} statement */
+  const blank = ({ start, end }) => {
+    code = code.slice(0, start) + " ".repeat(end - start) + code.slice(end);
+  };
+  for (const statement of staticImports) {
+    const { moduleRequest, entries } = statement;
+    const values = entries.filter(({ isType }) => !isType);
+    const isNamed = entries.length > 0 && values.every(({ importName }) => importName.kind === "Name");
+    const names = new Map(values.map(({ localName, importName }) => [localName.value, importName.name]));
+    link(module.imports, moduleRequest.value, isNamed ? names : undefined);
+    blank(statement);
   }
+  for (const { moduleRequest, importName, exportName, isType } of staticExports.flatMap(({ entries }) => entries)) {
+    if (moduleRequest !== null) blank(moduleRequest);
+    if (isType) continue;
+    const names = importName.kind === "Name" ? new Map([[exportName.name, importName.name]]) : undefined;
+    if (moduleRequest === null) module.declared.add(exportName.name);
+    else link(module.reexports, moduleRequest.value, names);
+  }
+  for (const pattern of [RELATIVE_FILE, DYNAMIC_PACKAGE])
+    for (const [, specifier] of code.matchAll(pattern)) link(module.imports, specifier, undefined);
   return module;
-}
-
-/** @returns {Link["names"]} */
-function namesOf(bindings) {
-  const values = bindings?.elements?.filter(({ isTypeOnly }) => !isTypeOnly);
-  return values && new Map(values.map(({ name, propertyName = name }) => [name.text, propertyName.text]));
-}
-
-/** Returns the names that a statement exports. @returns {string[]} */
-function declaredBy(statement) {
-  if (ts.isExportDeclaration(statement)) return [...(namesOf(statement.exportClause)?.keys() ?? [])];
-  if (!statement.modifiers?.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword)) return [];
-  const declarations = statement.declarationList?.declarations ?? [statement];
-  return declarations.flatMap(({ name }) => name?.elements?.map((each) => each.name?.text) ?? name?.text ?? []);
 }
