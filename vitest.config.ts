@@ -15,6 +15,14 @@ import { BUILT_PACKAGES, ownBuild } from "./tests/kit/built-packages.mjs";
 const isFull = process.env.MESH_TEST_FULL === "1";
 const places = ["packages/*/src/**", "tests/{scripts,simulator}"];
 
+/**
+ * Most code runs only briefly in a test. With V8's defaults, optimising it takes almost a third of the processor time,
+ * so these flags make V8 optimise later and less. The flags are those of the V8 in Node.js 20.
+ */
+const FRUGAL_COMPILER = process.versions.node.startsWith("20.")
+  ? ["--no-turbo-inlining", "--interrupt-budget=400000"]
+  : [];
+
 export default defineConfig({
   plugins: [ownBuild],
   test: {
@@ -35,6 +43,8 @@ export default defineConfig({
     server: { deps: { external: [BUILT_PACKAGES] } },
     sequence: { sequencer: SlowestFirst },
     pool: "forks",
+    // Simulations create much short-lived garbage, which a larger young generation collects with less work.
+    execArgv: [...FRUGAL_COMPILER, "--max-semi-space-size=32", "--no-parallel-scavenge"],
     // The tests mostly wait for timers and disks, so five test files can run in parallel on two cores.
     maxWorkers: 5,
     // Let the test files share loaded modules. Loading every module again for each file would take longer than the

@@ -1,11 +1,12 @@
 /** `npm test`: runs unit and integration tests side by side, with one summary (docs/how-to/testing.md). */
 import { existsSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { CACHE_DIR } from "./lib/cache-dir.mjs";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 import { runVitest } from "./lib/vitest-run.mjs";
 import { recordCosts, slowestFiles } from "./test/costs.mjs";
-import { BEYOND_NPM_TEST, CONFIGS, configOf, excluding, QUICK_INTEGRATION } from "./test/kinds.mjs";
+import { BEYOND_NPM_TEST, COMPUTING_PACKAGES, CONFIGS, configOf, excluding, QUICK_INTEGRATION } from "./test/kinds.mjs";
 import { Screen } from "./test/screen.mjs";
 
 const USAGE = `Usage: npm test -- [unit] [integration] [FILE…] [-t PATTERN] [OPTION…]
@@ -70,8 +71,12 @@ function take(word) {
 /** @returns {{ config: string, args: string[] }[]} */
 function runsOfArguments() {
   if (words.length === 0) {
+    // Each worker loads and compiles all the code that its tests use. So tests that never wait get only one worker for
+    // each core, and the workers of the waiting tests never see them.
+    const computing = [`--maxWorkers=${Math.min(availableParallelism(), 5)}`, ...COMPUTING_PACKAGES];
     return [
-      { config: CONFIGS.unit, args: excluding(BEYOND_NPM_TEST) },
+      { config: CONFIGS.unit, args: [...computing, ...excluding(BEYOND_NPM_TEST)] },
+      { config: CONFIGS.unit, args: ["--maxWorkers=3", ...excluding([...COMPUTING_PACKAGES, ...BEYOND_NPM_TEST])] },
       { config: CONFIGS.processes, args: QUICK_INTEGRATION },
     ];
   }
@@ -83,8 +88,7 @@ function runsOfArguments() {
 
 /** @returns {Promise<{ config: string, args: string[] }[]>} */
 async function runsOfChange() {
-  // Import changed.mjs only here, because it loads TypeScript's parser. The parser is needed only to select the tests
-  // that a change affects.
+  // Import changed.mjs only here, because it loads a parser that the other runs do not need.
   const { testsOfChange } = await import("./test/changed.mjs");
   const isUnlimited = take("--all");
   const [flag, since, ...surplus] = words;

@@ -63,6 +63,11 @@ export const SCHEDULES = [
   "packages/events/src/topics/storage/when-full.test.ts",
 ];
 
+/** The unit tests of these packages run on virtual time, so they compute all the while. The others often wait. */
+export const COMPUTING_PACKAGES = ["log", "protocol", "replicator", "events", "mqtt", "kafka"].map(
+  (name) => `packages/${name}/`,
+);
+
 /** The unit tests that plain `npm test` leaves out. */
 export const BEYOND_NPM_TEST = [...MESH_SIMULATIONS, ...SCHEDULES];
 

@@ -244,8 +244,9 @@ function counted(file: DiskFile, life: VirtualProcess): DiskFile {
   };
 }
 
+/** Nodes often look for files that do not exist. The error has no stack, because capturing one would slow simulations. */
 function fail(code: string): never {
-  throw Object.assign(new Error(code), { code });
+  throw Object.assign(Object.create(Error.prototype), { message: code, code });
 }
 
 async function whole(text: Parameters<Folder["appendText"]>[1]): Promise<string> {
