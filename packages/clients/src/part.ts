@@ -13,6 +13,7 @@ import type { WebSocketPath } from "./http/web-sockets.js";
 import { HttpService } from "./http-service.js";
 import { openapiRoute } from "./openapi.js";
 import { type HttpAddress, httpAddress, localPrograms } from "./options.js";
+import { manageRoutes } from "./topics/manage.js";
 
 interface HttpPlan {
   /** Undefined if the node opens no HTTP port, and only forwards calls to local programs. */
@@ -72,7 +73,7 @@ async function startServer(host: RealHost, address: HttpAddress): Promise<Attach
     },
   };
   try {
-    const routes = [...service.routes, callRoute(host)];
+    const routes = [...service.routes, ...manageRoutes(host), callRoute(host)];
     server = new ClientServer({
       address,
       clients,

@@ -25,6 +25,7 @@ import type {
   WorkOptions,
 } from "./api/types.js";
 import { DerivedTopics } from "./derived/derived-topics.js";
+import { type BacklogCount, BacklogCounts, type CountedConsumer } from "./groups/backlog-counts.js";
 import { Groups } from "./groups/groups.js";
 import type { EventsHost, HostClock, PeerCall, PeerHandlers } from "./host.js";
 import { appendValue, encodeValue } from "./programs/append.js";
@@ -35,6 +36,7 @@ import { clientRecords, type LoadRecord } from "./programs/client-records.js";
 import { type KafkaNames, KafkaProgress, type ProgressQuery } from "./programs/kafka-progress.js";
 import { readNamed } from "./programs/named-reader.js";
 import { type ReadClient, readTopic } from "./programs/read.js";
+import { type SinkIdentity, SinkProgress } from "./programs/sink-progress.js";
 import { type WebhookIdentity, WebhookLedger } from "./programs/webhook-ledger.js";
 import { work } from "./programs/work.js";
 import type { RetentionClock } from "./retention-clock.js";
@@ -129,6 +131,19 @@ export class Events {
   /** Opens the position and the dead letters of a webhook, until the signal aborts. */
   webhookLedger(topic: Topic, webhook: WebhookIdentity, signal: AbortSignal): WebhookLedger {
     return new WebhookLedger(this.#topics, this.groups, topic, webhook, signal);
+  }
+
+  /** Lists a sink in `mesh topics`. The caller has to close the result. */
+  sinkProgress(topic: Topic, sink: SinkIdentity): SinkProgress {
+    return new SinkProgress(this.#topics, this.#rosterClient, topic, sink);
+  }
+
+  /** Returns a function that counts backlogs in this node's log of the topic, for consumers that have no record. */
+  backlogCounter({
+    key,
+  }: Topic): (consumers: readonly CountedConsumer[]) => Promise<ReadonlyMap<string, BacklogCount>> {
+    const counts = new BacklogCounts(this.clock);
+    return async (consumers) => counts.of((await this.#topics.replicas.open(key)).log, consumers);
   }
 
   /** The topics that this node has created at run time, and that no other node stores. */

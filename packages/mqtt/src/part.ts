@@ -61,8 +61,9 @@ export const mqttPart: NodePart<{ readonly settings: MqttSettings }, RealHost> =
       await broker.end();
       throw error;
     });
-    const served = events.topic(settings.topic).key;
-    events.addStatus((key) => (key === served ? { mqtt: server.figures } : {}));
+    const served = events.topic(settings.topic);
+    const count = events.backlogCounter(served);
+    events.addStatus(async (key) => (key === served.key ? { mqtt: await server.figures(count) } : {}));
     return {
       port: listeners.port,
       sizes: () => ({ ...listeners.sizes(), ...broker.sizes(), ...server.sizes() }),

@@ -36,3 +36,17 @@ export {
 export { StatsServer } from "./stats/stats-server.js";
 export type { FigureOf, Metric, NodeMetric, Reading, TopicMetric } from "./telemetry/metric-row.js";
 export { METRIC } from "./telemetry/metric-table.js";
+export { changeGroup, copiesFor, type GroupRef, targetOf } from "./topic-control/group-changes.js";
+export {
+  hasKeeper,
+  isLeaf,
+  keeperAppears,
+  knownMembers,
+  localTopicsOf,
+  notKept,
+  untilHome,
+  untilKept,
+} from "./topic-control/keepers.js";
+export { applyRepair, consumerFor, failedOf } from "./topic-control/repairs.js";
+export { surveyOf } from "./topic-control/report.js";
+export { topicControl } from "./topic-control/topic-control.js";

@@ -2,6 +2,7 @@
 
 import type { MeshError } from "@meshwork/base";
 import type { AppendAllOptions, MeshNode } from "@meshwork/node";
+import { hasKeeper } from "@meshwork/node/parts";
 import { isKey } from "@meshwork/protocol";
 import { type Command, InvalidArgumentError } from "commander";
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
@@ -10,7 +11,7 @@ import type { Io } from "../terminal/io.js";
 import { type BodyFlags, bodyOf, bodyPartsOf, checkBodyFlags } from "./support/body-flags.js";
 import { InputLines } from "./support/input-lines.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
-import { appendAtKeeper, type EventFlags, hasKeeper, whyNoKeeper } from "./support/topic-keepers.js";
+import { appendAtKeeper, type EventFlags, whyNoKeeper } from "./support/topic-keepers.js";
 
 interface AppendFlags extends NodeFlags, BodyFlags, EventFlags {
   readonly lines?: boolean;

@@ -28,6 +28,7 @@ interface RightFlags {
   readonly append?: string[];
   readonly read?: string[];
   readonly work?: string[];
+  readonly manage?: string[];
   readonly call?: string[];
   readonly mqtt?: string[];
   readonly mqttPublish?: string[];
@@ -59,6 +60,11 @@ export function addClient(program: Command, context: CommandContext): void {
       .option(
         "--work <topic>",
         "topic whose events the client may process in a group, or * for all; repeat it for several",
+        collect,
+      )
+      .option(
+        "--manage <topic>",
+        "topic whose figures the client may see and whose groups it may repair, or * for all; repeat it for several",
         collect,
       )
       .option(
@@ -121,7 +127,7 @@ export function addClient(program: Command, context: CommandContext): void {
       if (flags.json) return printJson(context, { name, ...given, token, expiresAtMs });
       if (expiresAtMs !== undefined) context.io.err(`the access of ${name} expires at ${minuteOf(expiresAtMs)}\n`);
       else if (hadExpiry) context.io.err(`the access of ${name} no longer expires, because --expires is missing\n`);
-      const needsToken = [given.append, given.read, given.work, given.call].flat().length > 0;
+      const needsToken = [given.append, given.read, given.work, given.manage, given.call].flat().length > 0;
       if (password !== undefined && !needsToken) return context.io.err(`${name} can log in with this password\n`);
       context.io.out(`${token}\n`);
       context.io.err(`this is the token of ${name}; it cannot be shown again\n`);
@@ -145,7 +151,7 @@ export function addClient(program: Command, context: CommandContext): void {
     const { hasExpired, listClients } = await import("@meshwork/clients");
     const clients = listClients(nodeOf(context).dataDir).map(({ token: _, password: __, ...client }) => client);
     if (json) return printJson(context, clients);
-    const rare = (["mqttPublish", "mqttSubscribe", "mqttIds"] as const).filter((field) =>
+    const rare = (["manage", "mqttPublish", "mqttSubscribe", "mqttIds"] as const).filter((field) =>
       clients.some((each) => each[field].length > 0),
     );
     const columns = (["name", "append", "read", "work", "call", "mqtt", ...rare, "origins"] as const).map((field) => ({
@@ -175,7 +181,7 @@ export function addClient(program: Command, context: CommandContext): void {
 const unknown = (name: string) => usage(`there is no client ${name}; \`mesh client list\` shows all`);
 
 async function permissionsIn(flags: RightFlags): Promise<Permissions> {
-  const { append = [], read = [], work = [], call = [], mqtt = [], origin = [] } = flags;
+  const { append = [], read = [], work = [], manage = [], call = [], mqtt = [], origin = [] } = flags;
   const { mqttPublish = [], mqttSubscribe = [], mqttId: mqttIds = [] } = flags;
   const { isMqttFilter } = await import("@meshwork/clients");
   for (const [flag, filters] of Object.entries({
@@ -187,7 +193,7 @@ async function permissionsIn(flags: RightFlags): Promise<Permissions> {
     if (wrong !== undefined)
       throw usage(`--${flag} ${JSON.stringify(wrong)}: give a filter of MQTT, such as home/lamp/# or home/+/state`);
   }
-  return { append, read, work, call, mqtt, mqttPublish, mqttSubscribe, mqttIds, origins: origin.map(originOf) };
+  return { append, read, work, manage, call, mqtt, mqttPublish, mqttSubscribe, mqttIds, origins: origin.map(originOf) };
 }
 
 /** Reads a password from a file. It strips the trailing newline and the byte order mark that editors may add. */

@@ -4,6 +4,7 @@
  */
 
 import { join } from "node:path";
+import { knownMembers } from "@meshwork/node/parts";
 import { parseSeedList, parseTicket, relayUrl, type Seed } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { isMeant, nodesNear } from "../authority/local-nodes.js";
@@ -20,7 +21,6 @@ import {
 } from "../terminal/command.js";
 import { undecided, usage } from "../terminal/failure.js";
 import { ownLines } from "../terminal/plain-text.js";
-import { knownMembers } from "./support/known-members.js";
 import { describeNetwork } from "./support/network-report.js";
 import type { NodeFlags } from "./support/node-access.js";
 

@@ -1,6 +1,7 @@
 /** `mesh read TOPIC`: prints the stored events of a topic. */
 
 import type { TopicEvent } from "@meshwork/node";
+import { untilKept } from "@meshwork/node/parts";
 import { FAILED_HEADER } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { type CommandContext, examples, quantity } from "../terminal/command.js";
@@ -8,7 +9,6 @@ import { plainColumn } from "../terminal/plain-text.js";
 import { EventPrinter } from "./support/event-printer.js";
 import { GapNotices, nameOf } from "./support/gap-notices.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
-import { untilKept } from "./support/topic-keepers.js";
 
 /**
  * The command prints a hint if no event has arrived after this time. A keeper normally sends its first events sooner.

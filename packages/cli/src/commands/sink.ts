@@ -1,10 +1,11 @@
 /** `mesh sink TOPIC URL`: copies a topic into a target such as a database. The sink is implemented in ../sink. */
+
 import type { TargetOptions } from "@meshwork/events/sink";
+import { untilKept } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type CommandContext, examples } from "../terminal/command.js";
 import { pastTimeIn } from "../terminal/past-time.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
-import { untilKept } from "./support/topic-keepers.js";
 
 interface SinkFlags extends NodeFlags, TargetOptions {
   readonly since?: string;

@@ -5,12 +5,12 @@
 
 import { readQuantity } from "@meshwork/base";
 import type { Expectation, ExpectationChange, MeshNode, Site } from "@meshwork/node";
+import { untilHome } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type CommandContext, collect, examples, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
 import { exactly } from "../terminal/moments.js";
 import { type ListFlags, showSites } from "./site-list.js";
-import { untilHome } from "./support/known-members.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
 
 const SITE = "label of the site, the name of its node, or the beginning of its id";

@@ -1,12 +1,13 @@
 /** `mesh table TOPIC`: prints the newest value of each key, or sets or deletes a key. */
+
 import { textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
+import { hasKeeper, untilKept } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type CommandContext, examples } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
 import { type Column, table } from "../terminal/table.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
-import { hasKeeper, untilKept } from "./support/topic-keepers.js";
 
 /** A key, and its value as JSON. */
 type Row = readonly [key: string, text: string];

@@ -6,7 +6,7 @@ import { type Column, table } from "../terminal/table.js";
 
 interface Keeper {
   readonly name: string;
-  readonly archive: ArchiveFigures | undefined;
+  readonly archive?: ArchiveFigures | undefined;
 }
 
 const COLUMNS: readonly Column<ArchiveFigures & { readonly name: string }>[] = [

@@ -1,10 +1,14 @@
-/** `mesh topics NAME --until TIME`: shows whether every writer has delivered its events up to that time. */
-import type { Completeness, MeshNode, MissingWriter } from "@meshwork/node";
+/**
+ * `mesh topics NAME --until TIME`: shows whether every writer has delivered its events up to that time, and which
+ * sinks still lack some.
+ */
+import type { BehindConsumer, Completeness, MeshNode, MissingWriter, TopicCompleteness } from "@meshwork/node";
+import { topicControl } from "@meshwork/node/parts";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { EXIT, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { Moments, roughly } from "../terminal/moments.js";
-import { untilKept } from "./support/topic-keepers.js";
+import { plainColumn } from "../terminal/plain-text.js";
 import { eventsText, lossInWords } from "./topic-losses.js";
 
 /**
@@ -17,6 +21,8 @@ export interface CompleteFlags {
   readonly until?: string;
   readonly wait?: boolean;
   readonly acceptStopped?: boolean;
+  readonly sinks?: boolean;
+  readonly for?: readonly string[];
   readonly json?: boolean;
 }
 
@@ -34,45 +40,69 @@ export function completeCommandIn(
   topic: string | undefined,
   flags: CompleteFlags,
 ): CompleteCommand | undefined {
-  const { until, wait = false, acceptStopped = false, json = false } = flags;
+  const { until, wait = false, acceptStopped = false, sinks = false, for: names = [], json = false } = flags;
   if (until === undefined && (wait || acceptStopped))
     throw usage("--wait and --accept-stopped go with --until: mesh topics sales --until 18:00 --wait");
+  if (until === undefined && (sinks || names.length > 0))
+    throw usage("--sinks and --for go with --until: mesh topics sales --until yesterday --wait --sinks");
   if (until === undefined) return undefined;
   if (topic === undefined) throw usage("name the topic: mesh topics sales --until 18:00");
   // Subtract a millisecond, because a topic can be complete only up to a time that has passed.
   const untilMs = new Moments(io.env, Date.now() - 1).read(until);
   const forms = '18:00, yesterday, "yesterday 18:00", 2026-12-22, "2026-12-22 18:00", 2h or now';
   if (untilMs === undefined) throw usage(`--until is ${JSON.stringify(until)}; it must be a time such as ${forms}`);
-  return { topic, untilMs, wait, acceptStopped, json };
+  return { topic, untilMs, wait, acceptStopped, sinks, for: names, json };
 }
 
 export async function showComplete(context: CommandContext, node: MeshNode, mesh: string, command: CompleteCommand) {
   const { io } = context;
-  const { topic, untilMs, wait, acceptStopped, json } = command;
-  const options = { mesh, until: untilMs, acceptStopped, signal: io.untilInterrupted() };
+  const { topic, untilMs, wait, acceptStopped, sinks, json } = command;
+  const options = { until: untilMs, acceptStopped, sinks, for: command.for, signal: io.untilInterrupted() };
   if (!json) io.err(`${wait ? "waiting for " : ""}${topic} until ${new Moments(io.env, Date.now()).exact(untilMs)}\n`);
   let shown = "";
-  let lost: Completeness | undefined;
-  const onProgress = (progress: Completeness) => {
+  let lost: TopicCompleteness | undefined;
+  const onProgress = (progress: TopicCompleteness) => {
     if (progress.isLost) {
       lost = progress;
       return;
     }
-    const [line = ""] = inWords(progress, new Moments(io.env, progress.atMs));
+    const moments = new Moments(io.env, progress.atMs);
+    const awaited = progress.behind.filter(({ isAwaited }) => isAwaited);
+    const line = [inWords(progress, moments)[0], ...awaited.map((each) => behindInWords(each, topic, moments))].join(
+      "; ",
+    );
     // Print a progress line only when `gist` changes. The full line includes counts of events and seconds, so printing
     // each change of that line would flood the terminal.
-    const gist = `${progress.complete} ${progress.writers} ${progress.missing.slice(0, IN_ONE_LINE).map(({ reason }) => reason)}`;
+    const gist = `${progress.complete} ${progress.writers} ${progress.missing.slice(0, IN_ONE_LINE).map(({ reason }) => reason)} ${awaited.map(({ name, reason }) => name + reason)}`;
     if (gist !== shown && !json) io.err(`${line}\n`);
     shown = gist;
   };
-  if (!wait) await untilKept(node, mesh, topic);
+  const control = topicControl({ node, mesh, topic });
   const answer = await (wait
-    ? node.complete(topic, { ...options, onProgress }).catch((error: unknown) => lost ?? Promise.reject(error))
-    : node.sites.completeness(topic, options));
+    ? control.complete({ ...options, onProgress }).catch((error: unknown) => lost ?? Promise.reject(error))
+    : control.completeness(options));
   if (!answer.isComplete) context.setExitCode(answer.isLost ? EXIT.lost : EXIT.failed);
   if (json) return printJson(context, answer);
-  for (const line of inWords(answer, new Moments(io.env, answer.atMs))) io.out(`${line}\n`);
-  for (const hint of hintsFor(answer)) io.err(`${hint}\n`);
+  const moments = new Moments(io.env, answer.atMs);
+  for (const line of inWords(answer, moments)) io.out(`${line}\n`);
+  for (const consumer of answer.behind) io.out(`${behindInWords(consumer, topic, moments)}\n`);
+  for (const hint of [...hintsFor(answer), ...hintsForConsumers(answer)]) io.err(`${hint}\n`);
+}
+
+function behindInWords({ name, kind, reason, sinceMs = 0 }: BehindConsumer, topic: string, moments: Moments): string {
+  if (name === "") return `the keepers know no sink of ${topic}`;
+  if (reason === "unknown") return `the keepers know no consumer ${plainColumn(name)} of ${topic}`;
+  const state = reason === "stopped" ? "is stopped or cut off" : "is behind";
+  return `the ${kind} ${plainColumn(name)} ${state}, and lacks events since ${moments.short(sinceMs)}`;
+}
+
+function hintsForConsumers({ topic, behind }: TopicCompleteness): string[] {
+  const has = (reason: BehindConsumer["reason"]) => behind.some((consumer) => consumer.reason === reason);
+  return [
+    ...(behind.some(({ isAwaited }) => !isAwaited) ? ["--sinks makes the exit code depend on the sinks too"] : []),
+    ...(has("stopped") ? [`if it is gone for good: mesh topics ${topic} --forget NAME`] : []),
+    ...(has("unknown") ? [`mesh topics ${topic} lists the consumers that have started`] : []),
+  ];
 }
 
 function inWords(answer: Completeness, moments: Moments): string[] {

@@ -1,17 +1,12 @@
 /** The operator's commands for a group or named reader, such as `mesh topics sales --retry fraud`. */
 
-import { MeshError } from "@meshwork/base";
-import { askForStatus, forEachFailed } from "@meshwork/events";
-import type { MeshNode } from "@meshwork/node";
-import { FAILED_HEADER, type GroupFigures } from "@meshwork/protocol";
-import { isLeaf } from "../control/leaf-commands.js";
-import { changeGroup, type GroupRef, targetOf } from "../repairs/group-changes.js";
+import type { FailedEvent, GroupFigures, MeshNode } from "@meshwork/node";
+import { applyRepair, consumerFor, failedOf } from "@meshwork/node/parts";
 import { type CommandContext, printJson } from "../terminal/command.js";
-import { ReportedError, usage } from "../terminal/failure.js";
+import { usage } from "../terminal/failure.js";
 import { pastTimeIn } from "../terminal/past-time.js";
 import { plainColumn } from "../terminal/plain-text.js";
-import { untilKept } from "./support/topic-keepers.js";
-import { newestOf } from "./topic-groups.js";
+import { eventsText } from "./topic-losses.js";
 
 const ACTIONS = ["failed", "retry", "discard", "forget", "rewind"] as const;
 
@@ -55,90 +50,44 @@ export function groupCommandIn(topic: string | undefined, flags: GroupFlags): Gr
 
 export async function runGroupCommand(context: CommandContext, node: MeshNode, mesh: string, command: GroupCommand) {
   const { action, topic, json } = command;
-  if (isLeaf(node)) throw new MeshError("MESH_E_LEAF", `it takes no part in groups; use --${action} on a full member`);
-  const group = await groupNamed(node, mesh, command);
-  const change = { mesh, topic, group: group.name };
-  checkKafkaGroup(group, command);
-  const result =
-    action === "failed" ? await listFailed(context, node, change, json) : await runChange(node, change, group, command);
+  const at = { node, mesh, topic };
+  // Hubs and keepers of earlier versions do not report the filter of a shared subscription.
+  const name = command.name.startsWith("$share/")
+    ? (await import("@meshwork/mqtt")).groupOf(command.name)
+    : command.name;
+  const group = await consumerFor(at, { ...command, name });
+  const count =
+    action === "failed"
+      ? await listFailed(context, failedOf(at, group), json)
+      : await applyRepair(at, group, { ...command, action });
+  const result = inWords(command, group, count);
   if (!json) context.io.err(`${result}\n`);
   else if (action !== "failed") printJson(context, { topic, result });
 }
 
 /** Prints each failed event as soon as it is read, so that a long list is never held in memory. */
-async function listFailed({ io }: CommandContext, node: MeshNode, change: GroupRef, json: boolean): Promise<string> {
+async function listFailed({ io }: CommandContext, failed: AsyncIterable<FailedEvent>, json: boolean): Promise<number> {
   let count = 0;
-  await forEachFailed(node, targetOf(node, change), ({ key, headers, time }) => {
-    const { [FAILED_HEADER.id]: id, [FAILED_HEADER.error]: error, [FAILED_HEADER.attempts]: attempts } = headers;
-    const columns = [id, new Date(time).toISOString(), key ?? "-", `${attempts} attempts`, error];
-    const line = json ? JSON.stringify({ id, key, failedAt: time, attempts: Number(attempts), error }) : undefined;
-    io.out(`${line ?? columns.map((column = "") => plainColumn(column)).join("  ")}\n`);
+  for await (const event of failed) {
+    const { id, key, failedAt, attempts, error } = event;
+    const columns = [id, new Date(failedAt).toISOString(), key ?? "-", `${attempts} attempts`, error];
+    io.out(`${json ? JSON.stringify(event) : columns.map((column) => plainColumn(column)).join("  ")}\n`);
     count++;
-  });
-  return `${events(count)} of ${change.topic} ${count === 1 ? "has" : "have"} failed in the group ${change.group}`;
+  }
+  return count;
 }
 
-/** Applies the change to the group, and returns a message that describes the result. */
-async function runChange(node: MeshNode, change: GroupRef, group: GroupFigures, command: GroupCommand) {
-  const { action, topic, event, sinceMs } = command;
-  const { name, kind, kafka } = group;
-  if (action === "retry" || action === "discard") {
-    const count = await changeGroup(node, change, { action, kind, event });
-    if (count === 0 && event !== undefined) {
-      const why = `no event with the id ${event} waits as failed in the group ${name}`;
-      throw new ReportedError("MESH_E_BAD_OPTION", why, `mesh topics ${topic} --failed ${name} lists the ids`);
-    }
-    if (count === 0) return `no event of ${topic} has failed in the group ${name}`;
-    if (action === "retry") return `${events(count)} ${count === 1 ? "runs" : "run"} again in the group ${name}`;
-    return `${events(count)} of the group ${name} ${count === 1 ? "is" : "are"} discarded`;
-  }
-  checkHasNoMembers(group);
+function inWords({ action, topic, sinceMs }: GroupCommand, group: GroupFigures, count: number): string {
+  const { name, kafka, sink, derive } = group;
+  const events = eventsText(count);
+  if (action === "failed") return `${events} of ${topic} ${count === 1 ? "has" : "have"} failed in the group ${name}`;
+  if (action === "rewind") return `${name} goes on with the events since ${new Date(sinceMs).toISOString()}`;
   if (action === "forget") {
-    await changeGroup(node, change, { action, kind });
+    if ((sink ?? derive) !== undefined) return `${sink?.target ?? derive?.to} is no longer listed`;
     if (kafka === undefined) return `${name} is forgotten, and begins anew`;
     return `${kafka.group} is no longer listed. If the Kafka port of ${kafka.node} returns, the group keeps its offsets`;
   }
-  await changeGroup(node, change, { action: "rewind", kind, sinceMs });
-  return `${name} goes on with the events since ${new Date(sinceMs).toISOString()}`;
-}
-
-const events = (count: number): string => (count === 1 ? "1 event" : `${count.toLocaleString("en")} events`);
-
-async function groupNamed(node: MeshNode, mesh: string, { topic, name: given }: GroupCommand): Promise<GroupFigures> {
-  const name = given.startsWith("$share/") ? (await import("@meshwork/mqtt")).groupOf(given) : given;
-  await untilKept(node, mesh, topic);
-  const { answers } = await askForStatus(node, node.directory.entries({ mesh }), topic);
-  const groups = newestOf(answers.map(({ status }) => status.groups ?? []));
-  const named = groups.filter((each) => each.name === name);
-  // Several ports can have a Kafka group of one name. Commands can change only a group whose port does not run.
-  const ofKafka = groups.filter(({ kafka }) => kafka?.group === name);
-  const unserved = ofKafka.find(({ kafka }) => !kafka?.isServed);
-  const group = named.find(({ kind }) => kind === "group") ?? named[0] ?? unserved ?? ofKafka[0];
-  if (group !== undefined) return group;
-  const known = groups.map((each) => each.kafka?.group ?? each.name).join(", ");
-  const hint = known === "" ? `${topic} has no groups yet` : `${topic} has ${known}`;
-  throw new ReportedError("MESH_E_BAD_OPTION", `${topic} has no group ${JSON.stringify(name)}`, hint);
-}
-
-/**
- * The offsets of a Kafka group are stored at its port, and the mesh has only a report of them. `--forget` removes the
- * report of a port that no longer runs. Every other change needs Kafka's tools.
- */
-function checkKafkaGroup({ kafka }: GroupFigures, { action, sinceMs }: GroupCommand): void {
-  if (kafka === undefined || (action === "forget" && !kafka.isServed)) return;
-  const why = `${kafka.group} is a Kafka group, whose offsets are stored at the port of ${kafka.node}`;
-  if (action !== "forget" && action !== "rewind")
-    throw new ReportedError("MESH_E_REFUSED", why, "a Kafka group has no failed events");
-  // The hint is meant for a shell, and any client may have chosen the name.
-  const name = /^\w[\w.-]*$/.test(kafka.group) ? kafka.group : "NAME";
-  const reset = `--topic ${kafka.topic} --reset-offsets --to-datetime ${new Date(sinceMs).toISOString()} --execute`;
-  const tool = `kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group ${name}`;
-  const hint = `stop its consumers, and run ${tool} ${action === "forget" ? "--delete" : reset}`;
-  throw new ReportedError("MESH_E_REFUSED", why, hint);
-}
-
-function checkHasNoMembers({ name, members }: GroupFigures): void {
-  if (members === 0) return;
-  const why = `${members === 1 ? "1 program takes" : `${members} programs take`} part in the group ${name}`;
-  throw new ReportedError("MESH_E_REFUSED", why, "stop them first");
+  if (count === 0) return `no event of ${topic} has failed in the group ${name}`;
+  if (action === "retry") return `${events} ${count === 1 ? "runs" : "run"} again in the group ${name}`;
+  return `${events} of the group ${name} ${count === 1 ? "is" : "are"} discarded`;
 }

@@ -1,27 +1,31 @@
-/** Shows the progress of a topic's groups and named readers. */
+/** Shows the progress of a topic's consumers. */
 
 import { defined } from "@meshwork/base";
-import type { MeshNode } from "@meshwork/node";
+import type { GroupFigures, MeshNode, TopicReport } from "@meshwork/node";
 import { runtimeOf } from "@meshwork/node/parts";
-import { type GroupFigures, newestGroups } from "@meshwork/protocol";
 import type { CommandContext } from "../terminal/command.js";
 import { duration } from "../terminal/format.js";
+import { plainColumn } from "../terminal/plain-text.js";
 import { type Column, table } from "../terminal/table.js";
 
 const number = (value: number) => value.toLocaleString("en");
 
 const FILTERS_MS = 3_000;
 
-interface ShownGroup extends GroupFigures {
-  readonly filter?: string;
+function nameOf({ name, kind, filter, kafka, sink, derive }: GroupFigures): string {
+  if (kafka !== undefined) return `${kafka.group} (Kafka at ${kafka.node})`;
+  if (sink !== undefined) return `${sink.target} (sink)`;
+  if (derive !== undefined) return `${derive.to} (derive)`;
+  return kind === "group" ? (filter ?? name) : name;
 }
 
-const nameOf = ({ name, filter, kafka }: ShownGroup) =>
-  kafka === undefined ? (filter ?? name) : `${kafka.group} (Kafka at ${kafka.node})`;
-const isNamedReader = ({ kind, kafka }: ShownGroup) => kind === "reader" && kafka === undefined;
+const isNamedReader = ({ kind, kafka, sink, derive }: GroupFigures) =>
+  kind === "reader" && (kafka ?? sink ?? derive) === undefined;
+const readerNameOf = ({ name, filter }: GroupFigures) =>
+  `${name} (reader${filter === undefined ? "" : ` of ${filter}`})`;
 
-const COLUMNS: readonly Column<ShownGroup>[] = [
-  { title: "group", cell: (group) => (isNamedReader(group) ? `${group.name} (reader)` : nameOf(group)) },
+const COLUMNS: readonly Column<GroupFigures>[] = [
+  { title: "group", cell: (group) => (isNamedReader(group) ? readerNameOf(group) : nameOf(group)) },
   { title: "done", cell: ({ done }) => number(done), align: "right" },
   { title: "running", cell: ({ running }) => number(running), align: "right" },
   { title: "waiting", cell: ({ waiting }) => number(waiting), align: "right" },
@@ -30,33 +34,44 @@ const COLUMNS: readonly Column<ShownGroup>[] = [
   { title: "programs", cell: (group) => (isNamedReader(group) ? "" : number(group.members)), align: "right" },
 ];
 
-export function showGroups({ io }: CommandContext, groups: readonly ShownGroup[]): void {
+export function showGroups({ io }: CommandContext, groups: readonly GroupFigures[]): void {
   if (groups.length > 0) io.out(`\n${table(COLUMNS, groups, io.columns)}`);
   for (const group of groups) {
-    const { lost = 0, isLate } = group;
-    const name = nameOf(group);
+    const { lost = 0, maybeLost = 0, isLate, isCounting } = group;
+    const name = plainColumn(nameOf(group));
     if (lost > 0) io.out(`${number(lost)} events were deleted before ${name} was done with them\n`);
+    if (maybeLost > 0)
+      io.out(
+        `${number(maybeLost)} events were deleted before ${name} had passed them, and may have matched its filter\n`,
+      );
     if (isLate) io.out(`keepers will soon delete events that ${name} has not done\n`);
+    if (isCounting) io.out(`the keepers are still counting the backlog of ${name}, which may be smaller\n`);
   }
 }
 
+export function showSessions({ io }: CommandContext, sessions: NonNullable<TopicReport["sessions"]>): void {
+  const columns: Column<(typeof sessions)[number]>[] = [
+    { title: "MQTT session", cell: ({ id, user }) => (user === undefined ? id : `${id} (${user})`) },
+    { title: "hub", cell: ({ node }) => node },
+    { title: "waiting", cell: ({ behind }) => number(behind), align: "right" },
+    { title: "away", cell: ({ awayMs }) => (awayMs === undefined ? "" : duration(awayMs)), align: "right" },
+  ];
+  if (sessions.length > 0) io.out(`\n${table(columns, sessions, io.columns)}`);
+}
+
 /**
- * Adds the MQTT topic filter, as `filter`, to each group that implements an MQTT shared subscription. This function can
- * find the filter only while some session at a hub still has that subscription.
+ * Hubs and keepers of earlier versions do not report the filter of an MQTT shared subscription. This function adds that
+ * filter, if some session at a hub still has the subscription.
  */
 export async function withFilters(
   node: MeshNode,
   mesh: string,
   topic: string,
   groups: readonly GroupFigures[],
-): Promise<readonly ShownGroup[]> {
-  if (!groups.some(({ name }) => name.startsWith("mqtt-"))) return groups;
+): Promise<readonly GroupFigures[]> {
+  if (!groups.some(({ name, filter }) => name.startsWith("mqtt-") && filter === undefined)) return groups;
   const { sharedFilters } = await import("@meshwork/mqtt");
   const options = { mesh, timeoutMs: FILTERS_MS };
   const filters = await sharedFilters(runtimeOf(node).events, topic, options).catch(() => undefined);
   return groups.map((group) => ({ ...group, ...defined({ filter: filters?.get(group.name)?.filter }) }));
 }
-
-/** Merges the reports of several keepers into the newest figures of each group, sorted by name. */
-export const newestOf = (told: readonly (readonly GroupFigures[])[]): GroupFigures[] =>
-  newestGroups(told).sort((one, other) => (one.name < other.name ? -1 : 1));

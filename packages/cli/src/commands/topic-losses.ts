@@ -1,12 +1,9 @@
 /** `mesh topics NAME --accept-loss`, and the words in which the command describes lost events. */
-import { acceptTopicLoss, askForStatus } from "@meshwork/events";
-import { writerOf } from "@meshwork/log";
 import type { Completeness, MeshNode } from "@meshwork/node";
-import { keepsTopic } from "@meshwork/protocol";
+import { topicControl } from "@meshwork/node/parts";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { EXIT } from "../terminal/failure.js";
 import { Moments } from "../terminal/moments.js";
-import { membersToAsk, untilKept } from "./support/topic-keepers.js";
 
 type EventLoss = Completeness["losses"][number];
 
@@ -38,27 +35,10 @@ export async function acceptLoss(
   { json = false }: { readonly json?: boolean },
 ): Promise<void> {
   const { io } = context;
-  await untilKept(node, mesh, topic);
-  const members = await membersToAsk(node, mesh, topic);
-  const keepers = members.filter(({ record }) => keepsTopic(record.keeps, topic));
-  const { answers } = await askForStatus(node, members, topic);
-  // A writer hears of the acceptance from a keeper. It is asked too, because its keepers may run an earlier version.
-  const writers = answers.filter(({ status }) => !status.keeps && status.missing).map(({ name }) => name);
-  const asked = [...keepers, ...members.filter(({ name }) => writers.includes(name))];
-  const { failures, repairing, isArchiveDamaged, ...result } = await acceptTopicLoss(node, asked, topic);
-  if (failures.length > 0 && failures.length === asked.length) throw failures[0]!.error;
-  const sites = await node.sites.list({ mesh }).then(
-    (list) => list.sites,
-    () => [],
-  );
-  const accepted = result.accepted.map(({ writer: key, ...loss }) => {
-    const site = sites.find(({ id }) => writerOf(id) === key);
-    const { id = key, name = key } = site ?? members.find(({ id }) => writerOf(id) === key) ?? {};
-    return { ...loss, writer: { id, name, ...(site?.label !== undefined && { label: site.label }) } };
-  });
-  if (failures.length > 0 || repairing > 0 || isArchiveDamaged) context.setExitCode(EXIT.failed);
-  const failed = failures.map(({ name, error }) => ({ name, error: error.message }));
-  if (json) return printJson(context, { topic, accepted, repairing, isArchiveDamaged, failed });
+  const result = await topicControl({ node, mesh, topic }).acceptLoss();
+  const { accepted, repairing, isArchiveDamaged, failed } = result;
+  if (failed.length > 0 || repairing > 0 || isArchiveDamaged) context.setExitCode(EXIT.failed);
+  if (json) return printJson(context, result);
   const moments = new Moments(io.env, Date.now());
   for (const loss of accepted) {
     const note = loss.mayBeAtWriter ? "; the writer is switched off, and the keepers will not ask it for them" : "";

@@ -3,16 +3,13 @@
  * writers whose events have not reached a keeper.
  */
 
-import { askForStatus } from "@meshwork/events";
-import { Position, writerOf } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
-import type { KeeperTrouble, TopicStatus } from "@meshwork/protocol";
+import { surveyOf } from "@meshwork/node/parts";
+import type { KeeperTrouble } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { type Column, table } from "../terminal/table.js";
-import { untilHome } from "./support/known-members.js";
-import { keeperAppears, membersToAsk, notKept } from "./support/topic-keepers.js";
 import { showArchives } from "./topic-archives.js";
-import { newestOf, showGroups, withFilters } from "./topic-groups.js";
+import { showGroups, showSessions, withFilters } from "./topic-groups.js";
 import { showScrubs } from "./topic-scrubs.js";
 
 const MAX_TROUBLES = 10;
@@ -24,42 +21,12 @@ export async function showTopic(
   topic: string,
   { json = false }: { readonly json?: boolean },
 ): Promise<void> {
-  const isKept = await keeperAppears(node, mesh, topic);
-  const members = await membersToAsk(node, mesh, topic);
-  const { answers, silent } = await askForStatus(node, members, topic);
-  const kept = answers.filter(({ status }) => status.keeps);
-  // A topic without a keeper is an error only if no node has any of its events. Otherwise, show the events that wait at
-  // the writers.
-  if (!isKept && answers.every(({ position }) => position.writerCount === 0)) {
-    await untilHome(node);
-    throw notKept(node, mesh, topic);
-  }
+  const { report, answers, isKept } = await surveyOf({ node, mesh, topic });
+  const { writers, keepers, waiting, missing = [], troubles, forks, silent, compressionFactor, sessions = [] } = report;
+  const groups = await withFilters(node, mesh, topic, report.groups);
+  if (json) return printJson(context, { ...report, groups });
   // If the topic has keepers but none of them answers, it is unknown which events they store.
-  const isUnknown = isKept && kept.length === 0 && silent.length > 0;
-  const all = new Position();
-  for (const { position } of kept.length > 0 ? kept : answers) all.merge(position);
-  const keepers = kept.map(({ name, status, position }) => ({
-    name,
-    bytes: status.bytes,
-    // The number of events that this keeper lacks. Another keeper has them, or this keeper knows that they are missing.
-    lacks: Math.max(position.countLacking(all), status.missing ?? 0),
-    archive: status.archive,
-    scrub: status.scrub,
-  }));
-  const waiting = answers.flatMap(({ name, status }) => (status.waiting > 0 ? [{ name, events: status.waiting }] : []));
-  const missing = answers.flatMap(({ name, status }) => (status.missing ? [{ name, events: status.missing }] : []));
-  const nameOf = new Map(members.map(({ id, name }) => [writerOf(id), name]));
-  const troubles = answers.flatMap(({ name, status }) =>
-    (status.troubles ?? []).map((each) => ({ node: name, ...each })),
-  );
-  const forks = [...all.writers]
-    .map((writer) => ({ writer: nameOf.get(writer) ?? writer, branches: all.endsOf(writer).length }))
-    .filter(({ branches }) => branches > 1);
-  const writers = all.writerCount;
-  const groups = await withFilters(node, mesh, topic, newestOf(answers.map(({ status }) => status.groups ?? [])));
-  const compressionFactor = factorOf(kept.map(({ status }) => status));
-  const result = { topic, writers, keepers, waiting, troubles, forks, silent, groups, compressionFactor };
-  if (json) return printJson(context, { ...result, ...(missing.length > 0 && { missing }) });
+  const isUnknown = isKept && keepers.length === 0 && silent.length > 0;
   const { io } = context;
   const number = (value: number) => value.toLocaleString("en");
   const columns: Column<(typeof keepers)[number]>[] = [
@@ -76,6 +43,7 @@ export async function showTopic(
   showArchives(io, topic, keepers);
   showScrubs(io, answers);
   showGroups(context, groups);
+  showSessions(context, sessions);
   for (const { name, events } of waiting) io.out(`events of ${name} that no keeper has: ${number(events)}\n`);
   for (const { name, events } of missing) io.out(`events that are missing at ${name}: ${number(events)}\n`);
   if (missing.length > 0) io.err(`mesh topics ${topic} --until now says whether the missing events are lost\n`);
@@ -87,13 +55,6 @@ export async function showTopic(
       `${writer} has ${branches} branches: an old backup was restored, its disk was copied, or a write failed${missing.length > 0 ? "" : ". No event is lost"}\n`,
     );
   if (silent.length > 0) io.err(`no answer from ${silent.join(", ")}\n`);
-}
-
-/** Returns the compression ratio, or undefined if no keeper has sent or received compressed events since it started. */
-function factorOf(keepers: readonly TopicStatus[]): number | undefined {
-  const sumOf = (field: "plainBytes" | "framedBytes") =>
-    keepers.reduce((sum, { compression }) => sum + (compression?.[field] ?? 0), 0);
-  return sumOf("framedBytes") > 0 ? sumOf("plainBytes") / sumOf("framedBytes") : undefined;
 }
 
 function inWords({ node, keeper, lacks = 0, error, retryMs }: KeeperTrouble & { readonly node: string }): string {

@@ -1,16 +1,14 @@
 /** `mesh topics`: lists the topics of a mesh, with the nodes that subscribe to them and those that keep their events. */
 
 import type { MeshNode } from "@meshwork/node";
+import { isLeaf, knownMembers, localTopicsOf, untilHome } from "@meshwork/node/parts";
 import { kafkaNameOf, keepsTopic, SITES_TOPIC } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { topicsAt } from "../authority/topic-use.js";
-import { isLeaf } from "../control/leaf-commands.js";
-import { type CommandContext, examples, printJson } from "../terminal/command.js";
+import { type CommandContext, collect, examples, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
 import { type Column, table } from "../terminal/table.js";
-import { knownMembers, untilHome } from "./support/known-members.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
-import { localTopicsOf } from "./support/topic-keepers.js";
 import { type CompleteFlags, completeCommandIn, showComplete } from "./topic-complete.js";
 import { type GroupFlags, groupCommandIn, runGroupCommand } from "./topic-group-changes.js";
 import { acceptLoss } from "./topic-losses.js";
@@ -33,7 +31,7 @@ export function addTopics(program: Command, context: CommandContext): void {
   withNode(topics)
     .argument(
       "[topic]",
-      "show the progress of this topic's keepers, groups and named readers, and the events that have not reached a keeper",
+      "show the progress of this topic's keepers and consumers, and the events that have not reached a keeper",
     )
     .option("--failed <group>", "list the events that have failed in this group, with their ids and errors")
     .option("--retry <group>", "run this group's failed events again")
@@ -47,6 +45,12 @@ export function addTopics(program: Command, context: CommandContext): void {
       "tell whether all writers have delivered their events up to this time, such as 18:00, yesterday or a date",
     )
     .option("--wait", "with --until: wait until all writers have delivered, or events turn out to be lost")
+    .option("--sinks", "with --until: all sinks of the topic must have stored the events too")
+    .option(
+      "--for <name>",
+      "with --until: this group, reader or sink must have finished the events too; repeat it for several",
+      collect,
+    )
     .option(
       "--accept-stopped",
       "with --until: count a writer as complete if it has delivered everything and stopped cleanly",
@@ -61,6 +65,7 @@ export function addTopics(program: Command, context: CommandContext): void {
         "mesh topics",
         "mesh topics sales",
         "mesh topics sales --until 18:00",
+        "mesh topics sales --until yesterday --wait --sinks",
         "mesh topics sales --retry fraud",
         "mesh topics sales --rewind fraud --since 2026-12-22",
         "mesh topics --mesh shop --json",

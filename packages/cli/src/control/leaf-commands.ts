@@ -5,8 +5,6 @@ import type { MeshNode } from "@meshwork/node";
 import type { Command } from "commander";
 import { answererOf } from "../terminal/command.js";
 
-export const isLeaf = (node: MeshNode): boolean => node.stats().leaf !== undefined;
-
 const NO_MEMBERS = "needs the list of members, which only gossip brings; `mesh sites` lists the sites";
 const REASONS: Readonly<Record<string, string>> = {
   publish: "needs gossip; use `mesh append`",

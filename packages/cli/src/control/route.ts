@@ -10,7 +10,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { outgoingSocket } from "@meshwork/base/system";
 import type { MeshNode } from "@meshwork/node";
-import { readVariable } from "@meshwork/node/parts";
+import { isLeaf, readVariable } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type ClientOptions, DEFAULT_DATA_DIR, findConsoleIfAny } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
@@ -18,7 +18,7 @@ import { answererOf, type Beside, type CommandContext, chosenNode, type StartCon
 import { usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { askNode, NodeEnded } from "./ask-node.js";
-import { checkLeafCommand, isLeaf } from "./leaf-commands.js";
+import { checkLeafCommand } from "./leaf-commands.js";
 import { findNode, type NodeChoice } from "./running-nodes.js";
 import { socketOf } from "./socket.js";
 

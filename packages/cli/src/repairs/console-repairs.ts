@@ -7,9 +7,8 @@ import { MeshError } from "@meshwork/base";
 import type { Repairs } from "@meshwork/console";
 import { askForStatus, forEachFailed, textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
-import { runtimeOf } from "@meshwork/node/parts";
+import { changeGroup, copiesFor, type GroupRef, runtimeOf, targetOf } from "@meshwork/node/parts";
 import { keepsTopic, newestGroups, retainedTopicOf } from "@meshwork/protocol";
-import { changeGroup, copiesFor, type GroupRef, targetOf } from "./group-changes.js";
 
 /** Most consoles never need these two packages, so each is loaded at its first use. */
 const mqtt = () => import("@meshwork/mqtt");

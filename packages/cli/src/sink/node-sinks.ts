@@ -6,6 +6,7 @@
  * from the configured sinks, each sink needs a running command, and the node limits how many commands it runs.
  */
 
+import { hostname } from "node:os";
 import { allSettled } from "@meshwork/base";
 import { type Events, within } from "@meshwork/events";
 import { Sink, type SinkOptions } from "@meshwork/events/sink";
@@ -19,6 +20,9 @@ import type { PlannedSink } from "./targets.js";
 const MAX_LABEL_CHARS = 110;
 /** After Ctrl+C, a sink has this long to finish its batch. A node gives its jobs the same time by default. */
 const STOP_MS = 10_000;
+
+/** Matches the label of a directory or of a local server. On another machine, that label means another target. */
+const ON_THIS_MACHINE = /(^|[/@])(localhost|127\.[\d.]+|\[?::1\]?)([:/]|$)|^(parquet:)?(file:|\/|[a-z]:\\)/i;
 
 interface Running {
   readonly sink: Sink;
@@ -57,9 +61,17 @@ export class NodeSinks implements AttachedPart {
       ...{ topic, events: this.#events, clock: options.clock, sinceMs: options.sinceMs },
       notify: (level, message) => options.report({ kind: "notice", level, message }),
     });
-    const sink = new Sink({ ...options, topic, name, connect, limits: target.limits });
+    const { label, hasOwnRecord } = target;
+    const identity = { label, place: ON_THIS_MACHINE.test(label) ? hostname() : undefined, sinceMs: options.sinceMs };
+    // `mesh sink` can run inside a node of an earlier version, which publishes no progress.
+    const progress = hasOwnRecord ? undefined : this.#events.sinkProgress?.(topic, identity);
+    const sink = new Sink({
+      ...{ ...options, topic, name, connect, limits: target.limits },
+      onStored: (stored, markedMs) => progress?.moved(stored, markedMs),
+      completeUntilMs: (stored) => progress?.completeUntilMs(stored),
+    });
     const stopped = new AbortController();
-    const ended = sink.run(stopped.signal);
+    const ended = sink.run(stopped.signal).finally(() => progress?.close());
     const stop = async (timeoutMs: number) => {
       sink.stop();
       if (timeoutMs > 0) await within(options.clock, timeoutMs, ended);

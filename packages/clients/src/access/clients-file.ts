@@ -4,7 +4,7 @@
  *
  * Format: `{ "version": 1, "clients": [{ "name", "token": <SHA-256 as hex>, "append": [], "read": [], "work": [],
  * "call": [], "mqtt": [], "origins": [] }] }`
- * A client may also have `password`, `mqttPublish`, `mqttSubscribe` and `mqttIds`.
+ * A client may also have `password`, `manage`, `mqttPublish`, `mqttSubscribe` and `mqttIds`.
  *
  * If a client has an expiry time, its `token` and `password` begin with `until:<Unix time in ms>:`. Earlier versions
  * would ignore a separate expiry field, and admit the client for ever. With the prefix, no digest matches in those
@@ -37,6 +37,8 @@ export interface Client {
    * permission.
    */
   readonly work: readonly string[];
+  /** The topics whose figures the client may see, and whose consumers it may repair, as `mesh topics` does. */
+  readonly manage: readonly string[];
   /** What the client may call: `broker/price` is one operation of a node type, and `broker` is all its operations. */
   readonly call: readonly string[];
   /** MQTT topic filters, such as `home/lamp/#`, within which the client may publish and subscribe. */
@@ -55,6 +57,7 @@ const RIGHTS = [
   "append",
   "read",
   "work",
+  "manage",
   "call",
   "mqtt",
   "mqttPublish",

@@ -22,7 +22,7 @@ const isMeant = (patterns: readonly string[], name: string): boolean =>
     return name.startsWith(beginning) && !name.slice(beginning.length).includes("/");
   });
 
-const VERBS = { append: "append to", read: "read", work: "work in groups of" } as const;
+const VERBS = { append: "append to", read: "read", work: "work in groups of", manage: "manage" } as const;
 export type TopicRight = keyof typeof VERBS;
 
 const nameIn = (host: TopicHost, topic: string, mesh: string | undefined): string =>

@@ -65,7 +65,7 @@ export interface Route {
 }
 
 /** The path parameters that keep their case. Topics, types and operations are converted to lower case. */
-const AS_WRITTEN = ["key", "reader"];
+const AS_WRITTEN = ["key", "reader", "consumer"];
 
 interface Matcher {
   readonly pattern: RegExp;

@@ -95,7 +95,11 @@ export function readRoutes({ host, clients, streams, readers, groups, warn }: Re
       return end;
     };
     return (
-      (await readers.positionOf(reader, textIn(query, "last") === undefined ? undefined : atEnd)) ?? new Position()
+      (await readers.positionOf(
+        reader,
+        textIn(query, "last") === undefined ? undefined : atEnd,
+        textIn(query, "key"),
+      )) ?? new Position()
     );
   };
 

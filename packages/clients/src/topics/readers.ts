@@ -75,10 +75,16 @@ export class Readers {
    *
    * `start` supplies the first position of a reader that has none. That position is stored at once. Otherwise a client
    * that is killed before its first confirmation would start again at the topic's new end, and miss the events in
-   * between. `mayExist` tells `start` that the keepers have not answered, so that the reader may not be new.
+   * between. `mayExist` tells `start` that the keepers have not answered, so that the reader may not be new. `key` is
+   * the stream's key filter, which keepers need to count the reader's backlog.
    */
-  positionOf(name: ReaderName, start?: (mayExist: boolean) => Promise<Position>): Promise<Position | undefined> {
+  positionOf(
+    name: ReaderName,
+    start?: (mayExist: boolean) => Promise<Position>,
+    key?: string,
+  ): Promise<Position | undefined> {
     return this.#with(name, async (reader) => {
+      reader.filter = { key };
       await reader.load();
       const first = reader.hasPosition ? undefined : await start?.(reader.mayBeInMesh);
       // Another request may have begun the reader meanwhile. A later start would skip events of that request's stream.

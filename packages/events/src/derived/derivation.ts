@@ -17,6 +17,7 @@ import type { DeriveFunction, DeriveOptions } from "../api/types.js";
 import type { Groups } from "../groups/groups.js";
 import { acquireLease } from "../groups/lease.js";
 import type { Notice } from "../notices.js";
+import { PublishedProgress } from "../programs/published-progress.js";
 import { pollUntil, sleep, unlessAborted } from "../timers.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
@@ -86,6 +87,8 @@ export class Derivation {
   #isCalling = false;
   /** Set by `close`. The derivation calls it as soon as the program's function has returned. */
   #abortNow: (() => void) | undefined;
+  /** Undefined if the source cannot store the progress. Its keepers then track the read instead. */
+  readonly #published: PublishedProgress | undefined;
   readonly #ties = new Ties();
   readonly #reports = new RepeatLimit(REPORT_EVERY_MS);
 
@@ -96,7 +99,11 @@ export class Derivation {
       this.#stop.signal.addEventListener("abort", () => reject(this.#stop.signal.reason));
     });
     this.ready.catch(() => {});
-    this.#running = this.#run();
+    const { topics, from, to } = options;
+    const label = from.mesh === to.mesh ? to.name : to.key;
+    if (PublishedProgress.isPossible(topics, from))
+      this.#published = new PublishedProgress(topics, from, { kind: "derive", label });
+    this.#running = this.#run().then(() => this.#published?.close());
   }
 
   /** Counts the results that wait to be stored. */
@@ -194,13 +201,23 @@ export class Derivation {
       outbox.add(event);
       unsettled.clear(event.length);
     };
+    // A source event counts as done only when its result is stored.
+    const current = async () => {
+      const done = progress.settled.copy();
+      if (unsettled.last !== undefined) done.merge(unsettled.last.reached);
+      await outbox.drained().catch(() => {});
+      return lease.aborted || failure.aborted ? undefined : { done };
+    };
     const makeAll = async () => {
-      const query = { after: progress.settled, live: true, tracking: {}, signal, what: "derive" };
+      const tracking = this.#published === undefined ? {} : undefined;
+      const query = { after: progress.settled, live: true, tracking, signal, what: "derive" };
+      this.#published?.changed(current);
       for await (const event of topics.readings.events(from.key, query)) {
         const result = await this.#resultOf(event, progress, signal);
         if (lease.aborted) return;
         if (result !== undefined && !outbox.add(result)) await outbox.room();
         unsettled.add(event, result);
+        this.#published?.changed(current);
         if (unsettled.isDue) await settle();
       }
     };
@@ -210,6 +227,9 @@ export class Derivation {
       });
       if (lease.aborted) outbox.discard();
       else if (!failure.aborted) await settle();
+      // Take the last position now, because the lease ends before that position is published.
+      const last = await current();
+      this.#published?.changed(async () => last);
     } finally {
       await checkpoints.close();
     }

@@ -124,7 +124,7 @@ export class GroupLeaders {
 
   #ledFor(
     key: string,
-    { group, isAlone = false, fromNow = false, fromMs, isUnordered }: JoinGroup,
+    { group, isAlone = false, fromNow = false, fromMs, isUnordered, subscription }: JoinGroup,
     { user }: Share,
   ): Led {
     const topics = this.#topics;
@@ -139,7 +139,15 @@ export class GroupLeaders {
     if (known !== undefined) return known;
     const share = topics.host.shares.open(user);
     share.hold("groups");
-    const source = new (isAlone ? LeaseSource : TopicSource)({ topics, key, group, share, fromNow, fromMs });
+    const source = new (isAlone ? LeaseSource : TopicSource)({
+      topics,
+      key,
+      group,
+      share,
+      fromNow,
+      fromMs,
+      subscription,
+    });
     const onFailed = (error: unknown) => {
       void this.#end(led);
       this.#leaderFailed(key, group, error);

@@ -32,7 +32,7 @@ test("all keepers know how many jobs a group runs, also while no job is done", (
     }
   }));
 
-test("a keeper reads its log only once for all callers that ask how long the events of its groups have waited", () =>
+test("a keeper shares its reads of the log among all callers that ask how long the events of its groups have waited", () =>
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", { keep });
     await append(office, 30);
@@ -50,7 +50,8 @@ test("a keeper reads its log only once for all callers that ask how long the eve
     expect(figures[0]!.groups!.map(({ waiting, oldestMs }) => [waiting, oldestMs! > 0])).toEqual(
       Array(3).fill([29, true]),
     );
-    expect(readsOfSales()).toHaveLength(1);
+    // One read searches for events that can expire, and one for the oldest events.
+    expect(readsOfSales()).toHaveLength(2);
     await office.events.figures();
-    expect(readsOfSales()).toHaveLength(1);
+    expect(readsOfSales()).toHaveLength(2);
   }));

@@ -8,22 +8,25 @@
  */
 
 import type { Share } from "@meshwork/base";
-import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
+import { Incarnations, joinLosses, type Log, Position, type ReadOffset } from "@meshwork/log";
 import { failedTopicOf, type GroupFigures, groupsTopicOf } from "@meshwork/protocol";
-import type { KafkaGroup } from "../state/record-format.js";
+import type { ConsumerAbout, KafkaGroup } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
 import { type GroupRecord, recordKey } from "../state/records.js";
 import { isLate } from "../topics/figures/topic-figures.js";
 import type { Topics } from "../topics/topics.js";
+import { BacklogCounts } from "./backlog-counts.js";
 import { fateOf } from "./election.js";
 import { OldestEvents } from "./oldest-events.js";
 import { RecordAccounts, RecordCache } from "./record-cache.js";
+import { wantedBy } from "./wanted-events.js";
 
 const MAX_SHOWN = 1_000;
 
 interface Known {
   readonly records: RecordCache;
   readonly oldest: OldestEvents;
+  readonly counts: BacklogCounts;
   /**
    * The records that store the groups' progress have been read up to this position. `offset` is the place in the log's
    * files where the next read resumes.
@@ -40,6 +43,12 @@ interface Known {
 const kafkaFiguresOf = ({ group, topic, node, members, isConstant }: KafkaGroup, isServed: boolean) => ({
   members: isServed ? members : 0,
   kafka: { group, topic, node, isConstant, isServed },
+});
+
+const figuresAbout = ({ key, share, sink, derive, node = "" }: ConsumerAbout = {}) => ({
+  ...((key ?? share) !== undefined && { filter: (key ?? share)! }),
+  ...(sink !== undefined && { sink: { target: sink, node } }),
+  ...(derive !== undefined && { derive: { to: derive, node } }),
 });
 
 export class GroupProgress {
@@ -90,6 +99,7 @@ export class GroupProgress {
     const known = this.#known.get(key) ?? {
       records: new RecordCache(gate, this.#accounts),
       oldest: new OldestEvents(),
+      counts: new BacklogCounts(this.#topics.host.clock),
       after: undefined,
       offset: {},
       reading: Promise.resolve(),
@@ -153,15 +163,25 @@ export class GroupProgress {
     const log = await this.#logOf(key);
     const known = await this.#knownOf(key);
     if (log === undefined || known === undefined) return [];
-    const records = await known.records.flatMap((id, record, share) => {
+    const stored = await known.records.flatMap((id, record, share) => {
       const [kind, group = ""] = id.split("/");
       if (kind !== "group" && kind !== "reader") return [];
-      const open = record.position.rest.countDistinctLacking(log.readable) + record.position.behind;
       const again = record.again.copy();
       again.merge(known.records.get(recordKey("again", group))?.again ?? new Position());
-      return [
-        { ...record, share, again, id: `${id} ${record.begunMs}`, kind, name: group, open, isOpen: open > 0 } as const,
-      ];
+      const { begunMs, rewinds, about } = record;
+      const unique = `${id} ${begunMs} ${rewinds} ${about?.key ?? about?.share ?? about?.sinceMs}`;
+      return [{ ...record, share, again, id: unique, kind, name: group } as const];
+    });
+    const counts = await known.counts.of(
+      log,
+      stored.map((record) => ({ id: record.id, share: record.share, done: record.position.rest, ...wantedBy(record) })),
+    );
+    const records = stored.map((record) => {
+      const { events, passed, isCounting } = counts.get(record.id)!;
+      const open = events + record.position.behind;
+      // The oldest event is searched among the wanted ones. A parked key's events lie before the end of `passed`.
+      const done = record.position.parked.size > 0 ? record.done : passed;
+      return { ...record, open, isOpen: open > 0, done, passed, isCounting };
     });
     const limits = this.#topics.kept.limitsOf(key) ?? {};
     const oldest = await known.oldest.of(log, records);
@@ -170,6 +190,8 @@ export class GroupProgress {
         const first = oldest.get(record.id);
         return {
           ...(await this.#countsOf(key, log, record)),
+          ...figuresAbout(record.about),
+          ...(record.isCounting && { isCounting: true }),
           ...(record.isOpen && { oldestMs: first === undefined ? 0 : this.#msSince(first.timeMs) }),
           ...(first !== undefined && { isLate: isLate(log, first, limits, this.#topics.host.clock) }),
         };
@@ -192,20 +214,24 @@ export class GroupProgress {
       atMs,
       share,
       kafka,
+      passed,
       ...stored
-    }: GroupRecord & Pick<GroupFigures, "kind" | "name"> & { open: number; share: Share },
+    }: GroupRecord & Pick<GroupFigures, "kind" | "name"> & { open: number; share: Share; passed: Position },
   ): Promise<GroupFigures> {
     const failed = kind === "group" ? await this.#logOf(failedTopicOf(key, name)) : undefined;
     await share.turn();
     const workers = this.#workersOf(stored);
-    const lost = position.rest.countDistinctLacking(log.gone);
+    const deleted = position.rest.countDistinctLacking(log.gone);
+    // Compaction deletes only events that have expired or were replaced, which no consumer misses.
+    const isCompacted = this.#topics.kept.limitsOf(key)?.compact;
+    const lost = passed.countDistinctLacking(isCompacted ? joinLosses(log.acceptedLosses).events : log.gone);
     // Count the events that the group has processed. If a writer's log has forked, the events before the fork must
     // count only once, and not once for each branch. The group's stored position does not show where branches fork,
     // because it lists only each writer's latest incarnations. So use the log's list of all incarnations.
     const done = position.rest.rebasedOn(new Incarnations(log.seen.incarnations)).distinctCount;
     const isKafka = kafka !== undefined && kind === "reader";
     // A Kafka group may have committed events beyond its position. Retention deletes the oldest of them first.
-    const ahead = isKafka ? Math.min(Math.max(0, stored.running - lost), open) : 0;
+    const ahead = isKafka ? Math.min(Math.max(0, stored.running - deleted), open) : 0;
     const running = workers.length === 0 || isKafka ? 0 : Math.min(stored.running, open);
     return {
       name,
@@ -217,7 +243,7 @@ export class GroupProgress {
       waiting: open - running - ahead,
       failed: failed === undefined ? 0 : again.countDistinctLacking(failed.readable),
       members: workers.length,
-      ...(lost > 0 && { lost }),
+      ...(lost > 0 && (wantedBy(stored).wants === undefined ? { lost } : { maybeLost: lost })),
       idleMs: this.#msSince(atMs),
       ...(isKafka && kafkaFiguresOf(kafka, workers.length > 0)),
     };

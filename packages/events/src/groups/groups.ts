@@ -56,6 +56,8 @@ export interface Joining {
   readonly isAlone?: boolean;
   /** Whether events with the same key may run at the same time. All workers of the group must use the same value. */
   readonly isUnordered?: boolean;
+  /** The whole filter of the MQTT shared subscription that the group serves. */
+  readonly subscription?: string;
   /**
    * Whether a distant leader may send jobs in advance. Set this only if `onJob` itself starts the job. A worker that
    * passes its jobs on to a client cannot tell when they start, and cannot take them back from a slow client.

@@ -19,7 +19,7 @@ export interface Unfinished {
   /** This is true if the log holds events that the group has not finished processing. */
   readonly isOpen: boolean;
   /** The CPU time for copying and comparing the group's position is charged to this share. */
-  readonly share?: Share;
+  readonly share?: Share | undefined;
 }
 
 export interface OldestEvent {
@@ -119,7 +119,7 @@ const isLater = (one: { file: string; at: number }, other: { file: string; at: n
   one.file === other.file ? one.at > other.at : one.file > other.file;
 
 /** Resolves with a position that lists the events that all of these groups have finished processing. */
-async function commonOf([first, ...others]: readonly Unfinished[]): Promise<Position> {
+export async function commonOf([first, ...others]: readonly Pick<Unfinished, "done" | "share">[]): Promise<Position> {
   let common = first?.done.copy() ?? new Position();
   for (const { done, share } of others) {
     await share?.turn();

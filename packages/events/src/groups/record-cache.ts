@@ -167,7 +167,7 @@ const sizes = new WeakMap<RecordContent, number>();
 function bytesOf(record: RecordContent): number {
   const known = sizes.get(record);
   if (known !== undefined) return known;
-  const { position, skipped, again, members, attempts, kafka } = record;
+  const { position, skipped, again, members, attempts, kafka, about } = record;
   let bytes = 0;
   // `memoryOf` estimates the memory of a position together with the copies that a read makes of it. The cache makes no
   // such copies, so halve the estimate.
@@ -177,6 +177,7 @@ function bytesOf(record: RecordContent): number {
   for (const { name, node } of members) bytes += BYTES.row + 2 * (name.length + node.length);
   for (const { id } of attempts) bytes += BYTES.row + 2 * id.length;
   if (kafka) bytes += BYTES.row + 2 * (kafka.group + kafka.topic + kafka.node).length + 8 * kafka.partitions.length;
+  if (about) bytes += BYTES.row + 2 * JSON.stringify(about).length;
   sizes.set(record, bytes);
   return bytes;
 }

@@ -38,6 +38,8 @@ export interface TopicSourceOptions {
   readonly fromNow: boolean;
   /** A new group begins with the events from this Unix time on. This field takes precedence over `fromNow`. */
   readonly fromMs: number | undefined;
+  /** The whole filter of the MQTT shared subscription that the group serves. */
+  readonly subscription?: string | undefined;
 }
 
 export class TopicSource implements GroupSource {
@@ -71,6 +73,7 @@ export class TopicSource implements GroupSource {
       // the jobs that they have finished since that progress was stored.
       return this.#store.load({ from: "disk", signal, share });
     });
+    if (this.#options.subscription !== undefined) this.#store.about = { share: this.#options.subscription };
     if (known !== undefined) return this.#withLineages(known);
     const [done, again] = [new Position(), new Position()];
     done.merge(await this.#beginning(signal));

@@ -51,6 +51,8 @@ export class ClientReader {
   mayBeInMesh = false;
   /** Whether the reader has begun at the topic's end in this process, and its program has confirmed nothing since. */
   isNew = false;
+  /** The key filter of the reader's last stream at this node, until a `load` has passed it on to the mesh. */
+  filter: { readonly key: string | undefined } | undefined;
   readonly #options: ClientReaderOptions;
   /** Says whether all running keepers know this reader. With "wanted", the next write of the cursor waits for them. */
   #spread: "no" | "wanted" | "done" = "no";
@@ -122,7 +124,7 @@ export class ClientReader {
     warn(`the reader ${name.name} of ${name.client} stays with this node, because another one has its name`);
   }
 
-  async #take({ store, done, epoch, isCurrent }: ReaderRecord): Promise<void> {
+  async #take({ store, inner, done, epoch, isCurrent }: ReaderRecord): Promise<void> {
     const { files, isEarlier } = this;
     const known = files.epoch;
     // The cursor `done` normally comes from the keepers. If no keeper has answered, it comes from this node's disk and
@@ -138,7 +140,10 @@ export class ClientReader {
     // name.
     if (isEarlier) await this.confirm(new Position());
     this.#record = store;
-    const isSame = done !== undefined && this.hasPosition && areSame(done, this.cursor.position);
+    const { key } = this.filter ?? inner.about ?? {};
+    const hasSameFilter = key === inner.about?.key;
+    [this.filter, inner.about] = [undefined, key === undefined ? undefined : { key }];
+    const isSame = hasSameFilter && done !== undefined && this.hasPosition && areSame(done, this.cursor.position);
     if (!isSame && (done !== undefined || this.hasPosition)) await this.confirm(done ?? new Position());
     if (!isSame) this.memory.set(memoryOf(this.cursor.position));
   }

@@ -1,15 +1,13 @@
 /** Loads the cursor that the mesh stores for an HTTP client's named reader. */
-import { createHash } from "node:crypto";
 import type { MeshError, Share } from "@meshwork/base";
 import type { Position } from "@meshwork/log";
-import { groupsTopicOf, isGroupName, isOperationName } from "@meshwork/protocol";
+import { groupsTopicOf, isOperationName } from "@meshwork/protocol";
 import type { CursorName, Epoch } from "../state/cursor-files.js";
 import type { RecordStore } from "../state/record-store.js";
+import { meshNameOf } from "../topics/figures/reader-names.js";
 import type { Topics } from "../topics/topics.js";
 import { loadReader } from "./reader-store.js";
 
-const DIGEST_CHARS = 12;
-const STEM_CHARS = 19;
 /**
  * When an HTTP reader confirms events, its request waits this long for a keeper to store the reader's cursor. Once a
  * keeper has the cursor, the reader can resume at any other node.
@@ -20,17 +18,6 @@ const COPY_MS = 1_000;
  * confirmations skip the wait for this long.
  */
 const WITHOUT_COPIES_MS = 30_000;
-
-/**
- * Returns the name under which the mesh stores the reader's cursor. It includes the client's name, which only the
- * operator can choose. A client therefore cannot move another client's cursor.
- */
-function meshNameOf({ client, name }: Pick<CursorName, "client" | "name">): string {
-  const plain = name === client ? name : `${client}--${name}`;
-  if (isGroupName(plain) && !client.includes("--") && !client.endsWith("-")) return plain;
-  const digest = createHash("sha256").update(`${client} ${name}`).digest("hex").slice(0, DIGEST_CHARS);
-  return `${plain.toLowerCase().replaceAll(".", "-").slice(0, STEM_CHARS)}-${digest}`;
-}
 
 export interface ReaderRecord {
   readonly store: Pick<RecordStore, "save" | "remove" | "finish"> & {

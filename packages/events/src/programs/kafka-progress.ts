@@ -10,7 +10,7 @@ import type { Position } from "@meshwork/log";
 import { groupsTopicOf, isOperationName } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
 import { GroupPosition } from "../state/group-position.js";
-import { type KafkaGroup, MAX_KAFKA_NAME_CHARS, type WorkerRef } from "../state/record-format.js";
+import { type KafkaGroup, MAX_NAME_CHARS, type WorkerRef } from "../state/record-format.js";
 import type { RecordStore } from "../state/record-store.js";
 import type { GroupRecord } from "../state/records.js";
 import type { ReadQuery } from "../topics/reading/query.js";
@@ -32,8 +32,9 @@ function recordNameOf(node: string, { group, topic }: KafkaNames): string {
   return `kafka-${stem}-${createHash("sha256").update(`${node} ${topic} ${group}`).digest("hex").slice(0, 16)}`;
 }
 
-const shown = (name: string): string =>
-  name.slice(0, MAX_KAFKA_NAME_CHARS).replace(/[\p{Cc}\p{Cs}\p{Bidi_C}\u2028\u2029]/gu, "\uFFFD");
+/** Makes a name that a user has chosen safe to display. */
+export const shown = (name: string): string =>
+  name.slice(0, MAX_NAME_CHARS).replace(/[\p{Cc}\p{Cs}\p{Bidi_C}\u2028\u2029]/gu, "\uFFFD");
 
 export class KafkaProgress {
   readonly #host: EventsHost;

@@ -110,7 +110,9 @@ async function* batchesOf(
     const { cursor } = opened;
     // Keepers track a reader's lag in order to notice when it hangs. Only live readers are tracked, because other
     // readers, such as a nightly script, are expected to fall behind.
-    const tracking = query.live && !options.looks ? { untaken } : undefined;
+    // A filtered reader is listed under its name, so that keepers can show the backlog of its record instead.
+    const client = query.key === undefined ? undefined : read.reader;
+    const tracking = query.live && !options.looks ? { untaken, client } : undefined;
     const what = `the reader ${read.reader}`;
     const rest = { ...query, last: undefined, after: cursor.position, signal: end.signal, tracking, what };
     const confirm = (event: ReadEvent) => {
@@ -161,7 +163,13 @@ async function openCursor(read: NamedRead): Promise<Opened> {
   const copyMs = query.live ? RECORD_AGAIN_MS : undefined;
   const { store, known } = await loadReader(topics, { topic, name: reader, copyMs }, { timeoutMs, signal });
   const cursor = new Cursor({ save: (done) => save(read, store, done), remove: () => store.remove() }, known?.done);
-  if (known !== undefined || query.last !== 0) return { cursor, store };
+  const hasOtherFilter = store.about?.key !== query.key;
+  if (hasOtherFilter) store.about = query.key === undefined ? undefined : { key: query.key };
+  if (known !== undefined || query.last !== 0) {
+    // Store the filter at once, because no event may match it for a long time. The next confirmation stores it too.
+    if (hasOtherFilter) cursor.confirm(new Position()).catch(() => {});
+    return { cursor, store };
+  }
   const end = await endAtCall(read, { timeoutMs, signal, includeExpired: true });
   // If the program has stopped iterating, the reads above may have ended early without an error, so do not use their
   // results.

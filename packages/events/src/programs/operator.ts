@@ -48,6 +48,11 @@ export function forEachFailed(node: Program, change: GroupChange, onEvent: (even
   return withRecords(node, change, (records) => records.forEachFailed(onEvent));
 }
 
+/** Like `forEachFailed`, for a caller that takes the events at its own pace. */
+export async function* failedEvents(node: Program, change: GroupChange): AsyncGenerator<TopicEvent> {
+  yield* await withRecords(node, change, (records) => records.failed());
+}
+
 /**
  * Retries or discards the failed events of a group. If `id` is given, only the event with that original id is affected.
  * Resolves with the number of events.
@@ -97,9 +102,11 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     // Merge all stored progress records of this group or reader, instead of using only the newest. The newest record
     // may come from a reader or leader that had not seen the last rewind or deletion yet.
     const [sum, key] = [await records.sum(kind), recordKey(kind, change.group)];
-    const { begunMs, rewinds = 0, again = new Position(), kafka } = sum.get(key) ?? {};
+    const { begunMs, rewinds = 0, again = new Position(), kafka, about } = sum.get(key) ?? {};
     if (kafka !== undefined)
       throw new MeshError("MESH_E_REFUSED", `only Kafka's tools move a group of the Kafka port of ${kafka.node}`);
+    if ((about?.sink ?? about?.derive) !== undefined)
+      throw new MeshError("MESH_E_REFUSED", "a sink or a derive stores its position together with its results");
     const deletedMs = sum.deletedAtMs(key);
     // After the rewind, the group runs some of its failed events again. Discard their dead letters, or a later
     // `--retry` would run those events once more.
@@ -108,7 +115,14 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
         if (lacks(done, event.headers[FAILED_HEADER.id])) event.addTo(again);
       });
     const begun = begunMs ? { begunMs } : {};
-    await records.set(kind, { ...begun, deletedMs, rewinds: rewinds + 1, position: new GroupPosition(done), again });
+    await records.set(kind, {
+      ...begun,
+      deletedMs,
+      rewinds: rewinds + 1,
+      position: new GroupPosition(done),
+      again,
+      about,
+    });
   });
 }
 
@@ -117,7 +131,7 @@ function lacks(position: Position, id = ""): boolean {
   return isEventId(id) && position.missing(writerOf(writer), incarnation, Number(n), Number(n)).length > 0;
 }
 
-function read(node: Program, topic: string, { mesh }: GroupChange, options: ReadTopicOptions) {
+export function read(node: Program, topic: string, { mesh }: Pick<GroupChange, "mesh">, options: ReadTopicOptions) {
   const all = { ...options, mesh, live: false, looks: true, [DESPITE_LOSS]: true };
   return node.read(topic, all) as AsyncIterable<ReadEvent>;
 }
@@ -178,12 +192,18 @@ class Records {
   }
 
   async forEachFailed(onEvent: (event: ReadEvent) => void): Promise<void> {
+    for await (const event of await this.failed()) onEvent(event);
+  }
+
+  async failed(): Promise<AsyncIterable<ReadEvent>> {
     const { topic, group } = this.#change;
     const settled = new Position();
     const ofGroup = (await this.sum("group")).get(recordKey("group", group));
     for (const record of [ofGroup, await this.requests()]) settled.merge(record?.again ?? new Position());
     const after = positionToText(settled);
-    for await (const event of read(this.#node, failedTopicOf(topic, group), this.#change, { after }))
-      if (isFailedEvent(event)) onEvent(event);
+    const events = read(this.#node, failedTopicOf(topic, group), this.#change, { after });
+    return (async function* () {
+      for await (const event of events) if (isFailedEvent(event)) yield event;
+    })();
   }
 }

@@ -18,7 +18,7 @@ const OPTIONS = ["mesh", "after", "last", "since", "live", "from", "looks", "key
  * An internal option that makes `read` return expired events too. `mesh` commands set it when they need the position of
  * an event that may have expired.
  */
-export const INCLUDE_EXPIRED: unique symbol = Symbol("includeExpired");
+export const INCLUDE_EXPIRED: unique symbol = Symbol.for("meshwork.includeExpired");
 
 /** Describes a client, such as an HTTP client, on whose behalf the node reads. */
 export interface ReadClient extends Tracking {

@@ -71,6 +71,11 @@ export interface SinkOptions {
    * sink asks after each batch and every few seconds, if its target has the method `markComplete`.
    */
   readonly completeUntilMs?: (stored: Position) => number | undefined;
+  /**
+   * Called whenever the sink has learned the target's position. If this sink passes times to `markComplete`, `markedMs`
+   * is the last of them, or 0.
+   */
+  readonly onStored?: (stored: Position, markedMs: number | undefined) => void;
   readonly clock: Clock;
   readonly random: () => number;
   readonly report: (report: SinkReport) => void;
@@ -210,6 +215,7 @@ export class Sink {
       this.#tell("rewound");
     } else if (!isExpected && found.position !== this.#inDoubt && found.isTaken === undefined) this.#setSpare(true);
     if (found.isTaken !== undefined) this.#setSpare(found.isTaken);
+    this.#tellStored(readAhead);
     return readAhead;
   }
 
@@ -269,12 +275,19 @@ export class Sink {
     }
   }
 
-  async #markComplete({ stored }: ReadAhead): Promise<void> {
+  async #markComplete(readAhead: ReadAhead): Promise<void> {
+    const { stored } = readAhead;
     const untilMs = this.#link.offers("markComplete") ? this.#options.completeUntilMs?.(stored) : undefined;
     if (untilMs === undefined || untilMs === this.#markedMs) return;
     const at = this.#expected!;
     await this.#link.call("markComplete", (target, timeoutMs) => target.markComplete!(at, untilMs, timeoutMs));
     this.#markedMs = untilMs;
+    this.#tellStored(readAhead);
+  }
+
+  #tellStored({ stored }: ReadAhead): void {
+    const marks = this.#link.offers("markComplete") && !this.#isSpare;
+    this.#options.onStored?.(stored, marks ? (this.#markedMs ?? 0) : undefined);
   }
 
   async #explainStall(readAhead: ReadAhead): Promise<void> {
@@ -304,6 +317,7 @@ export class Sink {
     if (!isStored) return false;
     this.#expected = to;
     readAhead.confirm(events);
+    this.#tellStored(readAhead);
     this.#succeeded();
     if (!this.#hasCaughtUp) report({ kind: "progress", events: to.events, left: readAhead.left });
     return true;

@@ -60,6 +60,15 @@ const isLoss = shaped<EventLoss>({
   ...{ writer: optional(isNamed), mayHave: listOf(isNamed) },
 });
 
+/** The answer to a routine check. Keepers of earlier versions omit `completeUntilMs`. */
+export interface RoutineAnswer extends Completeness {
+  /** The topic is complete up to this Unix time, which may lie before `untilMs`. It is 0 if no such time is known. */
+  readonly completeUntilMs?: number;
+}
+
+export const isRoutineAnswer = (value: unknown): value is RoutineAnswer =>
+  isCompleteness(value) && optional(isTime)((value as RoutineAnswer).completeUntilMs);
+
 /** Keepers of earlier versions omit `isLost` and `losses`. */
 export const isCompleteness = shaped<Completeness>({
   ...{ isLost: optional(isFlag), losses: optional(listOf(isLoss)) },

@@ -3,9 +3,10 @@
 import { MeshError, type Share } from "@meshwork/base";
 import { Incarnations, type Position, positionToText, writerOf } from "@meshwork/log";
 import { SITES_TOPIC } from "@meshwork/protocol";
-import type { Completeness, EventLoss, MissingKeeper, MissingWriter } from "../api/site-types.js";
+import type { EventLoss, MissingKeeper, MissingWriter } from "../api/site-types.js";
 import { sleep } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
+import type { RoutineAnswer } from "./answers.js";
 import type { CaughtUp } from "./caught-up.js";
 import { hasOwnLosses, positionsOfOthers, storedEventsOf } from "./holdings.js";
 import { askForLosses, type KnownLosses, lossesOf } from "./lost-events.js";
@@ -24,6 +25,11 @@ const WRITERS_MS = 7_000;
  * has events in transit.
  */
 const ON_THE_WAY_MS = 300;
+/**
+ * Routine checks ask a member at most once in `ROUTINE_MS`, and about one member a second in a large mesh. They ask a
+ * leaf once an hour, because its uplink may be metered.
+ */
+const ROUTINE_MS = { least: 20_000, perMember: 1_000, leaf: 3_600_000 } as const;
 const MAX_MISSING = 1_000;
 /** The keeper checks this many writers before it yields the CPU to other peers and clients. */
 const WRITERS_PER_TURN = 50;
@@ -54,10 +60,12 @@ interface Survey {
   readonly known?: KnownLosses;
 }
 
-export async function completenessOf(parts: RosterParts, asked: Asked, share: Share): Promise<Completeness> {
+export async function completenessOf(parts: RosterParts, given: Asked, share: Share): Promise<RoutineAnswer> {
   const { topics, store, watermarks, signal } = parts;
-  const { topic, untilMs } = asked;
   const { clock, members, self } = topics.host;
+  // A routine check means "now", by this keeper's clock.
+  const asked = given.isRoutine ? { ...given, untilMs: Math.floor(clock.wallMs()) - 1 } : given;
+  const { topic, untilMs } = asked;
   if (!members.knows(self.mesh))
     throw new MeshError("MESH_E_NO_ROSTER", "it has just started, and does not know the members yet");
   const [others, silentRosters] = await Promise.all([positionsOfOthers(topics, topic), readRoster(parts)]);
@@ -109,10 +117,16 @@ async function stored(topics: Topics, topic: string): Promise<Position> {
 function openQuestions({ topics, witness, watermarks }: RosterParts, asked: Asked, withEvents: ReadonlySet<string>) {
   const { topic, untilMs } = asked;
   const { members, self } = topics.host;
-  return members.entries(self.mesh).flatMap((entry) => {
+  const entries = members.entries(self.mesh);
+  const everyMs = Math.max(ROUTINE_MS.least, ROUTINE_MS.perMember * entries.length);
+  return entries.flatMap((entry) => {
     const site = writerOf(entry.id);
     const mark = watermarks.markOf(site, topic);
     if (isTemporary(entry) || (mark?.untilMs ?? 0) > untilMs) return [];
+    const { latest, failure } = watermarks.heardOf(site, topic) ?? {};
+    const sinceMs = untilMs - Math.max(mark?.untilMs ?? 0, latest?.askedMs ?? 0, failure?.askedMs ?? 0);
+    const isLeaf = members.homeOf?.(entry.id) !== undefined;
+    if (asked.isRoutine && sinceMs >= 0 && sinceMs < (isLeaf ? ROUTINE_MS.leaf : everyMs)) return [];
     const isDeclared = witness.viewOf(site)?.site.writes.includes(topic) === true;
     const isExpected = isDeclared || withEvents.has(site) || mark !== undefined;
     const question = { topic, id: entry.id, isExpected };
@@ -125,7 +139,7 @@ async function judge(
   asked: Asked,
   { withEvents, silentKeepers, isAsked, ofOthers, known }: Survey,
   share: Share,
-): Promise<Completeness> {
+): Promise<RoutineAnswer> {
   const { topic, untilMs } = asked;
   const { clock, members, self } = topics.host;
   const position = await stored(topics, topic);
@@ -142,6 +156,7 @@ async function judge(
   const [keepers, absentKeepers]: [MissingKeeper[], MissingKeeper[]] = [[], []];
   const possibleKeepers = witness.possibleKeepers(topic);
   let [writers, complete, judged] = [0, 0, 0];
+  let reachedMs = untilMs;
   for (const site of new Set([...witness.keys(), ...withEvents])) {
     if (judged++ % WRITERS_PER_TURN === 0) await share.turn();
     share.checkOpen();
@@ -166,6 +181,10 @@ async function judge(
       whyLost(facts, own) ?? (standing === "ignored" ? undefined : whyMissing(facts, asked, accounted, ofOthers));
     if (why === undefined && standing !== "expected") continue;
     writers++;
+    if (why !== undefined) {
+      const emptyUntilMs = standing === "checked" && own.length === 0 ? facts.emptyUntilMs : 0;
+      reachedMs = Math.min(reachedMs, Math.max(0, (why.deliveredUntilMs ?? emptyUntilMs) - 1));
+    }
     if (why === undefined) complete++;
     else if (missing.length < MAX_MISSING) missing.push(why);
   }
@@ -173,11 +192,13 @@ async function judge(
   // complete.
   const isAnswerable = isAsked && (writers > 0 || withEvents.size > 0);
   const isLost = losses.some(({ state }) => state === "lost");
+  const isCertain = isAnswerable && !isLost && keepers.length === 0 && silentKeepers.size === 0;
   const rank = ({ state }: EventLoss) => ["lost", "waiting", "repairing", "accepted"].indexOf(state);
   return {
     ...{ isLost, losses: losses.sort((one, other) => rank(one) - rank(other)).slice(0, MAX_MISSING) },
     ...{ topic, untilMs, writers, complete, missing, missingKeepers: keepers, absentKeepers },
-    isComplete: isAnswerable && !isLost && complete === writers && keepers.length === 0 && silentKeepers.size === 0,
+    isComplete: isCertain && complete === writers,
+    ...(asked.isRoutine && { completeUntilMs: isCertain ? Math.floor(reachedMs) : 0 }),
     position: positionToText(position),
     keeper: members.byId(self.id)?.name ?? self.id,
     atMs: Math.floor(clock.wallMs()),

@@ -51,7 +51,13 @@ export function checkedRequest(fields: Readonly<Record<string, unknown>> | undef
       return { ask, type: checkedType(type), ...checkedExpectation(fields!) };
     case "complete":
       if (!isTime(untilMs)) throw bad("until must be a Date or a Unix time in ms");
-      return { ask, topic: checkedTopic(topic), untilMs, acceptStopped: acceptStopped === true };
+      return {
+        ask,
+        topic: checkedTopic(topic),
+        untilMs,
+        acceptStopped: acceptStopped === true,
+        ...(fields?.isRoutine === true && { isRoutine: true }),
+      };
     case "stopped":
       if (!isTime(nowMs) || !Array.isArray(ends) || ends.length > MAX_TOPICS || !ends.every(isEnd))
         throw bad(`a site that has stopped names its time, and its ends in at most ${MAX_TOPICS} topics`);

@@ -12,7 +12,7 @@ import type { Replica } from "../topics/storage/replica.js";
 import type { Topics } from "../topics/topics.js";
 import { reportUnknown } from "../values/arguments.js";
 import { checkedSignal } from "../values/user-values.js";
-import { isCompleteness, isExpectation, isSite, isSitesPage } from "./answers.js";
+import { isCompleteness, isExpectation, isRoutineAnswer, isSite, isSitesPage, type RoutineAnswer } from "./answers.js";
 import { lastWordsOf } from "./last-words.js";
 import { fieldsIn } from "./records.js";
 import { checkedRequest, type SitesRequest } from "./requests.js";
@@ -20,6 +20,8 @@ import { checkedRequest, type SitesRequest } from "./requests.js";
 /** The timeout of a request. Before a keeper answers, it waits up to 15 seconds for other keepers and for writers. */
 const ANSWER_MS = 20_000;
 const ASK_AGAIN_MS = 2_000;
+/** A keeper of an earlier version answers only for a time that has passed by its own clock. */
+const ROUTINE_SKEW_MS = 1_000;
 /** How long a call waits for a newly started node to learn the mesh's members. */
 const MEMBERS_MS = 5_000;
 const MEMBERS_STEP_MS = 50;
@@ -87,6 +89,16 @@ export class RosterClient {
     const untilMs = typeof until === "number" ? Math.floor(until) : (until?.getTime?.() ?? Number.NaN);
     const answer = await this.#ask({ ask: "complete", topic, untilMs, acceptStopped }, isCompleteness, options);
     return { ...answer, isLost: answer.isLost ?? false, losses: answer.losses ?? [] };
+  }
+
+  /** Asks up to which time the topic is complete now. */
+  routine(topic: string, options: SitesOptions): Promise<RoutineAnswer> {
+    const untilMs = Math.floor(this.#topics.host.clock.wallMs()) - ROUTINE_SKEW_MS;
+    return this.#ask(
+      { ask: "complete", topic, untilMs, acceptStopped: false, isRoutine: true },
+      isRoutineAnswer,
+      options,
+    );
   }
 
   /**

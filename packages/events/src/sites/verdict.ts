@@ -20,6 +20,11 @@ export interface Asked {
   readonly topic: string;
   readonly untilMs: number;
   readonly acceptStopped: boolean;
+  /**
+   * Set by a sink, which asks every few seconds. The keeper then asks only the members whose last answer is old, and
+   * adds `completeUntilMs` to its answer.
+   */
+  readonly isRoutine?: boolean;
 }
 
 /** The facts from which a keeper decides whether one writer has delivered all its events. */

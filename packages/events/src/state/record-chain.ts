@@ -78,13 +78,13 @@ const bodyOf = (state: RecordDraft): Uint8Array => Buffer.from(JSON.stringify(re
 
 /** Whether two states of a group or reader agree in all fields that an incremental update cannot change. */
 function hasSameFrame(before: RecordDraft, now: RecordDraft): boolean {
-  const frameOf = ({ begunMs, deletedMs, rewinds, members, kafka, position }: RecordDraft) =>
-    JSON.stringify([begunMs, deletedMs, rewinds, members, kafka, [...position.parked.keys()]]);
+  const frameOf = ({ begunMs, deletedMs, rewinds, members, kafka, about, position }: RecordDraft) =>
+    JSON.stringify([begunMs, deletedMs, rewinds, members, kafka, about, [...position.parked.keys()]]);
   return frameOf(before) === frameOf(now) && changedWriters(before.skipped ?? NONE, now.skipped ?? NONE).length === 0;
 }
 
 function incrementOf(before: RecordDraft, now: RecordDraft): RecordDraft {
-  const { members: _, kafka: __, skipped = NONE, again = NONE, ...fields } = now;
+  const { members: _, kafka: __, about: ___, skipped = NONE, again = NONE, ...fields } = now;
   const keys = [undefined, ...now.position.parked.keys()];
   const writers = new Set(keys.flatMap((key) => changedWriters(before.position.of(key), now.position.of(key))));
   const position = now.position.map((each) => onlyWriters(each, writers));

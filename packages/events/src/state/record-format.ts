@@ -4,7 +4,7 @@
  * `again`, `running` and `members`. From `members`, they read only each worker's name and node.
  */
 import { KEEPERS_WORD, type Position, type PositionGate, positionToText, weightOf } from "@meshwork/log";
-import { isKafkaName, MAX_TIME_MS } from "@meshwork/protocol";
+import { isKafkaName, isKeyFilter, MAX_TIME_MS } from "@meshwork/protocol";
 import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-position.js";
 
 /**
@@ -14,8 +14,8 @@ import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-posit
  */
 const MAX_PARKED_CHARS = 512 * 1024;
 
-/** The names of the group and the node in a `KafkaGroup` have at most this many characters. */
-export const MAX_KAFKA_NAME_CHARS = 150;
+/** The names in a `KafkaGroup` and the labels in a `ConsumerAbout` have at most this many characters. */
+export const MAX_NAME_CHARS = 150;
 const MAX_KAFKA_PARTITIONS = 1_024;
 
 /** Describes the group of Kafka's clients whose progress a reader's record reports. */
@@ -31,6 +31,24 @@ export interface KafkaGroup {
   readonly isConstant: boolean;
   /** The partitions for which the group has committed offsets. The port uses the list to notice lost commits. */
   readonly partitions: readonly number[];
+}
+
+/** Says what kind of consumer a record belongs to, and which events it wants. Only figures depend on these fields. */
+export interface ConsumerAbout {
+  /** The key filter with which a named reader has last read. */
+  readonly key?: string | undefined;
+  /** The whole `$share/…` filter of a group that serves a shared subscription of MQTT. */
+  readonly share?: string | undefined;
+  /** The label of a sink's target. */
+  readonly sink?: string | undefined;
+  /** The topic into which a `derive` writes. */
+  readonly derive?: string | undefined;
+  /** The name of the node on which a sink or a `derive` has last run. */
+  readonly node?: string | undefined;
+  /** A sink whose target is still empty begins with the events from this Unix time on. */
+  readonly sinceMs?: number | undefined;
+  /** A sink's target records that it is complete up to this Unix time. Absent if the target records no such time. */
+  readonly completeUntilMs?: number | undefined;
 }
 
 /** Identifies a worker of a group by its name and the id of its node. */
@@ -76,6 +94,7 @@ export interface RecordContent {
   readonly running: number;
   readonly attempts: readonly JobAttempts[];
   readonly kafka?: KafkaGroup | undefined;
+  readonly about?: ConsumerAbout | undefined;
 }
 
 /**
@@ -95,6 +114,7 @@ export function recordToJson(content: RecordDraft): object {
     running = 0,
     attempts = [],
     kafka,
+    about,
   } = content;
   const parked = [...position.parked].map(([key, { done, behind }]) => [key, positionToText(done), behind] as const);
   const fits = parked.reduce((sum, [key, text]) => sum + key.length + text.length, 0) <= MAX_PARKED_CHARS;
@@ -110,6 +130,7 @@ export function recordToJson(content: RecordDraft): object {
     ...(running > 0 && { running }),
     ...(attempts.length > 0 && { attempts: attempts.map(({ id, crashes, failures }) => [id, crashes, failures]) }),
     ...(kafka !== undefined && { kafka }),
+    ...(about !== undefined && { about }),
   };
 }
 
@@ -162,6 +183,7 @@ export function recordFromJson(
         failures: countIn(failures),
       })),
       ...(more.kafka !== undefined && { kafka: kafkaGroupIn(more.kafka as Fields) }),
+      ...(more.about !== undefined && { about: aboutIn(more.about as Fields | null) }),
     };
   } catch {
     return undefined;
@@ -197,7 +219,7 @@ function parkedPositionIn(
 
 function kafkaGroupIn({ group, topic, node, members, isConstant, partitions }: Fields): KafkaGroup {
   const isList = Array.isArray(partitions) && partitions.length <= MAX_KAFKA_PARTITIONS;
-  const nameIn = (value: unknown) => checked<string>(value, stringIn(value).length <= MAX_KAFKA_NAME_CHARS);
+  const nameIn = (value: unknown) => checked<string>(value, stringIn(value).length <= MAX_NAME_CHARS);
   return {
     group: nameIn(group),
     topic: checked<string>(topic, isKafkaName(stringIn(topic))),
@@ -206,6 +228,18 @@ function kafkaGroupIn({ group, topic, node, members, isConstant, partitions }: F
     isConstant: isConstant === true,
     partitions: checked<unknown[]>(partitions, isList).map(countIn),
   };
+}
+
+/** Leaves out invalid fields, because a consumer must not lose its position over a field that only figures need. */
+function aboutIn(fields: Fields | null): ConsumerAbout {
+  const isFilter = (value: unknown) => typeof value === "string" && isKeyFilter(value);
+  const isName = (value: unknown) => typeof value === "string" && value.length <= MAX_NAME_CHARS;
+  const checks: Record<keyof ConsumerAbout, (value: unknown) => boolean> = {
+    ...{ key: isFilter, share: isFilter, sink: isName, derive: isName, node: isName },
+    ...{ sinceMs: Number.isSafeInteger, completeUntilMs: Number.isSafeInteger },
+  };
+  const valid = Object.entries(checks).filter(([name, isValid]) => isValid(fields?.[name]));
+  return Object.fromEntries(valid.map(([name]) => [name, fields![name]]));
 }
 
 type Fields = Readonly<Record<string, unknown>>;

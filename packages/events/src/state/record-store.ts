@@ -13,7 +13,7 @@ import { appendTo, type Topic, WITHOUT_COPIES } from "../topics/topic.js";
 import type { CursorStore } from "./cursor.js";
 import { GroupPosition } from "./group-position.js";
 import { RecordChain } from "./record-chain.js";
-import type { RecordDraft } from "./record-format.js";
+import type { ConsumerAbout, RecordDraft } from "./record-format.js";
 import { type GroupRecord, GroupRecords, incrementKey, withIncrements } from "./records.js";
 
 export interface RecordStoreOptions {
@@ -40,6 +40,8 @@ export interface RecordStoreOptions {
 export class RecordStore implements CursorStore {
   /** The time at which an earlier group or reader of this name was deleted, or 0. */
   deletedMs = 0;
+  /** Each write stores this description of the consumer. `load` sets it to the stored description. */
+  about: ConsumerAbout | undefined;
   readonly #options: RecordStoreOptions;
   /**
    * The timestamp of the newest progress record that this store has read or written. The next record needs a later
@@ -91,6 +93,7 @@ export class RecordStore implements CursorStore {
     this.#begunMs = known?.begunMs ?? this.#nextTime();
     this.#rewinds = known?.rewinds ?? 0;
     this.deletedMs = found.deletedAtMs(key);
+    this.about = known?.about;
     return known;
   }
 
@@ -153,7 +156,13 @@ export class RecordStore implements CursorStore {
   /** Stores the progress of the group or reader. Resolves with the size of the written record in bytes. */
   async saveGroup(content: RecordDraft, copies?: number): Promise<number> {
     const { key, mayIncrement } = this.#options;
-    const state = { ...content, begunMs: this.#begunMs, deletedMs: this.deletedMs, rewinds: this.#rewinds };
+    const state = {
+      ...content,
+      about: this.about,
+      begunMs: this.#begunMs,
+      deletedMs: this.deletedMs,
+      rewinds: this.#rewinds,
+    };
     const increment = !this.#isFinished && mayIncrement?.() ? this.#chain?.extend(state) : undefined;
     const { body, slot, chain } = increment ?? RecordChain.begin(state);
     // Clear `#chain` until the append has succeeded. Without `#chain`, the next write is a full snapshot instead of an

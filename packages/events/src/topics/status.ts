@@ -59,7 +59,10 @@ export class Status {
     const { missingEvents: missing } = replica;
     const acceptedLost = joinLosses(log.acceptedLosses).events.distinctCount;
     const position = positionToText(log.seen);
-    const { groups = [] } = keeps ? await this.#usersOf(key) : {};
+    const { groups = [], mqtt } = keeps ? await this.#usersOf(key) : {};
+    const sessions = mqtt?.clients.flatMap(({ id, user, behind, unconfirmed, awayMs }) =>
+      behind > 0 ? [{ id, user, behind, unconfirmed, ...(awayMs !== undefined && { awayMs }) }] : [],
+    );
     const { frameCounts } = replica.replicator;
     const framed = frameCounts.framedBytes > 0 && { compression: { ...frameCounts } };
     return {
@@ -71,6 +74,7 @@ export class Status {
       ...(acceptedLost > 0 && { acceptedLost }),
       troubles,
       groups,
+      ...(sessions?.length && { sessions }),
       ...framed,
       ...archiveFiguresOf(replica),
       scrub: this.#topics.scrub.figuresOf(replica),

@@ -35,7 +35,16 @@ export class VirtualClients implements ClientList {
 
   /** Adds a client, or replaces its rights. Returns its token. */
   set(name: string, rights: Partial<Pick<Client, "append" | "read" | "expiresAtMs">>): string {
-    const others = { work: [], call: [], mqtt: [], mqttPublish: [], mqttSubscribe: [], mqttIds: [], origins: [] };
+    const others = {
+      work: [],
+      manage: [],
+      call: [],
+      mqtt: [],
+      mqttPublish: [],
+      mqttSubscribe: [],
+      mqttIds: [],
+      origins: [],
+    };
     this.#byName.set(name, { name, token: name.toUpperCase(), append: [], read: [], ...others, ...rights });
     return name.toUpperCase();
   }

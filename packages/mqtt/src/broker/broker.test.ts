@@ -1,6 +1,7 @@
 /** Tests which messages a hub delivers to its MQTT clients, and which it must not deliver. */
 
 import { afterEach, expect, test } from "vitest";
+import { countedFiguresOf } from "../connection/client-figures.js";
 import { VirtualHubs } from "../testing/virtual-hubs.js";
 import { groupOf } from "./shared-groups.js";
 
@@ -113,6 +114,26 @@ test("a shared subscription ends when no client and no lasting session has it, a
   back.send({ type: "unsubscribe", packetId: 2, filters: [filter], properties: {} });
   await back.answer(11);
   await eventually(async () => expect(await look()).toEqual([]));
+});
+
+test("only the messages that match count as the backlog of a session or shared subscription that is away", async () => {
+  const { hub } = await start();
+  const { events } = hub.node;
+  const sleeper = await hub.connect({ clientId: "sleeper" });
+  await sleeper.subscribe(["home/+", "$share/checks/yard/#"]);
+  await sleeper.disconnect();
+  await sleep(2_000);
+  for (const key of ["home/lamp", "home/door", "yard/gate", "shop/till"])
+    await hub.node.append("devices", "on", { key });
+  await hub.node.append("devices", "old", { key: "home/bell", expiresMs: 1 });
+  await eventually(async () => {
+    const { groups } = (await events.figures()).find(({ topic }) => topic === "devices")!;
+    const { clock, store, dispatcher } = hub.broker;
+    const source = { clock, connected: [], away: store.away([]), left: new Map(), followed: dispatcher.feed.position };
+    const mqtt = await countedFiguresOf(source, events.backlogCounter(events.topic("devices")));
+    expect(groups).toMatchObject([{ filter: "$share/checks/yard/#", waiting: 1 }]);
+    expect(mqtt.clients).toMatchObject([{ id: "sleeper", behind: 2 }]);
+  });
 });
 
 test("a client that has lost a right gets no retained message that it had not confirmed, and its will is not sent", async () => {

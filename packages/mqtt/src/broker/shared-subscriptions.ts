@@ -154,6 +154,7 @@ export class SharedSubscriptions {
       // joins first. Otherwise that session would miss the messages since then.
       ...{ fromNow: true, fromMs: subscribedAtMs(subscription.filter) ?? (isNew ? undefined : subscription.sinceMs) },
       user: account.user,
+      subscription: subscription.filter,
       onJob: (job, answer) => this.#run(group, job, answer),
       onLeft: () => void this.#joinAgain(subscription.filter, group, { ...joining, fromMs: clock.wallMs() }),
     };

@@ -2,18 +2,27 @@
  * Builds the statistics about a node's MQTT clients for the console. They contain the number of clients, and details of
  * the clients that have problems or are most active.
  */
-import type { HostClock } from "@meshwork/events";
+import { type Events, type HostClock, mqttMatcher } from "@meshwork/events";
 import { type Position, positionFromText } from "@meshwork/log";
-import type { MqttClientFigures, MqttFigures } from "@meshwork/protocol";
+import { headersForHub, type MqttClientFigures, type MqttFigures } from "@meshwork/protocol";
 import { letsMessagesWait } from "../broker/mailboxes.js";
+import { parseShared } from "../packets/filters.js";
 import { userOf } from "../sessions/client-id.js";
 import type { Session } from "../sessions/session.js";
 import { readRecord, type SessionRecord } from "../sessions/session-record.js";
+import { qosIn } from "../topics/message.js";
 
 /** The most MQTT clients that the console lists. The same limit applies to a topic's HTTP clients. */
 const MAX_CLIENTS = 20;
 /** Client ids and topic names are cut to this length, because they can have 65,535 bytes. */
 const MAX_CHARS = 80;
+/** If a session has more subscriptions than this, all events count as its backlog, because matching would be slow. */
+const MAX_MATCHED = 32;
+
+type Counter = ReturnType<Events["backlogCounter"]>;
+type Consumer = Parameters<Counter>[0][number];
+/** Collects the backlog of a session that is behind. `filters` is undefined if the subscriptions are not all known. */
+type OnBehind = (figures: MqttClientFigures, done: Position, filters: readonly string[] | undefined) => void;
 
 export interface ConnectedClient {
   readonly session: Session;
@@ -49,11 +58,30 @@ export function clientThatLeft({ session, address }: ConnectedClient, atMs: numb
   return { address, atMs, published: { ...published, topic }, isLasting };
 }
 
+/** Like `figuresOf`, but `behind` counts only the messages that each client will get. */
+export async function countedFiguresOf(source: ClientsSource, count: Counter): Promise<MqttFigures> {
+  const consumers = new Map<MqttClientFigures, Consumer>();
+  const figures = figuresOf(source, (client, done, filters) => {
+    const isAway = client.awayMs !== undefined;
+    const matches = filters === undefined || filters.length > MAX_MATCHED ? () => true : mqttMatcher(filters);
+    // Messages with QoS 0 do not wait for a client that is away.
+    const wants: Consumer["wants"] = (labels) => matches(labels) && !(isAway && qosIn(headersForHub(labels)) === 0);
+    consumers.set(client, {
+      id: JSON.stringify([client.user, client.id, isAway, filters?.slice(0, MAX_MATCHED + 1)]),
+      done,
+      wants,
+    });
+  });
+  const counts = await count([...consumers.values()]).catch(() => undefined);
+  const behindOf = (client: MqttClientFigures) => counts?.get(consumers.get(client)?.id ?? "")?.events ?? client.behind;
+  return { ...figures, clients: figures.clients.map((client) => ({ ...client, behind: behindOf(client) })) };
+}
+
 /**
  * Builds the statistics about this hub's MQTT clients. The result lists at most `MAX_CLIENTS` clients. Up to half of
  * that list is reserved for offline clients that have a persistent session.
  */
-export function figuresOf(source: ClientsSource): MqttFigures {
+export function figuresOf(source: ClientsSource, onBehind: OnBehind = () => {}): MqttFigures {
   const { clock, connected, away, left } = source;
   const waiting = away.slice(0, Math.max(MAX_CLIENTS / 2, MAX_CLIENTS - connected.length));
   const here = [...connected].sort(byTrouble).slice(0, MAX_CLIENTS - waiting.length);
@@ -62,10 +90,25 @@ export function figuresOf(source: ClientsSource): MqttFigures {
     connected: connected.length,
     away: away.length,
     clients: [
-      ...here.map((client) => figuresOfConnected(client, source)),
+      ...here.map((client) => {
+        const [figures, { behind, subscriptions }] = [figuresOfConnected(client, source), client.session];
+        if (figures.behind === 0) return figures;
+        const filters = [...subscriptions.values()].map(({ filter }) => filter);
+        onBehind(
+          figures,
+          behind!.copy(),
+          filters.filter((filter) => parseShared(filter) === undefined),
+        );
+        return figures;
+      }),
       ...waiting.flatMap((body) => {
         const record = readRecord<SessionRecord>(body);
-        return record === undefined ? [] : [figuresOfAway(record, source)];
+        if (record === undefined) return [];
+        const figures = figuresOfAway(record, source);
+        const filters = record.subscriptions.filter(letsMessagesWait).map(({ filter }) => filter);
+        if (figures.behind > 0)
+          onBehind(figures, positionFromText(record.position), record.pages ? undefined : filters);
+        return [figures];
       }),
       ...gone.slice(0, MAX_CLIENTS - here.length - waiting.length).map((each) => figuresOfGone(each, clock)),
     ],

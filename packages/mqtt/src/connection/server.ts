@@ -15,7 +15,7 @@ import type { Broker } from "../broker/broker.js";
 import { LimitError } from "../limits.js";
 import type { Incoming } from "../listeners/incoming.js";
 import { Reason } from "../packets/packet.js";
-import { type ClientThatLeft, type ConnectedClient, clientThatLeft, figuresOf } from "./client-figures.js";
+import { type ClientThatLeft, type ConnectedClient, clientThatLeft, countedFiguresOf } from "./client-figures.js";
 import { Connection } from "./connection.js";
 import type { Logins } from "./logins.js";
 import { shown } from "./peer.js";
@@ -69,11 +69,11 @@ export class Server {
   }
 
   /** The statistics about MQTT clients that the console shows. */
-  get figures(): MqttFigures {
+  figures(count: Parameters<typeof countedFiguresOf>[1]): Promise<MqttFigures> {
     const { clock, store, dispatcher } = this.#options.broker;
     const connected = [...this.#connections].flatMap(clientOf);
     const away = store.away([...this.#byClient.keys()]);
-    return figuresOf({ clock, connected, away, left: this.#left, followed: dispatcher.feed.position });
+    return countedFiguresOf({ clock, connected, away, left: this.#left, followed: dispatcher.feed.position }, count);
   }
 
   accept(incoming: Incoming): void {

@@ -264,3 +264,6 @@ function parseMarks(text: string | undefined): Marks {
 const isPairs = (value: unknown): value is (readonly [string, string])[] =>
   Array.isArray(value) &&
   value.every((pair) => Array.isArray(pair) && pair.length === 2 && pair.every((text) => typeof text === "string"));
+
+/** Returns the QoS with which the message in an event with these headers was published. */
+export const qosIn = (headers: KeyedEvent["headers"]): Message["qos"] => marksIn(headers[MQTT_HEADER]).q ?? 1;

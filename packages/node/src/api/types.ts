@@ -36,6 +36,7 @@ import type { Handler } from "./handler-types.js";
 import type { NodeProfile } from "./profile-types.js";
 import type { NodeStats } from "./stats-types.js";
 import type { OpenStreamOptions, StreamHandler } from "./stream-types.js";
+import type { TopicControl, TopicControlOptions } from "./topic-control-types.js";
 import type { Subscription, TopicListener, TopicOptions } from "./topic-types.js";
 
 export type * from "@meshwork/events/types";
@@ -44,6 +45,7 @@ export type * from "./node-options.js";
 export type * from "./reporting-types.js";
 export type * from "./stats-types.js";
 export type * from "./stream-types.js";
+export type * from "./topic-control-types.js";
 export type * from "./topic-types.js";
 
 /**
@@ -287,6 +289,11 @@ export interface MeshNode {
    * MESH_E_EVENTS_LOST if nobody has some of the events any more. See docs/how-to/sites.md.
    */
   complete(topic: string, options: CompleteOptions): Promise<Completeness>;
+  /**
+   * Returns the methods that show and repair a topic, as `mesh topics NAME` does. The result needs no `close`. See
+   * docs/how-to/manage-topics.md.
+   */
+  topic(name: string, options?: TopicControlOptions): TopicControl;
   /**
    * Joins a group, which hands each event of a topic to one of its programs. Events with the same key run in order.
    * Resolves when the group has accepted this program. If no keeper answers, it resolves after five seconds and keeps

@@ -43,6 +43,8 @@ import type {
   Subscription,
   TableOptions,
   Target,
+  TopicControl,
+  TopicControlOptions,
   TopicEvents,
   TopicListener,
   TopicOptions,
@@ -82,6 +84,7 @@ import { callMetrics, observeNode } from "../telemetry/node-metrics.js";
 import { type StoreTelemetry, TelemetryForwarder } from "../telemetry/telemetry-forwarder.js";
 import { LONGEST_TIMER_MS } from "../timers/shared-timer.js";
 import { HAND_OVER_MS, LEAF_HAND_OVER_PART, MESH_FLUSH_MS, TELEMETRY_FLUSH_MS } from "../timers/stop-time.js";
+import { topicControl } from "../topic-control/topic-control.js";
 import { checkedBody, checkedLimits, checkInterval, checkOperation } from "../values/arguments.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 import { AttachedParts, closeAtOnce } from "./attached-parts.js";
@@ -409,6 +412,11 @@ export class NodeRuntime implements MeshNode, PartRuntime {
   async complete(topic: string, options: CompleteOptions): Promise<Completeness> {
     this.#guardOpen();
     return this.events.complete(topic, options);
+  }
+
+  topic(name: string, options?: TopicControlOptions): TopicControl {
+    const { mesh } = this.events.topic(name, options?.mesh);
+    return topicControl({ node: this, mesh, topic: name }, () => this.#guardOpen());
   }
 
   handleStream(operation: string, handler: StreamHandler): () => void {

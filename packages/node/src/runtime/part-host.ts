@@ -20,6 +20,7 @@ export function createPartHost(node: MeshNode, events: Events, print?: (text: st
     self: { id, name, mesh },
     ...{ clock, random, diskAt, members, events, report, dataDir, directory },
     request: (target, operation, body, options) => node.request(target, operation, body, options),
+    topic: (topic, options) => node.topic(topic, options),
     handle: (operation, handler) => node.handle(operation, handler),
   };
 }

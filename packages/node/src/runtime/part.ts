@@ -45,7 +45,7 @@ export interface PartHost extends Pick<EventsHost, "clock" | "random" | "diskAt"
  * The host of a part that needs a real node, for example to call other nodes. Unlike `members`, `directory` lists no
  * leaves.
  */
-export interface RealHost extends PartHost, Pick<MeshNode, "dataDir" | "directory" | "request" | "handle"> {}
+export interface RealHost extends PartHost, Pick<MeshNode, "dataDir" | "directory" | "request" | "handle" | "topic"> {}
 
 export type PartNotice =
   /** The operator has to act on this notice, so it becomes a warning of the process. */

@@ -16,14 +16,20 @@ export function knowsMore(one: Progress, other: Progress): boolean {
   return all(one) === all(other) ? one.running > other.running : all(one) > all(other);
 }
 
+/**
+ * A keeper of an earlier version takes each of these consumers for a plain one, so its report counts last. A report
+ * whose count is unfinished counts less than a finished one.
+ */
+const rankOf = ({ kafka, sink, derive, filter, isCounting }: GroupFigures): number =>
+  2 * Number((kafka ?? sink ?? derive ?? filter) !== undefined) - Number(isCounting === true);
+
 /** Merges the reports of several keepers, and returns the newest report on each group. */
 export function newestGroups(told: readonly (readonly GroupFigures[])[]): GroupFigures[] {
   const newest = new Map<string, GroupFigures>();
   for (const group of told.flat()) {
     const name = `${group.kind} ${group.name}`;
     const known = newest.get(name);
-    // A keeper of an earlier version takes a Kafka group for a named reader, so its report counts last.
-    const rank = Number(group.kafka !== undefined) - Number(known?.kafka !== undefined);
+    const rank = rankOf(group) - (known ? rankOf(known) : 0);
     if (known === undefined || rank > 0 || (rank === 0 && knowsMore(group, known))) newest.set(name, group);
   }
   return [...newest.values()];

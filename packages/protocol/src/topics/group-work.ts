@@ -75,6 +75,8 @@ export interface JoinGroup {
    * the setting of the worker that joined first.
    */
   readonly isUnordered?: boolean | undefined;
+  /** The whole filter of the MQTT shared subscription that the group serves. Only the group's figures depend on it. */
+  readonly subscription?: string | undefined;
   /**
    * Set if the worker queues jobs while it runs `parallel` other jobs. The worker accepts this many bytes of prefetched
    * jobs, which are jobs that the leader sends although the worker has no free slot.
@@ -159,6 +161,7 @@ const JOIN = new Message({
   graceMs: optional(uint(11)),
   isUnordered: optional(flag(12)),
   prefetchBytes: optional(uint(13)),
+  subscription: optional(text(20, MAX_KEY_BYTES, "subscription")),
 });
 const JOB = new Message({
   id: eventId(1),

@@ -38,9 +38,13 @@ export interface TopicStatus {
   readonly compression?: { readonly plainBytes: number; readonly framedBytes: number };
   /** The topic's groups and named readers. Only keepers report them. */
   readonly groups?: readonly GroupFigures[];
+  /** The MQTT sessions of this hub for which messages wait, as far as `MqttFigures` lists them. */
+  readonly sessions?: readonly SessionFigures[];
   /** The figures of the topic's archive. Undefined if the node does not archive the topic. */
   readonly archive?: ArchiveFigures;
 }
+
+export type SessionFigures = Pick<MqttClientFigures, "id" | "user" | "behind" | "unconfirmed" | "awayMs">;
 
 /**
  * When a keeper reports the figures of an archive, it truncates the archive's URL and the last error message to this
@@ -109,6 +113,16 @@ export interface GroupFigures {
   readonly isLate?: boolean;
   /** The number of events that the keeper deleted before the group or named reader had processed them. */
   readonly lost?: number;
+  /** Like `lost`, for a consumer with a filter. Nobody knows how many of the deleted events matched that filter. */
+  readonly maybeLost?: number;
+  /** The key filter of a named reader, or the whole filter of an MQTT shared subscription. */
+  readonly filter?: string;
+  /** True while the keeper is still reading a long backlog. Until it has finished, `waiting` may be too high. */
+  readonly isCounting?: boolean;
+  /** Set if the reader is a sink. `name` is then a digest, and `members` is 0 while the sink does not run. */
+  readonly sink?: { readonly target: string; readonly node: string };
+  /** Set if the reader is a `derive` into the topic `to`. `name` and `members` are like those of a sink. */
+  readonly derive?: { readonly to: string; readonly node: string };
   /** Set if the reader is a group of Kafka's clients. `name` is then a digest, and `members` counts its consumers. */
   readonly kafka?: {
     /** The name that the consumers use. A long name is truncated. */
@@ -237,10 +251,7 @@ export interface MqttClientFigures {
   readonly idleMs?: number;
   /** The number of messages that were sent to the client and that it has not acknowledged. */
   readonly unconfirmed: number;
-  /**
-   * How far the client is behind, counted in events of the topic. Some of these events may not match the client's
-   * subscriptions.
-   */
+  /** The number of messages in the log that wait for the client. Earlier versions count all events of the topic. */
   readonly behind: number;
   /** The number of QoS 0 messages that were dropped during this connection, because the client was too slow. */
   readonly lost: number;

@@ -22,7 +22,7 @@ import type { HubWorld } from "./world.js";
 const BUFFERED_WRITES = 2;
 const CLIENT: Client = {
   ...{ name: "shop", token: "", append: ["*"], read: ["*"], work: ["*"], call: [] },
-  ...{ mqtt: [], mqttPublish: [], mqttSubscribe: [], mqttIds: [], origins: [] },
+  ...{ manage: [], mqtt: [], mqttPublish: [], mqttSubscribe: [], mqttIds: [], origins: [] },
 };
 
 type PortWorld = Pick<HubWorld, "log" | "find" | "call">;

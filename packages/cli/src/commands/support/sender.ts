@@ -1,7 +1,7 @@
 /** Sends the requests of `mesh send` and `mesh ping`: through a console, or from the leaf in which the command runs. */
 import type { SendRequest, SendResult } from "@meshwork/console/api-types";
+import { isLeaf } from "@meshwork/node/parts";
 import { type ClientOptions, clientOf } from "../../console-client/console-client.js";
-import { isLeaf } from "../../control/leaf-commands.js";
 import type { CommandContext } from "../../terminal/command.js";
 
 /**

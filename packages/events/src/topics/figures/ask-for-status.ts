@@ -10,6 +10,7 @@ import {
   isKafkaName,
   type KeeperTrouble,
   type ScrubFigures,
+  type SessionFigures,
   TOPIC_OPERATIONS,
   type TopicStatus,
 } from "@meshwork/protocol";
@@ -46,6 +47,13 @@ function isKafkaGroup(kafka: Partial<GroupFigures["kafka"]> | null): boolean {
   return typeof group === "string" && typeof node === "string" && typeof topic === "string" && isKafkaName(topic);
 }
 
+const isText = (value: unknown): boolean => typeof value === "string";
+
+function isSession(session: Partial<SessionFigures> | null): boolean {
+  const { id, user = "", behind, unconfirmed, awayMs = 0 } = session ?? {};
+  return [id, user].every(isText) && [behind, unconfirmed, awayMs].every(isSize);
+}
+
 /** Validates each field of a status reply, because a member can send arbitrary data. */
 function isStatus(status: Partial<TopicStatus> | null): boolean {
   const { bytes, waiting, position, missing = 0, troubles = [], groups = [], compression, archive } = status ?? {};
@@ -61,8 +69,12 @@ function isStatus(status: Partial<TopicStatus> | null): boolean {
     groups.every((group: Partial<GroupFigures> | null) => {
       const { name, done, running, waiting, failed, members, idleMs, oldestMs = 0 } = group ?? {};
       if (group?.kafka !== undefined && !isKafkaGroup(group.kafka)) return false;
+      const { filter = "", sink, derive, lost = 0, maybeLost = 0 } = group ?? {};
+      const texts = [filter, ...(sink ? [sink.target, sink.node] : []), ...(derive ? [derive.to, derive.node] : [])];
+      if (!texts.every(isText) || ![lost, maybeLost].every(isSize)) return false;
       return typeof name === "string" && [done, running, waiting, failed, members, idleMs, oldestMs].every(isSize);
     }) &&
+    (status?.sessions === undefined || (Array.isArray(status.sessions) && status.sessions.every(isSession))) &&
     Array.isArray(troubles) &&
     troubles.every((trouble: Partial<KeeperTrouble> | null) => {
       const { keeper, lacks = 0, error = "", retryMs } = trouble ?? {};

@@ -16,6 +16,8 @@ import { nameOf } from "../../topic-keys.js";
 import type { Replica } from "../storage/replica.js";
 import { DAY_MS } from "../storage/retention.js";
 import type { ReaderProgress } from "./activity.js";
+import { KEPT_MS } from "./growth.js";
+import { meshNameOf } from "./reader-names.js";
 
 const MAX_READERS = 20;
 const MAX_CLIENTS = 20;
@@ -54,11 +56,16 @@ export async function figuresOf(
   const maxBytes = keeps ? limits.bytes : replicator.options.maxOwnBytes;
   const forks = [...log.seen.writers].filter((writer) => log.seen.endsOf(writer).length > 1);
   const readers = (activity?.readers ?? []).map(({ file, timeMs, ...reader }): TopicReaderFigures => {
+    const record = recordOf(reader, groups);
+    if (record !== undefined)
+      return { ...reader, behind: record.waiting, behindMs: record.oldestMs ?? 0, isLate: record.isLate ?? false };
     const mayLose = reader.behind > 0 && reader.awayMs === undefined;
     return { ...reader, isLate: mayLose && isLate(log, { file, timeMs }, limits ?? {}, clock) };
   });
-  readers.push(...groups.flatMap(asKafkaReader));
-  const ownGroups = groups.filter(({ kafka }) => kafka === undefined);
+  readers.push(...groups.flatMap(asKafkaReader), ...groups.flatMap(asDeriveReader));
+  const ownGroups = groups.filter(
+    ({ kafka, sink, derive, failed }) => (kafka ?? sink ?? derive) === undefined || failed > 0,
+  );
   const eventsPerMinute = activity?.eventsPerMinute;
   const figures: TopicFigures = {
     topic: nameOf(key),
@@ -101,6 +108,30 @@ function asKafkaReader({ name, kafka, waiting, members, idleMs, oldestMs = 0, is
     isLate,
   };
   return [reader];
+}
+
+/** A `derive` is shown as a reader too. Like other readers, it is no longer listed when it has been away for a week. */
+function asDeriveReader({ name, derive, waiting, members, idleMs, oldestMs = 0, isLate = false }: GroupFigures) {
+  if (derive === undefined || (members === 0 && idleMs > KEPT_MS)) return [];
+  const reader: TopicReaderFigures = {
+    id: createHash("sha256").update(name).digest("hex"),
+    name: derive.node,
+    client: `derive ${derive.to}`,
+    ...{ behind: waiting, behindMs: oldestMs, awayMs: members > 0 ? undefined : idleMs, isConstant: true, isLate },
+  };
+  return [reader];
+}
+
+/**
+ * The lag of a stream counts events of all keys, and goes on counting expired events while its reader is away. In these
+ * two cases, this function returns the figures of the named reader to which the stream belongs.
+ */
+function recordOf({ client, awayMs }: Omit<ReaderProgress, "file" | "timeMs">, groups: readonly GroupFigures[]) {
+  if (client === undefined) return undefined;
+  const [owner = "", name = owner] = client.split("/");
+  const meshName = meshNameOf({ client: owner, name });
+  const record = groups.find((each) => each.kind === "reader" && each.name === meshName);
+  return awayMs !== undefined || record?.filter !== undefined ? record : undefined;
 }
 
 /** Readers that came only once fall ever further behind. They must not displace the readers that the alerts watch. */

@@ -1,7 +1,7 @@
-/** Changes a group or a named reader, on behalf of `mesh topics` or the console. */
+/** Changes a group or a named reader, on behalf of `node.topic` or the console. */
 import { changeConsumer } from "@meshwork/events";
-import type { MeshNode } from "@meshwork/node";
 import { keepsTopic, rightsRuleFor } from "@meshwork/protocol";
+import type { MeshNode } from "../api/types.js";
 
 export interface GroupRef {
   readonly mesh: string;
@@ -30,7 +30,7 @@ export const targetOf = (node: MeshNode, { mesh, topic, group }: GroupRef) => ({
  */
 export function changeGroup(node: MeshNode, ref: GroupRef, change: Parameters<typeof changeConsumer>[3]) {
   const { mesh, topic } = ref;
-  // `rulesOf` may be missing, because this command can run inside a node of an earlier version that has no rules.
+  // `rulesOf` may be missing, because `mesh topics` can run inside a node of an earlier version that has no rules.
   const hasRule = rightsRuleFor(node.admission.rulesOf?.(mesh)?.rules ?? [], topic) !== undefined;
   return changeConsumer(node, hasRule ? node.directory.entries({ mesh }) : [], targetOf(node, ref), change);
 }

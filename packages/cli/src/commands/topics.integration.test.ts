@@ -1,0 +1,182 @@
+/** Makes the same checks and repairs through the library, HTTP and `mesh topics` (docs/how-to/manage-topics.md). */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { addClient, serveClients } from "@meshwork/clients";
+import { type FailedEvent, type MeshNode, startNode, type TopicCompleteness, type TopicReport } from "@meshwork/node";
+import { runtimeOf } from "@meshwork/node/parts";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { mesh } from "../testing/command.js";
+
+const PATIENCE = { timeout: 30_000, interval: 50 };
+const logger = { debug() {}, info() {}, warn() {}, error() {} };
+let dataDir: string;
+let node: MeshNode;
+let port: number;
+const tokens = { manager: "", user: "" };
+
+beforeAll(async () => {
+  dataDir = mkdtempSync(join(tmpdir(), "meshwork-topics-"));
+  tokens.manager = addClient(dataDir, "manager", { manage: ["*"] });
+  tokens.user = addClient(dataDir, "user", { read: ["*"], append: ["*"], work: ["*"] });
+  node = await startNode({ mesh: "shop", type: "office", dataDir, keep: ["*"], sharedProcess: true, logger });
+  port = (await serveClients(node, { http: "127.0.0.1:0" }))!;
+});
+afterAll(async () => {
+  await node.close();
+  rmSync(dataDir, { recursive: true });
+});
+
+const ask = (method: string, path: string, token = tokens.manager, body?: string) =>
+  fetch(`http://127.0.0.1:${port}/topics/${path}`, {
+    method,
+    headers: { authorization: `Bearer ${token}` },
+    body: body ?? null,
+  });
+
+/** Returns the JSON lines of an answer, or throws its error. */
+function linesOf(text: string, isOk: boolean) {
+  const lines = text.split("\n").flatMap((line) => (line === "" ? [] : [JSON.parse(line)]));
+  if (!isOk) throw lines[0];
+  return lines;
+}
+
+async function overHttp(method: string, path: string) {
+  const response = await ask(method, path);
+  return linesOf(await response.text(), response.ok);
+}
+
+async function command(...args: string[]) {
+  const { out, err } = await mesh(["topics", ...args, "--json"], {}, node);
+  const isFailure = err.includes("MESH_E_");
+  return isFailure ? linesOf(err, false) : args.includes("--failed") ? linesOf(out, true) : [JSON.parse(out)];
+}
+
+interface Way {
+  status(topic: string): Promise<TopicReport>;
+  failed(topic: string, group: string): Promise<FailedEvent[]>;
+  settle(topic: string, how: "retry" | "discard", group: string, event: string): Promise<unknown>;
+  rewind(topic: string, group: string): Promise<unknown>;
+  forget(topic: string, group: string): Promise<unknown>;
+  reaches(topic: string, name: string): Promise<TopicCompleteness>;
+  acceptLoss(topic: string): Promise<unknown>;
+}
+
+const first = async (lines: ReturnType<typeof command>) => (await lines)[0];
+const WAYS: Record<string, Way> = {
+  library: {
+    status: (topic) => node.topic(topic).status(),
+    async failed(topic, group) {
+      const events: FailedEvent[] = [];
+      for await (const event of node.topic(topic).failed(group)) events.push(event);
+      return events;
+    },
+    settle: (topic, how, group, event) => node.topic(topic)[how](group, { event }),
+    rewind: (topic, group) => node.topic(topic).rewind(group, { since: new Date("2020-01-01") }),
+    forget: (topic, group) => node.topic(topic).forget(group),
+    reaches: (topic, name) => node.topic(topic).completeness({ until: Date.now() - 1, for: name }),
+    acceptLoss: (topic) => node.topic(topic).acceptLoss(),
+  },
+  http: {
+    status: (topic) => first(overHttp("GET", `${topic}/status`)),
+    failed: (topic, group) => overHttp("GET", `${topic}/consumers/${group}/failed`),
+    settle: (topic, how, group, event) => overHttp("POST", `${topic}/consumers/${group}/${how}?event=${event}`),
+    rewind: (topic, group) => overHttp("POST", `${topic}/consumers/${group}/rewind?since=2020-01-01`),
+    forget: (topic, group) => overHttp("DELETE", `${topic}/consumers/${group}`),
+    reaches: (topic, name) => first(overHttp("GET", `${topic}/completeness?until=now&for=${name}`)),
+    acceptLoss: (topic) => first(overHttp("POST", `${topic}/accept-loss`)),
+  },
+  command: {
+    status: (topic) => first(command(topic)),
+    failed: (topic, group) => command(topic, "--failed", group),
+    settle: (topic, how, group, event) => command(topic, `--${how}`, group, "--event", event),
+    rewind: (topic, group) => command(topic, "--rewind", group, "--since", "2020-01-01"),
+    forget: (topic, group) => command(topic, "--forget", group),
+    reaches: (topic, name) => first(command(topic, "--until", "now", "--for", name)),
+    acceptLoss: (topic) => first(command(topic, "--accept-loss")),
+  },
+};
+
+test.concurrent.each(Object.entries(WAYS))("%s shows and repairs a group", async (topic, way) => {
+  const shows = (figures: object[]) =>
+    vi.waitFor(async () => expect((await way.status(topic)).groups).toMatchObject(figures), PATIENCE);
+  let isBroken = true;
+  const done: string[] = [];
+  await node.appendAll(topic, ["tea", "cake"]);
+  const work = await node.work(topic, { group: "fraud", retries: 0, parallel: 1 }, ({ text }) => {
+    if (isBroken) throw new Error(`no ${text()}`);
+    done.push(text());
+  });
+  await shows([{ name: "fraud", waiting: 0, failed: 2, members: 1 }]);
+  const [tea, cake] = await way.failed(topic, "fraud");
+  expect([tea, cake]).toMatchObject([{ error: "no tea", attempts: 1 }, { error: "no cake" }]);
+  isBroken = false;
+  await way.settle(topic, "discard", "fraud", tea!.id);
+  await way.settle(topic, "retry", "fraud", cake!.id);
+  await shows([{ failed: 0, waiting: 0, running: 0 }]);
+  expect(done).toEqual(["cake"]);
+  await expect(way.settle(topic, "retry", "fraud", tea!.id)).rejects.toMatchObject({ code: "MESH_E_BAD_OPTION" });
+  await expect(way.forget(topic, "typo")).rejects.toMatchObject({
+    code: "MESH_E_BAD_OPTION",
+    hint: `${topic} has fraud`,
+  });
+  await expect(way.rewind(topic, "fraud")).rejects.toMatchObject({ code: "MESH_E_REFUSED" });
+  expect(await way.reaches(topic, "fraud")).toMatchObject({ isComplete: true, behind: [] });
+  await work.close();
+  await shows([{ members: 0 }]);
+  await way.rewind(topic, "fraud");
+  await shows([{ waiting: 2 }]);
+  expect(await way.reaches(topic, "fraud")).toMatchObject({
+    isComplete: false,
+    behind: [{ name: "fraud", reason: "behind" }],
+  });
+  await way.forget(topic, "fraud");
+  await shows([]);
+  expect(await way.reaches(topic, "fraud")).toMatchObject({ isComplete: false, behind: [{ reason: "unknown" }] });
+  expect(await way.acceptLoss(topic)).toMatchObject({ topic, accepted: [] });
+});
+
+test.concurrent("only --sinks makes the exit code depend on the sinks, and --wait waits for them", async () => {
+  const until = (...flags: string[]) => mesh(["topics", "sales", "--until", "now", ...flags], {}, node);
+  const { events } = runtimeOf(node);
+  await node.append("sales", "tea");
+  await node.complete("sales", { until: Date.now() });
+  expect(await until("--sinks")).toMatchObject({ exitCode: 1, out: expect.stringContaining("know no sink of sales") });
+  await events.sinkProgress(events.topic("sales"), { label: "db/sales" }).close();
+  const named = expect.stringContaining("the sink db/sales is stopped or cut off");
+  expect(await until()).toMatchObject({ exitCode: 0, out: named });
+  expect(await until("--sinks")).toMatchObject({ exitCode: 1, out: named });
+  expect(await first(overHttp("GET", "sales/completeness?until=now&sinks=1&wait=100ms"))).toMatchObject({
+    isComplete: false,
+  });
+  await expect(node.topic("sales").rewind("db/sales", { since: 0 })).rejects.toMatchObject({ code: "MESH_E_REFUSED" });
+  const waits = Promise.all([
+    until("--wait", "--sinks"),
+    overHttp("GET", "sales/completeness?until=now&sinks=1&wait=1m"),
+  ]);
+  const sink = events.sinkProgress(events.topic("sales"), { label: "db/sales" });
+  sink.moved(await events.topic("sales").position(), undefined);
+  expect(await waits).toMatchObject([{ exitCode: 0 }, [{ isComplete: true }]]);
+  await sink.close();
+  await overHttp("DELETE", "sales/consumers/db%2Fsales");
+  expect((await node.topic("sales").status()).groups).toEqual([]);
+});
+
+test("a reader over HTTP waits only for the keys of its filter", async () => {
+  for (const key of ["berlin/1", "paris/1", "berlin/2", "paris/2"]) await node.append("orders", "tea", { key });
+  const [line] = (await (await ask("GET", "orders?reader=r&key=berlin/%2B&live=0", tokens.user)).text()).split("\n");
+  await ask("PUT", "orders/readers/r", tokens.user, line);
+  expect((await node.topic("orders").status()).groups).toMatchObject([{ filter: "berlin/+", waiting: 1 }]);
+});
+
+test("a client needs the right to manage, and a mistyped choice never means all dead letters", async () => {
+  const paths = ["GET status", "GET completeness", "POST accept-loss", "GET consumers/a/failed", "DELETE consumers/a"];
+  for (const each of [...paths, ...["retry", "discard", "rewind"].map((how) => `POST consumers/a/${how}`)]) {
+    const [method = "", path] = each.split(" ");
+    expect((await ask(method, `orders/${path}`, tokens.user)).status, each).toBe(403);
+  }
+  for (const choice of ["id", { id: "id" }])
+    await expect(node.topic("orders").discard("user--r", choice as never)).rejects.toMatchObject({
+      code: "MESH_E_BAD_OPTION",
+    });
+});

@@ -1,0 +1,183 @@
+import { Position } from "@meshwork/log";
+import { openLog, SimulatedDisk } from "@meshwork/log/testing";
+import { encodeEvent } from "@meshwork/protocol";
+import { Random } from "@meshwork/protocol/testing";
+import { expect, test, vi } from "vitest";
+import type { HostClock } from "../host.js";
+import { firstUndeliveredMs, storedConsumers } from "../programs/undelivered.js";
+import { Sink } from "../sinks/sink.js";
+import { VirtualMesh, type VirtualNode } from "../testing/index.js";
+import { eventually, listEachOther } from "../testing/topic-helpers.js";
+import { VirtualTarget } from "../testing/virtual-target.js";
+import { BacklogCounts } from "./backlog-counts.js";
+import { wantedBy } from "./wanted-events.js";
+
+test.each([1, 2])(
+  "counts agree with the events while consumers move, events expire and files go (%i)",
+  async (seed) => {
+    const random = new Random(seed);
+    const log = await openLog(new SimulatedDisk(random.fork()), { maxFileBytes: 2_000 });
+    let [wallMs, nowMs, stepMs] = [1_000, 0, 0];
+    const counts = new BacklogCounts({ wallMs: () => wallMs, nowMs: () => (nowMs += stepMs) } as HostClock);
+    const events: { key: string; expiresAtMs: number | undefined }[] = [];
+    const consumers = [{}, { key: "a/#" }, { sink: "db" }].map((about, id) => ({
+      ...{ id: `${id}`, about, done: new Position(), ...wantedBy({ about }) },
+    }));
+    for (let round = 0; round < 40; round++) {
+      const added = Array.from({ length: 1 + random.int(8) }, () => ({
+        key: random.pick(["a/1", "b/1", "b/2"]),
+        expiresAtMs: round > 10 && random.chance(0.4) ? wallMs + random.int(100) : undefined,
+      }));
+      events.push(...added);
+      await Promise.all(added.map((labels) => log.append(encodeEvent({ ...labels, body: Buffer.from("x") }))));
+      const [writer = ""] = log.seen.writers;
+      const { incarnation } = log.seen.endsOf(writer)[0]!;
+      const has = (position: Position, n: number) => position.missing(writer, incarnation, n, n).length === 0;
+      for (const consumer of consumers) {
+        const first = 1 + random.int(events.length);
+        consumer.done = random.chance(0.05) ? new Position() : consumer.done.copy();
+        consumer.done.add(writer, incarnation, first, Math.min(events.length, first + random.int(6)));
+      }
+      if (random.chance(0.1)) await log.retention.trim(log.bytes / 2);
+      wallMs += random.int(30) - 3;
+      // In some rounds the time runs out after a few reads.
+      stepMs = random.pick([0, 0, 100]);
+      const found = await counts.of(log, consumers);
+      for (const { id, about, done } of consumers) {
+        const waiting = events.filter(({ key, expiresAtMs = Infinity }, at) => {
+          const isWanted =
+            about.sink !== undefined || (expiresAtMs > wallMs && (about.key === undefined || key === "a/1"));
+          return isWanted && has(log.held, at + 1) && !has(done, at + 1);
+        });
+        const { events: count, isCounting } = found.get(id)!;
+        if (isCounting) expect(count).toBeGreaterThanOrEqual(waiting.length);
+        else expect(count, `round ${round}, consumer ${id}`).toBe(waiting.length);
+      }
+    }
+    stepMs = 0;
+    await counts.of(log, consumers.slice(1));
+    const read = vi.spyOn(log, "read");
+    await counts.of(log, consumers.slice(1));
+    expect(read).not.toHaveBeenCalled();
+  },
+);
+
+async function waitingAt(office: VirtualNode, topic = "sales") {
+  const groups = await office.events.groups.progress.of(`shop/${topic}`);
+  return Object.fromEntries(
+    groups.map((each) => [each.sink?.target ?? each.derive?.to ?? each.filter ?? each.name, each.waiting]),
+  );
+}
+
+async function behindAt(node: VirtualNode, untilMs: number): Promise<string[]> {
+  const names: string[] = [];
+  for (const consumer of await storedConsumers(node, "sales", {}))
+    if ((await firstUndeliveredMs(node, "sales", consumer, untilMs, {})) !== undefined) names.push(consumer.name);
+  return names.sort();
+}
+
+function startSink(mesh: VirtualMesh, node: VirtualNode, target: VirtualTarget, marks: number[] = []) {
+  const [topic, stopped] = [node.events.topic("sales"), new AbortController()];
+  const progress = node.events.sinkProgress(topic, { label: "db" });
+  const markComplete = async (_: unknown, untilMs: number) => void marks.push(untilMs);
+  const sink = new Sink({
+    ...{ topic, name: "db", clock: node.events.clock, random: mesh.random.fork().next, report: () => {} },
+    connect: async (signal) => ({ ...(await target.connect(signal)), markComplete }),
+    onStored: (stored, markedMs) => progress.moved(stored, markedMs),
+    completeUntilMs: (stored) => progress.completeUntilMs(stored),
+  });
+  const ended = sink.run(stopped.signal).finally(() => progress.close());
+  return () => {
+    stopped.abort();
+    return ended;
+  };
+}
+
+test("only the events that a stopped consumer will get count as its backlog, and make it behind", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, desk] = [mesh.start("office", { keep: ["*"] }), mesh.start("desk")];
+    await listEachOther(mesh, office, desk);
+    await office.append("sales", "first", { key: "berlin/1" });
+    for (const options of [{ reader: "all" }, { reader: "some", key: "berlin/#" }])
+      for await (const event of desk.read("sales", { ...options, live: false })) await event.done();
+    const joining = { group: "mqtt", parallel: 1, retries: 0, subscription: "$share/x/paris/+" };
+    const shared = desk.events.groups.join(desk.events.topic("sales"), {
+      ...joining,
+      onJob: (_, answer) => answer({}),
+    });
+    const work = await desk.work("sales", { group: "fraud" }, () => {});
+    const derived = await desk.derive({ from: "sales", to: "totals" }, () => undefined);
+    const stopSink = startSink(mesh, desk, new VirtualTarget(mesh));
+    await mesh.sleep(3_000);
+    await Promise.all([shared.leave(1_000), work.close(), derived.close(), stopSink()]);
+    await mesh.sleep(1_000);
+    const stoppedMs = office.host.clock.wallMs() - 1;
+    for (const key of ["berlin/1", "paris/1", "paris/2"]) await office.append("sales", "", { key, expiresMs: 10_000 });
+    await office.append("sales", "", { key: "rome/1" });
+    const [share, berlin] = [joining.subscription, "berlin/#"];
+    expect(await waitingAt(office)).toEqual({ all: 4, [berlin]: 1, [share]: 2, fraud: 4, totals: 4, db: 4 });
+    expect(await behindAt(desk, stoppedMs)).toEqual([]);
+    expect(await behindAt(desk, stoppedMs + 10_000)).toEqual([share, "all", "db", "fraud", "some", "totals"]);
+    await mesh.sleep(10_000);
+    expect(await waitingAt(office)).toEqual({ all: 1, [berlin]: 0, [share]: 0, fraud: 1, totals: 1, db: 4 });
+    expect(await behindAt(desk, stoppedMs + 10_000)).toEqual(["all", "db", "fraud", "totals"]);
+    expect(await desk.close()).toEqual({ timers: 0, files: 0, streams: 0 });
+  }));
+
+test("a derive that is stuck is among the readers, although its node has another read", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["*"] });
+    let isBroken = true;
+    await office.derive({ from: "sales", to: "totals" }, ({ text }) =>
+      isBroken && text() === "bad" ? JSON.parse("") : 1,
+    );
+    void (async () => {
+      for await (const _ of office.read("sales"));
+    })();
+    await office.appendAll("sales", ["tea", "bad", "cake"]);
+    await mesh.sleep(20_000);
+    const { readers } = (await office.events.figures()).find(({ topic }) => topic === "sales")!;
+    const stuck = readers.find(({ client }) => client === "derive totals");
+    expect(stuck).toMatchObject({
+      behind: 2,
+      isConstant: true,
+      awayMs: undefined,
+      behindMs: expect.closeTo(20_000, -3),
+    });
+    isBroken = false;
+    await eventually(mesh, async () => expect(await waitingAt(office)).toEqual({ totals: 0 }));
+  }));
+
+test("a target is never said to be complete beyond a writer that is cut off, or beyond its own content", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = [mesh.start("office", { keep: ["*"] }), mesh.start("till")];
+    await listEachOther(mesh, office, till);
+    const [target, marks] = [new VirtualTarget(mesh), [] as number[]];
+    const stop = startSink(mesh, office, target, marks);
+    const append = async () => {
+      const atMs = till.host.clock.wallMs();
+      await till.append("sales", "tea");
+      return atMs;
+    };
+    const firstMs = await append();
+    await mesh.until(() => marks.at(-1)! >= firstMs);
+    const backup = target.content;
+    mesh.split("till");
+    const offlineMs = await append();
+    await mesh.sleep(60_000);
+    expect(marks.at(-1)).toBeLessThan(offlineMs);
+    target.storeMs = 25_000;
+    mesh.heal();
+    await mesh.until(() => marks.at(-1)! >= offlineMs);
+    expect(target.content.ids).toHaveLength(2);
+    // A quiet topic goes on becoming complete.
+    const quietMs = office.host.clock.wallMs();
+    await mesh.until(() => marks.at(-1)! >= quietMs);
+    // A restored target is behind again.
+    target.content = backup;
+    marks.length = 0;
+    await eventually(mesh, async () => expect(await behindAt(till, quietMs)).toEqual(["db"]));
+    await mesh.until(() => marks.length > 0);
+    expect(target.content.ids).toHaveLength(2);
+    await stop();
+  }));

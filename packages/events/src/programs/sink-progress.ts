@@ -1,0 +1,104 @@
+/**
+ * Connects a sink with the mesh's view of it. It publishes the target's position for `mesh topics`, and finds the time
+ * up to which the target is complete.
+ *
+ * The target is complete up to a time when the roster says that the keepers have all events up to that time, and the
+ * target lacks none of these events. Such a time is waited for until the target has reached it. A newer time would
+ * always be out of reach for a target that lags.
+ *
+ * Whoever runs the sink owns this object, which holds two positions, and ends it with `close`.
+ */
+import type { Position } from "@meshwork/log";
+import type { RosterClient } from "../sites/roster-client.js";
+import type { Topic } from "../topics/topic.js";
+import type { Topics } from "../topics/topics.js";
+import { type Publication, PublishedProgress } from "./published-progress.js";
+
+/** The pause between two checks. It grows with the mesh, because the roster's keeper judges each site in a check. */
+const PAUSE_MS = { least: 4_000, perMember: 100, afterFailure: 30_000 } as const;
+/** This pause applies on a leaf, and with a roster of an earlier version, which asks all members in each check. */
+const RARE_PAUSE_MS = 900_000;
+
+export interface SinkIdentity extends Omit<Publication, "kind"> {
+  /** An empty target begins with the events from this Unix time on. */
+  readonly sinceMs?: number | undefined;
+}
+
+/** The events of `position` include all events up to `untilMs` that the sink can get. */
+interface Milestone {
+  readonly untilMs: number;
+  readonly position: Position;
+}
+
+export class SinkProgress {
+  readonly #topics: Topics;
+  readonly #roster: RosterClient;
+  readonly #topic: Topic;
+  readonly #sinceMs: number | undefined;
+  readonly #published: PublishedProgress | undefined;
+  readonly #end = new AbortController();
+  #awaited: Milestone | undefined;
+  #reached: Milestone | undefined;
+  #checkAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(topics: Topics, roster: RosterClient, topic: Topic, { sinceMs, ...identity }: SinkIdentity) {
+    this.#topics = topics;
+    this.#roster = roster;
+    this.#topic = topic;
+    this.#sinceMs = sinceMs;
+    if (PublishedProgress.isPossible(topics, topic))
+      this.#published = new PublishedProgress(topics, topic, { ...identity, kind: "sink" });
+  }
+
+  /** Call this with the target's position, and with the time that the target has recorded, if it records one. */
+  moved(done: Position, completeUntilMs: number | undefined): void {
+    const sinceMs = done.writerCount === 0 ? this.#sinceMs : undefined;
+    this.#published?.changed(async () => ({ done, sinceMs, completeUntilMs }));
+  }
+
+  /** Returns the latest time up to which a target at this position is known to be complete, and looks for a later one. */
+  completeUntilMs(stored: Position): number | undefined {
+    const { clock, leaf, members } = this.#topics.host;
+    if (clock.nowMs() >= this.#checkAtMs) {
+      this.#checkAtMs = Number.POSITIVE_INFINITY;
+      const usualMs = Math.max(PAUSE_MS.least, PAUSE_MS.perMember * members.entries(this.#topic.mesh).length);
+      void this.#check(stored)
+        .catch(() => PAUSE_MS.afterFailure)
+        .then((pauseMs) => {
+          this.#checkAtMs = clock.nowMs() + Math.max(pauseMs, leaf === undefined ? usualMs : RARE_PAUSE_MS);
+        });
+    }
+    if (this.#reached !== undefined && !stored.contains(this.#reached.position)) this.#reached = undefined;
+    return this.#reached?.untilMs;
+  }
+
+  /** Resolves with the least pause before the next check. */
+  async #check(stored: Position): Promise<number> {
+    const { name, mesh } = this.#topic;
+    let pauseMs = 0;
+    if (this.#awaited === undefined) {
+      const answer = await this.#roster.routine(name, { mesh, signal: this.#end.signal });
+      const untilMs = answer.completeUntilMs ?? (answer.isComplete ? answer.untilMs : 0);
+      if (answer.completeUntilMs === undefined) pauseMs = RARE_PAUSE_MS;
+      if (untilMs <= (this.#reached?.untilMs ?? 0)) return pauseMs;
+      this.#awaited = { untilMs, position: (await this.#topic.gateOfRecords()).admit(answer.position) };
+    }
+    const { untilMs, position } = this.#awaited;
+    if (stored.contains(position) || !(await this.#lacksEvent(stored, untilMs)))
+      [this.#reached, this.#awaited] = [{ untilMs, position: stored }, undefined];
+    return pauseMs;
+  }
+
+  /** Positions alone cannot tell, because the keepers' position also lists later events and deleted events. */
+  async #lacksEvent(after: Position, untilMs: number): Promise<boolean> {
+    const sinceMs = after.writerCount === 0 ? this.#sinceMs : undefined;
+    const query = { after, sinceMs, includeExpired: true, failsOnLoss: true, signal: this.#end.signal };
+    for await (const events of this.#topic.read(query)) if (events.some(({ time }) => time <= untilMs)) return true;
+    return false;
+  }
+
+  async close(): Promise<void> {
+    this.#end.abort();
+    await this.#published?.close();
+  }
+}
