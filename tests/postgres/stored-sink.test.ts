@@ -24,8 +24,8 @@ test.for(RECORDED_FLEETS)("the sink in %s keeps its rows, and resumes at its pos
   await sink.says("resuming after 4 events");
   await office.run("append", "sales", "--data", '{"item":"milk"}');
   await expect
-    .poll(() => db.sql("SELECT topic, events FROM mesh_sinks"))
-    .toEqual([{ topic: "fleet/sales", events: "6" }]);
+    .poll(() => db.sql("SELECT topic, events, rows_as_bytes FROM mesh_sinks"))
+    .toEqual([{ topic: "fleet/sales", events: "6", rows_as_bytes: "0" }]);
   expect((await sink.stop("SIGINT")).code).toBe(0);
 
   const rows = await db.sql("SELECT * FROM sales ORDER BY time");

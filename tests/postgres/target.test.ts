@@ -38,10 +38,16 @@ async function eventsOf(given: readonly Given[], andDeletion = false): Promise<R
 
 async function open(table: string, url = db.url, topic = "shop/sales") {
   const settings = sinkSettings("test", parseDatabase(url, "URL", db.directory, "db.key"), "sales", table);
+  const warnings: string[] = [];
+  const notify = (_: string, message: string) => void warnings.push(message);
+  // The events come from a virtual mesh, so this clock begins at their time.
+  const clock = { passedMs: 0, nowMs: () => clock.passedMs, wallMs: () => sales[0]!.time + 60_000 + clock.passedMs };
   connections.push(new AbortController());
-  const target = await postgresTarget(settings, topic)(connections.at(-1)!.signal);
+  const target = await postgresTarget(settings, { topic, clock, notify })(connections.at(-1)!.signal);
   let from = await target.checkpoint(HANG_LIMIT_MS);
   return {
+    ...{ target, clock, warnings },
+    markComplete: (untilMs: number, at = from) => target.markComplete!(at, untilMs, HANG_LIMIT_MS),
     check: async () => (from = await target.checkpoint(HANG_LIMIT_MS)),
     store: async (events: readonly ReadEvent[], timeoutMs = HANG_LIMIT_MS) => {
       const to = { position: events.at(-1)!.position, events: from.events + events.length };
@@ -225,6 +231,86 @@ test("a table is filled again only if its key rejects a repeated event", async (
   await sink.check();
   await sink.store(sales);
   expect(await numbersIn("arrivals")).toEqual([1, 2, 3, 4]);
+});
+
+const positionRow = async (table: string, schema = "public") =>
+  (await db.sql(`SELECT * FROM ${schema}.mesh_sinks WHERE table_name = '${table}'`))[0];
+
+test.for(["", "DEFERRABLE INITIALLY DEFERRED"])("an event waits ten minutes for its foreign key %s", async (mode) => {
+  const table = `orders${mode.length}`;
+  const sink = await open(table);
+  await db.sql(`CREATE TABLE ${table}_prices (price text PRIMARY KEY); INSERT INTO ${table}_prices VALUES (1);
+    ALTER TABLE ${table} ADD price text GENERATED ALWAYS AS (body->>'price') STORED REFERENCES ${table}_prices ${mode}`);
+  await sink.check();
+  const waits = (at: number, events = sales.slice(at)) =>
+    expect(sink.store(events)).rejects.toThrow(`${events[0]!.id} waits for the row`);
+  const storesOnlyOne = async (at: number) => {
+    expect([await sink.store(sales.slice(at)), sink.target.maxEvents]).toEqual([false, 1]);
+    expect([await sink.store(sales.slice(at, at + 1)), sink.target.maxEvents]).toEqual([true, undefined]);
+  };
+  await storesOnlyOne(0);
+  await waits(1);
+  await db.sql(`INSERT INTO ${table}_prices VALUES (2)`);
+  await storesOnlyOne(1);
+  // The wait that has succeeded does not count for the next event.
+  sink.clock.passedMs += 3_600_000;
+  await waits(2);
+  sink.clock.passedMs += 599_000;
+  await waits(2);
+  expect(sink.warnings).toEqual([]);
+  sink.clock.passedMs += 1_000;
+  expect(await sink.store(sales.slice(2))).toBe(true);
+  expect(await numbersIn(`${table} WHERE body IS NULL AND body_bytes IS NOT NULL`)).toEqual([3, 4]);
+  expect(sink.warnings).toEqual([expect.stringMatching(/^2 events stored with raw bytes.*foreign key/)]);
+  await waits(0, [{ ...sales[3], id: "w/i/5", time: sink.clock.wallMs(), position: sales[3]!.position } as ReadEvent]);
+});
+
+test("rows with raw bytes are counted, and each is in a warning", async () => {
+  const sink = await open("counted");
+  const events = await eventsOf([["tea"], ["1"], ["cake"], ['"\\u0000"'], ["1", { key: "\0" }]], true);
+  for (const batch of [events.slice(0, 2), events.slice(2, 4), events.slice(4)]) await sink.store(batch);
+  const counts = () => sink.warnings.map((warning) => /^\d+ events? stored (as|with)/.exec(warning)![0]);
+  expect(counts()).toEqual(["1 event stored as", "1 event stored with"]);
+  sink.clock.passedMs += 60_000;
+  await sink.check();
+  await sink.target.finish!(0);
+  expect(counts().slice(2)).toEqual(["1 event stored with", "1 event stored as"]);
+  expect(await positionRow("counted")).toMatchObject({ rows_as_bytes: "4" });
+});
+
+test("the time up to which a table is complete is stored only for the table's present content", async () => {
+  const sink = await open("complete");
+  const stored = async () => (await positionRow("complete")).complete_until?.getTime();
+  await sink.markComplete(1_001);
+  await sink.store(sales);
+  await sink.markComplete(9_000, EMPTY);
+  expect(await stored()).toBe(1_001);
+  for (const untilMs of [3_000, 2_000]) await sink.markComplete(untilMs);
+  expect(await stored()).toBe(3_000);
+  await db.sql("TRUNCATE complete");
+  await sink.markComplete(9_000);
+  expect(await stored()).toBe(3_000);
+  await sink.check();
+  expect(await stored()).toBeUndefined();
+});
+
+test("a sink that may not add columns to an old mesh_sinks warns once, and goes on", async () => {
+  await db.sql(`CREATE SCHEMA old; CREATE USER lodger PASSWORD '${PASSWORD}'; GRANT USAGE ON SCHEMA old TO lodger`);
+  await open("old.sales");
+  await db.sql(`ALTER TABLE old.mesh_sinks DROP complete_until, DROP rows_as_bytes;
+    GRANT SELECT, INSERT, UPDATE ON ALL TABLES IN SCHEMA old TO lodger`);
+  const admin = await db.connect();
+  await admin.query("BEGIN; TABLE old.mesh_sinks");
+  expect((await open("old.sales").finally(() => admin.end())).warnings).toEqual([expect.stringContaining("lock")]);
+  const sink = await open("old.sales", db.url.replace("mesh@", "lodger@"));
+  expect(await sink.store(await eventsOf([["1"]]))).toBe(true);
+  sink.clock.passedMs += 60_000;
+  await sink.markComplete(1_000);
+  expect(sink.warnings).toHaveLength(1);
+  await db.sql(/ALTER TABLE.*/.exec(sink.warnings[0]!)![0]);
+  sink.clock.passedMs += 60_000;
+  await sink.markComplete(2_000);
+  expect(await positionRow("sales", "old")).toMatchObject({ complete_until: new Date(2_000) });
 });
 
 test("a deferred constraint blocks no event", async () => {

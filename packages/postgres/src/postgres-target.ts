@@ -1,12 +1,41 @@
 /** Implements a sink's target, which stores events in a PostgreSQL table. */
-import type { Checkpoint, ConnectToTarget, PlanTarget, SinkBatch, SinkConnection } from "@meshwork/events/sink";
+import { RepeatLimit } from "@meshwork/base";
+import type { HostClock } from "@meshwork/events";
+import type {
+  Checkpoint,
+  ConnectToTarget,
+  PlanTarget,
+  SinkBatch,
+  SinkConnection,
+  TargetHost,
+} from "@meshwork/events/sink";
+import type pg from "pg";
+import { type AsBytes, BytesReport } from "./bytes-report.js";
 import { parseDatabase } from "./database.js";
-import { insertAll, insertEach, isRowFault } from "./rows.js";
-import { codeOf, explained, openSession, type Session } from "./session.js";
+import { ParentWait } from "./parent-wait.js";
+import { insertAll, insertEach, isRowFault, MISSING_PARENT } from "./rows.js";
+import { codeOf, explained, openSession, type Query, type Session } from "./session.js";
 import { type SinkSettings, sinkSettings, type TableName } from "./settings.js";
 import { Tables } from "./tables.js";
 
 const UNDEFINED_TABLE = "42P01";
+/** If the sink cannot add columns to `mesh_sinks`, it tries again and warns at these intervals. */
+const [UPGRADE_RETRY_MS, UPGRADE_WARNING_MS] = [60_000, 86_400_000];
+/** The sink does not own `mesh_sinks`, or another session is using that table. */
+const UPGRADE_OBSTACLES = ["42501", "55P03", "40P01"];
+
+interface PostgresHost extends Pick<TargetHost, "notify"> {
+  /** The topic with its realm, as in `shop/sales`. */
+  readonly topic: string;
+  readonly clock: Pick<HostClock, "nowMs" | "wallMs">;
+}
+
+/** What a sink keeps from one connection to the next. */
+interface Memory extends PostgresHost {
+  readonly parentWait: ParentWait;
+  readonly bytesReport: BytesReport;
+  readonly upgradeWarnings: RepeatLimit;
+}
 
 export const planPostgres: PlanTarget = ({ topic, address, cwd, table, passwordFile, nameOf }) => {
   const database = parseDatabase(address, nameOf("address"), cwd, passwordFile);
@@ -15,64 +44,123 @@ export const planPostgres: PlanTarget = ({ topic, address, cwd, table, passwordF
     label: settings.label,
     noun: "table",
     missedIn: "the column missed",
-    open: (host) => postgresTarget(settings, host.topic.key),
+    open: (host) => postgresTarget(settings, { topic: host.topic.key, clock: host.events.clock, notify: host.notify }),
   };
 };
 
-/** Returns a function that connects a sink to its table. `topic` includes the realm, as in `shop/sales`. */
-export function postgresTarget({ database, table }: SinkSettings, topic: string): ConnectToTarget {
-  const explain = (error: unknown): never => {
-    throw explained(error);
+/** Returns a function that connects a sink to its table. */
+export function postgresTarget({ database, table }: SinkSettings, host: PostgresHost): ConnectToTarget {
+  const memory: Memory = {
+    ...host,
+    parentWait: new ParentWait(host.clock),
+    bytesReport: new BytesReport(host.clock, (message) => host.notify("warn", message)),
+    upgradeWarnings: new RepeatLimit(UPGRADE_WARNING_MS),
   };
-  return async (signal) => {
-    const connection = new Connection(await openSession(database, signal).catch(explain), table, topic);
-    return {
-      checkpoint: (timeoutMs) => connection.checkpoint(timeoutMs).catch(explain),
-      store: (batch, timeoutMs) => connection.store(batch, timeoutMs).catch(explain),
-    };
-  };
+  return async (signal) => new Connection(await openSession(database, signal).catch(explain), table, memory);
+}
+
+function explain(error: unknown): never {
+  throw explained(error);
 }
 
 class Connection implements SinkConnection {
+  /** Set after a foreign key has refused an event in the middle of a batch. The events before it need not wait. */
+  maxEvents: number | undefined;
   readonly #session: Session;
   readonly #table: TableName;
-  readonly #topic: string;
+  readonly #memory: Memory;
+  readonly #upgrades = new RepeatLimit(UPGRADE_RETRY_MS);
   /**
    * The sink's PostgreSQL tables. The method `checkpoint` sets this field. On each new connection, a sink calls
    * `checkpoint` before any other method.
    */
   #tables: Tables | undefined;
 
-  constructor(session: Session, table: TableName, topic: string) {
+  constructor(session: Session, table: TableName, memory: Memory) {
     this.#session = session;
     this.#table = table;
-    this.#topic = topic;
+    this.#memory = memory;
   }
 
-  checkpoint(timeoutMs: number): Promise<Checkpoint> {
-    return this.#session.transaction(timeoutMs, async (query) => {
-      this.#tables ??= await Tables.locate(query, this.#table, this.#topic);
+  async checkpoint(timeoutMs: number): Promise<Checkpoint> {
+    this.#memory.bytesReport.printDue();
+    const find = async (query: Query): Promise<Checkpoint> => {
+      this.#tables ??= await Tables.locate(query, this.#table, this.#memory.topic);
       return (await this.#tables.checkpoint(query)) ?? this.#tables.prepare(query);
+    };
+    const found = await this.#session.transaction(timeoutMs, find).catch(explain);
+    await this.#upgrade(timeoutMs).catch(explain);
+    return found;
+  }
+
+  store(batch: SinkBatch, timeoutMs: number): Promise<boolean> {
+    this.maxEvents = undefined;
+    return this.#store(batch, timeoutMs).catch((error: pg.DatabaseError) => {
+      const at = codeOf(error) === MISSING_PARENT ? batch.events.findIndex(({ id }) => id === error.hint) : -1;
+      if (at < 0) explain(error);
+      if (at === 0) throw this.#memory.parentWait.waitFor(batch.events[0]!, error.message);
+      this.maxEvents = at;
+      return false;
     });
   }
 
-  async store(batch: SinkBatch, timeoutMs: number): Promise<boolean> {
+  async markComplete(at: Checkpoint, untilMs: number, timeoutMs: number): Promise<void> {
     const tables = this.#tables!;
+    await this.#upgrade(timeoutMs).catch(explain);
+    if (!tables.isUpgraded) return;
+    await this.#session
+      .transaction(timeoutMs, (query) => tables.markComplete(query, at, untilMs))
+      .catch((error) => codeOf(error) === UNDEFINED_TABLE || explain(error));
+  }
+
+  async finish(): Promise<void> {
+    this.#memory.bytesReport.printAll();
+  }
+
+  async #store(batch: SinkBatch, timeoutMs: number): Promise<boolean> {
+    const tables = this.#tables!;
+    const { parentWait, bytesReport } = this.#memory;
     let hasMoved = false;
-    const storeWith = (insert: typeof insertAll): Promise<boolean> =>
-      this.#session.transaction(timeoutMs, async (query) => {
+    const storeWith = async (insert: (query: Query) => Promise<AsBytes>): Promise<boolean> => {
+      const asBytes = await this.#session.transaction(timeoutMs, async (query) => {
         hasMoved = await tables.move(query, batch);
-        if (hasMoved) await insert(query, tables.rows, batch.events);
-        return hasMoved;
+        if (!hasMoved) return undefined;
+        const inserted = await insert(query);
+        await tables.countAsBytes(query, inserted.notJson.count + inserted.refused.count);
+        return inserted;
       });
+      if (asBytes === undefined) return false;
+      parentWait.end();
+      bytesReport.add(asBytes);
+      return true;
+    };
     try {
-      return await storeWith(insertAll);
+      return await storeWith((query) => insertAll(query, tables.rows, batch.events));
     } catch (error) {
-      if (isRowFault(error)) return storeWith(insertEach);
+      if (isRowFault(error))
+        return storeWith((query) => insertEach(query, tables.rows, batch.events, parentWait.mayWait()));
       // One of the sink's PostgreSQL tables has been dropped. Returning false makes the sink call `checkpoint` again,
       // which recreates the table.
       if (codeOf(error) === UNDEFINED_TABLE && !hasMoved) return false;
       throw error;
+    }
+  }
+
+  /** Adds the columns that an earlier version's `mesh_sinks` lacks. If that fails, the sink goes on without them. */
+  async #upgrade(timeoutMs: number): Promise<void> {
+    const tables = this.#tables!;
+    const { clock, notify, upgradeWarnings } = this.#memory;
+    if (tables.isUpgraded || !this.#upgrades.allows("", clock.nowMs())) return;
+    try {
+      await this.#session.transaction(timeoutMs, (query) => tables.upgrade(query));
+      tables.isUpgraded = true;
+    } catch (error) {
+      if (!UPGRADE_OBSTACLES.includes(codeOf(error))) throw error;
+      // The owner may have added the columns in the meantime.
+      await this.#session.transaction(timeoutMs, (query) => tables.checkpoint(query));
+      if (tables.isUpgraded || !upgradeWarnings.allows("", clock.nowMs())) return;
+      const remedy = `The sink goes on without it, until it can run this or the owner does: ${tables.upgradeStatement}`;
+      notify("warn", `the column complete_until cannot be added: ${(error as Error).message}. ${remedy}`);
     }
   }
 }

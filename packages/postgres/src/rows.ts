@@ -5,6 +5,7 @@
 import type { ReadEvent } from "@meshwork/events";
 import pg from "pg";
 import { binaryArray } from "./binary-array.js";
+import type { AsBytes } from "./bytes-report.js";
 import { suitsJsonb } from "./json-body.js";
 import { codeOf, type Query } from "./session.js";
 
@@ -31,6 +32,9 @@ export const COLUMNS = {
  */
 const ROW_FAULTS = ["22", "23", "54", "0A", "42601"];
 
+/** The SQLSTATE of a violated foreign key. */
+export const MISSING_PARENT = "23503";
+
 export const isRowFault = (error: unknown): boolean => ROW_FAULTS.some((fault) => codeOf(error).startsWith(fault));
 
 /**
@@ -45,7 +49,8 @@ const PLAIN_VALUES = `e.id, split_part(e.id, '/', 1), e.n, to_timestamp(e.time /
 const STATEMENT_EVENTS = 1_000;
 
 /** Inserts the events in bulk, with many rows per statement. Rejects if PostgreSQL refuses any row. */
-export async function insertAll(query: Query, table: string, events: readonly ReadEvent[]): Promise<void> {
+export async function insertAll(query: Query, table: string, events: readonly ReadEvent[]): Promise<AsBytes> {
+  const isJson = events.map(({ body }) => suitsJsonb(body));
   const statement = `INSERT INTO ${table} (${PLAIN_COLUMNS}, key, headers, body, body_bytes)
      SELECT ${PLAIN_VALUES}, e.key, e.headers::jsonb, e.body::jsonb, e.bytes
      FROM (SELECT unnest($1::text[]), unnest($2::bigint[]), unnest($3::float8[]), unnest($4::float8[]),
@@ -53,15 +58,16 @@ export async function insertAll(query: Query, table: string, events: readonly Re
        unnest($10::bytea[])) AS e (id, n, time, expires, is_deletion, missed, key, headers, body, bytes)`;
   let inserting: Promise<unknown> | undefined;
   for (let at = 0; at < events.length; at += STATEMENT_EVENTS) {
-    const columns = columnsOf(events.slice(at, at + STATEMENT_EVENTS));
+    const columns = columnsOf(events.slice(at, at + STATEMENT_EVENTS), isJson.slice(at, at + STATEMENT_EVENTS));
     await inserting;
     inserting = query(statement, columns);
   }
   await inserting;
+  const others = events.filter(({ isDeletion }, at) => !isJson[at] && !isDeletion);
+  return { notJson: { count: others.length, id: others.at(-1)?.id }, refused: { count: 0 } };
 }
 
-function columnsOf(events: readonly ReadEvent[]): (string | Buffer)[] {
-  const isJson = events.map(({ body }) => suitsJsonb(body));
+function columnsOf(events: readonly ReadEvent[], isJson: readonly boolean[]): (string | Buffer)[] {
   const list = (of: (event: ReadEvent) => number | boolean | undefined): string =>
     events.some((event) => of(event) !== undefined) ? `{${events.map((event) => of(event) ?? "NULL").join()}}` : "{}";
   const binary = (type: "text" | "bytea", of: (event: ReadEvent, at: number) => string | Uint8Array | undefined) =>
@@ -84,8 +90,16 @@ function columnsOf(events: readonly ReadEvent[]): (string | Buffer)[] {
  * Inserts the events that the table lacks, one at a time. If PostgreSQL refuses a row, the insert is retried with the
  * body, the key or the headers stored as raw bytes. The loop runs on the server as a DO block, so retries cost no round
  * trips. A DO block cannot take parameters, so the events are passed in a setting that is local to the transaction.
+ *
+ * If a foreign key refuses an event for which `mayWait` is true, this function rejects. The error's `hint` is then the
+ * event's id.
  */
-export async function insertEach(query: Query, table: string, events: readonly ReadEvent[]): Promise<void> {
+export async function insertEach(
+  query: Query,
+  table: string,
+  events: readonly ReadEvent[],
+  mayWait: (event: ReadEvent) => boolean,
+): Promise<AsBytes> {
   const base64 = (value: string | Uint8Array | undefined) =>
     value === undefined ? undefined : Buffer.from(value).toString("base64");
   const rows = events.map((event) => ({
@@ -96,6 +110,7 @@ export async function insertEach(query: Query, table: string, events: readonly R
     is_deletion: event.isDeletion,
     missed: event.missed,
     is_json: suitsJsonb(event.body),
+    may_wait: mayWait(event),
     key: base64(event.key),
     headers: base64(headersOf(event)),
     body: base64(event.isDeletion ? undefined : event.body),
@@ -107,23 +122,27 @@ export async function insertEach(query: Query, table: string, events: readonly R
   // Forbid sequential scans. The PL/pgSQL loop looks up each event's id in the table. PostgreSQL may plan that lookup
   // while the table is still small, and would then scan the whole growing table for each event.
   await query(`SET LOCAL enable_seqscan = off; SET LOCAL jit = off; DO ${pg.escapeLiteral(loopFor(table))}`);
+  const result = await query<{ as_bytes: AsBytes }>("SELECT current_setting('meshwork.as_bytes')::json AS as_bytes");
+  return result.rows[0]!.as_bytes;
 }
 
 /**
  * Returns the PL/pgSQL loop with which `insertEach` inserts events one by one. If PostgreSQL refuses a row, the loop
  * tries again and stores some values as raw bytes. The bit mask `as_bytes` selects these values: 1 for the body, 2 for
- * the key, and 4 for the headers.
+ * the key, and 4 for the headers. The loop leaves its `AsBytes` in a setting that is local to the transaction.
  */
 function loopFor(table: string): string {
   const textAndBytes = (name: string, type: string, bit: number) =>
     `convert_from(CASE WHEN as_bytes & ${bit} = 0 THEN decode(e.${name}, 'base64') END, 'UTF8')::${type},
      CASE WHEN as_bytes & ${bit} > 0 THEN decode(e.${name}, 'base64') END`;
-  return `DECLARE e record;
+  return `DECLARE e record; refusal text; not_json int := 0; not_json_id text; refused int := 0; refused_id text; why text;
   BEGIN
     FOR e IN SELECT * FROM json_to_recordset(current_setting('meshwork.events')::json) AS given (id text, n bigint,
-      time float8, expires float8, is_deletion boolean, missed bigint, is_json boolean, key text, headers text, body text)
+      time float8, expires float8, is_deletion boolean, missed bigint, is_json boolean, may_wait boolean,
+      key text, headers text, body text)
     LOOP
       CONTINUE WHEN EXISTS (SELECT FROM ${table} AS stored WHERE stored.id = e.id);
+      refusal := NULL;
       FOR as_bytes IN 0..7 LOOP
         CONTINUE WHEN as_bytes & 1 = 0 AND NOT e.is_json;
         BEGIN
@@ -132,10 +151,20 @@ function loopFor(table: string): string {
             ${textAndBytes("headers", "jsonb", 4)});
           EXIT;
         EXCEPTION WHEN ${ROW_FAULTS.map((fault) => `SQLSTATE '${fault.padEnd(5, "0")}'`).join(" OR ")} THEN
+          IF SQLSTATE = '${MISSING_PARENT}' AND e.may_wait THEN
+            RAISE foreign_key_violation USING MESSAGE = SQLERRM, HINT = e.id;
+          END IF;
           IF as_bytes = 7 THEN RAISE; END IF;
+          refusal := coalesce(refusal, SQLERRM);
         END;
       END LOOP;
+      IF refusal IS NOT NULL THEN refused := refused + 1; refused_id := e.id; why := left(refusal, 200);
+      ELSIF NOT e.is_json AND NOT e.is_deletion THEN not_json := not_json + 1; not_json_id := e.id;
+      END IF;
     END LOOP;
+    PERFORM set_config('meshwork.as_bytes', json_build_object(
+      'notJson', json_build_object('count', not_json, 'id', not_json_id),
+      'refused', json_build_object('count', refused, 'id', refused_id, 'why', why))::text, true);
   END`;
 }
 

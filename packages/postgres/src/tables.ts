@@ -25,6 +25,14 @@ const SETUP_LOCK = 0x6d657368;
 const STORAGE = `concat_ws('/', to_regclass($2)::oid, pg_relation_filenode(to_regclass($2)),
   (SELECT sum(pg_relation_filenode(relid)::bigint) FROM pg_partition_tree(to_regclass($2))))`;
 
+/**
+ * The columns of `mesh_sinks` that earlier versions did not create. Those versions name the columns that they use, so
+ * they also work with a table that has more.
+ */
+const LATER_COLUMNS = ["complete_until timestamptz", "rows_as_bytes bigint NOT NULL DEFAULT 0"];
+/** While ALTER TABLE waits for its lock, it blocks all other users of the table. */
+const UPGRADE_LOCK_MS = 1_000;
+
 interface PositionRow {
   readonly topic: string;
   readonly position: string;
@@ -42,6 +50,8 @@ export class Tables {
   readonly #positions: string;
   readonly #name: string;
   readonly #topic: string;
+  /** Whether `mesh_sinks` has the `LATER_COLUMNS`. `checkpoint` sets this field. */
+  isUpgraded = false;
 
   /** Finds the table's schema. If the table does not exist yet, uses the schema in which PostgreSQL would create it. */
   static async locate(query: Query, { schema, name }: TableName, topic: string): Promise<Tables> {
@@ -67,7 +77,7 @@ export class Tables {
    * `prepare`.
    */
   async checkpoint(query: Query): Promise<Checkpoint | undefined> {
-    const row = (await exists(query, this.#positions)) ? await this.#row(query) : undefined;
+    const row = (await this.#findPositions(query)) ? await this.#row(query) : undefined;
     return row?.is_current ? this.#checked(row) : undefined;
   }
 
@@ -89,7 +99,44 @@ export class Tables {
        SET storage = excluded.storage, topic = $3, position = $4, events = $5, last_id = $6`,
       [this.#name, this.rows, this.#topic, position, events, isIntact ? row.last_id : null],
     );
+    if (!isIntact && this.isUpgraded)
+      await query(
+        `UPDATE ${this.#positions} SET complete_until = NULL,
+         rows_as_bytes = CASE WHEN EXISTS (SELECT FROM ${this.rows}) THEN rows_as_bytes ELSE 0 END WHERE table_name = $1`,
+        [this.#name],
+      );
     return { position, events };
+  }
+
+  /** The statement that adds the `LATER_COLUMNS`. Only the owner of `mesh_sinks` may run it. */
+  get upgradeStatement(): string {
+    return `ALTER TABLE ${this.#positions} ${LATER_COLUMNS.map((column) => `ADD IF NOT EXISTS ${column}`).join(", ")}`;
+  }
+
+  async upgrade(query: Query): Promise<void> {
+    await query(`SET LOCAL lock_timeout = ${UPGRADE_LOCK_MS}; ${this.upgradeStatement}`);
+  }
+
+  /** Stores the time up to which the table is complete, unless the table is no longer at the checkpoint `at`. */
+  async markComplete(query: Query, at: Checkpoint, untilMs: number): Promise<void> {
+    await query(
+      `UPDATE ${this.#positions} SET complete_until = greatest(complete_until, to_timestamp($5::float8 / 1000))
+       WHERE table_name = $1 AND storage = ${STORAGE} AND topic = $3 AND position = $4`,
+      [this.#name, this.rows, this.#topic, at.position, untilMs],
+    );
+  }
+
+  async countAsBytes(query: Query, rows: number): Promise<void> {
+    if (rows === 0 || !this.isUpgraded) return;
+    const statement = `UPDATE ${this.#positions} SET rows_as_bytes = rows_as_bytes + $2 WHERE table_name = $1`;
+    await query(statement, [this.#name, rows]);
+  }
+
+  /** Returns whether `mesh_sinks` exists, and sets `isUpgraded`. */
+  async #findPositions(query: Query): Promise<boolean> {
+    const columns = await columnsOf(query, this.#positions);
+    this.isUpgraded = LATER_COLUMNS.every((column) => columns.includes(column.split(" ")[0]!));
+    return columns.length > 0;
   }
 
   /**
@@ -119,9 +166,11 @@ export class Tables {
    * even if they exist.
    */
   async #create(query: Query): Promise<void> {
-    if (!(await exists(query, this.#positions)))
+    if (!(await this.#findPositions(query))) {
       await query(`CREATE TABLE IF NOT EXISTS ${this.#positions} (table_name text PRIMARY KEY, topic text NOT NULL,
-        position text NOT NULL, events bigint NOT NULL, last_id text, storage text NOT NULL)`);
+        position text NOT NULL, events bigint NOT NULL, last_id text, storage text NOT NULL, ${LATER_COLUMNS.join()})`);
+      await this.#findPositions(query);
+    }
     const columns = Object.entries(COLUMNS).map(([name, type]) => `${name} ${type}`);
     if (!(await exists(query, this.rows))) await query(`CREATE TABLE IF NOT EXISTS ${this.rows} (${columns.join()})`);
   }
@@ -188,3 +237,9 @@ const finds = async (query: Query, source: string, values: unknown[] = []): Prom
 
 const exists = (query: Query, table: string): Promise<boolean> =>
   finds(query, "to_regclass($1) AS found WHERE found IS NOT NULL", [table]);
+
+/** Returns an empty list if the table does not exist. */
+async function columnsOf(query: Query, table: string): Promise<string[]> {
+  const statement = "SELECT attname FROM pg_attribute WHERE attrelid = to_regclass($1) AND NOT attisdropped";
+  return (await query<{ attname: string }>(statement, [table])).rows.map(({ attname }) => attname);
+}
