@@ -34,6 +34,7 @@ const LONG = [
   "mqtt",
   "networks",
   "nodes",
+  "parquet",
   "relay",
   "sink",
   "sites",

@@ -8,24 +8,12 @@ import { temporaryDirectory } from "../tests/kit/leftovers.mjs";
 import { startPostgres } from "../tests/kit/postgres.mjs";
 import { runningCommand } from "../tests/kit/running-command.mjs";
 import { eventually } from "../tests/kit/wait.mjs";
+import { sales } from "./lib/sales.mjs";
 
 export const title = "Rows that a sink stores in PostgreSQL";
 export const options = { events: 500_000, rounds: 3 };
 
 const BIND = "127.0.0.1:0";
-
-/** Each sale has about 200 bytes. */
-function* sales(count) {
-  const item = (n) => ({ sku: String(4e12 + ((n * 7_919) % 400)), name: "green tea", cents: 99 + (n % 2_000) });
-  for (let n = 0; n < count; n++)
-    yield {
-      receipt: n,
-      till: `berlin-${n % 12}`,
-      at: 1_798_000_000_000 + n,
-      payment: "card",
-      items: [item(n), item(n + 1)],
-    };
-}
 
 export async function run({ log, options: { events, rounds } }) {
   const db = await startPostgres({ isDurable: true });

@@ -143,6 +143,13 @@ export const SECTIONS = {
         ["p99 of `append` with `copies: 1` during a read of 50,000 events/s", "% ms", "this.appendP99Ms"],
       ],
     },
+    parquet: {
+      title: "Parquet",
+      rows: [
+        ["copying events of 200 bytes into Parquet files with a sink", "% events/s, with at most %2 MB of memory", "perSecond", "peakMb"],
+        ["converting the same rows from a file of JSON Lines with DuckDB's `COPY`", "% rows/s", "copyPerSecond"],
+      ],
+    },
     sink: {
       title: "PostgreSQL",
       rows: [

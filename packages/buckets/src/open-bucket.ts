@@ -52,8 +52,9 @@ export function openSinkBucket({ url, keyFile, cwd, keyFileOption }: SinkBucketO
     if (directory !== undefined && keyFile !== undefined && keyFileOption.startsWith("--"))
       throw bad(`a directory needs no ${keyFileOption}; a bucket's address begins with https://`);
     if (directory !== undefined) return new DirectoryBucket(directory, undefined);
-    if (!keyFile) throw bad(`the bucket ${parseS3Address(url).url} needs a key file; name it in ${keyFileOption}`);
-    return openBucket({ url, keyFile: resolve(cwd, userPath(keyFile)) });
+    const address = parseS3Address(url);
+    if (!keyFile) throw bad(`the bucket ${address.url} needs a key file; name it in ${keyFileOption}`);
+    return new S3Bucket({ address, keyFile: new SecretFile("the bucket's key file", keyFile, cwd), onVersions });
   } catch (error) {
     if (!(error instanceof MeshError)) throw error;
     throw new MeshError(error.code, error.detail.replace(/^the archive's/, "the bucket's"), { hint: error.hint });

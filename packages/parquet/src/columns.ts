@@ -61,7 +61,7 @@ function columnOf(field: EventField, events: readonly ReadEvent[]): ColumnSource
   switch (field.type) {
     case "text":
     case "name":
-      return { name, data: values, encoding: "RLE_DICTIONARY" };
+      return { name, data: values, encoding: "RLE_DICTIONARY", statistics: field.name === "key" };
     case "headers":
       return { name, data: values.map((headers) => headers && JSON.stringify(headers)), statistics: false };
     case "count":

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import { MAX_OBJECT_BYTES } from "@meshwork/buckets";
 import type { Bucket, ListedObject, ReadEvent } from "@meshwork/events";
 import { SetupError } from "@meshwork/events/sink";
-import { IdSet, rangesOf } from "./id-set.js";
+import { IdSet, idsOf, parseId, rangesOf } from "./id-set.js";
 import { encodeFile, type Footer, ParquetFile } from "./parquet-file.js";
 
 const OWN_NAME = /^part-(\d{6,})-[\da-f]{12}\.parquet$/;
@@ -84,9 +84,10 @@ export class DayFolder {
   /** Makes a file of those events that the folder lacks. Returns undefined if the folder has them all. */
   async fileFor(place: Place, events: readonly ReadEvent[]) {
     const held = await this.ids(place);
-    const lacking = events.filter(({ id }) => !held.has(id));
+    const given = idsOf(events);
+    const lacking = events.filter((_, at) => !held.has(given[at]!));
     if (lacking.length === 0) return undefined;
-    const ids = rangesOf(lacking.map(({ id }) => id));
+    const ids = rangesOf(given.filter((id) => !held.has(id)));
     const all = new IdSet();
     for (const ranges of [held.toRanges(), ids]) all.add(ranges);
     const number = numberOf(this.files.at(-1) ?? { name: "" }) + 1;
@@ -123,7 +124,7 @@ export class DayFolder {
         covered = [...earlier, file];
       } else
         for await (const ids of parquet.ids()) {
-          found.add(rangesOf(ids));
+          found.add(rangesOf(ids.map(parseId)));
           await place.pause();
         }
     } catch (error) {
@@ -134,6 +135,9 @@ export class DayFolder {
     }
     if (footer !== undefined && footer.topic !== topic) throw otherTopic(path, footer.topic, topic);
     signal.throwIfAborted();
+    // This happens if a backup is copied into the folder after the sink has written the same events again.
+    if (!covered.some(({ name }) => this.#counted.has(name)) && this.#ids.overlaps(found))
+      place.warn(`${path} has events that other files in its folder have too; delete the files that are duplicates`);
     this.#ids.add(found.toRanges());
     for (const { name, bytes } of covered) this.#counted.set(name, bytes);
   }

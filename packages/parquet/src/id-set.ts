@@ -1,8 +1,31 @@
 /** A set of event ids. An id has the form `writer/incarnation/n`, and the set stores the numbers `n` as ranges. */
-import { type Ranges, unite } from "@meshwork/log";
+import type { ReadEvent } from "@meshwork/events";
+import { intersect, type Ranges, unite } from "@meshwork/log";
 
 /** Maps each `writer/incarnation` to its numbers. */
 export type IdRanges = Readonly<Record<string, Ranges>>;
+
+/** An id, split at its last slash. */
+export interface Id {
+  readonly prefix: string;
+  readonly n: number;
+}
+
+export function parseId(id: string): Id {
+  const slash = id.lastIndexOf("/");
+  return { prefix: id.slice(0, slash), n: Number(id.slice(slash + 1)) };
+}
+
+/** Like `parseId` for each event. Neighbours share their prefix, which saves a string and its hash for each event. */
+export function idsOf(events: readonly ReadEvent[]): Id[] {
+  let prefix = "";
+  return events.map((event, at) => {
+    const previous = events[at - 1];
+    if (event.from.id !== previous?.from.id || event.incarnation !== previous.incarnation)
+      ({ prefix } = parseId(event.id));
+    return { prefix, n: event.n };
+  });
+}
 
 export class IdSet {
   readonly #ranges = new Map<string, Ranges>();
@@ -12,11 +35,9 @@ export class IdSet {
     return this.#ranges.size;
   }
 
-  has(id: string): boolean {
-    const slash = id.lastIndexOf("/");
-    const ranges = this.#ranges.get(id.slice(0, slash));
+  has({ prefix, n }: Id): boolean {
+    const ranges = this.#ranges.get(prefix);
     if (ranges === undefined) return false;
-    const n = Number(id.slice(slash + 1));
     let [low, high] = [0, ranges.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
@@ -24,6 +45,10 @@ export class IdSet {
       else high = middle;
     }
     return low < ranges.length && ranges[low]![0] <= n;
+  }
+
+  overlaps(other: IdSet): boolean {
+    return [...other.#ranges].some(([prefix, ranges]) => intersect(this.#ranges.get(prefix) ?? [], ranges).length > 0);
   }
 
   add(more: IdRanges): void {
@@ -37,14 +62,12 @@ export class IdSet {
 }
 
 /** Joins consecutive ids into ranges. The ranges are not sorted until `IdSet.add` gets them. */
-export function rangesOf(ids: readonly string[]): IdRanges {
+export function rangesOf(ids: readonly Id[]): IdRanges {
   const found = new Map<string, [number, number][]>();
-  for (const id of ids) {
-    const slash = id.lastIndexOf("/");
-    const [name, n] = [id.slice(0, slash), Number(id.slice(slash + 1))];
-    const ranges = found.get(name);
+  for (const { prefix, n } of ids) {
+    const ranges = found.get(prefix);
     const last = ranges?.at(-1);
-    if (ranges === undefined) found.set(name, [[n, n]]);
+    if (ranges === undefined) found.set(prefix, [[n, n]]);
     else if (last![1] === n - 1) last![1] = n;
     else ranges.push([n, n]);
   }

@@ -4,6 +4,7 @@ import type { ReadEvent } from "@meshwork/events";
 import { decodeChecked, withChecksum } from "@meshwork/log";
 import { type FileMetaData, parquetMetadata, parquetReadObjects } from "hyparquet";
 import { ByteWriter, ParquetWriter } from "hyparquet-writer";
+import { snappyCompressor } from "hysnappy";
 import { columnsOf, SCHEMA } from "./columns.js";
 import type { IdRanges } from "./id-set.js";
 
@@ -11,6 +12,9 @@ import type { IdRanges } from "./id-set.js";
 const FOOTER_KEY = "meshwork";
 /** The events of one row group are encoded in one step, which blocks the node's event loop. */
 const GROUP_EVENTS = 10_000;
+
+/** Snappy in WebAssembly, which is faster than the writer's own. Its memory grows to hold one page. */
+let snappy: ((bytes: Uint8Array) => Uint8Array) | undefined;
 
 export interface Footer {
   /** The topic with its realm, as in `shop/sales`. */
@@ -32,7 +36,8 @@ export async function encodeFile(
 ): Promise<Uint8Array> {
   const writer = new ByteWriter();
   const kvMetadata = [{ key: FOOTER_KEY, value: withChecksum(footer) }];
-  const file = new ParquetWriter({ writer, schema: SCHEMA, kvMetadata });
+  snappy ??= snappyCompressor();
+  const file = new ParquetWriter({ writer, schema: SCHEMA, kvMetadata, compressors: { SNAPPY: snappy } });
   for (let at = 0; at < events.length; at += GROUP_EVENTS) {
     await file.write({ columnData: columnsOf(events.slice(at, at + GROUP_EVENTS)), rowGroupSize: GROUP_EVENTS });
     await pause();

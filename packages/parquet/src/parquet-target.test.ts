@@ -244,6 +244,19 @@ test("old days that the user deletes or merges stay as they are, also during a r
     await shop.expectAll();
   }));
 
+test("the sink warns if a backup brings back a file whose events it has written again", () =>
+  inShop(async (shop) => {
+    await shop.append(0);
+    await shop.copy();
+    const [path, object] = [shop.files[0]!, shop.objects.get(shop.files[0]!)!];
+    await shop.append(0);
+    shop.objects.clear();
+    await shop.copy();
+    shop.objects.set(path, object);
+    await shop.copy();
+    expect(shop.warnings.at(-1)).toContain("has events that other files in its folder have too");
+  }));
+
 test("a cut file and the folder of another topic are refused", () =>
   inShop(async (shop) => {
     await shop.append(0, 0);

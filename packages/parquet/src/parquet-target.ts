@@ -11,13 +11,14 @@ import type { Bucket, ReadEvent } from "@meshwork/events";
 import type { BatchLimits, Checkpoint, SinkBatch, SinkConnection, TargetHost } from "@meshwork/events/sink";
 import { positionFromText } from "@meshwork/log";
 import { DayFolder, folderOf, type NewFile, type Place, type StoredFile } from "./day-folder.js";
+import { parseId } from "./id-set.js";
 import { Journal, type JournalRecord } from "./journal.js";
 import { Pace } from "./pace.js";
 import { ParquetFile } from "./parquet-file.js";
 import { afterAudit, afterBatch, dayNumberOf, dayOf, EMPTY_STATE, isIntact } from "./state.js";
 
 /** A batch becomes one file for each of its days. The sink holds two batches in memory. */
-export const FILE_LIMITS = { events: 100_000, bytes: 16 << 20 } satisfies Partial<BatchLimits>;
+export const FILE_LIMITS = { events: 50_000, bytes: 16 << 20 } satisfies Partial<BatchLimits>;
 
 export interface ParquetHost extends Pick<TargetHost, "clock" | "notify"> {
   /** The topic with its realm, as in `shop/sales`. */
@@ -122,7 +123,7 @@ class Connection implements SinkConnection {
     // record comes from a backup, other files may have its events by now.
     if (!folder.files.some((file) => file.name === name)) {
       const held = await folder.ids(this.#place);
-      for await (const ids of new ParquetFile(content).ids()) if (ids.some((id) => held.has(id))) return true;
+      for await (const ids of new ParquetFile(content).ids()) if (ids.some((id) => held.has(parseId(id)))) return true;
     }
     if (!(await this.#publish(record.file))) return false;
     folder.expire();
@@ -164,7 +165,7 @@ class Connection implements SinkConnection {
     if (damaged.length === 0) return;
     const folders = damaged.map(folderOf).join(", ");
     this.#place.warn(
-      `files have gone from ${folders}; the sink writes their events again, if the topic still has them`,
+      `files have gone or changed in ${folders}; the sink reads the topic again, and adds what the files lack`,
     );
   }
 

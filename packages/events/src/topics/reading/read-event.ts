@@ -196,6 +196,11 @@ export class ReadEvent implements TopicEvent {
     return this.#labels?.changedAtMs ?? this.time;
   }
 
+  /** The middle part of the event's id. */
+  get incarnation(): string {
+    return this.#run.batch.incarnation;
+  }
+
   get id(): string {
     const { id, incarnation } = this.#run.batch;
     return `${id}/${incarnation}/${this.n}`;
