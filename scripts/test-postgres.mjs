@@ -1,7 +1,7 @@
 /** The suites `postgres` and `postgres-full` run `mesh sink` against a real PostgreSQL (docs/how-to/testing.md). */
 import { join } from "node:path";
 import { CannotInstall } from "./lib/cached-programs.mjs";
-import { installDuckDb, installPostgres } from "./lib/postgres-programs.mjs";
+import { installPostgres } from "./lib/postgres-programs.mjs";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 import { runVitest } from "./lib/vitest-run.mjs";
 
@@ -9,7 +9,6 @@ const flags = parseReportFlags(process.argv.slice(2));
 const report = new Report("postgres", flags);
 try {
   installPostgres();
-  installDuckDb();
   await runVitest(report, {
     config: join("tests", "postgres", "vitest.config.ts"),
     args: flags.rest,

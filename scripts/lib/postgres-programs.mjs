@@ -1,5 +1,5 @@
 /**
- * Puts PostgreSQL, PgBouncer and DuckDB into the shared cache. Debian's packages are only unpacked, which needs no
+ * Puts PostgreSQL and PgBouncer into the shared cache. Debian's packages are only unpacked, which needs no
  * root and starts no server.
  */
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
@@ -8,8 +8,6 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { CACHE_DIR } from "./cache-dir.mjs";
 import { install, PRIVATE_APT, run } from "./cached-programs.mjs";
-
-const DUCKDB_VERSION = "2.0.1";
 
 const UNPACK = `${PRIVATE_APT}
 apt get update -qq
@@ -46,19 +44,4 @@ export function postgresEnvironment(root) {
   };
 }
 
-/** Returns the directory of the program `duckdb`. Throws CannotInstall. */
-export function installDuckDb() {
-  const directory = join(CACHE_DIR, `duckdb-${DUCKDB_VERSION}`);
-  const programIn = (root) => join(root, "duckdb_cli/duckdb");
-  if (!existsSync(programIn(directory)))
-    install(directory, programIn, (staging) => {
-      run("install DuckDB", "python3", ["-m", "pip", "install", "--target", staging, `duckdb-cli==${DUCKDB_VERSION}`]);
-      run("install DuckDB", "chmod", ["+x", programIn(staging)]);
-    });
-  return join(directory, "duckdb_cli");
-}
-
-if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
-  installPostgres();
-  installDuckDb();
-}
+if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) installPostgres();

@@ -17,7 +17,12 @@ const KEY = { accessKey: "invented", secretKey: "invented/secret+" };
 export class SeaweedFs {
   readonly #directory = temporaryDirectory();
   readonly #ports: Record<string, number> = {};
+  readonly #program: string;
   #child: ChildProcess | undefined;
+
+  constructor(program = process.env.SEAWEEDFS_PROGRAM!) {
+    this.#program = program;
+  }
 
   get archive(): { url: string; keyFile: string } {
     return { url: `http://127.0.0.1:${this.#ports["s3.port"]}/events`, keyFile: join(this.#directory, "bucket.key") };
@@ -42,7 +47,7 @@ export class SeaweedFs {
       "s3.port.iceberg": 0,
     };
     const args = ["-logtostderr", "server", ...Object.entries(flags).map(([name, value]) => `-${name}=${value}`)];
-    this.#child = spawn(process.env.SEAWEEDFS_PROGRAM!, args, {
+    this.#child = spawn(this.#program, args, {
       cwd: this.#directory,
       env: {},
       stdio: ["ignore", "ignore", "pipe"],

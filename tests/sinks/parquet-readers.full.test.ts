@@ -1,0 +1,72 @@
+/** Checks that DuckDB, pyarrow and pandas read the files of `mesh sink` as docs/how-to/sinks.md says. */
+import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { startNode } from "meshwork";
+import { expect, onTestFinished, test } from "vitest";
+import { installPyArrow } from "../../scripts/lib/parquet-readers.mjs";
+import { temporaryDirectory } from "../kit/leftovers.mjs";
+import { startMesh } from "../postgres/programs.js";
+import type { Copy } from "./adapter.js";
+import { copiesIn, copyOf, duckdb } from "./duckdb.js";
+import { ODD_EVENTS } from "./odd-events.js";
+
+const PYTHON = `
+import base64, json, pandas, pyarrow.parquet
+table = pyarrow.parquet.read_table("reports/sales").sort_by("n")
+table.validate(full=True)
+coded = lambda value: None if value is None else base64.b64encode(value.encode() if isinstance(value, str) else value).decode()
+ms = lambda time: time and round(time.timestamp() * 1000)
+rows = [dict(id=row["id"], headers=row["headers"], is_deletion=row["is_deletion"], time=ms(row["time"]), expires=ms(row["expires"]),
+  key=coded(row["key"]), body=coded(row["body_bytes"] or row["body"])) for row in table.to_pylist()]
+frame = pandas.read_parquet("reports/sales")
+print(json.dumps(dict(rows=rows, pandas=[len(frame), str(frame["time"].dt.tz), "day" in frame])))`;
+
+const lineOf = ({ id, time, expires, key, headers, body, isDeletion }: Copy): string =>
+  JSON.stringify([id, time, expires, key, headers, Buffer.from(body).toString("base64"), isDeletion]);
+
+test("each reader gets every byte, from a plain first file and from later files with odd events", async () => {
+  const cwd = temporaryDirectory();
+  const dataDir = temporaryDirectory();
+  const office = await startNode({ mesh: "shop", type: "office", keep: ["sales"], bind: "127.0.0.1:0", dataDir });
+  onTestFinished(() => office.close());
+  const copy = async () => {
+    const sink = startMesh(["sink", "sales", "parquet:reports/sales", "--mesh", "shop", "--seed", office.seed], cwd);
+    await sink.says("caught up");
+    expect((await sink.stop("SIGINT")).code).toBe(0);
+  };
+  await office.append("sales", { item: "tea", price: 3 });
+  await copy();
+  // The manual's query has to work before there are bodies that are not JSON.
+  const [, query] = /^duckdb -c "(.*)"$/m.exec(readFileSync("docs/how-to/sinks.md", "utf8"))!;
+  expect(await duckdb(cwd, query!)).toMatchObject([{ item: "tea" }]);
+  for (const [body, options] of ODD_EVENTS) await office.append("sales", body, options);
+  for (const body of [randomBytes(2 ** 20), randomBytes(2 ** 19).toString("hex")]) await office.append("sales", body);
+  await office.appendAll(
+    "sales",
+    Array.from({ length: 12_000 }, (_, sale) => ({ sale })),
+  );
+  await (await office.table("sales")).delete("007");
+  await copy();
+
+  const wanted: string[] = [];
+  for await (const event of office.read("sales", { live: false })) wanted.push(lineOf(event));
+  const python = JSON.parse(execFileSync(installPyArrow(), ["-c", PYTHON], { cwd, maxBuffer: 2 ** 28 }).toString());
+  for (const found of [await copiesIn(join(cwd, "reports/sales")), (python.rows as []).map(copyOf)]) {
+    expect(
+      found
+        .map(lineOf)
+        .find((line, at) => line !== wanted[at])
+        ?.slice(0, 500),
+    ).toBeUndefined();
+    expect(found).toHaveLength(wanted.length);
+  }
+  expect(python.pandas).toEqual([wanted.length, "UTC", true]);
+  // Readers skip row groups by their statistics, so a wrong minimum or maximum would hide an event.
+  const keys = ODD_EVENTS.flatMap(([, { key }]) => (key === undefined ? [] : Buffer.from(key).toString("base64")));
+  const finds = keys.map(
+    (key) => `(FROM 'reports/sales/*/*.parquet' WHERE key = decode(from_base64('${key}')) LIMIT 1)`,
+  );
+  expect(await duckdb(cwd, `SELECT n FROM (${finds.join(" UNION ALL ")})`)).toHaveLength(keys.length);
+});
