@@ -136,6 +136,7 @@ function temporaryDirectory(): { readonly path: string; remove(): void } {
     remove();
     process.kill(process.pid, signal);
   };
-  for (const signal of signals) process.on(signal, onSignal);
+  // Run before the command's handler. That handler removes itself when it is called, and would then not be counted.
+  for (const signal of signals) process.prependListener(signal, onSignal);
   return { path, remove };
 }
