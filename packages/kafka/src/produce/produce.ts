@@ -14,6 +14,7 @@ import { ChangeTimes } from "./change-times.js";
 import { CopyWaits } from "./copy-waits.js";
 import { Idempotence } from "./idempotence.js";
 import { noTransactions, Packers } from "./packers.js";
+import { RequestBudget } from "./request-budget.js";
 import { noteRefused, type Outcome, refusalOf, TopicWrite, type WriteParts } from "./topic-write.js";
 
 type Request = RequestOf<"Produce">;
@@ -60,13 +61,15 @@ export class Produce implements Area {
       call.refused(`producing was refused: ${refusal.message}`);
       return { responses: request.topicData.map((data) => answerOf(data, refusal, call)) };
     }
-    return { responses: await Promise.all(request.topicData.map((data) => this.#produceTo(data, request, call))) };
+    const budget = new RequestBudget(request);
+    const answers = request.topicData.map((data) => this.#produceTo(data, request, call, budget));
+    return { responses: await Promise.all(answers) };
   }
 
-  async #produceTo(data: TopicData, request: Request, call: Call) {
+  async #produceTo(data: TopicData, request: Request, call: Call, budget: RequestBudget) {
     const arrivedAtMs = this.#parts.host.clock.nowMs();
     const key = `${call.user} ${data.name}`;
-    const begin = () => this.#begin(data, request, call, arrivedAtMs);
+    const begin = () => this.#begin(data, request, call, arrivedAtMs, budget);
     const begun = this.#queues.get(key)?.then(begin) ?? begin();
     this.#queues.set(key, begun);
     const result = await begun;
@@ -80,14 +83,20 @@ export class Produce implements Area {
   }
 
   /** Never rejects. */
-  async #begin({ name, partitionData }: TopicData, request: Request, call: Call, arrivedAtMs: number) {
+  async #begin(
+    { name, partitionData }: TopicData,
+    request: Request,
+    call: Call,
+    arrivedAtMs: number,
+    budget: RequestBudget,
+  ) {
     const { host, idempotence } = this.#parts;
     try {
       const turn = call.share.step();
       if (turn !== undefined) await turn;
       const served = await this.#topics.open(name, call, "append");
       const write = new TopicWrite(this.#parts, served, call, request, arrivedAtMs);
-      await write.begin(partitionData);
+      await write.begin(partitionData, budget);
       return { write, ledger: served.ledger, topic: served.topic };
     } catch (error) {
       // The source of topics has logged its refusal.

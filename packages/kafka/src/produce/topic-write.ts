@@ -19,6 +19,7 @@ import type { BatchTimes, ChangeTimes } from "./change-times.js";
 import type { CopyWaits } from "./copy-waits.js";
 import { type Idempotence, WriteSeries } from "./idempotence.js";
 import { checkedBatch, claimedProducer, type Packers } from "./packers.js";
+import type { RequestBudget } from "./request-budget.js";
 import { NOTHING_STORED } from "./sequence-check.js";
 
 type PartitionData = RequestOf<"Produce">["topicData"][number]["partitionData"][number];
@@ -81,7 +82,7 @@ export class TopicWrite {
   }
 
   /** Resolves when each batch has gone to the log or is refused. Never rejects. */
-  async begin(batches: readonly PartitionData[]): Promise<void> {
+  async begin(batches: readonly PartitionData[], budget: RequestBudget): Promise<void> {
     const partitions = new Set<number>();
     for (const [at, data] of batches.entries()) {
       try {
@@ -91,7 +92,7 @@ export class TopicWrite {
         if (partitions.has(data.index))
           throw new Refusal(ErrorCode.INVALID_REQUEST, "a request names a partition twice");
         partitions.add(data.index);
-        await this.#pack(at, data.index, checkedBatch(data.records));
+        await this.#pack(at, data.index, checkedBatch(data.records), budget);
       } catch (error) {
         noteRefused(this.#parts.idempotence, this.#served.name, data);
         this.#outcomes[at] = this.#refusalOf(error);
@@ -101,7 +102,7 @@ export class TopicWrite {
     this.#append();
   }
 
-  async #pack(at: number, partition: number, batch: Batch): Promise<void> {
+  async #pack(at: number, partition: number, batch: Batch, budget: RequestBudget): Promise<void> {
     const { idempotence, packers, copies } = this.#parts;
     const [served, { share }] = [this.#served, this.#call];
     const { producerId, producerEpoch, baseSequence, count } = batch;
@@ -145,7 +146,7 @@ export class TopicWrite {
         changedAtMs: times?.changedAtMs,
         futureKeys: times?.futureKeys,
       };
-      const events = await packers.pack(batch, placement, share);
+      const events = await budget.admit(() => packers.pack(batch, placement, share));
       room.set(events.byteCount);
       this.#packed.push({ at, partition, batch, events, series, room, times });
       this.#packedBytes += events.byteCount;
