@@ -19,7 +19,7 @@ function loadedWith(file: string, found = new Set<string>()): ReadonlySet<string
 
 test.each(["index.js", "node-process.js"])("%s loads the code for HTTP clients only when it is asked for", (name) => {
   const files = loadedWith(join(DIST, name));
-  const clients = (file: string) => readFileSync(file, "utf8").includes("MESH_E_OTHER_REQUEST");
+  const clients = (file: string) => readFileSync(file, "utf8").includes("MESH_E_NO_SUCH_KEY");
   expect(files.size).toBeGreaterThan(3);
   expect([...files].filter(clients)).toEqual([]);
   const later = [...files].flatMap((file) =>

@@ -15,7 +15,7 @@ const tinyChunks = () => [`${"1\r\nx\r\n".repeat(100_000)}0\r\n\r\n`, { "transfe
 const LINES = { "content-type": "application/x-ndjson" };
 const TABLES = /^(httpTables|topicTables|topicTableKeys|topicReadings|topicReaders|pool\.(httpTables|stored))$/;
 const READERS = /^(httpReaders|topicReaders|pool\.(httpReaders|stored))$/;
-const NAMES = /^(httpRepeatedTopics|pool\.stored)$/;
+const NAMES = /^(repeatedTopics|pool\.stored)$/;
 const OWN_GROUPS = /^(httpGroupsOfClients|pool\.httpGroups)$/;
 
 type Request = readonly [methodAndPath: string, body?: Uint8Array | string, headers?: Record<string, string>];

@@ -145,6 +145,14 @@ export const MESH_ERRORS = {
     what: "events have expired before the read reached them",
     hint: "read again to get the events that are left. To avoid this, read faster or keep the topic for more days",
   },
+  MESH_E_OTHER_REQUEST: {
+    what: "an earlier append with this idempotency key had other content",
+    hint: "the earlier append is stored; use a new idempotency key for each new event",
+  },
+  MESH_E_CHANGED: {
+    what: "the value has changed since it was read",
+    hint: "read the value and its id again, and repeat the change",
+  },
   MESH_E_EVENTS_LOST: {
     what: "events are lost",
     hint: "start their writer or a keeper that has them, or restore a backup. To go on without the events, run `mesh topics NAME --accept-loss`",

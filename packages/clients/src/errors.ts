@@ -3,13 +3,13 @@
  * `MeshError` from the node keeps its own code, which `STATUS_OF_NODE_CODE` maps to a status. docs/errors.md lists all
  * errors.
  */
-import { type LostEvents, MeshError } from "@meshwork/base";
+import { type LostEvents, MESH_ERRORS, MeshError } from "@meshwork/base";
 
 export const CLIENT_ERRORS = {
   MESH_E_UNAUTHORIZED: {
     status: 401,
     what: "the token is missing or wrong",
-    hint: "send `Authorization: Bearer <token>`; `mesh client add NAME --new-token` replaces a lost or expired one",
+    hint: "send `Authorization: Bearer <token>`, or the token as the password of a Basic login; `mesh client add NAME --new-token` replaces a lost or expired one",
   },
   MESH_E_FORBIDDEN: {
     status: 403,
@@ -64,8 +64,7 @@ export const CLIENT_ERRORS = {
   },
   MESH_E_OTHER_REQUEST: {
     status: 422,
-    what: "an earlier request with this Idempotency-Key had another body",
-    hint: "the earlier request's event is stored; use a new Idempotency-Key for each new event",
+    ...MESH_ERRORS.MESH_E_OTHER_REQUEST,
   },
   MESH_E_NOT_HELD: {
     status: 409,

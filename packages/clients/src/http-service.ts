@@ -16,7 +16,6 @@ import { Appended } from "./topics/appended.js";
 import { EventStreams } from "./topics/event-streams.js";
 import { readRoutes } from "./topics/read.js";
 import { Readers } from "./topics/readers.js";
-import { Repeats } from "./topics/repeats.js";
 
 const LINES_PER_SECOND = 20;
 
@@ -26,7 +25,6 @@ export class HttpService {
   readonly #readers: Readers;
   readonly #groups: ClientGroups;
   readonly #tables: ClientTables;
-  readonly #repeats: Repeats;
   readonly #appended: Appended;
 
   constructor(host: HttpHost, clients: ClientList, write: (line: string) => void) {
@@ -46,10 +44,9 @@ export class HttpService {
     this.#readers = readers;
     this.#groups = groups;
     this.#tables = new ClientTables(host);
-    this.#repeats = new Repeats({ shares, clock, warn, removals });
     this.#appended = new Appended(clock);
     this.routes = [
-      appendRoute(host, this.#repeats, this.#appended),
+      appendRoute(host, this.#appended),
       ...readRoutes({ host, clients, streams, readers, groups, warn }),
       ...groups.routes,
       ...this.#tables.routes,
@@ -64,7 +61,6 @@ export class HttpService {
       httpReaders: this.#readers.size,
       ...this.#groups.sizes(),
       httpTables: this.#tables.size,
-      httpRepeatedTopics: this.#repeats.size,
       httpAppended: this.#appended.size,
     };
   }
@@ -81,7 +77,6 @@ export class HttpService {
   /** Call this when no request runs any more. Resolves when the readers' cursors are stored. */
   close(): Promise<void> {
     this.#tables.close();
-    this.#repeats.close();
     return this.#readers.close();
   }
 }

@@ -65,7 +65,13 @@ function documentOf(routes: readonly Route[]): object {
     paths,
     components: {
       schemas: { Error: ERROR, ...namedSchemas(routes) },
-      securitySchemes: { token: { type: "http", scheme: "bearer", description: "`mesh client add NAME` prints it." } },
+      securitySchemes: {
+        token: {
+          type: "http",
+          scheme: "bearer",
+          description: "`mesh client add NAME` prints it. It also works as the password of a Basic login.",
+        },
+      },
     },
   };
 }

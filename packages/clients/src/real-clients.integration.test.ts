@@ -1,6 +1,7 @@
 /** Tests that the HTTP API copes with the habits of real HTTP libraries, proxies and hand-written requests. */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
+import { get } from "node:http";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -60,8 +61,38 @@ test.each([
 });
 
 test.each([
+  ["latin1", ["door", "oven at 210\xb0C", "\xa0", "cut \xe2\x82", "\x85 door"]],
+  ["mark", ["\xff\xfe junk", "door!"]],
+  ["zeros", ["\0\0door", "a\0b", "\xff"]],
+  ["brace", ["{", "door"]],
+])("each line of a shipper keeps its bytes: %s", async (topic, lines) => {
+  const send = () =>
+    desk.ask("POST", `/topics/${topic}`, Buffer.from(`${lines.join("\n")}\n`, "latin1"), {
+      ...LINES,
+      "idempotency-key": "1",
+    });
+  expect([(await send()).status, (await send()).status]).toEqual([201, 201]);
+  const bodies = (await desk.events(topic)).map(({ text, base64 }) =>
+    base64 ? Buffer.from(base64, "base64") : Buffer.from(text),
+  );
+  expect(bodies.map((body) => body.toString("latin1"))).toEqual(lines);
+});
+
+test("a token works as the password of a Basic login, for which only programs are asked", async () => {
+  const statusOf = async (login: string) =>
+    (await desk.ask("POST", "/topics/basic", "x", { authorization: `Basic ${btoa(login)}` })).status;
+  const logins = [`billing:${desk.token}`, `:${desk.token}`, `${desk.token}:`, "billing:wrong", "billing:", desk.token];
+  expect(await Promise.all(logins.map(statusOf))).toEqual([201, 201, 201, 401, 401, 401]);
+  const url = `http://127.0.0.1:${desk.port}/topics/basic`;
+  expect((await fetch(url)).headers.get("www-authenticate")).toBe("Bearer");
+  const [response] = await once(get(url, { agent: false }), "response");
+  expect(response.resume().headers["www-authenticate"]).toMatch(/^Basic /);
+});
+
+test.each([
   [400, "indented JSON", '[\n  {"a": 1}\n]', LINES],
-  [400, "name its charset", Buffer.from("M\xfcller", "latin1"), LINES],
+  [400, "is not utf-16", Buffer.from("a\0b"), { "content-type": "application/x-ndjson; charset=utf-16" }],
+  [413, "count towards", "x\n".repeat(2_000), { ...LINES, "event-note": "x".repeat(8_000) }],
   [400, "zero byte", Buffer.concat([Buffer.from("ab\n"), Buffer.from("c\n", "utf16le")]), LINES],
   [413, '"stored":0', `a\n${"x".repeat(2 ** 20 + 1)}\nb`, LINES],
   [413, "at most", gzipSync(Buffer.alloc(50_000_000)), { "content-encoding": "gzip" }],

@@ -302,7 +302,6 @@ test.for([
 
 test.for([
   ["PUT", "/tables/prices/tea", Buffer.from('"R\u00f6sli"', "latin1"), {}, "save it as UTF-8"],
-  ["POST", "/topics/orders", Buffer.from("R\u00f6sli", "latin1"), LINES, "save it as UTF-8"],
   ["POST", "/topics/orders", Buffer.from("x"), { "content-encoding": "gzip" }, "gzip: unexpected end"],
 ] as const)("%s %s with bytes that would be lost is refused", async ([method, path, body, headers, why]) => {
   const response = await ask(method, path, body, headers);

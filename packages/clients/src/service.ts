@@ -9,4 +9,3 @@ export { checkQuery, type Exchange, Router } from "./http/route.js";
 export { HttpService } from "./http-service.js";
 export { parseQuery } from "./query.js";
 export { Readers } from "./topics/readers.js";
-export { Repeats } from "./topics/repeats.js";

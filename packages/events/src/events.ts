@@ -28,14 +28,16 @@ import { DerivedTopics } from "./derived/derived-topics.js";
 import { type BacklogCount, BacklogCounts, type CountedConsumer } from "./groups/backlog-counts.js";
 import { Groups } from "./groups/groups.js";
 import type { EventsHost, HostClock, PeerCall, PeerHandlers } from "./host.js";
-import { appendValue, encodeValue } from "./programs/append.js";
+import { appendValue, checkedTopic, encodeValue } from "./programs/append.js";
 import { appendAll } from "./programs/append-all.js";
+import { AppendOnce } from "./programs/append-once.js";
 import type { OnStored } from "./programs/bulk-append.js";
 import { serveChange } from "./programs/change-request.js";
 import { clientRecords, type LoadRecord } from "./programs/client-records.js";
 import { type KafkaNames, KafkaProgress, type ProgressQuery } from "./programs/kafka-progress.js";
 import { readNamed } from "./programs/named-reader.js";
 import { type ReadClient, readTopic } from "./programs/read.js";
+import { Repeats } from "./programs/repeats.js";
 import { type SinkIdentity, SinkProgress } from "./programs/sink-progress.js";
 import { type WebhookIdentity, WebhookLedger } from "./programs/webhook-ledger.js";
 import { work } from "./programs/work.js";
@@ -70,6 +72,9 @@ export class Events {
   readonly groups: Groups;
   readonly peerHandlers: PeerHandlers;
   readonly sites: Sites;
+  /** Remembers the idempotency keys of programs and HTTP clients. */
+  readonly repeats: Repeats;
+  readonly #once: AppendOnce;
   readonly #topics: Topics;
   readonly #siteService: SiteService;
   readonly #rosterClient: RosterClient;
@@ -89,6 +94,9 @@ export class Events {
     this.shares = host.shares;
     this.groups = groups;
     this.#topics = topics;
+    const { clock, shares } = host;
+    this.repeats = new Repeats({ clock, shares, removals: topics.removals, report: (notice) => host.report(notice) });
+    this.#once = new AppendOnce(topics, this.repeats);
     this.#tables = new Tables(topics);
     this.#derived = new DerivedTopics(topics, groups);
     this.#status = new Status(topics);
@@ -96,7 +104,6 @@ export class Events {
     this.#siteService = new SiteService(topics);
     this.#rosterClient = new RosterClient(topics, (call) => this.peerHandlers.requests[TOPIC_OPERATIONS.sites]!(call));
     this.sites = this.#rosterClient.sites;
-    const { shares } = this;
     const { requests: ofTopics, streams } = new TopicPeerHandlers(topics, this.#status);
     const requests: typeof ofTopics = {
       ...ofTopics,
@@ -198,7 +205,8 @@ export class Events {
       done(error, incarnation, n);
     };
     try {
-      appendValue(topics, topic, value, options, onEnd, hooks);
+      if (options?.idempotencyKey === undefined) appendValue(topics, topic, value, options, onEnd, hooks);
+      else this.#once.append(checkedTopic(topics, topic, options), value, options, onEnd);
     } catch (error) {
       end();
       throw error;
@@ -216,7 +224,7 @@ export class Events {
     options?: AppendAllOptions,
     onStored?: OnStored,
   ) {
-    return appendAll(this.#topics, topic, values, options, onStored);
+    return appendAll(this.#topics, this.#once, topic, values, options, onStored);
   }
 
   /**
@@ -282,7 +290,8 @@ export class Events {
 
   sizes(): Record<string, number> {
     const parts = [this.#topics, this.#tables, this.#derived, this.groups, this.#siteService];
-    return Object.assign({}, ...parts.map((part) => part.sizes()));
+    const own = { repeatedTopics: this.repeats.size, orderedTopics: this.#topics.programs.order.size };
+    return Object.assign(own, ...parts.map((part) => part.sizes()));
   }
 
   /**
@@ -343,6 +352,7 @@ export class Events {
   /** Stores what was appended, and closes all files. */
   async close(): Promise<void> {
     this.#siteService.close();
+    this.repeats.close();
     await this.#tables.close();
     const { opened } = this.#topics.replicas;
     await this.#topics.close();

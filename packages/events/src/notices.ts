@@ -9,6 +9,8 @@ type Types = readonly string[];
 export type Notice =
   /** A program has passed unknown options, which are ignored. */
   | { kind: "unknown-options"; call: string; names: readonly string[]; known: readonly string[] }
+  /** This disk lacks recent events of this node, whose idempotency keys the node therefore does not know. */
+  | { kind: "keys-lost"; topic: string }
   /** A listener of a table has thrown. */
   | { kind: "listener-threw"; error: unknown }
   /** A table lacks events, because the keeper's retention limit deleted them before the table read them. */

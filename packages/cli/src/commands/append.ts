@@ -1,21 +1,22 @@
 /** `mesh append TOPIC`: stores events in a topic. */
 
-import type { MeshError } from "@meshwork/base";
+import { defined, type MeshError } from "@meshwork/base";
 import type { AppendAllOptions, MeshNode } from "@meshwork/node";
 import { hasKeeper } from "@meshwork/node/parts";
 import { isKey } from "@meshwork/protocol";
 import { type Command, InvalidArgumentError } from "commander";
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
-import { describeFailure, EXIT, ReportedError, usage } from "../terminal/failure.js";
+import { describeFailure, EXIT, ReportedError, undecided, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { type BodyFlags, bodyOf, bodyPartsOf, checkBodyFlags } from "./support/body-flags.js";
 import { InputLines } from "./support/input-lines.js";
-import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { checkKnows, type NodeFlags, useNode, withNode } from "./support/node-access.js";
 import { appendAtKeeper, type EventFlags, whyNoKeeper } from "./support/topic-keepers.js";
 
 interface AppendFlags extends NodeFlags, BodyFlags, EventFlags {
   readonly lines?: boolean;
   readonly charset?: string;
+  readonly idempotencyKey?: string;
 }
 
 export function addAppend(program: Command, context: CommandContext): void {
@@ -24,9 +25,14 @@ export function addAppend(program: Command, context: CommandContext): void {
     .option("--data <text>", "the event as text")
     .option("--file <path>", "file with the event; - for standard input")
     .option("--lines", "store each line of --file, or of standard input, as one event")
-    .option("--charset <name>", "with --lines: the text's encoding (default: UTF-8 or UTF-16)", checkedCharset)
+    .option(
+      "--charset <name>",
+      "with --lines: the text's encoding, or binary to keep its bytes (default: UTF-8 or UTF-16)",
+      checkedCharset,
+    )
     .option("--key <key>", "key of the event, by which readers can filter, such as berlin/till-1", checkedKey)
     .option("--expires <time>", "readers skip the event once it is older than this, such as 10s", quantity("time"))
+    .option("--idempotency-key <name>", "a name for this append; if you repeat the command, it stores nothing twice")
     .addHelpText(
       "after",
       examples([
@@ -42,6 +48,7 @@ export function addAppend(program: Command, context: CommandContext): void {
       const body = flags.lines ? undefined : await bodyOf(context.io, flags);
       // Reject a missing body instead of storing an empty event, because a stored event cannot be taken back.
       if (body === undefined && !flags.lines) throw usage("give the event with --data, or with --file");
+      if (flags.idempotencyKey !== undefined) checkRemembersKeys(context.node);
       await useNode(context, flags, async (node, mesh) => {
         const target = { node, mesh, topic, flags, isTemporary: context.node === undefined };
         const outcome =
@@ -90,9 +97,14 @@ async function storeLines(io: Io, target: Target): Promise<Outcome> {
  */
 async function store(
   { node, mesh, topic, flags, isTemporary }: Target,
-  events: readonly (string | Uint8Array)[] | AsyncIterable<string>,
+  events: readonly (string | Uint8Array)[] | AsyncIterable<string | Uint8Array>,
 ): Promise<number> {
-  if (!isTemporary) return node.appendAll(topic, events, { mesh, ...labelsOf(flags) });
+  if (!isTemporary)
+    return node.appendAll(topic, events, {
+      mesh,
+      ...defined({ idempotencyKey: flags.idempotencyKey }),
+      ...labelsOf(flags),
+    });
   let count = 0;
   try {
     for await (const event of events) {
@@ -131,7 +143,16 @@ function labelsOf({ key, expires: expiresMs }: EventFlags): Pick<AppendAllOption
   return key === undefined && expiresMs === undefined ? {} : { labels: () => ({ key, expiresMs }) };
 }
 
+function checkRemembersKeys(node: MeshNode | undefined): void {
+  if (node !== undefined) return void checkKnows(node, "--idempotency-key");
+  throw undecided(
+    "--idempotency-key needs a running node, because the node's disk remembers the keys",
+    "start one with `mesh node`, or name one with --node DIR",
+  );
+}
+
 function checkedCharset(name: string): string {
+  if (name.toLowerCase() === "binary") return "binary";
   try {
     return new TextDecoder(name).encoding;
   } catch {

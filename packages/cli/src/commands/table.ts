@@ -7,14 +7,16 @@ import type { Command } from "commander";
 import { type CommandContext, examples } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
 import { type Column, table } from "../terminal/table.js";
-import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { checkKnows, type NodeFlags, useNode, withNode } from "./support/node-access.js";
 
-/** A key, and its value as JSON. */
-type Row = readonly [key: string, text: string];
+/** A key, its value as JSON, and with `--ids` the value's id. */
+type Row = readonly [key: string, text: string, id?: string | undefined];
 
 interface TableFlags extends NodeFlags {
   readonly set?: string;
   readonly delete?: boolean;
+  readonly ids?: boolean;
+  readonly ifId?: string;
 }
 
 export function addTable(program: Command, context: CommandContext): void {
@@ -23,6 +25,8 @@ export function addTable(program: Command, context: CommandContext): void {
     .argument("[key]", "only the value of this key")
     .option("--set <json>", "give the key this value")
     .option("--delete", "delete the key")
+    .option("--ids", "also print the id of each value")
+    .option("--if-id <id>", "change the key only if its value still has this id; none if the key must have no value")
     .addHelpText(
       "after",
       examples(["mesh table prices", "mesh table prices tea --set 3.2", "mesh table prices tea --delete"]),
@@ -30,19 +34,26 @@ export function addTable(program: Command, context: CommandContext): void {
     .action(async (topic: string, key: string | undefined, flags: TableFlags) => {
       const change = changeIn(key, flags);
       const rows = await useNode(context, flags, async (node, mesh) => {
+        if (flags.ifId !== undefined) checkKnows(node, "--if-id");
         const values = await openTable(node, mesh, topic);
         try {
           if (change !== undefined) await change(values);
           if (!values.isCurrent) context.io.err(`${topic} may have old values: ${NOT_CURRENT}\n`);
           if (values.hasMissedEvents) context.io.err(`${topic} may lack keys or have old values: ${missed(topic)}\n`);
-          return [...textsOf(values).entries()].filter(([each]) => key === undefined || each === key).sort(byKey);
+          const found = [...textsOf(values).entries()]
+            .filter(([each]) => key === undefined || each === key)
+            .sort(byKey);
+          return flags.ids ? found.map(([each, text]): Row => [each, text, values.idOf(each)]) : found;
         } finally {
           await values.close();
         }
       });
-      if (flags.json) context.io.out(`{${rows.map(([each, text]) => `${JSON.stringify(each)}:${text}`).join()}}\n`);
+      if (flags.json) context.io.out(`{${rows.map(memberOf).join()}}\n`);
       else if (rows.length === 0) context.io.err(`${topic} has no value${key === undefined ? "s" : ` of ${key}`}\n`);
-      else context.io.out(table(COLUMNS, rows, context.io.columns));
+      else
+        context.io.out(
+          table(flags.ids ? [...COLUMNS, ID_COLUMN] : COLUMNS, rows, flags.ids ? undefined : context.io.columns),
+        );
     });
 }
 
@@ -71,14 +82,18 @@ const missed = (topic: string): string =>
 
 function changeIn(
   key: string | undefined,
-  { set, delete: deletes }: TableFlags,
+  { set, delete: deletes, ifId }: TableFlags,
 ): ((values: Values) => Promise<void>) | undefined {
-  if (set === undefined && deletes !== true) return undefined;
+  if (set === undefined && deletes !== true) {
+    if (ifId !== undefined) throw usage("--if-id goes with --set or --delete");
+    return undefined;
+  }
+  const options = ifId === undefined ? {} : { ifId: ifId === "none" ? null : ifId };
   if (key === undefined) throw usage("name the key to change: mesh table prices tea --set 3.2");
-  if (set === undefined) return (values) => values.delete(key);
+  if (set === undefined) return (values) => values.delete(key, options);
   if (deletes === true) throw usage("choose --set or --delete");
   checkJson(set);
-  return (values) => textsOf(values).set(key, set.trim());
+  return (values) => textsOf(values).set(key, set.trim(), options);
 }
 
 function checkJson(text: string): void {
@@ -93,5 +108,10 @@ const COLUMNS: readonly Column<Row>[] = [
   { title: "key", cell: ([key]) => key },
   { title: "value", cell: ([, text]) => (text.startsWith('"') ? JSON.parse(text) : text) },
 ];
+
+const ID_COLUMN: Column<Row> = { title: "id", cell: ([, , id]) => id ?? "" };
+
+const memberOf = ([key, text, id]: Row): string =>
+  `${JSON.stringify(key)}:${id === undefined ? text : `{"value":${text},"id":${JSON.stringify(id)}}`}`;
 
 const byKey = ([one]: Row, [other]: Row): number => (one < other ? -1 : 1);

@@ -45,6 +45,8 @@ function changesOf(command: Command): NodeChoice["changes"] {
   if (command.parent?.name() === "client") return command.name() === "list" ? undefined : "node";
   if (command.parent?.name() === "sites") return command.name() === "list" ? undefined : "mesh";
   const flags = command.opts<Record<string, unknown>>();
+  // Each node remembers its own idempotency keys, and checks its own copy of a table.
+  if (flags.idempotencyKey !== undefined || flags.ifId !== undefined) return "node";
   const changes = CHANGING.includes(command.name()) || CHANGING_FLAGS.some((name) => flags[name] !== undefined);
   return changes ? "mesh" : undefined;
 }

@@ -11,7 +11,7 @@ import type { Hold, Share } from "@meshwork/base";
 import { decoderFor, decodeText } from "@meshwork/node";
 import { ClientError } from "../errors.js";
 
-const MAX_BODY_BYTES = 8 * 1024 * 1024;
+export const MAX_BODY_BYTES = 8 * 1024 * 1024;
 /**
  * The approximate memory overhead of one body chunk. The overhead matters, because a client can send each byte as a
  * separate chunk.

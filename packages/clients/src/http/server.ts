@@ -18,6 +18,7 @@ import { answerOf, ClientError, isInternal } from "../errors.js";
 import type { HttpAddress } from "../options.js";
 import { parseQuery } from "../query.js";
 import { answer, answerError, answerMalformed, answerSocket, unreadOf } from "./answer.js";
+import { challengeFor, tokenIn } from "./authorization.js";
 import { LONGEST_REQUEST_MS, noRoom, readBody } from "./body.js";
 import { Certificate } from "./certificate.js";
 import { Connections, memoryOf } from "./connections.js";
@@ -301,7 +302,7 @@ export class ClientServer {
   #holderOf({ headers, method }: IncomingMessage, queryText: string): Client | undefined {
     // The token may be in the query, because a browser's `EventSource` cannot send headers.
     const inQuery = method === "GET" || method === "HEAD" ? new URLSearchParams(queryText).get("access_token") : null;
-    const token = inQuery ?? /^Bearer +([!-~]{1,512})$/i.exec(headers.authorization?.trim() ?? "")?.[1];
+    const token = inQuery ?? tokenIn(headers);
     return token ? this.#options.clients.withToken(token) : undefined;
   }
 
@@ -312,7 +313,7 @@ export class ClientServer {
     if (!this.#refusals.take(clientOfAddress(request.socket.remoteAddress), performance.now()))
       throw new ClientError("MESH_E_RATE_LIMITED", "too many requests without a valid token");
     const detail = client === undefined ? "" : `the token of ${client.name} has expired at ${expiryOf(client)}`;
-    throw new ClientError("MESH_E_UNAUTHORIZED", detail, { "www-authenticate": "Bearer" });
+    throw new ClientError("MESH_E_UNAUTHORIZED", detail, challengeFor(request.headers));
   }
 
   #answerPreflight(request: IncomingMessage, response: ServerResponse): void {

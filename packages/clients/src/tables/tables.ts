@@ -41,11 +41,6 @@ const STATE =
 export class ClientTables {
   readonly #host: HttpHost;
   readonly #open: OpenTables;
-  /**
-   * The most recently queued conditional write (If-Match or If-None-Match) of each key. These writes run one at a time,
-   * because two concurrent writes could both pass their check against the same old value.
-   */
-  readonly #changing = new Map<string, Promise<unknown>>();
 
   constructor(host: HttpHost) {
     this.#host = host;
@@ -146,51 +141,30 @@ export class ClientTables {
     share.hold("memory", CHANGE_BYTES + VALUE_COPIES * (text?.length ?? 0));
     const topic = this.#host.events.topic(params.topic!, textIn(query, "mesh"));
     await topic.claim(share);
-    let hasCopies = true;
-    const apply = async (whenStored?: () => void) => {
-      // Reserve room in the pool `diskQueue`, which limits the bytes that wait to be written to disk. The room is
-      // normally held until the write is done. A write with the option `copies` releases it at once. That write would
-      // otherwise hold the room while it waits for keepers, and block the client's other writes.
-      const queued = await share.queue("diskQueue", CHANGE_BYTES + (text?.length ?? 0));
-      if (options.copies > 0) queued.release();
-      await share.turn();
-      const tag = tagOf(table, key);
+    // Reserve room in the pool `diskQueue`, which limits the bytes that wait to be written to disk. The room is
+    // normally held until the write is done. A write with the option `copies` releases it at once. That write would
+    // otherwise hold the room while it waits for keepers, and block the client's other writes.
+    const queued = await share.queue("diskQueue", CHANGE_BYTES + (text?.length ?? 0));
+    if (options.copies > 0) queued.release();
+    await share.turn();
+    const check = (id: string | undefined) => {
+      const tag = id && `"${id}"`;
       checkIfMatch(headers, key, tag);
       if (isNamed(headers, tag)) throw changed(key, tag);
-      await textsOf(table)
-        .set(key, text, options, whenStored)
-        .catch((error) => {
-          if (!(error instanceof MeshError && error.code === "MESH_E_TIMEOUT")) throw error;
-          hasCopies = false;
-        });
     };
     const isConditional = (headers["if-match"] ?? headers["if-none-match"]) !== undefined;
-    await (isConditional ? this.#inTurn(`${topic.key} ${key}`, apply) : apply());
+    let hasCopies = true;
+    await textsOf(table)
+      .set(key, text, options, isConditional ? check : undefined)
+      .catch((error) => {
+        if (!(error instanceof MeshError && error.code === "MESH_E_TIMEOUT")) throw error;
+        hasCopies = false;
+      });
     // Return an ETag only if the key still has the value that this client has set. Otherwise the ETag would belong to
     // another client's newer value, and this client's next If-Match would overwrite that value unseen.
     await share.turn();
     const tag = textsOf(table).get(key) === (text && withoutSpaces(text)) ? tagOf(table, key) : undefined;
     answer(response, hasCopies ? 204 : 202, "", tag === undefined ? {} : { etag: tag });
-  }
-
-  /**
-   * Runs the changes of a key one at a time. Each change waits until the previous change is stored locally, but not
-   * until keepers have confirmed it.
-   */
-  async #inTurn(name: string, work: (whenStored: () => void) => Promise<void>): Promise<void> {
-    const before = this.#changing.get(name);
-    let endTurn = () => {};
-    const ended = new Promise<void>((resolve) => {
-      endTurn = resolve;
-    });
-    this.#changing.set(name, ended);
-    try {
-      await before;
-      await work(endTurn);
-    } finally {
-      endTurn();
-      if (this.#changing.get(name) === ended) this.#changing.delete(name);
-    }
   }
 
   #checkRight({ client, params, query }: Exchange, right: "read" | "append"): void {

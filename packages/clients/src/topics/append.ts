@@ -1,19 +1,28 @@
 /** `POST /topics/{topic}`: stores events. */
 
 import { type Hold, isThenable, MeshError, type Share } from "@meshwork/base";
-import { checkWritable, HAS_OWN_REQUEST_NAME } from "@meshwork/events";
+import {
+  checkedCopies,
+  checkWritable,
+  HAS_OWN_REQUEST_NAME,
+  MAX_IDEMPOTENCY_KEY_CHARS,
+  Progress,
+  type RequestName,
+  requestHeaderOf,
+  unquoted,
+} from "@meshwork/events";
 import { type EventName, MAX_EVENT_BYTES } from "@meshwork/log";
+import { PRODUCT_HEADER } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";
 import { answer } from "../http/answer.js";
-import { isTextType, mediaTypeIn, noRoom } from "../http/body.js";
+import { isTextType, MAX_BODY_BYTES, mediaTypeIn, noRoom } from "../http/body.js";
 import { memoryOf } from "../http/connections.js";
 import type { Exchange, Route } from "../http/route.js";
 import { quantityIn, textIn } from "../query.js";
 import type { Appended } from "./appended.js";
 import { linesOf } from "./body-lines.js";
-import { headerOf, NAME_HEADER, Progress, type Repeats, type RequestName, unquoted } from "./repeats.js";
 import { setWarnings, warningHeader } from "./warnings.js";
 
 const LINES = /^(application|text)\/(x-)?(nd-?json|jsonl|json-?lines)$/;
@@ -24,15 +33,17 @@ const LINES = /^(application|text)\/(x-)?(nd-?json|jsonl|json-?lines)$/;
 const PORTION = 1_000;
 const PORTION_BYTES = 1024 * 1024;
 /**
- * Limits the bytes of keys and headers that one request stores. Each line of the body is stored with its own copy of
- * the key and headers, so a small request could otherwise fill a disk.
+ * Each line of the body is stored with its own copy of the key and headers. These copies count towards the request's
+ * limit, because a small request could otherwise fill a disk. The first bytes of each copy are free, so that a full
+ * request may still have an ordinary key and an Idempotency-Key.
  */
-const MAX_STORED_BYTES = 128 * 1024 * 1024;
+const FREE_LABEL_BYTES = 128;
 /**
  * The approximate memory overhead of an event that is waiting to be written to disk, in addition to the event's own
  * bytes.
  */
 const EVENT_OBJECT_BYTES = 600;
+const NAME_HEADER = PRODUCT_HEADER.requestName;
 const EVENT_HEADER = "event-";
 
 interface Wanted {
@@ -61,7 +72,7 @@ interface Outcome {
   error?: unknown;
 }
 
-export function appendRoute(host: HttpHost, repeats: Repeats, appended: Appended): Route {
+export function appendRoute(host: HttpHost, appended: Appended): Route {
   const { events } = host;
 
   /** Appends a request's whole body as one event. `onDisk` is called as soon as the event is on this node's disk. */
@@ -141,8 +152,9 @@ export function appendRoute(host: HttpHost, repeats: Repeats, appended: Appended
    * Refuses the whole request if a line is too large, so that the program can fix that line and send everything again.
    */
   const checkSizes = (labelBytes: number, lines: readonly Uint8Array[], stored: number) => {
-    if (lines.length * labelBytes > MAX_STORED_BYTES) {
-      const why = `each of ${lines.length} lines would be stored with ${labelBytes} bytes of key and headers; send fewer lines at once`;
+    const copiedBytes = (lines.length - 1) * Math.max(0, labelBytes - FREE_LABEL_BYTES);
+    if (copiedBytes > 0 && lines.reduce((sum, { length }) => sum + length, copiedBytes) > MAX_BODY_BYTES) {
+      const why = `each of ${lines.length} lines would be stored with ${labelBytes} bytes of key and headers, which count towards the request's ${MAX_BODY_BYTES} bytes; send fewer lines at once`;
       throw explained(new MeshError("MESH_E_BODY_TOO_LARGE", why), stored, lines.length);
     }
     const at = lines.findIndex(({ length }) => length + labelBytes > MAX_EVENT_BYTES);
@@ -169,8 +181,9 @@ export function appendRoute(host: HttpHost, repeats: Repeats, appended: Appended
     const lines = areLines ? await linesOf(body, exchange.untilDone()) : [body];
     const claiming = topic.claim(wanted.account);
     if (claiming !== undefined) await claiming;
+    let before = 0;
     const store = async (progress: Progress) => {
-      const before = progress.lines;
+      before = progress.lines;
       if (progress.mayBeDuplicate) setWarnings(response, ["keys-lost"]);
       try {
         return await appendRest(wanted, lines, progress, areLines);
@@ -179,12 +192,15 @@ export function appendRoute(host: HttpHost, repeats: Repeats, appended: Appended
       }
     };
     const { name } = wanted;
-    const { last, copies } = await (name === undefined
+    const progress = await (name === undefined
       ? store(new Progress(false))
-      : repeats.inTurn(topic, name, wanted.account, store));
+      : events.repeats.inTurn(topic, name, wanted.account, store));
+    const { last, copies } = progress;
+    const hasCopies =
+      before === 0 ? copies >= wanted.copies : await events.repeats.confirm(topic, progress, checkedCopies(wanted));
     const { n } = last!;
     const answered = areLines ? { count: lines.length, last: idOf(last!) } : { n, id: idOf(last!) };
-    answer(response, copies >= wanted.copies ? 201 : 202, `${JSON.stringify(answered)}\n`);
+    answer(response, hasCopies ? 201 : 202, `${JSON.stringify(answered)}\n`);
   };
 
   return {
@@ -230,7 +246,7 @@ const STORED = {
 } as const;
 
 function optionsOf({ mesh, key, copies, timeoutMs, expiresMs, name, headers }: Wanted, line: number | undefined) {
-  const all = name === undefined ? headers : { ...headers, [NAME_HEADER]: headerOf(name, line) };
+  const all = name === undefined ? headers : { ...headers, [NAME_HEADER]: requestHeaderOf(name, line) };
   return { mesh, key, copies, timeoutMs, expiresMs, headers: all, [HAS_OWN_REQUEST_NAME]: name !== undefined };
 }
 
@@ -246,8 +262,11 @@ function portionOf(lines: readonly Uint8Array[], from: number, moreBytes: number
 function wantedBy({ request, client, share, untilDone, params, query }: Exchange): Wanted {
   const given = request.headers[NAME_HEADER];
   const name = typeof given === "string" ? unquoted(utf8Of(given).trim()) : "";
-  if (name.length > 256)
-    throw new ClientError("MESH_E_INVALID_INPUT", "the Idempotency-Key has more than 256 characters");
+  if (name.length > MAX_IDEMPOTENCY_KEY_CHARS)
+    throw new ClientError(
+      "MESH_E_INVALID_INPUT",
+      `the Idempotency-Key has more than ${MAX_IDEMPOTENCY_KEY_CHARS} characters`,
+    );
   return {
     topic: params.topic!,
     account: share.account,

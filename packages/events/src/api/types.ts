@@ -76,9 +76,20 @@ export interface AppendOptions {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Readers skip the event once it is older than this. Default: never. */
   readonly expiresMs?: number | undefined;
+  /**
+   * A name of up to 256 characters for this append, such as an order's number. If you repeat the call at this node with
+   * the same name, also after a restart, it stores nothing and resolves like the first call. If the key or the body
+   * differs, it rejects with MESH_E_OTHER_REQUEST. The node remembers the last 10,000 names of each topic. Default: none.
+   */
+  readonly idempotencyKey?: string | undefined;
 }
 
 export interface AppendAllOptions extends Pick<AppendOptions, "mesh" | "copies"> {
+  /**
+   * A name for the whole list, as in `append`. If you repeat the call with the same name and the same events, it skips
+   * the events that are stored and appends the rest. Its result counts all events. Default: none.
+   */
+  readonly idempotencyKey?: string | undefined;
   /**
    * How long the call waits for the next confirmation of `copies`. The time begins anew whenever the keepers confirm
    * more of this node's events, so a slow connection causes no timeout. Default: 10,000.
@@ -281,6 +292,12 @@ export interface TableSetOptions {
   readonly copies?: number | undefined;
   /** How long the call waits for `copies`. After a timeout, the change is still delivered later. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
+  /**
+   * The change is made only if the key's value still has this id, which `idOf` returns. With `null` or an explicit
+   * `undefined`, the key must have no value. Otherwise the call rejects with MESH_E_CHANGED. Only this node checks the
+   * id, so another node can still change the key at the same time. Default: no condition.
+   */
+  readonly ifId?: string | null | undefined;
   /** Short strings that are stored with the change's event. Default: none. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
 }

@@ -10,9 +10,10 @@ import type { AppendAllOptions } from "../api/types.js";
 import { unlessAborted } from "../timers.js";
 import { checkWritable } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
-import { borrowedBody, checkedCopies, reportUnknown } from "../values/arguments.js";
+import { borrowedBody, checkedCopies, eventBody, reportUnknown } from "../values/arguments.js";
 import { describe } from "../values/user-values.js";
 import { storedLabels } from "./append.js";
+import type { AppendOnce, Repeating } from "./append-once.js";
 import { BulkAppend, type OnStored } from "./bulk-append.js";
 
 /**
@@ -25,12 +26,13 @@ type Many = Iterable<unknown> | AsyncIterable<unknown>;
 /** Resolves with the number of events, when all of them are stored. */
 export async function appendAll(
   topics: Topics,
+  once: AppendOnce,
   name: string,
   events: Many,
   { labels, ...options }: AppendAllOptions = {},
   onStored?: OnStored,
 ): Promise<number> {
-  reportUnknown(topics.host, "appendAll", options, ["mesh", "copies", "timeoutMs"]);
+  reportUnknown(topics.host, "appendAll", options, ["idempotencyKey", "mesh", "copies", "timeoutMs"]);
   if (!isMany(events))
     throw new MeshError("MESH_E_BAD_ARGUMENT", `the events are ${describe(events)}; they must be a list or a stream`);
   const copies = checkedCopies(options);
@@ -41,11 +43,16 @@ export async function appendAll(
   // All events of the call have the same trace context.
   const trace = labels ? topics.host.tracing.headers() : {};
   const tracing = { headers: () => trace };
+  let repeating: Repeating | undefined;
   const add = (value: unknown): void => {
     const own = labels?.(value);
     // Check the labels first. Their getters could run code that overwrites the borrowed body.
     const stored = storedLabels(topics.host, own, tracing);
-    bulk.add(typeof value === "string" ? value : borrowedBody(value), stored);
+    if (repeating === undefined) return void bulk.add(typeof value === "string" ? value : borrowedBody(value), stored);
+    const body = eventBody(value);
+    const named = repeating.label(body, stored);
+    if (named === undefined) bulk.skip();
+    else bulk.add(body, named);
   };
   // A closing node waits for a whole list. It cannot wait for a stream, which may never end.
   let finished = Symbol.iterator in events ? topics.unfinished.begin(topic.key, copies.copies) : undefined;
@@ -53,6 +60,25 @@ export async function appendAll(
     finished ??= topics.unfinished.begin(topic.key, copies.copies);
     return bulk.end().finally(finished);
   };
+  if (options.idempotencyKey === undefined) return addAll(topics, events, bulk, add, end);
+  // The node waits for a list until the lookup of its key has failed, or until the repeat has its copies.
+  const ofList = finished;
+  const run = (given: Repeating) => {
+    repeating = given;
+    bulk.onStored = given.onStored;
+    return addAll(topics, events, bulk, add, ofList === undefined ? end : () => bulk.end());
+  };
+  return once.appendAll(topic, options, run).finally(ofList);
+}
+
+/** Adds the events, and then calls `end`, which resolves with their number. */
+async function addAll(
+  topics: Topics,
+  events: Many,
+  bulk: BulkAppend,
+  add: (value: unknown) => void,
+  end: () => Promise<number>,
+): Promise<number> {
   try {
     if (Symbol.iterator in events) {
       for (const value of events) {

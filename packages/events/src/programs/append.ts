@@ -4,11 +4,11 @@ import { type EventLabels, encodeLabelled } from "@meshwork/protocol";
 import type { AppendHooks } from "@meshwork/replicator";
 import type { AppendOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
-import { checkWritable } from "../topics/topic.js";
+import { checkWritable, type Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { checkedCopies, checkedLabels, eventBody, reportUnknown } from "../values/arguments.js";
 
-const OPTIONS = ["mesh", "copies", "timeoutMs", "key", "headers", "expiresMs"];
+const OPTIONS = ["idempotencyKey", "mesh", "copies", "timeoutMs", "key", "headers", "expiresMs"];
 const DEFAULT_COPIES = checkedCopies();
 const NO_LABELS: EventLabels = {};
 
@@ -21,16 +21,22 @@ export function appendValue(
   done: Appended,
   hooks?: AppendHooks,
 ): void {
-  if (options !== undefined) reportUnknown(topics.host, "append", options, OPTIONS);
+  const topic = checkedTopic(topics, name, options);
   const copies = options === undefined ? DEFAULT_COPIES : checkedCopies(options);
-  const topic = topics.get(name, options?.mesh);
-  checkWritable(topic);
   topics.programs.append(
     topic,
     encodeValue(topics.host, value, options),
     hooks === undefined ? copies : { ...copies, hooks },
     done,
   );
+}
+
+/** Makes the checks with which each `append` begins, and returns its topic. */
+export function checkedTopic(topics: Topics, name: string, options: AppendOptions | undefined): Topic {
+  if (options !== undefined) reportUnknown(topics.host, "append", options, OPTIONS);
+  const topic = topics.get(name, options?.mesh);
+  checkWritable(topic);
+  return topic;
 }
 
 /** Returns the bytes that a log stores for a program's event. */

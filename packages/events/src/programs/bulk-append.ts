@@ -29,6 +29,8 @@ const WINDOW_BYTES = 4 * 1024 * 1024;
 const SMALL_WINDOW_BYTES = 2 * 1024 * 1024;
 /** The pool `diskQueue` is smaller than this on a machine with less than 1 GiB of memory. */
 const SMALL_QUEUE_BYTES = 32 * 1024 * 1024;
+/** Comparing this many events with the stored ones takes a few milliseconds. */
+const SKIPS_PER_TURN = 1_000;
 
 /** Called when some of the events are on the local disk. `last` names the last of these `count` events. */
 export type OnStored = (last: EventName, count: number) => void;
@@ -76,6 +78,11 @@ export class BulkAppend implements Series {
     const event = checkedSize(encodeLabelled(checkedSize(Buffer.from(body)), labels ?? {}));
     this.flush();
     this.#send(event);
+  }
+
+  /** Counts an event that an earlier call has stored. A long run of such events lets the event loop run in between. */
+  skip(): void {
+    this.#isTurnOver = ++this.#stored % SKIPS_PER_TURN === 0;
   }
 
   /** Passes the events that have been added so far to the log. */
@@ -146,7 +153,7 @@ export class BulkAppend implements Series {
 
   /** Adds the number of stored events to an error, so that the program knows where to resume. */
   withCount(error: unknown): unknown {
-    if (!(error instanceof MeshError)) return error;
+    if (!(error instanceof MeshError) || error.code === "MESH_E_OTHER_REQUEST") return error;
     const stored = this.#stored;
     return new MeshError(error.code, `${error.detail}; the first ${stored} events are stored`, {
       cause: error,

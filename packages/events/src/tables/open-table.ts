@@ -20,6 +20,7 @@ import type { Topics } from "../topics/topics.js";
 import { checkedCopies, checkedLabels, checkedTimeout, checkKey, reportUnknown } from "../values/arguments.js";
 import { CatchUp } from "./catch-up.js";
 import { jsonTextOf } from "./json-text.js";
+import { checkOf, type IdCheck, KeyChanges } from "./key-changes.js";
 import { type TableLimits, TableView } from "./table-view.js";
 
 type Opening = Pick<TableOptions, "from" | "timeoutMs">;
@@ -35,6 +36,7 @@ export class OpenTable {
   readonly #share: Share | undefined;
   readonly #stop = new AbortController();
   readonly #catchUp: CatchUp;
+  readonly #changes = new KeyChanges();
   /** The table's in-memory values include all changes up to this position. */
   #position = new Position();
   /** Whether the table has ever caught up with the keepers. */
@@ -197,17 +199,17 @@ export class OpenTable {
 
   /**
    * Sets a key, or deletes it if `body` is undefined. The change becomes visible in the table as soon as it is stored
-   * locally.
+   * locally. `check` gets the id of the key's value, and throws if the change must not replace that value.
    */
   async set(
     key: string,
     body: Uint8Array | undefined,
     options: TableSetOptions = {},
-    whenStored?: () => void,
+    check: IdCheck | undefined = checkOf(key, options),
   ): Promise<void> {
     const host = this.#host;
     checkKey(key);
-    reportUnknown(host, "set", options, ["copies", "timeoutMs", "headers"]);
+    reportUnknown(host, "set", options, ["copies", "timeoutMs", "headers", "ifId"]);
     const copies = checkedCopies(options);
     const labels = checkedLabels(host.clock, { key, headers: options.headers });
     const text = body && jsonTextOf(body);
@@ -215,18 +217,20 @@ export class OpenTable {
     // readers. Values from the node's own programs are not checked. Such a program chooses its own limits when it opens
     // the table, so they say nothing about the limits at other nodes.
     if (body !== undefined && this.#share !== undefined) this.view.checkRoom(key, body.length);
-    const changing = this.view.change(key, (changedAtMs) => {
-      const onStored = ({ incarnation, n }: EventName) => {
-        const change = { key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, text };
-        // A closed table must not write its cache file any more, so use `restore`, which changes only the values in
-        // memory. When the table is reopened, it finds the change in the log.
-        if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
-        else this.view.apply(change, body?.length ?? 0);
-        whenStored?.();
-      };
-      const topic = AS_OPERATOR in options ? this.#topic : this.#programs.viewOf(this.#topic);
-      return appendTo(topic, encodeEvent({ ...labels, changedAtMs, body }), { ...copies, hooks: { onStored } });
-    });
+    const store = (whenStored: () => void) =>
+      this.view.change(key, (changedAtMs) => {
+        const onStored = ({ incarnation, n }: EventName) => {
+          const change = { key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, text };
+          // A closed table must not write its cache file any more, so use `restore`, which changes only the values in
+          // memory. When the table is reopened, it finds the change in the log.
+          if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
+          else this.view.apply(change, body?.length ?? 0);
+          whenStored();
+        };
+        const topic = AS_OPERATOR in options ? this.#topic : this.#programs.viewOf(this.#topic);
+        return appendTo(topic, encodeEvent({ ...labels, changedAtMs, body }), { ...copies, hooks: { onStored } });
+      });
+    const changing = this.#changes.run(key, check && (() => check(this.view.values.get(key)?.id)), store);
     await this.#unfinished.track(this.#topic.key, copies.copies, changing);
   }
 

@@ -7,6 +7,7 @@ import type { TableSetOptions, TopicTable } from "../api/types.js";
 import { describe, toBody } from "../values/user-values.js";
 import type { Change } from "./change.js";
 import { parsed } from "./json-text.js";
+import type { IdCheck } from "./key-changes.js";
 import type { OpenTable } from "./open-table.js";
 import type { TableView } from "./table-view.js";
 
@@ -25,10 +26,10 @@ export interface TableTexts {
   /** Returns a snapshot of the table's entries. The snapshot's memory counts towards `share`. */
   entries(share?: Share): Iterable<[key: string, text: string]>;
   /**
-   * Sets a key to `text`, which must be valid JSON. If `text` is undefined, the key is deleted. `whenStored` is called
-   * when this node's copy of the table has the change, which can be long before keepers confirm it.
+   * Sets a key to `text`, which must be valid JSON. If `text` is undefined, the key is deleted. `check` replaces
+   * the option `ifId`, for conditions that one id cannot express.
    */
-  set(key: string, text: string | undefined, options?: TableSetOptions, whenStored?: () => void): Promise<void>;
+  set(key: string, text: string | undefined, options?: TableSetOptions, check?: IdCheck): Promise<void>;
 }
 
 export class TableHandle<T> implements TopicTable<T> {
@@ -53,9 +54,9 @@ export class TableHandle<T> implements TopicTable<T> {
         share?.countOnce(list, REFERENCE_BYTES * list.length);
         return textEntries(list);
       },
-      set: async (key, text, options, whenStored) => {
+      set: async (key, text, options, check) => {
         this.#checkOpen();
-        await this.#table.set(key, text === undefined ? undefined : Buffer.from(text), options, whenStored);
+        await this.#table.set(key, text === undefined ? undefined : Buffer.from(text), options, check);
       },
     };
   }

@@ -38,8 +38,7 @@ export function checkedCopies({ copies = 0, timeoutMs }: Pick<AppendOptions, "co
 }
 
 /**
- * An internal option of `append`. The HTTP server sets it if the server itself has added the header `idempotency-key`
- * to the event.
+ * An internal option of `append`. It is set if the node itself has added the header `idempotency-key` to the event.
  */
 export const HAS_OWN_REQUEST_NAME = Symbol("hasOwnRequestName");
 

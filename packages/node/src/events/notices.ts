@@ -125,6 +125,12 @@ export function showNotice(node: Reporter, notice: Notice): void {
       const warning = new MeshError(error.code, why, { hint: error.hint, lost: error.lost });
       return void warnOnce(`lost ${name} ${topic} ${reader} ${error.lost?.count}`, warning);
     }
+    case "keys-lost": {
+      const why = `this disk lacks recent events of ${notice.topic}, so a repeated idempotency key may store its events again`;
+      const hint = "if a program repeats an append from before the loss, check the topic for a duplicate";
+      const error = new MeshError("MESH_E_DATA_DIR", why, { summary: "idempotency keys are lost", hint });
+      return void warnOnce(`keys ${name} ${notice.topic}`, error);
+    }
     case "table-missed-events": {
       const { topic, keeper } = notice;
       const why = `the table ${topic} may lack keys or have old values, because a limit of bytes or days at ${keeper} has deleted events that the table never got, or their loss was accepted; keep the topic with { compact: true } instead of a limit, and set the lost keys again`;

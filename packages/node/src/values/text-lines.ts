@@ -1,6 +1,7 @@
 /**
  * Reads text in which each line is an event, for `mesh append --lines` and for HTTP. Text that cannot be decoded
- * without loss is refused, because stored events cannot be corrected.
+ * without loss is refused, because stored events cannot be corrected. With the character set `binary`, nothing is
+ * decoded or refused, and each line keeps its bytes.
  */
 
 import { MeshError } from "@meshwork/base";
@@ -12,7 +13,12 @@ const EMPTY = new Uint8Array(0);
 /** Matches the first line of pretty-printed JSON. */
 const OPENING = /^\s*(\[|\{|\[\s*\{)\s*$/;
 
+const UTF8_MARK = /^\xef\xbb\xbf/;
+
 const refusal = (why: string) => new MeshError("MESH_E_BAD_ARGUMENT", why);
+
+/** A line is a string, or its bytes if the character set is `binary`. */
+type Line = string | Buffer;
 
 /**
  * Splits a stream of bytes into lines. Each command or request has its own instance, which buffers at most one
@@ -37,10 +43,14 @@ export class TextLines {
     this.#charset = charset;
   }
 
+  get #isBinary(): boolean {
+    return this.#charset === "binary";
+  }
+
   /** Takes the next bytes of the input, and returns the lines that are now complete. Blank lines are left out. */
-  push(part: Uint8Array): string[] {
+  push(part: Uint8Array): Line[] {
     const bytes = this.#head.length === 0 ? part : Buffer.concat([this.#head, part]);
-    const isTooShort = this.#decoder === undefined && bytes.length < MARK_BYTES;
+    const isTooShort = !this.#isBinary && this.#decoder === undefined && bytes.length < MARK_BYTES;
     this.#head = isTooShort ? bytes : EMPTY;
     if (isTooShort) return [];
     const lines = this.#split(this.begun + this.#decode(bytes, true));
@@ -51,7 +61,7 @@ export class TextLines {
   /**
    * Call this at the end of the input. If the input did not end with a line break, returns the unfinished last line.
    */
-  end(): string[] {
+  end(): Line[] {
     const rest = this.begun + this.#decode(this.#head, true) + this.#decode(EMPTY, false);
     return this.#checked(this.#split(rest.replace(/\r$/, "")));
   }
@@ -63,6 +73,8 @@ export class TextLines {
   }
 
   #decode(bytes: Uint8Array, stream: boolean): string {
+    // Latin-1 gives each byte one character, so `#bytesOf` can restore the bytes.
+    if (this.#isBinary) return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
     this.#decoder ??= decoderFor(bytes, { charset: this.#charset, fatal: true });
     try {
       return this.#decoder.decode(bytes, { stream });
@@ -71,7 +83,14 @@ export class TextLines {
     }
   }
 
-  #checked(all: readonly string[]): string[] {
+  #bytesOf(all: string[]): Buffer[] {
+    if (this.#isFirst && all.length > 0) all[0] = all[0]!.replace(UTF8_MARK, "");
+    this.#isFirst &&= all.length === 0;
+    return all.filter((line) => /[^\t-\r ]/.test(line)).map((line) => Buffer.from(line, "latin1"));
+  }
+
+  #checked(all: string[]): Line[] {
+    if (this.#isBinary) return this.#bytesOf(all);
     const lines = all.filter((line) => line.trim() !== "");
     if (this.#isFirst && OPENING.test(lines[0] ?? ""))
       throw refusal(

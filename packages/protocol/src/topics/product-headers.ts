@@ -9,7 +9,7 @@
 import type { EventLabels } from "./event-labels.js";
 
 export const PRODUCT_HEADER = {
-  /** Identifies an HTTP client, and the idempotency key of its request. */
+  /** Identifies an HTTP client or the node's own programs, and the idempotency key of its request. */
   requestName: "idempotency-key",
   /** In this header, a hub records an MQTT message's sender, its QoS, and whether it is retained. */
   mqtt: "mqtt",
@@ -42,7 +42,7 @@ const NO_HEADERS: Headers = Object.freeze({});
 /**
  * A program may set headers whose names meshwork also uses, such as `mqtt`. For such an event, this function returns
  * flags that tell meshwork not to interpret those headers. Most events need no flags. `hasOwnRequestName` is true if
- * this node has added the idempotency key of an HTTP request to `headers`.
+ * this node has added the idempotency key of a request to `headers`.
  */
 export function labelsForHeaders(headers: Headers | undefined, hasOwnRequestName = false): Authorship | undefined {
   if (headers === undefined) return undefined;
@@ -58,7 +58,7 @@ export const hasForeignHeaders = ({ isOfProgram, appendedFor }: EventLabels): bo
   isOfProgram === true || appendedFor !== undefined;
 
 /**
- * Returns the client and the idempotency key of the HTTP request that stored the event. Returns undefined if the event
+ * Returns the client and the idempotency key of the request that stored the event. Returns undefined if the event
  * was not stored with such a key.
  */
 export function requestNameOf(labels: EventLabels): string | undefined {

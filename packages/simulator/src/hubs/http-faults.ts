@@ -1,5 +1,6 @@
 /** Deliberate bugs of the HTTP routes, which prove that the judges of readers and of idempotency keys notice something. */
-import { Readers, Repeats } from "@meshwork/clients/service";
+import { Readers } from "@meshwork/clients/service";
+import { Repeats } from "@meshwork/events";
 import { type Restore, replace } from "@meshwork/events/testing";
 
 export const HTTP_FAULTS = {

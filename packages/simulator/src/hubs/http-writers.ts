@@ -1,11 +1,12 @@
 /**
- * Simulates programs that append with an Idempotency-Key. They lose answers, repeat requests while the first one still
- * runs, add lines to a repeated request, and repeat requests long after they have succeeded.
+ * Simulates programs that append with an idempotency key, over HTTP or with the library. They lose answers, repeat
+ * requests while the first one still runs, add lines to a repeated request, and repeat requests long after they have succeeded.
  */
 import type { TopicEvent } from "@meshwork/events";
 import { batchesOn } from "../events/damages.js";
 import type { Sale } from "../events/writers.js";
 import type { HttpPorts } from "./http-port.js";
+import { callLibrary } from "./library-call.js";
 import { TOPICS } from "./world.js";
 
 interface Order {
@@ -13,6 +14,7 @@ interface Order {
   /** A program repeats a request at the same machine, because other nodes do not know the key. */
   readonly machine: string;
   readonly isBatch: boolean;
+  readonly usesLibrary: boolean;
   readonly query: string;
   readonly serials: number[];
   /** Whether an answer has told the program that the node may have stored the request twice. */
@@ -50,6 +52,7 @@ export class HttpWriters {
       key: `order-${this.#orders.length}`,
       machine: this.#ports.anyMachine(),
       isBatch: random.chance(0.5),
+      usesLibrary: this.#orders.length % 3 === 2,
       query: random.pick(["", "?key=till", "?copies=1&timeout=2s"]),
       serials: [],
     };
@@ -85,12 +88,15 @@ export class HttpWriters {
     const { world, random } = this.#ports;
     const { key, machine, isBatch } = order;
     const serials = [...order.serials];
-    const connection = this.#ports.send(machine, {
-      method: "POST",
-      url: `/topics/${TOPICS.http}${order.query}`,
-      headers: { "idempotency-key": key, "content-type": isBatch ? "application/x-ndjson" : "application/json" },
-      body: serials.map((serial) => JSON.stringify({ serial })).join("\n"),
-    });
+    const lines = serials.map((serial) => JSON.stringify({ serial }));
+    const connection = order.usesLibrary
+      ? callLibrary(world, world.mesh.machine(machine).node!, order, lines)
+      : this.#ports.send(machine, {
+          method: "POST",
+          url: `/topics/${TOPICS.http}${order.query}`,
+          headers: { "idempotency-key": key, "content-type": isBatch ? "application/x-ndjson" : "application/json" },
+          body: lines.join("\n"),
+        });
     world.log(`a program sends ${key} with ${serials} to ${machine}`);
     if (losesAnswer) world.mesh.clock.after(random.int(8), () => connection.leave());
     const { damaged } = world.casualtiesOf(TOPICS.http);
@@ -109,7 +115,7 @@ export class HttpWriters {
       world.find("http/repeat-refused", `${machine} takes the repeated ${key} for another request`);
     for (const serial of isStored ? serials : serials.slice(0, stored))
       this.offered[serial]!.storedAtMs ??= world.nowMs;
-    if (isStored) this.#answers.push([serials.at(-1)!, last]);
+    if (isStored && last !== undefined) this.#answers.push([serials.at(-1)!, last]);
     return isStored;
   }
 

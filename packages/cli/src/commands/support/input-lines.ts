@@ -4,8 +4,10 @@ import { MeshError } from "@meshwork/base";
 import { MAX_EVENT_BYTES } from "@meshwork/log";
 import { TextLines } from "@meshwork/node";
 
+type Line = string | Uint8Array;
+
 /** Splits a command's input into lines. It buffers at most one chunk of the input and one unfinished line. */
-export class InputLines implements AsyncIterable<string> {
+export class InputLines implements AsyncIterable<Line> {
   /** Whether the command was interrupted before the input had ended. */
   wasInterrupted = false;
   /** Whether the input was interrupted in the middle of a line. The beginning of that line is left out. */
@@ -16,7 +18,10 @@ export class InputLines implements AsyncIterable<string> {
 
   /** When `interrupted` aborts, `parts` must end and close its source. */
   constructor(parts: AsyncIterable<Uint8Array>, interrupted: AbortSignal, charset?: string) {
-    this.#lines = new TextLines("name its encoding, such as --charset windows-1252", charset);
+    this.#lines = new TextLines(
+      "name its encoding, such as --charset windows-1252; --charset binary keeps the bytes",
+      charset,
+    );
     this.#parts = parts;
     this.#interrupted = interrupted;
   }
@@ -25,10 +30,10 @@ export class InputLines implements AsyncIterable<string> {
    * This iterator is written by hand for speed. An async generator would need several promises per line, and would take
    * twice as long for a large file.
    */
-  [Symbol.asyncIterator](): AsyncIterator<string> {
+  [Symbol.asyncIterator](): AsyncIterator<Line> {
     const batches = this.#batches();
-    let lines: Iterator<string> = [].values();
-    const next = (): Promise<IteratorResult<string>> => {
+    let lines: Iterator<Line> = [].values();
+    const next = (): Promise<IteratorResult<Line>> => {
       const line = lines.next();
       if (!line.done) return Promise.resolve(line);
       return batches.next().then((batch) => {
@@ -41,7 +46,7 @@ export class InputLines implements AsyncIterable<string> {
   }
 
   /** Yields an array of complete lines for each chunk of the input. */
-  async *#batches(): AsyncGenerator<readonly string[]> {
+  async *#batches(): AsyncGenerator<readonly Line[]> {
     const lines = this.#lines;
     for await (const part of this.#parts) {
       yield lines.push(part);

@@ -4,6 +4,7 @@
  * starts a temporary node instead.
  */
 import type { MeshNode } from "@meshwork/node";
+import { runtimeOf } from "@meshwork/node/parts";
 import { parseTicket } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { authorityHere, openAuthority } from "../../authority/find-authority.js";
@@ -32,6 +33,16 @@ export function withNode(command: Command): Command {
     )
     .option("--authority <file>", "if no local node runs and the mesh is closed: the authority's file")
     .addOption(jsonOption());
+}
+
+/**
+ * Throws if the node is of a version without idempotency keys and conditional changes. After an upgrade, a command can
+ * run inside such a node, which would ignore the option.
+ */
+export function checkKnows(node: MeshNode, flag: "--idempotency-key" | "--if-id"): void {
+  const { events }: { readonly events?: object } = "events" in node ? runtimeOf(node) : {};
+  if (events === undefined || !("repeats" in events))
+    throw undecided(`${node.name} runs a version that does not know ${flag}`, "restart the node");
 }
 
 const meshOfConsole = async (io: Io): Promise<string> =>

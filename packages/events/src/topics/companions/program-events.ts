@@ -20,6 +20,7 @@ import type { TopicRules } from "../access/topic-rules.js";
 import type { KeptSet } from "../kept-set.js";
 import type { Readings } from "../reading/readings.js";
 import type { Topic } from "../topic.js";
+import { AppendOrder } from "./append-order.js";
 
 export interface ProgramEventsOptions {
   readonly kept: KeptSet;
@@ -36,6 +37,9 @@ export class ProgramEvents {
    */
   readonly #waiting = new Map<string, Promise<void>>();
 
+  /** The order of each topic in which an append has reserved its place. */
+  readonly order = new AppendOrder();
+
   constructor(options: ProgramEventsOptions) {
     this.#options = options;
   }
@@ -47,6 +51,7 @@ export class ProgramEvents {
    */
   append(topic: Topic, events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
     const { key } = topic;
+    if (this.order.mustWait(key)) return void this.order.reserve(key)(() => this.append(topic, events, how, done));
     if (!topic.mayBeCompanion) return void topic.append(events, how, done);
     const marked = events instanceof Uint8Array ? markedAsProgram(events) : events;
     const earlier = this.#waiting.get(key);

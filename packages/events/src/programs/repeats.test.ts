@@ -2,7 +2,8 @@ import { Shares } from "@meshwork/base";
 import { VirtualClock } from "@meshwork/log/testing";
 import { encodeEvent } from "@meshwork/protocol";
 import { expect, test } from "vitest";
-import { headerOf, type Progress, Repeats } from "./repeats.js";
+import { Repeats, requestHeaderOf } from "./repeats.js";
+import type { Progress } from "./request-progress.js";
 
 const name = { client: "till", name: "order 1" };
 const body = Buffer.from("tea");
@@ -10,7 +11,7 @@ const body = Buffer.from("tea");
 test("the names of events that come back after a restored backup are known again", async () => {
   let [onRestored, events] = [() => {}, [] as Uint8Array[]];
   const shares = new Shares();
-  const repeats = new Repeats({ shares, clock: { wallMs: () => 0 }, warn: expect.fail });
+  const repeats = new Repeats({ shares, clock: { wallMs: () => 0 }, report: expect.fail });
   const topic = {
     key: "m/sales",
     mayRegainOwnEvents: async () => false,
@@ -25,7 +26,7 @@ test("the names of events that come back after a restored backup are known again
   };
   const linesOf = () => repeats.inTurn(topic, name, shares.own, async ({ lines }: Progress) => lines);
   expect(await linesOf()).toBe(0);
-  events = [encodeEvent({ headers: { "idempotency-key": headerOf(name) }, body })];
+  events = [encodeEvent({ headers: { "idempotency-key": requestHeaderOf(name) }, body })];
   onRestored();
   expect(await linesOf()).toBe(1);
 });
@@ -33,7 +34,7 @@ test("the names of events that come back after a restored backup are known again
 test("all waiting requests know the names of events that come back during the search", async () => {
   let [onRestored, events] = [() => {}, [] as Uint8Array[]];
   const shares = new Shares();
-  const repeats = new Repeats({ shares, clock: { wallMs: () => 0 }, warn: expect.fail });
+  const repeats = new Repeats({ shares, clock: { wallMs: () => 0 }, report: expect.fail });
   const topic = {
     key: "m/sales",
     onOwnEventsRestored: (listener: () => void) => {
@@ -45,7 +46,7 @@ test("all waiting requests know the names of events that come back during the se
       for (const event of events) yield { name: { incarnation: "a", n: 1 }, event };
     },
     mayRegainOwnEvents: async () => {
-      events = [encodeEvent({ headers: { "idempotency-key": headerOf(name) }, body })];
+      events = [encodeEvent({ headers: { "idempotency-key": requestHeaderOf(name) }, body })];
       onRestored();
       return false;
     },
@@ -57,7 +58,7 @@ test("all waiting requests know the names of events that come back during the se
 test("a node is unsure of idempotency keys until its absent event is a week old", async () => {
   const [shares, warnings, dayMs] = [new Shares(), [] as string[], 86_400_000];
   let nowMs = 7 * dayMs;
-  const repeats = new Repeats({ shares, clock: { wallMs: () => nowMs }, warn: (what) => warnings.push(what) });
+  const repeats = new Repeats({ shares, clock: { wallMs: () => nowMs }, report: ({ kind }) => warnings.push(kind) });
   const topic = {
     key: "m/sales",
     mayRegainOwnEvents: async () => false,
@@ -76,7 +77,7 @@ test("a node is unsure of idempotency keys until its absent event is a week old"
 
 test("one client's names do not push out those of another, in the same topic or by using many topics", async () => {
   const shares = new Shares();
-  const repeats = new Repeats({ shares, clock: { wallMs: () => 0 }, warn: expect.fail });
+  const repeats = new Repeats({ shares, clock: { wallMs: () => 0 }, report: expect.fail });
   const topic = (key: string) => ({
     key,
     mayRegainOwnEvents: async () => false,

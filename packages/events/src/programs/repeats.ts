@@ -1,20 +1,24 @@
 /**
- * Lets clients repeat a request without storing its events twice. The client names each request (`Idempotency-Key`),
- * and each event carries that name in a header. The node's own log therefore shows which events of each request are
- * stored, even after a crash.
+ * Lets programs and HTTP clients repeat an append without storing its events twice. The caller names each request with
+ * an idempotency key, and each event carries that name in a header. The node's own log therefore shows which events of
+ * each request are stored, even after a crash. The node's own programs and commands together count as one client.
  *
- * `HttpService` owns this object and closes it. For each client, the object remembers up to `MAX_REQUESTS` requests
+ * `Events` owns this object and closes it. For each client, the object remembers up to `MAX_REQUESTS` requests
  * per topic, in up to `MAX_TOPICS` topics. The memory for these requests counts against the client's own share of the
  * pool `stored`, so one client cannot evict another client's requests.
  */
-import { createHash } from "node:crypto";
-import { clientUser, type Hold, MeshError, type Share, type Shares } from "@meshwork/base";
-import type { Events, HostClock, Topic } from "@meshwork/events";
+import { clientUser, type Hold, MeshError, type Share } from "@meshwork/base";
 import { type EventName, isDiskFault } from "@meshwork/log";
-import { decodeEvent, isLabelled, PRODUCT_HEADER, requestNameOf } from "@meshwork/protocol";
-import { ClientError } from "../errors.js";
+import { decodeEvent, isLabelled, requestNameOf } from "@meshwork/protocol";
+import type { Appending } from "@meshwork/replicator";
+import type { EventsHost, HostClock } from "../host.js";
+import type { Removals } from "../topics/storage/removals.js";
+import type { Topic } from "../topics/topic.js";
+import { Progress } from "./request-progress.js";
 
-export const NAME_HEADER = PRODUCT_HEADER.requestName;
+/** The client name under which the node's own programs append. No real client can have this name. */
+export const OWN_PROGRAMS = "@node";
+export const MAX_IDEMPOTENCY_KEY_CHARS = 256;
 const MAX_REQUESTS = 10_000;
 const MAX_TOPICS = 1_000;
 /**
@@ -33,64 +37,17 @@ const OWN_EVENTS = 200_000;
  */
 const WARN_MS = 7 * 24 * 3_600_000;
 
-/** Identifies a request by its client and its Idempotency-Key, because two clients may choose the same key. */
+/** Identifies a request by its client and its idempotency key, because two clients may choose the same key. */
 export interface RequestName {
   readonly client: string;
   readonly name: string;
 }
 
-/**
- * Tracks how many lines of a request's body have been stored as events. Lines are stored in order, and a body that is a
- * single event counts as one line.
- */
-export class Progress {
-  lines = 0;
-  last: EventName | undefined;
-  /** How many keepers have confirmed all events of this request so far, as far as this node knows. */
-  copies = Number.POSITIVE_INFINITY;
-  /** Whether the node may have stored lines of this request twice, because it had lost the request's first events. */
-  mayBeDuplicate = false;
-  /**
-   * A hash of the request's content so far: the event key that the client gave, and the lines of the body that have
-   * been stored. Undefined if the request has no Idempotency-Key.
-   */
-  #digest: string | undefined;
-  /** The number of first lines that the hash does not cover, because their events are no longer known. */
-  #unknownLines = 0;
-
-  constructor(isNamed: boolean) {
-    if (isNamed) this.#digest = "";
-  }
-
-  /** Throws MESH_E_OTHER_REQUEST if an earlier request with the same Idempotency-Key had different content. */
-  async check(key: string | undefined, lines: readonly Uint8Array[], share: Share): Promise<void> {
-    let digest = "";
-    for (const line of lines.slice(this.#unknownLines, this.lines)) {
-      const turn = share.step();
-      if (turn !== undefined) await turn;
-      digest = digestOf(digest, key, line);
-    }
-    if (lines.length < this.lines || digest !== this.#digest) throw new ClientError("MESH_E_OTHER_REQUEST");
-  }
-
-  /** Counts the first `lines` lines as stored, although their content is not known. */
-  skipTo(lines: number): void {
-    this.lines = lines;
-    this.#unknownLines = lines;
-    this.#digest = "";
-  }
-
-  add(key: string | undefined, line: Uint8Array, name: EventName, copies: number): void {
-    if (this.#digest !== undefined) this.#digest = digestOf(this.#digest, key, line);
-    this.lines++;
-    this.last = name;
-    this.copies = Math.min(this.copies, copies);
-  }
-}
-
 interface Request {
   progress: Progress;
   running: Promise<unknown>;
+  /** How many calls with this idempotency key run or wait for their turn. */
+  calls: number;
 }
 
 /** The last requests of one client in one topic. */
@@ -132,7 +89,7 @@ class ClientRequests {
 }
 
 const sizeOf = (name: string): number => REQUEST_BYTES + 2 * name.length;
-const newRequest = (): Request => ({ progress: new Progress(true), running: Promise.resolve() });
+const newRequest = (): Request => ({ progress: new Progress(true), running: Promise.resolve(), calls: 0 });
 
 /** The remembered requests of one topic, by client name. */
 type TopicRequests = Map<string, ClientRequests>;
@@ -148,11 +105,9 @@ interface KnownTopic {
   readonly clients: Set<string>;
 }
 
-export interface RepeatsOptions {
-  readonly shares: Shares;
+interface RepeatsOptions extends Pick<EventsHost, "shares" | "report"> {
   readonly clock: Pick<HostClock, "wallMs">;
-  readonly warn: (what: string) => void;
-  readonly removals?: Events["removals"];
+  readonly removals?: Pick<Removals, "refusalOf" | "addUser">;
 }
 
 export class Repeats {
@@ -160,7 +115,7 @@ export class Repeats {
   readonly #known = new Map<string, KnownTopic>();
   /** Maps each client's name to the topics that the client has used, from the least to the most recently used. */
   readonly #topicsOf = new Map<string, Set<string>>();
-
+  readonly #closing = new AbortController();
   readonly #stopWatching: (() => void) | undefined;
 
   /**
@@ -179,14 +134,16 @@ export class Repeats {
   }
 
   /**
-   * Runs requests with the same Idempotency-Key one at a time. Each request stores only those lines of its body that
-   * the earlier requests have not stored. Throws MESH_E_DATA_DIR while the node cannot read its earlier requests.
+   * Runs requests with the same idempotency key one at a time. Each request stores only those lines that the earlier
+   * requests have not stored. `onBusy` is called if an earlier request with the key still runs. Throws MESH_E_DATA_DIR
+   * while the node cannot read its earlier requests.
    */
   async inTurn<T>(
     topic: Topic,
     { client, name }: RequestName,
     share: Share,
     work: (progress: Progress) => Promise<T>,
+    onBusy?: () => void,
   ): Promise<T> {
     let search: Promise<TopicRequests>;
     let all: TopicRequests;
@@ -198,13 +155,26 @@ export class Repeats {
     const request = own.get(name) ?? newRequest();
     own.set(name, request);
     const isUnsure = this.#options.clock.wallMs() < (this.#known.get(topic.key)?.unsureUntilMs ?? 0);
+    if (request.calls++ > 0) onBusy?.();
     const done = request.running.then(() => {
       // The flag stays set, because the program may lose this answer and repeat the request.
       request.progress.mayBeDuplicate ||= isUnsure;
       return work(request.progress);
     });
-    request.running = done.then(ignore, ignore);
+    request.running = done.then(ignore, ignore).then(() => request.calls--);
     return done;
+  }
+
+  /**
+   * Resolves with whether enough keepers have the stored lines of a repeated request. The earlier request may have timed
+   * out, or the node may have restarted and forgotten the confirmations, so this method waits for them again.
+   */
+  async confirm(topic: Topic, progress: Progress, wanted: Pick<Appending, "copies" | "timeoutMs">): Promise<boolean> {
+    const { lines, copies } = progress;
+    if (copies >= wanted.copies) return true;
+    const isMet = await topic.secureOwnEvents(wanted, this.#closing.signal);
+    if (isMet) progress.confirm(lines, wanted.copies);
+    return isMet;
   }
 
   /** Whether events have come back since this search of the log began, so that it may have missed their keys. */
@@ -214,7 +184,9 @@ export class Repeats {
   }
 
   #requestsOf(all: TopicRequests, client: string): ClientRequests {
-    const own = all.get(client) ?? new ClientRequests(this.#options.shares.open(clientUser(client)));
+    const { shares } = this.#options;
+    const own =
+      all.get(client) ?? new ClientRequests(client === OWN_PROGRAMS ? shares.own : shares.open(clientUser(client)));
     all.set(client, own);
     return own;
   }
@@ -262,6 +234,7 @@ export class Repeats {
   }
 
   close(): void {
+    this.#closing.abort();
     this.#stopWatching?.();
     for (const key of [...this.#known.keys()]) this.#forget(key);
   }
@@ -290,7 +263,7 @@ export class Repeats {
       if (before === undefined && (await topic.mayRegainOwnEvents()))
         throw new MeshError(
           "MESH_E_DATA_DIR",
-          `the node cannot read some of its events of ${topic.key} now, so it cannot recognise a repeated Idempotency-Key; repeat the request`,
+          `the node cannot read some of its events of ${topic.key} now, so it cannot recognise a repeated idempotency key; repeat the request`,
         );
       state.unsureUntilMs = await this.#unsureUntilMs(topic, afterGaps);
     } catch (error) {
@@ -315,13 +288,12 @@ export class Repeats {
   }
 
   async #unsureUntilMs(topic: Topic, afterGaps: ReadonlyMap<number, number>): Promise<number> {
-    const { clock, warn } = this.#options;
+    const { clock, report } = this.#options;
     const absent = await topic.lastAbsentOwnEvent(OWN_EVENTS);
     if (absent === 0) return 0;
     // The absent event is not newer than the event that follows it.
     const untilMs = (afterGaps.get(absent + 1) ?? clock.wallMs()) + WARN_MS;
-    if (untilMs > clock.wallMs())
-      warn(`this disk lacks recent events of ${topic.key}, so a repeated Idempotency-Key may store its events again`);
+    if (untilMs > clock.wallMs()) report({ kind: "keys-lost", topic: topic.key });
     return untilMs;
   }
 
@@ -331,7 +303,8 @@ export class Repeats {
     const [, client, line = "1", given] = /^([^/#]+)(?:#(\d+))?\/(.*)$/s.exec(requestNameOf(labels) ?? "") ?? [];
     if (client === undefined || given === undefined) return;
     const own = this.#requestsOf(known, client);
-    const request = own.get(unquoted(given)) ?? newRequest();
+    const requestName = client === OWN_PROGRAMS ? given : unquoted(given);
+    const request = own.get(requestName) ?? newRequest();
     const earlierLines = Number(line) - 1;
     if (earlierLines < request.progress.lines) {
       request.progress.mayBeDuplicate = true;
@@ -342,7 +315,7 @@ export class Repeats {
     if (earlierLines > request.progress.lines) request.progress.skipTo(earlierLines);
     // Assume 0 copies, because the log does not record how many keepers confirmed the event.
     request.progress.add(key, body, name, 0);
-    own.set(unquoted(given), request);
+    own.set(requestName, request);
   }
 }
 
@@ -352,15 +325,12 @@ function release(all: TopicRequests): void {
   for (const requests of all.values()) requests.release();
 }
 
-/** Removes the quotes from an Idempotency-Key. The standard requires quotes, but most programs omit them. */
+/** Removes the quotes from HTTP's Idempotency-Key. The standard requires quotes, but most programs omit them. */
 export const unquoted = (name: string): string => /^"(.+)"$/s.exec(name)?.[1]?.replace(/\\(["\\])/g, "$1") ?? name;
 
 /**
  * Returns the value of the header that records which request has stored an event. `line` is the event's line in the
  * request's body, counted from 1. It is undefined if the body is a single event.
  */
-export const headerOf = ({ client, name }: RequestName, line?: number): string =>
+export const requestHeaderOf = ({ client, name }: RequestName, line?: number): string =>
   line === undefined ? `${client}/${name}` : `${client}#${line}/${name}`;
-
-const digestOf = (before: string, key = "", line: Uint8Array): string =>
-  createHash("sha256").update(`${before} ${key}\n`).update(line).digest("base64");

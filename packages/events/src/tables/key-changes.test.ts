@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { VirtualMesh } from "../testing/index.js";
+
+test("of concurrent changes with the same ifId, exactly one is made", () =>
+  VirtualMesh.test(async (mesh) => {
+    const stock = await mesh.start("office", { keep: ["stock"] }).table<number>("stock");
+    const outcome = (change: Promise<void>) =>
+      change.then(
+        () => "made",
+        ({ code }) => code,
+      );
+    const race = (ifId: string | null | undefined) =>
+      Promise.all(
+        [stock.set("tea", 1, { ifId }), stock.set("tea", 2, { ifId }), stock.delete("tea", { ifId })].map(outcome),
+      );
+    const expected = ["made", "MESH_E_CHANGED", "MESH_E_CHANGED"];
+    expect(await race(stock.idOf("tea"))).toEqual(expected);
+    expect(await race(stock.idOf("tea"))).toEqual(expected);
+    expect(await outcome(stock.set("tea", 3, { ifId: null }))).toBe("MESH_E_CHANGED");
+    // A change without a condition counts although it still waits for the disk.
+    const ifId = stock.idOf("tea");
+    expect(await Promise.all([stock.set("tea", 4), stock.set("tea", 5, { ifId })].map(outcome))).toEqual(
+      expected.slice(0, 2),
+    );
+    // A change that only waits for its copies delays no other change.
+    const unconfirmed = outcome(stock.set("tea", 6, { copies: 1, ifId: stock.idOf("tea") }));
+    await mesh.until(() => stock.get("tea") === 6);
+    await stock.delete("tea", { ifId: stock.idOf("tea") });
+    expect([stock.has("tea"), await unconfirmed]).toEqual([false, "MESH_E_TIMEOUT"]);
+    await stock.close();
+  }));
