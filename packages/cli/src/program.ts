@@ -167,6 +167,12 @@ export async function runCommand(
     const notes: string[] = [];
     const program = await createProgram(context, moreCommands, args[0], (line) => notes.push(line));
     program.hook("preAction", async (_, command) => {
+      const { positionFile, resume } = command.opts<{ positionFile?: string; resume?: unknown }>();
+      if (positionFile !== undefined && resume === undefined) {
+        const { withPositionFile } = await import("./commands/support/position-file.js");
+        const run = (all: readonly string[], own: Io) => runCommand(all, own, { bundleUrl, beside, moreCommands });
+        throw new AnsweredByNode(await withPositionFile(positionFile, args, terminal, run));
+      }
       if (beside === undefined) await leaveToNode(context, command, args);
       else release = await prepareBeside(context, command, beside);
       // A command that the node runs is parsed twice, so only the process that runs it prints the notes.

@@ -11,7 +11,7 @@ export * from "./disk/disk.js";
 export * from "./disk/folder.js";
 export { makeDirectory, syncNewParents } from "./disk/make-directory.js";
 export { isNoSpace, isReadOnly, isUnwritable } from "./disk/no-space.js";
-export { createFile, giveTo, overwriteFile, syncName } from "./disk/whole-files.js";
+export { createFile, giveTo, overwriteFile, replaceFile, syncName } from "./disk/whole-files.js";
 export { type Audited, LogAudit } from "./files/audit.js";
 export { MAX_WRITERS, type MayGrow } from "./files/batch-admission.js";
 export { deleteEvents, type Proof } from "./files/deletion-gate.js";

@@ -3,12 +3,13 @@
 import type { TopicEvent } from "@meshwork/node";
 import { untilKept } from "@meshwork/node/parts";
 import { FAILED_HEADER } from "@meshwork/protocol";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { type CommandContext, examples, quantity } from "../terminal/command.js";
 import { plainColumn } from "../terminal/plain-text.js";
 import { EventPrinter } from "./support/event-printer.js";
 import { GapNotices, nameOf } from "./support/gap-notices.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { PrintedProgress, type Resume } from "./support/printed-progress.js";
 
 /**
  * The command prints a hint if no event has arrived after this time. A keeper normally sends its first events sooner.
@@ -22,6 +23,7 @@ interface ReadFlags extends NodeFlags {
   readonly positions?: boolean;
   readonly follow?: boolean;
   readonly key?: string;
+  readonly resume?: Resume;
 }
 
 export function addRead(program: Command, context: CommandContext): void {
@@ -39,6 +41,8 @@ export function addRead(program: Command, context: CommandContext): void {
       collect,
     )
     .option("--positions", "with --json: print the position with each event, even if many writers make it long")
+    .option("--position-file <file>", "remember in this file how far the command has printed, and resume there")
+    .addOption(new Option("--resume <json>").argParser((text): Resume => JSON.parse(text)).hideHelp())
     .option("-f, --follow", "keep printing new events until Ctrl+C")
     .option(
       "--key <filter>",
@@ -49,6 +53,7 @@ export function addRead(program: Command, context: CommandContext): void {
       examples([
         "mesh read sales --last 10 --follow",
         "mesh read sales --since 1h --json",
+        "mesh read sales --json --position-file sales.position >> sales.ndjson",
         "mesh read sales --key 'berlin/#'",
       ]),
     )
@@ -57,17 +62,19 @@ export function addRead(program: Command, context: CommandContext): void {
       const signal = io.untilInterrupted();
       await useNode(context, flags, async (node, mesh) => {
         await untilKept(node, mesh, topic);
-        const { last, since, after, follow = false, key } = flags;
-        const events = node.read(topic, {
+        const { last, since, after, follow = false, key, resume } = flags;
+        const wanted = {
           mesh,
-          live: follow,
           looks: true,
           signal,
           key,
           ...(last !== undefined && { last }),
           ...(since !== undefined && { since: Date.now() - since }),
           ...(after !== undefined && { after: after.length === 1 ? after[0]! : after }),
-        });
+        };
+        const printer = new EventPrinter((text) => io.out(text), flags.positions === true);
+        const progress = resume && new PrintedProgress(resume, io, printer);
+        const events = node.read(topic, { ...((await progress?.begin(node, topic, wanted)) ?? wanted), live: follow });
         // Print a hint if the first event takes long to arrive. A read starts only after a keeper has stored the events
         // that this node has appended, and that can take a long time if disks are full.
         const quiet = setTimeout(
@@ -77,7 +84,6 @@ export function addRead(program: Command, context: CommandContext): void {
             ),
           QUIET_MS,
         );
-        const printer = new EventPrinter((text) => io.out(text), flags.positions === true);
         const gaps = new GapNotices((line) => io.err(line));
         const print = (event: TopicEvent) => {
           gaps.add(event);
@@ -91,12 +97,14 @@ export function addRead(program: Command, context: CommandContext): void {
           for await (const event of events) {
             clearTimeout(quiet);
             print(event);
+            progress?.add(event);
             await io.flushed();
           }
         } catch (error) {
           if (!signal.aborted) throw error;
         } finally {
           printer.end();
+          progress?.report();
           clearTimeout(quiet);
         }
       });

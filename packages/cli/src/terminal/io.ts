@@ -2,7 +2,7 @@
  * `Io` gives a command its input, output and environment variables. Tests pass their own `Io`, which lets them run
  * commands without spawning a process.
  */
-import { fchmodSync, fstatSync, fsyncSync, readFileSync, writeFileSync } from "node:fs";
+import { fchmodSync, fstatSync, fsyncSync, ftruncateSync, readFileSync, writeFileSync, writeSync } from "node:fs";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
 import { isatty } from "node:tty";
@@ -31,6 +31,12 @@ export interface Io extends Place {
    * unread output would pile up in memory.
    */
   flushed(): Promise<void>;
+  /**
+   * Resolves with true when all output so far has left this process, and is synced if it goes to a file. Resolves with
+   * false if any of it could not be written. A line that was cut off at the end of a file is then removed, so that the
+   * next command can append to the file. This method is missing if the command runs inside a node.
+   */
+  delivered?(): Promise<boolean>;
   /**
    * If standard output is a file, makes it unreadable for other users. Call it before printing a secret. This method is
    * missing if the command runs inside a node, which relays the output to another process.
@@ -82,9 +88,12 @@ function wantsColour(env: Io["env"], isTerminal: boolean): boolean {
 /** Returns the `Io` of this process. `args` are the command-line arguments. */
 export function processIo(args: readonly string[] = []): Io {
   const broken = new AbortController();
+  /** The beginning of a line that did not fit on the disk. */
+  let cutLine: { readonly endsAt: number; readonly bytes: number } | undefined;
   const err = writerOf(process.stderr, () => {});
-  const out = writerOf(process.stdout, (error) => {
+  const out = writerOf(process.stdout, (error, writtenBytes = 0) => {
     if (broken.signal.aborted) return;
+    if (writtenBytes > 0) cutLine = { endsAt: fstatSync(1).size, bytes: writtenBytes };
     broken.abort();
     // Do not report a closed pipe (as in `mesh members | head -1`) or a closed terminal as a failure.
     if (error.code === "EPIPE" || error.code === "EIO") return;
@@ -100,6 +109,12 @@ export function processIo(args: readonly string[] = []): Io {
     err,
     flushed: async () => {
       if (process.stdout.writableNeedDrain) await drained(process.stdout, broken.signal);
+    },
+    delivered: async () => {
+      if (!isFile(1)) await new Promise((done) => process.stdout.write("", () => setImmediate(done)));
+      else if (!broken.signal.aborted && fstatSync(1).isFile()) fsyncSync(1);
+      if (cutLine?.endsAt === fstatSync(1).size) ftruncateSync(1, cutLine.endsAt - cutLine.bytes);
+      return !broken.signal.aborted;
     },
     keepPrivate: () => {
       try {
@@ -191,16 +206,18 @@ export function drained(stream: Writable, signal: AbortSignal): Promise<void> {
  */
 function writerOf(
   stream: NodeJS.WriteStream & { readonly fd: number },
-  onError: (error: NodeJS.ErrnoException) => void,
+  onError: (error: NodeJS.ErrnoException, writtenBytes?: number) => void,
 ): (text: string) => void {
   // Without an error listener, a closed pipe would crash the process before `mesh up` could stop its nodes.
   stream.on("error", onError);
   if (!isFile(stream.fd)) return (text) => void stream.write(text);
   return (text) => {
+    const bytes = Buffer.from(text);
+    let written = 0;
     try {
-      writeFileSync(stream.fd, Buffer.from(text));
+      while (written < bytes.length) written += writeSync(stream.fd, bytes, written);
     } catch (error) {
-      onError(error as NodeJS.ErrnoException);
+      onError(error as NodeJS.ErrnoException, written);
     }
   };
 }

@@ -1,0 +1,108 @@
+/** Tests the flags with which a script can be run again: `--position-file`, `--idempotency-key` and `--if-id`. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type MeshNode, startNode } from "@meshwork/node";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import type { Io } from "../terminal/io.js";
+import { mesh } from "../testing/command.js";
+
+const cwd = mkdtempSync(join(tmpdir(), "meshwork-scripts-"));
+let node: MeshNode;
+beforeAll(async () => {
+  node = await startNode({
+    mesh: "shop",
+    type: "office",
+    dataDir: join(cwd, "node"),
+    keep: ["*"],
+    sharedProcess: true,
+  });
+});
+afterAll(async () => {
+  await node.close({ drainMs: 0 });
+  rmSync(cwd, { recursive: true });
+});
+
+const run = (line: string, io: Partial<Io> = {}) => mesh(line.split(" "), { cwd, ...io }, node);
+const read = (topic: string, flags = "", io: Partial<Io> = {}) =>
+  run(`read ${topic} --json --position-file ${topic}.position ${flags}`.trim(), io);
+async function printed(topic: string, flags = ""): Promise<string> {
+  const { out, err, exitCode } = await read(topic, flags);
+  expect([exitCode, err]).toEqual([0, ""]);
+  return out.replace(/.*\n/g, (line) => JSON.parse(line).text);
+}
+
+test.each([
+  ["all", "", "abc"],
+  ["none", "--last 0", ""],
+  ["two", "--last 2", "bc"],
+  ["many", "--last 9", "abc"],
+  ["recent", "--since 1h", "abc"],
+  ["keyed", "--last 1 --key a", "a"],
+])("each event is printed once, also after a quiet day: %s %s", async (topic, flags, first) => {
+  await node.appendAll(topic, [..."abc"], { labels: (event) => ({ key: `${event}` }) });
+  expect([await printed(topic, flags), await printed(topic, flags)]).toEqual([first, ""]);
+  await node.appendAll(topic, [..."def"], { labels: () => ({ key: "a" }) });
+  expect([await printed(topic, flags), await printed(topic, flags)]).toEqual(["def", ""]);
+  expect(readdirSync(cwd).filter((name) => name.startsWith(topic))).toEqual([`${topic}.position`]);
+});
+
+test.each([true, false])("events whose output has failed are printed again (a file: %s)", async (goesToFile) => {
+  const topic = `failed-${goesToFile}`;
+  await node.appendAll(topic, [..."abc"]);
+  await read(topic, "--last 2", { goesToFile, delivered: async () => false });
+  expect(await printed(topic)).toBe("bc");
+});
+
+test("a second command is refused, and an interrupted one repeats nothing", async () => {
+  await node.append("live", "a");
+  const [interrupt, out] = [new AbortController(), vi.fn()];
+  const following = read("live", "--follow", { out, untilInterrupted: () => interrupt.signal });
+  await vi.waitUntil(() => out.mock.calls.length > 0, { timeout: 20_000 });
+  expect(await read("live")).toMatchObject({ exitCode: 1, out: "", err: expect.stringContaining("in use by process") });
+  interrupt.abort();
+  await following;
+  expect(await printed("live")).toBe("");
+});
+
+test("a file that is damaged or belongs to another read is refused, and stays as it is", async () => {
+  await node.append("first", "a");
+  await node.append("second", "b");
+  await printed("first");
+  const good = readFileSync(join(cwd, "first.position"), "utf8");
+  for (const [topic, flags, content, why] of [
+    ["second", "", good, "belongs to a read of shop/first"],
+    ["first", "--key a", good, "without --key"],
+    ["first", "", good.slice(0, -9), "damaged"],
+    ["first", "", good.replace("after", "aftes"), "damaged"],
+  ] as const) {
+    writeFileSync(join(cwd, `${topic}.position`), content);
+    expect(await read(topic, flags)).toMatchObject({ out: "", err: expect.stringContaining(why) });
+    expect(readFileSync(join(cwd, `${topic}.position`), "utf8")).toBe(content);
+  }
+  expect(await run("read first --position-file gone/file")).toMatchObject({ exitCode: 1, out: "" });
+});
+
+test("a repeated mesh append stores each line once, with its bytes", async () => {
+  const append = (text: string) =>
+    run("append logs --lines --charset binary --idempotency-key monday", {
+      readInput: async () => Buffer.from(text, "latin1"),
+    });
+  for (const text of ["a\n210\xb0C\n", "a\n210\xb0C\n", "a\n210\xb0C\nb\n"])
+    expect((await append(text)).exitCode).toBe(0);
+  expect((await append("other\n")).err).toContain("MESH_E_OTHER_REQUEST");
+  const bodies: string[] = [];
+  for await (const { body } of node.read("logs", { live: false })) bodies.push(Buffer.from(body).toString("latin1"));
+  expect(bodies).toEqual(["a", "210\xb0C", "b"]);
+  expect((await mesh("append logs --data a --idempotency-key 1 --seed x".split(" "))).err).toContain(
+    "needs a running node",
+  );
+});
+
+test("mesh table changes a value only if it still has the given id", async () => {
+  const { id } = JSON.parse((await run("table stock tea --set 1 --if-id none --ids --json")).out).tea;
+  expect((await run("table stock tea --set 2 --if-id none")).err).toContain("MESH_E_CHANGED");
+  expect((await run(`table stock tea --set 3 --if-id ${id}`)).exitCode).toBe(0);
+  expect((await run(`table stock tea --delete --if-id ${id}`)).exitCode).toBe(1);
+  expect((await run("table stock --json")).out).toBe('{"tea":3}\n');
+});
