@@ -54,6 +54,14 @@ export function timeIn(query: URLSearchParams, name: string, nowMs: number): num
   );
 }
 
+/** Like `timeIn`, but refuses a duration such as `10m`. */
+export function dateIn(query: URLSearchParams, name: string): number | undefined {
+  const text = textIn(query, name);
+  const timeMs = text === undefined ? undefined : timeOf(text, Number.NaN);
+  if (!Number.isNaN(timeMs)) return timeMs;
+  throw bad(name, text!, "a time such as 2026-12-24 or 2026-12-24T08:00:00Z with its zone, or Unix time in s or ms");
+}
+
 function timeOf(text: string, nowMs: number): number {
   if (UNIX_SECONDS.test(text)) return Number(text) * 1_000;
   if (UNIX_MS.test(text) || text === "0") return Number(text);

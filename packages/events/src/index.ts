@@ -71,5 +71,5 @@ export { checkReserve, reserveOf } from "./topics/storage/disk-space.js";
 export type { FollowedLog } from "./topics/storage/followed-log.js";
 export type { LocalTopic } from "./topics/storage/local-topics.js";
 export { appendTo, checkWritable, type OwnEvent, type Topic, WITHOUT_COPIES } from "./topics/topic.js";
-export { checkedCopies, HAS_OWN_REQUEST_NAME } from "./values/arguments.js";
+export { checkedCopies, checkedLabels, HAS_OWN_REQUEST_NAME } from "./values/arguments.js";
 export { bodyFields, eventJson } from "./values/event-json.js";

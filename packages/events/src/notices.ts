@@ -82,6 +82,12 @@ export type Notice =
    * is the exclusive right to compute a derived topic.
    */
   | { kind: "no-leader"; topic: string; group: string | undefined; error: unknown }
+  /** A topic has delayed events, and one of its keepers runs a version that would not hold them back. */
+  | { kind: "keeper-ignores-delays"; error: MeshError }
+  /** This keeper holds events for longer than its limit `days` says, because a delayed event is due only at `dueMs`. */
+  | { kind: "kept-for-delays"; topic: string; dueMs: number }
+  /** The keepers have deleted `count` delayed jobs of a group before the jobs have run. */
+  | { kind: "delayed-jobs-lost"; topic: string; group: string; count: number }
   /** The handler of a group has failed for the event with this id. */
   | { kind: "job-failed"; topic: string; group: string; id: string; attempt: number; error: unknown }
   /**

@@ -4,7 +4,7 @@
  */
 import { MeshError } from "@meshwork/base";
 import type { Proof } from "./files/deletion-gate.js";
-import type { Confirmed } from "./files/deletions.js";
+import type { Confirmed, DelayLimits } from "./files/deletions.js";
 import type { LogArchive } from "./files/history.js";
 import type { LogFiles } from "./files/log-files.js";
 import { endOldLosses, endTrimmedLosses } from "./files/loss-expiry.js";
@@ -71,10 +71,10 @@ export class LogRetention {
 
   /**
    * Deletes the oldest files whose events are all older than `maxAgeMs`. If `settled` is set, a file is deleted only if
-   * `settled` contains all of the file's events.
+   * `settled` contains all of the file's events. With `delays`, the age of a delayed event counts from its due time.
    */
-  async expire(maxAgeMs: number, settled?: Position): Promise<void> {
-    await this.#files.deletions.expire(maxAgeMs, { settled });
+  async expire(maxAgeMs: number, settled?: Position, delays?: DelayLimits): Promise<void> {
+    await this.#files.deletions.expire(maxAgeMs, { settled }, delays);
     if (this.losses.length > 0) await endOldLosses(this, maxAgeMs);
   }
 

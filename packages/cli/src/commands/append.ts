@@ -8,10 +8,11 @@ import { type Command, InvalidArgumentError } from "commander";
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
 import { describeFailure, EXIT, ReportedError, undecided, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
+import { dateOf } from "../terminal/past-time.js";
 import { type BodyFlags, bodyOf, bodyPartsOf, checkBodyFlags } from "./support/body-flags.js";
 import { InputLines } from "./support/input-lines.js";
 import { checkKnows, type NodeFlags, useNode, withNode } from "./support/node-access.js";
-import { appendAtKeeper, type EventFlags, whyNoKeeper } from "./support/topic-keepers.js";
+import { appendAtKeeper, delayOf, type EventFlags, whyNoKeeper } from "./support/topic-keepers.js";
 
 interface AppendFlags extends NodeFlags, BodyFlags, EventFlags {
   readonly lines?: boolean;
@@ -33,17 +34,22 @@ export function addAppend(program: Command, context: CommandContext): void {
     .option("--key <key>", "key of the event, by which readers can filter, such as berlin/till-1", checkedKey)
     .option("--expires <time>", "readers skip the event once it is older than this, such as 10s", quantity("time"))
     .option("--idempotency-key <name>", "a name for this append; if you repeat the command, it stores nothing twice")
+    .option("--delay <time>", "groups hold the event back for this long, such as 10m", quantity("time"))
+    .option("--not-before <date>", "groups hold the event back until then, such as 2026-12-24T08:00Z", checkedDate)
     .addHelpText(
       "after",
       examples([
         'mesh append sales --data \'{"item":"tea"}\'',
         "mesh append prices --key tea --data 350",
+        "mesh append reminders --data ada --delay 2h",
         "mesh append visits --lines < visits.ndjson",
         "tail -f app.log | mesh append logs --lines",
       ]),
     )
     .action(async (topic: string, flags: AppendFlags) => {
       checkBodyFlags(flags);
+      if (flags.delay !== undefined && flags.notBefore !== undefined)
+        throw usage("give --delay or --not-before, not both");
       if (flags.charset !== undefined && !flags.lines) throw usage("--charset goes with --lines");
       const body = flags.lines ? undefined : await bodyOf(context.io, flags);
       // Reject a missing body instead of storing an empty event, because a stored event cannot be taken back.
@@ -104,6 +110,7 @@ async function store(
       mesh,
       ...defined({ idempotencyKey: flags.idempotencyKey }),
       ...labelsOf(flags),
+      ...delayOf(flags),
     });
   let count = 0;
   try {
@@ -158,6 +165,12 @@ function checkedCharset(name: string): string {
   } catch {
     throw new InvalidArgumentError("It must be a name such as utf-8 or windows-1252.");
   }
+}
+
+function checkedDate(text: string): number {
+  const timeMs = dateOf(text);
+  if (!Number.isNaN(timeMs)) return timeMs;
+  throw new InvalidArgumentError("It must be a date such as 2026-12-24 or 2026-12-24T08:00Z.");
 }
 
 function checkedKey(key: string): string {

@@ -29,13 +29,15 @@ const COLUMNS: readonly Column<GroupFigures>[] = [
   { title: "done", cell: ({ done }) => number(done), align: "right" },
   { title: "running", cell: ({ running }) => number(running), align: "right" },
   { title: "waiting", cell: ({ waiting }) => number(waiting), align: "right" },
+  { title: "delayed", cell: ({ delayed = 0 }) => number(delayed), align: "right" },
   { title: "failed", cell: ({ failed }) => number(failed), align: "right" },
   { title: "oldest", cell: ({ oldestMs }) => (oldestMs === undefined ? "" : duration(oldestMs)), align: "right" },
   { title: "programs", cell: (group) => (isNamedReader(group) ? "" : number(group.members)), align: "right" },
 ];
 
 export function showGroups({ io }: CommandContext, groups: readonly GroupFigures[]): void {
-  if (groups.length > 0) io.out(`\n${table(COLUMNS, groups, io.columns)}`);
+  const columns = COLUMNS.filter(({ title }) => title !== "delayed" || groups.some(({ delayed }) => delayed));
+  if (groups.length > 0) io.out(`\n${table(columns, groups, io.columns)}`);
   for (const group of groups) {
     const { lost = 0, maybeLost = 0, isLate, isCounting } = group;
     const name = plainColumn(nameOf(group));

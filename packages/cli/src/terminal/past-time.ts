@@ -5,12 +5,15 @@ import { usage } from "./failure.js";
 /** Returns a Unix time. `name` is the flag or variable, for the error message. */
 export function pastTimeIn(name: string, text: string, refusal: (message: string) => Error = usage): number {
   const spanMs = /^\d+$/.test(text) ? undefined : readQuantity("time", text);
-  const timeMs =
-    typeof spanMs === "number" ? Date.now() - spanMs : /^\d{4}-/.test(text) ? Date.parse(text) : Number.NaN;
-  if (Number.isNaN(timeMs) || isNoDay(text))
+  const timeMs = typeof spanMs === "number" ? Date.now() - spanMs : dateOf(text);
+  if (Number.isNaN(timeMs))
     throw refusal(`${name} is ${JSON.stringify(text)}; it must be a date such as 2026-12-22, or a time such as 2h`);
   return Math.max(0, Math.floor(timeMs));
 }
+
+/** Returns the Unix time of a date such as 2026-12-22T08:00Z, or NaN. */
+export const dateOf = (text: string): number =>
+  /^\d{4}-/.test(text) && !isNoDay(text) ? Date.parse(text) : Number.NaN;
 
 /**
  * Returns true if the string begins with a date that does not exist. `Date.parse` would read 31 February as 3 March.

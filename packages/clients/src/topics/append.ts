@@ -20,7 +20,7 @@ import { answer } from "../http/answer.js";
 import { isTextType, MAX_BODY_BYTES, mediaTypeIn, noRoom } from "../http/body.js";
 import { memoryOf } from "../http/connections.js";
 import type { Exchange, Route } from "../http/route.js";
-import { quantityIn, textIn } from "../query.js";
+import { dateIn, quantityIn, textIn } from "../query.js";
 import type { Appended } from "./appended.js";
 import { linesOf } from "./body-lines.js";
 import { setWarnings, warningHeader } from "./warnings.js";
@@ -53,6 +53,8 @@ interface Wanted {
   readonly copies: number;
   readonly timeoutMs: number | undefined;
   readonly expiresMs: number | undefined;
+  readonly delayMs: number | undefined;
+  readonly notBefore: number | undefined;
   readonly headers: Readonly<Record<string, string>> | undefined;
   /** The request's Idempotency-Key. Without it, a repeated request appends its events again. */
   readonly name: RequestName | undefined;
@@ -213,6 +215,8 @@ export function appendRoute(host: HttpHost, appended: Appended): Route {
       copies: { about: "How many keepers besides this node must have it, from 0 to 3.", type: "integer" },
       timeout: { about: "How long to wait for the copies, such as 10s." },
       expires: { about: "Readers skip the event once it is older than this, such as 10s." },
+      delay: { about: "Groups hold the event back for this long, such as 10m." },
+      notBefore: { about: "Groups hold the event back until then: 2026-12-24T08:00:00Z, or Unix time in s or ms." },
       mesh: { about: "The mesh of the topic. Default: the node's own one." },
     },
     headers: {
@@ -245,9 +249,12 @@ const STORED = {
   },
 } as const;
 
-function optionsOf({ mesh, key, copies, timeoutMs, expiresMs, name, headers }: Wanted, line: number | undefined) {
-  const all = name === undefined ? headers : { ...headers, [NAME_HEADER]: requestHeaderOf(name, line) };
-  return { mesh, key, copies, timeoutMs, expiresMs, headers: all, [HAS_OWN_REQUEST_NAME]: name !== undefined };
+function optionsOf(wanted: Wanted, line: number | undefined) {
+  const { mesh, key, copies, timeoutMs, expiresMs, delayMs, notBefore, name } = wanted;
+  const headers =
+    name === undefined ? wanted.headers : { ...wanted.headers, [NAME_HEADER]: requestHeaderOf(name, line) };
+  const isNamed = name !== undefined;
+  return { mesh, key, copies, timeoutMs, expiresMs, delayMs, notBefore, headers, [HAS_OWN_REQUEST_NAME]: isNamed };
 }
 
 /**
@@ -276,6 +283,8 @@ function wantedBy({ request, client, share, untilDone, params, query }: Exchange
     copies: quantityIn(query, "copies", "whole") ?? 0,
     timeoutMs: quantityIn(query, "timeout", "time"),
     expiresMs: quantityIn(query, "expires", "time"),
+    delayMs: quantityIn(query, "delay", "time"),
+    notBefore: dateIn(query, "notBefore"),
     headers: eventHeaders(request.headers),
     name: name === "" ? undefined : { client: client.name, name },
   };

@@ -82,9 +82,17 @@ export interface AppendOptions {
    * differs, it rejects with MESH_E_OTHER_REQUEST. The node remembers the last 10,000 names of each topic. Default: none.
    */
   readonly idempotencyKey?: string | undefined;
+  /**
+   * Groups hold the event back for this long, counted by this node's clock. Other events of its key do not wait, and
+   * readers get it at once. Default: no delay.
+   */
+  readonly delayMs?: number | undefined;
+  /** Like `delayMs`, but groups hold the event back until this date or Unix time in ms. Default: no delay. */
+  // biome-ignore lint/style/noRestrictedGlobals: the type reads no clock
+  readonly notBefore?: Date | number | undefined;
 }
 
-export interface AppendAllOptions extends Pick<AppendOptions, "mesh" | "copies"> {
+export interface AppendAllOptions extends Pick<AppendOptions, "mesh" | "copies" | "delayMs" | "notBefore"> {
   /**
    * A name for the whole list, as in `append`. If you repeat the call with the same name and the same events, it skips
    * the events that are stored and appends the rest. Its result counts all events. Default: none.
@@ -96,10 +104,12 @@ export interface AppendAllOptions extends Pick<AppendOptions, "mesh" | "copies">
    */
   readonly timeoutMs?: number | undefined;
   /**
-   * This function returns the key, the headers and the expiry of each event. Events with many different keys take
-   * longer to store, because the node signs a batch for every 12 keys. Default: none.
+   * This function returns the key, the headers, the expiry and the delay of each event. Events with many different keys
+   * take longer to store, because the node signs a batch for every 12 keys. Default: none.
    */
-  readonly labels?: ((event: unknown) => Pick<AppendOptions, "key" | "headers" | "expiresMs">) | undefined;
+  readonly labels?:
+    | ((event: unknown) => Pick<AppendOptions, "key" | "headers" | "expiresMs" | "delayMs" | "notBefore">)
+    | undefined;
 }
 
 export interface ReadTopicOptions {
@@ -179,6 +189,8 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   readonly time: number;
   /** The Unix time in ms from which consumers skip the event. It is undefined if the event never expires. */
   readonly expires: number | undefined;
+  /** The Unix time in ms until which groups hold the event back. It is undefined if the event has no delay. */
+  readonly notBefore: number | undefined;
   /**
    * A string that records how far the read has come, up to and including this event. Store it together with the result
    * of processing the event, and pass it as `after` to resume.
@@ -313,8 +325,12 @@ export interface DeriveOptions<T = unknown> {
    * This function returns the key and the headers of a result, for example to remove personal data from them. It also
    * gets the events that delete a key from a table (`isDeletion`). If it returns no key for such an event, or throws,
    * the deletion is not copied to the derived topic. Default: the key and the headers of the source event.
+   *
+   * A result has the `notBefore` of its source event, unless this function returns `delayMs` or `notBefore`.
    */
-  readonly labels?: ((event: TopicEvent<T>) => Pick<AppendOptions, "key" | "headers">) | undefined;
+  readonly labels?:
+    | ((event: TopicEvent<T>) => Pick<AppendOptions, "key" | "headers" | "delayMs" | "notBefore">)
+    | undefined;
   /** The signal ends the derivation, without waiting for a running call of your function. Default: none. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -381,6 +397,8 @@ export interface WorkEvent<T = unknown> extends Content<T> {
   readonly time: number;
   /** The Unix time in ms from which the group skips the event. It is undefined if the event never expires. */
   readonly expires: number | undefined;
+  /** The Unix time in ms until which groups hold the event back. It is undefined if the event has no delay. */
+  readonly notBefore: number | undefined;
   /** The first attempt has the number 1. The count may begin again if another keeper becomes the group's leader. */
   readonly attempt: number;
   /** The signal aborts when `timeoutMs` is over, or when the node has stopped waiting for the handler. */

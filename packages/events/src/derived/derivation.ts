@@ -253,7 +253,7 @@ export class Derivation {
   }
 
   async #make(event: ReadEvent, progress: Progress, signal: AbortSignal): Promise<Uint8Array | undefined> {
-    const { from, to, result } = this.#options;
+    const { topics, from, to, result } = this.#options;
     const before = event.labels?.source;
     const earlier = before && [...(before.earlier ?? []), before.topic].slice(-MAX_EARLIER);
     // Skip a source event that was itself derived from the topic to which this derivation writes. Otherwise two topics
@@ -264,7 +264,8 @@ export class Derivation {
     const value = isThenable(returned) ? await this.#awaitCall(returned, signal) : returned;
     if (value === undefined) return undefined;
     const isDeletion = value === DELETION;
-    const { key, headers } = this.#labelsOf(event);
+    const { key, headers, notBeforeMs } = this.#labelsOf(event);
+    topics.delays.check(to.key, notBeforeMs);
     if (isDeletion && key === undefined) return undefined;
     const marked = event.marked;
     const source: EventSource = { topic: from.key, settles: encodePosition(marked.without(progress.settled)), earlier };
@@ -274,6 +275,7 @@ export class Derivation {
       headers,
       ...labelsForHeaders(headers),
       expiresAtMs: event.labels?.expiresAtMs,
+      notBeforeMs,
       changedAtMs: key === undefined ? undefined : this.#ties.timeOfResult(event),
       source,
       ...(to.mayBeCompanion && { isOfProgram: true }),
@@ -294,10 +296,15 @@ export class Derivation {
     }
   }
 
-  #labelsOf(event: ReadEvent): Pick<EventLabels, "key" | "headers"> {
+  #labelsOf(event: ReadEvent): Pick<EventLabels, "key" | "headers" | "notBeforeMs"> {
     const { topics, from, to, labels } = this.#options;
     try {
-      return labels === undefined ? event : checkedLabels(topics.host.clock, labels(event));
+      if (labels === undefined) return { key: event.key, headers: event.headers, notBeforeMs: event.notBefore };
+      const chosen = labels(event);
+      const checked = checkedLabels(topics.host.clock, chosen);
+      return (chosen?.delayMs ?? chosen?.notBefore) === undefined
+        ? { ...checked, notBeforeMs: event.notBefore }
+        : checked;
     } catch (error) {
       // The callback `labels` computes the key and headers of a result. If it throws for a deletion, report the error
       // and skip the event. A deletion has no value, so a callback that needs the value would fail on every retry.

@@ -41,6 +41,8 @@ export interface CountedConsumer extends Wanted {
 
 export interface BacklogCount {
   readonly events: number;
+  /** How many of these events are not due yet. That matters only for a group. */
+  readonly delayed: number;
   /** The events of `done`, and the unwanted events before the first wanted event. The caller must not change it. */
   readonly passed: Position;
   /** True if the time has not sufficed to read the whole backlog, so that `events` may be too high. */
@@ -136,6 +138,8 @@ class Tally {
   /** `#expiries` counts the wanted events of this position. */
   #counted: Position;
   #expiries = new Expiries();
+  /** Counts those of the wanted events that have a delay, by their due times. */
+  #dues = new Expiries();
 
   constructor(log: Log) {
     this.#passed = new Position(new Incarnations(log.seen.incarnations));
@@ -180,26 +184,30 @@ class Tally {
     const tell =
       (events: number): Visit =>
       (labels, batch) => {
-        this.#expiries.add(expiryOf(labels, batch), events);
+        const expiresAtMs = expiryOf(labels, batch);
+        const dueMs = labels?.notBeforeMs;
+        this.#expiries.add(expiresAtMs, events);
+        if (dueMs !== undefined && dueMs < expiresAtMs) this.#dues.add(dueMs, events);
         return true;
       };
     const left = this.#counted.without(open);
     // Count anew if the log has deleted counted events, or if that is less work than subtracting.
     if (!held.contains(left) || left.count >= open.count)
-      [this.#counted, this.#expiries] = [new Position(passed.incarnations), new Expiries()];
+      [this.#counted, this.#expiries, this.#dues] = [new Position(passed.incarnations), new Expiries(), new Expiries()];
     else this.#counted.removeAll(await scanner.scan(left, tell(-1), share));
     this.#counted.merge(await scanner.scan(open.without(this.#counted), tell(1), share));
 
     const most = passed.countDistinctLacking(readable);
     const unread = this.#counted.countDistinctLacking(readable.without(passed));
-    return { events: Math.min(most, this.#expiries.countAfter(nowMs) + unread), passed, isCounting: scanner.isCut };
+    const events = Math.min(most, this.#expiries.countAfter(nowMs) + unread);
+    return { events, delayed: Math.min(events, this.#dues.countAfter(nowMs)), passed, isCounting: scanner.isCut };
   }
 }
 
 export class BacklogCounts {
   readonly #clock: HostClock;
   #tallies = new Map<string, Tally>();
-  /** These events wait for a consumer without a filter, and are known never to expire. */
+  /** These events wait for a consumer without a filter, and are known to have no expiry and no delay. */
   #lasting = new Position();
   #running: Promise<unknown> = Promise.resolve();
 
@@ -227,7 +235,7 @@ export class BacklogCounts {
       await consumer.share?.turn();
       const done = consumer.done.rebasedOn(incarnations);
       const events = done.countDistinctLacking(log.readable);
-      counts.set(consumer.id, { events, passed: done, isCounting: false });
+      counts.set(consumer.id, { events, delayed: 0, passed: done, isCounting: false });
       if (events > 0 && (consumer.wants !== undefined || !consumer.takesExpired)) behind.push({ ...consumer, done });
     }
     // Small backlogs come first, so that one huge backlog does not use up the time of all consumers.
@@ -250,13 +258,13 @@ export class BacklogCounts {
     return counts;
   }
 
-  /** Searches the backlogs of these consumers for an event that has an expiry time. */
+  /** Searches the backlogs of these consumers for an event that has an expiry time or a delay. */
   async #mayExpire(scanner: Scanner, consumers: readonly CountedConsumer[]): Promise<boolean> {
     const open = consumers.length === 0 ? new Position() : scanner.log.held.without(await commonOf(consumers));
     const lasting = open.sharedWith(this.#lasting).rebasedOn(new Incarnations(open.incarnations));
     let isFound = false;
     const isLasting: Visit = (labels) => {
-      isFound = labels?.expiresAtMs !== undefined;
+      isFound = (labels?.expiresAtMs ?? labels?.notBeforeMs) !== undefined;
       return !isFound;
     };
     scanner.isCut = false;

@@ -6,11 +6,14 @@
  * while a worker is idle, the key with the most jobs is therefore "parked". The main read then skips that key's events,
  * and a separate read fetches them a few at a time. When the separate read has caught up, the key is no longer parked.
  *
+ * Delayed events take another way: the main read hands them to `DelayedJobs`, which offers them when they are due.
+ *
  * A `GroupLeader` owns the backlog and ends it through the abort signal. At most `MAX_PARKED` keys are parked, each
  * with up to `JOBS_OF_PARKED_KEY` jobs in memory.
  */
 import type { Position, ReadOffset } from "@meshwork/log";
 import type { GroupPosition } from "../state/group-position.js";
+import { DelayedJobs } from "./delayed-jobs.js";
 import type { GroupCore } from "./group-core.js";
 import type { GroupSource, LeaderJob } from "./source.js";
 
@@ -23,13 +26,15 @@ const JOBS_OF_PARKED_KEY = 16;
 const BYTES_OF_PARKED_KEY = 128 * 1024;
 
 export interface BacklogOptions {
-  readonly source: Pick<GroupSource, "read" | "readKey" | "stored">;
+  readonly source: Pick<GroupSource, "read" | "readKey" | "stored" | "delays">;
   readonly position: GroupPosition;
   readonly core: Pick<GroupCore<LeaderJob>, "size" | "isStarved" | "keyQueues" | "drop">;
   readonly signal: AbortSignal;
   readonly hasRoom: () => boolean;
   /** Passes an unfinished job to the group's scheduler, which may already have the job. */
   readonly offer: (job: LeaderJob) => void;
+  /** Called when the position has changed without the end of a job, and should be stored. */
+  readonly onChange: () => void;
   readonly onError: (error: unknown) => void;
 }
 
@@ -55,11 +60,17 @@ export class Backlog {
    * because resolving a promise twice is slow in Node.js.
    */
   #resumeMain: (() => void) | undefined;
+  /** This field is set while the group has delayed jobs. */
+  #delayed: DelayedJobs | undefined;
 
   constructor(options: BacklogOptions) {
     const { position, signal, onError } = options;
     this.#options = options;
-    signal.addEventListener("abort", () => this.check());
+    signal.addEventListener("abort", () => {
+      this.#delayed?.close();
+      this.check();
+    });
+    if (position.delays !== undefined) this.#holdBack();
     for (const key of position.parked.keys()) this.#startKeyRead(key, position.rest.copy());
     this.#readAll().catch(onError);
   }
@@ -78,7 +89,31 @@ export class Backlog {
     for (const { wake } of this.#keyReads.values()) wake();
   }
 
+  /** Whether the leader is still searching the log for the delayed jobs of earlier leaders. */
+  get isLoading(): boolean {
+    return this.#delayed?.isLoading === true;
+  }
+
+  /** Writes the progress of the delayed jobs into the position. Call this before the position is stored. */
+  settle(): void {
+    if (this.#delayed?.settle() !== false) return;
+    this.#delayed.close();
+    this.#delayed = this.#options.position.delays = undefined;
+  }
+
+  /** Adds the progress of another leader that holds delayed jobs back. That position must have no parked keys. */
+  learn(other: GroupPosition): void {
+    this.#holdBack().learn(other);
+    this.#options.position.addRead(other);
+  }
+
+  #holdBack(): DelayedJobs {
+    this.#delayed ??= new DelayedJobs({ ...this.#options, source: this.#options.source.delays });
+    return this.#delayed;
+  }
+
   markDone(job: LeaderJob): void {
+    if (job.point !== undefined) return void this.#delayed?.markDone(job.id);
     const { position } = this.#options;
     const parked = job.key === undefined ? undefined : position.parked.get(job.key);
     job.addTo(position.rest);
@@ -104,12 +139,13 @@ export class Backlog {
       if (signal.aborted) return;
       if (job.isIn(position.rest)) continue;
       const keyRead = job.key === undefined ? undefined : this.#keyReads.get(job.key);
-      if (keyRead !== undefined) {
+      if (job.delayed !== undefined) this.#holdBack().add(job.delayed);
+      else if (keyRead === undefined) offer(job);
+      else {
         this.#postpone(job);
         keyRead.isBehind = true;
         continue;
       }
-      offer(job);
       while (!signal.aborted && !hasRoom()) {
         if (this.#parkBusiestKey()) continue;
         await new Promise<void>((resolve) => {
@@ -142,8 +178,8 @@ export class Backlog {
     if (key === undefined) return false;
     // Most jobs of this key are dropped from memory here, and are later reread from the group's topic. Jobs that retry
     // a failed event (`isAgain`) must stay in memory, because they come from the dead-letter topic and would not be
-    // reread.
-    const [first, ...later] = core.keyQueues.get(key)!.flatMap(({ job }) => (job.isAgain ? [] : job));
+    // reread. The same holds for delayed jobs, which the read of a key skips.
+    const [first, ...later] = core.keyQueues.get(key)!.flatMap(({ job }) => (job.isAgain || job.point ? [] : job));
     if (first === undefined || later.length === 0) return false;
     const done = first.reached();
     for (const job of [first, ...later]) if (job.isIn(done)) job.removeFrom(done);
@@ -181,7 +217,7 @@ export class Backlog {
       let last: LeaderJob | undefined;
       for await (const job of source.readKey(key, after, offset, signal)) {
         last = job;
-        if (job.isIn(done)) continue;
+        if (job.delayed !== undefined || job.isIn(done)) continue;
         if (!job.isIn(position.rest)) this.#postpone(job);
         jobs.push(job);
         offer(job);

@@ -150,7 +150,17 @@ export class GroupLeader {
     this.#after(INHERITED_MS, () => core.forgetEarlierAttempts());
     const onError = (error: unknown) => this.#fail(error);
     const offer = (job: LeaderJob) => this.#offer(job);
-    this.#backlog = new Backlog({ source, position, core, signal, offer, onError, hasRoom: () => this.#wantsEvents });
+    const onChange = () => void this.#save();
+    this.#backlog = new Backlog({
+      source,
+      position,
+      core,
+      signal,
+      offer,
+      onChange,
+      onError,
+      hasRoom: () => this.#wantsEvents,
+    });
     this.#readRetries().catch(onError);
     this.#listenToOthers().catch(onError);
   }
@@ -203,6 +213,7 @@ export class GroupLeader {
     const { position, skipped, again } = this.#state;
     for await (const other of this.#options.source.others(skipped, this.#end.signal)) {
       position.addAll(other.done);
+      if (other.withDelays !== undefined) this.#backlog?.learn(other.withDelays);
       again.merge(other.again);
       this.#handle({ kind: "done-elsewhere", isDone: (job) => this.#isSettled(job) });
     }
@@ -210,7 +221,7 @@ export class GroupLeader {
 
   #isSettled(job: LeaderJob): boolean {
     const { position, again } = this.#state;
-    return job.isIn(job.isAgain ? again : position.of(job.key));
+    return job.isAgain ? job.isIn(again) : position.has(job);
   }
 
   // The following methods handle workers that join and leave.
@@ -400,6 +411,7 @@ export class GroupLeader {
     const workers = [...this.#workers.values()].map((ref) =>
       !mayCrash && this.#sessions.has(ref.name) && this.#core.isIdle(ref.name) ? { ...ref, graceMs: 0 } : ref,
     );
+    this.#backlog?.settle();
     return { ...this.#state, members: workers, attempts: this.#core.attempts(mayCrash) };
   }
 

@@ -10,6 +10,7 @@
 import type { Share } from "@meshwork/base";
 import { Incarnations, joinLosses, type Log, Position, type ReadOffset } from "@meshwork/log";
 import { failedTopicOf, type GroupFigures, groupsTopicOf } from "@meshwork/protocol";
+import { delayCountsAt, EMPTY_TALLY, unfinishedIn } from "../state/due-counts.js";
 import type { ConsumerAbout, KafkaGroup } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
 import { type GroupRecord, recordKey } from "../state/records.js";
@@ -177,23 +178,36 @@ export class GroupProgress {
       stored.map((record) => ({ id: record.id, share: record.share, done: record.position.rest, ...wantedBy(record) })),
     );
     const records = stored.map((record) => {
-      const { events, passed, isCounting } = counts.get(record.id)!;
-      const open = events + record.position.behind;
+      const { events, passed, isCounting, delayed } = counts.get(record.id)!;
+      const unreadDelayed = record.kind === "group" ? delayed : 0;
+      const unread = events - unreadDelayed + record.position.behind;
+      const held = delayCountsAt(record.position.delays?.tally, this.#topics.host.clock.wallMs());
       // The oldest event is searched among the wanted ones. A parked key's events lie before the end of `passed`.
-      const done = record.position.parked.size > 0 ? record.done : passed;
-      return { ...record, open, isOpen: open > 0, done, passed, isCounting };
+      const done = record.position.parked.size > 0 ? record.position.passed : passed;
+      const delays = { ...held, delayed: held.delayed + unreadDelayed };
+      return { ...record, ...delays, open: unread + held.due, isOpen: unread > 0, done, passed, isCounting };
     });
     const limits = this.#topics.kept.limitsOf(key) ?? {};
-    const oldest = await known.oldest.of(log, records);
+    const withDelays = stored.flatMap((record) =>
+      record.position.delays === undefined ? [] : { ...record, id: `${record.id} delayed`, isOpen: true },
+    );
+    const oldest = await known.oldest.of(log, [...records, ...withDelays]);
+    // The limit of days waits for delayed jobs, except in an archive.
+    const limitsOfDelayed = limits.archive ? limits : { ...limits, days: undefined };
     const found = await Promise.all(
       records.map(async (record): Promise<GroupFigures> => {
         const first = oldest.get(record.id);
+        const firstDelayed = oldest.get(`${record.id} delayed`);
+        const sinceMs = Math.min(first?.timeMs ?? Infinity, record.dueSinceMs ?? Infinity);
+        const { clock } = this.#topics.host;
         return {
           ...(await this.#countsOf(key, log, record)),
           ...figuresAbout(record.about),
           ...(record.isCounting && { isCounting: true }),
-          ...(record.isOpen && { oldestMs: first === undefined ? 0 : this.#msSince(first.timeMs) }),
-          ...(first !== undefined && { isLate: isLate(log, first, limits, this.#topics.host.clock) }),
+          ...(record.delayed > 0 && { delayed: record.delayed }),
+          ...(record.open > 0 && { oldestMs: this.#msSince(sinceMs) }),
+          ...(first !== undefined && { isLate: isLate(log, first, limits, clock) }),
+          ...(firstDelayed !== undefined && isLate(log, firstDelayed, limitsOfDelayed, clock) && { isLate: true }),
         };
       }),
     );
@@ -224,7 +238,9 @@ export class GroupProgress {
     const deleted = position.rest.countDistinctLacking(log.gone);
     // Compaction deletes only events that have expired or were replaced, which no consumer misses.
     const isCompacted = this.#topics.kept.limitsOf(key)?.compact;
-    const lost = passed.countDistinctLacking(isCompacted ? joinLosses(log.acceptedLosses).events : log.gone);
+    const { tally = EMPTY_TALLY } = position.delays ?? {};
+    const lost =
+      tally.lost + passed.countDistinctLacking(isCompacted ? joinLosses(log.acceptedLosses).events : log.gone);
     // Count the events that the group has processed. If a writer's log has forked, the events before the fork must
     // count only once, and not once for each branch. The group's stored position does not show where branches fork,
     // because it lists only each writer's latest incarnations. So use the log's list of all incarnations.
@@ -238,7 +254,7 @@ export class GroupProgress {
       kind,
       // `done` counts the events that the group has processed. It includes events that the log has since deleted, so
       // deletions do not lower it.
-      done: Math.max(0, done - position.behind) + ahead,
+      done: Math.max(0, done - position.behind - unfinishedIn(tally) - tally.lost) + ahead,
       running,
       waiting: open - running - ahead,
       failed: failed === undefined ? 0 : again.countDistinctLacking(failed.readable),

@@ -131,14 +131,15 @@ export class Groups {
   /** Turns a job into the event that a program gets. */
   eventOf<T>(
     { name: topic }: Topic,
-    { id, key, timeMs: time, expiresAtMs: expires, attempt, body, isDeletion = false, headers: pairs }: GroupJob,
+    { id, key, timeMs: time, attempt, body, isDeletion = false, headers: pairs, ...times }: GroupJob,
   ): Omit<WorkEvent<T>, "signal"> {
     const { text, json } = readersOf(body);
     const writer = writerOfId(id);
     const from = { id: writer, name: this.#topics.host.members.byId(writer)?.name };
     const headers = Object.fromEntries(pairs);
     const n = Number(id.slice(id.lastIndexOf("/") + 1));
-    return { topic, key, headers, isDeletion, from, n, id, time, expires, attempt, body, text, json };
+    const { expiresAtMs: expires, notBeforeMs: notBefore } = times;
+    return { topic, key, headers, isDeletion, from, n, id, time, expires, notBefore, attempt, body, text, json };
   }
 
   join(topic: Topic, { onJob, onJoined, onLost, onLeft, finished, user, prefetches, ...join }: Joining): Membership {

@@ -171,7 +171,8 @@ function bytesOf(record: RecordContent): number {
   let bytes = 0;
   // `memoryOf` estimates the memory of a position together with the copies that a read makes of it. The cache makes no
   // such copies, so halve the estimate.
-  for (const each of [position.rest, skipped, again]) bytes += BYTES.position + Math.ceil(memoryOf(each) / 2);
+  for (const each of [position.rest, skipped, again, ...(position.delays?.positions ?? [])])
+    bytes += BYTES.position + Math.ceil(memoryOf(each) / 2);
   for (const [key, { done }] of position.parked)
     bytes += BYTES.position + 2 * key.length + Math.ceil(memoryOf(done) / 2);
   for (const { name, node } of members) bytes += BYTES.row + 2 * (name.length + node.length);

@@ -2,9 +2,14 @@
  * Defines the interface through which a group's leader reads jobs and stores its state. `TopicSource` and `LeaseSource`
  * implement it.
  */
+import type { Share } from "@meshwork/base";
 import type { Position, ReadOffset } from "@meshwork/log";
 import type { GroupJob } from "@meshwork/protocol";
+import type { HostClock } from "../host.js";
+import type { DuePoint } from "../state/delay-progress.js";
+import type { GroupPosition } from "../state/group-position.js";
 import type { RecordContent, WorkerRef } from "../state/record-format.js";
+import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { CoreJob } from "./core-types.js";
 import type { Fate } from "./election.js";
 
@@ -20,6 +25,26 @@ export interface LeaderJob extends CoreJob, Omit<GroupJob, "attempt" | "key" | "
   reached(): Position;
   /** From this Unix time on, no worker should run the job. */
   readonly expiresAtMs?: number | undefined;
+  /** Set if a read has found a delayed event. `Backlog` passes it to `DelayedJobs`, which later offers a job for it. */
+  readonly delayed?: ReadEvent;
+  /** Set if the job was delayed. This is its place in the order of due times. */
+  readonly point?: DuePoint;
+}
+
+/** What `DelayedJobs` needs from the node. */
+export interface DelaySource {
+  readonly clock: HostClock;
+  readonly share: Share;
+  /** Says whether the group runs the events of a key. Default: it runs all events. */
+  readonly wants?: (key: string | undefined) => boolean;
+  /** Yields the events on this keeper's disk and in its archive that the position lacks, and ends. A list may be empty. */
+  read(after: Position, signal: AbortSignal): AsyncIterable<readonly ReadEvent[]>;
+  /** `stored` holds the events that this keeper has or once had, and `gone` those that it has deleted for good. */
+  holdings(): Promise<{ readonly stored: Position; readonly gone: Position; readonly isCompacted: boolean }>;
+  /** Called when the group begins to hold events back. */
+  onHolding(): void;
+  /** Called when the keeper has deleted delayed jobs that had not run. */
+  onLost(count: number): void;
 }
 
 export type GroupState = Pick<RecordContent, "position" | "skipped" | "again" | "members" | "attempts">;
@@ -31,9 +56,12 @@ export type GroupState = Pick<RecordContent, "position" | "skipped" | "again" | 
 export interface DoneElsewhere {
   readonly done: Position;
   readonly again: Position;
+  /** Set if that leader holds delayed jobs back. `done` then lacks many finished events, which this position has. */
+  readonly withDelays?: GroupPosition | undefined;
 }
 
 export interface GroupSource {
+  readonly delays: DelaySource;
   /** Resolves with the group's state, including the progress that other keepers have stored. */
   load(signal: AbortSignal): Promise<GroupState>;
   /** Stores the group's state on the local disk, and resolves with the size of the stored state. */

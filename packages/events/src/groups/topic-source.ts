@@ -14,7 +14,7 @@ import { appendTo } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { fateOf } from "./election.js";
 import { encodeFailed, failedJobOf, jobOf } from "./jobs.js";
-import type { DoneElsewhere, GroupSource, GroupState, LeaderJob } from "./source.js";
+import type { DelaySource, DoneElsewhere, GroupSource, GroupState, LeaderJob } from "./source.js";
 
 /**
  * A new leader waits this long for answers from the other keepers, which may have stored newer progress of the group.
@@ -85,11 +85,7 @@ export class TopicSource implements GroupSource {
   async #withLineages(state: GroupState): Promise<GroupState> {
     const { topics, key, group } = this.#options;
     const [stored, failed] = await Promise.all([this.stored(), topics.at(failedTopicOf(key, group)).position()]);
-    const { rest, parked } = state.position;
-    const keys = [...parked].map(
-      ([name, { done, behind }]) => [name, { done: relatedTo(stored, done), behind }] as const,
-    );
-    const position = new GroupPosition(relatedTo(stored, rest), keys);
+    const position = state.position.map((each) => relatedTo(stored, each));
     return { ...state, position, skipped: relatedTo(stored, state.skipped), again: relatedTo(failed, state.again) };
   }
 
@@ -119,6 +115,25 @@ export class TopicSource implements GroupSource {
     } catch {
       signal.throwIfAborted();
     }
+  }
+
+  get delays(): DelaySource {
+    const { topics, key, group, share } = this.#options;
+    return {
+      clock: topics.host.clock,
+      share,
+      // These reads see an event many times before its job runs, so they must not start a span for it.
+      read: (after, signal) =>
+        topics.readings.batches(key, { after, from: "disk", includeExpired: true, signal, share, pool: "groupJobs" }),
+      holdings: async () => {
+        const stored = await this.stored();
+        const { replica, release } = await topics.replicas.borrow(key);
+        release();
+        return { stored, gone: replica.log.gone.copy(), isCompacted: replica.limits?.compact === true };
+      },
+      onHolding: () => topics.delays.watch(key),
+      onLost: (count) => topics.host.report({ kind: "delayed-jobs-lost", topic: key, group, count }),
+    };
   }
 
   stored(): Promise<Position> {
@@ -214,7 +229,8 @@ export class TopicSource implements GroupSource {
     for await (const record of this.#store.later(topics.host.self.id, signal, share)) {
       const { done, again } = record;
       if (!done.contains(skipped)) throw new MeshError("MESH_E_CLOSED", "another keeper has begun the group earlier");
-      yield { done: done.without(record.skipped), again };
+      const withDelays = record.position.delays && record.position.unparked.map((each) => each.without(record.skipped));
+      yield { done: done.without(record.skipped), again, withDelays };
     }
   }
 

@@ -48,10 +48,11 @@ export class WorkerSession {
   }
 
   #add({ job, attempt, isPrefetched }: Assignment): void {
-    const { id, timeMs, expiresAtMs, body, key, headers, isDeletion, isOfProgram, bytes } = job;
+    const { id, timeMs, expiresAtMs, notBeforeMs, body, key, headers, isDeletion, isOfProgram, bytes } = job;
     const labels = {
       headers,
       ...(expiresAtMs !== undefined && { expiresAtMs }),
+      ...(notBeforeMs !== undefined && { notBeforeMs }),
       ...(key !== undefined && { key }),
       ...(isDeletion && { isDeletion }),
     };

@@ -10,7 +10,7 @@ import type { AppendAllOptions } from "../api/types.js";
 import { unlessAborted } from "../timers.js";
 import { checkWritable } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
-import { borrowedBody, checkedCopies, eventBody, reportUnknown } from "../values/arguments.js";
+import { borrowedBody, checkedCopies, checkedDueTime, eventBody, reportUnknown } from "../values/arguments.js";
 import { describe } from "../values/user-values.js";
 import { storedLabels } from "./append.js";
 import type { AppendOnce, Repeating } from "./append-once.js";
@@ -32,22 +32,35 @@ export async function appendAll(
   { labels, ...options }: AppendAllOptions = {},
   onStored?: OnStored,
 ): Promise<number> {
-  reportUnknown(topics.host, "appendAll", options, ["idempotencyKey", "mesh", "copies", "timeoutMs"]);
+  reportUnknown(topics.host, "appendAll", options, [
+    "idempotencyKey",
+    "mesh",
+    "copies",
+    "timeoutMs",
+    "delayMs",
+    "notBefore",
+  ]);
   if (!isMany(events))
     throw new MeshError("MESH_E_BAD_ARGUMENT", `the events are ${describe(events)}; they must be a list or a stream`);
   const copies = checkedCopies(options);
   const topic = topics.get(name, options.mesh);
   checkWritable(topic);
+  const { clock } = topics.host;
+  const { delayMs, notBefore } = options;
+  const delay = checkedDueTime(clock, options) === undefined ? undefined : { delayMs, notBefore };
   const bulk = new BulkAppend(topics, topic, copies);
   bulk.onStored = onStored;
   // All events of the call have the same trace context.
-  const trace = labels ? topics.host.tracing.headers() : {};
+  const trace = labels || delay ? topics.host.tracing.headers() : {};
   const tracing = { headers: () => trace };
   let repeating: Repeating | undefined;
   const add = (value: unknown): void => {
-    const own = labels?.(value);
+    const chosen = labels?.(value);
+    const own =
+      delay === undefined || (chosen?.delayMs ?? chosen?.notBefore) !== undefined ? chosen : { ...chosen, ...delay };
     // Check the labels first. Their getters could run code that overwrites the borrowed body.
     const stored = storedLabels(topics.host, own, tracing);
+    topics.delays.check(topic.key, stored?.notBeforeMs);
     if (repeating === undefined) return void bulk.add(typeof value === "string" ? value : borrowedBody(value), stored);
     const body = eventBody(value);
     const named = repeating.label(body, stored);

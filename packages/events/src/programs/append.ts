@@ -6,9 +6,19 @@ import type { AppendOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
 import { checkWritable, type Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
-import { checkedCopies, checkedLabels, eventBody, reportUnknown } from "../values/arguments.js";
+import { checkedCopies, checkedDueTime, checkedLabels, eventBody, reportUnknown } from "../values/arguments.js";
 
-const OPTIONS = ["idempotencyKey", "mesh", "copies", "timeoutMs", "key", "headers", "expiresMs"];
+const OPTIONS = [
+  "idempotencyKey",
+  "mesh",
+  "copies",
+  "timeoutMs",
+  "key",
+  "headers",
+  "expiresMs",
+  "delayMs",
+  "notBefore",
+];
 const DEFAULT_COPIES = checkedCopies();
 const NO_LABELS: EventLabels = {};
 
@@ -36,6 +46,7 @@ export function checkedTopic(topics: Topics, name: string, options: AppendOption
   if (options !== undefined) reportUnknown(topics.host, "append", options, OPTIONS);
   const topic = topics.get(name, options?.mesh);
   checkWritable(topic);
+  if (options !== undefined) topics.delays.check(topic.key, checkedDueTime(topics.host.clock, options));
   return topic;
 }
 
@@ -46,7 +57,7 @@ export function encodeValue(host: EventsHost, value: unknown, options: AppendOpt
 }
 
 /**
- * Checks the key, the headers and the expiry that a program has chosen, and adds the trace context to them. Returns
+ * Checks the key, the headers and the times that a program has chosen, and adds the trace context to them. Returns
  * undefined if the program has chosen none of them. Such an event is stored without the trace context.
  */
 export function storedLabels(
@@ -56,9 +67,9 @@ export function storedLabels(
 ): EventLabels | undefined {
   if (options === undefined) return undefined;
   const labels = checkedLabels(clock, options);
-  const { key, headers, expiresAtMs } = labels;
-  if (key === undefined && headers === undefined && expiresAtMs === undefined) return undefined;
+  const { key, headers, expiresAtMs, notBeforeMs } = labels;
+  if ((key ?? headers ?? expiresAtMs ?? notBeforeMs) === undefined) return undefined;
   // Fast path: V8 takes microseconds to make and read an object that begins with a spread and then gets more fields.
-  if (headers === undefined) return { key, headers: tracing.headers(), expiresAtMs };
+  if (headers === undefined) return { key, headers: tracing.headers(), expiresAtMs, notBeforeMs };
   return Object.assign(labels, { headers: { ...tracing.headers(), ...headers } });
 }

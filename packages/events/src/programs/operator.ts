@@ -102,7 +102,7 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     // Merge all stored progress records of this group or reader, instead of using only the newest. The newest record
     // may come from a reader or leader that had not seen the last rewind or deletion yet.
     const [sum, key] = [await records.sum(kind), recordKey(kind, change.group)];
-    const { begunMs, rewinds = 0, again = new Position(), kafka, about } = sum.get(key) ?? {};
+    const { begunMs, rewinds = 0, again = new Position(), kafka, about, position: before } = sum.get(key) ?? {};
     if (kafka !== undefined)
       throw new MeshError("MESH_E_REFUSED", `only Kafka's tools move a group of the Kafka port of ${kafka.node}`);
     if ((about?.sink ?? about?.derive) !== undefined)
@@ -119,11 +119,20 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
       ...begun,
       deletedMs,
       rewinds: rewinds + 1,
-      position: new GroupPosition(done),
+      position: rewound(done, before),
       again,
       about,
     });
   });
+}
+
+/** Returns the position of a group that goes on after `done`. The delayed jobs that it has held back still run. */
+function rewound(done: Position, before: GroupPosition | undefined): GroupPosition {
+  if (before?.delays === undefined) return new GroupPosition(done);
+  const delays = before.delays.map((events) => events.sharedWith(done));
+  delays.settle(done.without(before.rest));
+  delays.tally = { ...delays.tally, lost: 0 };
+  return new GroupPosition(done, [], delays);
 }
 
 function lacks(position: Position, id = ""): boolean {

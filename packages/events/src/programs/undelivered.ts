@@ -43,16 +43,22 @@ export async function storedConsumers(node: Program, topic: string, query: Query
 export async function firstUndeliveredMs(
   node: Program,
   topic: string,
-  { record }: StoredConsumer,
+  { kind, record }: StoredConsumer,
   untilMs: number,
   query: Query,
 ): Promise<number | undefined> {
   const { position, about } = record;
   const { wants, takesExpired } = wantedBy(record);
-  const filter = { after: positionToText(position.common), key: about?.key, since: about?.sinceMs };
+  // For a group, a delayed event counts from its due time.
+  const holdsBack = kind === "group" && record.kafka === undefined;
+  const { releasedSinceMs = 0, nextMs = 0 } = position.delays?.tally ?? {};
+  const dueMs = [releasedSinceMs, nextMs].find((ms) => ms > 0 && ms <= untilMs);
+  if (dueMs !== undefined) return dueMs;
+  const filter = { after: positionToText(position.passed), key: about?.key, since: about?.sinceMs };
   const options = { ...query, ...filter, ...(takesExpired && { [INCLUDE_EXPIRED]: true }) };
   for await (const event of read(node, topic, query, options)) {
-    const { time, labels, key } = event;
+    const { time, labels, key, notBefore = 0 } = event;
+    if (holdsBack && notBefore > untilMs) continue;
     if (time <= untilMs && wants?.(labels, time) !== false && !event.isIn(position.of(key))) return time;
   }
   return undefined;

@@ -3,8 +3,12 @@
  *
  * If one key falls far behind the other keys, that position would have a gap for each unfinished event of the key. Such
  * a key is therefore "parked": it has a separate position, and `rest` does not apply to its events.
+ *
+ * A delayed event would leave a gap too. It therefore enters `rest` as soon as the group has read it, and only `delays`
+ * says whether it is done.
  */
 import { Position, weightOf } from "@meshwork/log";
+import { DelayProgress, type DuePoint } from "./delay-progress.js";
 
 /**
  * The maximum number of keys that have a separate position ("parked" keys). A leader parks up to 64 keys, and can
@@ -33,8 +37,11 @@ export class GroupPosition {
   /** Records which events the group has finished, for all keys that have no position of their own in `parked`. */
   readonly rest: Position;
   readonly parked: Map<string, ParkedKey>;
+  /** This field is undefined if all delayed events in `rest` are done. */
+  delays: DelayProgress | undefined;
 
-  constructor(rest = new Position(), parked: Iterable<readonly [string, ParkedKey]> = []) {
+  constructor(rest = new Position(), parked: Iterable<readonly [string, ParkedKey]> = [], delays?: DelayProgress) {
+    this.delays = delays;
     this.rest = rest;
     this.parked = new Map(parked);
   }
@@ -44,11 +51,27 @@ export class GroupPosition {
     return (key === undefined ? undefined : this.parked.get(key)?.done) ?? this.rest;
   }
 
+  /** Whether the group has finished a job. */
+  has(job: { readonly key: string | undefined; readonly point?: DuePoint; isIn(events: Position): boolean }): boolean {
+    if (job.point === undefined) return job.isIn(this.of(job.key));
+    return this.delays?.has(job.point) ?? job.isIn(this.rest);
+  }
+
   /**
-   * The intersection of `rest` and all per-key positions. The group has finished these events, whatever their keys are.
-   * Earlier versions of meshwork do not know per-key positions, and read only this intersection.
+   * The group has finished these events, whatever their keys and their due times are. Earlier versions of meshwork read
+   * only this position.
    */
   get common(): Position {
+    return this.delays === undefined ? this.passed : this.passed.sharedWith(this.delays.settled);
+  }
+
+  /** Returns a position without parked keys, in which the group has finished no more than in this position. */
+  get unparked(): GroupPosition {
+    return new GroupPosition(this.passed, [], this.delays);
+  }
+
+  /** The intersection of `rest` and all per-key positions. The group has finished these events, or holds them back. */
+  get passed(): Position {
     let common = this.rest;
     for (const { done } of this.parked.values()) common = common.sharedWith(done);
     return common;
@@ -61,16 +84,27 @@ export class GroupPosition {
   /** Returns a copy in which `change` has been applied to `rest` and to each per-key position. */
   map(change: (position: Position) => Position): GroupPosition {
     const parked = [...this.parked].map(([key, { done, behind }]) => [key, { done: change(done), behind }] as const);
-    return new GroupPosition(change(this.rest), parked);
+    return new GroupPosition(change(this.rest), parked, this.delays?.map(change));
+  }
+
+  copy(): GroupPosition {
+    return this.map((position) => position.copy());
   }
 
   /** Marks events as done, in `rest` and in every per-key position. */
   addAll(done: Position): void {
     for (const position of this.#all) position.merge(done);
+    this.delays?.settle(done);
+  }
+
+  /** Like `addAll`, for a position with delayed jobs and without parked keys. Both positions must have `delays`. */
+  addRead({ rest, delays }: GroupPosition): void {
+    for (const position of this.#all) position.merge(rest);
+    this.delays!.merge(delays!);
   }
 
   removeAll(events: Position): void {
-    for (const position of this.#all) position.removeAll(events);
+    for (const position of [...this.#all, ...(this.delays?.positions ?? [])]) position.removeAll(events);
   }
 
   get #all(): Position[] {
@@ -82,14 +116,22 @@ export class GroupPosition {
    * group.
    */
   merge(other: GroupPosition): void {
+    if (other.delays !== undefined) this.delays ??= new DelayProgress(this.rest.copy());
+    this.delays?.merge(other.delays ?? new DelayProgress(other.rest));
     for (const key of other.parked.keys())
       if (!this.parked.has(key)) this.parked.set(key, { done: this.rest.copy(), behind: 0 });
     for (const [key, { done }] of this.parked) done.merge(other.of(key));
     this.rest.merge(other.rest);
     for (const [key, { done }] of this.parked) if (done.contains(this.rest)) this.parked.delete(key);
+    if (this.delays?.tally.lost === 0 && this.delays.settled.contains(this.rest)) this.delays = undefined;
   }
 
+  /** Whether `other` shows no progress beyond this position. */
   contains(other: GroupPosition): boolean {
+    if (this.delays !== undefined) {
+      const { settled, tally } = other.delays ?? new DelayProgress(other.rest);
+      if (tally.changes > this.delays.tally.changes || !this.delays.settled.contains(settled)) return false;
+    }
     const keys = [undefined, ...this.parked.keys(), ...other.parked.keys()];
     return keys.every((key) => this.of(key).contains(other.of(key)));
   }
@@ -97,14 +139,14 @@ export class GroupPosition {
 
 /**
  * Returns two positions that are small enough to be compared and merged cheaply. Usually it returns the arguments
- * unchanged. If they are too large, `earlier` is reduced to one plain position (`common`), the intersection of its main
+ * unchanged. If they are too large, `earlier` is reduced to one plain position (`unparked`), the intersection of its main
  * position and all its per-key positions. If that is not enough, `later` is reduced too. A reduced position omits some
  * finished events, so the group processes those events again. No event is lost.
  */
 export function mergeable(later: GroupPosition, earlier: GroupPosition): [GroupPosition, GroupPosition] {
   if (areLight(later, earlier)) return [later, earlier];
-  const plain = new GroupPosition(earlier.common);
-  return [areLight(later, plain) ? later : new GroupPosition(later.common), plain];
+  const plain = earlier.unparked;
+  return [areLight(later, plain) ? later : later.unparked, plain];
 }
 
 function areLight(one: GroupPosition, other: GroupPosition): boolean {

@@ -5,6 +5,8 @@
  */
 import { KEEPERS_WORD, type Position, type PositionGate, positionToText, weightOf } from "@meshwork/log";
 import { isKafkaName, isKeyFilter, MAX_TIME_MS } from "@meshwork/protocol";
+import { DelayProgress, MAX_STEPS } from "./delay-progress.js";
+import { MAX_PERIODS } from "./due-counts.js";
 import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-position.js";
 
 /**
@@ -116,14 +118,11 @@ export function recordToJson(content: RecordDraft): object {
     kafka,
     about,
   } = content;
-  const parked = [...position.parked].map(([key, { done, behind }]) => [key, positionToText(done), behind] as const);
-  const fits = parked.reduce((sum, [key, text]) => sum + key.length + text.length, 0) <= MAX_PARKED_CHARS;
   return {
     begun: begunMs,
-    done: positionToText(position.common),
+    ...positionToJson(position),
     ...(deletedMs > 0 && { deleted: deletedMs }),
     ...(rewinds > 0 && { rewinds }),
-    ...(parked.length > 0 && fits && { ahead: positionToText(position.rest), parked }),
     ...(skipped !== undefined && skipped.writerCount > 0 && { skipped: positionToText(skipped) }),
     ...(again !== undefined && again.writerCount > 0 && { again: positionToText(again) }),
     ...(members.length > 0 && { members: members.map(workerToJson) }),
@@ -132,6 +131,22 @@ export function recordToJson(content: RecordDraft): object {
     ...(kafka !== undefined && { kafka }),
     ...(about !== undefined && { about }),
   };
+}
+
+/** Returns the fields of a record that hold a group's position. */
+function positionToJson(position: GroupPosition): object {
+  const parked = [...position.parked].map(([key, { done, behind }]) => [key, positionToText(done), behind] as const);
+  const fits = parked.reduce((sum, [key, text]) => sum + key.length + text.length, 0) <= MAX_PARKED_CHARS;
+  const ofKeys = parked.length > 0 && fits && { ahead: positionToText(position.rest), parked };
+  const done = positionToText(position.common);
+  if (position.delays === undefined) return { done, ...ofKeys };
+  // Earlier versions would take the events in `passed` or `ahead` for done, so these fields are inside `delays`.
+  const { settled, steps, tally } = position.delays;
+  const rows = steps.map(({ through: { dueMs, writer, n, incarnation }, seen, done }) => {
+    return [dueMs, writer, n, incarnation, positionToText(seen), positionToText(done)];
+  });
+  const [passed, own] = [positionToText(position.passed), positionToText(settled)];
+  return { done, delays: { passed, ...ofKeys, ...(own !== done && { settled: own }), steps: rows, ...tally } };
 }
 
 const workerToJson = ({ name, node, graceMs }: WorkerRef) => (graceMs ? [name, node, graceMs] : [name, node]);
@@ -152,23 +167,13 @@ export function recordFromJson(
 ): RecordContent | undefined {
   const positionIn = (value: unknown) => gate.admit(stringIn(value));
   try {
-    const {
-      begun = changedAtMs,
-      rewinds = 0,
-      done,
-      ahead,
-      skipped = "",
-      again = "",
-      running = 0,
-      ...more
-    } = json as Fields;
+    const { begun = changedAtMs, rewinds = 0, skipped = "", again = "", running = 0, ...more } = json as Fields;
     const leftOut = positionIn(skipped);
-    const withParked = mayPark ? parkedPositionIn(ahead, rowsIn(more.parked), leftOut, gate) : undefined;
     return {
       begunMs: countIn(begun),
       deletedMs: countIn(more.deleted ?? 0),
       rewinds: countIn(rewinds),
-      position: withParked ?? new GroupPosition(positionIn(done)),
+      position: mayPark ? groupPositionIn(more, leftOut, gate) : new GroupPosition(positionIn(more.done)),
       skipped: leftOut,
       again: positionIn(again),
       members: rowsIn(more.members).map(([name, node, graceMs = 0]) => ({
@@ -188,6 +193,31 @@ export function recordFromJson(
   } catch {
     return undefined;
   }
+}
+
+/** Decodes the fields that `positionToJson` returns. */
+function groupPositionIn(fields: Fields, skipped: Position, gate: PositionGate): GroupPosition {
+  const positionIn = (value: unknown) => gate.admit(stringIn(value));
+  const delays = fields.delays as Fields | undefined;
+  const { ahead, parked, passed = fields.done } = delays ?? fields;
+  const position = parkedPositionIn(ahead, rowsIn(parked), skipped, gate) ?? new GroupPosition(positionIn(passed));
+  if (delays === undefined) return position;
+  const [rows, periods] = [rowsIn(delays.steps), rowsIn(delays.periods)];
+  checked(rows, rows.length <= MAX_STEPS && periods.length <= MAX_PERIODS);
+  const steps = rows.map(([dueMs, writer, n, incarnation, seen, done]) => ({
+    through: { dueMs: countIn(dueMs), writer: stringIn(writer), n: numberIn(n), incarnation: stringIn(incarnation) },
+    seen: positionIn(seen),
+    done: positionIn(done),
+  }));
+  position.delays = new DelayProgress(positionIn(delays.settled ?? fields.done), steps, {
+    changes: countIn(delays.changes),
+    released: countIn(delays.released),
+    lost: countIn(delays.lost),
+    releasedSinceMs: countIn(delays.releasedSinceMs),
+    nextMs: countIn(delays.nextMs),
+    periods: periods.map(([endMs, count]) => [numberIn(endMs), countIn(count)]),
+  });
+  return position;
 }
 
 /**
@@ -250,6 +280,7 @@ function checked<T>(value: unknown, isValid: boolean): T {
 }
 
 const stringIn = (value: unknown) => checked<string>(value, typeof value === "string");
+const numberIn = (value: unknown) => checked<number>(value, Number.isSafeInteger(value));
 const countIn = (value: unknown) =>
   checked<number>(value, Number.isInteger(value) && (value as number) >= 0 && (value as number) <= MAX_TIME_MS);
 const rowsIn = (value: unknown = []) =>

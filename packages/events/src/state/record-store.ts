@@ -121,9 +121,11 @@ export class RecordStore implements CursorStore {
     for await (const events of records.read(query)) {
       // Events with this node's id normally come from this store, and are skipped. But an operator's command, such as a
       // rewind, can run on this node too, and its event must not be skipped. A command's event is either a deletion (an
-      // empty body), or a full snapshot of the progress that is newer than this store's last snapshot.
-      const isCommand = (event: ReadEvent) =>
-        event.key === key && (event.changedAtMs > this.#wholeAtMs || event.body.length === 0);
+      // empty body), or a full snapshot of the progress that is newer than this store's last snapshot. This store
+      // may have written again right after a rewind, so a rewind is also recognised by its number.
+      const rewind = `"rewinds":${this.#rewinds + 1}`;
+      const isCommand = ({ key: changed, changedAtMs, body, text }: ReadEvent) =>
+        changed === key && (changedAtMs > this.#wholeAtMs || body.length === 0 || text().includes(rewind));
       const foreign = events.filter((event) => event.from.id !== self || isCommand(event));
       for (const event of foreign) found.add(event);
       // If another writer has stored progress, make this store's next write a full snapshot instead of an incremental

@@ -221,7 +221,7 @@ export class GroupRecords {
 
   /** Whether a merged record is within the size limits. Many small records can add up to one that is too large. */
   #admits({ position, again }: RecordContent): boolean {
-    return [position.rest, again].every(this.#gate.admits);
+    return [position.rest, again, ...(position.delays?.positions ?? [])].every(this.#gate.admits);
   }
 
   /**

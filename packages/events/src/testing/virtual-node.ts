@@ -89,6 +89,7 @@ export class VirtualNode {
       bootNonce: generation,
       startedAtMs: wallMs(),
       readsIncrements: true,
+      holdsDelays: true,
       ...keeping,
     };
     const times = { receivedAtMs: 0, firstSeenAtMs: 0 };

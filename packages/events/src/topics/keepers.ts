@@ -18,6 +18,8 @@ interface KnownKeeper extends Keeper {
   readonly startedAtMs: number;
   /** Whether the keeper can lead groups. Keepers of earlier versions cannot, and keep no companion topics. */
   readonly servesGroups: boolean;
+  /** Whether the keeper holds delayed events back when it leads a group. */
+  readonly holdsDelays: boolean;
 }
 
 export class Keepers {
@@ -111,8 +113,8 @@ export class Keepers {
     const { id, name, record } = entry;
     for (const key of keysOf(entry)) {
       const keepers = this.#byName.get(key) ?? new Map<string, KnownKeeper>();
-      const { bootNonce: boot, startedAtMs, servesGroups = false, takesLeaves } = record;
-      this.#byName.set(key, keepers.set(id, { id, name, boot, startedAtMs, servesGroups, takesLeaves }));
+      const { bootNonce: boot, startedAtMs, servesGroups = false, holdsDelays = false, takesLeaves } = record;
+      this.#byName.set(key, keepers.set(id, { id, name, boot, startedAtMs, servesGroups, holdsDelays, takesLeaves }));
       this.#gone.delete(key);
     }
     return keysOf(entry);

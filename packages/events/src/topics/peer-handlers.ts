@@ -306,8 +306,9 @@ export class TopicPeerHandlers {
    * keeper as the author.
    */
   #labelled(key: string, given: Uint8Array, from: Peer): Uint8Array {
-    const { body, key: name, headers, expiresAtMs, changedAtMs } = decodeEvent(given);
-    const event = { body, key: name, headers, expiresAtMs, changedAtMs };
+    const { body, key: name, headers, expiresAtMs, notBeforeMs, changedAtMs } = decodeEvent(given);
+    const event = { body, key: name, headers, expiresAtMs, notBeforeMs, changedAtMs };
+    this.#topics.delays.check(key, notBeforeMs);
     if (!this.#topics.realms.isClosed(realmOf(key)) || this.#isFromAuthority(key, from))
       return isLabelled(given) ? encodeEvent({ ...event, ...labelsForHeaders(headers) }) : new Uint8Array(given);
     // The event must have one header fewer than the limit allows. This keeper appends the event on behalf of a peer,

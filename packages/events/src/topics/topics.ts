@@ -27,6 +27,7 @@ import { CompanionIntake } from "./companions/companion-intake.js";
 import { FamilyBytes } from "./companions/family-bytes.js";
 import { GroupCopies } from "./companions/group-copies.js";
 import { ProgramEvents } from "./companions/program-events.js";
+import { DelayChecks } from "./delay-checks.js";
 import { Keepers } from "./keepers.js";
 import { covers, KeptSet } from "./kept-set.js";
 import { Losses } from "./losses/losses.js";
@@ -101,6 +102,7 @@ export class Topics {
   readonly claims = new Claims();
   readonly family: FamilyBytes;
   readonly programs: ProgramEvents;
+  readonly delays: DelayChecks;
   readonly intake: CompanionIntake;
   /**
    * Backs up the progress of groups and named readers to the archive's bucket. Undefined unless this node keeps a topic
@@ -163,7 +165,10 @@ export class Topics {
     const reserve = new DiskReserve(host, replicas);
     this.removals = new Removals({ host, kept, rules, folders, replicas, onRemoved: () => void this.#openForRules() });
     const receivers = new Receivers({ host, kept, realms, rights, passes, tenants, reserve, share, replicas });
-    const keepers = new Keepers(host, rights, (name) => void this.#keepersChanged(name));
+    const keepers = new Keepers(host, rights, (name) => {
+      this.delays.keepersChanged();
+      void this.#keepersChanged(name);
+    });
     this.retentionClock = new RetentionClock(host);
     const context: ReplicaContext = {
       retentionClock: this.retentionClock,
@@ -207,6 +212,7 @@ export class Topics {
     this.unfinished = new UnfinishedWork(host.clock, replicas);
     this.losses = new Losses({ host, realms, rights, keepers, folders, replicas });
     this.family = family;
+    this.delays = new DelayChecks({ host, rules, keepers });
     this.programs = new ProgramEvents({ kept, rules, rights, readings });
     this.intake = new CompanionIntake({
       host,

@@ -1,4 +1,5 @@
 /** Checks what programs pass to `append`, `read` and `table`. An error names the value and what is expected instead. */
+import { types } from "node:util";
 import { DecodeError, MeshError } from "@meshwork/base";
 import { MAX_EVENT_BYTES, Position, positionFromText } from "@meshwork/log";
 import {
@@ -13,6 +14,7 @@ import {
 } from "@meshwork/protocol";
 import type { AppendOptions } from "../api/types.js";
 import type { EventsHost, HostClock } from "../host.js";
+import { isPlausible } from "../retention-clock.js";
 import { borrowedJson, describe, toBytes } from "./user-values.js";
 
 const COPIES_MS = 10_000;
@@ -43,7 +45,7 @@ export function checkedCopies({ copies = 0, timeoutMs }: Pick<AppendOptions, "co
 export const HAS_OWN_REQUEST_NAME = Symbol("hasOwnRequestName");
 
 export function checkedLabels(
-  clock: HostClock,
+  clock: Pick<HostClock, "wallMs">,
   options: AppendOptions & { readonly [HAS_OWN_REQUEST_NAME]?: boolean } = {},
 ): EventLabels {
   const { key, expiresMs } = options;
@@ -53,7 +55,34 @@ export function checkedLabels(
   const expiresAtMs = expiresMs && Math.min(Math.ceil(clock.wallMs() + expiresMs), MAX_TIME_MS);
   const headers = options.headers && checkedHeaders(options.headers);
   const authorship = headers ? labelsForHeaders(headers, options[HAS_OWN_REQUEST_NAME]) : undefined;
-  return authorship === undefined ? { key, headers, expiresAtMs } : { key, headers, expiresAtMs, ...authorship };
+  const notBeforeMs = checkedDueTime(clock, options);
+  if (expiresAtMs !== undefined && expiresAtMs <= (notBeforeMs ?? 0))
+    throw badOption("expiresMs", expiresMs, "longer than the delay, because it also counts from the append");
+  const labels = { key, headers, expiresAtMs, notBeforeMs };
+  return authorship === undefined ? labels : Object.assign(labels, authorship);
+}
+
+/** Returns the Unix time until which groups hold an event back, or undefined if the event has no delay. */
+export function checkedDueTime(
+  clock: Pick<HostClock, "wallMs">,
+  { delayMs, notBefore }: Pick<AppendOptions, "delayMs" | "notBefore">,
+): number | undefined {
+  if (notBefore !== undefined) {
+    if (delayMs !== undefined) throw badOption("delayMs", delayMs, "left out, because notBefore is set too");
+    const timeMs = types.isDate(notBefore) ? notBefore.getTime() : notBefore;
+    // An early time is probably in seconds, and the job would run at once.
+    if (typeof timeMs === "number" && isPlausible(timeMs) && timeMs <= MAX_TIME_MS) return Math.ceil(timeMs);
+    throw badOption("notBefore", notBefore, "a Date or a Unix time in ms, between the years 2002 and 9999");
+  }
+  if (delayMs === undefined) return undefined;
+  const nowMs = clock.wallMs();
+  if (!(Number.isFinite(delayMs) && nowMs + delayMs <= MAX_TIME_MS))
+    throw badOption("delayMs", delayMs, "a number of milliseconds that ends before the year 10000");
+  if (delayMs <= 0) return undefined;
+  if (isPlausible(nowMs)) return Math.ceil(nowMs + delayMs);
+  throw new MeshError("MESH_E_BAD_OPTION", "delayMs needs the time of day, and this machine's clock is not set", {
+    hint: "set the clock, or pass notBefore",
+  });
 }
 
 export function checkKey(key: unknown): asserts key is string {

@@ -15,7 +15,7 @@ function batchOf(writer: number, first: number, timeMs: number, keys: readonly s
 function stayingOf(batches: readonly Batch[]): number[] {
   const candidates = new Candidates();
   const newest = new NewestEvents(candidates);
-  for (const batch of batches) newest.add(batch, "mayGo");
+  for (const batch of batches) newest.add(batch, () => false);
   newest.free();
   const { stays } = candidates.decide();
   return [...batches.keys()].filter(stays);

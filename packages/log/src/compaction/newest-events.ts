@@ -60,16 +60,24 @@ export class NewestEvents {
   }
 
   /**
-   * Call this for every batch of the log, in order. The batches in the files to be replaced become candidates. Their
-   * role is `mayGo`, or `young` if they are too recent to be dropped. All other batches have the role `elsewhere`.
+   * Call this for every batch of the log, in order. The batches in the files to be replaced become candidates, and
+   * only they have `isYoung`. That function gets the latest due time of the batch's events, or 0, and says whether the
+   * batch is too recent to be dropped.
    */
-  add(batch: Batch, role: "mayGo" | "young" | "elsewhere"): void {
+  add(batch: Batch, isYoung: ((latestDueMs: number) => boolean) | undefined): void {
     const author = this.#candidates.authorNumberOf(batch);
-    const number = role === "elsewhere" ? ELSEWHERE : this.#candidates.add(batch, author);
-    if (role === "young") this.#candidates.keep(number, 1);
+    const number = isYoung === undefined ? ELSEWHERE : this.#candidates.add(batch, author);
+    let latestDueMs = 0;
     let n = batch.first;
     for (const event of eventsOf(batch)) {
-      const { key, changedAtMs = batch.timeMs, source, isOfProgram } = isLabelled(event) ? decodeEvent(event) : {};
+      const {
+        key,
+        changedAtMs = batch.timeMs,
+        source,
+        isOfProgram,
+        notBeforeMs = 0,
+      } = isLabelled(event) ? decodeEvent(event) : {};
+      latestDueMs = Math.max(latestDueMs, notBeforeMs);
       if (source !== undefined) this.#recordDerived(source, key, number);
       // Always keep an event that has no key, or whose time is impossibly far in the future. Tables ignore an event
       // with such a time, so it must not supersede other events of its key.
@@ -77,6 +85,7 @@ export class NewestEvents {
       else this.#recordKeyed(key, isOfProgram === true, { changedAtMs, author, n, batch: number });
       n++;
     }
+    if (isYoung?.(latestDueMs)) this.#candidates.keep(number, 1);
   }
 
   /** Call this after the last batch. The candidates keep their reasons. */

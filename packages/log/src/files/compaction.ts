@@ -49,7 +49,7 @@ export interface Compaction extends Decided {
 export async function planCompaction(
   disk: LogDisk,
   files: readonly LogFile[],
-  isYoung: (batch: Batch, file: LogFile) => boolean,
+  isYoung: (batch: Batch, file: LogFile, latestDueMs: number) => boolean,
   onDamage: (damage: Damage) => void,
   roomBytes = Number.POSITIVE_INFINITY,
   maxFiles = files.length - 1,
@@ -66,8 +66,7 @@ export async function planCompaction(
     const next = mayGo ? await withLogFile(disk, files[index + 1]!.name, async ({ head }) => head?.before) : undefined;
     if (next !== undefined) [count, before] = [index + 1, next];
     const { size, name } = file;
-    const add = (batch: Batch) =>
-      newest.add(batch, next === undefined ? "elsewhere" : isYoung(batch, file) ? "young" : "mayGo");
+    const add = (batch: Batch) => newest.add(batch, next && ((dueMs) => isYoung(batch, file, dueMs)));
     const { damage } = await withLogFile(disk, name, (open) => open.readAll(size, add, undefined, SMALL_CHUNKS));
     for (const each of damage) onDamage({ ...each, file: name });
     if (next !== undefined) ends.push(candidates.count);

@@ -15,6 +15,7 @@ import { Position } from "../positions/position.js";
 import type { Absences } from "./absences.js";
 import { type Compaction, planCompaction, writeCompaction } from "./compaction.js";
 import { deleteEvents, type Proof } from "./deletion-gate.js";
+import { latestDueMsIn } from "./due-times.js";
 import { isCompacted, removeLogFile } from "./file-names.js";
 import type { Following } from "./following.js";
 import type { Indexes } from "./indexes.js";
@@ -39,6 +40,17 @@ interface Elsewhere {
   /** The events that are in final objects of the archive. */
   readonly settled?: Position | undefined;
 }
+
+/** Lets a deletion by age wait for the jobs of delayed events. */
+export interface DelayLimits {
+  /** Events of this age are deleted even if they are not due yet. */
+  readonly maxAgeMs: number;
+  /** Called once for an expired file that stays, because it has an event that is due only at `dueMs`. */
+  readonly onWaiting: (dueMs: number) => void;
+}
+
+/** A compaction keeps a delayed event for at least this long after its due time, so that groups can run it. */
+const AFTER_DUE_MS = 86_400_000;
 
 /** The parts of `LogFiles` that deletions need. */
 export interface DeletingLog {
@@ -82,6 +94,8 @@ export class Deletions {
    * files are gone.
    */
   #replaced: string[] = [];
+  /** The latest due time in the file that `expire` has last wanted to delete. */
+  #lastScanned: { readonly name: string; readonly dueMs: number } | undefined;
   /**
    * This counter tells running reads to check the archive again. It is incremented whenever they may need archived
    * events, for example after a file was deleted.
@@ -128,8 +142,10 @@ export class Deletions {
    *
    * A writer that has fallen silent would keep its last events for ever. So if a keeper has already deleted a file's
    * events, only the time for which the writer has held them counts, and it can delete even its last file.
+   *
+   * With `delays`, the age of a delayed event counts from its due time.
    */
-  expire(maxAgeMs: number, elsewhere: Elsewhere): Promise<void> {
+  expire(maxAgeMs: number, elsewhere: Elsewhere, delays?: DelayLimits): Promise<void> {
     return this.#inTurn(async () => {
       const { disk, now, guard } = this.#options;
       const { keeper } = elsewhere;
@@ -157,10 +173,29 @@ export class Deletions {
           else await this.#log.beginFileAfter(file);
         }
         if (!isOld) return;
-        for (const each of [...undated.splice(0), file])
+        const mayWait = delays !== undefined && Math.min(ageMs, passedMs) <= delays.maxAgeMs;
+        for (const each of [...undated.splice(0), file]) {
+          if (mayWait && (await this.#waitsForJobs(each, maxAgeMs, delays))) return;
           if (!(await this.#deleteOldest(each, { reason: "age", ageMs, passedMs, maxAgeMs }, elsewhere))) return;
+        }
       }
     });
+  }
+
+  async #waitsForJobs(file: LogFile, maxAgeMs: number, { onWaiting }: DelayLimits): Promise<boolean> {
+    if (this.#log.files().at(-1)?.name === file.name) return false;
+    const isKnown = this.#lastScanned?.name === file.name;
+    const dueMs = isKnown ? this.#lastScanned!.dueMs : await latestDueMsIn(this.#options.disk, file).catch(() => 0);
+    this.#lastScanned = { name: file.name, dueMs };
+    if (!this.#wasDueWithin(maxAgeMs, dueMs, file)) return false;
+    if (!isKnown && dueMs > this.#options.now()) onWaiting(dueMs);
+    return true;
+  }
+
+  /** Whether a due time lies in the future, or at most `ms` in the past. A clock that jumps ahead does not count. */
+  #wasDueWithin(ms: number, dueMs: number, file: LogFile): boolean {
+    const { now, guard } = this.#options;
+    return dueMs > 0 && Math.min(now() - dueMs, guard.passedMs(dueMs, file)) <= ms;
   }
 
   /**
@@ -280,8 +315,9 @@ export class Deletions {
     const { disk, now, guard } = this.#options;
     if (guard.needsArchive()) return bytes;
     const nowMs = Math.min(now(), this.#log.newestMs());
-    const isYoung = ({ timeMs }: Batch, file: LogFile) => {
+    const isYoung = ({ timeMs }: Batch, file: LogFile, dueMs: number) => {
       if (this.#log.isClosed()) throw new Error("the log has closed");
+      if (this.#wasDueWithin(Math.max(minAgeMs, AFTER_DUE_MS), dueMs, file)) return true;
       return minAgeMs > 0 && Math.min(nowMs - timeMs, guard.passedMs(timeMs, file)) <= minAgeMs;
     };
     const compaction = await planCompaction(

@@ -5,7 +5,7 @@
 import { MeshError } from "@meshwork/base";
 import type { Notice } from "@meshwork/events";
 import { textOf } from "@meshwork/events/values";
-import { parseTopicKey } from "@meshwork/protocol";
+import { MAX_TIME_MS, parseTopicKey } from "@meshwork/protocol";
 import { refusalIn } from "@meshwork/replicator";
 import { type Directories, isAloneIn } from "../directory/directories.js";
 import { log } from "../logging/log.js";
@@ -38,6 +38,20 @@ export function showNotice(node: Reporter, notice: Notice): void {
     }
     case "cannot-keep":
       return void warnOnce(`topics ${name} ${notice.error.code}`, notice.error);
+    case "kept-for-delays": {
+      const { topic, dueMs } = notice;
+      const due = new Date(Math.min(dueMs, MAX_TIME_MS)).toISOString();
+      const why = `${name} keeps the events of ${topic} beyond its limit of days, because a delayed job among them is due only at ${due}`;
+      const hint = "give jobs with long delays a topic of their own, or limit the topic's bytes";
+      return void warnOnce(`${name} ${topic}`, new MeshError("MESH_E_BAD_OPTION", why, { hint }));
+    }
+    case "delayed-jobs-lost": {
+      const { topic, group, count } = notice;
+      const why = `${name} has deleted events of ${topic} before they were due, so the group ${group} misses ${count} delayed jobs`;
+      const hint = "raise the topic's limits, or give the delayed jobs a topic of their own";
+      return void warn(new MeshError("MESH_E_EVENTS_LOST", why, { hint }));
+    }
+    case "keeper-ignores-delays":
     case "foreign-archive":
       return void warnOnce(`${name} ${notice.error.message}`, notice.error);
     case "deletions-held":

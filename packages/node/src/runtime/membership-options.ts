@@ -91,6 +91,7 @@ function ownDescription(
       ...(credential === undefined ? {} : { credential }),
       ...labels.current,
       readsIncrements: true,
+      ...((labels.current.keeps?.length ?? 0) > 0 && { holdsDelays: true }),
       ...(credential !== undefined && (labels.current.keeps?.length ?? 0) > 0 && { takesLeaves: true }),
       ...(options.archive !== undefined && { hasArchive: true }),
       // A node can admit guests only if its mesh has an authority, because only such a mesh can be linked to other

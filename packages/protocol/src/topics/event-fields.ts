@@ -19,6 +19,7 @@ export interface EventFacts {
   readonly missed?: number;
   readonly isDeletion: boolean;
   readonly expires: number | undefined;
+  readonly notBefore: number | undefined;
 }
 
 interface ValueOfType {
@@ -104,6 +105,12 @@ export const EVENT_FIELDS = [
     type: "time",
     about: "The Unix time in ms from which consumers skip the event.",
     of: (event) => event.expires,
+  },
+  {
+    name: "notBefore",
+    type: "time",
+    about: "The Unix time in ms until which groups hold the event back.",
+    of: (event) => event.notBefore,
   },
 ] as const satisfies readonly EventField[];
 

@@ -14,6 +14,8 @@ export interface EventLabels {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** From this Unix time on, readers leave the event out. */
   readonly expiresAtMs?: number | undefined;
+  /** Groups hold the event back until this Unix time. */
+  readonly notBeforeMs?: number | undefined;
   /** The time of a change in a table. The change with the latest time wins. */
   readonly changedAtMs?: number | undefined;
   /** In a derived topic, this field identifies the source events from which the event was made. */

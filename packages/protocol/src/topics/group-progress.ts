@@ -4,14 +4,14 @@
  */
 import type { GroupFigures } from "./topic-streams.js";
 
-type Progress = Pick<GroupFigures, "done" | "running" | "waiting">;
+type Progress = Pick<GroupFigures, "done" | "running" | "waiting" | "delayed">;
 
 /**
  * Whether one keeper's report on a group is newer than another keeper's report. The number of done events only grows,
  * so the report with more of them is newer. Times are not compared, because the clocks of machines differ.
  */
 export function knowsMore(one: Progress, other: Progress): boolean {
-  const all = ({ done, running, waiting }: Progress) => done + running + waiting;
+  const all = ({ done, running, waiting, delayed = 0 }: Progress) => done + running + waiting + delayed;
   if (one.done !== other.done) return one.done > other.done;
   return all(one) === all(other) ? one.running > other.running : all(one) > all(other);
 }

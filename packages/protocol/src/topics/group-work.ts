@@ -97,6 +97,8 @@ export interface GroupJob {
   readonly headers: readonly (readonly [string, string])[];
   /** The Unix time from which the event counts as expired. A leader of an earlier version does not send it. */
   readonly expiresAtMs?: number;
+  /** Set if the job was delayed until this Unix time. */
+  readonly notBeforeMs?: number;
   /** True if the event deletes its key from a table. */
   readonly isDeletion?: boolean;
   /**
@@ -173,6 +175,7 @@ const JOB = new Message({
   isDeletion: optional(flag(7)),
   isOfProgram: optional(flag(8)),
   startWithinMs: optional(uint(9)),
+  notBeforeMs: optional(uint(10)),
   expiresAtMs: optional(uint(15)),
 });
 const RESULT = new Message({

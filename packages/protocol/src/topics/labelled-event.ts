@@ -69,6 +69,7 @@ const EVENT = new Message({
   appendedFor: optional(nodeId(8, "node")),
   hasOwnRequestName: optional(flag(9)),
   kafka: optional(bytesField(10)),
+  notBeforeMs: optional(uint(11)),
 });
 
 /**
@@ -82,9 +83,9 @@ export function encodeEvent(event: LabelledEvent): Uint8Array {
 
 /** Like `encodeEvent`, for a caller that has the body and the labels in separate objects. */
 export function encodeLabelled(body: Uint8Array | undefined, labels: EventLabels): Uint8Array {
-  const { key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor, kafka } = labels;
-  const isPlain =
-    (key ?? headers ?? expiresAtMs ?? changedAtMs ?? source ?? isOfProgram ?? appendedFor ?? kafka) === undefined;
+  const { key, headers, expiresAtMs, notBeforeMs, changedAtMs, source, isOfProgram, appendedFor, kafka } = labels;
+  const timeMs = expiresAtMs ?? notBeforeMs ?? changedAtMs;
+  const isPlain = (key ?? headers ?? timeMs ?? source ?? isOfProgram ?? appendedFor ?? kafka) === undefined;
   if (isPlain && body !== undefined && !isLabelled(body)) return body;
   const size = sizeInPlace(body, labels);
   if (size === undefined) return encodeByTable({ ...labels, body });

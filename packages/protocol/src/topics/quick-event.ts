@@ -19,6 +19,7 @@ export const TAG = {
   isOfProgram: 0x38,
   appendedFor: 0x42,
   kafka: 0x52,
+  notBeforeMs: 0x58,
   name: 0x0a,
   value: 0x12,
 } as const;
@@ -103,10 +104,10 @@ const isQuickTime = (time: number | undefined): boolean =>
  * encoder in labelled-event.ts.
  */
 export function quickSize(body: Uint8Array | undefined, labels: EventLabels): number | undefined {
-  const { key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor, kafka } = labels;
+  const { key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor, kafka, notBeforeMs } = labels;
   if ((source ?? isOfProgram ?? appendedFor) !== undefined) return undefined;
-  if ((key !== undefined && !isShortAscii(key)) || !isQuickTime(expiresAtMs) || !isQuickTime(changedAtMs))
-    return undefined;
+  if (key !== undefined && !isShortAscii(key)) return undefined;
+  if (!isQuickTime(expiresAtMs) || !isQuickTime(changedAtMs) || !isQuickTime(notBeforeMs)) return undefined;
   let size = 0;
   if (body !== undefined) size += bytesSize(body);
   if (key !== undefined) size += textSize(key);
@@ -121,12 +122,13 @@ export function quickSize(body: Uint8Array | undefined, labels: EventLabels): nu
   if (expiresAtMs !== undefined) size += 1 + varintSize(expiresAtMs);
   if (changedAtMs !== undefined) size += 1 + varintSize(changedAtMs);
   if (kafka !== undefined) size += bytesSize(kafka);
+  if (notBeforeMs !== undefined) size += 1 + varintSize(notBeforeMs);
   return size;
 }
 
 /** Writes the fields of an event for which `quickSize` has returned a size, beginning at the offset `from`. */
 export function quickWrite(bytes: Uint8Array, from: number, body: Uint8Array | undefined, labels: EventLabels): void {
-  const { key, headers, expiresAtMs, changedAtMs, kafka } = labels;
+  const { key, headers, expiresAtMs, changedAtMs, kafka, notBeforeMs } = labels;
   let at = from;
   if (body !== undefined) at = writeBytes(bytes, at, TAG.body, body);
   if (key !== undefined) at = writeText(bytes, at, TAG.key, key);
@@ -145,7 +147,11 @@ export function quickWrite(bytes: Uint8Array, from: number, body: Uint8Array | u
     bytes[at] = TAG.changedAtMs;
     at = writeVarint(bytes, at + 1, changedAtMs);
   }
-  if (kafka !== undefined) writeBytes(bytes, at, TAG.kafka, kafka);
+  if (kafka !== undefined) at = writeBytes(bytes, at, TAG.kafka, kafka);
+  if (notBeforeMs !== undefined) {
+    bytes[at] = TAG.notBeforeMs;
+    writeVarint(bytes, at + 1, notBeforeMs);
+  }
 }
 
 /**
@@ -299,6 +305,7 @@ export function quickDecode(
   let expiresAtMs: number | undefined;
   let changedAtMs: number | undefined;
   let kafka: Uint8Array | undefined;
+  let notBeforeMs: number | undefined;
   let count = 0;
   while (reader.at < limit && !reader.isBroken) {
     const tag = bytes[reader.at++]!;
@@ -317,8 +324,9 @@ export function quickDecode(
       if (reader.at !== end) return undefined;
     } else if (tag === TAG.expiresAtMs && expiresAtMs === undefined) expiresAtMs = reader.varint();
     else if (tag === TAG.changedAtMs && changedAtMs === undefined) changedAtMs = reader.varint();
+    else if (tag === TAG.notBeforeMs && notBeforeMs === undefined) notBeforeMs = reader.varint();
     else return undefined;
   }
   if (reader.isBroken) return undefined;
-  return { body, key, headers, expiresAtMs, changedAtMs, kafka };
+  return { body, key, headers, expiresAtMs, changedAtMs, kafka, notBeforeMs };
 }

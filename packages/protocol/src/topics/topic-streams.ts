@@ -98,6 +98,8 @@ export interface GroupFigures {
   readonly done: number;
   readonly running: number;
   readonly waiting: number;
+  /** The number of jobs that are not due yet. They do not count as waiting. */
+  readonly delayed?: number;
   /** The number of dead-lettered events. */
   readonly failed: number;
   /** The number of workers in the group. */

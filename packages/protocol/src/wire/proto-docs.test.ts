@@ -57,6 +57,7 @@ test("records and envelopes", () => {
     isDiskLow: true,
     isDiskReadOnly: true,
     hasArchive: true,
+    holdsDelays: true,
     admitsGuests: true,
     servesRelay: true,
   });

@@ -75,6 +75,8 @@ export interface NodeRecord {
    * cursor. Earlier versions read only records that hold the whole cursor.
    */
   readonly readsIncrements?: true;
+  /** True if the node holds delayed events back when it leads a group. Earlier versions run these events at once. */
+  readonly holdsDelays?: true;
   /**
    * True if the node can be the home of leaves. Every keeper of a closed mesh can, unless it runs an earlier version.
    */
@@ -171,6 +173,7 @@ const RECORD = new Message({
   isDiskLow: optional(flag(31)),
   isDiskReadOnly: optional(flag(32)),
   hasArchive: optional(flag(33)),
+  holdsDelays: optional(flag(34)),
 });
 
 /**
@@ -230,6 +233,7 @@ function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
     ...(keeps === undefined ? {} : { keeps: keeps.slice() }),
     ...(fields.servesGroups ? { servesGroups: true } : {}),
     ...(fields.readsIncrements ? { readsIncrements: true } : {}),
+    ...(fields.holdsDelays ? { holdsDelays: true } : {}),
     ...(fields.takesLeaves ? { takesLeaves: true } : {}),
     ...(fields.isDiskLow ? { isDiskLow: true } : {}),
     ...(fields.isDiskReadOnly ? { isDiskReadOnly: true } : {}),

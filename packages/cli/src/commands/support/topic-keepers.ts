@@ -1,5 +1,6 @@
 /** Appends an event at a keeper for a command, and explains why a topic has no keeper. */
 import { MeshError, nearestWord } from "@meshwork/base";
+import { checkedLabels } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { knownMembers, untilKept } from "@meshwork/node/parts";
 import { encodeEvent, encodeTopicAppend, keepsTopic, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -8,7 +9,13 @@ import { encodeEvent, encodeTopicAppend, keepsTopic, SITES_TOPIC, TOPIC_OPERATIO
 export interface EventFlags {
   readonly key?: string;
   readonly expires?: number;
+  readonly delay?: number;
+  readonly notBefore?: number;
 }
+
+/** Returns the options of `append` for the flags `--delay` and `--not-before`. */
+export const delayOf = ({ delay: delayMs, notBefore }: EventFlags) =>
+  (delayMs ?? notBefore) === undefined ? {} : { delayMs, notBefore };
 
 /**
  * Asks a keeper to append the event, so that the keeper becomes the event's writer. Keepers of linked meshes and of
@@ -20,12 +27,15 @@ export async function appendAtKeeper(
   mesh: string,
   topic: string,
   event: string | Uint8Array,
-  { key, expires: expiresMs }: EventFlags = {},
+  { key, expires: expiresMs, ...flags }: EventFlags = {},
 ): Promise<void> {
   await untilKept(node, mesh, topic);
-  const expiresAtMs = expiresMs === undefined ? undefined : Date.now() + expiresMs;
-  const keepers = node.directory.entries({ mesh }).filter(({ record }) => keepsTopic(record.keeps, topic));
-  const body = encodeTopicAppend({ topic, event: encodeEvent({ body: Buffer.from(event), key, expiresAtMs }) });
+  const options = { key, expiresMs, ...delayOf(flags) };
+  const labels = checkedLabels({ wallMs: Date.now }, options);
+  const all = node.directory.entries({ mesh }).filter(({ record }) => keepsTopic(record.keeps, topic));
+  // A keeper of an earlier version would drop the delay. If there is one, this node's own `append` refuses or warns.
+  const keepers = labels.notBeforeMs === undefined || all.every(({ record }) => record.holdsDelays) ? all : [];
+  const body = encodeTopicAppend({ topic, event: encodeEvent({ body: Buffer.from(event), ...labels }) });
   let refusal: unknown;
   for (const { id } of keepers) {
     try {
@@ -44,7 +54,7 @@ export async function appendAtKeeper(
     refusal === undefined ||
     ["MESH_E_NO_SUCH_OPERATION", "MESH_E_BODY_TOO_LARGE", "MESH_E_REFUSED"].includes((refusal as MeshError).code);
   if (!isOther) throw refusal;
-  await node.append(topic, event, { mesh, copies: 1, key, expiresMs });
+  await node.append(topic, event, { mesh, copies: 1, ...options });
 }
 
 /**

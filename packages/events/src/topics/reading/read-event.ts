@@ -10,6 +10,7 @@
 import { MeshError } from "@meshwork/base";
 import {
   type Batch,
+  type BatchHead,
   endOfEventAt,
   HEAD_BYTES,
   LENGTH_BYTES,
@@ -154,6 +155,7 @@ export class ReadEvent implements TopicEvent {
   readonly n: number;
   readonly time: number;
   readonly expires: number | undefined;
+  readonly notBefore: number | undefined;
   missed: number;
   readonly text: TopicEvent["text"];
   readonly json: TopicEvent["json"];
@@ -178,6 +180,7 @@ export class ReadEvent implements TopicEvent {
     this.n = n;
     this.time = run.batch.timeMs;
     this.expires = labels?.expiresAtMs;
+    this.notBefore = labels?.notBeforeMs;
     this.missed = missed;
     // A program may destructure or spread an event, so these two functions belong to the event and need no `this`.
     this.text = BODY_READERS.text.bind(body);
@@ -189,6 +192,11 @@ export class ReadEvent implements TopicEvent {
   /** The event's decoded labels. Undefined for a plain event, which has no key, headers or expiry. */
   get labels(): LabelledEvent | undefined {
     return this.#labels;
+  }
+
+  /** The header of the batch that holds the event. */
+  get batch(): BatchHead {
+    return this.#run.batch;
   }
 
   /** Tables order the changes of a key by this time. */

@@ -177,6 +177,7 @@ export class Replica {
         clock: host.clock,
         onShortHistory,
         onDeletedForRoom,
+        onDelayed: (dueMs) => host.report({ kind: "kept-for-delays", topic: key, dueMs }),
       });
     this.replicator = this.#createReplicator();
     this.ruleDays = new RuleDays({

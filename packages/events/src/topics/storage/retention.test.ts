@@ -18,7 +18,7 @@ test("a keeper reports when new events push out all earlier events within a day"
     const onShortHistory = vi.fn();
     const folder = { path: "sales", space: async () => undefined };
     const space = new TopicSpace({ folder, clock, freedBytes: () => 0, onShort: () => {} });
-    const hooks = { onShortHistory, onDeletedForRoom: () => {} };
+    const hooks = { onShortHistory, onDeletedForRoom: () => {}, onDelayed: () => {} };
     const retention = new Retention({ log, limits: { bytes: 80_000 }, fileBytes, clock, space, ...hooks });
     const fill = async (files: number) => {
       for (let file = 0; file < files; file++) {

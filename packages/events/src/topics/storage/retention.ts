@@ -87,6 +87,8 @@ export interface RetentionOptions {
    * than a day.
    */
   readonly onShortHistory: () => void;
+  /** Called when expired events stay, because a delayed event among them is due only at `dueMs`. */
+  readonly onDelayed: (dueMs: number) => void;
 }
 
 export class Retention {
@@ -170,7 +172,9 @@ export class Retention {
       if (!isDue) return;
       if (!isIdle) this.#expiredAtMs = clock.nowMs();
       this.#expiredDays = days;
-      await log.retention.expire(days * DAY_MS, settled);
+      // Only the keeper's own limit waits for delayed jobs. A rule's limit holds, and an archive has the events anyway.
+      const delays = { maxAgeMs: (ruleDays ?? Number.POSITIVE_INFINITY) * DAY_MS, onWaiting: this.#options.onDelayed };
+      await log.retention.expire(days * DAY_MS, settled, limits.archive ? undefined : delays);
     });
   }
 

@@ -1,0 +1,205 @@
+/**
+ * Finds the delayed job that is due next, without an entry for each job. The jobs stay in the topic's log. The index
+ * divides them into sections, and remembers only each section's event numbers and its earliest job. Shortly before that
+ * job is due, the section is read again, and the jobs that are due soon are loaded into memory.
+ *
+ * 1. Each job is loaded, or lies in a section whose `next` is not after the job.
+ * 2. A loaded job is handed out only if no section has an earlier `next`. So the jobs come in order.
+ *
+ * `DelayedJobs` owns the index. The loaded jobs take at most `maxBytes`, and the sections hold about `MAX_RANGES` ranges.
+ */
+import { compareDue, type DuePoint } from "../state/delay-progress.js";
+import type { ReadEvent } from "../topics/reading/read-event.js";
+import { DelayedJob } from "./delayed-job.js";
+import { rangeOf, type WriterRange } from "./writer-ranges.js";
+
+/** A section is read when its first job is due within this time. The read loads the jobs of twice this time. */
+const AHEAD_MS = 60_000;
+/** A section covers about this much of the log, which is one block of the log's index. */
+const SECTION_BYTES = 256 * 1024;
+/** The estimated size of an event in the log, without its body. */
+const EVENT_BYTES = 64;
+/** Beyond this number of ranges, neighbouring sections are joined. A section with one range takes about 500 bytes. */
+const MAX_RANGES = 8_192;
+const RANGE_BYTES = 500;
+
+class Section {
+  /** These ranges enclose the section's jobs that are not loaded. */
+  ranges = new Map<string, WriterRange>();
+  /** The earliest of these jobs. */
+  next: DuePoint | undefined;
+  isListed = false;
+
+  add(next: DuePoint, ranges: Iterable<WriterRange>): void {
+    for (const { writer, first, last } of ranges) {
+      const range = this.ranges.get(writer);
+      if (range === undefined) this.ranges.set(writer, { writer, first, last });
+      else [range.first, range.last] = [Math.min(range.first, first), Math.max(range.last, last)];
+    }
+    if (this.next === undefined || compareDue(next, this.next) < 0) this.next = next;
+  }
+}
+
+/** Reads the events in these ranges, and passes each job that is still held back to `onJob`. */
+export type ReadRanges = (
+  ranges: readonly WriterRange[],
+  onJob: (event: ReadEvent, point: DuePoint) => void,
+) => Promise<void>;
+
+export class DueIndex {
+  maxBytes = 0;
+  /** The loaded jobs are sorted so that the earliest job is last. */
+  readonly #loaded: { readonly job: DelayedJob; readonly section: Section }[] = [];
+  #loadedBytes = 0;
+  /** The sections are in the order of the log. */
+  #sections: Section[] = [];
+  #rangeCount = 0;
+  #maxRanges = MAX_RANGES;
+  #sectionBytes = SECTION_BYTES;
+  /** The section with the earliest `next`. */
+  #earliest: Section | undefined;
+  /** New jobs join this section. `numbers` holds the number of each writer's last job in it. */
+  #filling = { section: new Section(), bytes: 0, numbers: new Map<string, number>() };
+  /** The former content of the section that is being read. */
+  #reading: { readonly next: DuePoint; readonly ranges: readonly WriterRange[] } | undefined;
+  /** Set when the memory was full. The jobs from `from` on then stay on the disk, until most loaded jobs have left. */
+  #limit: { readonly from: DuePoint; hasJobLeft: boolean } | undefined;
+
+  get bytes(): number {
+    return this.#loadedBytes + RANGE_BYTES * this.#rangeCount;
+  }
+
+  /** The due time of the earliest job, or infinity if the index is empty. */
+  get nextMs(): number {
+    const points = [this.#loaded.at(-1)?.job.point, this.#earliest?.next, this.#reading?.next];
+    return Math.min(...points.map((point) => point?.dueMs ?? Number.POSITIVE_INFINITY));
+  }
+
+  /** These ranges enclose the jobs that are not loaded. */
+  get rangesOnDisk(): WriterRange[] {
+    return [...this.#sections.flatMap(({ ranges }) => [...ranges.values()]), ...(this.#reading?.ranges ?? [])];
+  }
+
+  get loaded(): DelayedJob[] {
+    return this.#loaded.map(({ job }) => job);
+  }
+
+  add(event: ReadEvent, point: DuePoint, nowMs: number): void {
+    const { writer, n } = point;
+    const skippedBytes = EVENT_BYTES * Math.abs(n - (this.#filling.numbers.get(writer) ?? n - 1));
+    this.#filling.bytes += skippedBytes;
+    if (this.#filling.bytes > this.#sectionBytes) {
+      this.#filling = { section: new Section(), bytes: 0, numbers: new Map() };
+      this.#limitSections();
+    }
+    this.#filling.bytes += event.body.length;
+    this.#filling.numbers.set(writer, n);
+    this.#place(event, point, this.#filling.section, nowMs);
+  }
+
+  /** Removes and returns the earliest job, if it is due and loaded. */
+  shift(nowMs: number): DelayedJob | undefined {
+    const job = this.#loaded.at(-1)?.job;
+    if (job === undefined || job.point.dueMs > nowMs) return undefined;
+    if (isBefore(this.#earliest?.next, job.point) || isBefore(this.#reading?.next, job.point)) return undefined;
+    this.#loaded.pop();
+    this.#loadedBytes -= job.bytes;
+    if (this.#limit !== undefined) this.#limit.hasJobLeft = true;
+    return job;
+  }
+
+  /** Whether `load` should be called now. */
+  needsLoad(nowMs: number): boolean {
+    const next = this.#earliest?.next;
+    if (next === undefined || next.dueMs >= nowMs + AHEAD_MS) return false;
+    if (this.#limit === undefined || isBefore(next, this.#limit.from)) return true;
+    if (!this.#limit.hasJobLeft || this.#loadedBytes > this.maxBytes / 4) return false;
+    this.#limit = undefined;
+    return true;
+  }
+
+  /** Reads the section with the earliest job. Only one call may run at a time. */
+  async load(read: ReadRanges, nowMs: number): Promise<void> {
+    const section = this.#earliest!;
+    const reading = { next: section.next!, ranges: [...section.ranges.values()] };
+    this.#reading = reading;
+    [section.next, section.ranges] = [undefined, new Map()];
+    this.#findEarliest();
+    try {
+      await read(reading.ranges, (event, point) => this.#place(event, point, section, nowMs));
+    } catch (error) {
+      this.#leaveOnDisk(section, reading.next, reading.ranges);
+      throw error;
+    } finally {
+      this.#reading = undefined;
+      this.#limitSections();
+    }
+  }
+
+  #place(event: ReadEvent, point: DuePoint, section: Section, nowMs: number): void {
+    if (point.dueMs >= nowMs + 2 * AHEAD_MS || (this.#limit !== undefined && !isBefore(point, this.#limit.from)))
+      return void this.#leaveOnDisk(section, point, [rangeOf(point)]);
+    const loaded = this.#loaded;
+    let low = 0;
+    for (let high = loaded.length; low < high; ) {
+      const middle = (low + high) >>> 1;
+      const order = compareDue(loaded[middle]!.job.point, point);
+      // A section's ranges can enclose jobs that are loaded already.
+      if (order === 0) return;
+      if (order > 0) low = middle + 1;
+      else high = middle;
+    }
+    const job = new DelayedJob(event, point);
+    loaded.splice(low, 0, { job, section });
+    this.#loadedBytes += job.bytes;
+    if (this.#loadedBytes > this.maxBytes) this.#unloadLatest();
+  }
+
+  /** Frees a quarter of the memory. The earliest job stays loaded, however large it is. */
+  #unloadLatest(): void {
+    let count = 0;
+    for (; count < this.#loaded.length - 1 && this.#loadedBytes > 0.75 * this.maxBytes; count++) {
+      const { job, section } = this.#loaded[count]!;
+      this.#loadedBytes -= job.bytes;
+      this.#limit = { from: job.point, hasJobLeft: false };
+      this.#leaveOnDisk(section, job.point, [rangeOf(job.point)]);
+    }
+    this.#loaded.splice(0, count);
+  }
+
+  #leaveOnDisk(section: Section, next: DuePoint, ranges: readonly WriterRange[]): void {
+    section.add(next, ranges);
+    if (!section.isListed) this.#sections.push(section);
+    section.isListed = true;
+    if (this.#earliest === undefined || isBefore(next, this.#earliest.next!)) this.#earliest = section;
+  }
+
+  #findEarliest(): void {
+    this.#earliest = undefined;
+    for (const section of this.#sections)
+      if (section.next !== undefined && !isBefore(this.#earliest?.next, section.next)) this.#earliest = section;
+  }
+
+  /** Removes the empty sections. If the other sections have too many ranges, it joins them in pairs. */
+  #limitSections(): void {
+    const countRanges = () => this.#sections.reduce((sum, { ranges }) => sum + ranges.size, 0);
+    for (const section of this.#sections) section.isListed = section.next !== undefined;
+    this.#sections = this.#sections.filter(({ isListed }) => isListed);
+    this.#rangeCount = countRanges();
+    if (this.#rangeCount <= this.#maxRanges) return;
+    this.#sections = this.#sections.filter((section, at, all) => {
+      if (at % 2 === 0) return true;
+      all[at - 1]!.add(section.next!, section.ranges.values());
+      [section.next, section.ranges, section.isListed] = [undefined, new Map(), false];
+      return false;
+    });
+    this.#sectionBytes *= 2;
+    this.#rangeCount = countRanges();
+    // Each writer needs one range, so a topic with very many writers needs a higher limit.
+    if (this.#sections.length === 1) this.#maxRanges = Math.max(MAX_RANGES, 2 * this.#rangeCount);
+    this.#findEarliest();
+  }
+}
+
+const isBefore = (one: DuePoint | undefined, other: DuePoint): boolean =>
+  one !== undefined && compareDue(one, other) < 0;

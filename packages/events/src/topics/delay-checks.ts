@@ -1,0 +1,70 @@
+/**
+ * Refuses a delayed event that the mesh would not hold back: a keeper of an earlier version would run it at once, and a
+ * rule may delete it before it is due. If such a keeper appears later, the node warns.
+ *
+ * `Topics` owns this class. It remembers the last `MAX_TOPICS` topics in which this node has seen delayed events.
+ */
+import { MeshError, setNewest } from "@meshwork/base";
+import type { EventsHost } from "../host.js";
+import type { TopicRules } from "./access/topic-rules.js";
+import type { Keepers } from "./keepers.js";
+import { DAY_MS } from "./storage/retention.js";
+
+const MAX_TOPICS = 1_000;
+
+interface DelayChecksOptions {
+  readonly host: EventsHost;
+  readonly rules: TopicRules;
+  readonly keepers: Keepers;
+}
+
+export class DelayChecks {
+  readonly #options: DelayChecksOptions;
+  /** Maps each topic to the names of its keepers that would run delayed events at once. Normally there are none. */
+  readonly #earlierKeepers = new Map<string, string>();
+
+  constructor(options: DelayChecksOptions) {
+    this.#options = options;
+  }
+
+  /** Throws if an event that is due at `notBeforeMs` must not be appended to the topic. */
+  check(key: string, notBeforeMs: number | undefined): void {
+    if (notBeforeMs === undefined) return;
+    const { host, rules } = this.#options;
+    const days = rules.of(key)?.days;
+    if (days !== undefined && notBeforeMs - host.clock.wallMs() >= days * DAY_MS) {
+      const why = `the rule for ${key} deletes events after ${days} days, and this event would not be due by then`;
+      throw new MeshError("MESH_E_REFUSED", why, { hint: "use a shorter delay, or a topic that is kept longer" });
+    }
+    const names = this.#earlierKeepers.get(key) ?? this.#update(key);
+    if (names !== "") throw ignoredBy(names, key);
+  }
+
+  /** Warns now and later if the topic has a keeper of an earlier version. Call this when a group holds events back. */
+  watch(key: string): void {
+    const known = this.#earlierKeepers.get(key);
+    const names = this.#update(key);
+    if (names !== "" && names !== known)
+      this.#options.host.report({ kind: "keeper-ignores-delays", error: ignoredBy(names, key) });
+  }
+
+  keepersChanged(): void {
+    for (const key of [...this.#earlierKeepers.keys()]) this.watch(key);
+  }
+
+  #update(key: string): string {
+    const earlier = this.#options.keepers.leadersOf(key).filter(({ holdsDelays }) => !holdsDelays);
+    const names = earlier.map(({ id, name = id }) => name).join(", ");
+    setNewest(this.#earlierKeepers, key, names, MAX_TOPICS);
+    return names;
+  }
+}
+
+const ignoredBy = (keepers: string, key: string): MeshError =>
+  new MeshError(
+    "MESH_E_REFUSED",
+    `an earlier version of meshwork keeps ${key} at ${keepers}, and would run delayed jobs too early`,
+    {
+      hint: "upgrade all keepers of the topic",
+    },
+  );
