@@ -35,8 +35,9 @@ export function callLibrary(world: HubWorld, node: VirtualNode, { key, isBatch, 
     : node.append(TOPICS.http, lines[0], { ...options, ...labels });
   void appending
     .catch((error: MeshError) => {
-      call.status = error.code === "MESH_E_OTHER_REQUEST" ? 422 : 500;
-      stored = error.stored ?? 0;
+      stored = error.stored ?? (error.message.includes("it still arrives") ? 1 : 0);
+      // Some meshes have no other keeper, so a program accepts events that are stored without their copies.
+      call.status = error.code === "MESH_E_OTHER_REQUEST" ? 422 : stored === lines.length ? 202 : 500;
     })
     .finally(() => {
       hasEnded = true;
