@@ -22,6 +22,7 @@ const LONG = [
   "closing",
   "compression",
   "console",
+  "delays",
   "entrances",
   "kafka",
   "keeper",

@@ -84,6 +84,16 @@ export const SECTIONS = {
         ["the same distant worker with version 0.5.0", "% events/s", "releaseFarPerSecond"],
       ],
     },
+    delays: {
+      title: "A million delayed jobs",
+      setup: "The jobs have 100 bytes, and random due times within a day. The comparison is a keeper with as many ordinary events.",
+      rows: [
+        ["peak resident memory of the keeper; more than in the comparison", "% MB; %2 MB", "peakMB", "moreMB"],
+        ["throughput of the group's other jobs; the same in the comparison", "% events/s; %2 events/s", "perSecond", "plainPerSecond"],
+        ["from a job's due time to its start, median and worst", "% ms; %2 ms", "medianLateMs", "mostLateMs"],
+        ["from a restart of the only keeper to the next delayed job", "% ms", "restartMs"],
+      ],
+    },
     memory: {
       title: "A keeper's memory",
       setup: "Each row shows this version and then the last release. For the compaction, a writer gives 100,000 keys three values each, and then pushes this backlog to a new keeper. For the topics, five writers append one event to each of 2,000 topics. The memory of a topic is the growth of the keeper's process since its start, divided by its topics.",

@@ -107,6 +107,7 @@ function shownOf({ topics: [topic] }: TopicList, node: NodeDetail): Partial<Reco
     ...{ waiting: writer.events, waitingSeconds: writer.forMs / 1_000 },
     ...{ readerBehind: reader.behind, readerDelaySeconds: reader.behindMs! / 1_000 },
     ...{ groupDone: group.done, groupRunning: group.running, groupWaiting: group.waiting, groupFailed: group.failed },
+    groupDelayed: group.delayed ?? 0,
     ...{ groupPrograms: group.programs, groupStandstillSeconds: group.standstillMs / 1_000 },
     ...{ archiveObjects: keeper.archive?.objects, archiveBytes: keeper.archive?.bytes },
     ...{ archiveWaiting: keeper.archive?.waiting, archiveDamaged: keeper.archive?.damagedObjects },

@@ -78,6 +78,7 @@ const Topic = z.object({
         done: size,
         running: size,
         waiting: size,
+        delayed: size.optional(),
         failed: size,
         members: size,
         idleMs: size,

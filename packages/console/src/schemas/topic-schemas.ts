@@ -43,6 +43,8 @@ const TopicGroup = z
     running: count,
     /** The number of events that have not been handed to a program yet. */
     waiting: count,
+    /** The number of jobs that are not due yet, if there are any. They do not count as waiting. */
+    delayed: count.optional(),
     /**
      * The number of events that have used up their retries. They are stored in the topic `failedTopic`, with their
      * errors.

@@ -133,6 +133,7 @@ function groupsOf(keepers: readonly Said[]): TopicView["groups"] {
         done,
         running,
         waiting,
+        ...(group.delayed && { delayed: group.delayed }),
         failed,
         failedTopic: failed > 0 ? failedTopicOf(keepers[0]!.said.topic, name) : null,
         programs: members,

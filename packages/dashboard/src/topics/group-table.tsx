@@ -37,8 +37,8 @@ export const standsStill = ({ running, standstillMs }: Group): boolean =>
   standstillMs > (running > 0 ? BUSY_MS : STILL_MS);
 
 export function groupState(group: Group): string {
-  const { kind, running, waiting, programs, idleMs } = group;
-  if (running + waiting === 0) return "all done";
+  const { kind, running, waiting, programs, idleMs, delayed } = group;
+  if (running + waiting === 0) return delayed ? `${countText(delayed)} delayed` : "all done";
   if (kind === "reader") return `last read ${ageText(idleMs)} ago`;
   if (programs === 0) return "no program";
   return standsStill(group) ? `stands still for ${ageText(group.standstillMs)}` : "at work";

@@ -245,6 +245,10 @@ export const METRIC = {
     help: "Events that wait for a program of the group",
     read: ({ waiting }) => waiting,
   }),
+  groupDelayed: ofGroups("mesh.topic.group_delayed", "{event}", "meshwork_topic_group_delayed_events", {
+    help: "Events that the group holds back, because they are not due yet",
+    read: ({ delayed = 0 }) => delayed,
+  }),
   groupFailed: ofGroups("mesh.topic.group_failed", "{event}", "meshwork_topic_group_failed_events", {
     help: "Events that the group has moved to its dead-letter topic",
     read: ({ failed }) => failed,
