@@ -23,6 +23,7 @@ export const NODE_POOLS = [
   { pool: "archiveSearches", ...events("peer-limits", "has used up its searches of the archive") },
   ...["groups", "groupMembers", "memberships"].map(refusing),
   { pool: "groupJobs", ...events("groups/group-leader", "groups with slow workers share a limited memory") },
+  { pool: "shelvedJobs", ...events("groups/retries", "a full shelf makes further jobs wait") },
   { pool: "prefetchedJobs", ...events("groups/prefetch", "the workers of a node share a limited memory") },
   { pool: "requests", ...node("limits/peer-limits", "a peer's requests are refused") },
   { pool: "messages", ...node("telemetry/busy-time", "how long it waited for a place among the handlers") },

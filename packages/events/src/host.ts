@@ -101,6 +101,8 @@ export interface Members {
    * `id`.
    */
   hasDeparted(id: string): boolean;
+  /** If the node `id` has said goodbye and has not come back, returns the generation in which it has said so. */
+  goodbyeOf?(id: string): number | undefined;
   /** Returns the home of a leaf. Returns undefined for all other nodes. */
   homeOf?(id: string): string | undefined;
   onChange(listener: (change: DirectoryChange) => void): () => void;

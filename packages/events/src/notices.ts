@@ -90,6 +90,8 @@ export type Notice =
   | { kind: "delayed-jobs-lost"; topic: string; group: string; count: number }
   /** The handler of a group has failed for the event with this id. */
   | { kind: "job-failed"; topic: string; group: string; id: string; attempt: number; error: unknown }
+  /** A keeper of an earlier version leads the group, and lacks something that this node's worker needs. */
+  | { kind: "old-leader"; topic: string; group: string; leader: string; lacks: "filters" | "pauses" }
   /**
    * A source event deletes a key, but the deletion was not copied to the derived topic. The program's `labels`
    * callback, which computes the key in the derived topic, has thrown for that event.

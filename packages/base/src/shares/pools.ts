@@ -75,6 +75,7 @@ const TABLE = {
   groups: { what: "groups that this keeper leads", perUser: 1_000, total: 2_000, ...each(64 * KIB) },
   groupMembers: { what: "members of the groups that this keeper leads", perUser: 2_000, total: 16_384 },
   groupJobs: { what: "bytes of jobs that this keeper holds ready for groups", isBytes: true, perUser: 64 * MIB, total: 512 * MIB, partOfMemory: 1 / 16, least: MIB },
+  shelvedJobs: { what: "bytes for failed jobs that wait on this keeper's disk for their retries (further ones stay among the ready jobs)", isBytes: true, isOptional: true, perUser: 64 * MIB, total: 256 * MIB, partOfMemory: 1 / 32 },
   prefetchedJobs: { what: "bytes of prefetched jobs that wait at this node's workers (further ones are given back)", isBytes: true, isOptional: true, total: 32 * MIB, partOfMemory: 1 / 64 },
   memberships: { what: "programs of this node that work in groups", perUser: 1_000, total: 2_000 },
 

@@ -46,6 +46,8 @@ export function showGroups({ io }: CommandContext, groups: readonly GroupFigures
       io.out(
         `${number(maybeLost)} events were deleted before ${name} had passed them, and may have matched its filter\n`,
       );
+    for (const worker of group.broken ?? [])
+      io.out(`${plainColumn(worker)} fails jobs of ${name} that other workers finish, so it gets few jobs\n`);
     if (isLate) io.out(`keepers will soon delete events that ${name} has not done\n`);
     if (isCounting) io.out(`the keepers are still counting the backlog of ${name}, which may be smaller\n`);
   }

@@ -230,3 +230,30 @@ test.for([
   const response = await ask(method, path, body);
   expect([response.status, await response.text()]).toEqual([400, expect.stringContaining(why)]);
 });
+
+test("a program takes only its keys, sets its pauses, asks for a later attempt, and gives up", async () => {
+  await node.append("payments", "tea", { key: "paris/1" });
+  await node.append("payments", "cake", { key: "berlin/1" });
+  const program = await Program.start("payments?group=pay&key=berlin/%23&retries=1&backoff=200ms&maxBackoff=1h");
+  let line = await program.next();
+  for (const [query, pauseMs] of [
+    ["error=down", 200],
+    ["retryAfter=150ms", 150],
+  ] as const) {
+    const [before, sinceMs] = [line!, performance.now()];
+    expect(await finish(`payments/groups/pay?${query}`, line)).toBe(204);
+    line = await program.next();
+    expect(performance.now() - sinceMs).toBeGreaterThanOrEqual(pauseMs);
+    expect(line).toMatchObject({ text: "cake", attempt: before.attempt + 1 });
+  }
+  for (const wrong of ["giveup=1", "retry_after=1s", "retryAfter=soon", "retryAfter=1s&giveUp", "giveUp&back=1"])
+    expect(await finish(`payments/groups/pay?${wrong}`, line)).toBe("400 MESH_E_INVALID_INPUT");
+  expect(await finish("payments/groups/pay?giveUp=bad+IBAN", line)).toBe(204);
+  for await (const { headers } of node.read("payments.pay.failed")) {
+    expect(headers).toMatchObject({ "failed-error": "bad IBAN", "failed-attempts": "3" });
+    break;
+  }
+  for (const wrong of ["key=%23/1", "backoff=2s&maxBackoff=1s"])
+    expect((await ask("GET", `payments?group=pay&${wrong}`)).status).toBe(400);
+  expect(await (await Program.start("payments?group=pay")).next()).toMatchObject({ text: "tea", attempt: 1 });
+});

@@ -7,7 +7,15 @@
  */
 
 import type { Share } from "@meshwork/base";
-import { isEventId, isGroupName, MAX_BODY_BYTES } from "@meshwork/protocol";
+import {
+  backoffOf,
+  type GroupResult,
+  isEventId,
+  isGroupName,
+  isKeyFilter,
+  MAX_BODY_BYTES,
+  WORK_LIMITS,
+} from "@meshwork/protocol";
 import { type ClientList, checkOfEvents, checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";
@@ -45,8 +53,13 @@ const QUERY = {
   parallel: { about: "With group: how many events it has at the same time. Default: 1.", type: "integer" },
   limit: { about: "With group: an event that is not confirmed in this time, such as 60s, goes to another program." },
   retries: { about: "With group: how often an event runs again after an error. Default: 10.", type: "integer" },
+  backoff: {
+    about:
+      "With group: the pause after an event's first error, such as 5s. Each further error doubles it. Default: 100ms.",
+  },
+  maxBackoff: { about: "With group: the longest pause after an error, such as 1h. Default: 60s." },
 } as const satisfies Record<string, Parameter>;
-const ALLOWED = [...Object.keys(QUERY), "last", "mesh", "access_token"];
+const ALLOWED = [...Object.keys(QUERY), "key", "last", "mesh", "access_token"];
 
 export interface ClientGroupsOptions {
   readonly host: HttpHost;
@@ -113,6 +126,11 @@ export class ClientGroups {
     const parallel = quantityIn(query, "parallel", "whole", 1, MAX_PARALLEL) ?? 1;
     const retries = quantityIn(query, "retries", "whole", 0, MAX_RETRIES) ?? RETRIES;
     const limitMs = quantityIn(query, "limit", "time", MIN_LIMIT_MS, MAX_LIMIT_MS);
+    const firstMs = quantityIn(query, "backoff", "time", 1, WORK_LIMITS.pauseMs);
+    const maxMs = quantityIn(query, "maxBackoff", "time", firstMs ?? 1, WORK_LIMITS.pauseMs);
+    const backoff = (firstMs ?? maxMs) === undefined ? undefined : backoffOf(firstMs, maxMs);
+    const key = textIn(query, "key");
+    if (key !== undefined && !isKeyFilter(key)) throw invalid("key must be a key, or a filter such as berlin/%23");
     // A new group begins with the topic's first event. With `last=0`, it begins with the next event to be appended.
     const fromNow = quantityIn(query, "last", "whole", 0, 0) === 0;
     if (response.destroyed) return;
@@ -127,7 +145,7 @@ export class ClientGroups {
       clock,
       groups: events.groups,
       topic: events.topic(topic, mesh),
-      joining: { group, parallel, retries, fromNow, user: share.user },
+      joining: { group, key, parallel, retries, backoff, fromNow, user: share.user, client: client.name },
       stream,
       share,
       held: this.#held,
@@ -146,13 +164,12 @@ export class ClientGroups {
   readonly #answer = async (exchange: Exchange): Promise<void> => {
     const { client, params, query, response } = exchange;
     const { name, ...group } = this.#groupIn(exchange, params.group!);
-    // An empty `error` parameter also reports a failure.
-    const error = query.get("error")?.trim().slice(0, MAX_ERROR_CHARS);
+    const failure = failureIn(query);
     const isBack = switchIn(query, "back") ?? false;
-    if (isBack && error !== undefined) throw invalid("report an event as failed or as untried, but not both");
+    if (isBack && failure !== undefined) throw invalid("report an event as failed or as untried, but not both");
     const { id, attempt } = await givenIn(exchange);
     const held = this.#held.get(`${name} ${id}`);
-    if (!isBack && error === undefined) {
+    if (!isBack && failure === undefined) {
       // The client reports success. The event counts as done, even if the group has given it to another worker by now.
       const isHeard = held?.hasLeader() === true;
       held?.end({});
@@ -167,7 +184,7 @@ export class ClientGroups {
           id,
         );
     } else if (held?.client === client.name && [undefined, held.attempt].includes(attempt))
-      held.end(isBack ? { isBack } : { error: error || "no message" });
+      held.end(failure ?? { isBack });
     else if (!isBack) throw new ClientError("MESH_E_NOT_HELD", id);
     answer(response, 204);
   };
@@ -181,6 +198,8 @@ export class ClientGroups {
         "The program has handled this event of its group. This counts also after its stream has ended, and if another program has the event by now. The client needs the right to work (`--work`).",
       query: {
         error: { about: "The program has failed, and why. The event runs again after a pause." },
+        retryAfter: { about: "The event runs again after this time, such as 10m. This uses up no retry." },
+        giveUp: { about: "The event goes to the dead-letter topic at once, with this text as its error." },
         back: { about: "With 1, the program gives the event back untried.", type: "boolean" },
         mesh: { about: "The mesh of the topic. Default: the node's own one." },
       },
@@ -197,6 +216,22 @@ export class ClientGroups {
 }
 
 const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", detail);
+
+/**
+ * Returns the failure that a request reports, or undefined if it reports none. An empty parameter also reports a
+ * failure, because the event would otherwise count as done. Throws MESH_E_INVALID_INPUT.
+ */
+function failureIn(query: URLSearchParams): Omit<GroupResult, "id"> | undefined {
+  for (const name of query.keys())
+    if (/^(give.?up|retry.?after)/i.test(name) && name !== "giveUp" && name !== "retryAfter")
+      throw invalid(`${name.slice(0, 50)} is unknown; write giveUp or retryAfter`);
+  const [isFinal, isDeferred] = [query.has("giveUp"), query.has("retryAfter")];
+  if (!isFinal && !isDeferred && !query.has("error")) return undefined;
+  if (isFinal && isDeferred) throw invalid("give an event up or ask for a retry, but not both");
+  const error = (textIn(query, "giveUp") ?? textIn(query, "error") ?? "no message").slice(0, MAX_ERROR_CHARS);
+  const pauseMs = quantityIn(query, "retryAfter", "time", 0, WORK_LIMITS.pauseMs);
+  return { error, ...(isFinal && { isFinal }), ...(pauseMs !== undefined && { pauseMs, isDeferred }) };
+}
 
 /**
  * Reads an event's id and attempt number from the request body. The body is either the line of JSON in which the client

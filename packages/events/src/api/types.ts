@@ -356,10 +356,23 @@ export interface WorkOptions {
    * share the topic's events.
    */
   readonly group: string;
+  /**
+   * This program gets only the events whose keys match this filter, such as `berlin/#`. Other events wait for other
+   * programs of the group. Default: all events.
+   */
+  readonly key?: string | undefined;
   /** How many events this program runs at the same time. Default 16. */
   readonly parallel?: number | undefined;
-  /** How many times the group retries an event before it moves the event to the dead-letter topic. Default 10. */
+  /**
+   * How many times the group retries an event before it moves the event to the dead-letter topic. The group tries more
+   * often if a healthy program of the group has not had the event yet. Default 10.
+   */
   readonly retries?: number | undefined;
+  /**
+   * The pause before a retry begins at `firstMs`, and doubles with each attempt up to `maxMs` (at most 21 days).
+   * Default: 100 and 60,000.
+   */
+  readonly backoff?: { readonly firstMs?: number | undefined; readonly maxMs?: number | undefined } | undefined;
   /**
    * A new group begins with the next event (`"now"`), or with the events from this date on, by the clocks of their
    * writers. Default: the first event.
@@ -399,10 +412,17 @@ export interface WorkEvent<T = unknown> extends Content<T> {
   readonly expires: number | undefined;
   /** The Unix time in ms until which groups hold the event back. It is undefined if the event has no delay. */
   readonly notBefore: number | undefined;
-  /** The first attempt has the number 1. The count may begin again if another keeper becomes the group's leader. */
+  /** The first attempt has the number 1. A number may repeat if the group's leader crashes. */
   readonly attempt: number;
   /** The signal aborts when `timeoutMs` is over, or when the node has stopped waiting for the handler. */
   readonly signal: AbortSignal;
+  /**
+   * Throw the result to get the event again after this time (at most 21 days). Such an attempt uses up none of the
+   * `retries`.
+   */
+  readonly retryAfter: (ms: number) => Error;
+  /** Throw the result to move the event to the dead-letter topic at once, with this reason as its error. */
+  readonly giveUp: (reason?: string | Error) => Error;
 }
 
 /**

@@ -61,7 +61,7 @@ test("a parked key that has caught up is an ordinary key again", () =>
     expect(runs.indexOf(40)).toBeLessThan(3);
     expect(runs.filter((n) => n < 40)).toEqual(large.map(Number));
     const record = (await office.table("mesh.groups.sales")).get("group/ship");
-    expect(Object.keys(record as object)).toEqual(["begun", "done", "members"]);
+    expect(Object.keys(record as object)).toEqual(["begun", "done", "members", "letters"]);
   }));
 
 test("twenty busy keys with large events leave room for another key", { timeout: 360_000 }, () =>

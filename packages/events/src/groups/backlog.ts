@@ -8,13 +8,12 @@
  *
  * Delayed events take another way: the main read hands them to `DelayedJobs`, which offers them when they are due.
  *
- * A `GroupLeader` owns the backlog and ends it through the abort signal. At most `MAX_PARKED` keys are parked, each
+ * `Lanes` owns the backlog and ends it through the abort signal. At most `MAX_PARKED` keys are parked, each
  * with up to `JOBS_OF_PARKED_KEY` jobs in memory.
  */
 import type { Position, ReadOffset } from "@meshwork/log";
 import type { GroupPosition } from "../state/group-position.js";
 import { DelayedJobs } from "./delayed-jobs.js";
-import type { GroupCore } from "./group-core.js";
 import type { GroupSource, LeaderJob } from "./source.js";
 
 const MAX_PARKED = 64;
@@ -28,7 +27,14 @@ const BYTES_OF_PARKED_KEY = 128 * 1024;
 export interface BacklogOptions {
   readonly source: Pick<GroupSource, "read" | "readKey" | "stored" | "delays">;
   readonly position: GroupPosition;
-  readonly core: Pick<GroupCore<LeaderJob>, "size" | "isStarved" | "keyQueues" | "drop">;
+  readonly core: {
+    readonly size: number;
+    /** Whether a worker has a free slot, but no job is ready for it. */
+    readonly isStarved: boolean;
+    /** Maps each key to the jobs that this backlog has offered, in the order in which they will run. */
+    readonly keyQueues: ReadonlyMap<string, readonly { readonly job: LeaderJob }[]>;
+    drop(key: string, jobs: ReadonlySet<LeaderJob>): void;
+  };
   readonly signal: AbortSignal;
   readonly hasRoom: () => boolean;
   /** Passes an unfinished job to the group's scheduler, which may already have the job. */
@@ -181,7 +187,7 @@ export class Backlog {
     // reread. The same holds for delayed jobs, which the read of a key skips.
     const [first, ...later] = core.keyQueues.get(key)!.flatMap(({ job }) => (job.isAgain || job.point ? [] : job));
     if (first === undefined || later.length === 0) return false;
-    const done = first.reached();
+    const done = first.isShelved ? position.rest.copy() : first.reached();
     for (const job of [first, ...later]) if (job.isIn(done)) job.removeFrom(done);
     position.parked.set(key, { done, behind: 0 });
     for (const job of [first, ...later]) this.#postpone(job);

@@ -18,7 +18,7 @@ const workerName = (generation: number) =>
 
 test("a worker is gone when its node has restarted, or is known to be dead", () => {
   const fate = (node: string, generation: number) => fateOf(membersWith(3), { node, name: workerName(generation) });
-  expect([fate("worker", 2), fate("worker", 3), fate("worker", 4)]).toEqual(["restarted", "alive", "alive"]);
+  expect([fate("worker", 2), fate("worker", 3), fate("worker", 4)]).toEqual(["ended", "alive", "alive"]);
   // A node that is not in the directory is not treated as departed, because it may merely be cut off from the network.
   expect([fate("dead", 1), fate("unknown", 1)]).toEqual(["departed", "unknown"]);
 });

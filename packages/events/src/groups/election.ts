@@ -29,14 +29,16 @@ export function newWorkerName({ self, members, random }: EventsHost): string {
 }
 
 /**
- * The state of a worker's node. "departed" means that the node has left or was declared dead. "unknown" means that the
- * local directory has no information about the node yet.
+ * The state of a worker's node. "ended" means that the worker certainly runs nothing any more, because its node has said
+ * goodbye or has restarted. "departed" means that the node was declared dead, although it may only be blocked or cut
+ * off. "unknown" means that the local directory has no information about the node yet.
  */
-export type Fate = "alive" | "restarted" | "departed" | "unknown";
+export type Fate = "alive" | "ended" | "departed" | "unknown";
 
-/** Returns whether the worker's node is alive, has restarted, has departed or is unknown. */
 export function fateOf(members: Members, { name, node }: WorkerRef): Fate {
   const entry = members.byId(node);
-  if (entry === undefined) return members.hasDeparted(node) ? "departed" : "unknown";
-  return entry.record.generation > Number.parseInt(name, 10) ? "restarted" : "alive";
+  const generation = Number.parseInt(name, 10);
+  if (entry !== undefined) return entry.record.generation > generation ? "ended" : "alive";
+  if ((members.goodbyeOf?.(node) ?? -1) >= generation) return "ended";
+  return members.hasDeparted(node) ? "departed" : "unknown";
 }

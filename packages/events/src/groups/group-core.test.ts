@@ -19,7 +19,8 @@ function wordsOf(core: GroupCore<CoreJob>) {
   return (event: GroupEvent<CoreJob>) =>
     core.handle(event).map((decision) => {
       if (decision.kind === "run") return `${decision.worker} runs ${decision.job.id}, attempt ${decision.attempt}`;
-      return decision.kind === "pause" ? `${decision.id} pauses` : `${decision.kind} ${decision.job.id}`;
+      if (decision.kind === "rest" || decision.kind === "health") return `${decision.kind} ${decision.worker}`;
+      return decision.kind === "pause" ? `${decision.job.id} pauses` : `${decision.kind} ${decision.job.id}`;
     });
 }
 
@@ -30,8 +31,10 @@ test("jobs with the same key run in order, even if one fails, and free workers s
   expect(happens(joins("x"))).toEqual(["x runs 1, attempt 1"]);
   expect(happens(joins("y"))).toEqual(["y runs 3, attempt 1"]);
   expect(happens({ kind: "failed", worker: "x", id: "1", error: "no tea" })).toEqual(["1 pauses"]);
-  expect(happens({ kind: "due", id: "1" })).toEqual(["x runs 1, attempt 2"]);
-  expect(happens({ kind: "failed", worker: "x", id: "1", error: "no tea" })).toEqual(["dead-letter 1"]);
+  // The retry waits for the worker that has not failed the job.
+  expect(happens({ kind: "due", id: "1" })).toEqual([]);
+  expect(happens({ kind: "done", worker: "y", id: "3" })).toEqual(["done 3", "y runs 1, attempt 2"]);
+  expect(happens({ kind: "failed", worker: "y", id: "1", error: "no tea" })).toEqual(["dead-letter 1"]);
   expect(happens({ kind: "stored", id: "1" })).toEqual(["x runs 2, attempt 1"]);
 });
 

@@ -7,14 +7,21 @@ import { GroupLeader } from "./group-leader.js";
 import type { GroupSource, GroupState, LeaderJob } from "./source.js";
 
 async function* nothing() {}
-const fresh = () => ({ position: new GroupPosition(), skipped: new Position(), again: new Position(), attempts: [] });
+const fresh = () => ({
+  position: new GroupPosition(),
+  skipped: new Position(),
+  again: new Position(),
+  letters: new Position(),
+  attempts: [],
+});
 const empty: GroupSource = {
   load: async () => ({ ...fresh(), members: [] }),
   save: async () => 0,
   read: nothing,
   readAgain: nothing,
   others: nothing,
-  deadLetter: async () => {},
+  deadLetter: async () => "",
+  storedLetters: async () => new Position(),
   fateOf: () => "unknown",
 };
 const lead = (mesh: VirtualMesh, source: Partial<GroupSource>, share = new Shares().own) =>

@@ -1,27 +1,32 @@
 /**
- * Leads one group: sends jobs to the workers, receives their results, and stores the group's state. `Backlog`
- * reads the jobs, and `GroupCore` decides which worker runs which job.
+ * Leads one group: sends jobs to the workers, receives their results, and stores the group's state. `Lanes` reads
+ * the jobs, and `GroupCore` decides which worker runs which job. `Pauses` and `Shelf` look after the jobs that wait for a
+ * retry, and `DeadLetters` after the jobs that get none.
  *
  * When a leader dies, the next leader loads a state that may be out of date. It therefore waits for the workers listed
- * in that state. Each worker reports its running and recently finished jobs, so that no job runs twice.
+ * in that state. Each worker reports its running, finished and failed jobs, so that no job runs twice or too early.
  *
  * An error ends only the leader, never the process. The workers then join again, which starts a new leader.
  *
  * `GroupLeaders` owns each leader, limits the number of its workers, and ends it with `stop`. `GroupMemory` limits the
  * memory of its jobs.
  */
-import { MeshError, type Share, setNewest } from "@meshwork/base";
+import { MeshError, type Share } from "@meshwork/base";
 import { decodeResults, encodeJobs, FrameSplitter, type JoinGroup, WORK_LIMITS } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 import type { HostClock } from "../host.js";
-import type { WorkerRef } from "../state/record-format.js";
 import { SharedWrite } from "../state/shared-write.js";
 import { sleep } from "../timers.js";
-import { Backlog } from "./backlog.js";
 import type { GroupDecision, GroupEvent } from "./core-types.js";
+import { DeadLetters } from "./dead-letters.js";
 import { GroupCore } from "./group-core.js";
 import { GroupMemory } from "./group-memory.js";
+import { Lanes } from "./lanes.js";
+import { Pauses } from "./pauses.js";
+import { RetriedLetters } from "./retried-letters.js";
+import { Shelf } from "./shelf.js";
 import type { GroupSource, GroupState, LeaderJob } from "./source.js";
+import { WorkerList } from "./worker-list.js";
 import { WorkerSession } from "./worker-session.js";
 
 export interface GroupLeaderOptions {
@@ -38,15 +43,6 @@ export interface GroupLeaderOptions {
   readonly onFailed: (error: unknown) => void;
 }
 
-/** The leader remembers the ids of this many failed events that have succeeded in a retry. */
-const MAX_RERUN = 10_000;
-/** A new leader waits this long for the previous leader's workers to rejoin. */
-const AWAITED_MS = 10_000;
-/**
- * A worker that has been disconnected for this long is considered gone. Usually the directory reports its node as dead
- * earlier.
- */
-const LOST_MS = 30_000;
 /**
  * One of the first jobs after a takeover may have crashed or blocked the previous leader, and could do so again. For
  * this many jobs, the new leader therefore stores the job's attempt count before it sends the job.
@@ -62,59 +58,52 @@ const INHERITED_MS = 30_000;
 const SAVE_MS = 10;
 const SAVE_MS_PER_BYTE = 1 / 256;
 const TICK_MS = 500;
+/** The leader looks for dead letters of other leaders on every sixth tick. */
+const TICKS_PER_LETTER_CHECK = 6;
+/** A job that pauses for less time stays in memory, because reading it again would cost more than it saves. */
+const LEAST_SHELVED_MS = 1_000;
+const VANISHED_ERROR = "the keeper deleted this event while it waited for a retry";
 /** If the process stalls for this long, the leader stops, because another keeper may have taken over meanwhile. */
 const STALLED_MS = 2_500;
 
 type Decision<Kind> = Extract<GroupDecision<LeaderJob>, { kind: Kind }>;
 
-/** The state of a disconnected worker, which may still be running jobs. */
-interface Absence {
-  readonly sinceMs: number;
-  /** The worker is considered gone once it has been disconnected for this long, even if its node is alive. */
-  readonly limitMs: number;
-  /** Until this time, the worker may still start prefetched jobs, so no other worker may get them. */
-  readonly startsUntilMs?: number | undefined;
-  /** The last time at which the directory did not list the worker's node. */
-  unlistedAtMs?: number;
-}
-
 export class GroupLeader {
   readonly #options: GroupLeaderOptions;
   readonly #end = new AbortController();
-  /** All workers by name. Once it has joined, each worker is in either `#sessions` or `#absences`. */
-  readonly #workers = new Map<string, WorkerRef>();
+  readonly #workers: WorkerList;
+  /** The workers that are connected, by name. */
   readonly #sessions = new Map<string, WorkerSession>();
-  readonly #absences = new Map<string, Absence>();
   readonly #timers = new Set<() => void>();
   readonly #ready: Promise<void>;
   readonly #write = new SharedWrite(() => this.#writeState().catch((error) => this.#fail(error)));
-  /**
-   * The ids of failed events that have succeeded in a retry. Two leaders can each put the same event into the
-   * dead-letter topic. Once one copy has been retried successfully, the other copy must not run.
-   */
-  readonly #rerun = new Map<string, true>();
-  /**
-   * The dead-letter topic can hold several copies of an event. If `GroupCore` already has a job for the event, further
-   * copies wait here under the job's id. They are marked as done together with that job.
-   */
-  readonly #duplicates = new Map<string, LeaderJob[]>();
   /** The writes to the dead-letter topic that are still in progress. */
-  readonly #deadLetters = new Set<Promise<void>>();
-  #core = new GroupCore<LeaderJob>();
-  #backlog: Backlog | undefined;
-  #state!: GroupState;
+  readonly #storing = new Set<Promise<void>>();
   readonly #memory: GroupMemory;
+  readonly #pauses: Pauses;
+  readonly #shelf: Shelf;
+  #core = new GroupCore<LeaderJob>();
+  /** This field and the next three are set when the leader has loaded the group's state. */
+  #lanes: Lanes | undefined;
+  #retried: RetriedLetters | undefined;
+  #letters!: DeadLetters;
+  #state!: GroupState;
   #hasChanged = false;
   /** The number of jobs that were running when the group's state was last stored. */
   #runningStored = 0;
   #nextWriteAtMs = 0;
-  #wakeRetries = () => {};
   #tickAtMs: number;
+  #ticks = 0;
+  readonly #begunAtMs: number;
 
   constructor(options: GroupLeaderOptions) {
+    const { clock, source, share } = options;
     this.#options = options;
-    this.#memory = new GroupMemory(options.share);
-    this.#tickAtMs = options.clock.nowMs();
+    this.#workers = new WorkerList(clock, source);
+    this.#memory = new GroupMemory(share);
+    this.#pauses = new Pauses(clock, (ids) => this.#guard(() => this.#due(ids)));
+    this.#shelf = new Shelf(source, share, this.#end.signal);
+    this.#tickAtMs = this.#begunAtMs = clock.nowMs();
     this.#ready = this.#begin();
     this.#ready.catch((error) => this.#fail(error));
   }
@@ -127,101 +116,100 @@ export class GroupLeader {
     return this.#core.size + this.#sessions.size;
   }
 
+  /** The number of jobs that have failed and have not ended, and the number of lanes for key filters. */
+  get counts(): { readonly retrying: number; readonly lanes: number } {
+    return { retrying: this.#pauses.size, lanes: this.#lanes?.size ?? 0 };
+  }
+
   async #begin(): Promise<void> {
-    const { source, clock } = this.#options;
+    const { source, clock, share } = this.#options;
     const { signal } = this.#end;
     this.#tick();
     this.#state = await source.load(signal);
+    this.#letters = new DeadLetters({ clock, source, state: this.#state, signal });
+    const hasLetters = await this.#letters.check();
     // Yield the CPU if necessary, because hundreds of groups can finish loading at the same time. Each of their leaders
     // then starts three reads: for events, for retries, and for the progress of other leaders.
-    const step = this.#options.share.step();
+    const step = share.step();
     if (step !== undefined) await step;
     signal.throwIfAborted();
-    const { position, members: workers, attempts } = this.#state;
+    const { position, lanes, again, members: workers, attempts, pauses } = this.#state;
     const probation = workers.length > 0 ? PROBATION_JOBS : 0;
     const awaited = workers.map(({ name }) => name);
-    const core = new GroupCore<LeaderJob>({ awaited, attempts, probation }, this.#options.isUnordered);
+    const isLoading = () => this.#lanes?.isLoading === true;
+    const core = new GroupCore<LeaderJob>({ awaited, attempts, probation, isLoading }, this.#options.isUnordered);
     this.#core = core;
-    for (const worker of workers) {
-      this.#workers.set(worker.name, worker);
-      this.#absences.set(worker.name, { sinceMs: clock.nowMs(), limitMs: AWAITED_MS });
-    }
-    this.checkAbsent();
+    if (pauses !== undefined) this.#pauses.inherit(pauses);
+    for (const worker of workers) this.#workers.inherit(worker);
     this.#after(INHERITED_MS, () => core.forgetEarlierAttempts());
     const onError = (error: unknown) => this.#fail(error);
     const offer = (job: LeaderJob) => this.#offer(job);
-    const onChange = () => void this.#save();
-    this.#backlog = new Backlog({
-      source,
-      position,
-      core,
-      signal,
-      offer,
-      onChange,
-      onError,
-      hasRoom: () => this.#wantsEvents,
+    this.#lanes = new Lanes({
+      ...{ source, position, lanes, core, share, signal, offer, onError },
+      // A group without workers does not read ahead, which saves memory.
+      hasRoom: () => this.#hasRoom && (this.#workers.byName.size > 0 || core.size === 0),
+      isCrowded: () => this.#memory.isCrowded(core),
+      onChange: () => void this.#save(),
     });
-    this.#readRetries().catch(onError);
+    this.#retried = new RetriedLetters({
+      ...{ source, again, signal, offer },
+      hasRoom: () => this.#hasRoom,
+      has: (id) => core.get(id) !== undefined,
+      onDone: (job) => this.#done(job),
+      onDiscarded: () => this.#handle({ kind: "done-elsewhere", isDone: (job) => job.isAgain && job.isIn(again) }),
+      later: (run) => this.#after(0, run),
+    });
+    this.checkAbsent();
+    if (hasLetters) void this.#save();
+    this.#retried.run().catch(onError);
     this.#listenToOthers().catch(onError);
   }
 
-  // The following methods read jobs and pass them to the group's state machine, `GroupCore`.
+  // The following methods pass jobs to the group's state machine, `GroupCore`.
 
   get #hasRoom(): boolean {
     return this.#memory.hasRoomFor(this.#core);
   }
 
-  /** Whether the leader should read more events. A group without workers does not read ahead, which saves memory. */
-  get #wantsEvents(): boolean {
-    return this.#hasRoom && (this.#workers.size > 0 || this.#core.size === 0);
-  }
-
   #offer(job: LeaderJob): void {
-    if (this.#isExpired(job)) this.#done(job);
-    else this.#handle({ kind: "found", job });
+    if (this.#isExpired(job) || this.#letters.has(job)) this.#done(job);
+    else this.#handle({ kind: "found", job, earlier: this.#pauses.claim(job.id) });
   }
 
   #isExpired({ expiresAtMs }: LeaderJob): boolean {
     return expiresAtMs !== undefined && expiresAtMs <= this.#options.clock.wallMs();
   }
 
-  async #readRetries(): Promise<void> {
-    const { again } = this.#state;
-    const onDiscarded = () => this.#handle({ kind: "done-elsewhere", isDone: (job) => job.isAgain && job.isIn(again) });
-    for await (const job of this.#options.source.readAgain(again, this.#end.signal, onDiscarded)) {
-      this.#offerRetry(job);
-      while (!this.isOver && !this.#hasRoom)
-        await new Promise<void>((resolve) => {
-          this.#wakeRetries = resolve;
-        });
-      if (this.isOver) return;
-    }
-  }
-
-  #offerRetry(job: LeaderJob): void {
-    const { id } = job;
-    if (job.isIn(this.#state.again)) return;
-    if (this.#rerun.has(id)) this.#done(job);
-    else if (this.#core.has(id)) this.#duplicates.set(id, [...(this.#duplicates.get(id) ?? []), job]);
-    else this.#offer(job);
+  #due(ids: readonly string[]): void {
+    for (const id of ids) if (this.#core.get(id)?.isShelved) this.#shelf.markDue(id);
+    for (const id of ids) this.#handle({ kind: "due", id });
   }
 
   /**
    * Merges the progress of other leaders. During a network split, the other side's leader also does some of the work.
    */
   async #listenToOthers(): Promise<void> {
-    const { position, skipped, again } = this.#state;
+    const { skipped, again } = this.#state;
     for await (const other of this.#options.source.others(skipped, this.#end.signal)) {
-      position.addAll(other.done);
-      if (other.withDelays !== undefined) this.#backlog?.learn(other.withDelays);
+      this.#lanes!.learn(other);
       again.merge(other.again);
-      this.#handle({ kind: "done-elsewhere", isDone: (job) => this.#isSettled(job) });
+      this.#endSettled();
     }
   }
 
+  async #checkLetters(): Promise<void> {
+    if (this.#lanes === undefined || !(await this.#letters.check())) return;
+    this.#endSettled();
+    void this.#save();
+  }
+
+  #endSettled(): void {
+    this.#handle({ kind: "done-elsewhere", isDone: (job) => this.#isSettled(job) });
+  }
+
+  /** Whether the job has ended under another leader. */
   #isSettled(job: LeaderJob): boolean {
-    const { position, again } = this.#state;
-    return job.isAgain ? job.isIn(again) : position.has(job);
+    return job.isAgain ? job.isIn(this.#state.again) : this.#lanes!.hasDone(job) || this.#letters.has(job);
   }
 
   // The following methods handle workers that join and leave.
@@ -230,17 +218,17 @@ export class GroupLeader {
    * Serves a worker until it leaves. Rejects if the stream fails, or if a message exceeds the memory left in `share`.
    */
   async accept(channel: Channel, join: JoinGroup, node: string, share: Share): Promise<void> {
-    const { member: worker, parallel, retries, running, finished } = join;
+    const { member: worker, parallel, retries, key: filter, running, finished } = join;
     const graceMs = Math.min(join.graceMs ?? 0, WORK_LIMITS.graceMs);
     const { signal } = this.#end;
     await this.#ready;
     await share.turn();
+    if (filter !== undefined && !this.#lanes!.hasRoomFor(filter))
+      throw new MeshError("MESH_E_OVERLOADED", `a group has at most ${WORK_LIMITS.filters} different key filters`);
     // Store the group's state before sending jobs, because the next leader must know every worker that may be running
     // jobs. If the group is new, the next leader must also know the position at which the group started.
-    if (this.#workers.get(worker)?.graceMs !== graceMs) {
-      this.#workers.set(worker, { name: worker, node, graceMs });
-      await this.#save();
-    }
+    const brokenAs = this.#core.isBroken(worker) ? (join.client ?? "") : undefined;
+    if (this.#workers.update({ name: worker, node, graceMs, brokenAs })) await this.#save();
     signal.throwIfAborted();
     this.#sessions.get(worker)?.destroy();
     const session = new WorkerSession(this.#options.clock, channel, join, (error) => this.#fail(error));
@@ -248,8 +236,11 @@ export class GroupLeader {
     const stop = () => session.destroy();
     signal.addEventListener("abort", stop);
     this.#sessions.set(worker, session);
-    this.#absences.delete(worker);
-    this.#handle({ kind: "joined", worker: { id: worker, parallel, retries, window }, running, finished });
+    this.#workers.connected(worker);
+    const pausing = (join.pausing ?? []).map((job) => ({ ...job, leftMs: Math.min(job.leftMs, WORK_LIMITS.pauseMs) }));
+    for (const { id, leftMs, attempt } of pausing) if (!this.#core.get(id)) this.#pauses.expect(id, leftMs, attempt);
+    const own = { id: worker, parallel, retries, filter, window };
+    this.#handle({ kind: "joined", worker: own, running, finished, pausing });
     const splitter = new FrameSplitter();
     const unfinished = share.count("memory");
     try {
@@ -277,16 +268,20 @@ export class GroupLeader {
     const { results, isLeaving, prefetch } = decodeResults(frame);
     if (prefetch !== undefined) window?.request(prefetch);
     if (isLeaving) this.#handle({ kind: "leaving", worker });
-    for (const { id, error, isBack } of results)
+    for (const { id, error, isBack, ...more } of results)
       if (isBack) this.#handle({ kind: "back", worker, id });
-      else if (error !== undefined) this.#handle({ kind: "failed", worker, id, error });
-      else this.#handle({ kind: "done", worker, id });
+      else if (error === undefined) this.#handle({ kind: "done", worker, id });
+      else {
+        if (more.pauseMs !== undefined) more.pauseMs = Math.min(more.pauseMs, WORK_LIMITS.pauseMs);
+        // If the leader has not read the job yet, its pause must wait for it.
+        if (!this.#core.get(id) && !more.isFinal) this.#pauses.expect(id, more.pauseMs ?? 0, 0);
+        this.#handle({ kind: "failed", worker, id, error, ...more });
+      }
   }
 
   #lost(worker: string, { window }: WorkerSession): void {
-    const startsUntilMs = window?.startsUntilMs;
     this.#sessions.delete(worker);
-    this.#absences.set(worker, { sinceMs: this.#options.clock.nowMs(), limitMs: LOST_MS, startsUntilMs });
+    this.#workers.disconnected(worker, window?.startsUntilMs);
     this.#handle({ kind: "lost", worker });
     this.checkAbsent();
   }
@@ -296,25 +291,12 @@ export class GroupLeader {
    * changed.
    */
   checkAbsent(): void {
-    const { source, clock } = this.#options;
-    const nowMs = clock.nowMs();
-    for (const [name, absence] of this.#absences) {
-      const worker = this.#workers.get(name)!;
-      const fate = source.fateOf(worker);
-      if (fate !== "alive") absence.unlistedAtMs = nowMs;
-      const { sinceMs, limitMs, unlistedAtMs = sinceMs, startsUntilMs = sinceMs } = absence;
-      // During its grace period (`graceMs`), a disconnected worker keeps its jobs even if its node is declared dead.
-      // This protects a worker whose process is blocked but has not crashed. The grace period stops applying once the
-      // directory has listed the worker's node as alive for `LOST_MS`, because a healthy worker would have reconnected
-      // by then.
-      const graceMs = nowMs - unlistedAtMs < LOST_MS ? (worker.graceMs ?? 0) : 0;
-      const waitMs = Math.max(fate === "departed" ? 0 : limitMs, graceMs, startsUntilMs - sinceMs);
-      if (fate === "restarted" || nowMs - sinceMs >= waitMs) this.#gone(name);
-    }
+    for (const name of this.#workers.gone()) this.#gone(name);
   }
 
   #gone(worker: string): void {
-    for (const workers of [this.#workers, this.#sessions, this.#absences]) workers.delete(worker);
+    this.#workers.delete(worker);
+    this.#sessions.delete(worker);
     this.#handle({ kind: "gone", worker });
     void this.#save();
   }
@@ -326,49 +308,61 @@ export class GroupLeader {
     for (const decision of this.#core.handle(event)) {
       if (decision.kind === "run") this.#run(decision);
       else if (decision.kind === "done") this.#succeeded(decision.job);
-      else if (decision.kind === "pause")
-        this.#after(decision.ms, () => this.#handle({ kind: "due", id: decision.id }));
+      else if (decision.kind === "pause") this.#pause(decision);
+      else if (decision.kind === "health") this.#recordHealth(decision);
+      else if (decision.kind === "rest")
+        this.#after(decision.ms, () => this.#handle({ kind: "rested", worker: decision.worker }));
       else this.#deadLetter(decision);
     }
-    if (!this.#hasRoom) return;
-    this.#backlog?.onRoom();
-    this.#wakeRetries();
+    this.#lanes?.onChange();
+    if (this.#hasRoom) this.#retried?.wake();
   }
 
   #succeeded(job: LeaderJob): void {
-    const duplicates = this.#duplicates.get(job.id);
-    // The dead-letter topic can hold several copies of this event. When the job succeeds, the other copies are normally
-    // dropped as duplicates. But if another leader has finished the job, it may have failed there, and that leader may
-    // have stored a new copy. In that case, run the other copies as jobs, so that the new copy is not lost.
-    const isSettled = (job.isAgain || duplicates !== undefined) && this.#isSettled(job);
-    if (isSettled) this.#duplicates.delete(job.id);
-    else if (job.isAgain) setNewest(this.#rerun, job.id, true, MAX_RERUN);
+    this.#retried!.succeeded(job, () => this.#isSettled(job));
     this.#done(job);
-    if (isSettled) for (const duplicate of duplicates ?? []) this.#after(0, () => this.#offerRetry(duplicate));
   }
 
   #done(job: LeaderJob): void {
-    const { again } = this.#state;
-    if (job.isAgain) job.addTo(again);
-    else this.#backlog?.markDone(job);
-    for (const duplicate of this.#duplicates.get(job.id) ?? []) duplicate.addTo(again);
-    this.#duplicates.delete(job.id);
+    this.#lanes!.markDone(job);
+    this.#retried!.markDone(job);
+    this.#pauses.delete(job.id);
+    if (job.isShelved) this.#shelf.delete(job);
     void this.#save();
+  }
+
+  #pause({ job, ms, mayShelve, failures, deferrals }: Decision<"pause">): void {
+    if (this.#core.get(job.id) !== job) return;
+    this.#pauses.set(job.id, ms, { failures, deferrals });
+    void this.#save();
+    // Retried letters come from another topic, and `DelayedJobs` keeps its jobs in memory, so neither can be shelved.
+    if (!mayShelve || ms < LEAST_SHELVED_MS || job.isShelved || job.isAgain || job.point !== undefined) return;
+    const shelved =
+      this.#memory.isCrowded(this.#core) && this.#lanes!.hasRoomForGaps ? this.#shelf.add(job) : undefined;
+    if (shelved === undefined) return;
+    this.#core.shelve(shelved);
+    this.#lanes!.shelve(shelved);
+  }
+
+  #recordHealth({ worker, isBroken }: Decision<"health">): void {
+    const brokenAs = isBroken ? (this.#sessions.get(worker)?.client ?? "") : undefined;
+    if (this.#workers.update({ ...this.#workers.byName.get(worker)!, brokenAs })) void this.#save();
   }
 
   #deadLetter({ job, error, attempts }: Decision<"dead-letter">): void {
     const store = async () => {
-      // Defer the rest of this function, because it calls the group's state machine, `GroupCore`. The state machine
-      // must not be called while the leader is still carrying out its previous decisions.
-      await undefined;
+      // This function awaits before it calls the group's state machine, `GroupCore`. The state machine must not be
+      // called while the leader is still carrying out its previous decisions.
+      const whole = await (job.isShelved ? this.#shelf.contentOf(job) : job);
       const isDiscarded = job.isAgain && job.isIn(this.#state.again);
-      if (!isDiscarded) await this.#options.source.deadLetter(job, error, attempts);
+      if (!isDiscarded) await this.#letters.store(whole ?? job, error, attempts);
+      if (this.#core.get(job.id) !== job) return;
       this.#done(job);
       this.#handle({ kind: "stored", id: job.id });
     };
     const storing = store().catch((failure) => this.#fail(failure));
-    this.#deadLetters.add(storing);
-    void storing.then(() => this.#deadLetters.delete(storing));
+    this.#storing.add(storing);
+    void storing.then(() => this.#storing.delete(storing));
   }
 
   #run(decision: Decision<"run">): void {
@@ -377,8 +371,18 @@ export class GroupLeader {
     // Send nothing if the worker has just disconnected. The job is requeued when the worker rejoins and does not list
     // the job as running, or when the leader considers the worker gone.
     if (session === undefined) return;
-    if (this.#isExpired(job)) this.#handle({ kind: "done", worker, id: job.id });
-    else session.send(decision, isWatched ? this.#save() : undefined);
+    if (this.#isExpired(job)) return void this.#handle({ kind: "back", worker, id: job.id, isExpired: true });
+    if (!isWatched && !job.isShelved) return void session.send(decision);
+    const prepare = async () => {
+      const [whole] = await Promise.all([job.isShelved ? this.#shelf.contentOf(job) : job, isWatched && this.#save()]);
+      if (whole === undefined)
+        this.#handle({ kind: "failed", worker, id: job.id, error: VANISHED_ERROR, isFinal: true });
+      return whole;
+    };
+    session.send(
+      decision,
+      prepare().catch((error) => void this.#fail(error)),
+    );
   }
 
   // The following methods store the group's state.
@@ -408,11 +412,17 @@ export class GroupLeader {
   #stateNow(mayCrash: boolean): GroupState {
     // If the leader stops cleanly, set the grace period of idle workers to 0. The grace period would make the next
     // leader wait for a worker before reassigning its jobs, but an idle worker has no jobs.
-    const workers = [...this.#workers.values()].map((ref) =>
+    const workers = [...this.#workers.byName.values()].map((ref) =>
       !mayCrash && this.#sessions.has(ref.name) && this.#core.isIdle(ref.name) ? { ...ref, graceMs: 0 } : ref,
     );
-    this.#backlog?.settle();
-    return { ...this.#state, members: workers, attempts: this.#core.attempts(mayCrash) };
+    return {
+      ...this.#state,
+      lanes: this.#lanes?.settle(),
+      members: workers,
+      attempts: this.#core.attempts(mayCrash),
+      pauses: this.#pauses.encode(),
+      letters: this.#letters.reflected,
+    };
   }
 
   // The following methods handle timers and shutdown.
@@ -422,8 +432,12 @@ export class GroupLeader {
       if (this.#hasStalled()) return;
       this.#tickAtMs = this.#options.clock.nowMs();
       this.checkAbsent();
-      this.#backlog?.check();
-      this.#wakeRetries();
+      this.#handle({ kind: "tick" });
+      this.#lanes?.check();
+      this.#retried?.wake();
+      this.#shelf.tidy();
+      if (this.#tickAtMs - this.#begunAtMs > INHERITED_MS) this.#pauses.forgetUnclaimed();
+      if (++this.#ticks % TICKS_PER_LETTER_CHECK === 0) this.#checkLetters().catch((error) => this.#fail(error));
       // Store the group's state if the number of running jobs has changed, because other keepers display that number.
       // Otherwise the number would be stored only when the next job ends, and a job can take an hour.
       if (this.#core.running !== this.#runningStored) void this.#save();
@@ -464,8 +478,8 @@ export class GroupLeader {
     this.#end.abort(new MeshError("MESH_E_CLOSED", "this keeper no longer leads the group"));
     for (const cancel of this.#timers) cancel();
     this.#timers.clear();
+    this.#pauses.close();
     this.#options.share.close();
-    this.#wakeRetries();
   }
 
   /** Ends the leader, and stores its last state. */
@@ -474,10 +488,10 @@ export class GroupLeader {
     this.#stopAll();
     // Wait until the failed events have been stored in the dead-letter topic. Otherwise the next leader would run their
     // jobs again, and store these events there a second time.
-    await Promise.all(this.#deadLetters);
+    await Promise.all(this.#storing);
     await this.#write.idle();
-    const hasGrace = [...this.#workers.values()].some(({ graceMs }) => graceMs);
-    if (this.#backlog !== undefined && (this.#hasChanged || this.#runningStored > 0 || hasGrace))
+    const hasGrace = [...this.#workers.byName.values()].some(({ graceMs }) => graceMs);
+    if (this.#lanes !== undefined && (this.#hasChanged || this.#runningStored > 0 || hasGrace))
       await this.#options.source.save(this.#stateNow(false), 0).catch(() => {});
     await this.#options.source.finish?.();
   }

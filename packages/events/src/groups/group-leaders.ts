@@ -64,7 +64,13 @@ export class GroupLeaders {
   sizes(): Record<string, number> {
     const leaders = [...this.#led.values()].map(({ leader }) => leader);
     const groupEvents = leaders.reduce((sum, { size }) => sum + size, 0);
-    return { groupsLed: leaders.length, groupEvents, groupBytes: this.#topics.host.shares.pool("groupJobs").taken };
+    return {
+      groupsLed: leaders.length,
+      groupEvents,
+      groupBytes: this.#topics.host.shares.pool("groupJobs").taken,
+      groupRetries: leaders.reduce((sum, { counts }) => sum + counts.retrying, 0),
+      groupLanes: leaders.reduce((sum, { counts }) => sum + counts.lanes, 0),
+    };
   }
 
   /** Serves a worker that runs on another node. */

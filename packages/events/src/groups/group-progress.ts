@@ -23,6 +23,7 @@ import { RecordAccounts, RecordCache } from "./record-cache.js";
 import { wantedBy } from "./wanted-events.js";
 
 const MAX_SHOWN = 1_000;
+const MAX_BROKEN_SHOWN = 10;
 
 interface Known {
   readonly records: RecordCache;
@@ -246,9 +247,14 @@ export class GroupProgress {
     // because it lists only each writer's latest incarnations. So use the log's list of all incarnations.
     const done = position.rest.rebasedOn(new Incarnations(log.seen.incarnations)).distinctCount;
     const isKafka = kafka !== undefined && kind === "reader";
+    // Workers with key filters may have run ahead of their group's position.
     // A Kafka group may have committed events beyond its position. Retention deletes the oldest of them first.
-    const ahead = isKafka ? Math.min(Math.max(0, stored.running - deleted), open) : 0;
-    const running = workers.length === 0 || isKafka ? 0 : Math.min(stored.running, open);
+    const ahead = Math.min(isKafka ? Math.max(0, stored.running - deleted) : (stored.lanes?.doneAhead ?? 0), open);
+    const running = workers.length === 0 || isKafka ? 0 : Math.min(stored.running, open - ahead);
+    const broken = workers.flatMap(({ node, brokenAs }) => {
+      const at = this.#topics.host.members.byId(node)?.name ?? node;
+      return brokenAs === undefined ? [] : brokenAs === "" ? at : `${brokenAs} at ${at}`;
+    });
     return {
       name,
       kind,
@@ -259,6 +265,7 @@ export class GroupProgress {
       waiting: open - running - ahead,
       failed: failed === undefined ? 0 : again.countDistinctLacking(failed.readable),
       members: workers.length,
+      ...(broken.length > 0 && { broken: broken.slice(0, MAX_BROKEN_SHOWN) }),
       ...(lost > 0 && (wantedBy(stored).wants === undefined ? { lost } : { maybeLost: lost })),
       idleMs: this.#msSince(atMs),
       ...(isKafka && kafkaFiguresOf(kafka, workers.length > 0)),

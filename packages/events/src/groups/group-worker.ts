@@ -4,11 +4,12 @@
  * when it rejoins.
  *
  * The caller that joins the group must call `close`. The worker runs at most `parallel` jobs, and remembers the ids of
- * the last `WORK_LIMITS.finished` finished jobs. A worker that prefetches keeps further jobs in `WaitingJobs`, but only
+ * the last `WORK_LIMITS.finished` finished jobs and of as many failed jobs. A worker that prefetches keeps further jobs in `WaitingJobs`, but only
  * for as long as the stream lasts on which they arrived.
  */
 import { backOffMs, dropOldest, type Share } from "@meshwork/base";
 import {
+  type Backoff,
   decodeJobs,
   encodeJoinGroup,
   encodeResults,
@@ -16,6 +17,8 @@ import {
   type GroupJob,
   type GroupResult,
   type JoinGroup,
+  type PausingJob,
+  pauseAfter,
   type StampEcho,
   WORK_LIMITS,
 } from "@meshwork/protocol";
@@ -27,7 +30,8 @@ import { WaitingJobs } from "./waiting-jobs.js";
 export interface GroupWorkerOptions {
   readonly clock: HostClock;
   /** Returns the worker's name and settings for the message with which it joins a leader. */
-  readonly join: () => Omit<JoinGroup, "running" | "finished">;
+  readonly join: () => Omit<JoinGroup, "running" | "finished" | "pausing">;
+  readonly backoff?: Backoff | undefined;
   /**
    * The ids of jobs that were already done before this worker started. The worker reports them to the leader when it
    * joins.
@@ -65,6 +69,8 @@ export class GroupWorker {
   readonly #options: GroupWorkerOptions;
   readonly #running = new Map<string, GroupJob>();
   readonly #finished = new Set<string>();
+  /** The jobs that have failed here and will be retried, with the ends of their pauses. */
+  readonly #pausing = new Map<string, { readonly attempt: number; readonly untilMs: number }>();
   #results: GroupResult[] = [];
   #channel: Channel | undefined;
   /** The waiting jobs and the measurements of the current stream. Undefined if the worker does not prefetch. */
@@ -119,9 +125,8 @@ export class GroupWorker {
     this.#hasLeft = false;
     this.#hasJoined = false;
     dropOldest(this.#finished, WORK_LIMITS.finished);
-    const channel = await open(
-      encodeJoinGroup({ ...join(), running: [...this.#running.keys()], finished: [...this.#finished] }),
-    );
+    const jobs = { running: [...this.#running.keys()], finished: [...this.#finished], pausing: this.#stillPausing() };
+    const channel = await open(encodeJoinGroup({ ...join(), ...jobs }));
     if (this.#isOver) return channel.destroy();
     this.#channel = channel;
     this.#prefetch = prefetch && {
@@ -157,6 +162,25 @@ export class GroupWorker {
       this.#prefetch?.waiting.clear();
       channel.destroy();
     }
+  }
+
+  #stillPausing(): PausingJob[] {
+    const nowMs = this.#options.clock.nowMs();
+    return [...this.#pausing]
+      .slice(-WORK_LIMITS.finished)
+      .map(([id, { attempt, untilMs }]) => ({ id, attempt, leftMs: Math.ceil(untilMs - nowMs) }))
+      .filter(({ leftMs }) => leftMs > 0);
+  }
+
+  /** Adds the pause of this worker's backoff to a failure, and remembers the pause in case the leader misses it. */
+  #withPause({ id, attempt }: GroupJob, failure: Omit<GroupResult, "id">): Omit<GroupResult, "id"> {
+    if (failure.isFinal) return failure;
+    const { backoff, clock, join } = this.#options;
+    const pauseMs = failure.pauseMs ?? pauseAfter(attempt, backoff);
+    // After its last retry the job may be a dead letter, and a pause would then delay an operator's `--retry`.
+    if (failure.isDeferred || attempt <= join().retries)
+      this.#pausing.set(id, { attempt, untilMs: clock.nowMs() + pauseMs });
+    return backoff === undefined ? failure : { ...failure, pauseMs };
   }
 
   #receive(jobs: readonly GroupJob[], echo: StampEcho | undefined): void {
@@ -202,6 +226,7 @@ export class GroupWorker {
     }
     const startedAtMs = clock.nowMs();
     this.#running.set(id, job);
+    this.#pausing.delete(id);
     this.#options.onJob(job, (result) => {
       if (this.#running.get(id) !== job) return;
       this.#running.delete(id);
@@ -211,7 +236,7 @@ export class GroupWorker {
         this.#finished.add(id);
         this.#prefetch?.demand.finished(startedAtMs, clock.nowMs());
       }
-      this.#results.push({ id, ...result });
+      this.#results.push({ id, ...(result.error === undefined ? result : this.#withPause(job, result)) });
       this.#hasUnreportedResults = true;
       if (this.#running.size === 0) this.#wakeIdleWaiters();
       this.#flushSoon();
@@ -226,6 +251,7 @@ export class GroupWorker {
       // Drop the oldest ids from `#finished` once per flush, rather than after each job. Finding the oldest entry of a
       // `Set` is slow, because the iterator has to skip all deleted entries.
       dropOldest(this.#finished, WORK_LIMITS.finished);
+      dropOldest(this.#pausing, WORK_LIMITS.finished);
       this.#flush();
       // Start waiting jobs only after the results are sent, because the results tell the leader which jobs run now. A
       // long queue of quick jobs then also cannot block the event loop.

@@ -6,6 +6,7 @@
  */
 import { MeshError, type User } from "@meshwork/base";
 import {
+  type Backoff,
   decodeJoinGroup,
   type GroupFigures,
   type GroupJob,
@@ -40,6 +41,11 @@ export interface Joining {
   readonly group: string;
   readonly parallel: number;
   readonly retries: number;
+  readonly backoff?: Backoff | undefined;
+  /** Set if the worker takes only the events whose keys match this filter. */
+  readonly key?: string | undefined;
+  /** The name of the client to which the worker passes its jobs. `mesh topics` shows it if the worker is broken. */
+  readonly client?: string | undefined;
   /**
    * If true, a new group begins with the events that are appended after this worker has joined (when the promise
    * `joined` resolves).
@@ -132,7 +138,7 @@ export class Groups {
   eventOf<T>(
     { name: topic }: Topic,
     { id, key, timeMs: time, attempt, body, isDeletion = false, headers: pairs, ...times }: GroupJob,
-  ): Omit<WorkEvent<T>, "signal"> {
+  ): Omit<WorkEvent<T>, "signal" | "retryAfter" | "giveUp"> {
     const { text, json } = readersOf(body);
     const writer = writerOfId(id);
     const from = { id: writer, name: this.#topics.host.members.byId(writer)?.name };
@@ -170,15 +176,39 @@ export class Groups {
     const name = newWorkerName(host);
     const stopWaiting = clock.inBackground(JOINING_MS, () => resolve(false));
     let leaderlessSinceMs: number | undefined;
+    /** The name of the leader, if it runs a version from before key filters, pauses and delays. */
+    let oldLeader: string | undefined;
     const prefetchBytes = prefetches ? this.#prefetchBytesOf(join) : undefined;
     const worker = new GroupWorker({
       clock,
       soon: clock.soon,
       join: () => ({ ...join, fromMs, topic: topic.name, member: name, prefetchBytes }),
+      backoff: join.backoff,
       finished,
       prefetch: prefetches ? { parallel: join.parallel, share } : undefined,
-      open: (body) => this.#openToLeader(topic.key, body, share.user),
-      onJob,
+      open: async (body) => {
+        const leader = leaderOf(this.#topics, topic.key);
+        const { name = "", record } = (leader === undefined ? undefined : host.members.byId(leader)) ?? {};
+        oldLeader = record === undefined || record.holdsDelays ? undefined : name;
+        if (oldLeader === undefined || join.key === undefined)
+          return this.#openToLeader(topic.key, leader, body, share.user);
+        // Such a leader would send jobs of all keys, so the worker waits for another leader.
+        host.report({ kind: "old-leader", topic: topic.key, group: join.group, leader: oldLeader, lacks: "filters" });
+        throw new MeshError("MESH_E_UNREACHABLE", `${oldLeader} knows no key filters`);
+      },
+      onJob: (job, answer) =>
+        onJob(job, (result) => {
+          const { error, pauseMs = join.backoff, isFinal } = result;
+          if (oldLeader !== undefined && error !== undefined && (pauseMs !== undefined || isFinal))
+            host.report({
+              kind: "old-leader",
+              topic: topic.key,
+              group: join.group,
+              leader: oldLeader,
+              lacks: "pauses",
+            });
+          answer(result);
+        }),
       onJoined: () => {
         leaderlessSinceMs = undefined;
         stopWaiting();
@@ -226,9 +256,8 @@ export class Groups {
     return Math.min(WORK_LIMITS.prefetchBytes, Math.floor(total * PART_OF_POOL));
   }
 
-  async #openToLeader(key: string, join: Uint8Array, user: User): Promise<Channel> {
+  async #openToLeader(key: string, leader: string | undefined, join: Uint8Array, user: User): Promise<Channel> {
     const { self, network, shares } = this.#topics.host;
-    const leader = leaderOf(this.#topics, key);
     if (leader === undefined) throw new MeshError("MESH_E_NO_CANDIDATE", `no node keeps ${key} and hands out work`);
     if (leader !== self.id) return network.open(leader, TOPIC_OPERATIONS.work, join);
     const [near, far] = LocalChannel.pair();

@@ -1,5 +1,12 @@
 /** Converts events into the jobs of a group, and failed jobs into dead letters. */
-import { encodeEvent, FAILED_HEADER as HEADER, hasForeignHeaders, isEventId, MAX_TIME_MS } from "@meshwork/protocol";
+import {
+  encodeEvent,
+  FAILED_HEADER as HEADER,
+  hasForeignHeaders,
+  isEventId,
+  MAX_TIME_MS,
+  nextChangeTime,
+} from "@meshwork/protocol";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { LeaderJob } from "./source.js";
 
@@ -58,6 +65,7 @@ export function failedJobOf(event: ReadEvent): (LeaderJob & { readonly isEmpty: 
     ...jobOf(event),
     id,
     letterId: event.id,
+    letterAtMs: event.changedAtMs,
     headers: Object.entries(event.headers).filter(([name]) => !OWN.has(name)),
     timeMs: timeIn(time) ?? event.time,
     expiresAtMs: timeIn(expires),
@@ -77,13 +85,15 @@ function timeIn(header = ""): number | undefined {
 
 /** Encodes a failed job as a dead letter. If `isEmpty` is true, the job's own headers and body are omitted. */
 export function encodeFailed(
-  { id, key, body, headers, timeMs, expiresAtMs, isDeletion, isOfProgram }: LeaderJob,
-  { error, attempts }: { readonly error: string; readonly attempts: number },
+  { id, key, body, headers, timeMs, expiresAtMs, isDeletion, isOfProgram, letterAtMs }: LeaderJob,
+  { error, attempts, nowMs }: { readonly error: string; readonly attempts: number; readonly nowMs?: number },
   isEmpty = false,
 ): Uint8Array {
   const own = isEmpty ? [] : headers.slice(0, MAX_OWN_HEADERS);
   return encodeEvent({
     key,
+    // The letter of a retried event must be newer than the event's earlier letter, even if the clocks differ.
+    changedAtMs: letterAtMs === undefined || nowMs === undefined ? undefined : nextChangeTime(nowMs, letterAtMs),
     body: isDeletion ? undefined : isEmpty ? new Uint8Array(0) : body,
     headers: {
       ...Object.fromEntries(own),

@@ -27,7 +27,13 @@ export class LeaseSource extends TopicSource {
   }
 
   override async load(signal: AbortSignal): Promise<GroupState> {
-    return { ...(await super.load(signal)), position: new GroupPosition(), again: new Position(), attempts: [] };
+    return {
+      ...(await super.load(signal)),
+      position: new GroupPosition(),
+      again: new Position(),
+      attempts: [],
+      pauses: undefined,
+    };
   }
 
   override async *read(_: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {

@@ -175,6 +175,9 @@ function bytesOf(record: RecordContent): number {
     bytes += BYTES.position + Math.ceil(memoryOf(each) / 2);
   for (const [key, { done }] of position.parked)
     bytes += BYTES.position + 2 * key.length + Math.ceil(memoryOf(done) / 2);
+  for (const [filter, { rest, parked }] of record.lanes?.positions ?? [])
+    bytes += 2 * filter.length + (1 + parked.size) * (BYTES.position + Math.ceil(memoryOf(rest) / 2));
+  bytes += (record.pauses?.length ?? 0) + (record.letters ? Math.ceil(memoryOf(record.letters) / 2) : 0);
   for (const { name, node } of members) bytes += BYTES.row + 2 * (name.length + node.length);
   for (const { id } of attempts) bytes += BYTES.row + 2 * id.length;
   if (kafka) bytes += BYTES.row + 2 * (kafka.group + kafka.topic + kafka.node).length + 8 * kafka.partitions.length;

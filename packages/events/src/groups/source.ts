@@ -4,7 +4,7 @@
  */
 import type { Share } from "@meshwork/base";
 import type { Position, ReadOffset } from "@meshwork/log";
-import type { GroupJob } from "@meshwork/protocol";
+import type { ChangeStamp, GroupJob } from "@meshwork/protocol";
 import type { HostClock } from "../host.js";
 import type { DuePoint } from "../state/delay-progress.js";
 import type { GroupPosition } from "../state/group-position.js";
@@ -17,6 +17,8 @@ import type { Fate } from "./election.js";
 export interface LeaderJob extends CoreJob, Omit<GroupJob, "attempt" | "key" | "expiresAtMs"> {
   /** Whether the job comes from the topic of failed events. */
   readonly isAgain: boolean;
+  /** Set if the job comes from that topic. The value is the time by which the letters of one event are ordered. */
+  readonly letterAtMs?: number;
   /** Adds the job's event to a position. */
   addTo(done: Position): void;
   removeFrom(done: Position): void;
@@ -47,7 +49,16 @@ export interface DelaySource {
   onLost(count: number): void;
 }
 
-export type GroupState = Pick<RecordContent, "position" | "skipped" | "again" | "members" | "attempts">;
+export type GroupState = Pick<
+  RecordContent,
+  "position" | "skipped" | "again" | "members" | "attempts" | "lanes" | "pauses"
+> & { readonly letters: Position };
+
+/** An event of the dead-letter topic. */
+export interface Letter extends ChangeStamp, Pick<LeaderJob, "addTo" | "isIn"> {
+  /** The id of the event that has failed. Undefined if no group has written the letter. */
+  readonly eventId: string | undefined;
+}
 
 /**
  * The progress that another leader of the group has stored. `done` lists the finished events of the group's topic.
@@ -58,6 +69,8 @@ export interface DoneElsewhere {
   readonly again: Position;
   /** Set if that leader holds delayed jobs back. `done` then lacks many finished events, which this position has. */
   readonly withDelays?: GroupPosition | undefined;
+  /** For each filter that has a lane, the events that are finished if their keys match the filter. */
+  readonly lanes?: readonly (readonly [filter: string, done: Position])[];
 }
 
 export interface GroupSource {
@@ -88,8 +101,16 @@ export interface GroupSource {
    * this leader has to reload the group's whole state.
    */
   others(skipped: Position, signal: AbortSignal): AsyncIterable<DoneElsewhere>;
-  /** Appends the job to the dead-letter topic, and resolves when it is on the local disk. */
-  deadLetter(job: LeaderJob, error: string, attempts: number): Promise<void>;
-  /** Returns whether the worker's node is alive, has restarted, has departed or is unknown. */
+  /** Yields those of these events that this keeper has, and ends. */
+  readJobs(ids: ReadonlySet<string>, signal: AbortSignal): AsyncIterable<LeaderJob>;
+  /**
+   * Appends the job to the dead-letter topic. Resolves with the letter's id when the letter is on the local disk, and
+   * normally at another keeper too. The signal ends only the wait for that keeper.
+   */
+  deadLetter(job: LeaderJob, error: string, attempts: number, signal: AbortSignal): Promise<string>;
+  /** Yields the letters on this keeper's disk that the position lacks, and ends. */
+  letters(after: Position, signal: AbortSignal): AsyncIterable<Letter>;
+  /** Resolves with the letters that this keeper has ever stored. Later calls open no log, and may then find none. */
+  storedLetters(): Promise<Position>;
   fateOf(worker: WorkerRef): Fate;
 }

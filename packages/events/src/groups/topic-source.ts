@@ -1,20 +1,21 @@
 /** Reads the jobs of a group from this node's topics, and stores the group's state and its failed events. */
 
 import { MeshError, type Share } from "@meshwork/base";
-import { Incarnations, Position, type ReadOffset, writerOf } from "@meshwork/log";
-import { failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
+import { Incarnations, Position, type ReadOffset } from "@meshwork/log";
+import { FAILED_HEADER, failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
 import { GroupPosition } from "../state/group-position.js";
 import { othersReadIncrements } from "../state/increments.js";
 import type { WorkerRef } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
-import { GroupRecords, recordKey } from "../state/records.js";
+import { type GroupRecord, GroupRecords, recordKey } from "../state/records.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { appendTo } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { fateOf } from "./election.js";
-import { encodeFailed, failedJobOf, jobOf } from "./jobs.js";
-import type { DelaySource, DoneElsewhere, GroupSource, GroupState, LeaderJob } from "./source.js";
+import { encodeFailed, failedJobOf, isFailedEvent, jobOf } from "./jobs.js";
+import { rangeOfId } from "./shelf.js";
+import type { DelaySource, DoneElsewhere, GroupSource, GroupState, LeaderJob, Letter } from "./source.js";
 
 /**
  * A new leader waits this long for answers from the other keepers, which may have stored newer progress of the group.
@@ -26,6 +27,8 @@ const LOAD_MS = 5_000;
  * it does not skip events that were appended meanwhile.
  */
 const PROMPT_MS = 2_000;
+/** A leader waits this long for another keeper to confirm a dead letter. A silent keeper must not stop the group. */
+const LETTER_COPY_MS = 5_000;
 
 export interface TopicSourceOptions {
   readonly topics: Topics;
@@ -47,6 +50,7 @@ export class TopicSource implements GroupSource {
   readonly #store: RecordStore;
   /** The Unix time at which the group's first worker reached this keeper. */
   readonly #askedAtMs: number;
+  #hasOpenedLetters = false;
 
   constructor(options: TopicSourceOptions, kind: "group" | "alone" = "group") {
     const { topics, key, group } = options;
@@ -78,15 +82,26 @@ export class TopicSource implements GroupSource {
     const [done, again] = [new Position(), new Position()];
     done.merge(await this.#beginning(signal));
     // If a group of this name was deleted, the new group must not inherit its failed events.
-    if (this.#store.deletedMs > 0) again.merge(await topics.at(failedTopicOf(key, group)).position());
-    return { position: new GroupPosition(done), skipped: done.copy(), again, members: [], attempts: [] };
+    const letters = await topics.at(failedTopicOf(key, group)).position();
+    if (this.#store.deletedMs > 0) again.merge(letters);
+    return { position: new GroupPosition(done), skipped: done.copy(), again, letters, members: [], attempts: [] };
   }
 
-  async #withLineages(state: GroupState): Promise<GroupState> {
+  async #withLineages(state: GroupRecord): Promise<GroupState> {
     const { topics, key, group } = this.#options;
     const [stored, failed] = await Promise.all([this.stored(), topics.at(failedTopicOf(key, group)).position()]);
     const position = state.position.map((each) => relatedTo(stored, each));
-    return { ...state, position, skipped: relatedTo(stored, state.skipped), again: relatedTo(failed, state.again) };
+    const own = [...(state.lanes?.positions ?? [])].map(
+      ([filter, each]) => [filter, each.map((part) => relatedTo(stored, part))] as const,
+    );
+    return {
+      ...state,
+      position,
+      lanes: state.lanes && { ...state.lanes, positions: new Map(own) },
+      skipped: relatedTo(stored, state.skipped),
+      again: relatedTo(failed, state.again),
+      letters: relatedTo(failed, state.letters ?? failed),
+    };
   }
 
   /** Resolves with the position at which a new group starts. The group skips all events in that position. */
@@ -213,15 +228,15 @@ export class TopicSource implements GroupSource {
    * event is no longer in its topic.
    */
   async #withContent(job: LeaderJob, signal: AbortSignal): Promise<LeaderJob | undefined> {
-    const { topics, key: topic } = this.#options;
-    const [writer = "", incarnation = "", n] = job.id.split("/");
-    const others = await topics.at(topic).position();
-    others.remove(writerOf(writer), incarnation, Number(n), Number(n));
-    for await (const event of this.#events(topic, { after: others, from: "disk", signal })) {
-      const { body, headers, bytes, key } = jobOf(event);
-      if (event.id === job.id) return { ...job, body, headers, bytes, key };
-    }
+    for await (const { body, headers, bytes, key } of this.readJobs(new Set([job.id]), signal))
+      return { ...job, body, headers, bytes, key };
     return undefined;
+  }
+
+  async *readJobs(ids: ReadonlySet<string>, signal: AbortSignal): AsyncGenerator<LeaderJob> {
+    const others = await this.stored();
+    for (const id of ids) others.remove(...rangeOfId(id));
+    for await (const job of this.#jobs({ after: others, from: "disk", signal })) if (ids.has(job.id)) yield job;
   }
 
   async *others(skipped: Position, signal: AbortSignal): AsyncGenerator<DoneElsewhere> {
@@ -230,7 +245,10 @@ export class TopicSource implements GroupSource {
       const { done, again } = record;
       if (!done.contains(skipped)) throw new MeshError("MESH_E_CLOSED", "another keeper has begun the group earlier");
       const withDelays = record.position.delays && record.position.unparked.map((each) => each.without(record.skipped));
-      yield { done: done.without(record.skipped), again, withDelays };
+      const lanes = [...(record.lanes?.positions ?? [])].map(
+        ([filter, { common }]) => [filter, common.without(record.skipped)] as const,
+      );
+      yield { done: done.without(record.skipped), again, withDelays, lanes };
     }
   }
 
@@ -239,16 +257,37 @@ export class TopicSource implements GroupSource {
     return topics.readings.events(key, { ...query, share, pool: "groupJobs", what: `the group ${group}` });
   }
 
-  async deadLetter(job: LeaderJob, error: string, attempts: number): Promise<void> {
+  async deadLetter(job: LeaderJob, error: string, attempts: number, signal: AbortSignal): Promise<string> {
     const { topics, key, group } = this.#options;
     const failed = topics.at(failedTopicOf(key, group));
     await failed.claim(this.#options.share);
-    try {
-      await appendTo(failed, encodeFailed(job, { error, attempts }));
-    } catch (failure) {
-      if ((failure as MeshError).code !== "MESH_E_BODY_TOO_LARGE") throw failure;
-      await appendTo(failed, encodeFailed(job, { error, attempts }, true));
+    const failure = { error, attempts, nowMs: topics.host.clock.wallMs() };
+    const { incarnation, n } = await appendTo(failed, encodeFailed(job, failure, job.isShelved)).catch((refusal) => {
+      if ((refusal as MeshError).code !== "MESH_E_BODY_TOO_LARGE") throw refusal;
+      return appendTo(failed, encodeFailed(job, failure, true));
+    });
+    // The group's position reaches the other keepers on its own way. If it came first and this keeper were then lost,
+    // the job would be neither open nor listed as failed.
+    if (topics.keepers.leadersOf(key).length > 0)
+      await failed.secureOwnEvents({ copies: 1, timeoutMs: LETTER_COPY_MS }, signal);
+    return `${topics.host.self.id}/${incarnation}/${n}`;
+  }
+
+  async *letters(after: Position, signal: AbortSignal): AsyncGenerator<Letter> {
+    const { key, group } = this.#options;
+    for await (const event of this.#events(failedTopicOf(key, group), { after, from: "disk", signal })) {
+      const { id, changedAtMs, headers } = event;
+      const eventId = isFailedEvent(event) && this.#isByKeeper(event) ? headers[FAILED_HEADER.id] : undefined;
+      yield { id, changedAtMs, eventId, addTo: (done) => event.addTo(done), isIn: (done) => event.isIn(done) };
     }
+  }
+
+  async storedLetters(): Promise<Position> {
+    const { topics, key, group } = this.#options;
+    const failed = failedTopicOf(key, group);
+    const replica = this.#hasOpenedLetters ? topics.replicas.ready(failed) : await topics.replicas.existing(failed);
+    this.#hasOpenedLetters = true;
+    return replica?.log.seen.copy() ?? new Position();
   }
 
   fateOf(worker: WorkerRef): ReturnType<GroupSource["fateOf"]> {

@@ -19,6 +19,8 @@ interface Assignment {
 export class WorkerSession {
   /** Undefined if the worker starts each job when it arrives, as workers of earlier versions do. */
   readonly window: PrefetchWindow | undefined;
+  /** The name of the client to which the worker passes its jobs. */
+  readonly client: string | undefined;
   readonly #clock: HostClock;
   readonly #channel: Channel;
   readonly #onError: (error: unknown) => void;
@@ -32,17 +34,21 @@ export class WorkerSession {
   constructor(clock: HostClock, channel: Channel, join: JoinGroup, onError: (error: unknown) => void) {
     const { parallel, prefetchBytes } = join;
     this.window = prefetchBytes === undefined ? undefined : new PrefetchWindow(clock, parallel, prefetchBytes);
+    this.client = join.client;
     this.#clock = clock;
     this.#channel = channel;
     this.#onError = onError;
   }
 
-  /** Sends a job. With `stored`, the job and all later jobs wait until that promise has resolved. */
-  send(assignment: Assignment, stored?: Promise<void>): void {
-    if (stored === undefined && this.#delayed === undefined) return void this.#add(assignment);
-    const delayed = Promise.all([this.#delayed, stored]).then(() => {
+  /**
+   * Sends a job. With `ready`, the job and all later jobs wait until that promise has resolved. The promise supplies the
+   * job with its content, or undefined if the job is not to be sent.
+   */
+  send(assignment: Assignment, ready?: Promise<LeaderJob | undefined>): void {
+    if (ready === undefined && this.#delayed === undefined) return void this.#add(assignment);
+    const delayed = Promise.all([ready ?? assignment.job, this.#delayed]).then(([job]) => {
       if (this.#delayed === delayed) this.#delayed = undefined;
-      this.#add(assignment);
+      if (job !== undefined) this.#add({ ...assignment, job });
     });
     this.#delayed = delayed;
   }

@@ -4,7 +4,7 @@
  * uses the same API as any other program, and needs only the right to read the topic.
  */
 import { positionToText } from "@meshwork/log";
-import { groupsTopicOf } from "@meshwork/protocol";
+import { groupsTopicOf, keyMatcher } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/types.js";
 import { wantedBy } from "../groups/wanted-events.js";
 import { type GroupRecord, GroupRecords, recordKeyOf } from "../state/records.js";
@@ -56,9 +56,11 @@ export async function firstUndeliveredMs(
   if (dueMs !== undefined) return dueMs;
   const filter = { after: positionToText(position.passed), key: about?.key, since: about?.sinceMs };
   const options = { ...query, ...filter, ...(takesExpired && { [INCLUDE_EXPIRED]: true }) };
+  const lanes = [...(record.lanes?.positions ?? [])].map(([key, { common }]) => ({ takes: keyMatcher(key), common }));
   for await (const event of read(node, topic, query, options)) {
     const { time, labels, key, notBefore = 0 } = event;
     if (holdsBack && notBefore > untilMs) continue;
+    if (lanes.some(({ takes, common }) => takes(key) && event.isIn(common))) continue;
     if (time <= untilMs && wants?.(labels, time) !== false && !event.isIn(position.of(key))) return time;
   }
   return undefined;

@@ -4,7 +4,7 @@
  *
  * 1. A chain begins with a whole record. The next chain begins when `IncrementBudget` is used up. It also begins after
  *    a change to the workers, to the keys with a separate position, or to the initially skipped events. A group
- *    with delayed jobs writes only whole records.
+ *    with delayed jobs or with lanes writes only whole records.
  * 2. Each increment of a chain has its own number (`slot`) in its event key, so compaction keeps all increments.
  * 3. The next chain reuses the same keys. That is safe, because its whole record is written first and includes the
  *    overwritten increments.
@@ -79,7 +79,7 @@ const bodyOf = (state: RecordDraft): Uint8Array => Buffer.from(JSON.stringify(re
 
 /** Whether two states of a group or reader agree in all fields that an incremental update cannot change. */
 function hasSameFrame(before: RecordDraft, now: RecordDraft): boolean {
-  if ((before.position.delays ?? now.position.delays) !== undefined) return false;
+  if ((before.position.delays ?? now.position.delays ?? before.lanes ?? now.lanes) !== undefined) return false;
   const frameOf = ({ begunMs, deletedMs, rewinds, members, kafka, about, position }: RecordDraft) =>
     JSON.stringify([begunMs, deletedMs, rewinds, members, kafka, about, [...position.parked.keys()]]);
   return frameOf(before) === frameOf(now) && changedWriters(before.skipped ?? NONE, now.skipped ?? NONE).length === 0;

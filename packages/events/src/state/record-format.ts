@@ -4,7 +4,7 @@
  * `again`, `running` and `members`. From `members`, they read only each worker's name and node.
  */
 import { KEEPERS_WORD, type Position, type PositionGate, positionToText, weightOf } from "@meshwork/log";
-import { isKafkaName, isKeyFilter, MAX_TIME_MS } from "@meshwork/protocol";
+import { isKafkaName, isKeyFilter, MAX_TIME_MS, WORK_LIMITS } from "@meshwork/protocol";
 import { DelayProgress, MAX_STEPS } from "./delay-progress.js";
 import { MAX_PERIODS } from "./due-counts.js";
 import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-position.js";
@@ -15,6 +15,9 @@ import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-posit
  * runs some jobs again, but loses none.
  */
 const MAX_PARKED_CHARS = 512 * 1024;
+export const MAX_PAUSES_CHARS = 256 * 1024;
+/** A record must fit into one event. If it would exceed this size, it omits its pauses, and then its lanes. */
+const MAX_RECORD_CHARS = 900 * 1024;
 
 /** The names in a `KafkaGroup` and the labels in a `ConsumerAbout` have at most this many characters. */
 export const MAX_NAME_CHARS = 150;
@@ -59,6 +62,16 @@ export interface WorkerRef {
   readonly node: string;
   /** The worker's jobs are not reassigned for this long, even if the mesh declares its node dead. */
   readonly graceMs?: number | undefined;
+  /** Set if the worker fails jobs that other workers finish. The value names the worker's client, or is empty. */
+  readonly brokenAs?: string | undefined;
+}
+
+/** Records how far the workers with key filters have run ahead of the group's position (see groups/lanes.ts). */
+export interface GroupLanes {
+  /** Each position applies only to the events whose keys match its filter. */
+  readonly positions: ReadonlyMap<string, GroupPosition>;
+  /** The number of finished events that the group's position lacks. It is used only for statistics. */
+  readonly doneAhead: number;
 }
 
 /**
@@ -95,6 +108,11 @@ export interface RecordContent {
   /** The number of running jobs. */
   readonly running: number;
   readonly attempts: readonly JobAttempts[];
+  readonly lanes?: GroupLanes | undefined;
+  /** The pauses and attempt counts of failed jobs. Only a leader decodes them (see groups/pauses.ts). */
+  readonly pauses?: string | undefined;
+  /** The dead letters whose jobs `position` counts as ended. If this field is absent, it counts all of them. */
+  readonly letters?: Position | undefined;
   readonly kafka?: KafkaGroup | undefined;
   readonly about?: ConsumerAbout | undefined;
 }
@@ -118,7 +136,8 @@ export function recordToJson(content: RecordDraft): object {
     kafka,
     about,
   } = content;
-  return {
+  const { lanes, pauses, letters } = content;
+  const json = {
     begun: begunMs,
     ...positionToJson(position),
     ...(deletedMs > 0 && { deleted: deletedMs }),
@@ -128,9 +147,14 @@ export function recordToJson(content: RecordDraft): object {
     ...(members.length > 0 && { members: members.map(workerToJson) }),
     ...(running > 0 && { running }),
     ...(attempts.length > 0 && { attempts: attempts.map(({ id, crashes, failures }) => [id, crashes, failures]) }),
+    ...(letters !== undefined && { letters: positionToText(letters) }),
     ...(kafka !== undefined && { kafka }),
     ...(about !== undefined && { about }),
   };
+  if (lanes === undefined && pauses === undefined) return json;
+  const rows = [...(lanes?.positions ?? [])].map(([filter, own]) => [filter, positionToJson(own)]);
+  const withLanes = { ...json, ...(lanes !== undefined && { lanes: rows, doneAhead: lanes.doneAhead }) };
+  return [{ ...withLanes, pauses }, withLanes].find((each) => JSON.stringify(each).length <= MAX_RECORD_CHARS) ?? json;
 }
 
 /** Returns the fields of a record that hold a group's position. */
@@ -149,7 +173,10 @@ function positionToJson(position: GroupPosition): object {
   return { done, delays: { passed, ...ofKeys, ...(own !== done && { settled: own }), steps: rows, ...tally } };
 }
 
-const workerToJson = ({ name, node, graceMs }: WorkerRef) => (graceMs ? [name, node, graceMs] : [name, node]);
+function workerToJson({ name, node, graceMs = 0, brokenAs }: WorkerRef): readonly unknown[] {
+  if (brokenAs !== undefined) return [name, node, graceMs, brokenAs];
+  return graceMs ? [name, node, graceMs] : [name, node];
+}
 
 /**
  * Decodes the state record of a group or named reader. Returns undefined if the JSON is not such a record, or if `gate`
@@ -176,10 +203,11 @@ export function recordFromJson(
       position: mayPark ? groupPositionIn(more, leftOut, gate) : new GroupPosition(positionIn(more.done)),
       skipped: leftOut,
       again: positionIn(again),
-      members: rowsIn(more.members).map(([name, node, graceMs = 0]) => ({
+      members: rowsIn(more.members).map(([name, node, graceMs = 0, brokenAs]) => ({
         name: stringIn(name),
         node: stringIn(node),
         graceMs: countIn(graceMs),
+        ...(brokenAs !== undefined && { brokenAs: stringIn(brokenAs).slice(0, MAX_NAME_CHARS) }),
       })),
       running: countIn(running),
       attempts: rowsIn(more.attempts).map(([id, crashes, failures]) => ({
@@ -187,12 +215,26 @@ export function recordFromJson(
         crashes: countIn(crashes),
         failures: countIn(failures),
       })),
+      ...(mayPark && more.lanes !== undefined && { lanes: lanesIn(more, leftOut, gate) }),
+      ...(more.pauses !== undefined && { pauses: stringIn(more.pauses) }),
+      ...(more.letters !== undefined && { letters: positionIn(more.letters) }),
       ...(more.kafka !== undefined && { kafka: kafkaGroupIn(more.kafka as Fields) }),
       ...(more.about !== undefined && { about: aboutIn(more.about as Fields | null) }),
     };
   } catch {
     return undefined;
   }
+}
+
+function lanesIn({ lanes, doneAhead }: Fields, skipped: Position, gate: PositionGate): GroupLanes {
+  const rows = rowsIn(lanes).slice(0, WORK_LIMITS.filters);
+  const positions = rows.map(([filter, fields]) => {
+    return [
+      checked<string>(filter, isKeyFilter(stringIn(filter))),
+      groupPositionIn(fields as Fields, skipped, gate),
+    ] as const;
+  });
+  return { positions: new Map(positions), doneAhead: countIn(doneAhead) };
 }
 
 /** Decodes the fields that `positionToJson` returns. */

@@ -18,11 +18,11 @@
  */
 
 import { KEEPERS_WORD, type Position, type PositionGate } from "@meshwork/log";
-import { isGroupName } from "@meshwork/protocol";
+import { isGroupName, WORK_LIMITS } from "@meshwork/protocol";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { mergeable } from "./group-position.js";
 import { MAX_INCREMENTS } from "./increments.js";
-import { type RecordContent, recordFromJson } from "./record-format.js";
+import { type GroupLanes, type RecordContent, recordFromJson } from "./record-format.js";
 
 export { type RecordKind, recordKey } from "@meshwork/protocol";
 
@@ -151,7 +151,26 @@ export class GroupRecords {
     // because a keeper that was offline can deliver an old record late.
     const newest = earlier !== undefined && earlier.changedAtMs > changedAtMs ? earlier : { ...found, changedAtMs };
     const { position, skipped, again } = found;
-    this.#records.set(key, { ...newest, position, skipped, again, done: position.common, atMs });
+    const lanes = this.#lanesOf(found, earlier, newest);
+    this.#records.set(key, { ...newest, position, lanes, skipped, again, done: position.common, atMs });
+  }
+
+  /** Merges the lanes of two records, and drops the lanes that the merged position in `found` has overtaken. */
+  #lanesOf(found: RecordContent, earlier: RecordContent | undefined, newest: RecordContent): GroupLanes | undefined {
+    if (earlier?.lanes === undefined) return found.lanes;
+    const positions = new Map(found.lanes?.positions);
+    const finished = found.position.common;
+    for (const [filter, before] of earlier.lanes.positions) {
+      const now = positions.get(filter);
+      if (now === undefined) {
+        if (positions.size < WORK_LIMITS.filters && !finished.contains(before.rest)) positions.set(filter, before);
+        continue;
+      }
+      const [sum, other] = mergeable(now.copy(), before);
+      sum.merge(other);
+      if (this.#gate.admits(sum.rest)) positions.set(filter, sum);
+    }
+    return positions.size === 0 ? undefined : { positions, doneAhead: newest.lanes?.doneAhead ?? 0 };
   }
 
   /**
@@ -205,9 +224,10 @@ export class GroupRecords {
     addProgress(sum, known);
     if (!this.#admits(sum)) return;
     const { position, again } = sum;
-    const { running, attempts, changedAtMs } = sum.changedAtMs > known.changedAtMs ? sum : known;
+    const { running, attempts, pauses, letters, changedAtMs } = sum.changedAtMs > known.changedAtMs ? sum : known;
+    const latest = { running, attempts, pauses, letters, changedAtMs };
     const atMs = hasProgress ? sum.atMs : known.atMs;
-    this.#records.set(key, { ...known, position, again, done: position.common, running, attempts, changedAtMs, atMs });
+    this.#records.set(key, { ...known, position, again, done: position.common, ...latest, atMs });
   }
 
   /**
@@ -256,8 +276,9 @@ function lightened<A extends RecordContent, B extends RecordContent>(later: A, e
  */
 function addUp(found: RecordContent, earlier: RecordContent): void {
   const [onlyFound, onlyEarlier] = [found.skipped.without(earlier.skipped), earlier.skipped.without(found.skipped)];
-  if (onlyEarlier.count > 0) earlier.position.removeAll(onlyEarlier);
-  if (onlyFound.count > 0) for (const events of [found.position, found.skipped]) events.removeAll(onlyFound);
+  const positionsOf = ({ position, lanes }: RecordContent) => [position, ...(lanes?.positions.values() ?? [])];
+  if (onlyEarlier.count > 0) for (const events of positionsOf(earlier)) events.removeAll(onlyEarlier);
+  if (onlyFound.count > 0) for (const events of [...positionsOf(found), found.skipped]) events.removeAll(onlyFound);
   addProgress(found, earlier);
 }
 
@@ -273,7 +294,7 @@ function addProgress(found: RecordContent, earlier: RecordContent): void {
 function showsProgress(found: RecordContent, known: RecordContent): boolean {
   const workersOf = ({ members }: RecordContent) => members.map(({ name }) => name).join();
   const hasAll = known.position.contains(found.position) && known.again.contains(found.again);
-  return !hasAll || workersOf(found) !== workersOf(known);
+  return !hasAll || found.lanes?.doneAhead !== known.lanes?.doneAhead || workersOf(found) !== workersOf(known);
 }
 
 function jsonIn(event: ReadEvent): unknown {

@@ -97,7 +97,7 @@ export const PLANTED_FAULTS = {
         (channel, join, ...rest) =>
           accept(channel, { ...join, finished: [] }, ...rest),
     ),
-  "wait-for-lost-member": () => replace(TopicSource, "fateOf", () => () => "restarted"),
+  "wait-for-lost-member": () => replace(TopicSource, "fateOf", () => () => "ended"),
   "read-ahead": () => replace(GroupMemory, "hasRoomFor", () => (group) => group.size < 2),
   "give-back-waiting-jobs": postponeDeadlines,
   "drop-waiting-jobs": () => {

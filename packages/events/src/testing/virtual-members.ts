@@ -8,7 +8,8 @@ export class VirtualMembers implements Members {
   readonly setServesGroups: Members["setServesGroups"];
   readonly #entries = new Map<string, DirectoryEntry>();
   readonly #homes = new Map<string, string>();
-  readonly #departed = new Set<string>();
+  /** The value is the generation of a node that has said goodbye. */
+  readonly #departed = new Map<string, number | undefined>();
   readonly #listeners = new Set<(change: DirectoryChange) => void>();
 
   constructor(setServesGroups: Members["setServesGroups"]) {
@@ -25,6 +26,10 @@ export class VirtualMembers implements Members {
 
   hasDeparted(id: string): boolean {
     return this.#departed.has(id);
+  }
+
+  goodbyeOf(id: string): number | undefined {
+    return this.#departed.get(id);
   }
 
   onChange(listener: (change: DirectoryChange) => void): () => void {
@@ -82,7 +87,7 @@ export class VirtualMembers implements Members {
     if (entry === undefined) return;
     this.#entries.delete(id);
     this.#homes.delete(id);
-    this.#departed.add(id);
+    this.#departed.set(id, kind === "left" ? entry.record.generation : undefined);
     this.#tell({ kind, entry, by: [], atMs });
   }
 

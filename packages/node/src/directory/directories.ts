@@ -127,6 +127,12 @@ export class Directories implements NodeDirectory {
     return [...this.#byMesh.values()].some((directory) => directory.tombstoneOf(id) !== undefined);
   }
 
+  /** Returns the generation in which the member has left, or undefined if it has not said goodbye. */
+  goodbyeOf(id: string): number | undefined {
+    const tombstones = [...this.#byMesh.values()].map((directory) => directory.tombstoneOf(id));
+    return tombstones.find((tombstone) => tombstone?.state === "left")?.generation;
+  }
+
   resolve(name: string): DirectoryEntry {
     const { mesh, id } = this.#names.resolve(name);
     const entry = this.#byMesh.get(mesh)?.get(id);

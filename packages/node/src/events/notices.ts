@@ -184,6 +184,15 @@ export function showNotice(node: Reporter, notice: Notice): void {
       const why = `nobody hands out the work of ${topic}, so ${who} waits; start a node of this version with { keep: ["${parseTopicKey(topic).name}"] }`;
       return void warnOnce(`group ${name} ${topic} ${group}`, new MeshError("MESH_E_NO_CANDIDATE", why));
     }
+    case "old-leader": {
+      const { topic, group, leader, lacks } = notice;
+      const effect =
+        lacks === "filters"
+          ? "knows no key filters, so this worker gets no jobs"
+          : "ignores backoff, retryAfter and giveUp, so a failed job gets the default pauses and retries";
+      const why = `${leader} leads the group ${group} of ${topic}, and its version of meshwork ${effect}; upgrade that keeper`;
+      return void warnOnce(`old leader ${name} ${topic} ${group} ${lacks}`, new MeshError("MESH_E_NO_CANDIDATE", why));
+    }
     case "job-failed": {
       const { topic, group, id, attempt, error } = notice;
       const what = `the handler of the group ${group} of ${topic}`;

@@ -144,6 +144,7 @@ function membersOf({ member, labels, remote }: EventsLinks): EventsHost["members
     byId: (id) => directories.byId(id),
     entries: (mesh) => directories.entries(mesh === undefined ? undefined : { mesh }),
     hasDeparted: (id) => directories.hasDeparted(id),
+    goodbyeOf: (id) => directories.goodbyeOf(id),
     onChange: (listener) => directories.onChange(listener),
     knows: (mesh) => member.knows(mesh),
     isAloneIn: (mesh) => isAloneIn(directories, mesh),

@@ -3,7 +3,7 @@
  * A worker opens a byte stream to the keeper, and reports which events it is still processing or has finished. Then
  * both sides send length-prefixed messages.
  */
-import { DecodeError } from "@meshwork/base";
+import { backOffMs, DecodeError } from "@meshwork/base";
 import { isOperationName } from "../names.js";
 import {
   bytes,
@@ -20,7 +20,7 @@ import {
 } from "../wire/fields.js";
 import { MAX_BODY_BYTES } from "../wire/message.js";
 import { isGroupName } from "./companions.js";
-import { isKey, MAX_KEY_BYTES } from "./keys.js";
+import { isKey, isKeyFilter, MAX_KEY_BYTES } from "./keys.js";
 import { EVENT_LIMITS } from "./labelled-event.js";
 
 export const WORK_LIMITS = {
@@ -44,7 +44,30 @@ export const WORK_LIMITS = {
    * the 2.75 s that the mesh needs to declare a node dead, so waiting for it rarely delays the leader.
    */
   startWithinMs: 1_000,
+  /** The longest pause before a retry. At 21 days, it fits into one timer of Node.js. */
+  pauseMs: 21 * 86_400_000,
+  /** The maximum number of different key filters in one group. */
+  filters: 256,
 } as const;
+
+/** The pause before a retry begins at `firstMs`, and doubles with each attempt up to `maxMs`. */
+export interface Backoff {
+  readonly firstMs: number;
+  readonly maxMs: number;
+}
+
+const DEFAULT_BACKOFF: Backoff = { firstMs: 100, maxMs: 60_000 };
+
+/** Fills in the missing values. A default never contradicts the value that is given. */
+export function backoffOf(firstMs: number | undefined, maxMs: number | undefined): Backoff {
+  const first = firstMs ?? Math.min(DEFAULT_BACKOFF.firstMs, maxMs ?? Number.POSITIVE_INFINITY);
+  return { firstMs: first, maxMs: maxMs ?? Math.max(DEFAULT_BACKOFF.maxMs, first) };
+}
+
+/** Returns the pause that follows a failed attempt. The first attempt has the number 1. */
+export const pauseAfter = (attempt: number, { firstMs, maxMs }: Backoff = DEFAULT_BACKOFF): number =>
+  backOffMs(firstMs, maxMs, attempt - 1);
+
 const MAX_ID_BYTES = 128;
 const MAX_ERROR_BYTES = 4_096;
 const LENGTH_BYTES = 4;
@@ -82,9 +105,22 @@ export interface JoinGroup {
    * jobs, which are jobs that the leader sends although the worker has no free slot.
    */
   readonly prefetchBytes?: number | undefined;
+  /** Set if the worker takes only the events whose keys match this filter. */
+  readonly key?: string | undefined;
+  /** Set if the worker passes its jobs on to a client. The value is the client's name. */
+  readonly client?: string | undefined;
+  /** The jobs that the worker has recently failed, and whose pauses are not over. The leader may have missed them. */
+  readonly pausing?: readonly PausingJob[] | undefined;
   /** The ids of the events that the worker is still processing, and of those that it has recently finished. */
   readonly running: readonly string[];
   readonly finished: readonly string[];
+}
+
+export interface PausingJob {
+  readonly id: string;
+  /** The number of the attempt that has failed. */
+  readonly attempt: number;
+  readonly leftMs: number;
 }
 
 /** An event that is assigned to a worker for processing. */
@@ -136,6 +172,12 @@ export interface GroupResult {
   readonly error?: string;
   /** True if the worker returns the job without having tried it. */
   readonly isBack?: boolean;
+  /** With an error: the pause before the next attempt. If it is not set, the leader applies the default backoff. */
+  readonly pauseMs?: number;
+  /** With an error: true if the handler has asked for a later attempt. Such an attempt uses up no retry. */
+  readonly isDeferred?: boolean;
+  /** With an error: true if the job is to be dead-lettered without further attempts. */
+  readonly isFinal?: boolean;
 }
 
 const topicName = (number: number) => text(number, 128, "topic", isOperationName, "the topic is not a valid name");
@@ -149,6 +191,7 @@ const headerField: Field<readonly [string, string]> = mapped(
   ({ name, value }) => [name, value],
   ([name, value]) => ({ name, value }),
 );
+const PAUSING = new Message({ id: eventId(1), attempt: orElse(uint(2), 0), leftMs: orElse(uint(3), 0) });
 const JOIN = new Message({
   topic: topicName(1),
   group: text(2, 32, "group", isGroupName, "the group is not a valid name"),
@@ -163,6 +206,9 @@ const JOIN = new Message({
   graceMs: optional(uint(11)),
   isUnordered: optional(flag(12)),
   prefetchBytes: optional(uint(13)),
+  key: optional(text(14, MAX_KEY_BYTES, "key", isKeyFilter, "the key filter is not valid")),
+  client: optional(text(15, MAX_ID_BYTES, "client")),
+  pausing: optional(list(WORK_LIMITS.finished, "pausing events", nested(16, 2 * MAX_ID_BYTES, "event", PAUSING))),
   subscription: optional(text(20, MAX_KEY_BYTES, "subscription")),
 });
 const JOB = new Message({
@@ -182,6 +228,9 @@ const RESULT = new Message({
   id: eventId(1),
   error: optional(text(2, MAX_ERROR_BYTES, "error")),
   isBack: optional(flag(3)),
+  pauseMs: optional(uint(4)),
+  isDeferred: optional(flag(5)),
+  isFinal: optional(flag(6)),
 });
 const MAX_ITEMS = 10_000;
 const ECHO = new Message({ stampMs: orElse(uint(1), 0), heldMs: orElse(uint(2), 0) });

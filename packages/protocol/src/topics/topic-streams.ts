@@ -104,6 +104,8 @@ export interface GroupFigures {
   readonly failed: number;
   /** The number of workers in the group. */
   readonly members: number;
+  /** Names up to ten workers that fail jobs which other workers finish. The group gives them few jobs. */
+  readonly broken?: readonly string[];
   /**
    * The time since the last activity of the group or named reader. Finishing an event counts as activity, and so does a
    * worker joining or leaving.

@@ -1,0 +1,44 @@
+/**
+ * Keeps the unfinished jobs of each key in order, so that only the first job of a key is handed out.
+ *
+ * `GroupCore` owns this object, which holds only jobs of the core. A key is removed with its last job.
+ */
+import type { CoreJob, Entry } from "./core-types.js";
+
+export class KeyQueues<J extends CoreJob> {
+  readonly byKey = new Map<string, Entry<J>[]>();
+
+  /** A job without a key is always first. */
+  isFirst(entry: Entry<J>): boolean {
+    return entry.key === undefined || this.byKey.get(entry.key)?.[0] === entry;
+  }
+
+  append(entry: Entry<J>): void {
+    if (entry.key === undefined) return;
+    const queue = this.byKey.get(entry.key);
+    if (queue === undefined) this.byKey.set(entry.key, [entry]);
+    else queue.push(entry);
+  }
+
+  /**
+   * Moves a job that is already running to the front of its queue, unless the first job runs too. Returns the job that
+   * was first, and now has to wait.
+   */
+  promote(entry: Entry<J>): Entry<J> | undefined {
+    const queue = entry.key === undefined ? undefined : this.byKey.get(entry.key);
+    const first = queue?.[0];
+    if (first === undefined || first.worker !== undefined) return undefined;
+    queue!.unshift(...queue!.splice(queue!.indexOf(entry), 1));
+    return first;
+  }
+
+  /** Removes the job. If the job was first, returns the key's next job. */
+  remove(entry: Entry<J>): Entry<J> | undefined {
+    if (entry.key === undefined) return undefined;
+    const queue = this.byKey.get(entry.key)!;
+    const at = queue.indexOf(entry);
+    queue.splice(at, 1);
+    if (queue.length === 0) this.byKey.delete(entry.key);
+    return at === 0 ? queue[0] : undefined;
+  }
+}

@@ -1,0 +1,166 @@
+/** Tests backoff, `retryAfter`, `giveUp`, key filters and broken workers. `npm run sim -- jobs` adds random faults. */
+import { afterEach, expect, test } from "vitest";
+import type { WorkEvent } from "../api/types.js";
+import { limitGroupMemory, onDeadLetter, type Restore, VirtualMesh, type VirtualNode } from "../testing/index.js";
+
+const KEEP = { keep: ["jobs"] };
+const PRINT = { group: "print" };
+const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
+const figuresAt = async (keeper: VirtualNode) => (await keeper.events.groups.progress.of("shop/jobs"))[0]!;
+const sizesAt = (keeper: VirtualNode) => keeper.events.groups.sizes();
+
+let restore: Restore | undefined;
+afterEach(() => restore?.());
+
+async function lettersAt(node: VirtualNode): Promise<readonly (string | undefined)[][]> {
+  const letters = [];
+  for await (const { text, headers } of node.read("jobs.print.failed", { live: false }))
+    letters.push([text(), headers["failed-error"], headers["failed-attempts"]]);
+  return letters;
+}
+
+test("pauses follow the backoff, retryAfter uses up no retry, and giveUp ends a job at once", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const startsMs: number[] = [];
+    const options = { ...PRINT, retries: 3, backoff: { firstMs: 1_000, maxMs: 3_000 } };
+    await office.work("jobs", options, ({ text, attempt, retryAfter, giveUp }) => {
+      if (text() === "hopeless") throw giveUp("bad IBAN");
+      startsMs.push(mesh.clock.nowMs());
+      throw attempt === 4 ? retryAfter(5_000) : new Error("no paper");
+    });
+    await office.appendAll("jobs", ["hopeless", "bad"]);
+    await mesh.sleep(13_000);
+    const pausesMs = startsMs.slice(1).map((atMs, at) => 200 * Math.floor((atMs - startsMs[at]!) / 200));
+    expect(pausesMs).toEqual([1_000, 2_000, 3_000, 5_000]);
+    expect(await lettersAt(office)).toEqual([
+      ["hopeless", "bad IBAN", "1"],
+      ["bad", "no paper", "5"],
+    ]);
+    for (const wrong of [{ backoff: { firstMs: 5, maxMs: 4 } }, { backoff: 5 as never }, { key: "#/berlin" }])
+      await expect(office.work("jobs", { ...PRINT, ...wrong }, () => {})).rejects.toThrow(/backoff|key/);
+  }));
+
+test("more pausing jobs than fit in memory let other keys pass, and keep their pauses and order under a new leader", () =>
+  VirtualMesh.test(async (mesh) => {
+    restore = limitGroupMemory(10);
+    const office = mesh.start("office", KEEP);
+    await office.appendAll("jobs", numbers(60), { labels: (n) => ({ key: `order/${Math.min(n as number, 40)}` }) });
+    await office.append("jobs", 60, { key: "other" });
+    const [failedAtMs, done] = [new Map<number, number>(), [] as number[]];
+    const handler = ({ json, attempt, retryAfter }: WorkEvent<number>) => {
+      if (json() <= 40 && attempt === 1) {
+        failedAtMs.set(json(), mesh.clock.nowMs());
+        throw retryAfter(20_000);
+      }
+      expect(mesh.clock.nowMs()).toBeGreaterThanOrEqual((failedAtMs.get(json()) ?? -20_000) + 20_000);
+      done.push(json());
+    };
+    await office.work("jobs", { ...PRINT, retries: 0 }, handler);
+    await mesh.until(() => done.length > 0, 5_000);
+    expect([done, sizesAt(office).groupRetries]).toEqual([[60], 41]);
+    expect(office.host.shares.pool("shelvedJobs").taken).toBeGreaterThan(0);
+    await office.close();
+    const again = mesh.start("office");
+    await again.work("jobs", { ...PRINT, retries: 0 }, handler);
+    await mesh.until(() => done.length === 61, 25_000);
+    expect(done.filter((n) => n >= 40)).toEqual([60, ...numbers(60).slice(40)]);
+    await mesh.sleep(100);
+    expect([sizesAt(again).groupRetries, again.host.shares.pool("shelvedJobs").taken]).toEqual([0, 0]);
+  }));
+
+test("a job that retention deletes from the shelf becomes a dead letter", () =>
+  VirtualMesh.test(async (mesh) => {
+    restore = limitGroupMemory(1);
+    const office = mesh.start("office", { keep: { jobs: { compact: true } }, fileBytes: 4_096 });
+    await office.append("jobs", "tea", { key: "berlin" });
+    await office.work("jobs", PRINT, ({ text, retryAfter }) => text() === "tea" && Promise.reject(retryAfter(20_000)));
+    await mesh.sleep(1_500);
+    for (const n of numbers(8)) await office.append("jobs", mesh.random.bytes(2_000 + n), { key: "berlin" });
+    await mesh.sleep(20_000);
+    expect(await lettersAt(office)).toEqual([["", expect.stringContaining("deleted"), "2"]]);
+  }));
+
+test("jobs that no worker takes hold up no others, count as waiting, and run once when their worker comes", () =>
+  VirtualMesh.test(async (mesh) => {
+    restore = limitGroupMemory(10);
+    let office = mesh.start("office", KEEP);
+    const keyOf = (n: unknown) => `${["berlin", "paris", "lima"][(n as number) % 3]}/${n}`;
+    await office.appendAll("jobs", numbers(90), { labels: (n) => ({ key: keyOf(n) }) });
+    const ran: string[] = [];
+    const work = (filter?: string) => office.work("jobs", { ...PRINT, key: filter }, ({ key }) => void ran.push(key!));
+    await work("berlin/#");
+    await mesh.sleep(2_000);
+    expect(ran).toEqual(numbers(30).map((n) => keyOf(3 * n)));
+    expect(await figuresAt(office)).toMatchObject({ done: 30, waiting: 60 });
+    expect(sizesAt(office).groupEvents).toBeLessThan(15);
+    await office.close();
+    office = mesh.start("office");
+    await Promise.all([work("berlin/#"), work("paris/+")]);
+    await mesh.sleep(2_000);
+    expect(ran).toHaveLength(60);
+    await work();
+    await mesh.sleep(2_000);
+    expect(ran.toSorted()).toEqual(numbers(90).map(keyOf).sort());
+    expect([await figuresAt(office), sizesAt(office)]).toMatchObject([{ done: 90, waiting: 0 }, { groupLanes: 0 }]);
+  }));
+
+test("a broken worker causes no dead letter, is slowed down and named, and recovers with one success", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, printer] = [mesh.start("office", KEEP), mesh.start("printer")];
+    const counts = { done: 0, failed: 0, isBroken: true };
+    const options = { ...PRINT, parallel: 2, retries: 0 };
+    await office.work("jobs", options, () => mesh.sleep(100).then(() => counts.done++));
+    await printer.work("jobs", options, () => (counts.isBroken ? Promise.reject(counts.failed++) : counts.done++));
+    await office.appendAll("jobs", numbers(100));
+    await mesh.until(() => counts.done === 100);
+    expect(await figuresAt(office)).toMatchObject({ failed: 0, broken: [office.members.byId(printer.id)!.name] });
+    expect(counts.failed).toBeLessThan(50);
+    counts.isBroken = false;
+    await mesh.sleep(5_000);
+    await office.appendAll("jobs", numbers(10));
+    await mesh.sleep(1_000);
+    expect((await figuresAt(office)).broken).toBeUndefined();
+  }));
+
+test("a crash between a dead letter and the group's position counts the letter once", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, worker] = [mesh.start("office", KEEP), mesh.start("worker")];
+    restore = onDeadLetter(() => office.crash());
+    let runs = 0;
+    await worker.work("jobs", { ...PRINT, retries: 0 }, () => Promise.reject(runs++));
+    await office.append("jobs", "tea");
+    await office.ended;
+    const again = mesh.start("office");
+    await mesh.sleep(6_000);
+    expect([runs, await figuresAt(again)]).toMatchObject([1, { done: 1, failed: 1 }]);
+  }));
+
+test("a worker whose node has said goodbye holds no job back, whatever its graceMs", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, old] = [mesh.start("office", KEEP), mesh.start("old")];
+    const options = { ...PRINT, graceMs: 600_000 };
+    let runs = 0;
+    await old.work("jobs", options, () => new Promise(() => runs++));
+    await office.append("jobs", "tea");
+    await mesh.until(() => runs === 1);
+    await office.work("jobs", options, () => void runs++);
+    await old.close(100);
+    await mesh.until(() => runs === 2, 1_000);
+  }));
+
+test("a full shelf makes further jobs wait in the topic, and none is lost", () =>
+  VirtualMesh.test(async (mesh) => {
+    restore = limitGroupMemory(5);
+    const office = mesh.start("office", KEEP);
+    const { shares } = office.host;
+    shares.own.count("shelvedJobs").set(shares.pool("shelvedJobs").limits.total);
+    await office.appendAll("jobs", numbers(12));
+    const attempts: number[] = [];
+    await office.work("jobs", PRINT, ({ attempt, retryAfter }) => {
+      if (attempts.push(attempt) && attempt === 1) throw retryAfter(1_000);
+    });
+    await mesh.sleep(500);
+    expect(attempts).toEqual([1, 1, 1, 1, 1]);
+    await mesh.until(() => attempts.length === 24, 4_000);
+  }));

@@ -1,0 +1,42 @@
+/** Changes that the simulator's scenario `jobs` makes to a group's leader: smaller limits, crashes, and planted bugs. */
+import { DeadLetters } from "../groups/dead-letters.js";
+import { GroupCore } from "../groups/group-core.js";
+import { GroupLeader } from "../groups/group-leader.js";
+import { GroupMemory } from "../groups/group-memory.js";
+import { Lanes } from "../groups/lanes.js";
+import { Pauses } from "../groups/pauses.js";
+import { Trials } from "../groups/worker-health.js";
+import { type Restore, replace } from "./planted-faults.js";
+import { VirtualMembers } from "./virtual-members.js";
+
+/** Lets each group hold only this many jobs in memory, so that a few jobs are enough to fill it. */
+export const limitGroupMemory = (jobs: number): Restore =>
+  replace(GroupMemory, "hasRoomFor", (hasRoomFor) => (group) => hasRoomFor(group) && group.size < jobs);
+
+/** Calls `run` when a dead letter is stored, and the group's position does not reflect it yet. */
+export const onDeadLetter = (run: () => void): Restore =>
+  replace(DeadLetters, "store", (store) => async (...letter) => {
+    await store(...letter);
+    run();
+  });
+
+/** Each bug is named after the rule that it breaks, as in `PLANTED_FAULTS`. */
+export const JOB_FAULTS = {
+  "inherit-pauses": () => replace(Pauses, "inherit", () => () => {}),
+  "report-pauses": () =>
+    replace(
+      GroupLeader,
+      "accept",
+      (accept) =>
+        (channel, join, ...rest) =>
+          accept(channel, { ...join, pausing: [] }, ...rest),
+    ),
+  "keep-shelved-jobs-open": () => replace(Lanes, "shelve", (_, lanes) => (job) => lanes.markDone(job)),
+  "ask-healthy-worker": () => replace(Trials, "wants", () => () => false),
+  "check-letters": () => replace(DeadLetters, "check", () => async () => false),
+  "read-past-other-keys": () => replace(GroupCore, "isStarved", () => () => false),
+  "store-lanes": () => replace(Lanes, "settle", (settle) => () => void settle()),
+  "hear-goodbye": () => replace(VirtualMembers, "goodbyeOf", () => () => undefined),
+} satisfies Record<string, () => Restore>;
+
+export type JobFault = keyof typeof JOB_FAULTS;
