@@ -17,7 +17,9 @@
  *                --omit RULE disables one invariant, --trace MACHINE prints the decisions of that machine)
  *   events       programs that append, read, work, use tables and derive, under the same faults (--seeds N, 1,000 by default;
  *                --omit RULE disables one rule, --trace shows what the programs and faults do)
- *   hubs         MQTT hubs and their devices, and HTTP readers, under the faults of events (--seeds N, 1,000 by default;
+ *   jobs         one group with delays, backoff, key filters and broken workers, while its keepers fail
+               (--seeds N, 10,000 by default; --omit RULE and --trace as for events)
+  hubs         MQTT hubs and their devices, and HTTP readers, under the faults of events (--seeds N, 1,000 by default;
  *                --omit RULE and --trace as for events)
  *   kafka        Kafka ports with producers, consumers and groups, under the same faults and under damage and restores
  *                (--seeds N, 10,000 by default; --omit RULE and --trace as for events)
@@ -42,6 +44,7 @@ import {
   DISK_FAULTS,
   FAULT_KINDS,
   INVARIANTS,
+  JOB_FAULTS,
   PLANTED_FAULTS,
   runParallel,
   runSwarm,
@@ -80,6 +83,7 @@ const COMMANDS = [
   "topics",
   "events",
   "groups",
+  "jobs",
   "hubs",
   "kafka",
   "archive",
@@ -145,6 +149,12 @@ else if (command === "topics") {
     traced: rest.includes("--trace") ? "" : undefined,
   };
   finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "events", ...options }));
+} else if (command === "jobs") {
+  const options = {
+    omit: choice("omit", Object.keys(JOB_FAULTS)),
+    traced: rest.includes("--trace") ? "" : undefined,
+  };
+  finish(await runTopicSeeds(range(10_000), report, { commit, workers, kind: "jobs", ...options }));
 } else if (command === "hubs") {
   const options = {
     omit: choice("omit", Object.keys(HUB_FAULTS)),

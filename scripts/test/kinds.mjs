@@ -33,6 +33,7 @@ export const SCHEDULES = [
   "packages/simulator/src/disks/",
   "packages/simulator/src/events/",
   "packages/simulator/src/hubs/",
+  "packages/simulator/src/jobs/",
   "packages/simulator/src/kafka/",
   "packages/simulator/src/topics/",
   "packages/simulator/src/webhooks/",

@@ -6,6 +6,7 @@ import { runArchive } from "../archive/run-archive.js";
 import { runDisks } from "../disks/run-disks.js";
 import { runEvents } from "../events/run-events.js";
 import { runHubs } from "../hubs/run-hubs.js";
+import { runJobs } from "../jobs/run-jobs.js";
 import { runKafka } from "../kafka/run-kafka.js";
 import { runTopics } from "../topics/run-topics.js";
 import { runWebhooks } from "../webhooks/run-webhooks.js";
@@ -26,6 +27,7 @@ const SCENARIOS = {
   webhooks: runWebhooks,
   events: runEvents,
   hubs: runHubs,
+  jobs: runJobs,
   kafka: runKafka,
   "loaded-boot": runLoadedBoot,
   "loaded-loss": runLoadedLoss,
