@@ -179,6 +179,7 @@ export const HTTP_ROWS: readonly Row[] = [
         "far too many lines": [post, gzipSync("1\n".repeat(4 * MIB)), { ...LINES, "content-encoding": "gzip" }],
         "empty lines": [post, "\n".repeat(8 * MIB), LINES],
         "headers times lines": [post, "1\n".repeat(500), { ...LINES, ...headersOf(30, 8_000, "event") }],
+        "headers times lines that just fit": [post, "1\n".repeat(35), { ...LINES, ...headersOf(30, 8_000, "event") }],
         "a chunk for each byte": [post, ...tinyChunks()],
         "another character set": [
           post,
