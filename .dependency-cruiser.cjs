@@ -9,7 +9,7 @@ const ROWS = [
   ["chaos"],
   ["cli", "dashboard", "simulator"],
   ["mqtt", "kafka", "console"],
-  ["clients", "postgres", "parquet", "supervisor"],
+  ["clients", "postgres", "parquet", "nats", "supervisor"],
   ["node"],
   ["buckets"],
   ["events"],
@@ -42,7 +42,7 @@ module.exports = {
       comment:
         "the code that runs at a user's site must not import the code that launches, harms or simulates clusters",
       severity: "error",
-      from: { path: "^packages/(cli|node|clients|mqtt|kafka|postgres|parquet)/" },
+      from: { path: "^packages/(cli|node|clients|mqtt|kafka|postgres|parquet|nats)/" },
       to: { path: "^packages/(chaos|simulator|supervisor|testbed)/" },
     },
     {

@@ -33,6 +33,7 @@ const LONG = [
   "memory",
   "messages",
   "mqtt",
+  "nats",
   "networks",
   "nodes",
   "parquet",

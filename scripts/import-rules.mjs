@@ -31,7 +31,7 @@ const results = { passed: 0, failed: 0 };
 
 /** Forbidden imports that the check must find: description, file, imported module, and the violated rule. */
 const PLANTED = [
-  ...["cli", "node", "clients", "mqtt", "kafka", "postgres", "parquet"].flatMap((from) =>
+  ...["cli", "node", "clients", "mqtt", "kafka", "postgres", "parquet", "nats"].flatMap((from) =>
     ["chaos", "simulator", "supervisor", "testbed"].map((to) => [
       `${to} in ${from}`,
       `packages/${from}/src/planted-${to}.ts`,

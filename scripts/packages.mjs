@@ -23,6 +23,7 @@ const PACKAGES = [
   "node",
   "postgres",
   "parquet",
+  "nats",
   "supervisor",
   "console",
   "cli",

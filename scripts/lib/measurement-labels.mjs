@@ -153,6 +153,15 @@ export const SECTIONS = {
         ["p99 of `append` with `copies: 1` during a read of 50,000 events/s", "% ms", "this.appendP99Ms"],
       ],
     },
+    nats: {
+      title: "NATS JetStream",
+      rows: [
+        ["copying events of 200 bytes into a stream with a sink", "% events/s, with at most %2 MB of memory", "sinkPerSecond", "sinkPeakMb"],
+        ["publishing 200 bytes without headers with `nats bench js pub async`", "% messages/s", "publishPerSecond"],
+        ["copying the sink's stream into a topic with a source", "% events/s, with at most %2 MB of memory", "sourcePerSecond", "sourcePeakMb"],
+        ["reading 200 bytes without storing them with `nats bench js ordered`", "% messages/s", "consumePerSecond"],
+      ],
+    },
     parquet: {
       title: "Parquet",
       rows: [

@@ -12,7 +12,7 @@ const packages = join(dirname(fileURLToPath(import.meta.url)), "..", "..", "pack
  * Matches the source files of the packages that implement the `mesh` commands. `withDirectImports` rewrites the imports
  * of these files only. Rewriting the other packages too would double the number of files that a node loads.
  */
-const OF_COMMANDS = /[\\/]packages[\\/](meshwork|cli|testbed|postgres|parquet|chaos)[\\/]src[\\/].*\.ts$/;
+const OF_COMMANDS = /[\\/]packages[\\/](meshwork|cli|testbed|postgres|parquet|nats|chaos)[\\/]src[\\/].*\.ts$/;
 
 /** @param {string} specifier such as `@meshwork/node/parts` */
 export function sourceOf(specifier) {

@@ -30,7 +30,7 @@ test.each(["index.js", "node-process.js"])("%s loads the code for HTTP clients o
 
 test.each(["index.js", "node-process.js", "cli.js", "commands.js"])("%s loads neither sinks nor pg", (name) => {
   const isOfSinks = (file: string) =>
-    /node_modules\/pg\/|\/src\/sinks?\/|packages\/postgres\/|hyparquet/.test(readFileSync(file, "utf8"));
+    /node_modules\/pg\/|\/src\/sinks?\/|packages\/postgres\/|hyparquet|@nats-io/.test(readFileSync(file, "utf8"));
   expect([...loadedWith(join(DIST, name))].filter(isOfSinks)).toEqual([]);
   expect(readdirSync(join(DIST, "chunks")).some((file) => isOfSinks(join(DIST, "chunks", file)))).toBe(true);
 });

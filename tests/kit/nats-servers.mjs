@@ -10,6 +10,7 @@ import { HANG_LIMIT_MS } from "./wait.mjs";
 
 const NAMES = ["n1", "n2", "n3"];
 export const NATS_TOKEN = "test";
+const SETTINGS = ["max_payload: 2MB", `authorization { token: "${NATS_TOKEN}" }`];
 /**
  * A long timeout for requests to servers that stay alive. The client's default of five seconds can be too short on a
  * busy machine.
@@ -23,7 +24,8 @@ export class NatsServers {
   /** @type {string[]} */
   addresses = [];
 
-  static async start(names = NAMES) {
+  /** `settings` are further lines for each server. By default, they set a token and allow messages of 2 MB. */
+  static async start(names = NAMES, settings = SETTINGS, sync = "always") {
     const servers = new NatsServers();
     const ports = await Promise.all(names.flatMap(() => [freePort(), freePort()]));
     const routes = names.map((_, index) => `nats://127.0.0.1:${ports[2 * index + 1]}`);
@@ -34,9 +36,8 @@ export class NatsServers {
       const lines = [
         `server_name: ${name}`,
         `listen: "${address}"`,
-        "max_payload: 2MB",
-        `authorization { token: "${NATS_TOKEN}" }`,
-        `jetstream { store_dir: "${directory}", sync_interval: always }`,
+        ...settings,
+        `jetstream { store_dir: "${directory}", sync_interval: "${sync}" }`,
       ];
       const listen = `127.0.0.1:${ports[2 * index + 1]}`;
       if (names.length > 1)
@@ -72,12 +73,16 @@ export class NatsServers {
     await once(child, "exit");
   }
 
+  async stop() {
+    await Promise.all(this.names.map((name) => this.kill(name)));
+  }
+
   /**
    * Kills all servers, calls `work` with the directory of their files, and starts them again.
    * @param {(directory: string) => void} [work]
    */
   async restartAll(work) {
-    await Promise.all(this.names.map((name) => this.kill(name)));
+    await this.stop();
     work?.(this.#directory);
     for (const name of this.names) this.restart(name);
   }

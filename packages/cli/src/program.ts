@@ -36,6 +36,7 @@ import { addSeed } from "./commands/seed.js";
 import { addSend } from "./commands/send.js";
 import { addSink } from "./commands/sink.js";
 import { addSites } from "./commands/sites.js";
+import { addSource } from "./commands/source.js";
 import { addStatus } from "./commands/status.js";
 import { addSubscribe } from "./commands/subscribe.js";
 import { addTable } from "./commands/table.js";
@@ -62,7 +63,7 @@ export type MoreCommands = () => Promise<CommandGroups>;
 
 const OWN_COMMANDS: CommandGroups = {
   "Set up and run:": [addInit, addInvite, addStatus, addNode, addConsole, addSites, addBackup],
-  "Events and tables:": [addAppend, addRead, addTable, addTopics, addSink, addArchive],
+  "Events and tables:": [addAppend, addRead, addTable, addTopics, addSink, addSource, addArchive],
   "Messages and files:": [addSend, addPublish, addSubscribe, addCp],
   "Access:": [addAuthority, addAdmit, addRevoke, addRules, addClient, addLink, addUnlink, addKey],
   "Inspect a mesh:": [

@@ -25,6 +25,7 @@ import type {
   WorkOptions,
 } from "./api/types.js";
 import { DerivedTopics } from "./derived/derived-topics.js";
+import { Import, type ImportOptions } from "./derived/import.js";
 import { type BacklogCount, BacklogCounts, type CountedConsumer } from "./groups/backlog-counts.js";
 import { Groups } from "./groups/groups.js";
 import type { EventsHost, HostClock, PeerCall, PeerHandlers } from "./host.js";
@@ -151,6 +152,11 @@ export class Events {
   }: Topic): (consumers: readonly CountedConsumer[]) => Promise<ReadonlyMap<string, BacklogCount>> {
     const counts = new BacklogCounts(this.clock);
     return async (consumers) => counts.of((await this.#topics.replicas.open(key)).log, consumers);
+  }
+
+  /** Prepares to copy a source outside the mesh into a topic. Throws if this node cannot fill the topic. */
+  importInto(topic: Topic, options: ImportOptions): Import {
+    return new Import(this.#topics, this.groups, topic, options);
   }
 
   /** The topics that this node has created at run time, and that no other node stores. */

@@ -37,6 +37,8 @@ export { adoptArchive } from "./archive/offline-owner.js";
 export { describeOwner, OPEN, type Owner } from "./archive/owner-marker.js";
 export { forgetArchive, hasArchived, highestArchived } from "./archive/state-file.js";
 export { DELETION } from "./derived/deletion.js";
+export type { Import, ImportedEvent, ImportedItem, ImportReport, ImportSource } from "./derived/import.js";
+export { IMPORT_HEADER } from "./derived/import-progress.js";
 export { Events, type EventsOptions } from "./events.js";
 export type { Groups, Joining, Membership } from "./groups/groups.js";
 export { Queue } from "./groups/queue.js";

@@ -9,7 +9,8 @@ import { attempt } from "@meshwork/base";
 import { FLAGS } from "./flags.js";
 
 const SECRET_OPTIONS = FLAGS.filter(({ row }) => row.isSecret).map(({ long }) => long);
-const ADDRESS_WITH_PASSWORD = /^\s*(postgres(ql)?:\/\/.*(:.*@|password=)|(parquet:)?[a-z][a-z\d+]*:\/\/[^/]*:[^/]*@)/is;
+const ADDRESS_WITH_PASSWORD =
+  /^\s*(postgres(ql)?:\/\/.*(:.*@|password=)|(nats|tls):\/\/[^?]*@|(parquet:)?[a-z][a-z\d+]*:\/\/[^/]*:[^/]*@)/is;
 const HIDDEN = "…";
 
 export const hasPassword = (address: string): boolean => ADDRESS_WITH_PASSWORD.test(address);

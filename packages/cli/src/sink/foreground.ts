@@ -19,7 +19,7 @@ const REFUSALS = ["MESH_E_NOT_ADMITTED", "MESH_E_REFUSED"];
 
 const codeOf = (error: unknown): string => String((error as { code?: unknown }).code);
 
-const isFatal = (error: unknown, hasStarted: boolean): boolean =>
+export const isFatal = (error: unknown, hasStarted: boolean): boolean =>
   REFUSALS.includes(codeOf(error)) ||
   (!hasStarted && (error instanceof SetupError || codeOf(error) === "MESH_E_BAD_OPTION"));
 

@@ -46,6 +46,13 @@ const TARGETS: readonly TargetEntry[] = [
     options: ["keyFile"],
     load: async () => (await import("@meshwork/parquet")).planParquet,
   },
+  {
+    name: "NATS",
+    pattern: /^(nats|tls):/i,
+    form: "nats://HOST:PORT/STREAM",
+    options: ["passwordFile"],
+    load: async () => (await import("@meshwork/nats")).planNats,
+  },
 ];
 
 /** The flag of `mesh sink` and the variable of `mesh node` for each option of a target. */
@@ -73,9 +80,7 @@ export interface PlannedSink {
 /** Throws MESH_E_BAD_OPTION if the request is invalid. `source` names the command or variable that gave the topic. */
 export async function planSink(source: string, request: TargetRequest, sinceMs?: number): Promise<PlannedSink> {
   const { topic, address, nameOf } = request;
-  // The error message does not quote `topic`, because the user may have put a URL with a password there by mistake.
-  if (topic.includes("*") || parseKeptName(topic) === undefined)
-    throw badSinkSetting(`${source} needs the name of a topic, such as sales`);
+  checkTopicName(source, topic);
   const entry = targetAt(address);
   if (entry === undefined)
     throw badSinkSetting(`${nameOf("address")} must have the form ${TARGETS.map(({ form }) => form).join(" or ")}`);
@@ -83,4 +88,10 @@ export async function planSink(source: string, request: TargetRequest, sinceMs?:
   if (foreign !== undefined)
     throw badSinkSetting(`${foreign === "table" ? "a table" : nameOf(foreign)} does not apply to ${entry.name}`);
   return { topic, sinceMs, target: (await entry.load())({ ...request, address: address.trim() }) };
+}
+
+/** The error message does not quote `topic`, because the user may have put a URL with a password there by mistake. */
+export function checkTopicName(source: string, topic: string): void {
+  if (topic.includes("*") || parseKeptName(topic) === undefined)
+    throw badSinkSetting(`${source} needs the name of a topic, such as sales`);
 }

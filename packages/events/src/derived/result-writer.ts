@@ -49,7 +49,8 @@ export class KeepersChanged extends MeshError {
 
 export interface ResultWriterOptions {
   readonly topics: Topics;
-  readonly from: Topic;
+  /** The source topic, or the name of an import. */
+  readonly from: Pick<Topic, "key">;
   /** This node's replica of the derived topic. */
   readonly replica: Replica;
   /** Called when the `ResultWriter` has failed and accepts no further results. */

@@ -101,7 +101,7 @@ export class Sink {
    * The position at the end of the batch that was last sent to the target. It is set until the target replies.
    * During that time, the sink does not know whether the batch is committed.
    */
-  #inDoubt: string | undefined;
+  #inDoubt: Checkpoint | undefined;
   /** The time that this sink has last passed to `markComplete`. */
   #markedMs: number | undefined;
   #isSpare = false;
@@ -203,6 +203,8 @@ export class Sink {
   #adopt(found: Checkpoint): ReadAhead {
     const expected = this.#expected;
     const isExpected = found.position === expected?.position;
+    // A target without transactions may have stored only the first events of the batch that has failed.
+    const isOwn = found.position === this.#inDoubt?.position || found.events < (this.#inDoubt?.events ?? 0);
     const isUsable = isExpected && this.#readAhead!.ended === undefined;
     const readAhead = isUsable ? this.#readAhead! : this.#readAfter(found.position);
     this.#expected = found;
@@ -213,7 +215,7 @@ export class Sink {
     else if (found.events < expected.events) {
       this.#hasCaughtUp = false;
       this.#tell("rewound");
-    } else if (!isExpected && found.position !== this.#inDoubt && found.isTaken === undefined) this.#setSpare(true);
+    } else if (!isExpected && !isOwn && found.isTaken === undefined) this.#setSpare(true);
     if (found.isTaken !== undefined) this.#setSpare(found.isTaken);
     this.#tellStored(readAhead);
     return readAhead;
@@ -303,13 +305,13 @@ export class Sink {
     const { report } = this.#options;
     const [from, events] = [this.#expected!, readAhead.nextBatch(this.#link.maxEvents)];
     const to = { position: events.at(-1)!.position, events: from.events + events.length };
-    const isRetry = to.position === this.#inDoubt;
+    const isRetry = to.position === this.#inDoubt?.position;
     // If the read has skipped events, report their number before storing the batch. Afterwards could be too late: if
     // the target commits the batch but its reply is lost, the sink resumes after the batch and never sees this number
     // again.
     const missed = events.reduce((sum, event) => sum + event.missed, 0);
     if (missed > 0 && !isRetry) report({ kind: "missed", missed });
-    this.#inDoubt = to.position;
+    this.#inDoubt = to;
     const isStored = await this.#link.call("store", (target, timeoutMs) =>
       target.store({ from, to, events }, timeoutMs),
     );

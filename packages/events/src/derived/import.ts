@@ -1,0 +1,216 @@
+/**
+ * Copies a source outside the mesh into a topic, each item exactly once. An import works like a derivation:
+ *
+ * 1. One node at a time holds the import's lease. Further nodes wait as standbys.
+ * 2. The holder fences off earlier holders (`result-writer.ts`), and then loads the cursor (`import-progress.ts`).
+ * 3. Events are stored in the source's order, and no event is stored after one that has failed (`outbox.ts`).
+ *
+ * The caller of `run` owns the import. An `Outbox` limits the buffered events.
+ */
+import { backOffMs, MeshError } from "@meshwork/base";
+import { MAX_EVENT_BYTES } from "@meshwork/log";
+import { EVENT_LIMITS, encodeLabelled, labelsForHeaders } from "@meshwork/protocol";
+import type { Groups } from "../groups/groups.js";
+import { acquireLease, hasRoomForLease } from "../groups/lease.js";
+import { sleep, unlessAborted } from "../timers.js";
+import { checkWritable, type Topic } from "../topics/topic.js";
+import type { Topics } from "../topics/topics.js";
+import { IMPORT_HEADER, ImportProgress } from "./import-progress.js";
+import { Outbox } from "./outbox.js";
+import { KeepersChanged, ResultWriter } from "./result-writer.js";
+
+const [FIRST_PAUSE_MS, MAX_PAUSE_MS] = [250, 10_000];
+const CHECKPOINT_MS = 1_000;
+/** An import that stops waits this long for keepers to confirm its last events. Its successor copies the rest. */
+const CLOSE_MS = 2_000;
+const MAX_NAME_CHARS = 200;
+
+export interface ImportedEvent {
+  /** The key must be valid. */
+  readonly key: string | undefined;
+  /** The import adds its own header to this object. */
+  readonly headers: Record<string, string>;
+  /** Undefined for an event that deletes its key. */
+  readonly body: Uint8Array | undefined;
+}
+
+export interface ImportedItem {
+  /** Tells the source how to go on after this item. It contains no space. */
+  readonly cursor: string;
+  /** Names the item in warnings. */
+  readonly number: number;
+  /** Undefined if the item is left out. */
+  readonly event: ImportedEvent | undefined;
+}
+
+export interface ImportSource {
+  /** The topic keeps one cursor for each name. */
+  readonly name: string;
+  /** Names the source in messages. It contains no secret. */
+  readonly label: string;
+  /**
+   * Yields the items after the cursor `after`. It yields an empty array when it has connected, and every few seconds
+   * while no item comes. It ends only by throwing, which it does at once when the signal aborts.
+   */
+  read(options: {
+    readonly topic: Topic;
+    readonly after: string | undefined;
+    readonly signal: AbortSignal;
+    readonly warn: (message: string) => void;
+  }): AsyncIterable<readonly ImportedItem[]>;
+}
+
+export type ImportReport =
+  | { readonly kind: "started" | "progress"; readonly items: number }
+  | { readonly kind: "spare" }
+  | { readonly kind: "notice"; readonly message: string }
+  | { readonly kind: "failed"; readonly error: unknown };
+
+export interface ImportOptions {
+  readonly source: ImportSource;
+  readonly report: (report: ImportReport) => void;
+  /** Returns true if `run` should reject with this error. By default, the import tries again after every error. */
+  readonly isFatal?: (error: unknown, hasStarted: boolean) => boolean;
+}
+
+export class Import {
+  readonly #topics: Topics;
+  readonly #groups: Groups;
+  readonly #to: Topic;
+  readonly #options: ImportOptions;
+  /** No topic has a name of this form, so it cannot collide with the source of a derivation. */
+  readonly #name: string;
+  #hasStarted = false;
+  #failures = 0;
+  #outbox: Outbox | undefined;
+
+  /** Throws if this node cannot fill the topic. */
+  constructor(topics: Topics, groups: Groups, to: Topic, options: ImportOptions) {
+    if (topics.host.leaf !== undefined)
+      throw new MeshError("MESH_E_LEAF", "it runs no source, because that needs a lease, which only full members hold");
+    this.#name = encodeURIComponent(options.source.name);
+    if (this.#name === "" || this.#name.length > MAX_NAME_CHARS)
+      throw new MeshError("MESH_E_BAD_OPTION", `the name of a source must have 1 to ${MAX_NAME_CHARS} characters`);
+    if (!hasRoomForLease(to) || to.kind !== "ordinary")
+      throw new MeshError("MESH_E_BAD_OPTION", `a source cannot fill ${to.name}, whose name is too long or reserved`);
+    checkWritable(to);
+    topics.rights.checkOwn(to.key, "writers");
+    to.checkReadable();
+    this.#topics = topics;
+    this.#groups = groups;
+    this.#to = to;
+    this.#options = options;
+  }
+
+  /** Counts the events that wait in memory. */
+  get size(): number {
+    return this.#outbox?.size ?? 0;
+  }
+
+  /** Copies until the signal aborts, and then resolves. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#topics.host;
+    const { report, isFatal } = this.#options;
+    while (!signal.aborted) {
+      const finished = new AbortController();
+      let lease: AbortSignal | undefined;
+      const onBusy = () => void (lease === undefined && report({ kind: "spare" }));
+      try {
+        this.#topics.removals.check(this.#to.key);
+        const leasing = { groups: this.#groups, clock, topic: this.#to, purpose: this.#name, onBusy };
+        lease = await unlessAborted(acquireLease({ ...leasing, signal: finished.signal }), signal);
+        await this.#withWriter(lease, signal);
+      } catch (error) {
+        if (signal.aborted) return;
+        if (isFatal?.(error, this.#hasStarted)) throw error;
+        const isNormal = lease?.aborted || (error instanceof KeepersChanged && this.#failures < 3);
+        if (!isNormal) report({ kind: "failed", error });
+      } finally {
+        finished.abort();
+      }
+      await sleep(clock, backOffMs(FIRST_PAUSE_MS, MAX_PAUSE_MS, this.#failures++), signal);
+    }
+  }
+
+  async #withWriter(lease: AbortSignal, stopped: AbortSignal): Promise<void> {
+    const [topics, to] = [this.#topics, this.#to];
+    const failure = new AbortController();
+    const onFailed = (error: unknown) => failure.abort(error);
+    const signal = AbortSignal.any([lease, stopped, failure.signal]);
+    const replica = await topics.replicas.open(to.key);
+    signal.throwIfAborted();
+    const writer = new ResultWriter({ topics, from: { key: this.#name }, replica, onFailed });
+    let cancel = () => {};
+    const closeSoon = () => {
+      cancel = topics.host.clock.after(CLOSE_MS, () => writer.close());
+    };
+    signal.addEventListener("abort", closeSoon);
+    const outbox = new Outbox((events) => writer.store(events), onFailed);
+    const progress = new ImportProgress(topics, to, this.#name);
+    this.#outbox = outbox;
+    try {
+      await unlessAborted(writer.claimed(), signal);
+      await progress.load(signal);
+      writer.check();
+      await this.#copy(progress, outbox, lease, signal).finally(() =>
+        lease.aborted || failure.signal.aborted ? outbox.discard() : progress.save(outbox, lease),
+      );
+    } catch (error) {
+      throw failure.signal.aborted ? failure.signal.reason : error;
+    } finally {
+      signal.removeEventListener("abort", closeSoon);
+      cancel();
+      writer.close();
+    }
+  }
+
+  async #copy(progress: ImportProgress, outbox: Outbox, lease: AbortSignal, signal: AbortSignal): Promise<void> {
+    const { source, report } = this.#options;
+    const { clock } = this.#topics.host;
+    const warn = (message: string) => report({ kind: "notice", message });
+    let savedAtMs: number | undefined;
+    let reported = progress.count;
+    for await (const items of source.read({ topic: this.#to, after: progress.cursor, signal, warn })) {
+      if (savedAtMs === undefined) report({ kind: "started", items: progress.count });
+      this.#hasStarted = true;
+      savedAtMs ??= clock.nowMs();
+      const refused: number[] = [];
+      for (const { cursor, number, event } of items) {
+        if (signal.aborted) break;
+        const header = progress.advance(cursor);
+        const bytes = event && encoded(event, header);
+        if (event !== undefined && bytes === undefined) refused.push(number);
+        if (bytes !== undefined && !outbox.add(bytes)) await outbox.room();
+      }
+      if (refused.length > 0) warn(describeRefused(source, refused));
+      signal.throwIfAborted();
+      if (clock.nowMs() - savedAtMs < CHECKPOINT_MS) continue;
+      await progress.save(outbox, lease);
+      [savedAtMs, this.#failures] = [clock.nowMs(), 0];
+      if (progress.count > reported) report({ kind: "progress", items: progress.count });
+      reported = progress.count;
+    }
+  }
+}
+
+/** Returns undefined if the item exceeds the limits of an event. */
+function encoded({ key, headers, body }: ImportedEvent, header: string): Uint8Array | undefined {
+  headers[IMPORT_HEADER] = header;
+  // One UTF-16 code unit takes at most three bytes, so a short string need not be measured.
+  const fits = (text: string, maxBytes: number) => text.length * 3 <= maxBytes || Buffer.byteLength(text) <= maxBytes;
+  let count = 0;
+  for (const name in headers) {
+    const isValid =
+      name !== "" && fits(name, EVENT_LIMITS.headerNameBytes) && fits(headers[name]!, EVENT_LIMITS.headerBytes);
+    if (!isValid || ++count > EVENT_LIMITS.headers) return undefined;
+  }
+  if (body !== undefined && body.length > MAX_EVENT_BYTES) return undefined;
+  const bytes = encodeLabelled(body, { key, headers, isOfProgram: labelsForHeaders(headers)?.isOfProgram });
+  return bytes.length > MAX_EVENT_BYTES ? undefined : bytes;
+}
+
+function describeRefused({ name }: ImportSource, numbers: readonly number[]): string {
+  const named = numbers.slice(0, 10).join(", ") + (numbers.length > 10 ? ` and ${numbers.length - 10} more` : "");
+  const limits = `an event has at most 1 MiB, and ${EVENT_LIMITS.headers} headers of ${EVENT_LIMITS.headerBytes / 1024} KiB`;
+  return `message ${named} of ${name} is left out, because ${limits}`;
+}

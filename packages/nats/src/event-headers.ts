@@ -1,0 +1,122 @@
+/**
+ * Translates between an event's fields and a message's headers, in both directions (docs/nats-messages.md).
+ *
+ * A header of NATS holds no line break, loses the spaces at its ends, and has a name of plain ASCII. Names that begin
+ * with `Nats-` are orders to the server. Whatever does not fit these rules travels in percent-encoding.
+ */
+import { attempt } from "@meshwork/base";
+import { IMPORT_HEADER, type ImportedEvent, type ReadEvent } from "@meshwork/events";
+import { EVENT_FIELDS, type EventFieldName, isKey, isReservedKey } from "@meshwork/protocol";
+import { line } from "./header-block.js";
+import { type Message, timeNsOf, timeOf } from "./stream.js";
+
+/** Turns the field `isDeletion` into `Mesh-Is-Deletion`. */
+const headerFor = (field: EventFieldName): string =>
+  `Mesh-${field[0]!.toUpperCase()}${field.slice(1).replace(/[A-Z]/g, "-$&")}`;
+
+export const HEADER = {
+  id: headerFor("id"),
+  key: headerFor("key"),
+  isDeletion: headerFor("isDeletion"),
+  /** The full names of the topics in which the event has been, beginning with the topic that has sent it. */
+  via: "Mesh-Via",
+  /** One of the event's own headers, as `name=value` in percent-encoding. */
+  encoded: "Mesh-Header",
+  /** The size of an event whose body and headers were left out. */
+  tooLarge: "Mesh-Too-Large",
+} as const;
+
+/** The headers that an event gets from the message that it was made of. */
+const OF_MESSAGE = { subject: "nats-subject", sequence: "nats-sequence", time: "nats-time", via: "mesh-via" } as const;
+
+const FIELDS = EVENT_FIELDS.filter(({ type }) => type !== "headers").map(({ name, type, of }) => ({
+  start: `${headerFor(name)}: `,
+  isText: type === "text",
+  of,
+}));
+const PLAIN_NAME = /^(?!nats-|mesh-)[!-9;-~]+$/i;
+const PLAIN_VALUE = /^[^\s\p{Cc}](?:\P{Cc}*[^\s\p{Cc}])?$/u;
+const NEEDS_ESCAPE = /[^!-$&-<>-~]/u;
+const TO_ESCAPE = new RegExp(NEEDS_ESCAPE, "gu");
+
+const escaped = (text: string): string =>
+  NEEDS_ESCAPE.test(text) ? text.replace(TO_ESCAPE, (char) => encodeURIComponent(Buffer.from(char).toString())) : text;
+const unescaped = (text: string): string => attempt(() => decodeURIComponent(text)) ?? text;
+
+/** Returns the header lines for an event's fields, without its own headers. `topic` is the topic's full name. */
+export function fieldLines(event: ReadEvent, topic: string): string {
+  const via = event.headers[OF_MESSAGE.via];
+  let lines = line(HEADER.via, via === undefined ? topic : `${topic} ${via.replace(/[^ -~]/g, "")}`.trim());
+  for (const { start, isText, of } of FIELDS) {
+    const value = of(event);
+    if (value !== undefined && value !== null) lines += `${start}${isText ? escaped(value as string) : value}\r\n`;
+  }
+  return lines;
+}
+
+/** Returns the header lines for an event's own headers. */
+export function ownLines({ headers }: ReadEvent): string {
+  let lines = "";
+  for (const name in headers) {
+    const value = headers[name]!;
+    const isPlain = PLAIN_NAME.test(name) && PLAIN_VALUE.test(value);
+    lines += isPlain ? line(name, value) : line(HEADER.encoded, `${escaped(name)}=${escaped(value)}`);
+  }
+  return lines;
+}
+
+/** The full names of the topics in which the message's event has been. It is empty for a message of another program. */
+export const topicsOf = ({ headers }: Pick<Message, "headers">): readonly string[] =>
+  headers.get(HEADER.via)?.split(" ") ?? [];
+
+/** Returns the event for a message. A message of a sink gets back the key and the headers of its event. */
+export function eventOf(message: Message): ImportedEvent {
+  const { subject, sequence, timeNs, body } = message;
+  const via = message.headers.get(HEADER.via);
+  const headers: [string, string][] = [];
+  for (const [name, value] of message.headers) {
+    if (via === undefined || PLAIN_NAME.test(name)) headers.push([name, value]);
+    else if (name === HEADER.encoded)
+      for (const pair of value.split("\n")) {
+        const [ownName = "", ownValue = ""] = pair.split("=").map(unescaped);
+        headers.push([ownName, ownValue]);
+      }
+    else if (name === HEADER.tooLarge) headers.push([name, value]);
+  }
+  headers.push([OF_MESSAGE.subject, subject], [OF_MESSAGE.sequence, `${sequence}`], [OF_MESSAGE.time, isoTime(timeNs)]);
+  if (via !== undefined) headers.push([OF_MESSAGE.via, via]);
+  const given = message.headers.get(HEADER.key);
+  const wanted = given !== undefined ? unescaped(given) : via === undefined ? subject.replaceAll(".", "/") : "";
+  const key = isKey(wanted) && !isReservedKey(wanted) ? wanted : undefined;
+  const isDeletion = key !== undefined && body.length === 0 && message.headers.has(HEADER.isDeletion);
+  return { key, headers: Object.fromEntries(headers), body: isDeletion ? undefined : body };
+}
+
+/** Caches the text for the last second, because formatting a date takes longer than all other headers together. */
+let second = { digits: "", text: "" };
+
+function isoTime(timeNs: string): string {
+  const digits = timeNs.slice(0, -9);
+  if (digits !== second.digits) second = { digits, text: timeOf(timeNs).slice(0, -10) };
+  return `${second.text}${timeNs.slice(-9)}Z`;
+}
+
+/** Identifies a stream. Another server's stream of the same name has another id, and so has a stream that is created again. */
+export const streamIdOf = (created: string): string => BigInt(timeNsOf(created)).toString(36);
+
+/** Says how far a source has copied a stream: up to the message with this sequence and time. */
+export interface Cursor extends Pick<Message, "sequence" | "timeNs"> {
+  readonly streamId: string;
+}
+
+export const cursorText = (streamId: string, { sequence, timeNs }: Omit<Cursor, "streamId">): string =>
+  `${sequence}/${timeNs}/${streamId}`;
+
+export function parseCursor(text: string | undefined): Cursor | undefined {
+  const [, sequence, timeNs = "", streamId = ""] = /^(\d{1,16})\/(\d{10,19})\/(\w+)$/.exec(text ?? "") ?? [];
+  return sequence === undefined ? undefined : { sequence: Number(sequence), timeNs, streamId };
+}
+
+/** Whether a source has made the event of a message of this stream. */
+export const cameFrom = ({ headers }: ReadEvent, streamId: string): boolean =>
+  headers[IMPORT_HEADER]?.endsWith(`/${streamId}`) === true;

@@ -1,0 +1,216 @@
+/**
+ * Implements a sink's target, which stores each event once as a message of a JetStream stream.
+ *
+ * 1. A batch is sent in bursts, and the stream takes a burst only if nothing was published to the subject since the
+ *    sink has last looked (`publish.ts`).
+ * 2. After a refusal, the sink reads what was published (`progress-store.ts`). It goes on only if the stream holds
+ *    exactly the first events of its batch.
+ * 3. The sink saves its progress before it sends, and again when the batch is stored.
+ */
+import { MeshError } from "@meshwork/base";
+import {
+  badSinkSetting,
+  type Checkpoint,
+  type PlanTarget,
+  SetupError,
+  type SinkBatch,
+  type SinkConnection,
+  type TargetHost,
+} from "@meshwork/events/sink";
+import { positionFromText } from "@meshwork/log";
+import { isSubject, parseAddress } from "./address.js";
+import { type Burst, burstOf } from "./burst.js";
+import { connectTo, explained } from "./connection.js";
+import { HEADER, streamIdOf } from "./event-headers.js";
+import { ProgressStore } from "./progress-store.js";
+import { CONTROL_BYTES, hasSafeBatches, isConflict, MAX_BURST_MESSAGES, sendBurst, tieFor } from "./publish.js";
+import { checkRetention, type Refusal, Stream, type StreamConfig, type StreamInfo } from "./stream.js";
+
+/** The sink reports a failure after this many attempts in a row that have stored nothing. */
+const MAX_ATTEMPTS = 30;
+/** One warning names at most this many events that are too large. */
+const MAX_NAMED = 5;
+
+export const planNats: PlanTarget = (request) => {
+  const address = parseAddress(request);
+  const subject = address.subject ?? request.topic;
+  if (!isSubject(subject))
+    throw badSinkSetting(
+      `${request.topic} cannot go into a stream under its own name, because subjects of NATS need text before and after each dot; add ?subject=NAME to the address`,
+    );
+  const explain = (error: unknown): never => {
+    throw explained(address, error);
+  };
+  return {
+    label: address.label + (address.subject === undefined ? "" : `?subject=${subject}`),
+    noun: "stream",
+    missedIn: "the header Mesh-Missed",
+    isShared: true,
+    open: (host) => async (signal) => {
+      const nats = await connectTo(address, signal).catch(explain);
+      const connection = new Connection(new Stream(nats, address.api, address.stream), subject, host);
+      return {
+        checkpoint: () => connection.checkpoint().catch(explain),
+        store: (batch) => connection.store(batch).catch(explain),
+      };
+    },
+  };
+};
+
+class Connection implements SinkConnection {
+  readonly #stream: Stream;
+  readonly #subject: string;
+  readonly #host: TargetHost;
+  readonly #store: ProgressStore;
+  #info: StreamInfo | undefined;
+  /** The most messages in the next burst. It shrinks after a refusal, so that a burst fits between others' messages. */
+  #burstMessages = MAX_BURST_MESSAGES;
+  #hasAdvised = false;
+
+  constructor(stream: Stream, subject: string, host: TargetHost) {
+    this.#stream = stream;
+    this.#subject = subject;
+    this.#host = host;
+    this.#store = new ProgressStore(stream, subject, host);
+  }
+
+  async checkpoint(): Promise<Checkpoint> {
+    await this.#load(true);
+    const { position, events } = this.#store.progress;
+    return { position, events };
+  }
+
+  /** With `mayReuse`, the messages of an unchanged stream are not fetched again, because they may be large. */
+  async #load(mayReuse = false): Promise<void> {
+    const before = this.#store.progress;
+    await this.#store.read(async () => (await this.#prepare()).config.num_replicas);
+    const info = await this.#prepare();
+    const stamp = (each?: StreamInfo) => JSON.stringify([each?.created, each?.state]);
+    if (!mayReuse || before !== this.#store.progress || stamp(info) !== stamp(this.#info))
+      await this.#store.catchUp(info);
+    this.#info = info;
+  }
+
+  async #prepare(): Promise<StreamInfo> {
+    const [stream, version] = [this.#stream, this.#stream.nats.info?.version];
+    // The sink needs no window for duplicates, and the server keeps the id of each message in memory for that long.
+    const wanted = hasSafeBatches(version) ? { allow_atomic: true } : { duplicate_window: 1e9 };
+    const info = (await stream.info()) ?? (await stream.create({ subjects: [this.#subject], ...wanted }));
+    checkStream(stream.name, info.config, this.#subject);
+    if (!this.#hasAdvised && tieFor(info.config, version) === "none") {
+      const cure = `use NATS 2.12.12, 2.14.3 or newer, and run: nats stream edit ${stream.name} --allow-batch`;
+      this.#host.notify("warn", `${stream.name} has replicas and gets one message at a time, which is slow; ${cure}`);
+      this.#hasAdvised = true;
+    }
+    return info;
+  }
+
+  async store(batch: SinkBatch): Promise<boolean> {
+    const store = this.#store;
+    let [furthest, attempts] = [0, 0];
+    /** If the stream has more of the batch's events than this sink may have stored, another sink is at work. */
+    let own = 0;
+    let isRetry = false;
+    for (;;) {
+      const start = storedOf(batch, store.progress);
+      if (start === undefined || start > own) return false;
+      if (start > furthest) [furthest, attempts] = [start, 0];
+      if (start === batch.events.length) {
+        store.progress = { ...store.progress, ...batch.to };
+        if (await store.save(false)) return true;
+      } else if (await store.save(true)) {
+        own = await this.#sendFrom(batch, start, isRetry);
+        if (store.progress.position === batch.to.position) continue;
+      }
+      if (++attempts === MAX_ATTEMPTS)
+        throw new MeshError("MESH_E_SINK", `others publish to ${this.#subject} so often that the sink gets no turn`, {
+          hint: "give the sink a subject of its own, with ?subject=NAME",
+        });
+      isRetry = true;
+      await this.#load();
+    }
+  }
+
+  /** Sends bursts until one is refused. Resolves with the number of the batch's events that the stream may have. */
+  async #sendFrom(batch: SinkBatch, start: number, isRetry: boolean): Promise<number> {
+    const [stream, store, { config, created }] = [this.#stream, this.#store, this.#info!];
+    const { version, max_payload = 0 } = stream.nats.info ?? {};
+    // The server checks a batch at its end, but a chain at its start, so a chain gets its turn sooner.
+    const tie = isRetry && config.num_replicas === 1 ? "chain" : tieFor(config, version);
+    const maxBytes = config.max_msg_size > 0 ? Math.min(config.max_msg_size, max_payload) : max_payload;
+    const reservedBytes = CONTROL_BYTES + Buffer.byteLength(stream.name);
+    const options = { topic: this.#host.topic.key, streamId: streamIdOf(created), maxBytes, reservedBytes };
+    const burstFrom = (at: number): Burst | undefined =>
+      at < batch.events.length
+        ? burstOf(batch, at, { ...options, maxMessages: tie === "none" ? 1 : this.#burstMessages })
+        : undefined;
+    for (let [at, next] = [start, burstFrom(start)]; next !== undefined; ) {
+      const { messages, bytes, end, to, lastId, tooLarge } = next;
+      if (messages.length === 0) {
+        store.progress = { ...store.progress, ...to };
+        break;
+      }
+      // Warn first, because the sink may never learn that the stream has stored the burst.
+      if (tooLarge.length > 0) this.#host.notify("warn", describeTooLarge(tooLarge, maxBytes));
+      const sending = sendBurst(stream, this.#subject, messages, { tie, expected: store.lastOfSubject, bytes });
+      // Prepare the next burst while the server works. The client sends its buffer in a microtask.
+      const [answer, prepared] = await Promise.all([sending, Promise.resolve(end).then(burstFrom)]);
+      if (typeof answer !== "number") {
+        await this.#refused(answer, messages.length);
+        return answer.isPartial ? end : at;
+      }
+      store.lastOfSubject = answer;
+      store.progress = { ...to, scanned: answer, sequence: answer, id: lastId };
+      this.#burstMessages = Math.min(MAX_BURST_MESSAGES, Math.ceil(this.#burstMessages * 1.25));
+      [at, next] = [end, prepared];
+    }
+    return batch.events.length;
+  }
+
+  /** Throws unless another attempt may succeed. A smaller burst may, because only its size may have been refused. */
+  async #refused(refusal: Refusal, messages: number): Promise<void> {
+    this.#burstMessages = Math.ceil(messages / 4);
+    if (isConflict(refusal) || messages > 1) return;
+    const hint = `check the stream's limits and the server's storage: nats stream info ${this.#stream.name}`;
+    throw new MeshError("MESH_E_SINK", `${this.#stream.name} refuses a message: ${refusal.description}`, { hint });
+  }
+}
+
+/** Returns how many of the batch's first events the stream has, or undefined if it has other events or lacks any. */
+function storedOf({ from, to, events }: SinkBatch, { position }: Checkpoint): number | undefined {
+  if (position === from.position) return 0;
+  if (position === to.position) return events.length;
+  const stored = positionFromText(position);
+  const count = events.findLastIndex((event) => event.isIn(stored)) + 1;
+  const reached = events[count - 1]?.reached;
+  return reached?.contains(stored) && stored.contains(reached) ? count : undefined;
+}
+
+function checkStream(name: string, config: StreamConfig, subject: string): void {
+  checkRetention(name, config);
+  const { subjects = [] } = config;
+  if (!subjects.some((pattern) => matches(pattern, subject)))
+    throw new SetupError(
+      `${name} does not take the subject ${subject}, but ${subjects.length === 0 ? "has no subjects" : `only ${subjects.join(", ")}`}`,
+      "add the subject to the stream, or add ?subject=NAME to the address",
+    );
+  if (config.no_ack || config.subject_transform)
+    throw new SetupError(
+      `${name} ${config.no_ack ? "confirms no messages" : "transforms subjects"}, so the sink cannot tell which events it has`,
+      `let the sink fill another stream, and make that stream a source of ${name}`,
+    );
+}
+
+function matches(pattern: string, subject: string): boolean {
+  const [wanted, tokens] = [pattern.split("."), subject.split(".")];
+  const fits = wanted.at(-1) === ">" ? tokens.length >= wanted.length : tokens.length === wanted.length;
+  return fits && wanted.every((token, at) => token === "*" || token === ">" || token === tokens[at]);
+}
+
+function describeTooLarge(events: Burst["tooLarge"], maxBytes: number): string {
+  const named = events.slice(0, MAX_NAMED).map(({ id, bytes }) => `${id} (${bytes.toLocaleString("en")} bytes)`);
+  const more = events.length > MAX_NAMED ? ` and ${events.length - MAX_NAMED} more` : "";
+  const limit = `NATS takes ${maxBytes.toLocaleString("en")} bytes in a message, of which 64 KiB may be headers`;
+  const cure = "raise the server's max_payload and the stream's max_msg_size to 2MB";
+  return `too large for the stream: event ${named.join(", ")}${more}. ${limit}. The stream gets an empty message with the header ${HEADER.tooLarge} instead; ${cure}`;
+}

@@ -1,0 +1,141 @@
+/** The calls of JetStream's API that concern one stream. Its leader answers them, so the answers are current. */
+import { randomUUID } from "node:crypto";
+import { SetupError } from "@meshwork/events/sink";
+import { errors, type Msg, type NatsConnection } from "@nats-io/transport-node";
+import { unavailable } from "./connection.js";
+import { type Headers, parseBlock } from "./header-block.js";
+
+/** JetStream drops requests while it elects a leader, so a request without an answer is soon given up. */
+const ANSWER_MS = 5_000;
+/** Timeouts allow for an uplink of 256 kbit/s. */
+const SLOW_BYTES_PER_MS = 32;
+export const answerMs = (bytes: number): number => ANSWER_MS + Math.ceil(bytes / SLOW_BYTES_PER_MS);
+
+const CODE = { noMessage: 10037, noAccount: 10039, noStream: 10059, notClustered: 10074, noJetStream: 10076 };
+const REPLICAS = 3;
+
+export interface Refusal {
+  readonly code: number;
+  readonly err_code?: number;
+  readonly description: string;
+}
+
+export interface StreamConfig {
+  readonly subjects?: readonly string[];
+  readonly retention: string;
+  readonly num_replicas: number;
+  readonly max_msg_size: number;
+  readonly allow_atomic?: boolean;
+  readonly no_ack?: boolean;
+  readonly subject_transform?: object;
+}
+
+export interface StreamInfo {
+  readonly created: string;
+  readonly config: StreamConfig;
+  readonly state: { readonly messages: number; readonly first_seq: number; readonly last_seq: number };
+}
+
+export interface Message {
+  readonly sequence: number;
+  readonly subject: string;
+  /** When the stream stored the message, as a Unix time in ns. A number would be too coarse. */
+  readonly timeNs: string;
+  readonly headers: Headers;
+  readonly body: Uint8Array;
+}
+
+interface StoredMessage {
+  readonly seq: number;
+  readonly subject: string;
+  readonly time: string;
+  readonly hdrs?: string;
+  readonly data?: string;
+}
+
+export class Stream {
+  readonly nats: NatsConnection;
+  readonly api: string;
+  readonly name: string;
+
+  constructor(nats: NatsConnection, api: string, name: string) {
+    this.nats = nats;
+    this.api = api;
+    this.name = name;
+  }
+
+  /** Resolves with undefined if the stream does not exist. */
+  info(): Promise<StreamInfo | undefined> {
+    return this.#ask(`STREAM.INFO.${this.name}`, {}, CODE.noStream);
+  }
+
+  /** Creates the stream, with three replicas in a cluster unless `config` has another number. */
+  async create(config: object): Promise<StreamInfo> {
+    const create = (num_replicas: number, unless?: number) =>
+      this.#ask<StreamInfo>(`STREAM.CREATE.${this.name}`, { name: this.name, num_replicas, ...config }, unless);
+    return (await create(REPLICAS, CODE.notClustered)) ?? (await create(1))!;
+  }
+
+  /** Resolves with undefined if the stream has no such message. `maxBytes` is the size that the message may have. */
+  async message(
+    which: { readonly seq: number } | { readonly last_by_subj: string },
+    maxBytes = this.nats.info?.max_payload,
+  ): Promise<Message | undefined> {
+    const verb = `STREAM.MSG.GET.${this.name}`;
+    const answer = await this.#ask<{ message: StoredMessage }>(verb, which, CODE.noMessage, maxBytes);
+    if (answer === undefined) return undefined;
+    const { seq: sequence, subject, time, hdrs = "", data = "" } = answer.message;
+    const [headers, body] = [parseBlock(Buffer.from(hdrs, "base64")), Buffer.from(data, "base64")];
+    return { sequence, subject, timeNs: timeNsOf(time), headers, body };
+  }
+
+  /** Creates a consumer that stores nothing, and resolves with its name. */
+  async addConsumer(config: object): Promise<string> {
+    const name = `mesh-${randomUUID()}`;
+    const own = { name, ack_policy: "none", mem_storage: true, num_replicas: 1, inactive_threshold: 60e9 };
+    await this.#ask(`CONSUMER.CREATE.${this.name}.${name}`, { stream_name: this.name, config: { ...own, ...config } });
+    return name;
+  }
+
+  /** Resolves with undefined if JetStream refuses the request with the code `unless`. */
+  async #ask<T>(verb: string, request: object, unless?: number, answerBytes = 0): Promise<T | undefined> {
+    const reply: Msg = await this.nats
+      .request(`${this.api}.${verb}`, JSON.stringify(request), { timeout: answerMs(answerBytes) })
+      .catch((error) => {
+        if (!(error instanceof errors.RequestError && error.isNoResponders())) throw error;
+        throw this.nats.info?.jetstream || this.nats.info?.cluster
+          ? unavailable("JetStream does not answer")
+          : noJetStream();
+      });
+    const answer = reply.json<T & { error?: Refusal }>();
+    if (answer.error === undefined) return answer;
+    const { code, err_code, description } = answer.error;
+    if (err_code === unless && unless !== undefined) return undefined;
+    if (err_code === CODE.noAccount || err_code === CODE.noJetStream) throw noJetStream();
+    const detail = `JetStream refuses ${verb}: ${description}`;
+    if (code !== 400 || !verb.startsWith("STREAM.CREATE")) throw unavailable(detail);
+    throw new SetupError(detail, `create the stream ${this.name} yourself, or name another stream or subject`);
+  }
+}
+
+const noJetStream = (): SetupError =>
+  new SetupError("JetStream is not enabled", "enable it for the server and the account, or check js-domain");
+
+/** Streams with another retention delete each message that has been consumed, even if it is still needed. */
+export function checkRetention(name: string, { retention }: StreamConfig): void {
+  if (retention === "limits") return;
+  throw new SetupError(
+    `${name} must have the retention limits, because ${retention} deletes what its consumers have`,
+    "use a second stream, and let one of the two streams have the other as its source",
+  );
+}
+
+/** Converts a time such as `2026-12-29T10:00:00.123456789Z`. */
+export function timeNsOf(time: string): string {
+  const fraction = /\.(\d+)/.exec(time)?.[1] ?? "";
+  return `${Math.floor(Date.parse(time) / 1_000)}${fraction.padEnd(9, "0")}`;
+}
+
+/** The inverse of `timeNsOf`. */
+export const timeOf = (timeNs: string): string =>
+  `${new Date(Number(timeNs.slice(0, -9)) * 1_000).toISOString().slice(0, -4)}${timeNs.slice(-9)}Z`;

@@ -1,0 +1,153 @@
+/** `mesh source` against a real server. MESH_TEST_KILLS lowers the number of kills for a quick run. */
+import { cpSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { jetstream } from "@nats-io/jetstream";
+import { headers } from "@nats-io/transport-node";
+import type { TopicEvent } from "meshwork";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { temporaryDirectory } from "../kit/leftovers.mjs";
+import { eventually, sleep } from "../kit/wait.mjs";
+import { startMesh } from "../postgres/programs.js";
+import { NatsRig, numbers } from "./nats-rig.js";
+import { ODD_EVENTS } from "./odd-events.js";
+
+const KILLS = Number(process.env.MESH_TEST_KILLS ?? 100);
+
+const rig = new NatsRig();
+beforeAll(() => rig.start());
+afterAll(() => rig.stop());
+
+const create = (name: string) => rig.streams.add({ name, subjects: [name, `${name}.>`] });
+const textsOf = async (topic: string, count: number) => (await rig.events(topic, count)).map(({ text }) => text());
+
+test(`${KILLS} kills of sources that have no disk`, async () => {
+  await create("kills");
+  const start = async () => {
+    const args = ["source", "kills", rig.urlOf("kills"), "--mesh", "shop", "--seed", rig.office.seed];
+    const source = startMesh(args, temporaryDirectory());
+    onTestFinished(async () => void (await source.stop("SIGKILL")));
+    await source.says("connected");
+    return source;
+  };
+  for (let kill = 0; kill < KILLS; kill++) {
+    const source = await start();
+    await rig.publish("kills", numbers(3_000, kill * 3_000));
+    await sleep(((kill * 0.37) % 1) * 300);
+    await source.stop("SIGKILL");
+  }
+  const source = await start();
+  await rig.publish("kills", ["last"]);
+  await eventually("the last event", async () => (await textsOf("kills", KILLS * 3_000)).includes("last"));
+  expect(await textsOf("kills", 0)).toEqual([...numbers(KILLS * 3_000), "last"]);
+  expect((await source.stop()).code).toBe(0);
+});
+
+test("a message keeps its bytes and its headers, and its subject becomes the key", async () => {
+  await create("orders");
+  const given = headers();
+  for (const value of ["a", "b, c"]) given.append("Tag", value);
+  await jetstream(rig.nats).publish("orders.eu.7", Uint8Array.of(0, 255), { headers: given, msgID: "7" });
+  await rig.publish("orders.+", ["x".repeat(2 ** 20), ""]);
+  const source = rig.source("orders");
+  const [first, second] = await rig.events("orders", 2);
+  const own = { Tag: "a\nb, c", "Nats-Msg-Id": "7", "nats-subject": "orders.eu.7", "nats-sequence": "1" };
+  expect([first!.key, [...first!.body], first!.headers]).toMatchObject(["orders/eu/7", [0, 255], own]);
+  expect(first!.headers["nats-time"]).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z$/);
+  expect([second!.key, second!.text(), second!.headers["nats-sequence"]]).toEqual([undefined, "", "3"]);
+  await source.says("message 2 of orders is left out");
+});
+
+test("events come back through a sink and a source with their keys, headers and bodies", async () => {
+  const odd = ODD_EVENTS.filter(([, { headers = {} }]) => Object.keys(headers).length < 60);
+  for (const [body, options] of odd) await rig.office.append("odd", body, options);
+  const table = await rig.office.table("odd");
+  await table.delete("007");
+  await table.close();
+  await rig.sink("odd").says("caught-up");
+  rig.source("copy", "odd");
+  const contentOf = ({ key, headers, body, isDeletion }: TopicEvent) => {
+    const own = Object.entries(headers).filter(
+      ([name]) => !/^(nats-(subject|sequence|time)|mesh-(via|source))$/.test(name),
+    );
+    return [key, own.sort(), [...body], isDeletion];
+  };
+  const [copy, original] = [await rig.events("copy", odd.length + 1), await rig.events("odd", 0)];
+  expect(copy.map(contentOf)).toEqual(original.map(contentOf));
+});
+
+test("a sink and a source between one topic and one stream make no loop", async () => {
+  await create("both");
+  rig.sink("both");
+  rig.source("both");
+  const wanted: string[] = [];
+  for (const round of numbers(3)) {
+    await rig.publish("both", [`nats ${round}`]);
+    await rig.office.append("both", `mesh ${round}`);
+    wanted.push(`mesh ${round}`, `nats ${round}`);
+    expect((await textsOf("both", wanted.length)).sort()).toEqual(wanted.toSorted());
+    expect((await rig.texts("both", wanted.length)).sort()).toEqual(wanted.toSorted());
+  }
+});
+
+test("a ring of two topics and two streams carries each event around once", async () => {
+  for (const [topic, other] of [
+    ["east", "west"],
+    ["west", "east"],
+  ] as const) {
+    await create(topic);
+    rig.sink(topic);
+    rig.source(other, topic);
+  }
+  for (const [round, topic] of ["east", "west", "east"].entries()) {
+    await rig.office.append(topic, `${round}`);
+    for (const each of ["east", "west"]) expect(await textsOf(each, round + 1)).toEqual(numbers(round + 1));
+  }
+});
+
+test("the source warns of messages that the stream has deleted, even if no later message comes", async () => {
+  await create("gaps");
+  await rig.publish("gaps", numbers(4));
+  await rig.streams.deleteMessage("gaps", 2);
+  const first = rig.source("gaps");
+  await first.says("gaps lacks 1 messages that gaps had deleted before number 3");
+  await rig.events("gaps", 3);
+  await first.stop();
+  await rig.publish("gaps", numbers(5));
+  await rig.streams.purge("gaps");
+  await rig.source("gaps").says("lacks 5 messages");
+});
+
+test("after a restore or a new stream, the source warns, and copies the messages that reuse sequences", async () => {
+  await create("restored");
+  await rig.publish("restored", numbers(2));
+  const backup = join(temporaryDirectory(), "files");
+  const restart = async (work: (directory: string) => void) => {
+    await rig.servers.restartAll(work);
+    await eventually("NATS is back", () => rig.streams.info("restored"));
+  };
+  await restart((directory) => cpSync(directory, backup, { recursive: true }));
+  await rig.publish("restored", numbers(2, 2));
+  const first = rig.source("restored");
+  await rig.events("restored", 4);
+  await first.stop();
+  await restart((directory) => {
+    rmSync(directory, { recursive: true });
+    cpSync(backup, directory, { recursive: true });
+  });
+  await rig.publish("restored", numbers(3, 4));
+  await rig.source("restored").says("has lost its messages up to number 4");
+  expect(await textsOf("restored", 7)).toEqual(numbers(7));
+  await rig.streams.delete("restored");
+  await create("restored");
+  await rig.publish("restored", ["7"]);
+  expect(await textsOf("restored", 8)).toEqual(numbers(8));
+});
+
+test("the source goes on after the last event of examples/bridge.mjs", async () => {
+  await create("bridged");
+  await rig.publish("bridged", numbers(3));
+  const { timestamp: time } = (await rig.streams.getMessage("bridged", { seq: 2 }))!;
+  await rig.office.append("bridged", { sequence: 2, subject: "bridged", time, text: "1" });
+  rig.source("bridged");
+  expect((await textsOf("bridged", 2)).slice(1)).toEqual(["2"]);
+});
