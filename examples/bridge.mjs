@@ -1,17 +1,25 @@
 /**
- * Copies a topic that keeps its events into a stream of NATS JetStream, or a stream into a topic: each event once. See docs/how-to/bridge.md.
+ * Copies a topic into a stream of NATS JetStream, or a stream into a topic: each event once. New setups need only the
+ * commands `mesh sink` and `mesh source`. See docs/how-to/bridge.md.
  *
  *   export MESH_ID=shop MESH_SEED_NODES=SEED NATS_SERVERS=10.0.0.1:4222,10.0.0.2:4222,10.0.0.3:4222
  *   node examples/bridge.mjs to-stream sales SALES
  *   node examples/bridge.mjs to-topic orders ORDERS
  */
 import { isUtf8 } from "node:buffer";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
 import { isDeepStrictEqual } from "node:util";
-import { jetstream, jetstreamManager } from "@nats-io/jetstream";
+import { jetstreamManager } from "@nats-io/jetstream";
 import { connect } from "@nats-io/transport-node";
 import { startNode, stopOnSignals } from "meshwork";
-import { afterMarks, headersOf, readMarks } from "./bridge-marks.mjs";
+
+/** The most messages that are fetched at once. */
+const MAX_IN_FLIGHT = 128;
 
 const [direction, topic, stream] = process.argv.slice(2);
 const copy = { "to-stream": toStream, "to-topic": toTopic }[direction];
@@ -24,9 +32,9 @@ const options = { servers: NATS_SERVERS.split(","), token, waitOnFirstConnect: t
 const hint = setTimeout(() => console.error(`NATS does not answer yet: ${NATS_SERVERS}`), 5_000);
 const nats = await connect(options).catch(fail);
 clearTimeout(hint);
-const js = jetstream(nats);
 const { streams } = await jetstreamManager(nats, { checkAPI: false });
-const node = await startNode({ type: "bridge", dataDir: `.mesh/bridge-${direction}-${topic}` });
+const dataDir = `.mesh/bridge-${direction}-${topic}`;
+const node = await startNode({ type: "bridge", dataDir, control: true });
 stopOnSignals(node);
 
 /** A service manager starts the bridge again. */
@@ -35,56 +43,41 @@ function fail(reason) {
   process.exit(1);
 }
 
-/** Streams of other kinds delete messages that the bridge needs. */
-function checkRetention({ retention }) {
-  if (retention === "limits") return;
-  throw new Error(`${stream} must have the retention limits, because ${retention} deletes what its consumers have`);
-}
-
-/** Continues after the events that the stream has. If there is no stream, it begins a new one. */
+/** Runs `mesh sink` in the bridge's node, and prints its warnings. The sink ends when the node ends. */
 async function toStream() {
-  const wanted = { name: stream, subjects: [topic], num_replicas: 3, allow_atomic: true };
-  const { config, state } = await streams.info(stream).catch(() => streams.add(wanted));
-  checkRetention(config);
-  const marks = await readMarks(streams, stream, state.last_seq);
-  const most = config.allow_atomic && isSafeForGroups(nats.info.version) ? 100 : 1;
-  // After a minute it begins again, because the stream may have lost messages while no event came.
-  const signal = AbortSignal.timeout(60_000);
-  let lastSequence = state.last_seq;
-  let group = [];
-  for await (const event of node.read(topic, { after: afterMarks(marks), signal })) {
-    const { from, n, missed, more } = event;
-    if (missed > 0)
-      console.error(`${stream} lacks ${missed} events of ${from.name ?? from.id} before number ${n}: deleted, or late`);
-    group.push(event);
-    const bytes = group.reduce((sum, { body }) => sum + body.length, 0);
-    if (more && group.length < most && bytes < 4e6) continue;
-    lastSequence = await publish(group, marks, lastSequence);
-    group = [];
+  const mesh = fileURLToPath(new URL("../bin/mesh.js", import.meta.resolve("meshwork")));
+  const servers = options.servers.map((server) => server.trim().replace(/^\w+:\/\//, ""));
+  const scheme = NATS_SERVERS.startsWith("tls:") ? "tls" : "nats";
+  const args = [
+    mesh,
+    "sink",
+    topic,
+    `${scheme}://${servers}/${encodeURIComponent(stream)}`,
+    "--node",
+    dataDir,
+    "--json",
+  ];
+  if (token) {
+    writeFileSync(`${dataDir}/nats.token`, token, { mode: 0o600 });
+    args.push("--password-file", `${dataDir}/nats.token`);
   }
-}
-
-/** Earlier servers, such as 2.12.3, can panic when they catch up on groups. */
-function isSafeForGroups(version) {
-  const [major, minor, patch] = version.split(/[.-]/).map(Number);
-  return major > 2 || minor > 14 || (minor === 14 && patch > 2) || (minor === 12 && patch > 11);
-}
-
-/** The stream takes all events or none. It refuses them if another bridge has written since. */
-async function publish(group, marks, lastSequence) {
-  const messages = group.map((event) => [topic, event.body, { headers: headersOf(event, marks) }]);
-  const [subject, body, first] = messages[0];
-  first.expect = { streamName: stream, lastSequence };
-  if (messages.length === 1) return (await js.publish(subject, body, first)).seq;
-  const batch = await js.startBatch(subject, body, first);
-  for (const message of messages.slice(1, -1)) batch.add(...message);
-  return (await batch.commit(...messages.at(-1))).seq;
+  const sink = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "pipe"] });
+  for (const input of [sink.stdout, sink.stderr])
+    createInterface({ input }).on("line", (line) => {
+      const { event, level, code, message } = line.startsWith("{") ? JSON.parse(line) : { message: line };
+      if ((level !== "info" || event === "spare") && code !== "MESH_E_CLOSED") console.error(message);
+    });
+  await once(sink, "close");
+  await sleep(1_000);
 }
 
 /** Continues after the last message that is in the topic. */
 async function toTopic() {
   const { config, state } = await streams.info(stream);
-  checkRetention(config);
+  if (config.retention !== "limits")
+    throw new Error(
+      `${stream} must have the retention limits, because ${config.retention} deletes what its consumers have`,
+    );
   let [since, copied] = [0, { sequence: 0 }];
   for await (const { time } of node.read(topic, { last: 1, live: false })) since = time;
   for await (const { json, from } of node.read(topic, { since, live: false })) {
@@ -97,19 +90,47 @@ async function toTopic() {
   if (original === null ? last > state.last_seq : !isFrom(original))
     throw new Error(`${topic} has messages that are not in ${stream}, which therefore needs another topic`);
   // Not with a consumer: it lives on one server, and the client would wait until that one is back.
-  for (;;) {
-    const message = await streams.getMessage(stream, { seq: last + 1, next_by_subj: ">" });
-    if (message === null) {
+  for (let inFlight = 1; ; ) {
+    const asked = Array.from({ length: inFlight }, (_, at) => ({ seq: last + 1 + at, next_by_subj: ">" }));
+    const answers = await Promise.all(asked.map((which) => streams.getMessage(stream, which)));
+    const messages = answers.includes(null) ? answers.slice(0, answers.indexOf(null)) : answers;
+    inFlight = Math.min(MAX_IN_FLIGHT, 2 * messages.length || 1);
+    if (messages.length === 0) {
       await sleep(200);
       // A stream that lost messages gives their numbers to new ones, so it has to be looked at again.
       if ((await streams.info(stream)).state.last_seq < last) return;
-      continue;
     }
-    const missed = message.seq - last - 1;
-    if (missed > 0)
-      console.error(`${topic} lacks ${missed} messages that ${stream} had deleted before number ${message.seq}`);
-    await node.append(topic, eventOf(message));
-    last = message.seq;
+    const appends = [];
+    for (const message of messages) {
+      // After a gap, several requests find the same message.
+      if (message.seq <= last) continue;
+      const missed = message.seq - last - 1;
+      if (missed > 0)
+        console.error(`${topic} lacks ${missed} messages that ${stream} had deleted before number ${message.seq}`);
+      appends.push(append(message));
+      last = message.seq;
+    }
+    await Promise.all(appends);
+  }
+}
+
+async function append(message) {
+  const headers = Object.fromEntries([...message.header].map(([name, values]) => [name, values.join("\n")]));
+  // A message that has come from this topic is left out, so that two bridges make no loop.
+  if (headers["Mesh-Via"]?.split(" ").includes(`${node.mesh}/${topic}`)) return;
+  try {
+    await node.append(topic, eventOf(message), { headers, key: keyOf(headers) });
+  } catch (error) {
+    if (error.code !== "MESH_E_BODY_TOO_LARGE" && error.code !== "MESH_E_BAD_OPTION") throw error;
+    console.error(`message number ${message.seq} of ${stream} is left out: ${error.message}`);
+  }
+}
+
+function keyOf({ "Mesh-Key": key }) {
+  try {
+    return key ? decodeURIComponent(key) : undefined;
+  } catch {
+    return key;
   }
 }
 

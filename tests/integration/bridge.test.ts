@@ -13,8 +13,9 @@ test("examples/bridge.mjs: each event arrives once, although bridges and servers
   await faults.progress();
 
   const second = faults.startBridge("out", temporaryDirectory());
-  const REFUSED = /wrong last sequence|batch didn't contain/;
-  await eventually("one of two bridges is refused", () => REFUSED.test(bridges.out.output() + second.output()));
+  await eventually("one of two bridges stands by", () =>
+    (bridges.out.output() + second.output()).includes("as a spare"),
+  );
   const other = faults.startBridge("in", temporaryDirectory());
   await eventually("a second one for a topic gives up", () => other.output().includes("already writes to orders"));
   for (const { child } of [second, other]) child.kill("SIGKILL");

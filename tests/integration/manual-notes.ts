@@ -82,7 +82,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
   "docs/how-to/bridge.md": {
     startServers: startNats,
     before: [
-      "cp $CHECKOUT/examples/bridge*.mjs .",
+      "cp $CHECKOUT/examples/bridge.mjs .",
       "mesh node --mesh shop --type office --keep sales,orders,copy",
       "mesh append sales --data tea",
     ],
