@@ -21,7 +21,7 @@ import {
 import type { Content } from "../api/types.js";
 import { newWorkerName } from "../groups/election.js";
 import { checkGroupOf, type Groups } from "../groups/groups.js";
-import { failedJobOf, jobOf } from "../groups/jobs.js";
+import { failedJobOf } from "../groups/jobs.js";
 import { acquireLease } from "../groups/lease.js";
 import type { LeaderJob } from "../groups/source.js";
 import type { Checkpoint, SinkBatch } from "../sinks/target.js";

@@ -65,13 +65,15 @@ export class VirtualMachine {
    */
   readonly admission: Admission;
 
-  constructor(id: string, name: string, drive: VirtualDrive, options: MachineOptions, authority: string) {
+  constructor(id: string, name: string, drive: VirtualDrive, options: MachineOptions, mesh: VirtualMesh) {
+    const authority = mesh.root;
     this.id = id;
     this.name = name;
     this.drive = drive;
     this.admission = new Admission({ mesh: "shop", root: authority, verify: testVerify });
     const root = authority.slice(0, 16);
-    const pass = { role: "member", types: [], season: 0, issuer: root, root, issuedAtS: 0 } as const;
+    const types = mesh.provesTypes ? [name] : [];
+    const pass = { role: "member", types, season: 0, issuer: root, root, issuedAtS: 0 } as const;
     this.pass = signPass(pass, { mesh: "shop", id }, testSign(authority)).bytes;
     this.options = options;
   }
@@ -100,6 +102,8 @@ export class VirtualMesh {
    * node starts.
    */
   isClosed = false;
+  /** Whether each pass names its machine as the type, so that a rule can list it. Set this together with `isClosed`. */
+  provesTypes = false;
   readonly #firstId: number;
   #serial = 0;
   readonly #revoked: string[] = [];
@@ -143,7 +147,7 @@ export class VirtualMesh {
       name,
       drive,
       options ?? {},
-      this.root,
+      this,
     );
     this.machines.push(machine);
     return machine;
@@ -167,6 +171,7 @@ export class VirtualMesh {
       wallMs: () => Math.floor(EPOCH_MS + this.clock.nowMs() + machine.clockErrorMs),
       rules: () => machine.rules,
       admission: this.isClosed ? machine.admission : undefined,
+      credential: this.provesTypes ? machine.pass : undefined,
       passOf: (id) => this.machines.find((each) => each.id === id && each.isRunning)?.pass,
       leaf: leaf && {
         sendEveryMs: machine.options.leaf?.sendEveryMs ?? 0,

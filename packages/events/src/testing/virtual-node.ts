@@ -37,6 +37,8 @@ export interface VirtualNodeOptions extends EventsOptions, Pick<VirtualNetworkOp
   readonly rules: () => Rules | undefined;
   /** Checks the passes of other nodes. Undefined in an open mesh. */
   readonly admission: Admission | undefined;
+  /** The pass with which the node's record proves its type. */
+  readonly credential?: Uint8Array | undefined;
   readonly passOf: (id: string) => Uint8Array | undefined;
   readonly routeTo: VirtualNetworkOptions["routeTo"];
   /** Called when this node has changed its record, left, frozen or ended, so that other nodes can learn of it. */
@@ -91,6 +93,7 @@ export class VirtualNode {
       readsIncrements: true,
       holdsDelays: true,
       ...keeping,
+      ...(options.credential && { type: name, credential: options.credential }),
     };
     const times = { receivedAtMs: 0, firstSeenAtMs: 0 };
     this.closing = new Promise((resolve) => {

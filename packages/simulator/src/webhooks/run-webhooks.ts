@@ -39,7 +39,7 @@ async function runSchedule(mesh: VirtualMesh, seed: number, counts: Record<strin
     const node = mesh.start(name, KEEPERS.includes(name) ? { keep: ["sales"] } : {});
     if (SINKS.includes(name)) receiver.startSink(node, isBatched);
   };
-  mesh.isClosed = hasRule;
+  mesh.isClosed = mesh.provesTypes = hasRule;
   for (const name of [...KEEPERS, "till", ...SINKS]) start(name);
   if (hasRule) mesh.signRules([RULE], "office");
 

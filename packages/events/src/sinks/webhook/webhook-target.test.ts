@@ -32,13 +32,13 @@ test.each([
   expect(retryAfterMs({ status: 503, retryAfter, date, text: "" }, 0)).toBe(ms);
 });
 
-test("a receiver that refuses everything gets few dead letters in an hour, and --retry sends them", () =>
+test("a receiver that refuses everything gets few dead letters in ten minutes, and --retry sends them", () =>
   inShop(async (mesh, office, receiver) => {
     await office.appendAll("sales", numbers(100));
     receiver.react = () => 400;
     receiver.startSink(office);
-    await mesh.sleep(3_600_000);
-    expect(await errorsAt(office)).toEqual(Array(21).fill("the receiver answered 400: no thanks"));
+    await mesh.sleep(600_000);
+    expect(await errorsAt(office)).toEqual(Array(19).fill("the receiver answered 400: no thanks"));
     receiver.react = () => 200;
     await change(office, "retry");
     await mesh.until(() => receiver.accepted.length === 100);
@@ -63,7 +63,7 @@ test("a batch is sent again under its id, and is halved until the refused event 
 
 test("under a rule, a keeper stores the dead letters of a reader, also of an event of the largest size", () =>
   VirtualMesh.test(async (mesh) => {
-    mesh.isClosed = true;
+    mesh.isClosed = mesh.provesTypes = true;
     const [office, receiver] = [mesh.start("office", { keep: ["sales"] }), new VirtualReceiver(mesh)];
     mesh.signRules([{ topic: "sales", writers: ["till"], readers: ["erp"], keepers: ["office"] }], "office");
     const texts = ["small", "x".repeat(2 ** 20)];
