@@ -170,9 +170,10 @@ export class GroupProgress {
       if (kind !== "group" && kind !== "reader") return [];
       const again = record.again.copy();
       again.merge(known.records.get(recordKey("again", group))?.again ?? new Position());
+      // A webhook has the record of a reader, but is reported as a group, because it has dead letters.
       const { begunMs, rewinds, about } = record;
       const unique = `${id} ${begunMs} ${rewinds} ${about?.key ?? about?.share ?? about?.sinceMs}`;
-      return [{ ...record, share, again, id: unique, kind, name: group } as const];
+      return [{ ...record, share, again, id: unique, kind: about?.isWebhook ? "group" : kind, name: group } as const];
     });
     const counts = await known.counts.of(
       log,

@@ -8,6 +8,7 @@ import { Position, positionToText, writerOf } from "@meshwork/log";
 import { DESPITE_LOSS, FAILED_HEADER, failedTopicOf, groupsTopicOf, isEventId } from "@meshwork/protocol";
 import type { ReadTopicOptions, TableOptions, TopicEvent, TopicEvents, TopicTable } from "../api/types.js";
 import { isFailedEvent } from "../groups/jobs.js";
+import { isWebhookName } from "../groups/webhook-name.js";
 import { GroupPosition } from "../state/group-position.js";
 import { type RecordContent, type RecordDraft, recordToJson } from "../state/record-format.js";
 import { GroupRecords, type RecordKind, recordKey, withIncrements } from "../state/records.js";
@@ -84,7 +85,7 @@ export function settleFailed(node: Program, how: "retry" | "discard", change: Gr
 export function forgetConsumer(node: Program, kind: "group" | "reader", change: GroupChange): Promise<void> {
   return withRecords(node, change, async (records) => {
     if (kind === "group") await records.delete("again");
-    await records.delete(kind);
+    await records.delete(await records.storedKind(kind));
   });
 }
 
@@ -101,11 +102,12 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     first?.removeFrom(done);
     // Merge all stored progress records of this group or reader, instead of using only the newest. The newest record
     // may come from a reader or leader that had not seen the last rewind or deletion yet.
-    const [sum, key] = [await records.sum(kind), recordKey(kind, change.group)];
+    const storedKind = await records.storedKind(kind);
+    const [sum, key] = [await records.sum(storedKind), recordKey(storedKind, change.group)];
     const { begunMs, rewinds = 0, again = new Position(), kafka, about, position: before } = sum.get(key) ?? {};
     if (kafka !== undefined)
       throw new MeshError("MESH_E_REFUSED", `only Kafka's tools move a group of the Kafka port of ${kafka.node}`);
-    if ((about?.sink ?? about?.derive) !== undefined)
+    if ((about?.sink ?? about?.derive) !== undefined && !about?.isWebhook)
       throw new MeshError("MESH_E_REFUSED", "a sink or a derive stores its position together with its results");
     const deletedMs = sum.deletedAtMs(key);
     // After the rewind, the group runs some of its failed events again. Discard their dead letters, or a later
@@ -115,7 +117,7 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
         if (lacks(done, event.headers[FAILED_HEADER.id])) event.addTo(again);
       });
     const begun = begunMs ? { begunMs } : {};
-    await records.set(kind, {
+    await records.set(storedKind, {
       ...begun,
       deletedMs,
       rewinds: rewinds + 1,
@@ -190,6 +192,13 @@ class Records {
     return records;
   }
 
+  /** Returns the kind of the consumer's record. Operators know a webhook as a group, but it has a reader's record. */
+  async storedKind(kind: "group" | "reader"): Promise<"group" | "reader"> {
+    const { group } = this.#change;
+    if (kind === "reader" || !isWebhookName(group)) return kind;
+    return (await this.sum("reader")).get(recordKey("reader", group))?.about?.isWebhook ? "reader" : kind;
+  }
+
   set(kind: RecordKind, content: RecordDraft): Promise<void> {
     const { group } = this.#change;
     return this.#table.set(recordKey(kind, group), recordToJson(content), this.#options);
@@ -207,7 +216,8 @@ class Records {
   async failed(): Promise<AsyncIterable<ReadEvent>> {
     const { topic, group } = this.#change;
     const settled = new Position();
-    const ofGroup = (await this.sum("group")).get(recordKey("group", group));
+    const kind = await this.storedKind("group");
+    const ofGroup = (await this.sum(kind)).get(recordKey(kind, group));
     for (const record of [ofGroup, await this.requests()]) settled.merge(record?.again ?? new Position());
     const after = positionToText(settled);
     const events = read(this.#node, failedTopicOf(topic, group), this.#change, { after });

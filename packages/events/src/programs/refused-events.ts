@@ -61,9 +61,12 @@ export async function serveRefused(
   const failed = topics.at(failedTopicOf(key, group));
   await failed.claim(share);
   const source = letter === undefined ? topics.at(key) : failed;
-  const event = await findEvent(source, letter ?? id, await source.position(share), { from: "disk", share, signal });
+  const seen = await source.position(share);
+  if (seen.missing(...rangeOf(letter ?? id)).length > 0)
+    throw new MeshError("MESH_E_REFUSED", `the event ${id} has not reached this keeper yet`);
+  const event = await findEvent(source, letter ?? id, seen, { from: "disk", share, signal });
   const found = event && (letter === undefined ? jobOf(event) : failedJobOf(event));
-  // If this keeper lacks the event, the dead letter holds only its id. A retry then looks for the event again.
+  // If this keeper has deleted the event, the dead letter holds only its id. A retry then looks for the event again.
   const job = found ?? { id, headers: [], body: new Uint8Array(0), timeMs: topics.host.clock.wallMs(), isEmpty: true };
   await topics.intake.forAppend(failed.key, from, job.body.length, () =>
     appendLetter(failed, job as LeaderJob, error, WITHOUT_COPIES),
@@ -80,6 +83,11 @@ async function appendLetter(failed: Topic, job: LeaderJob & { isEmpty?: boolean 
   }
 }
 
+function rangeOf(id: string): [writer: string, incarnation: string, first: number, last: number] {
+  const [writer = "", incarnation = "", n] = id.split("/");
+  return [writerOf(writer), incarnation, Number(n), Number(n)];
+}
+
 /** Reads one event by its id. `around` is a position that includes the event. It is changed. */
 export async function findEvent(
   topic: Topic,
@@ -87,8 +95,7 @@ export async function findEvent(
   around: Position,
   query: ReadQuery,
 ): Promise<ReadEvent | undefined> {
-  const [writer = "", incarnation = "", n] = id.split("/");
-  around.remove(writerOf(writer), incarnation, Number(n), Number(n));
+  around.remove(...rangeOf(id));
   for await (const events of topic.read({ ...query, after: around, includeExpired: true })) {
     const found = events.find((event) => event.id === id);
     if (found !== undefined) return found;

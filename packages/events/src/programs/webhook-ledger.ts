@@ -9,6 +9,7 @@
  *
  * One connection of a sink owns the ledger, and ends it with its signal. It holds at most `RETRY_JOBS` dead letters.
  */
+import { MeshError } from "@meshwork/base";
 import { Position, positionToText } from "@meshwork/log";
 import {
   type EventFacts,
@@ -27,7 +28,7 @@ import type { LeaderJob } from "../groups/source.js";
 import type { Checkpoint, SinkBatch } from "../sinks/target.js";
 import { follow } from "../state/follow.js";
 import { GroupPosition } from "../state/group-position.js";
-import type { WorkerRef } from "../state/record-format.js";
+import { MAX_NAME_CHARS, type WorkerRef } from "../state/record-format.js";
 import type { RecordStore } from "../state/record-store.js";
 import { type GroupRecord, GroupRecords } from "../state/records.js";
 import { within } from "../timers.js";
@@ -186,17 +187,19 @@ export class WebhookLedger {
 
   async #save(members = [this.#worker], copies = 0): Promise<void> {
     const { store, done, again } = this.#loaded!;
+    if (done.writerCount > 0) store.about = { ...store.about, sinceMs: undefined };
     await store.saveGroup({ position: new GroupPosition(done.copy()), again: again.copy(), members }, copies);
   }
 
   async #load(isHeld: boolean): Promise<void> {
     const { host } = this.#topics;
-    const { name } = this.#identity;
+    const { name, label, sinceMs } = this.#identity;
     this.#loaded?.end.abort();
     const reader = { topic: this.#topic, name, copyMs: LAST_WRITE_MS };
     const { store, known } = await loadReader(this.#topics, reader, { signal: this.#signal });
     this.#signal.throwIfAborted();
     const [done, again, end] = [new Position(), new Position(), new AbortController()];
+    if (known === undefined && isHeld) await this.#begin(store, again);
     const loaded: Loaded = { store, done, again, end, isHeld, checkpoint: undefined };
     const merge = (record: GroupRecord) => {
       if (!done.contains(record.done)) loaded.checkpoint = undefined;
@@ -212,8 +215,27 @@ export class WebhookLedger {
     void watch().catch(() => end.abort());
     if (!isHeld) return;
     void this.#followRequests(loaded).catch(() => end.abort());
+    const node = host.members.byId(host.self.id)?.name;
+    store.about = { sink: label.slice(-MAX_NAME_CHARS), isWebhook: true, node, sinceMs };
     // Write before the first request. A sink whose disk is full then sends nothing, instead of one event again and again.
     await this.#save();
+  }
+
+  /** Prepares a new webhook. It must not take over the dead letters of a group, or of a forgotten webhook. */
+  async #begin({ deletedMs }: RecordStore, again: Position): Promise<void> {
+    const { name } = this.#identity;
+    const query = { key: recordKey("group", name), signal: this.#signal };
+    const groups = new GroupRecords();
+    for await (const events of this.#records.read(query)) for (const event of events) groups.add(event);
+    if (groups.get(query.key) !== undefined)
+      throw new MeshError("MESH_E_BAD_OPTION", `${this.#topic.name} has a group ${name}`, {
+        hint: "give the webhook another name, after the # in its address",
+      });
+    if (deletedMs > 0) for await (const letter of this.#letters({})) letter.addTo(again);
+  }
+
+  get #records(): Topic {
+    return this.#topics.at(groupsTopicOf(this.#topic.key));
   }
 
   async #followRequests({ again, end: { signal } }: Loaded): Promise<void> {
@@ -225,8 +247,7 @@ export class WebhookLedger {
       this.#request = requests.get(key) ?? this.#request;
       if (this.#request !== undefined) again.merge(this.#request.again);
     };
-    const records = this.#topics.at(groupsTopicOf(this.#topic.key));
-    await follow(records, { key, includeExpired: true, signal }, onBatch, { clock: this.#topics.host.clock });
+    await follow(this.#records, { key, includeExpired: true, signal }, onBatch, { clock: this.#topics.host.clock });
   }
 
   /**

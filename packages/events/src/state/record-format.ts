@@ -38,7 +38,7 @@ export interface KafkaGroup {
   readonly partitions: readonly number[];
 }
 
-/** Says what kind of consumer a record belongs to, and which events it wants. Only figures depend on these fields. */
+/** Says what kind of consumer a record belongs to, and which events it wants. Its position does not depend on this. */
 export interface ConsumerAbout {
   /** The key filter with which a named reader has last read. */
   readonly key?: string | undefined;
@@ -46,6 +46,8 @@ export interface ConsumerAbout {
   readonly share?: string | undefined;
   /** The label of a sink's target. */
   readonly sink?: string | undefined;
+  /** True for the sink of a webhook. The record is then its real position, and it has dead letters like a group. */
+  readonly isWebhook?: boolean | undefined;
   /** The topic into which a `derive` writes. */
   readonly derive?: string | undefined;
   /** The name of the node on which a sink or a `derive` has last run. */
@@ -308,7 +310,7 @@ function aboutIn(fields: Fields | null): ConsumerAbout {
   const isName = (value: unknown) => typeof value === "string" && value.length <= MAX_NAME_CHARS;
   const checks: Record<keyof ConsumerAbout, (value: unknown) => boolean> = {
     ...{ key: isFilter, share: isFilter, sink: isName, derive: isName, node: isName },
-    ...{ sinceMs: Number.isSafeInteger, completeUntilMs: Number.isSafeInteger },
+    ...{ sinceMs: Number.isSafeInteger, completeUntilMs: Number.isSafeInteger, isWebhook: (value) => value === true },
   };
   const valid = Object.entries(checks).filter(([name, isValid]) => isValid(fields?.[name]));
   return Object.fromEntries(valid.map(([name]) => [name, fields![name]]));

@@ -11,6 +11,7 @@
  * | `reader/billing` | the node that reads | the events that are done |
  * | `reader/kafka-…` | a node with a Kafka port | the events that a group has committed there (`kafka-progress.ts`) |
  * | `reader/sink-…`, `reader/derive-…` | a sink or a `derive` | a copy of its position (`published-progress.ts`) |
+ * | `reader/webhook-…` | the sink of a webhook | its position, and the dead letters that it has sent again |
  * | `reader/billing/7`, `group/fraud/7` | the writer of the whole record | an incremental update (`record-chain.ts`) |
  *
  * An event without a body deletes the group or reader. Events that a program appends to `mesh.groups.sales` are

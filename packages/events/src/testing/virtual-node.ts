@@ -110,7 +110,8 @@ export class VirtualNode {
     this.members = new VirtualMembers((servesGroups) => this.#setServesGroups(servesGroups));
     this.members.learn(this.entry, clock.nowMs());
     const handlers = () => this.events.peerHandlers;
-    this.network = new VirtualNetwork({ clock, life, self: { id, name }, handlers, routeTo, compression, admits });
+    const self = { id, name, ...(options.credential && { type: name }) };
+    this.network = new VirtualNetwork({ clock, life, self, handlers, routeTo, compression, admits });
     this.host = {
       self: { id, type: name, mesh: MESH, sign: testSign(id), verify: testVerify },
       clock: life.clock,

@@ -34,7 +34,9 @@ export async function consumerFor({ node, mesh, topic }: TopicAt, repair: Repair
     throw refusal("MESH_E_BAD_OPTION", `${topic} has no group ${JSON.stringify(name)}`, hint);
   }
   checkKafkaGroup(group, repair);
-  if (action === "forget" || action === "rewind") checkHasNoMembers(group);
+  // The sink of a webhook, which is listed as a group, follows a rewind while it runs.
+  const isWebhook = group.kind === "group" && group.sink !== undefined;
+  if (action === "forget" || (action === "rewind" && !isWebhook)) checkHasNoMembers(group);
   return group;
 }
 

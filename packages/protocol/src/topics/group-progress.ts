@@ -37,8 +37,9 @@ export function newestGroups(told: readonly (readonly GroupFigures[])[]): GroupF
 
 /**
  * Returns how long events have been waiting while the group has finished none. Returns 0 for a named reader, because a
- * reader may be idle on purpose, like a nightly script.
+ * reader may be idle on purpose, like a nightly script. Also returns 0 for a running sink, whose read has its own alert.
  */
-export function standstillMs({ kind, waiting, idleMs, oldestMs = 0 }: GroupFigures): number {
+export function standstillMs({ kind, sink, members, waiting, idleMs, oldestMs = 0 }: GroupFigures): number {
+  if (sink !== undefined && members > 0) return 0;
   return kind === "group" && waiting > 0 ? Math.min(idleMs, oldestMs) : 0;
 }

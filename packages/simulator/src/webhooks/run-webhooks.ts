@@ -114,7 +114,7 @@ async function runSchedule(mesh: VirtualMesh, seed: number, counts: Record<strin
   const isUnique = new Set(letters.map(({ id }) => id)).size === letters.length;
   check(isUnique || "split" in counts || "freeze" in counts, "an event has two dead letters");
   isPicky = false;
-  await changeConsumer(nodeOf("office"), [], change, { action: "retry", kind: "reader" });
+  await changeConsumer(nodeOf("office"), [], change, { action: "retry", kind: "group" });
   await mesh.until(() => new Set(received()).size === texts.length, SETTLE_MS).catch(() => {});
   check(new Set(received()).size === texts.length, "a refused event has not arrived after --retry");
   await mesh.sleep(30_000);

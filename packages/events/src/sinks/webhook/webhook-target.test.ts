@@ -14,7 +14,7 @@ const inShop = (body: (mesh: VirtualMesh, office: VirtualNode, receiver: Virtual
   VirtualMesh.test((mesh) => body(mesh, mesh.start("office", { keep: ["sales"] }), new VirtualReceiver(mesh)));
 
 const change = (office: VirtualNode, action: "retry" | "discard" | "rewind", sinceMs?: number) =>
-  changeConsumer(office, [], HOOK, { action, kind: "reader", sinceMs });
+  changeConsumer(office, [], HOOK, { action, kind: "group", sinceMs });
 
 async function errorsAt(office: VirtualNode): Promise<string[]> {
   const errors: string[] = [];
