@@ -95,7 +95,7 @@ export const DEFAULT_LIMITS = {
   maxKnownPeers: 32_768,
   maxAddressesPerPeer: 8,
   maxPendingProbes: 1_024,
-  closeMs: 2_000,
+  closeMs: 4_000,
 };
 
 export type TransportLimits = Readonly<typeof DEFAULT_LIMITS>;

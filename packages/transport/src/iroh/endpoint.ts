@@ -20,7 +20,7 @@ import type { Backend, IrohEndpointOptions } from "./backend.js";
 import { IrohConnection } from "./connection.js";
 import { dialTarget } from "./dial-target.js";
 import { connectError } from "./errors.js";
-import { collectUntilFree } from "./free-sockets.js";
+import { closeLimitMs, collectUntilFree } from "./free-sockets.js";
 import { liveIds } from "./live-ids.js";
 import { NativeObjects } from "./native-objects.js";
 import { IrohNetwork, type NetworkCalls } from "./network.js";
@@ -36,7 +36,6 @@ const MAX_PENDING_INBOUND = 256;
  * dials to a busy node would time out and be repeated.
  */
 const ACCEPTING_AT_ONCE = 8;
-const CLOSE_LIMIT_MS = 1_500;
 /**
  * The minimum time between dials to a peer whose relay is dead. For each dial, iroh queues up to 12 datagrams for the
  * dead relay. Once 64 such datagrams are queued, iroh stops sending to all other relays too. Only the npm package of
@@ -91,6 +90,7 @@ class IrohEndpoint implements LinkEndpoint {
    */
   #isKnown: boolean;
   readonly #clock: Clock;
+  readonly #closeLimitMs: number;
   readonly #inbound = new AsyncQueue<LinkConnection>(MAX_PENDING_INBOUND);
   readonly #connections = new Set<IrohConnection>();
   /**
@@ -111,6 +111,7 @@ class IrohEndpoint implements LinkEndpoint {
     this.#bound = bound;
     this.#isKnown = options.alpns.length > 0;
     this.#clock = options.clock ?? systemClock;
+    this.#closeLimitMs = closeLimitMs(options.bind);
     this.id = bytesToHex(fromNative(native.id().toBytes()));
     for (let pump = 0; pump < ACCEPTING_AT_ONCE; pump++) void this.#pump();
   }
@@ -234,7 +235,7 @@ class IrohEndpoint implements LinkEndpoint {
    */
   async #closeNative(): Promise<void> {
     const isClosed = this.#native.close();
-    await withTimeout(this.#clock, isClosed, CLOSE_LIMIT_MS, () => new Error("slow close")).catch(() => {});
+    await withTimeout(this.#clock, isClosed, this.#closeLimitMs, () => new Error("slow close")).catch(() => {});
     // In a worker thread, let the pending native calls end, so that the thread can be terminated safely.
     if (!isMainThread) await new Promise((resolve) => setTimeout(resolve, PENDING_CALLS_MS));
     retained.endpoints.delete(this.#native);

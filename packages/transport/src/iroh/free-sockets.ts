@@ -8,6 +8,13 @@ const LIMIT_MS = 1_000;
 const PAUSE_MS = 10;
 const ROUNDS_PER_COLLECTION = 10;
 
+/**
+ * Returns how long `close` waits for iroh. If a dial has had no answer, iroh keeps its sockets for three more seconds.
+ * Only an endpoint with a fixed port waits that long, because any other endpoint can start again on another port.
+ */
+export const closeLimitMs = (bind = ""): number =>
+  bind.split(",").some((socket) => parseSocketAddress(socket.trim())?.port) ? 3_500 : 1_500;
+
 /** Resolves when the sockets, given as `ip:port`, can be bound again, or after a second at the latest. */
 export async function untilFree(sockets: readonly string[], beforeRound = async (_round: number) => {}): Promise<void> {
   const deadlineMs = performance.now() + LIMIT_MS;

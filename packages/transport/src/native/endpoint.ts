@@ -6,7 +6,7 @@ import { type Clock, systemClock, withTimeout } from "../clock.js";
 import type { Backend, IrohEndpointOptions } from "../iroh/backend.js";
 import { dialTarget } from "../iroh/dial-target.js";
 import { BUSY } from "../iroh/errors.js";
-import { untilFree } from "../iroh/free-sockets.js";
+import { closeLimitMs, untilFree } from "../iroh/free-sockets.js";
 import { liveIds } from "../iroh/live-ids.js";
 import { IrohNetwork, type NetworkCalls } from "../iroh/network.js";
 import { retained } from "../iroh/retained.js";
@@ -26,7 +26,6 @@ import { sharesEventLoop } from "./quick-messages.js";
 
 /** The maximum number of inbound connections that the library lets wait for a call of `accept`. */
 const MAX_PENDING_INBOUND = 256;
-const CLOSE_LIMIT_MS = 1_500;
 /**
  * A dial continues for up to this long after its timeout if the caller has passed the callback `onLate`, which receives
  * the late connection.
@@ -127,6 +126,7 @@ class NativeEndpoint implements LinkEndpoint, Receiver {
   readonly #handle: number;
   readonly #bound: readonly string[];
   readonly #clock: Clock;
+  readonly #closeLimitMs: number;
   readonly #closeSockets: () => Promise<void>;
   readonly #inbound = new AsyncQueue<NativeConnection>(MAX_PENDING_INBOUND);
   readonly #connections = new Set<NativeConnection>();
@@ -147,6 +147,7 @@ class NativeEndpoint implements LinkEndpoint, Receiver {
     this.id = id;
     this.#bound = bound;
     this.#clock = options.clock ?? systemClock;
+    this.#closeLimitMs = closeLimitMs(options.bind);
     this.#closeSockets = closeSockets;
     this.network =
       options.relays === true
@@ -243,7 +244,7 @@ class NativeEndpoint implements LinkEndpoint, Receiver {
     for (const connection of this.#connections) connection.close(code, reason);
     this.#inbound.end(true);
     const isClosed = this.#closeSockets().then(() => untilFree(this.#bound));
-    await withTimeout(this.#clock, isClosed, CLOSE_LIMIT_MS, () => new Error("slow close")).catch(() => {});
+    await withTimeout(this.#clock, isClosed, this.#closeLimitMs, () => new Error("slow close")).catch(() => {});
     retained.nativeEndpoints.delete(this);
     liveIds.delete(this.id);
   }
