@@ -57,6 +57,12 @@ export function showSessions({ io }: CommandContext, sessions: NonNullable<Topic
   const columns: Column<(typeof sessions)[number]>[] = [
     { title: "MQTT session", cell: ({ id, user }) => (user === undefined ? id : `${id} (${user})`) },
     { title: "hub", cell: ({ node }) => node },
+    // When a client has gone, its unacknowledged messages count as waiting again.
+    {
+      title: "running",
+      cell: ({ unconfirmed, awayMs }) => number(awayMs === undefined ? unconfirmed : 0),
+      align: "right",
+    },
     { title: "waiting", cell: ({ behind }) => number(behind), align: "right" },
     { title: "away", cell: ({ awayMs }) => (awayMs === undefined ? "" : duration(awayMs)), align: "right" },
   ];

@@ -61,7 +61,7 @@ export class Status {
     const position = positionToText(log.seen);
     const { groups = [], mqtt } = keeps ? await this.#usersOf(key) : {};
     const sessions = mqtt?.clients.flatMap(({ id, user, behind, unconfirmed, awayMs }) =>
-      behind > 0 ? [{ id, user, behind, unconfirmed, ...(awayMs !== undefined && { awayMs }) }] : [],
+      behind + unconfirmed > 0 ? [{ id, user, behind, unconfirmed, ...(awayMs !== undefined && { awayMs }) }] : [],
     );
     const { frameCounts } = replica.replicator;
     const framed = frameCounts.framedBytes > 0 && { compression: { ...frameCounts } };

@@ -61,7 +61,7 @@ export interface TopicReport {
   readonly silent: readonly string[];
   /** The groups, named readers, sinks, derived topics, shared subscriptions and Kafka groups, sorted by name. */
   readonly groups: readonly GroupFigures[];
-  /** The MQTT sessions for which messages wait, at most 20 of each hub. Absent if there are none. */
+  /** The MQTT sessions for which messages wait or are not acknowledged, at most 20 of each hub. Absent if there are none. */
   readonly sessions?: readonly (SessionFigures & { readonly node: string })[];
   /** Events that travel compressed shrink by this factor. Absent if none has travelled so since the keepers started. */
   readonly compressionFactor?: number | undefined;

@@ -38,7 +38,7 @@ export interface TopicStatus {
   readonly compression?: { readonly plainBytes: number; readonly framedBytes: number };
   /** The topic's groups and named readers. Only keepers report them. */
   readonly groups?: readonly GroupFigures[];
-  /** The MQTT sessions of this hub for which messages wait, as far as `MqttFigures` lists them. */
+  /** The MQTT sessions of this hub with waiting or unacknowledged messages, as far as `MqttFigures` lists them. */
   readonly sessions?: readonly SessionFigures[];
   /** The figures of the topic's archive. Undefined if the node does not archive the topic. */
   readonly archive?: ArchiveFigures;
