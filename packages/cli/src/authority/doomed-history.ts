@@ -14,6 +14,7 @@ import {
   type TopicFigures,
 } from "@meshwork/protocol";
 import { bytes } from "../terminal/format.js";
+import { ownLines, plainText } from "../terminal/plain-text.js";
 import { type Column, table } from "../terminal/table.js";
 
 /** A keeper may have to open a thousand logs before it can answer. */
@@ -115,12 +116,13 @@ export function describeDoomed({ places, silent }: DoomedHistory): string {
   );
   const rest = sorted.slice(MAX_ROWS);
   const restBytes = bytes(rest.reduce((sum, { oldBytes = 0 }) => sum + oldBytes, 0));
-  return [
+  const lines = [
     places.length > 0
       ? table(COLUMNS, sorted.slice(0, MAX_ROWS))
       : "No keeper has reported events that this affects.\n",
     rest.length > 0 ? `${rest.length} more places have ${restBytes} to delete now; --json lists them.\n` : "",
-    silent.length > 0 ? `These keepers did not say what they have: ${silent.join(", ")}\n` : "",
+    silent.length > 0 ? `These keepers did not say what they have: ${plainText(silent.join(", "))}\n` : "",
     "Writers and stopped keepers are not counted. A stopped keeper deletes when it returns, also in its archive.\n",
-  ].join("");
+  ];
+  return ownLines(lines.join(""));
 }
