@@ -22,6 +22,7 @@
  * | `differential` | random MQTT scripts at a hub and at Mosquitto, and at three hubs with cut links |
  * | `postgres` | sinks at a real PostgreSQL and PgBouncer, and their page of the manual |
  * | `kafka-clients` | kcat, the Java client, confluent-kafka and kafkajs at the Kafka port |
+ * | `contract` | each promise to consumers at each kind of consumer |
  * | `shares` | a flood of each stream, operation, route and packet that a node accepts |
  * | `interop` | live Rust peers |
  *
@@ -48,6 +49,7 @@
  * `/openapi.json` | 3; 1 more to install |
  * | `kafka` | ten clients, Kafka's tools, franz-go's own tests, Flink, Streams and MirrorMaker at the Kafka port; Spark
  * and Debezium across a cut link | 15, beside other work; 10 more to install |
+ * | `contract-full` | the suite `contract` with ten seeds | 3 |
  * | `shares-full` | all flood tests, and 20 greedy users at a node with 512 MB | 20 |
  * | `entrances` | the benchmark of all entrances, which judges the turns of the event loop and the heap | |
  * | `limits` | that a test fails for each limit in docs/security.md that is removed | 6 |
@@ -139,6 +141,7 @@ export const CI_SUITES = [
   ...CHECK_SUITES,
   suite("page", 500, 300, node("scripts/test-browser.mjs", ...PAGE_TESTS), { MESH_TEST_CLUSTER: "none" }),
   suite("simulator", 35, 50, tests("unit", COMPUTING, TWO_WORKERS, ...MESH_SIMULATIONS)),
+  suite("contract", 25, 20, node("scripts/test-contract.mjs")),
   suite("kafka-clients", 130, 47, node("scripts/test-kafka.mjs")),
   suite("knip", 15, 20, npm("run", "knip")),
   suite("packages", 10, 12, npm("run", "packages")),
@@ -189,6 +192,7 @@ export const FULL_SUITES = [
   { name: "homes", command: node("scripts/test-homes.mjs") },
   { name: "http-clients", command: node("scripts/test-http-clients.mjs") },
   { name: "kafka", command: node("scripts/test-kafka.mjs"), env: FULL },
+  { name: "contract-full", command: node("scripts/test-contract.mjs"), env: FULL },
   { name: "shares-full", command: node("scripts/test-shares.mjs"), env: FULL },
   { name: "entrances", command: npm("run", "bench", "--", "entrances", "--check") },
   { name: "limits", command: node("scripts/test-limits.mjs") },

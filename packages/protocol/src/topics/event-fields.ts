@@ -103,7 +103,7 @@ export const EVENT_FIELDS = [
   {
     name: "expires",
     type: "time",
-    about: "The Unix time in ms from which consumers skip the event.",
+    about: "The Unix time in ms from which readers and groups skip the event. Sinks still copy it.",
     of: (event) => event.expires,
   },
   {
