@@ -111,7 +111,7 @@ export class DelayedJobs {
 
   #take(event: ReadEvent): void {
     const point = duePointOf(event);
-    if (point === undefined || this.#progress.has(point) || this.#isReleased(event)) return;
+    if (point === undefined || !this.#isHeld(event, point)) return;
     const nowMs = this.#options.source.clock.wallMs();
     if (!this.#isAhead(point)) {
       // The job has arrived after later jobs were released, so it normally runs at once. It has to go into the index if
@@ -129,8 +129,10 @@ export class DelayedJobs {
     return this.#through === undefined || compareDue(point, this.#through) > 0;
   }
 
-  #isReleased(event: ReadEvent): boolean {
-    return this.#released.size > 0 && this.#released.has(event.id);
+  /** Whether a delayed job is neither done nor released. */
+  #isHeld(event: ReadEvent, point: DuePoint): boolean {
+    const isReleased = this.#released.size > 0 && this.#released.has(event.id);
+    return !isReleased && !this.#progress.has(point);
   }
 
   #noteChange(): void {
@@ -239,9 +241,9 @@ export class DelayedJobs {
     if (mayHaveLost && withinRanges(deleted.without(this.#unscanned), this.#index.rangesOnDisk).count > 0)
       throw vanished();
     const wanted = this.#unscanned.sharedWith(stored).without(gone);
-    for await (const events of this.#read(wanted, stored)) {
-      for (const event of events) if (event.notBefore !== undefined && event.isIn(wanted)) this.#takeOwn(event);
-      this.#unscanned.removeAll(wanted.sharedWith(events.at(-1)!.reached));
+    for await (const last of this.#read(wanted, stored)) {
+      for (const event of last.withEarlier()) if (this.#isOwn(event, wanted)) this.#take(event);
+      this.#unscanned.removeAll(wanted.sharedWith(last.reached));
       this.#noteChange();
     }
     this.#progress.settle(this.#unscanned.sharedWith(gone));
@@ -257,8 +259,9 @@ export class DelayedJobs {
     this.#noteChange();
   }
 
-  #takeOwn(event: ReadEvent): void {
-    if (this.#options.source.wants?.(event.key) !== false) this.#take(event);
+  /** Whether the event is among the `wanted` events, and is a delayed job of this group. */
+  #isOwn(event: ReadEvent, wanted: Position): boolean {
+    return event.notBefore !== undefined && event.isIn(wanted) && this.#options.source.wants?.(event.key) !== false;
   }
 
   readonly #readRanges: ReadRanges = async (ranges, onJob) => {
@@ -267,27 +270,28 @@ export class DelayedJobs {
     const wanted = withinRanges(position.rest, ranges).without(this.#unscanned).without(this.#progress.settled);
     if (isCompacted) wanted.removeAll(gone);
     let last: ReadEvent | undefined;
-    for await (const events of this.#read(wanted, stored)) {
-      for (const event of events) {
-        const point = duePointOf(event);
-        if (point === undefined || !this.#isAhead(point) || !event.isIn(wanted) || this.#progress.has(point)) continue;
-        if (!this.#isReleased(event) && source.wants?.(event.key) !== false) onJob(event, point);
+    for await (last of this.#read(wanted, stored)) {
+      for (const event of last.withEarlier()) {
+        const point = this.#isOwn(event, wanted) ? duePointOf(event) : undefined;
+        if (point !== undefined && this.#isAhead(point) && this.#isHeld(event, point)) onJob(event, point);
       }
-      last = events.at(-1);
     }
     if (wanted.count > 0 && !last?.reached.contains(wanted)) throw vanished();
   };
 
-  /** Reads the `wanted` events that the log has. Events that the log stores meanwhile can be among the results. */
-  async *#read(wanted: Position, stored: Position): AsyncGenerator<readonly ReadEvent[]> {
+  /**
+   * Reads the `wanted` events that the log has, and yields the last event of each chunk. Events that the log stores
+   * meanwhile can be in these chunks too.
+   */
+  async *#read(wanted: Position, stored: Position): AsyncGenerator<ReadEvent> {
     if (wanted.count === 0) return;
     const { signal } = this.#end;
     const after = stored.rebasedOn(new Incarnations(stored.incarnations)).without(wanted);
-    for await (const events of this.#options.source.read(after, signal)) {
+    for await (const [last] of this.#options.source.read(after, signal)) {
       signal.throwIfAborted();
-      if (events.length === 0) continue;
-      yield events;
-      if (events.at(-1)!.reached.contains(wanted)) return;
+      if (last === undefined) continue;
+      yield last;
+      if (last.reached.contains(wanted)) return;
     }
     signal.throwIfAborted();
   }

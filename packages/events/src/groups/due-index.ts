@@ -34,7 +34,10 @@ class Section {
     for (const { writer, first, last } of ranges) {
       const range = this.ranges.get(writer);
       if (range === undefined) this.ranges.set(writer, { writer, first, last });
-      else [range.first, range.last] = [Math.min(range.first, first), Math.max(range.last, last)];
+      else {
+        range.first = Math.min(range.first, first);
+        range.last = Math.max(range.last, last);
+      }
     }
     if (this.next === undefined || compareDue(next, this.next) < 0) this.next = next;
   }

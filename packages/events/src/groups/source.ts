@@ -39,7 +39,10 @@ export interface DelaySource {
   readonly share: Share;
   /** Says whether the group runs the events of a key. Default: it runs all events. */
   readonly wants?: (key: string | undefined) => boolean;
-  /** Yields the events on this keeper's disk and in its archive that the position lacks, and ends. A list may be empty. */
+  /**
+   * Reads the events on this keeper's disk and in its archive that the position lacks, and ends. It is a read with the
+   * option `isLazy`, so each list has at most one event.
+   */
   read(after: Position, signal: AbortSignal): AsyncIterable<readonly ReadEvent[]>;
   /** `stored` holds the events that this keeper has or once had, and `gone` those that it has deleted for good. */
   holdings(): Promise<{ readonly stored: Position; readonly gone: Position; readonly isCompacted: boolean }>;

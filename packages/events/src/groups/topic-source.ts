@@ -139,7 +139,7 @@ export class TopicSource implements GroupSource {
       share,
       // These reads see an event many times before its job runs, so they must not start a span for it.
       read: (after, signal) =>
-        topics.readings.batches(key, { after, from: "disk", includeExpired: true, signal, share, pool: "groupJobs" }),
+        topics.readings.batches(key, { after, from: "disk", isLazy: true, signal, share, pool: "groupJobs" }),
       holdings: async () => {
         const stored = await this.stored();
         const { replica, release } = await topics.replicas.borrow(key);
