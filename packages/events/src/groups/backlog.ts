@@ -100,6 +100,16 @@ export class Backlog {
     return this.#delayed?.isLoading === true;
   }
 
+  /** Whether due jobs wait, because too many other delayed jobs have not ended. */
+  get isCrowded(): boolean {
+    return this.#delayed?.isCrowded === true;
+  }
+
+  hasDone(job: LeaderJob): boolean {
+    const { id, point } = job;
+    return (point && this.#delayed?.hasDone(id, point)) ?? this.#options.position.has(job);
+  }
+
   /** Writes the progress of the delayed jobs into the position. Call this before the position is stored. */
   settle(): void {
     if (this.#delayed?.settle() !== false) return;

@@ -12,23 +12,16 @@
  */
 import { type Hold, invariant, MeshError } from "@meshwork/base";
 import { Incarnations, Position } from "@meshwork/log";
-import { compareDue, DelayProgress, type DuePoint, MAX_STEPS } from "../state/delay-progress.js";
+import { compareDue, DelayProgress, type DuePoint, isIn, MAX_STEPS } from "../state/delay-progress.js";
 import { DueCounts, unfinishedIn } from "../state/due-counts.js";
 import type { GroupPosition } from "../state/group-position.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
+import { DELAY_LIMITS as LIMITS } from "./delay-limits.js";
 import { DelayedJob, duePointOf } from "./delayed-job.js";
 import { DueIndex, type ReadRanges } from "./due-index.js";
 import type { DelaySource, LeaderJob } from "./source.js";
 import { joined, rangeOf, withinRanges, withoutRanges } from "./writer-ranges.js";
 
-const KIB = 1024;
-/** Released jobs may fill 40 % of a group's memory, which leaves room for its other jobs. */
-const RELEASED = { jobs: 4_000, bytes: 12_288 * KIB } as const;
-/** Released jobs may always take this much, so that a backlog of other jobs cannot hold them up for ever. */
-const LEAST_RELEASED = { jobs: 100, bytes: 100 * KIB } as const;
-/** The index gets the largest of these sizes that leaves half of the share free. */
-const LOADED_BYTES = [12_288 * KIB, 3_072 * KIB, 768 * KIB];
-const LEAST_LOADED_BYTES = 192 * KIB;
 /** The leader looks at the clock this often, because the clock can jump. It also updates `settled` at this pace. */
 const TICK_MS = 1_000;
 /** The pause between two searches for events that have reached the log late, or that have left it. */
@@ -100,6 +93,18 @@ export class DelayedJobs {
     this.wake();
   }
 
+  /** Whether a job is done. Unlike the group's position, this includes the jobs that have ended since `settle`. */
+  hasDone(id: string, point: DuePoint): boolean {
+    if (this.#progress.has(point)) return true;
+    const isTaken = isIn(point, this.#options.position.rest) && !isIn(point, this.#unscanned);
+    return isTaken && !this.#isAhead(point) && !this.#released.has(id);
+  }
+
+  /** Whether a due job has to wait, because too many released jobs have not ended. */
+  get isCrowded(): boolean {
+    return !this.#hasRoom() && this.#index.nextMs <= this.#options.source.clock.wallMs();
+  }
+
   markDone(id: string): void {
     const job = this.#released.get(id);
     if (job === undefined) return;
@@ -116,7 +121,7 @@ export class DelayedJobs {
     if (!this.#isAhead(point)) {
       // The job has arrived after later jobs were released, so it normally runs at once. It has to go into the index if
       // the clock was set back, or if many such jobs arrive. The order of the releases then begins anew.
-      const isFlood = this.#released.size >= 1.5 * RELEASED.jobs && this.#progress.steps.length < MAX_STEPS / 2;
+      const isFlood = this.#released.size >= 1.5 * LIMITS.released.jobs && this.#progress.steps.length < MAX_STEPS / 2;
       if (point.dueMs <= nowMs && !isFlood) return void this.#offer(new DelayedJob(event, point));
       this.#addStep();
       this.#through = undefined;
@@ -180,7 +185,7 @@ export class DelayedJobs {
     this.#hold.set(this.#index.bytes);
     const ofOthers = share.takenOf("groupJobs") - this.#hold.amount;
     const fits = (bytes: number) => share.hasRoom("groupJobs", ofOthers + 2 * bytes - this.#hold.amount);
-    this.#index.maxBytes = LOADED_BYTES.find(fits) ?? LEAST_LOADED_BYTES;
+    this.#index.maxBytes = LIMITS.loadedBytes.find(fits) ?? LIMITS.loadedBytes.at(-1)!;
   }
 
   #release(): void {
@@ -201,7 +206,7 @@ export class DelayedJobs {
     const { hasRoom, source } = this.#options;
     const fits = ({ jobs, bytes }: { readonly jobs: number; readonly bytes: number }) =>
       this.#released.size < jobs && this.#releasedBytes < bytes;
-    return fits(LEAST_RELEASED) || (fits(RELEASED) && hasRoom() && !source.share.isTight("groupJobs"));
+    return fits(LIMITS.leastReleased) || (fits(LIMITS.released) && hasRoom() && !source.share.isTight("groupJobs"));
   }
 
   #offer(job: DelayedJob): void {

@@ -6,21 +6,17 @@
  * 1. Each job is loaded, or lies in a section whose `next` is not after the job.
  * 2. A loaded job is handed out only if no section has an earlier `next`. So the jobs come in order.
  *
- * `DelayedJobs` owns the index. The loaded jobs take at most `maxBytes`, and the sections hold about `MAX_RANGES` ranges.
+ * `DelayedJobs` owns the index. The loaded jobs take at most `maxBytes`, and `DELAY_LIMITS` limits the sections.
  */
 import { compareDue, type DuePoint } from "../state/delay-progress.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
+import { DELAY_LIMITS as LIMITS } from "./delay-limits.js";
 import { DelayedJob } from "./delayed-job.js";
 import { rangeOf, type WriterRange } from "./writer-ranges.js";
 
-/** A section is read when its first job is due within this time. The read loads the jobs of twice this time. */
-const AHEAD_MS = 60_000;
-/** A section covers about this much of the log, which is one block of the log's index. */
-const SECTION_BYTES = 256 * 1024;
 /** The estimated size of an event in the log, without its body. */
 const EVENT_BYTES = 64;
-/** Beyond this number of ranges, neighbouring sections are joined. A section with one range takes about 500 bytes. */
-const MAX_RANGES = 8_192;
+/** The estimated memory of a section with one range. */
 const RANGE_BYTES = 500;
 
 class Section {
@@ -57,8 +53,8 @@ export class DueIndex {
   /** The sections are in the order of the log. */
   #sections: Section[] = [];
   #rangeCount = 0;
-  #maxRanges = MAX_RANGES;
-  #sectionBytes = SECTION_BYTES;
+  #maxRanges = LIMITS.ranges;
+  #sectionBytes = LIMITS.sectionBytes;
   /** The section with the earliest `next`. */
   #earliest: Section | undefined;
   /** New jobs join this section. `numbers` holds the number of each writer's last job in it. */
@@ -114,7 +110,7 @@ export class DueIndex {
   /** Whether `load` should be called now. */
   needsLoad(nowMs: number): boolean {
     const next = this.#earliest?.next;
-    if (next === undefined || next.dueMs >= nowMs + AHEAD_MS) return false;
+    if (next === undefined || next.dueMs >= nowMs + LIMITS.aheadMs) return false;
     if (this.#limit === undefined || isBefore(next, this.#limit.from)) return true;
     if (!this.#limit.hasJobLeft || this.#loadedBytes > this.maxBytes / 4) return false;
     this.#limit = undefined;
@@ -140,7 +136,7 @@ export class DueIndex {
   }
 
   #place(event: ReadEvent, point: DuePoint, section: Section, nowMs: number): void {
-    if (point.dueMs >= nowMs + 2 * AHEAD_MS || (this.#limit !== undefined && !isBefore(point, this.#limit.from)))
+    if (point.dueMs >= nowMs + 2 * LIMITS.aheadMs || (this.#limit !== undefined && !isBefore(point, this.#limit.from)))
       return void this.#leaveOnDisk(section, point, [rangeOf(point)]);
     const loaded = this.#loaded;
     let low = 0;
@@ -199,7 +195,7 @@ export class DueIndex {
     this.#sectionBytes *= 2;
     this.#rangeCount = countRanges();
     // Each writer needs one range, so a topic with very many writers needs a higher limit.
-    if (this.#sections.length === 1) this.#maxRanges = Math.max(MAX_RANGES, 2 * this.#rangeCount);
+    if (this.#sections.length === 1) this.#maxRanges = Math.max(LIMITS.ranges, 2 * this.#rangeCount);
     this.#findEarliest();
   }
 }

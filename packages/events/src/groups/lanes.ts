@@ -72,9 +72,7 @@ class Lane {
   }
 
   hasDone(job: LeaderJob): boolean {
-    if (!this.takes(job.key)) return false;
-    if (job.point !== undefined) this.backlog?.settle();
-    return this.position.has(job);
+    return this.takes(job.key) && (this.backlog?.hasDone(job) ?? this.position.has(job));
   }
 }
 
@@ -162,7 +160,7 @@ export class Lanes {
       if (this.size === 0) this.#doneAhead = 0;
       if (this.#all.length < count) onChange();
     }
-    for (const filter of isCrowded() ? core.filters : []) {
+    for (const filter of isCrowded() || this.#main.backlog!.isCrowded ? core.filters : []) {
       const lane = core.isStarved(filter) ? this.#laneOf(filter) : undefined;
       if (lane !== undefined && lane.backlog === undefined) this.#start(lane);
     }

@@ -50,6 +50,7 @@ export class JobJudge {
   readonly #mesh: VirtualMesh;
   readonly #faults: Fault[] = [];
   readonly #lastOfKey = new Map<string, Job>();
+  readonly #attemptOfKey = new Map<string, Attempt>();
   /** After an operator's `--retry`, jobs run out of order and without pauses. */
   isRetrying = false;
 
@@ -88,8 +89,18 @@ export class JobJudge {
     }
     this.#judgeOrder(job);
     const attempt: Attempt = { worker, fromMs };
+    if (job.key !== undefined) this.#judgeOverlap(job, job.key, attempt);
     job.attempts.push(attempt);
     return attempt;
+  }
+
+  /** A key has one running job at a time, although a new leader finds its delayed jobs later than its other jobs. */
+  #judgeOverlap(job: Job, key: string, attempt: Attempt): void {
+    const other = this.#attemptOfKey.get(key);
+    this.#attemptOfKey.set(key, attempt);
+    if (other === undefined || other.outcome !== undefined || this.#mayBeForgotten(other)) return;
+    const { life, isClosing, name } = other.worker.node;
+    if (life.isAlive && !isClosing) this.find("order/overlap", job, `begins while ${name} runs another job of its key`);
   }
 
   /** One writer appends all jobs, so the jobs of a key must begin in the order of their serial numbers. */

@@ -1,12 +1,14 @@
 /**
  * Runs one schedule of a single group on the real code of `@meshwork/events`. Its jobs are delayed, fail, ask for later
  * attempts and give up. Its workers have key filters, and one of them may be broken. Meanwhile the keepers fail. The
- * group's memory is made so small that pausing jobs and jobs of other keys fill it.
+ * group's memory is made so small that pausing jobs and jobs of other keys fill it. In every fourth schedule,
+ * most jobs are delayed or overdue, and the limits for delayed jobs are small too.
  */
 import { askForStatus, forEachFailed, type GroupWork, settleFailed, type WorkEvent } from "@meshwork/events";
 import {
   JOB_FAULTS,
   type JobFault,
+  limitDelays,
   limitGroupMemory,
   onDeadLetter,
   VirtualMesh,
@@ -51,9 +53,11 @@ export interface JobsResult {
 
 export async function runJobs({ seed, omit, traced }: JobsOptions): Promise<JobsResult> {
   const mesh = new VirtualMesh(seed);
-  const schedule = new Schedule(mesh, traced !== undefined);
+  const hasManyDelays = seed % 4 === 3;
+  const schedule = new Schedule(mesh, traced !== undefined, hasManyDelays);
   const restores = [
     limitGroupMemory(mesh.random.pick([6, 12, 1_000])),
+    hasManyDelays ? limitDelays() : undefined,
     onDeadLetter(() => schedule.atLetter?.()),
     omit && JOB_FAULTS[omit](),
   ];
@@ -78,15 +82,17 @@ class Schedule {
   readonly #filter: string | undefined;
   /** The workers at the shop, in the order in which they have joined. */
   readonly #works = new Map<Worker, GroupWork>();
+  readonly #hasManyDelays: boolean;
   #isRepaired = false;
   #hasGuestHung = false;
   /** False while a keeper's fault or the guest's stop is under way. They take turns. */
   #isCalm = true;
 
-  constructor(mesh: VirtualMesh, isTraced: boolean) {
+  constructor(mesh: VirtualMesh, isTraced: boolean, hasManyDelays: boolean) {
     const { random } = mesh;
     const firstMs = random.pick([200, 1_500]);
     this.#mesh = mesh;
+    this.#hasManyDelays = hasManyDelays;
     this.judge = new JobJudge(mesh);
     this.trace = isTraced ? [] : undefined;
     this.#options = { retries: random.pick([0, 1, 2]), backoff: { firstMs, maxMs: 2 * firstMs } };
@@ -125,9 +131,13 @@ class Schedule {
     const town = random.pick(["berlin", "berlin", "paris"]);
     const key = random.pick([undefined, `${town}/0`, `${town}/1`, `${town}/n${serial}`, `${town}/n${serial}`]);
     const nature = random.weighted<Nature>({ good: 12, deferred: 4, flaky: 2, bad: 1, hopeless: 1 });
-    const delayMs = random.chance(0.12) ? random.intBetween(1, 12_000) : undefined;
+    const [chance, leastMs] = this.#hasManyDelays ? [0.8, -3_000] : [0.12, 1];
+    const delayMs = random.chance(chance) ? random.intBetween(leastMs, 12_000) : undefined;
     this.#jobs.push({ serial, key, nature, delayMs, attempts: [], isDone: false });
-    await writer.append(TOPIC, serial, { key, delayMs });
+    await writer.append(TOPIC, serial, {
+      key,
+      notBefore: delayMs === undefined ? undefined : writer.host.clock.wallMs() + delayMs,
+    });
   }
 
   async #join(node: VirtualNode, key: string | undefined, isBroken = false): Promise<void> {
