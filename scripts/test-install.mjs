@@ -174,11 +174,15 @@ async function checkAll(name, directory) {
   await attempt(`${name}: mesh manual finds its pages`, () =>
     run("npx", ["--no-install", "mesh", "manual", "configuration"], { cwd: directory }),
   );
-  // `--check` loads the sink's code, including `pg`, without connecting to the database.
+  // `--check` loads the code of each target, including `pg`, without connecting to it.
   await attempt(`${name}: the sink loads`, () =>
     run("npx", ["--no-install", "mesh", "node", "--check", "--mesh", "m", "--type", "sink"], {
       cwd: directory,
-      env: { ...process.env, MESH_SINK: "sales", MESH_SINK_URL: "postgres://mesh@db.invalid/shop" },
+      env: {
+        ...process.env,
+        MESH_SINK: "sales,sales=https://erp.invalid/hook,sales=parquet:sales,sales=nats://nats.invalid/SALES",
+        MESH_SINK_URL: "postgres://mesh@db.invalid/shop",
+      },
     }),
   );
   await attempt(`${name}: every declared value exists`, () => checkExports(join(directory, "node_modules/meshwork")));

@@ -5,7 +5,7 @@
 import { dirname } from "node:path";
 import { NEWER_NODE, nodeBinary } from "../../scripts/lib/suites.mjs";
 import { commandsOf, PROGRAM } from "../kit/manual.js";
-import { startNats, startPriceServer } from "./manual-servers.js";
+import { startNats, startPriceServer, startReceiver } from "./manual-servers.js";
 import { interrupt, type Placeholder, until } from "./reader.js";
 
 interface Notes {
@@ -222,6 +222,20 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     before: ["mesh node --mesh shop --type archive --keep sales", "mesh append sales --data tea"],
     given: "setTimeout(() => process.exit(), 10_000);",
     meanwhile: [[/^mesh topics sales$|--discard/, ...FAILED_JOB]],
+  },
+  "docs/how-to/sinks.md": {
+    startServers: startReceiver,
+    before: ["mesh node --mesh shop --type office --keep sales", "mesh append sales --data tea"],
+    meanwhile: [
+      [/--retry/, "mesh topics sales --failed webhook-erp | grep 422"],
+      [/--rewind/, until("mesh topics sales --failed webhook-erp 2>&1 | grep '^0 events'")],
+    ],
+    skipped: [
+      [
+        "needs DuckDB, which reads the files in the suite `sinks`",
+        ...commandsOf("docs/how-to/sinks.md").flatMap(({ text }) => (text.startsWith("duckdb") ? text : [])),
+      ],
+    ],
   },
   "docs/how-to/tables.md": {
     before: ["mesh node --mesh shop --type archive --keep prices"],

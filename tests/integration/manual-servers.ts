@@ -6,6 +6,7 @@ import { jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { connect } from "@nats-io/transport-node";
 import { expect, onTestFinished } from "vitest";
 import { buildNatsServer } from "../../scripts/lib/nats-server.mjs";
+import { serve } from "../kit/http-server.mjs";
 import { NATS_TOKEN, NatsServers, PATIENT } from "../kit/nats-servers.mjs";
 import { eventually } from "../kit/wait.mjs";
 import type { Placeholder } from "./reader.js";
@@ -16,6 +17,14 @@ export async function startPriceServer(): Promise<Placeholder[]> {
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   return [[/:5000/, `:${(server.address() as AddressInfo).port}`]];
+}
+
+/** Starts a receiver of webhooks that refuses its first request. */
+export async function startReceiver(): Promise<Placeholder[]> {
+  let requests = 0;
+  const { url, close } = await serve((_, response) => void response.writeHead(++requests === 1 ? 422 : 200).end());
+  onTestFinished(async () => void (await close()));
+  return [[/http:\/\/localhost:8000/, url]];
 }
 
 /** Starts three NATS servers, whose stream ORDERS has one message. */

@@ -56,7 +56,6 @@ describe.each(TARGETS)("%s", (name) => {
     office.appendAll(
       topic,
       Array.from({ length: count }, () => Buffer.from(`{"sale": ${sales++}}`)),
-      { key: "berlin" },
     );
 
   /** Waits until the target has the topic's last event, and then compares the target with the topic. */

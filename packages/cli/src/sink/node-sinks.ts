@@ -61,10 +61,10 @@ export class NodeSinks implements AttachedPart {
       ...{ topic, events: this.#events, clock: options.clock, sinceMs: options.sinceMs },
       notify: (level, message) => options.report({ kind: "notice", level, message }),
     });
-    const { label, hasOwnRecord } = target;
+    const { label, ownRecord } = target;
     const identity = { label, place: ON_THIS_MACHINE.test(label) ? hostname() : undefined, sinceMs: options.sinceMs };
     // `mesh sink` can run inside a node of an earlier version, which publishes no progress.
-    const progress = hasOwnRecord ? undefined : this.#events.sinkProgress?.(topic, identity);
+    const progress = ownRecord ? undefined : this.#events.sinkProgress?.(topic, identity);
     const sink = new Sink({
       ...{ ...options, topic, name, connect, limits: target.limits },
       onStored: (stored, markedMs) => progress?.moved(stored, markedMs),

@@ -25,6 +25,14 @@ test("each topic gets a table", async () => {
   expect(parseDatabase(env.MESH_SINK_URL, "URL", cwd)).toMatchObject({ host: "::1", port: 6, user: "a@b" });
 });
 
+test("a topic can have an address of its own, which does not get the password of MESH_SINK_URL", async () => {
+  writeFileSync(join(cwd, "words.key"), "no bearer token");
+  const MESH_SINK = "sales,sales=https://erp/hook?a=b#erp,prices=https://erp/hook#erp";
+  const sinks = await sinksOf({ MESH_SINK, MESH_SINK_PASSWORD_FILE: "words.key", MESH_SINK_SINCE: "2026-12-22" });
+  expect(sinks.map(({ target }) => target.label)).toEqual(["db:5432/shop/sales", "erp/webhook-erp", "erp/webhook-erp"]);
+  expect(sinks[1]!.sinceMs).toBe(Date.UTC(2026, 11, 22));
+});
+
 test.each([
   ...["me:s3cret@db/shop", "mysql://me:s3cret@db/shop"].map((url) => ["MESH_SINK_URL", url]),
   ...[
@@ -38,6 +46,8 @@ test.each([
   ...[
     "postgres://me:s3cret@db/shop",
     "a=postgres://me:s3cret@db/shop",
+    "a=https://me:s3cret@erp/",
+    "a=https://one/#erp,a=https://other/#erp",
     "*",
     "a=",
     "a=b.c.d",

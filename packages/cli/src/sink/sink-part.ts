@@ -46,7 +46,9 @@ async function configuredSinks(settings: Settings, cwd: string, env: Env): Promi
   const sinks: PlannedSink[] = [];
   for (const item of items)
     sinks.push(await planSink("MESH_SINK", { ...requestOf(item, settings), cwd, env }, sinceMs));
-  const names = sinks.map(({ topic, target }) => (target.isShared ? `${topic} ${target.label}` : target.label));
+  const names = sinks.map(({ topic, target }) =>
+    target.isShared ? `${topic} ${target.ownRecord ?? target.label}` : target.label,
+  );
   const twice = sinks.find((_, at) => names.indexOf(names[at]!) < at)?.target;
   if (twice !== undefined)
     throw badSinkSetting(

@@ -119,8 +119,8 @@ export interface PlannedTarget {
   readonly missedIn: string;
   /** If true, several topics may have this same target. */
   readonly isShared?: boolean;
-  /** If true, the target stores its position among the topic's readers, so the sink need not publish it there. */
-  readonly hasOwnRecord?: boolean;
+  /** The target stores its position under this name among the topic's readers, so the sink need not publish it. */
+  readonly ownRecord?: string;
   readonly limits?: Partial<BatchLimits>;
   /** Called once for each sink. It starts nothing: all work belongs to a connection, and ends with it. */
   open(host: TargetHost): ConnectToTarget;

@@ -12,7 +12,7 @@ export { isServiceLink };
 /** Variables that the transport and the tests read. Nodes inherit them, and must not report them as unknown. */
 const OTHER_VARIABLES = `
   MESH_QUICK_MESSAGES MESH_TEST_FULL MESH_TEST_CLUSTER MESH_CHROMIUM MESH_IROH_BINDING MESH_INTEROP_BIN
-  MESH_INTEROP_RUST_LOG MESH_JAEGER MESH_OTELCOL MESH_PROMTOOL
+  MESH_INTEROP_RUST_LOG MESH_JAEGER MESH_OTELCOL MESH_PROMTOOL MESH_TEST_KILLS MESH_TEST_WAIT_MS
 `;
 /** All variables that a part of this project reads. */
 export const VARIABLES: readonly string[] = [...variablesWhere(() => true), ...OTHER_VARIABLES.trim().split(/\s+/)];

@@ -68,7 +68,7 @@ export function webhookTarget(settings: WebhookSettings): PlannedTarget {
   const { name, isBatched } = settings;
   const label = `${settings.host}/${name}`;
   return {
-    ...{ label, noun: "webhook", missedIn: "the field missed", isShared: true, hasOwnRecord: true },
+    ...{ label, noun: "webhook", missedIn: "the field missed", isShared: true, ownRecord: name },
     limits: isBatched ? BATCH : SINGLE,
     open: (host) => {
       const { events, topic, sinceMs } = host;
