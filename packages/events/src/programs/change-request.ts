@@ -15,7 +15,7 @@ import {
 import { meshOf } from "../topic-keys.js";
 import type { SharedCall } from "../topics/peer-share.js";
 import type { Topics } from "../topics/topics.js";
-import { forgetConsumer, type GroupChange, type Program, rewindConsumer, settleFailed } from "./operator.js";
+import { forgetConsumer, type GroupChange, isWebhook, type Program, rewindConsumer, settleFailed } from "./operator.js";
 import { DEAD_LETTER, serveRefused } from "./refused-events.js";
 
 const ACTIONS = ["retry", "discard", "forget", "rewind"] as const;
@@ -112,8 +112,10 @@ function changeIn({ action, kind, group, event, sinceMs = 0 }: Change & { readon
 async function apply(
   node: Program,
   target: GroupChange,
-  { action, kind, event, sinceMs = 0 }: Change,
+  { action, kind: reported, event, sinceMs = 0 }: Change,
 ): Promise<number> {
+  // A keeper of an earlier version reports a webhook as a named reader.
+  const kind = reported === "reader" && (await isWebhook(node, target)) ? "group" : reported;
   if (action === "forget") await forgetConsumer(node, kind, target);
   else if (action === "rewind") await rewindConsumer(node, kind, target, sinceMs);
   else if (kind === "group") return settleFailed(node, action, target, event);

@@ -81,6 +81,11 @@ export function settleFailed(node: Program, how: "retry" | "discard", change: Gr
   });
 }
 
+export async function isWebhook(node: Program, change: GroupChange): Promise<boolean> {
+  if (!isWebhookName(change.group)) return false;
+  return (await withRecords(node, change, (records) => records.storedKind("group"))) === "reader";
+}
+
 /** Deletes a group or a named reader. A later group or reader of this name starts afresh. */
 export function forgetConsumer(node: Program, kind: "group" | "reader", change: GroupChange): Promise<void> {
   return withRecords(node, change, async (records) => {

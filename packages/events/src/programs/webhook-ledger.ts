@@ -25,7 +25,6 @@ import { checkGroupOf, type Groups } from "../groups/groups.js";
 import { failedJobOf } from "../groups/jobs.js";
 import { acquireLease } from "../groups/lease.js";
 import type { LeaderJob } from "../groups/source.js";
-import type { Checkpoint, SinkBatch } from "../sinks/target.js";
 import { follow } from "../state/follow.js";
 import { GroupPosition } from "../state/group-position.js";
 import { MAX_NAME_CHARS, type WorkerRef } from "../state/record-format.js";
@@ -60,6 +59,12 @@ export interface Retry {
   readonly job: LeaderJob;
   /** Undefined if the dead letter lacks the event's content, and the topic no longer has the event. */
   readonly event: SentEvent | undefined;
+}
+
+/** A position as a sink compares it, with the number of its events. */
+interface Checkpoint {
+  readonly position: string;
+  readonly events: number;
 }
 
 /** The record as it was last loaded, with the changes since then. */
@@ -112,7 +117,7 @@ export class WebhookLedger {
   }
 
   /** Resolves with undefined if no keeper has answered the request for the lease. */
-  async checkpoint(): Promise<Checkpoint | undefined> {
+  async checkpoint(): Promise<(Checkpoint & { readonly isTaken: boolean }) | undefined> {
     if (this.#lease === undefined)
       await within(this.#topics.host.clock, TURN_MS, this.#hasAsked ? this.#acquired : this.#answered, this.#signal);
     this.#hasAsked = true;
@@ -136,12 +141,12 @@ export class WebhookLedger {
     return this.isCurrent && this.#loaded!.checkpoint?.position === position;
   }
 
-  async advance({ from, to, events }: SinkBatch): Promise<void> {
+  async advance(from: Checkpoint, to: Checkpoint, last: ReadEvent): Promise<void> {
     const loaded = this.#loaded!;
     // If an operator has rewound the webhook during the request, the position is no longer wanted.
     if (loaded.end.signal.aborted) return;
     loaded.checkpoint = this.isAt(from) ? to : undefined;
-    loaded.done.merge(events.at(-1)!.reached);
+    loaded.done.merge(last.reached);
     await this.#save();
   }
 

@@ -27,7 +27,8 @@ const rankOf = ({ kafka, sink, derive, filter, isCounting }: GroupFigures): numb
 export function newestGroups(told: readonly (readonly GroupFigures[])[]): GroupFigures[] {
   const newest = new Map<string, GroupFigures>();
   for (const group of told.flat()) {
-    const name = `${group.kind} ${group.name}`;
+    // A webhook is reported as a group, but a keeper of an earlier version reports it as a reader.
+    const name = `${group.sink === undefined ? group.kind : "reader"} ${group.name}`;
     const known = newest.get(name);
     const rank = rankOf(group) - (known ? rankOf(known) : 0);
     if (known === undefined || rank > 0 || (rank === 0 && knowsMore(group, known))) newest.set(name, group);

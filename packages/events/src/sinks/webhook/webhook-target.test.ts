@@ -40,7 +40,8 @@ test("a receiver that refuses everything gets few dead letters in ten minutes, a
     await mesh.sleep(600_000);
     expect(await errorsAt(office)).toEqual(Array(19).fill("the receiver answered 400: no thanks"));
     receiver.react = () => 200;
-    await change(office, "retry");
+    // With a keeper of an earlier version, the command takes the webhook for a named reader.
+    await changeConsumer(office, [], HOOK, { action: "retry", kind: "reader" });
     await mesh.until(() => receiver.accepted.length === 100);
     expect(textsAt(receiver).sort()).toEqual(numbers(100).sort());
   }));

@@ -130,7 +130,7 @@ class Connection implements SinkConnection {
       await this.#deadLetter(jobOf(events[0]!), refusal);
       this.#refusals.lettersInRow++;
     }
-    await this.#ledger.advance(batch);
+    await this.#ledger.advance(batch.from, batch.to, events.at(-1)!);
     return true;
   }
 
