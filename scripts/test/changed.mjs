@@ -29,6 +29,7 @@ const OTHER_SUITES = {
   "test:browser": /^(packages\/dashboard|tests\/browser)\//,
   "test:lab": /^(packages\/chaos\/src\/lab|tests\/lab|tests\/networks)\//,
   "test:full -- kafka-clients": /^(packages\/kafka|tests\/kafka)\//,
+  "test:full -- contract": /^tests\/contract\//,
   "test:interop": /^(interop|tests\/interop)\//,
 };
 const UNLIMITED = { processorSeconds: Infinity, seconds: Infinity };

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
+import unit from "../../vitest.config.js";
 import { BUILT_PACKAGES, ownBuild } from "../kit/built-packages.mjs";
 
 export default defineConfig({
@@ -13,5 +14,6 @@ export default defineConfig({
     fileParallelism: false,
     isolate: false,
     pool: "forks",
+    execArgv: unit.test?.execArgv,
   },
 });
