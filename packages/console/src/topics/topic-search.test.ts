@@ -68,6 +68,18 @@ test("an event that is too long for the list can be read as a whole", async () =
   expect([gone.status, await gone.json()]).toMatchObject([404, { code: "MESH_E_NO_SUCH_EVENT" }]);
 });
 
+test("an event has all its fields, and the list cuts long headers", async () => {
+  const fields = { headers: { note: "x".repeat(300) }, isDeletion: true, expires: 7, notBefore: 5 };
+  const read = harness.node.read.bind(harness.node);
+  harness.node.kept.set("sales", [""]);
+  harness.node.read = async function* (topic) {
+    for await (const event of read(topic)) yield { ...event, ...fields };
+  };
+  const { events } = await harness.get<TopicEvents>(`/api/topics/events?${TOPIC}`);
+  expect(events).toMatchObject([{ ...fields, headers: { note: "x".repeat(200) } }]);
+  expect((await harness.get<TopicEventBody>(`/api/topics/event?${TOPIC}&id=1&atMs=0`)).event).toMatchObject(fields);
+});
+
 test("keepers can tell that the console only looks", async () => {
   for (const path of ["events?", "events?contains=1&", "events?since=5&", "event?id=1&atMs=0&"])
     await harness.call(`/api/topics/${path}${TOPIC}`);
