@@ -233,6 +233,17 @@ test("a table is filled again only if its key rejects a repeated event", async (
   expect(await numbersIn("arrivals")).toEqual([1, 2, 3, 4]);
 });
 
+test("a delayed event keeps its time, and an old table without that column causes a warning", async () => {
+  const sink = await open("delayed");
+  const events = await eventsOf([["1"], ['"\\u0000"'], ["3"]]);
+  for (const event of events) Object.assign(event, { notBefore: 1_234 });
+  for (const event of events.slice(0, 2)) await sink.store([event]);
+  expect(await numbersIn("delayed WHERE not_before = to_timestamp(1.234)")).toEqual([1, 2]);
+  await db.sql("ALTER TABLE delayed DROP not_before");
+  expect(await sink.store(events.slice(2))).toBe(true);
+  expect(sink.warnings.at(-1)).toContain("ADD not_before timestamptz");
+});
+
 const positionRow = async (table: string, schema = "public") =>
   (await db.sql(`SELECT * FROM ${schema}.mesh_sinks WHERE table_name = '${table}'`))[0];
 

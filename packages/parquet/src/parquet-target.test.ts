@@ -131,7 +131,7 @@ test("the files have fixed columns, and a late event gets a new file in the fold
         .map(({ name }) => name)
         .sort()
         .join(" "),
-    ).toBe("body body_bytes expires headers id is_deletion key missed n time topic writer writer_name");
+    ).toBe("body body_bytes expires headers id is_deletion key missed n not_before time topic writer writer_name");
   }));
 
 const FATES = ["takes effect late", "only pauses", "is lost", "takes effect", "is undone by a power cut"] as const;

@@ -41,6 +41,8 @@ export const planParquet: PlanTarget = ({ address, cwd, keyFile, nameOf }) => {
 function explain(error: Error): never {
   if (!(error instanceof MeshError)) throw new MeshError("MESH_E_SINK", error.message, { cause: error });
   if (error.code !== "MESH_E_ARCHIVE") throw error;
-  const { detail, hint } = error;
+  // These names differ at each attempt. With them, the sink would print the same failure again and again.
+  const detail = error.detail.replace(/(_meshwork\/|\.upload-)[\da-f-]+/g, "$1…");
+  const { hint } = error;
   throw LASTING.test(detail) ? new SetupError(detail, hint) : new MeshError("MESH_E_SINK", detail, { hint });
 }

@@ -13,7 +13,7 @@ import type pg from "pg";
 import { type AsBytes, BytesReport } from "./bytes-report.js";
 import { parseDatabase } from "./database.js";
 import { ParentWait } from "./parent-wait.js";
-import { insertAll, insertEach, isRowFault, MISSING_PARENT } from "./rows.js";
+import { insertAll, insertEach, isRowFault, MISSING_PARENT, NOT_BEFORE_COLUMN } from "./rows.js";
 import { codeOf, explained, openSession, type Query, type Session } from "./session.js";
 import { type SinkSettings, sinkSettings, type TableName } from "./settings.js";
 import { Tables } from "./tables.js";
@@ -125,6 +125,7 @@ class Connection implements SinkConnection {
       const asBytes = await this.#session.transaction(timeoutMs, async (query) => {
         hasMoved = await tables.move(query, batch);
         if (!hasMoved) return undefined;
+        if (batch.events.some(({ notBefore }) => notBefore !== undefined)) await this.#findNotBefore(query);
         const inserted = await insert(query);
         await tables.countAsBytes(query, inserted.notJson.count + inserted.refused.count);
         return inserted;
@@ -135,15 +136,24 @@ class Connection implements SinkConnection {
       return true;
     };
     try {
-      return await storeWith((query) => insertAll(query, tables.rows, batch.events));
+      return await storeWith((query) => insertAll(query, tables, batch.events));
     } catch (error) {
-      if (isRowFault(error))
-        return storeWith((query) => insertEach(query, tables.rows, batch.events, parentWait.mayWait()));
+      if (isRowFault(error)) return storeWith((query) => insertEach(query, tables, batch.events, parentWait.mayWait()));
       // One of the sink's PostgreSQL tables has been dropped. Returning false makes the sink call `checkpoint` again,
       // which recreates the table.
       if (codeOf(error) === UNDEFINED_TABLE && !hasMoved) return false;
       throw error;
     }
+  }
+
+  /** Looks for the column that a delayed event needs, and warns if the table lacks it. */
+  async #findNotBefore(query: Query): Promise<void> {
+    const tables = this.#tables!;
+    const { clock, notify, upgradeWarnings } = this.#memory;
+    await tables.findNotBefore(query);
+    if (tables.hasNotBefore || !upgradeWarnings.allows("not_before", clock.nowMs())) return;
+    const remedy = `ALTER TABLE ${tables.rows} ADD ${NOT_BEFORE_COLUMN}`;
+    notify("warn", `delayed events are stored without the time at which they are due. To keep it, run: ${remedy}`);
   }
 
   /** Adds the columns that an earlier version's `mesh_sinks` lacks. If that fails, the sink goes on without them. */
@@ -158,7 +168,7 @@ class Connection implements SinkConnection {
       if (!UPGRADE_OBSTACLES.includes(codeOf(error))) throw error;
       // The owner may have added the columns in the meantime.
       await this.#session.transaction(timeoutMs, (query) => tables.checkpoint(query));
-      if (tables.isUpgraded || !upgradeWarnings.allows("", clock.nowMs())) return;
+      if (tables.isUpgraded || !upgradeWarnings.allows("complete_until", clock.nowMs())) return;
       const remedy = `The sink goes on without it, until it can run this or the owner does: ${tables.upgradeStatement}`;
       notify("warn", `the column complete_until cannot be added: ${(error as Error).message}. ${remedy}`);
     }

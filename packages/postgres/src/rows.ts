@@ -1,6 +1,6 @@
 /**
- * Inserts events as rows. To prevent SQL injection, event data is sent only as query parameters, and `table` is always
- * a quoted name.
+ * Inserts events as rows. To prevent SQL injection, event data is sent only as query parameters, and a table's name
+ * is always quoted.
  */
 import type { ReadEvent } from "@meshwork/events";
 import pg from "pg";
@@ -25,6 +25,15 @@ export const COLUMNS = {
   missed: "bigint NOT NULL",
 } as const;
 
+/** Tables that an earlier version has created lack this column, and the sink does not alter a table of events. */
+export const NOT_BEFORE_COLUMN = "not_before timestamptz";
+
+export interface RowsTable {
+  /** The quoted name of the table of events. */
+  readonly rows: string;
+  readonly hasNotBefore: boolean;
+}
+
 /**
  * The prefixes of SQLSTATE codes that a single bad row can cause: invalid data, a violated constraint, an exceeded
  * limit or a missing conversion. The code for a syntax error is included, because types such as `ltree` and `tsquery`
@@ -38,24 +47,28 @@ export const MISSING_PARENT = "23503";
 export const isRowFault = (error: unknown): boolean => ROW_FAULTS.some((fault) => codeOf(error).startsWith(fault));
 
 /**
- * The columns whose values PostgreSQL never refuses. In `PLAIN_VALUES`, `e` is the event. Even the largest event time
+ * The columns whose values PostgreSQL never refuses. In `plainValues`, `e` is the event. Even the largest event time
  * fits into the column `time`, because PostgreSQL's timestamps reach beyond 2^53 ms.
  */
-const PLAIN_COLUMNS = "id, writer, n, time, expires, is_deletion, missed";
-const PLAIN_VALUES = `e.id, split_part(e.id, '/', 1), e.n, to_timestamp(e.time / 1000), to_timestamp(e.expires / 1000),
-  coalesce(e.is_deletion, false), coalesce(e.missed, 0)`;
+const plainColumns = (table: RowsTable): string =>
+  `id, writer, n, time, expires, is_deletion, missed${table.hasNotBefore ? ", not_before" : ""}`;
+const plainValues = (
+  table: RowsTable,
+): string => `e.id, split_part(e.id, '/', 1), e.n, to_timestamp(e.time / 1000), to_timestamp(e.expires / 1000),
+  coalesce(e.is_deletion, false), coalesce(e.missed, 0)${table.hasNotBefore ? ", to_timestamp(e.not_before / 1000)" : ""}`;
 
 /** The number of events in one INSERT. The sink encodes the next statement while the server runs the current one. */
 const STATEMENT_EVENTS = 1_000;
 
 /** Inserts the events in bulk, with many rows per statement. Rejects if PostgreSQL refuses any row. */
-export async function insertAll(query: Query, table: string, events: readonly ReadEvent[]): Promise<AsBytes> {
+export async function insertAll(query: Query, table: RowsTable, events: readonly ReadEvent[]): Promise<AsBytes> {
   const isJson = events.map(({ body }) => suitsJsonb(body));
-  const statement = `INSERT INTO ${table} (${PLAIN_COLUMNS}, key, headers, body, body_bytes)
-     SELECT ${PLAIN_VALUES}, e.key, e.headers::jsonb, e.body::jsonb, e.bytes
+  const statement = `INSERT INTO ${table.rows} (${plainColumns(table)}, key, headers, body, body_bytes)
+     SELECT ${plainValues(table)}, e.key, e.headers::jsonb, e.body::jsonb, e.bytes
      FROM (SELECT unnest($1::text[]), unnest($2::bigint[]), unnest($3::float8[]), unnest($4::float8[]),
        unnest($5::boolean[]), unnest($6::bigint[]), unnest($7::text[]), unnest($8::text[]), unnest($9::text[]),
-       unnest($10::bytea[])) AS e (id, n, time, expires, is_deletion, missed, key, headers, body, bytes)`;
+       unnest($10::bytea[]), unnest($11::float8[]))
+     AS e (id, n, time, expires, is_deletion, missed, key, headers, body, bytes, not_before)`;
   let inserting: Promise<unknown> | undefined;
   for (let at = 0; at < events.length; at += STATEMENT_EVENTS) {
     const columns = columnsOf(events.slice(at, at + STATEMENT_EVENTS), isJson.slice(at, at + STATEMENT_EVENTS));
@@ -83,6 +96,7 @@ function columnsOf(events: readonly ReadEvent[], isJson: readonly boolean[]): (s
     binary("text", headersOf),
     binary("text", ({ body }, at) => (isJson[at] ? body : undefined)),
     binary("bytea", ({ body, isDeletion }, at) => (isJson[at] || isDeletion ? undefined : body)),
+    list(({ notBefore }) => notBefore),
   ];
 }
 
@@ -96,7 +110,7 @@ function columnsOf(events: readonly ReadEvent[], isJson: readonly boolean[]): (s
  */
 export async function insertEach(
   query: Query,
-  table: string,
+  table: RowsTable,
   events: readonly ReadEvent[],
   mayWait: (event: ReadEvent) => boolean,
 ): Promise<AsBytes> {
@@ -107,6 +121,7 @@ export async function insertEach(
     n: event.n,
     time: event.time,
     expires: event.labels?.expiresAtMs,
+    not_before: event.notBefore,
     is_deletion: event.isDeletion,
     missed: event.missed,
     is_json: suitsJsonb(event.body),
@@ -131,7 +146,7 @@ export async function insertEach(
  * tries again and stores some values as raw bytes. The bit mask `as_bytes` selects these values: 1 for the body, 2 for
  * the key, and 4 for the headers. The loop leaves its `AsBytes` in a setting that is local to the transaction.
  */
-function loopFor(table: string): string {
+function loopFor(table: RowsTable): string {
   const textAndBytes = (name: string, type: string, bit: number) =>
     `convert_from(CASE WHEN as_bytes & ${bit} = 0 THEN decode(e.${name}, 'base64') END, 'UTF8')::${type},
      CASE WHEN as_bytes & ${bit} > 0 THEN decode(e.${name}, 'base64') END`;
@@ -139,15 +154,15 @@ function loopFor(table: string): string {
   BEGIN
     FOR e IN SELECT * FROM json_to_recordset(current_setting('meshwork.events')::json) AS given (id text, n bigint,
       time float8, expires float8, is_deletion boolean, missed bigint, is_json boolean, may_wait boolean,
-      key text, headers text, body text)
+      not_before float8, key text, headers text, body text)
     LOOP
-      CONTINUE WHEN EXISTS (SELECT FROM ${table} AS stored WHERE stored.id = e.id);
+      CONTINUE WHEN EXISTS (SELECT FROM ${table.rows} AS stored WHERE stored.id = e.id);
       refusal := NULL;
       FOR as_bytes IN 0..7 LOOP
         CONTINUE WHEN as_bytes & 1 = 0 AND NOT e.is_json;
         BEGIN
-          INSERT INTO ${table} AS stored (${PLAIN_COLUMNS}, body, body_bytes, key, key_bytes, headers, headers_bytes)
-          VALUES (${PLAIN_VALUES}, ${textAndBytes("body", "jsonb", 1)}, ${textAndBytes("key", "text", 2)},
+          INSERT INTO ${table.rows} AS stored (${plainColumns(table)}, body, body_bytes, key, key_bytes, headers, headers_bytes)
+          VALUES (${plainValues(table)}, ${textAndBytes("body", "jsonb", 1)}, ${textAndBytes("key", "text", 2)},
             ${textAndBytes("headers", "jsonb", 4)});
           EXIT;
         EXCEPTION WHEN ${ROW_FAULTS.map((fault) => `SQLSTATE '${fault.padEnd(5, "0")}'`).join(" OR ")} THEN

@@ -12,7 +12,7 @@ import type { Checkpoint, SinkBatch } from "@meshwork/events/sink";
 import { SetupError } from "@meshwork/events/sink";
 import { positionFromText } from "@meshwork/log";
 import pg from "pg";
-import { COLUMNS } from "./rows.js";
+import { COLUMNS, NOT_BEFORE_COLUMN, type RowsTable } from "./rows.js";
 import type { Query } from "./session.js";
 import { POSITIONS_TABLE, type TableName } from "./settings.js";
 
@@ -44,9 +44,10 @@ interface PositionRow {
 const quoted = (...names: readonly (string | undefined)[]): string =>
   names.flatMap((name) => (name === undefined ? [] : pg.escapeIdentifier(name))).join(".");
 
-export class Tables {
-  /** The quoted name of the table of events. */
+export class Tables implements RowsTable {
   readonly rows: string;
+  /** `findNotBefore` sets this field. */
+  hasNotBefore = false;
   readonly #positions: string;
   readonly #name: string;
   readonly #topic: string;
@@ -132,6 +133,13 @@ export class Tables {
     await query(statement, [this.#name, rows]);
   }
 
+  /** Sets `hasNotBefore`. A user's own column with that name counts only if it can take the time. */
+  async findNotBefore(query: Query): Promise<void> {
+    const column = `pg_attribute WHERE attrelid = to_regclass($1) AND attname = 'not_before'
+      AND atttypid = 'timestamptz'::regtype AND attgenerated = ''`;
+    this.hasNotBefore = await finds(query, column, [this.rows]);
+  }
+
   /** Returns whether `mesh_sinks` exists, and sets `isUpgraded`. */
   async #findPositions(query: Query): Promise<boolean> {
     const columns = await columnsOf(query, this.#positions);
@@ -172,7 +180,8 @@ export class Tables {
       await this.#findPositions(query);
     }
     const columns = Object.entries(COLUMNS).map(([name, type]) => `${name} ${type}`);
-    if (!(await exists(query, this.rows))) await query(`CREATE TABLE IF NOT EXISTS ${this.rows} (${columns.join()})`);
+    if (!(await exists(query, this.rows)))
+      await query(`CREATE TABLE IF NOT EXISTS ${this.rows} (${[...columns, NOT_BEFORE_COLUMN].join()})`);
   }
 
   async #row(query: Query, lock: "FOR UPDATE" | "" = ""): Promise<PositionRow | undefined> {
