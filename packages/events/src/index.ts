@@ -16,11 +16,11 @@
  * 1. `programs/work.ts` calls `Groups.join` (`groups/groups.ts`). The new `GroupWorker` opens a stream to the keeper
  *    that `groups/election.ts` chooses as the leader.
  * 2. There, `groups/group-leaders.ts` starts a `GroupLeader`. Its `TopicSource` loads the group's position, and its
- *    `Backlog` reads the events that are not done.
+ *    `Lanes` read the events that are not done.
  * 3. `GroupCore` decides which worker runs which job. The worker runs the handler, and sends the result back. A
  *    distant worker asks for jobs in advance (`groups/prefetch-demand.ts`).
  * 4. The leader adds the event to the group's position, and stores it as a record (`state/record-store.ts`). A job that
- *    keeps failing goes to the group's topic of failed events.
+ *    fails waits in `groups/pauses.ts`. If it keeps failing, `groups/dead-letters.ts` stores it as a failed event.
  *
  * The code for the roster of sites and for completeness checks starts in `sites/site-service.ts`.
  *
