@@ -19,7 +19,7 @@ const FINDINGS: Record<JobFault, readonly [number, RegExp]> = {
   "check-letters": [9, /^letters\/twice/],
   "ask-healthy-worker": [10, /^letters\/untried/],
   "inherit-pauses": [13, /^early\/retry/],
-  "report-pauses": [19, /^early\/retry/],
+  "report-pauses": [14, /^early\/retry/],
   "read-past-other-keys": [8, /^blocking/],
   "store-lanes": [12, /^repeats/],
   "hear-goodbye": [12, /^(lost|blocking)/],

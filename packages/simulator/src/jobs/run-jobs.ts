@@ -74,7 +74,10 @@ class Schedule {
   readonly judge: JobJudge;
   readonly faults: Record<string, number> = {};
   readonly trace: string[] | undefined;
+  /** Called when the leader has just stored a dead letter. */
   atLetter: (() => void) | undefined;
+  /** Called when a handler is about to ask for a later attempt. */
+  atDeferral: (() => void) | undefined;
   readonly #mesh: VirtualMesh;
   readonly #jobs: Job[] = [];
   readonly #options: { readonly retries: number; readonly backoff: Backoff };
@@ -186,6 +189,7 @@ class Schedule {
     const deferMs = nature === "deferred" && !isBroken ? random.pick([300, 3_000, 15_000]) : undefined;
     run.isReported = deferMs !== undefined || attempt <= this.#options.retries;
     run.pausesUntilMs = clock.nowMs() + (deferMs ?? pauseAfter(attempt, this.#options.backoff));
+    if (deferMs !== undefined) this.atDeferral?.();
     throw deferMs === undefined ? new Error("no paper") : retryAfter(deferMs);
   }
 
@@ -213,7 +217,8 @@ class Schedule {
     const keepers = KEEPERS.map((name) => mesh.machine(name).node!);
     const leader = keepers.find(({ events }) => events.groups.leaders.sizes().groupsLed) ?? keepers[0]!;
     if (fault === "disconnect") return void mesh.breakConnection(leader, mesh.machine("shop").node!);
-    if (fault === "crash-at-letter") await this.#nextLetter();
+    if (fault === "crash-at-letter") await this.#next("atLetter");
+    if (fault === "crash") await this.#next("atDeferral");
     // A deployment replaces the workers too, so only the group's record can tell the next leader what has happened.
     const replaced = fault === "deploy" ? [...this.#works] : [];
     for (const [worker, work] of replaced.toReversed()) await work.close().then(() => this.#works.delete(worker));
@@ -231,10 +236,10 @@ class Schedule {
     await mesh.sleep(RECOVERY_MS);
   }
 
-  /** Resolves when the leader has just stored a dead letter, or after a few seconds without one. */
-  #nextLetter(): Promise<void> {
+  /** Resolves at the next such moment, or after a few seconds without one. */
+  #next(moment: "atLetter" | "atDeferral"): Promise<void> {
     return new Promise((resolve) => {
-      this.atLetter = resolve;
+      this[moment] = resolve;
       this.#mesh.clock.after(3_000, resolve);
     });
   }
