@@ -73,6 +73,13 @@ export class CoreWorkers<J extends CoreJob> {
         !isLeaving && parallel > 0 && trials.wants(health) && takesKey(job.key),
     );
   }
+
+  /** Returns the id of the least busy of these workers. `reservedFor` counts the retries that wait for a worker. */
+  leastBusyFor(entry: Entry<J>, reservedFor: (id: string) => number): string | undefined {
+    const loadOf = ({ id, running, parallel, takesMore }: Worker<J>) =>
+      takesMore ? (running.size + reservedFor(id)) / parallel : Number.MAX_SAFE_INTEGER;
+    return this.untriedFor(entry).sort((one, other) => loadOf(one) - loadOf(other))[0]?.id;
+  }
 }
 
 export const runsSuspect = <J extends CoreJob>({ suspect, running }: Worker<J>): boolean =>

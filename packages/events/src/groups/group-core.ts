@@ -452,9 +452,7 @@ export class GroupCore<J extends CoreJob> {
   /** Returns the worker for which a retry waits, or undefined if any worker may get the retry. */
   #preferredFor(entry: Entry<J>, { exhausted, dueTick }: Trials): string | undefined {
     if (exhausted === undefined && this.#tick - dueTick > RESERVED_TICKS) return undefined;
-    const loadOf = ({ id, running, parallel, takesMore }: Worker<J>) =>
-      takesMore ? (running.size + this.#ready.countReservedFor(id)) / parallel : Number.MAX_SAFE_INTEGER;
-    return this.#workers.untriedFor(entry).sort((one, other) => loadOf(one) - loadOf(other))[0]?.id;
+    return this.#workers.leastBusyFor(entry, (id) => this.#ready.countReservedFor(id));
   }
 
   #handOut(): void {

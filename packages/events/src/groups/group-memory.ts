@@ -32,7 +32,7 @@ export class GroupMemory {
   /** Whether the group's jobs take a third of its limits, or its share is short of memory. */
   isCrowded(group: { readonly size: number; readonly bytes: number }): boolean {
     const { size, bytes } = group;
-    if (3 * size >= MAX_JOBS_PER_GROUP || 3 * bytes >= GROUP_BYTES.perGroup) return true;
+    if (Math.max(size / MAX_JOBS_PER_GROUP, bytes / GROUP_BYTES.perGroup) >= 1 / 3) return true;
     return !this.hasRoomFor(group) || (3 * bytes >= GROUP_BYTES.least && this.#share.isTight("groupJobs"));
   }
 }

@@ -18,7 +18,7 @@ const EMPTY = new Uint8Array(0);
 const NO_HEADERS: LeaderJob["headers"] = [];
 
 /** A job without its content. It refers to nothing that a read has allocated. */
-export class ShelvedJob implements LeaderJob {
+class ShelvedJob implements LeaderJob {
   readonly id: string;
   readonly key: string | undefined;
   readonly timeMs: number;
@@ -101,7 +101,7 @@ export class Shelf {
   }
 
   /** Returns the job's shelved form, or undefined if the shelf is full. */
-  add(job: LeaderJob): ShelvedJob | undefined {
+  add(job: LeaderJob): LeaderJob | undefined {
     return this.#hold.tryResize(this.#hold.amount + bytesOf(job)) ? new ShelvedJob(job) : undefined;
   }
 
