@@ -23,6 +23,7 @@ import type { EventLabels, LabelledEvent } from "./event-labels.js";
 import { isKey, MAX_KEY_BYTES } from "./keys.js";
 import {
   allocate,
+  hasOnlyHeaders,
   quickDecode,
   quickKey,
   quickKeyOffset,
@@ -175,8 +176,10 @@ export const writerOfId = (id: string): string => id.slice(0, id.indexOf("/"));
  * A faster `keyOf` that does not validate the rest of the event. Use it only to group events, because it can return a
  * key for a malformed event.
  */
-export const likelyKeyOf = (bytes: Uint8Array): string | undefined =>
-  isLabelled(bytes) ? (quickKey(bytes, MARKER.length) ?? decodeEvent(bytes).key) : undefined;
+export function likelyKeyOf(bytes: Uint8Array): string | undefined {
+  if (!isLabelled(bytes)) return undefined;
+  return quickKey(bytes, MARKER.length) ?? (hasOnlyHeaders(bytes, MARKER.length) ? undefined : decodeEvent(bytes).key);
+}
 
 /**
  * Finds the key of the event with labels that lies between the offsets `from` and `end`, without creating a string.

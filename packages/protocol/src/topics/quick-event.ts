@@ -274,6 +274,16 @@ export function quickKey(bytes: Uint8Array, from: number): string | undefined {
   return again.isBroken ? undefined : UTF8.decode(bytes.subarray(again.at, end));
 }
 
+/** Whether an encoded event has nothing but a body and headers, so that it certainly has no key. */
+export function hasOnlyHeaders(bytes: Uint8Array, from: number): boolean {
+  const reader = new Reader(bytes, from);
+  while (!reader.isBroken && (bytes[reader.at] === TAG.body || bytes[reader.at] === TAG.header)) {
+    reader.at++;
+    reader.at = reader.end();
+  }
+  return !reader.isBroken && reader.at === bytes.length;
+}
+
 /** Makes views of some bytes, as these bytes themselves do. */
 export interface ViewSource {
   subarray(from: number, end: number): Uint8Array;
