@@ -38,6 +38,7 @@ export async function run({ log, options: { events, rounds } }) {
     );
     return Number(/([\d,]+) msgs\/sec/.exec(output)[1].replaceAll(",", ""));
   };
+  const rateOf = ({ tookMs }) => Math.round((1_000 * events) / tookMs);
   try {
     await keeper.appendAll("sales", sales(events));
     const all = [];
@@ -48,25 +49,30 @@ export async function run({ log, options: { events, rounds } }) {
         await eventually("the sink catches up", () => node.output().includes("caught up"), 600_000);
         return startedAtMs;
       });
+      log(`the sink: ${rateOf(sink)} events/s with at most ${sink.peakMb} MB`);
       const { messages } = (await streams.info("SALES")).state;
       if (messages !== events) throw new Error(`the stream has ${messages} of ${events} events`);
       const source = await withNode(keeper, {}, async (_, cwd) => {
-        void mesh(["source", `copy${round}`, url], {}, cwd).catch(() => {});
+        const ended = new AbortController();
+        void mesh(["source", `copy${round}`, url], {}, cwd).then(({ stderr }) => ended.abort(new Error(stderr)));
         // The time counts from the first event, so it does not include the start of the command.
-        for await (const _ of keeper.read(`copy${round}`)) break;
+        for await (const _ of keeper.read(`copy${round}`, { signal: ended.signal })) break;
         const startedAtMs = performance.now();
-        while ((await lastOf(keeper, `copy${round}`)) < events) await sleep(100);
+        while ((await lastOf(keeper, `copy${round}`)) < events) {
+          ended.signal.throwIfAborted();
+          await sleep(250);
+        }
         return startedAtMs;
       });
       await streams.delete("SALES");
-      const rateOf = ({ tookMs }) => Math.round((1_000 * events) / tookMs);
+      log(`the source: ${rateOf(source)} events/s with at most ${source.peakMb} MB`);
       all.push({
         ...{ sinkPerSecond: rateOf(sink), sinkPeakMb: sink.peakMb, sourcePerSecond: rateOf(source) },
         ...{ sourcePeakMb: source.peakMb, publishPerSecond: natsBench("pub", "async", "bench", "--create") },
         consumePerSecond: natsBench("ordered"),
       });
       await streams.delete("benchstream");
-      log(JSON.stringify(all.at(-1)));
+      log(`nats bench: ${all.at(-1).publishPerSecond} messages/s published, ${all.at(-1).consumePerSecond} read`);
     }
     const median = (name) => all.map((each) => each[name]).sort((one, other) => one - other)[Math.floor(rounds / 2)];
     const figures = Object.fromEntries(Object.keys(all[0]).map((name) => [name, median(name)]));

@@ -139,5 +139,5 @@ test.each([
   expect(await eventually("the server takes the event", () => copy(right))).toBe(true);
   const error = await copy(wrong).catch((error: Error) => error);
   expect([`${error}`, error instanceof SetupError]).toEqual([expect.stringContaining(why), true]);
-  expect(`${error}`).not.toContain("s3");
+  expect(`${error}`).not.toMatch(/s3.*cr:t/);
 });

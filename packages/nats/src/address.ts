@@ -97,7 +97,7 @@ const seedAuthenticator = (file: Uint8Array) =>
   nkeyAuthenticator(Buffer.from(/\bSU[A-Z2-7]{56}\b/.exec(file.toString())?.[0] ?? "none"));
 
 function keyLogin(file: SecretFile, create: typeof seedAuthenticator, content: string): Login {
-  const authenticator = create(Buffer.from(`${file.text()}\n`));
+  const authenticator = create(Buffer.from(`${file.text().replaceAll("\r", "")}\n`));
   if (attempt(() => authenticator("nonce")) === undefined) throw file.unusable(`it must contain ${content}`);
   return { authenticator };
 }

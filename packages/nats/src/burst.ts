@@ -41,6 +41,7 @@ export interface Burst {
 
 interface Draft {
   lines: string;
+  linesBytes: number;
   readonly body: Uint8Array;
   /** How many more bytes of headers fit into the message. */
   room: number;
@@ -51,9 +52,10 @@ export function burstOf({ from, events }: SinkBatch, start: number, options: Bur
   const messages: Draft[] = [];
   const tooLarge: { id: string; bytes: number }[] = [];
   const draftOf = (lines: string, body: Uint8Array): Draft => {
-    const headerBytes = FRAME_BYTES + options.reservedBytes + Buffer.byteLength(lines);
+    const linesBytes = Buffer.byteLength(lines);
+    const headerBytes = FRAME_BYTES + options.reservedBytes + linesBytes;
     bytes += headerBytes + body.length;
-    return { lines, body, room: Math.min(MAX_HEADER_BYTES, maxBytes - body.length) - headerBytes };
+    return { lines, linesBytes, body, room: Math.min(MAX_HEADER_BYTES, maxBytes - body.length) - headerBytes };
   };
   const checkpointAfter = (at: number) => ({ position: events[at]!.position, events: from.events + at + 1 });
   const anchor = (draft: Draft, { position, events }: Checkpoint) =>
@@ -70,7 +72,7 @@ export function burstOf({ from, events }: SinkBatch, start: number, options: Bur
     const fields = fieldLines(event, topic);
     let draft = draftOf(fields + ownLines(event), event.body);
     if (draft.room < 0) {
-      const size = FRAME_BYTES + options.reservedBytes + Buffer.byteLength(draft.lines) + event.body.length;
+      const size = FRAME_BYTES + options.reservedBytes + draft.linesBytes + event.body.length;
       tooLarge.push({ id: event.id, bytes: size });
       draft = draftOf(fields + line(HEADER.tooLarge, size), EMPTY);
     }
@@ -91,5 +93,6 @@ function addIfRoom(draft: Draft, name: string, value: string): void {
   const added = line(name, value);
   if (value.length > MAX_POSITION_CHARS || added.length > draft.room) return;
   draft.lines += added;
+  draft.linesBytes += added.length;
   draft.room -= added.length;
 }

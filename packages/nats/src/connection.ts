@@ -94,7 +94,10 @@ export function explained(address: Address, error: unknown): MeshError {
   if (is(errors.PermissionViolationError))
     return new SetupError(message, "give the user the permissions in docs/how-to/sinks.md#nats-jetstream");
   if (/CERT|^ERR_(SSL|TLS)_|^UNABLE_TO_/.test(code) || /\btls\b/i.test(message))
-    return new SetupError(`TLS fails: ${message}`, "check the parameters tlsca, tlscert, tlskey and tlsfirst");
+    return new SetupError(
+      `TLS fails: ${(error as { reason?: string }).reason ?? message}`,
+      "check the parameters tlsca, tlscert, tlskey and tlsfirst",
+    );
   const detail = is(errors.TimeoutError) ? "NATS does not answer in time" : `NATS: ${message || code}`;
   return unavailable(detail, error);
 }

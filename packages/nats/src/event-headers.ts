@@ -35,6 +35,8 @@ const FIELDS = EVENT_FIELDS.filter(({ type }) => type !== "headers").map(({ name
   of,
 }));
 const PLAIN_NAME = /^(?!nats-|mesh-)[!-9;-~]+$/i;
+/** Matches the headers of a sink's message that the event on the way back does not need. */
+const ADDED_BY_SINK = /Nats-|Mesh-(?!Key:|Header:|Is-Deletion:|Too-Large:)/y;
 const PLAIN_VALUE = /^[^\s\p{Cc}](?:\P{Cc}*[^\s\p{Cc}])?$/u;
 const NEEDS_ESCAPE = /[^!-$&-<>-~]/u;
 const TO_ESCAPE = new RegExp(NEEDS_ESCAPE, "gu");
@@ -69,27 +71,42 @@ export function ownLines({ headers }: ReadEvent): string {
 export const topicsOf = ({ headers }: Pick<Message, "headers">): readonly string[] =>
   headers.get(HEADER.via)?.split(" ") ?? [];
 
-/** Returns the event for a message. A message of a sink gets back the key and the headers of its event. */
-export function eventOf(message: Message): ImportedEvent {
+/**
+ * Returns the event for a message. A message of a sink gets back the key and the headers of its event. Returns
+ * undefined if that event has been in the topic already, so that a sink and a source make no loop.
+ */
+export function eventOf(message: Message, topic: string): ImportedEvent | undefined {
   const { subject, sequence, timeNs, body } = message;
   const via = message.headers.get(HEADER.via);
-  const headers: [string, string][] = [];
-  for (const [name, value] of message.headers) {
-    if (via === undefined || PLAIN_NAME.test(name)) headers.push([name, value]);
-    else if (name === HEADER.encoded)
-      for (const pair of value.split("\n")) {
-        const [ownName = "", ownValue = ""] = pair.split("=").map(unescaped);
-        headers.push([ownName, ownValue]);
+  if (via?.includes(topic) && via.split(" ").includes(topic)) return undefined;
+  const headers: Record<string, string> = {};
+  let given: string | undefined;
+  let isDeletion = false;
+  message.headers.each(
+    (name, value) => {
+      if (name === HEADER.key) given = unescaped(value);
+      if (via === undefined || !name.startsWith("Mesh-") || name === HEADER.tooLarge) addHeader(headers, name, value);
+      else if (name === HEADER.isDeletion) isDeletion = body.length === 0;
+      else if (name === HEADER.encoded) {
+        const [ownName = "", ownValue = ""] = value.split("=").map(unescaped);
+        addHeader(headers, ownName, ownValue);
       }
-    else if (name === HEADER.tooLarge) headers.push([name, value]);
-  }
-  headers.push([OF_MESSAGE.subject, subject], [OF_MESSAGE.sequence, `${sequence}`], [OF_MESSAGE.time, isoTime(timeNs)]);
-  if (via !== undefined) headers.push([OF_MESSAGE.via, via]);
-  const given = message.headers.get(HEADER.key);
-  const wanted = given !== undefined ? unescaped(given) : via === undefined ? subject.replaceAll(".", "/") : "";
+    },
+    via === undefined ? undefined : ADDED_BY_SINK,
+  );
+  headers[OF_MESSAGE.subject] = subject;
+  headers[OF_MESSAGE.sequence] = `${sequence}`;
+  headers[OF_MESSAGE.time] = isoTime(timeNs);
+  if (via !== undefined) headers[OF_MESSAGE.via] = via;
+  const wanted = given ?? (via === undefined ? subject.replaceAll(".", "/") : "");
   const key = isKey(wanted) && !isReservedKey(wanted) ? wanted : undefined;
-  const isDeletion = key !== undefined && body.length === 0 && message.headers.has(HEADER.isDeletion);
-  return { key, headers: Object.fromEntries(headers), body: isDeletion ? undefined : body };
+  return { key, headers, body: isDeletion && key !== undefined ? undefined : body };
+}
+
+function addHeader(headers: Record<string, string>, name: string, value: string): void {
+  if (Object.hasOwn(headers, name)) headers[name] += `\n${value}`;
+  else if (name !== "__proto__") headers[name] = value;
+  else Object.defineProperty(headers, name, { value, enumerable: true, writable: true });
 }
 
 /** Caches the text for the last second, because formatting a date takes longer than all other headers together. */

@@ -5,11 +5,7 @@
 import { isUtf8 } from "node:buffer";
 import type { Msg, MsgHdrs, MsgHdrsImpl } from "@nats-io/transport-node";
 
-/** The values of a repeated header are joined by line feeds, which cannot occur in a value. */
-export type Headers = ReadonlyMap<string, string>;
-
-const NO_HEADERS: Headers = new Map();
-const FIRST_LINE = "NATS/1.0\r\n";
+export const FIRST_LINE = "NATS/1.0\r\n";
 /** A block has this many bytes besides its headers. */
 export const FRAME_BYTES = FIRST_LINE.length + 2;
 
@@ -20,18 +16,47 @@ export function blockOf(lines: string): MsgHdrs {
   return { encode: () => Buffer.from(`${FIRST_LINE}${lines}\r\n`) } as Partial<MsgHdrsImpl> as MsgHdrs;
 }
 
-/** A block that is not UTF-8 is read as Latin-1, so that no byte is lost. */
-export function parseBlock(block: Buffer): Headers {
-  const text = block.toString(isUtf8(block) ? "utf8" : "latin1");
-  const headers = new Map<string, string>();
-  for (const each of text.split("\r\n").slice(1)) {
-    const colon = each.indexOf(":");
-    if (colon < 1) continue;
-    const [name, value] = [each.slice(0, colon), each.slice(each[colon + 1] === " " ? colon + 2 : colon + 1)];
-    headers.set(name, headers.has(name) ? `${headers.get(name)}\n${value}` : value);
+/** Looks up headers in the block's text, because most of a message's headers are never asked for. */
+export class Headers {
+  readonly #text: string;
+
+  /** A block that is not UTF-8 is read as Latin-1, so that no byte is lost. */
+  constructor(block: Buffer) {
+    this.#text = block.toString(isUtf8(block) ? "utf8" : "latin1");
   }
-  return headers;
+
+  /** The values of a repeated header are joined by line feeds, which cannot occur in a value. */
+  get(name: string): string | undefined {
+    const [text, start] = [this.#text, `\n${name}:`];
+    let found: string | undefined;
+    for (let at = text.indexOf(start); at >= 0; at = text.indexOf(start, at + 1)) {
+      const value = this.#valueAt(at + start.length);
+      found = found === undefined ? value : `${found}\n${value}`;
+    }
+    return found;
+  }
+
+  /** Calls `use` for each line. `skipped` matches the names to leave out, and must be sticky. */
+  each(use: (name: string, value: string) => void, skipped?: RegExp): void {
+    const text = this.#text;
+    for (let end = text.indexOf("\n"); ; ) {
+      const at = end + 1;
+      end = text.indexOf("\n", at);
+      if (end < 0) return;
+      if (skipped !== undefined) skipped.lastIndex = at;
+      if (skipped?.test(text)) continue;
+      const colon = text.indexOf(":", at);
+      if (colon > at && colon < end) use(text.slice(at, colon), this.#valueAt(colon + 1));
+    }
+  }
+
+  #valueAt(at: number): string {
+    const text = this.#text;
+    return text.slice(text[at] === " " ? at + 1 : at, text.indexOf("\r\n", at));
+  }
 }
+
+const NO_HEADERS = new Headers(Buffer.alloc(0));
 
 /** The client keeps a message's bytes in these fields, and offers the headers only in its own decoded form. */
 interface RawMessage {
@@ -41,5 +66,5 @@ interface RawMessage {
 
 export function headersOf(message: Msg): Headers {
   const { _rdata: bytes, _msg } = message as unknown as RawMessage;
-  return _msg.hdr > 0 ? parseBlock(Buffer.from(bytes.buffer, bytes.byteOffset, _msg.hdr)) : NO_HEADERS;
+  return _msg.hdr > 0 ? new Headers(Buffer.from(bytes.buffer, bytes.byteOffset, _msg.hdr)) : NO_HEADERS;
 }

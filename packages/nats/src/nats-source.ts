@@ -7,7 +7,7 @@ import type { ImportedItem, ImportSource, Topic } from "@meshwork/events";
 import { badSinkSetting, SetupError } from "@meshwork/events/sink";
 import { type AddressRequest, parseAddress } from "./address.js";
 import { connectTo, explained } from "./connection.js";
-import { type Cursor, cursorText, eventOf, parseCursor, streamIdOf, topicsOf } from "./event-headers.js";
+import { type Cursor, cursorText, eventOf, parseCursor, streamIdOf } from "./event-headers.js";
 import { fromSequence, pull, type Start } from "./pull.js";
 import { checkRetention, Stream, type StreamInfo, timeNsOf, timeOf } from "./stream.js";
 
@@ -62,8 +62,7 @@ async function* itemsOf(
       const gap = message.sequence - (last?.sequence ?? message.sequence - 1) - 1;
       if (gap > 0) [missed, before] = [missed + gap, message.sequence];
       last = message;
-      // A message that has been in this topic is left out, so that a sink and a source make no loop.
-      const event = topicsOf(message).includes(topic.key) ? undefined : eventOf(message);
+      const event = eventOf(message, topic.key);
       items.push({ cursor: cursorText(streamId, message), number: message.sequence, event });
     }
     if (messages.length === 0 && last !== undefined) {

@@ -23,7 +23,15 @@ import { type Burst, burstOf } from "./burst.js";
 import { connectTo, explained } from "./connection.js";
 import { HEADER, streamIdOf } from "./event-headers.js";
 import { ProgressStore } from "./progress-store.js";
-import { CONTROL_BYTES, hasSafeBatches, isConflict, MAX_BURST_MESSAGES, sendBurst, tieFor } from "./publish.js";
+import {
+  CONTROL_BYTES,
+  hasSafeBatches,
+  isConflict,
+  MAX_BURST_MESSAGES,
+  sendBurst,
+  TieChoice,
+  tiesFor,
+} from "./publish.js";
 import { checkRetention, type Refusal, Stream, type StreamConfig, type StreamInfo } from "./stream.js";
 
 /** The sink reports a failure after this many attempts in a row that have stored nothing. */
@@ -62,6 +70,7 @@ class Connection implements SinkConnection {
   readonly #subject: string;
   readonly #host: TargetHost;
   readonly #store: ProgressStore;
+  readonly #ties = new TieChoice();
   #info: StreamInfo | undefined;
   /** The most messages in the next burst. It shrinks after a refusal, so that a burst fits between others' messages. */
   #burstMessages = MAX_BURST_MESSAGES;
@@ -94,10 +103,10 @@ class Connection implements SinkConnection {
   async #prepare(): Promise<StreamInfo> {
     const [stream, version] = [this.#stream, this.#stream.nats.info?.version];
     // The sink needs no window for duplicates, and the server keeps the id of each message in memory for that long.
-    const wanted = hasSafeBatches(version) ? { allow_atomic: true } : { duplicate_window: 1e9 };
+    const wanted = { duplicate_window: 1e8, ...(hasSafeBatches(version) && { allow_atomic: true }) };
     const info = (await stream.info()) ?? (await stream.create({ subjects: [this.#subject], ...wanted }));
     checkStream(stream.name, info.config, this.#subject);
-    if (!this.#hasAdvised && tieFor(info.config, version) === "none") {
+    if (!this.#hasAdvised && tiesFor(info.config, version).includes("none")) {
       const cure = `use NATS 2.12.12, 2.14.3 or newer, and run: nats stream edit ${stream.name} --allow-batch`;
       this.#host.notify("warn", `${stream.name} has replicas and gets one message at a time, which is slow; ${cure}`);
       this.#hasAdvised = true;
@@ -110,7 +119,6 @@ class Connection implements SinkConnection {
     let [furthest, attempts] = [0, 0];
     /** If the stream has more of the batch's events than this sink may have stored, another sink is at work. */
     let own = 0;
-    let isRetry = false;
     for (;;) {
       const start = storedOf(batch, store.progress);
       if (start === undefined || start > own) return false;
@@ -119,30 +127,28 @@ class Connection implements SinkConnection {
         store.progress = { ...store.progress, ...batch.to };
         if (await store.save(false)) return true;
       } else if (await store.save(true)) {
-        own = await this.#sendFrom(batch, start, isRetry);
+        own = await this.#sendFrom(batch, start);
         if (store.progress.position === batch.to.position) continue;
       }
       if (++attempts === MAX_ATTEMPTS)
         throw new MeshError("MESH_E_SINK", `others publish to ${this.#subject} so often that the sink gets no turn`, {
           hint: "give the sink a subject of its own, with ?subject=NAME",
         });
-      isRetry = true;
       await this.#load();
     }
   }
 
   /** Sends bursts until one is refused. Resolves with the number of the batch's events that the stream may have. */
-  async #sendFrom(batch: SinkBatch, start: number, isRetry: boolean): Promise<number> {
+  async #sendFrom(batch: SinkBatch, start: number): Promise<number> {
     const [stream, store, { config, created }] = [this.#stream, this.#store, this.#info!];
     const { version, max_payload = 0 } = stream.nats.info ?? {};
-    // The server checks a batch at its end, but a chain at its start, so a chain gets its turn sooner.
-    const tie = isRetry && config.num_replicas === 1 ? "chain" : tieFor(config, version);
+    const ties = tiesFor(config, version);
     const maxBytes = config.max_msg_size > 0 ? Math.min(config.max_msg_size, max_payload) : max_payload;
     const reservedBytes = CONTROL_BYTES + Buffer.byteLength(stream.name);
     const options = { topic: this.#host.topic.key, streamId: streamIdOf(created), maxBytes, reservedBytes };
     const burstFrom = (at: number): Burst | undefined =>
       at < batch.events.length
-        ? burstOf(batch, at, { ...options, maxMessages: tie === "none" ? 1 : this.#burstMessages })
+        ? burstOf(batch, at, { ...options, maxMessages: ties.includes("none") ? 1 : this.#burstMessages })
         : undefined;
     for (let [at, next] = [start, burstFrom(start)]; next !== undefined; ) {
       const { messages, bytes, end, to, lastId, tooLarge } = next;
@@ -152,9 +158,12 @@ class Connection implements SinkConnection {
       }
       // Warn first, because the sink may never learn that the stream has stored the burst.
       if (tooLarge.length > 0) this.#host.notify("warn", describeTooLarge(tooLarge, maxBytes));
+      const [tie, startedAtMs] = [this.#ties.among(ties), this.#host.clock.nowMs()];
       const sending = sendBurst(stream, this.#subject, messages, { tie, expected: store.lastOfSubject, bytes });
       // Prepare the next burst while the server works. The client sends its buffer in a microtask.
       const [answer, prepared] = await Promise.all([sending, Promise.resolve(end).then(burstFrom)]);
+      const tookMs = this.#host.clock.nowMs() - startedAtMs;
+      if (messages.length > 1) this.#ties.record(tie, tookMs, typeof answer === "number" ? messages.length : 1);
       if (typeof answer !== "number") {
         await this.#refused(answer, messages.length);
         return answer.isPartial ? end : at;

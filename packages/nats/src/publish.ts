@@ -13,6 +13,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { errors, type MsgHdrs, type NatsConnection } from "@nats-io/transport-node";
+import { Frames } from "./frames.js";
 import { blockOf, line } from "./header-block.js";
 import { answerMs, type Refusal, type Stream, type StreamConfig } from "./stream.js";
 
@@ -29,15 +30,35 @@ const NOT_OF_STREAM: Refusal = { code: 503, description: "a program other than J
 export interface Outgoing {
   /** The message's header lines. */
   readonly lines: string;
+  readonly linesBytes: number;
   readonly body: Uint8Array;
 }
 
 /** With "none", each message needs a burst of its own. */
 export type Tie = "batch" | "chain" | "none";
 
-export function tieFor(config: StreamConfig, version: string | undefined): Tie {
-  if (config.allow_atomic && (config.num_replicas === 1 || hasSafeBatches(version))) return "batch";
-  return config.num_replicas === 1 ? "chain" : "none";
+export function tiesFor(config: StreamConfig, version: string | undefined): readonly Tie[] {
+  if (config.num_replicas === 1) return config.allow_atomic ? ["batch", "chain"] : ["chain"];
+  return config.allow_atomic && hasSafeBatches(version) ? ["batch"] : ["none"];
+}
+
+/**
+ * Chooses the tie that has been faster. A chain costs the server less, unless the server syncs each message or others
+ * publish in between. Neither can be seen in the stream's settings.
+ */
+export class TieChoice {
+  readonly #msPerMessage: Record<Tie, number> = { batch: 0, chain: 0, none: 0 };
+
+  among(ties: readonly Tie[]): Tie {
+    return ties.reduce((best, tie) => (this.#msPerMessage[tie] < this.#msPerMessage[best] ? tie : best));
+  }
+
+  /** A refused burst counts as one message. The other ties improve a little, so that they get another try. */
+  record(tie: Tie, tookMs: number, messages: number): void {
+    for (const other of ["batch", "chain"] as const) this.#msPerMessage[other] *= 0.995;
+    const before = this.#msPerMessage[tie];
+    this.#msPerMessage[tie] = before === 0 ? tookMs / messages : 0.75 * before + (0.25 * tookMs) / messages;
+  }
 }
 
 /** Earlier servers, such as 2.12.3, can panic when a replica catches up on atomic batches. */
@@ -61,10 +82,11 @@ export async function sendBurst(
   messages: readonly Outgoing[],
   { tie, expected, bytes }: { readonly tie: Tie; readonly expected: number; readonly bytes: number },
 ): Promise<number | BurstRefusal> {
-  const id = randomBytes(9).toString("base64url");
+  const id = randomBytes(6).toString("base64url");
   const last = messages.length - 1;
   const answers: Promise<number | Refusal>[] = [];
-  for (const [at, { lines, body }] of messages.entries()) {
+  const frames = new Frames(nats, subject);
+  for (const [at, { lines, linesBytes, body }] of messages.entries()) {
     // These lines come first, because some servers take the first occurrence of a name, even within another header.
     let control = at === 0 ? line(EXPECTED_HEADER, expected) + line("Nats-Expected-Stream", name) : "";
     if (last > 0 && tie === "batch") {
@@ -74,9 +96,11 @@ export async function sendBurst(
       control += `Nats-Msg-Id: ${id}.${at}\r\n`;
       if (at > 0) control += `Nats-Expected-Last-Msg-Id: ${id}.${at - 1}\r\n`;
     }
-    const headers = blockOf(control + lines);
-    if (at === 0 || at === last) answers.push(publishAndWait(nats, subject, body, headers, bytes));
-    else nats.publish(subject, body, { headers });
+    if (at > 0 && at < last) frames.add(control, lines, linesBytes, body);
+    else {
+      frames.send();
+      answers.push(publishAndWait(nats, subject, body, blockOf(control + lines), bytes));
+    }
   }
   const [first = 0, end = first] = await Promise.all(answers);
   if (typeof first !== "number") return { ...first, isPartial: false };

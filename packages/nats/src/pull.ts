@@ -85,6 +85,7 @@ export async function* pull(
         const isWoken = await new Promise<boolean>((resolve) => {
           const timer = setTimeout(resolve, SILENT_MS, false);
           wake = () => {
+            wake = () => {};
             clearTimeout(timer);
             resolve(true);
           };

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { SetupError } from "@meshwork/events/sink";
 import { errors, type Msg, type NatsConnection } from "@nats-io/transport-node";
 import { unavailable } from "./connection.js";
-import { type Headers, parseBlock } from "./header-block.js";
+import { Headers } from "./header-block.js";
 
 /** JetStream drops requests while it elects a leader, so a request without an answer is soon given up. */
 const ANSWER_MS = 5_000;
@@ -85,7 +85,7 @@ export class Stream {
     const answer = await this.#ask<{ message: StoredMessage }>(verb, which, CODE.noMessage, maxBytes);
     if (answer === undefined) return undefined;
     const { seq: sequence, subject, time, hdrs = "", data = "" } = answer.message;
-    const [headers, body] = [parseBlock(Buffer.from(hdrs, "base64")), Buffer.from(data, "base64")];
+    const [headers, body] = [new Headers(Buffer.from(hdrs, "base64")), Buffer.from(data, "base64")];
     return { sequence, subject, timeNs: timeNsOf(time), headers, body };
   }
 

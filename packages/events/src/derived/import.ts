@@ -23,6 +23,8 @@ const [FIRST_PAUSE_MS, MAX_PAUSE_MS] = [250, 10_000];
 const CHECKPOINT_MS = 1_000;
 /** An import that stops waits this long for keepers to confirm its last events. Its successor copies the rest. */
 const CLOSE_MS = 2_000;
+/** Each batch waits for two disks in turn, so it is larger than that of a derivation. */
+const BATCH = { events: 5_000, bytes: 2 * 1024 * 1024 };
 const MAX_NAME_CHARS = 200;
 
 export interface ImportedEvent {
@@ -145,7 +147,7 @@ export class Import {
       cancel = topics.host.clock.after(CLOSE_MS, () => writer.close());
     };
     signal.addEventListener("abort", closeSoon);
-    const outbox = new Outbox((events) => writer.store(events), onFailed);
+    const outbox = new Outbox((events) => writer.store(events), onFailed, BATCH);
     const progress = new ImportProgress(topics, to, this.#name);
     this.#outbox = outbox;
     try {

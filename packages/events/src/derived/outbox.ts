@@ -7,19 +7,19 @@
  *    up to the last number.
  *
  * A `Derivation` owns the outbox. The outbox holds the batch that is being stored, and the next batch. The next batch
- * is full once it reaches `MAX_EVENTS` or `MAX_BYTES`. The outbox then relies on the caller to await `room()` before
+ * is full once it reaches one of its limits. The outbox then relies on the caller to await `room()` before
  * adding more results.
  */
 
 import { invariant } from "@meshwork/base";
 import type { EventName } from "@meshwork/log";
 
-const MAX_EVENTS = 1_000;
-const MAX_BYTES = 512 * 1024;
+const LIMITS = { events: 1_000, bytes: 512 * 1024 };
 
 export class Outbox {
   readonly #store: (events: readonly Uint8Array[]) => Promise<EventName>;
   readonly #onFailed: (error: unknown) => void;
+  readonly #limits: typeof LIMITS;
   #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
   #storing: Promise<void> | undefined;
@@ -31,7 +31,12 @@ export class Outbox {
   stored: { readonly first: number; readonly last: EventName } | undefined;
 
   /** `store` stores a batch of results, and resolves with the incarnation and number of the last result. */
-  constructor(store: (events: readonly Uint8Array[]) => Promise<EventName>, onFailed: (error: unknown) => void) {
+  constructor(
+    store: (events: readonly Uint8Array[]) => Promise<EventName>,
+    onFailed: (error: unknown) => void,
+    limits = LIMITS,
+  ) {
+    this.#limits = limits;
     this.#store = store;
     this.#onFailed = onFailed;
   }
@@ -48,7 +53,7 @@ export class Outbox {
     this.#waiting.push(event);
     this.#waitingBytes += event.length;
     this.#storing ??= this.#storeBatches();
-    return this.#waiting.length < MAX_EVENTS && this.#waitingBytes < MAX_BYTES;
+    return this.#waiting.length < this.#limits.events && this.#waitingBytes < this.#limits.bytes;
   }
 
   async #storeBatches(): Promise<void> {
