@@ -35,7 +35,9 @@ import {
 import { checkRetention, type Refusal, Stream, type StreamConfig, type StreamInfo } from "./stream.js";
 
 /** The sink reports a failure after this many attempts in a row that have stored nothing. */
-const MAX_ATTEMPTS = 30;
+const MAX_ATTEMPTS = 15;
+/** Within one attempt, the sink sends a burst this often while only other programs get in its way. */
+const MAX_TRIES = 5;
 /** One warning names at most this many events that are too large. */
 const MAX_NAMED = 5;
 
@@ -71,6 +73,8 @@ class Connection implements SinkConnection {
   readonly #host: TargetHost;
   readonly #store: ProgressStore;
   readonly #ties = new TieChoice();
+  /** The events of the current batch that a warning has named. */
+  readonly #named = new Set<string>();
   #info: StreamInfo | undefined;
   /** The most messages in the next burst. It shrinks after a refusal, so that a burst fits between others' messages. */
   #burstMessages = MAX_BURST_MESSAGES;
@@ -116,6 +120,7 @@ class Connection implements SinkConnection {
 
   async store(batch: SinkBatch): Promise<boolean> {
     const store = this.#store;
+    this.#named.clear();
     let [furthest, attempts] = [0, 0];
     /** If the stream has more of the batch's events than this sink may have stored, another sink is at work. */
     let own = 0;
@@ -150,35 +155,44 @@ class Connection implements SinkConnection {
       at < batch.events.length
         ? burstOf(batch, at, { ...options, maxMessages: ties.includes("none") ? 1 : this.#burstMessages })
         : undefined;
-    for (let [at, next] = [start, burstFrom(start)]; next !== undefined; ) {
+    for (let [at, next, tries] = [start, burstFrom(start), 0]; next !== undefined; ) {
       const { messages, bytes, end, to, lastId, tooLarge } = next;
       if (messages.length === 0) {
         store.progress = { ...store.progress, ...to };
         break;
       }
       // Warn first, because the sink may never learn that the stream has stored the burst.
-      if (tooLarge.length > 0) this.#host.notify("warn", describeTooLarge(tooLarge, maxBytes));
+      const unnamed = tooLarge.filter(({ id }) => !this.#named.has(id));
+      if (unnamed.length > 0) this.#host.notify("warn", describeTooLarge(unnamed, maxBytes));
+      for (const { id } of unnamed) this.#named.add(id);
       const [tie, startedAtMs] = [this.#ties.among(ties), this.#host.clock.nowMs()];
       const sending = sendBurst(stream, this.#subject, messages, { tie, expected: store.lastOfSubject, bytes });
       // Prepare the next burst while the server works. The client sends its buffer in a microtask.
-      const [answer, prepared] = await Promise.all([sending, Promise.resolve(end).then(burstFrom)]);
+      const [answer, prepared] = await Promise.all([
+        sending,
+        tries > 0 ? undefined : Promise.resolve(end).then(burstFrom),
+      ]);
       const tookMs = this.#host.clock.nowMs() - startedAtMs;
-      if (messages.length > 1) this.#ties.record(tie, tookMs, typeof answer === "number" ? messages.length : 1);
+      if (messages.length > 1) this.#ties.record(tie, tookMs, messages.length, answer);
       if (typeof answer !== "number") {
-        await this.#refused(answer, messages.length);
-        return answer.isPartial ? end : at;
+        this.#refused(answer, messages.length);
+        if (answer.isPartial) return end;
+        // The smaller burst is prepared first, so that it leaves as soon as the sink knows the subject's last message.
+        next = burstFrom(at);
+        if (isConflict(answer) && ++tries < MAX_TRIES && (await store.skipOthers())) continue;
+        return at;
       }
       store.lastOfSubject = answer;
       store.progress = { ...to, scanned: answer, sequence: answer, id: lastId };
-      this.#burstMessages = Math.min(MAX_BURST_MESSAGES, Math.ceil(this.#burstMessages * 1.25));
-      [at, next] = [end, prepared];
+      this.#burstMessages = Math.min(MAX_BURST_MESSAGES, 2 * this.#burstMessages);
+      [at, next, tries] = [end, prepared ?? burstFrom(end), 0];
     }
     return batch.events.length;
   }
 
   /** Throws unless another attempt may succeed. A smaller burst may, because only its size may have been refused. */
-  async #refused(refusal: Refusal, messages: number): Promise<void> {
-    this.#burstMessages = Math.ceil(messages / 4);
+  #refused(refusal: Refusal, messages: number): void {
+    this.#burstMessages = Math.ceil(messages / 2);
     if (isConflict(refusal) || messages > 1) return;
     const hint = `check the stream's limits and the server's storage: nats stream info ${this.#stream.name}`;
     throw new MeshError("MESH_E_SINK", `${this.#stream.name} refuses a message: ${refusal.description}`, { hint });

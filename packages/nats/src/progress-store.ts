@@ -102,6 +102,37 @@ export class ProgressStore {
     if (hasFound || isRewound || isInDoubt || this.#revision === 0) await this.save(this.#isSending && !isInDoubt);
   }
 
+  /**
+   * Skips a few messages that other programs have published to the subject. It needs only one round trip after it has
+   * learned the last message, so the sink's next burst can get in before the next such message. Resolves with false,
+   * and changes nothing, if anything else has happened.
+   */
+  async skipOthers(): Promise<boolean> {
+    const before = this.progress;
+    const last = await this.#stream.message({ last_by_subj: this.#subject });
+    if (last === undefined || last.sequence <= before.scanned || last.sequence - before.scanned > FEW_MESSAGES)
+      return false;
+    const [messages, record, hasLost] = await Promise.all([
+      this.#fetch(before.scanned + 1, last.sequence),
+      this.#bucket.message({ last_by_subj: this.#key }),
+      this.#hasLostOwnMessage(last.sequence, last),
+    ]);
+    const tally = new Tally(this.#host.topic.key, before);
+    for (const message of [...messages, last]) tally.add(message);
+    if (hasLost || record?.sequence !== this.#revision || tally.progress.sequence !== before.sequence) return false;
+    this.progress = tally.progress;
+    this.lastOfSubject = last.sequence;
+    return true;
+  }
+
+  /** Resolves with the subject's messages from the sequence `from` up to, but not including, `end`. */
+  async #fetch(from: number, end: number): Promise<Message[]> {
+    const found = await Promise.all(
+      Array.from({ length: end - from }, (_, at) => this.#stream.message({ seq: from + at })),
+    );
+    return found.filter((message) => message?.subject === this.#subject) as Message[];
+  }
+
   async #hasLostOwnMessage(lastOfStream: number, last: Message | undefined): Promise<boolean> {
     const { sequence, id } = this.progress;
     if (sequence === 0) return false;
@@ -131,13 +162,8 @@ export class ProgressStore {
 
   /** Yields the subject's messages from the sequence `from` up to `last`. */
   async *#messages(from: number, last: Message): AsyncGenerator<readonly Message[]> {
-    const count = last.sequence - from;
-    if (count < FEW_MESSAGES) {
-      const found = await Promise.all(
-        Array.from({ length: count }, (_, at) => this.#stream.message({ seq: from + at })),
-      );
-      yield found.filter((message) => message?.subject === this.#subject) as Message[];
-    } else {
+    if (last.sequence - from < FEW_MESSAGES) yield await this.#fetch(from, last.sequence);
+    else {
       const config = { ...fromSequence(from), filter_subject: this.#subject, headers_only: true };
       for await (const messages of pull(this.#stream, config)) {
         if (messages.length === 0) throw unavailable(`JetStream does not deliver message ${last.sequence}`);

@@ -54,7 +54,10 @@ export class TieChoice {
   }
 
   /** A refused burst counts as one message. The other ties improve a little, so that they get another try. */
-  record(tie: Tie, tookMs: number, messages: number): void {
+  record(tie: Tie, tookMs: number, sent: number, answer: number | BurstRefusal): void {
+    // A batch would have been refused too, because the server checks a batch at its end, but a chain at its start.
+    if (tie === "chain" && typeof answer !== "number" && !answer.isPartial) return;
+    const messages = typeof answer === "number" ? sent : 1;
     for (const other of ["batch", "chain"] as const) this.#msPerMessage[other] *= 0.995;
     const before = this.#msPerMessage[tie];
     this.#msPerMessage[tie] = before === 0 ? tookMs / messages : 0.75 * before + (0.25 * tookMs) / messages;
