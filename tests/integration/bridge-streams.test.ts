@@ -125,7 +125,7 @@ test("the bridge says how many events the keeper deleted before they were copied
   const second = startBridge(["to-stream", "sales", "SALES"], directory);
   const missing = await eventually(
     "the bridge tells",
-    () => /SALES lacks (\d+) events of shop.office/.exec(second.output())?.[1],
+    () => /the keeper lacks (\d+) events/.exec(second.output())?.[1],
   );
   await eventually("the others arrive", async () => (await countOf("SALES")) === 21 - Number(missing));
   await stop(second);

@@ -22,7 +22,16 @@ test("bash completes commands and the options of each", async () => {
     )
       .trim()
       .split("\n");
-  expect(complete(["mesh", "s"]).sort()).toEqual(["seed", "send", "sink", "sites", "soak", "status", "subscribe"]);
+  expect(complete(["mesh", "s"]).sort()).toEqual([
+    "seed",
+    "send",
+    "sink",
+    "sites",
+    "soak",
+    "source",
+    "status",
+    "subscribe",
+  ]);
   expect(complete(["mesh", "send", "--t"]).sort()).toEqual(["--timeout", "--token"]);
   expect(complete(["mesh", "up", "--exit"])).toEqual(["--exit-when-converged"]);
 });
