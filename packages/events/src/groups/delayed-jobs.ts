@@ -45,6 +45,8 @@ export class DelayedJobs {
   readonly #index = new DueIndex();
   readonly #counts = new DueCounts();
   readonly #released = new Map<string, DelayedJob>();
+  /** The events of the released jobs. */
+  readonly #releasedEvents: Position;
   #releasedBytes = 0;
   /** Another leader has read these events. This leader has not searched them for delayed jobs yet. */
   readonly #unscanned: Position;
@@ -71,6 +73,7 @@ export class DelayedJobs {
     this.#hold = source.share.count("groupJobs");
     this.#unscanned = position.rest.without(this.#progress.settled);
     this.#seen = new Position(position.rest.incarnations);
+    this.#releasedEvents = new Position(position.rest.incarnations);
     this.isLoading = this.#unscanned.count > 0;
     this.#chargeMemory();
     source.onHolding();
@@ -109,6 +112,7 @@ export class DelayedJobs {
     const job = this.#released.get(id);
     if (job === undefined) return;
     this.#released.delete(id);
+    job.removeFrom(this.#releasedEvents);
     this.#releasedBytes -= job.bytes;
     for (const { seen, done } of this.#progress.steps) if (job.isIn(seen)) job.addTo(done);
     this.#noteChange();
@@ -212,6 +216,7 @@ export class DelayedJobs {
   #offer(job: DelayedJob): void {
     invariant(!this.#released.has(job.id), "a delayed job is released once");
     this.#released.set(job.id, job);
+    job.addTo(this.#releasedEvents);
     this.#releasedBytes += job.bytes;
     this.#options.offer(job);
   }
@@ -336,9 +341,7 @@ export class DelayedJobs {
   #addStep(): void {
     if (this.#through === undefined) return;
     this.#seen.merge(this.#options.position.rest.without(this.#unscanned));
-    const done = this.#seen.copy();
-    for (const job of this.#released.values()) job.removeFrom(done);
-    this.#progress.add({ through: this.#through, seen: this.#seen, done });
+    this.#progress.add({ through: this.#through, seen: this.#seen, done: this.#seen.without(this.#releasedEvents) });
   }
 
   close(): void {

@@ -1,7 +1,6 @@
 /** Changes that the simulator's scenario `jobs` makes to a group's leader: smaller limits, crashes, and planted bugs. */
 import { DeadLetters } from "../groups/dead-letters.js";
 import { DELAY_LIMITS } from "../groups/delay-limits.js";
-import { DelayedJob } from "../groups/delayed-job.js";
 import { DueIndex } from "../groups/due-index.js";
 import { GroupCore } from "../groups/group-core.js";
 import { GroupLeader } from "../groups/group-leader.js";
@@ -10,6 +9,7 @@ import { Lanes } from "../groups/lanes.js";
 import { Pauses } from "../groups/pauses.js";
 import { TopicSource } from "../groups/topic-source.js";
 import { Trials } from "../groups/worker-health.js";
+import { DelayProgress } from "../state/delay-progress.js";
 import { type Restore, replace } from "./planted-faults.js";
 import { VirtualMembers } from "./virtual-members.js";
 
@@ -57,7 +57,7 @@ export const JOB_FAULTS = {
   "store-lanes": () => replace(Lanes, "settle", (settle) => () => void settle()),
   "hear-goodbye": () => replace(VirtualMembers, "goodbyeOf", () => () => undefined),
   "wait-until-due": () => replace(DueIndex, "shift", (shift) => (nowMs) => shift(nowMs + 500)),
-  "keep-released-jobs-open": () => replace(DelayedJob, "removeFrom", () => () => {}),
+  "keep-released-jobs-open": () => replace(DelayProgress, "add", (add) => (step) => add({ ...step, done: step.seen })),
   "inherit-delays": () =>
     replace(TopicSource, "load", (load) => async (signal) => {
       const state = await load(signal);

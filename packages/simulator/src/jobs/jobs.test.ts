@@ -23,6 +23,9 @@ const FINDINGS: Record<JobFault, readonly [number, RegExp]> = {
   "read-past-other-keys": [8, /^blocking/],
   "store-lanes": [12, /^repeats/],
   "hear-goodbye": [12, /^(lost|blocking)/],
+  "wait-until-due": [3, /^early\/delay/],
+  "keep-released-jobs-open": [3, /^lost/],
+  "inherit-delays": [3, /^(lost|blocking)/],
 };
 
 const OMITTED = (Object.keys(FINDINGS) as JobFault[]).slice(0, IS_FULL ? undefined : 4);
