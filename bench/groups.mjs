@@ -19,7 +19,7 @@ export const title = "Events that a group shares among its workers";
  */
 export const options = { events: 100_000, workers: 2, rounds: 3, turnMs: 2_000 };
 
-const RELEASE = { version: "0.5.0", commit: "2699efa6" };
+export const RELEASE = { version: "0.5.0", commit: "2699efa6" };
 const PROGRAM = fileURLToPath(new URL("./lib/group-node.mjs", import.meta.url));
 const ROUND_TRIP_MS = 60;
 const POLL_MS = 20;
@@ -65,7 +65,7 @@ export async function run({ log, options: { events, workers, rounds, turnMs } })
   }
 }
 
-async function startProcess(hosts, checkout, options) {
+export async function startProcess(hosts, checkout, options) {
   const env = { BENCH_LIBRARY: join(checkout, "packages/meshwork/dist/index.js") };
   const host = await hosts.spawn(env, undefined, PROGRAM);
   const ask = (kind, input) => host.call(kind, 0, input);

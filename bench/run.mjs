@@ -19,6 +19,7 @@ const LONG = [
   "card",
   "clients",
   "groups",
+  "idle-groups",
   "closing",
   "compression",
   "console",

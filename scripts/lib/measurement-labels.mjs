@@ -94,6 +94,15 @@ export const SECTIONS = {
         ["from a restart of the only keeper to the next delayed job", "% ms", "restartMs"],
       ],
     },
+    "idle-groups": {
+      title: "Idle groups",
+      rows: [
+        ["memory that a keeper holds for an idle group, after garbage collection", "% kB", "heldKB"],
+        ["the same with version 0.5.0", "% kB", "releaseHeldKB"],
+        ["growth of the keeper's resident memory for each idle group", "% kB", "residentKB"],
+        ["the same growth with version 0.5.0", "% kB", "releaseResidentKB"],
+      ],
+    },
     memory: {
       title: "A keeper's memory",
       setup: "Each row shows this version and then the last release. For the compaction, a writer gives 100,000 keys three values each, and then pushes this backlog to a new keeper. For the topics, five writers append one event to each of 2,000 topics. The memory of a topic is the growth of the keeper's process since its start, divided by its topics.",

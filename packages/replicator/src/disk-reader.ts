@@ -36,7 +36,7 @@ export class DiskReader<T> {
   /** Calls `onBegin` when the reader's position includes the events that the read skips. */
   async *read(reading: Reading, onBegin?: () => void): AsyncGenerator<readonly T[]> {
     const log = this.#log;
-    const { position, live, signal, seenBefore, offset, share, pool, key } = reading;
+    const { position, live, signal, seenBefore, offset, share, pool, isFrugal, key } = reading;
     position.incarnations.relyOn(log.seen.incarnations);
     const beginning = beginningNow(this.#replicator.options.clock, reading);
     if (beginning !== undefined) {
@@ -51,7 +51,19 @@ export class DiskReader<T> {
       learnIncarnations(position, log.seen, events);
       for (const span of events) addSpan(position, span);
     };
-    const options = { live, signal, clarify: askFor, offset, share, pool, key, onSkipped, beginning, isPatient: live };
+    const options = {
+      live,
+      signal,
+      clarify: askFor,
+      offset,
+      share,
+      pool,
+      isFrugal,
+      key,
+      onSkipped,
+      beginning,
+      isPatient: live,
+    };
     for await (const batches of log.readHistory(session, options)) {
       learnIncarnations(position, log.seen, batches);
       if (share === undefined || countEvents(batches) <= FEW_EVENTS) yield eventsOf(this.#options, batches, reading);

@@ -16,6 +16,12 @@ import type { GroupPosition } from "../state/group-position.js";
 import { DelayedJobs } from "./delayed-jobs.js";
 import type { GroupSource, LeaderJob } from "./source.js";
 
+/**
+ * A waiting read keeps its last events in memory, and with them the large chunks of the log in which they arrived. The
+ * variables of suspended generators cannot be cleared reliably. So the main read begins anew when it has passed on this
+ * many bytes of jobs, and then has found no event during a whole pause between two calls of `check`.
+ */
+const RENEW_AFTER_BYTES = 128 * 1024;
 const MAX_PARKED = 64;
 const JOBS_OF_PARKED_KEY = 16;
 /**
@@ -66,6 +72,7 @@ export class Backlog {
    * because resolving a promise twice is slow in Node.js.
    */
   #resumeMain: (() => void) | undefined;
+  #main: { readonly end: AbortController; bytes: number; checkedBytes: number } | undefined;
   /** This field is set while the group has delayed jobs. */
   #delayed: DelayedJobs | undefined;
 
@@ -74,6 +81,7 @@ export class Backlog {
     this.#options = options;
     signal.addEventListener("abort", () => {
       this.#delayed?.close();
+      this.#main?.end.abort(signal.reason);
       this.check();
     });
     if (position.delays !== undefined) this.#holdBack();
@@ -91,6 +99,11 @@ export class Backlog {
    * read may be able to continue after workers have joined or left, or after other groups have freed memory.
    */
   check(): void {
+    const main = this.#main;
+    if (main !== undefined && this.#resumeMain === undefined) {
+      if (main.bytes === main.checkedBytes && main.bytes >= RENEW_AFTER_BYTES) main.end.abort();
+      main.checkedBytes = main.bytes;
+    }
     this.#wakeMain();
     for (const { wake } of this.#keyReads.values()) wake();
   }
@@ -150,9 +163,25 @@ export class Backlog {
   }
 
   async #readAll(): Promise<void> {
+    const { position, signal } = this.#options;
+    // The first read may begin in the middle of a large chunk, so even one job makes it worth renewing.
+    let [after, bytes] = [position.rest, RENEW_AFTER_BYTES - 1];
+    for (; !signal.aborted; bytes = 0) {
+      const main = { end: new AbortController(), bytes, checkedBytes: 0 };
+      this.#main = main;
+      after = (await this.#readAfter(after, main)) ?? after;
+      if (!main.end.signal.aborted) return;
+    }
+  }
+
+  /** Reads until `main` is ended, and resolves with the position after the last event. */
+  async #readAfter(after: Position, main: { readonly end: AbortController; bytes: number }) {
     const { source, position, signal, hasRoom, offer } = this.#options;
-    for await (const job of source.read(position.rest, signal)) {
-      if (signal.aborted) return;
+    let last: LeaderJob | undefined;
+    for await (const job of source.read(after, main.end.signal)) {
+      if (signal.aborted) break;
+      last = job;
+      main.bytes += job.bytes;
       if (job.isIn(position.rest)) continue;
       const keyRead = job.key === undefined ? undefined : this.#keyReads.get(job.key);
       if (job.delayed !== undefined) this.#holdBack().add(job.delayed);
@@ -169,6 +198,7 @@ export class Backlog {
         });
       }
     }
+    return last?.reached();
   }
 
   /**

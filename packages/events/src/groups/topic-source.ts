@@ -181,7 +181,7 @@ export class TopicSource implements GroupSource {
     // Requests to retry failed events are stored in the companion topic that holds the progress of all the topic's
     // groups. This read has to scan that whole companion topic, which can take much memory. The read therefore waits
     // until memory is free, unlike the reads that fetch jobs.
-    const query = { key: recordKey("again", group), live: true, includeExpired: true, signal, share };
+    const query = { key: recordKey("again", group), live: true, includeExpired: true, isFrugal: true, signal, share };
     for await (const event of topics.readings.events(groupsTopicOf(key), query)) {
       requests.add(event);
       const request = event.more ? undefined : requests.get(query.key);

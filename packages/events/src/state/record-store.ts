@@ -117,7 +117,15 @@ export class RecordStore implements CursorStore {
   async *later(self: string, signal: AbortSignal, share?: Share): AsyncGenerator<GroupRecord> {
     const { records, key } = this.#options;
     const found = this.#found;
-    const query = { key: withIncrements(key), after: this.#loaded, live: true, includeExpired: true, signal, share };
+    const query = {
+      key: withIncrements(key),
+      after: this.#loaded,
+      live: true,
+      includeExpired: true,
+      isFrugal: true,
+      signal,
+      share,
+    };
     for await (const events of records.read(query)) {
       // Events with this node's id normally come from this store, and are skipped. But an operator's command, such as a
       // rewind, can run on this node too, and its event must not be skipped. A command's event is either a deletion (an

@@ -17,6 +17,8 @@ export interface Pacing {
    * never waits for memory.
    */
   readonly pool?: "readAhead" | "groupJobs" | undefined;
+  /** If true, a read with a share loads only small chunks. A read that waits for days then holds little memory. */
+  readonly isFrugal?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -62,11 +64,12 @@ export class ReadPace implements ChunkPace {
    * free no memory, because the previous chunk stays in memory during the wait.
    */
   async beforeChunk(bytes: number): Promise<void> {
-    const { share, pool = "readAhead", signal } = this.#pacing;
+    const { share, pool = "readAhead", isFrugal, signal } = this.#pacing;
     if (share === undefined) return;
-    this.chunkBytes = share.hasRoom(pool, PLENTY * CHUNK_BYTES + (PLENTY - 1) * share.takenOf(pool))
-      ? CHUNK_BYTES
-      : SMALL_BYTES;
+    this.chunkBytes =
+      !isFrugal && share.hasRoom(pool, PLENTY * CHUNK_BYTES + (PLENTY - 1) * share.takenOf(pool))
+        ? CHUNK_BYTES
+        : SMALL_BYTES;
     if (!this.#hasRoom) {
       this.release();
       this.#hasRoom = bytes > SMALL_BYTES;

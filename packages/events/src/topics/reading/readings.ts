@@ -197,6 +197,7 @@ export class Readings {
         offset: query.offset,
         share: query.share,
         pool: query.pool,
+        isFrugal: query.isFrugal,
         looks: tracking === undefined,
         client: tracking?.client,
         losses: this.#lossesOf(running.key, query, position),
