@@ -184,7 +184,10 @@ export const NOTES: Readonly<Record<string, Notes>> = {
       "echo 'echo done' > make-report && chmod +x make-report",
     ],
     placeholders: [[/053f94/, /shop\.till\.([0-9a-f]{6})/]],
-    meanwhile: [[/sites retire/, interrupt("--type till"), until("mesh sites --missing | grep Paris")]],
+    meanwhile: [
+      [/make-report$/, "mesh sink sales parquet:reports &"],
+      [/sites retire/, interrupt("--type till"), until("mesh sites --missing | grep Paris")],
+    ],
   },
   "docs/how-to/install.md": {
     skipped: [

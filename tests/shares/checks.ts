@@ -60,7 +60,7 @@ export type Row = RowBasis &
   (
     | { readonly right: "member" | "guest"; readonly inputs: (peer: GreedyPeer, stand: Stand) => readonly Input[] }
     | {
-        readonly right: "stranger" | "read" | "append" | "work" | "call" | "mqtt";
+        readonly right: "stranger" | "read" | "append" | "work" | "manage" | "call" | "mqtt";
         readonly inputs: (client: GreedyClient, stand: Stand) => readonly Input[];
       }
   );

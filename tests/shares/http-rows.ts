@@ -52,7 +52,7 @@ function inputsOf(
 
 const route = (
   entrance: string,
-  right: "read" | "append" | "work" | "call",
+  right: "read" | "append" | "work" | "manage" | "call",
   requests: (name: string, node: string) => Requests,
   more: Partial<Row> = {},
 ) =>
@@ -168,6 +168,25 @@ export const HTTP_ROWS: readonly Row[] = [
     }),
     { needs: ["history"] },
   ),
+  ...[
+    "GET status",
+    "GET completeness?until=1h&for=nobody",
+    "POST accept-loss",
+    "GET consumers/{consumer}/failed",
+    "POST consumers/{consumer}/retry",
+    "POST consumers/{consumer}/discard",
+    "POST consumers/{consumer}/rewind?since=1h",
+    "DELETE consumers/{consumer}",
+  ].map((request) => {
+    const [method, path = ""] = request.split(" ");
+    const ask = (n: number): Request => [`${method} /topics/history/${path.replace("{consumer}", `nobody${n}`)}`];
+    return route(
+      `${method} /topics/{topic}/${path.split("?")[0]}`,
+      "manage",
+      () => ({ "questions to all members": ask }),
+      { needs: ["history"], lasts: TOPICS },
+    );
+  }),
   route(
     "POST /topics/{topic}",
     "append",

@@ -119,6 +119,7 @@ export class Stand {
         append: own,
         read: [...own, "history", "prices", "elsewhere"],
         work: [...own, "history"],
+        manage: ["history"],
         call: ["office", "till"],
         mqtt: ["greedy/#", "$SYS/#"],
       };
