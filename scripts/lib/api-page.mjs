@@ -9,10 +9,12 @@ import { code, prose, required, table } from "./markdown.mjs";
 
 const FILES = [
   ...["content", "site-types", "types"].map((name) => `packages/events/src/api/${name}.ts`),
-  ...["handler-types", "reporting-types", "stream-types", "topic-types", "types"].map(
+  ...["handler-types", "reporting-types", "stream-types", "topic-control-types", "topic-types", "types"].map(
     (name) => `packages/node/src/api/${name}.ts`,
   ),
 ];
+/** Only the types of this file that have a section are public. */
+const FIGURES_FILE = "packages/protocol/src/topics/topic-streams.ts";
 const FUNCTIONS = {
   startNode: "packages/cli/src/control/start-node.ts",
   stopOnSignals: "packages/node/src/runtime/start-node.ts",
@@ -39,6 +41,16 @@ const SECTIONS = {
   "The roster": ["Sites", "SitesOptions", "SiteList", "Site", "SiteState", "Expectation", "ExpectationChange"],
   "Options of `complete`": ["CompletenessOptions", "CompleteOptions"],
   "What `complete` returns": ["Completeness", "MissingWriter", "MissingReason", "MissingKeeper", "EventLoss"],
+  "What `topic` returns": [
+    "TopicControl",
+    "TopicControlOptions",
+    "FailedChoice",
+    "RewindOptions",
+    "FailedEvent",
+    "AcceptedLoss",
+  ],
+  "The figures of a topic": ["TopicReport", "GroupFigures", "NodeCount"],
+  "Waiting for consumers": ["DeliveryOptions", "AwaitDeliveryOptions", "TopicCompleteness", "BehindConsumer"],
   "The directory": ["NodeDirectory", "DirectoryFilter", "RemoteDirectoryEntry", "RemoteAccuser", "CallableMesh"],
   "Options of `joined` and `close`": ["JoinedOptions", "CloseOptions"],
   "Closed meshes": ["AdmissionControl", "InviteOptions", "PassInfo"],
@@ -49,6 +61,7 @@ const DEFAULT = /(?:^| )Default:? (.*?)\.(?= [A-Z]|$)/;
 /** @param {string} nodeOptions the generated source of `NodeOptions` */
 export function apiPage(nodeOptions) {
   const statements = [nodeOptions, ...FILES.map((file) => readFileSync(file, "utf8"))].flatMap(statementsOf);
+  statements.push(...statementsOf(readFileSync(FIGURES_FILE, "utf8")).filter(({ name }) => TYPES.includes(name?.text)));
   const declarations = new Map(statements.filter(({ name }) => name).map((each) => [each.name.text, each]));
   for (const name of declarations.keys()) {
     if (!TYPES.includes(name) && !name.endsWith("Stats"))

@@ -92,11 +92,15 @@ export interface ScrubProgress {
 
 /** The progress of a group or a named reader of a topic. */
 export interface GroupFigures {
+  /** The name of the group or reader. */
   readonly name: string;
   /** A named reader confirms all events up to a position at once. A group confirms each event separately. */
   readonly kind: "group" | "reader";
+  /** The number of finished events. */
   readonly done: number;
+  /** The number of events that workers are running now. */
   readonly running: number;
+  /** The number of events that the consumer will still get. */
   readonly waiting: number;
   /** The number of jobs that are not due yet. They do not count as waiting. */
   readonly delayed?: number;
