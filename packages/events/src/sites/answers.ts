@@ -5,6 +5,7 @@
 import type { Completeness, EventLoss, Expectation, MissingKeeper, MissingWriter, Site } from "../api/site-types.js";
 import { expectationIn, isTime } from "./records.js";
 import type { SitesPage } from "./roster-keeper.js";
+import type { RoutineAnswer } from "./verdict.js";
 
 type Check = (value: unknown) => boolean;
 type Shape<T> = { readonly [Field in keyof Required<T>]: Check };
@@ -59,12 +60,6 @@ const isLoss = shaped<EventLoss>({
   ...{ state: isText, events: Number.isFinite, fromMs: isTime, toMs: isTime },
   ...{ writer: optional(isNamed), mayHave: listOf(isNamed) },
 });
-
-/** The answer to a routine check. Keepers of earlier versions omit `completeUntilMs`. */
-export interface RoutineAnswer extends Completeness {
-  /** The topic is complete up to this Unix time, which may lie before `untilMs`. It is 0 if no such time is known. */
-  readonly completeUntilMs?: number;
-}
 
 export const isRoutineAnswer = (value: unknown): value is RoutineAnswer =>
   isCompleteness(value) && optional(isTime)((value as RoutineAnswer).completeUntilMs);

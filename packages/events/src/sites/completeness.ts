@@ -6,12 +6,11 @@ import { SITES_TOPIC } from "@meshwork/protocol";
 import type { EventLoss, MissingKeeper, MissingWriter } from "../api/site-types.js";
 import { sleep } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
-import type { RoutineAnswer } from "./answers.js";
 import type { CaughtUp } from "./caught-up.js";
 import { hasOwnLosses, positionsOfOthers, storedEventsOf } from "./holdings.js";
 import { askForLosses, type KnownLosses, lossesOf } from "./lost-events.js";
 import type { RosterStore } from "./roster-store.js";
-import { type Asked, standingOf, type WriterFacts, whyLost, whyMissing } from "./verdict.js";
+import { type Asked, type RoutineAnswer, standingOf, type WriterFacts, whyLost, whyMissing } from "./verdict.js";
 import type { Watermarks } from "./watermarks.js";
 import { isTemporary, type Witness } from "./witness.js";
 

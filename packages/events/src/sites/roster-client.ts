@@ -12,10 +12,11 @@ import type { Replica } from "../topics/storage/replica.js";
 import type { Topics } from "../topics/topics.js";
 import { reportUnknown } from "../values/arguments.js";
 import { checkedSignal } from "../values/user-values.js";
-import { isCompleteness, isExpectation, isRoutineAnswer, isSite, isSitesPage, type RoutineAnswer } from "./answers.js";
+import { isCompleteness, isExpectation, isRoutineAnswer, isSite, isSitesPage } from "./answers.js";
 import { lastWordsOf } from "./last-words.js";
 import { fieldsIn } from "./records.js";
 import { checkedRequest, type SitesRequest } from "./requests.js";
+import type { RoutineAnswer } from "./verdict.js";
 
 /** The timeout of a request. Before a keeper answers, it waits up to 15 seconds for other keepers and for writers. */
 const ANSWER_MS = 20_000;

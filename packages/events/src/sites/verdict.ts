@@ -4,7 +4,7 @@
  */
 
 import type { Position } from "@meshwork/log";
-import type { EventLoss, MissingWriter } from "../api/site-types.js";
+import type { Completeness, EventLoss, MissingWriter } from "../api/site-types.js";
 import { endIn } from "./log-end.js";
 import type { Watermark } from "./records.js";
 import type { SiteView } from "./site-view.js";
@@ -25,6 +25,12 @@ export interface Asked {
    * adds `completeUntilMs` to its answer.
    */
   readonly isRoutine?: boolean;
+}
+
+/** The answer to a routine check. Keepers of earlier versions omit `completeUntilMs`. */
+export interface RoutineAnswer extends Completeness {
+  /** The topic is complete up to this Unix time, which may lie before `untilMs`. It is 0 if no such time is known. */
+  readonly completeUntilMs?: number;
 }
 
 /** The facts from which a keeper decides whether one writer has delivered all its events. */

@@ -8,7 +8,6 @@ import { MeshError, type MeshErrorCode } from "@meshwork/base";
 import type { Events, LocalTopic } from "@meshwork/events";
 import { type DirectoryEntry, isLocalTopic, keepsTopic, parseKeptName } from "@meshwork/protocol";
 import type { MeshNode } from "../api/types.js";
-import { runtimeOf } from "../runtime/part.js";
 
 /** A topic, and the node through which it is asked about. */
 export interface TopicAt {
@@ -103,7 +102,7 @@ export async function hasKeeper(node: MeshNode, mesh: string, topic: string): Pr
 /** Returns the topics that Kafka's clients have created at this node. The directory does not list them. */
 export function localTopicsOf(node: MeshNode, mesh: string): readonly LocalTopic[] {
   // A `mesh` command can run inside a node of an earlier version, which has no local topics.
-  const { events }: { readonly events?: Partial<Events> } = "events" in node ? runtimeOf(node) : {};
+  const { events }: MeshNode & { readonly events?: Partial<Events> } = node;
   return mesh === node.mesh ? [...(events?.localTopics?.all.values() ?? [])] : [];
 }
 
