@@ -338,7 +338,10 @@ test.for(numbers(SEEDS))("two sinks store each event once through crashes and la
       expect(new Set(seen).size).toBe(seen.length);
     }
     [bucket.outage, bucket.faultOfUpload] = [undefined, undefined];
-    await mesh.sleep(90_000);
+    // With batches of one event and a distant bucket, the sinks need minutes to catch up.
+    for (let round = 0; round < 60 && (await shop.ids()).length < shop.events.length; round++) await mesh.sleep(10_000);
+    // The last of the late uploads lands within this time.
+    await mesh.sleep(60_000);
     await shop.expectAll();
   }, seed),
 );
