@@ -43,8 +43,16 @@ function fail(reason) {
   process.exit(1);
 }
 
+/** Streams of other kinds delete messages that the bridge needs. */
+function checkRetention({ retention }) {
+  if (retention === "limits") return;
+  throw new Error(`${stream} must have the retention limits, because ${retention} deletes what its consumers have`);
+}
+
 /** Runs `mesh sink` in the bridge's node, and prints its warnings. The sink ends when the node ends. */
 async function toStream() {
+  const existing = await streams.info(stream).catch(() => undefined);
+  if (existing) checkRetention(existing.config);
   const mesh = fileURLToPath(new URL("../bin/mesh.js", import.meta.resolve("meshwork")));
   const servers = options.servers.map((server) => server.trim().replace(/^\w+:\/\//, ""));
   const scheme = NATS_SERVERS.startsWith("tls:") ? "tls" : "nats";
@@ -74,10 +82,7 @@ async function toStream() {
 /** Continues after the last message that is in the topic. */
 async function toTopic() {
   const { config, state } = await streams.info(stream);
-  if (config.retention !== "limits")
-    throw new Error(
-      `${stream} must have the retention limits, because ${config.retention} deletes what its consumers have`,
-    );
+  checkRetention(config);
   let [since, copied] = [0, { sequence: 0 }];
   for await (const { time } of node.read(topic, { last: 1, live: false })) since = time;
   for await (const { json, from } of node.read(topic, { since, live: false })) {

@@ -2,7 +2,7 @@
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { ReadEvent } from "@meshwork/events";
-import { jetstream } from "@nats-io/jetstream";
+import { type JsMsg, jetstream } from "@nats-io/jetstream";
 import { headers } from "@nats-io/transport-node";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
@@ -132,6 +132,16 @@ test("the messages alone give the position if the bucket is lost, or is older th
   expect((await connected("bucket")).from).toEqual({ position: events[3]!.position, events: 4 });
   await rig.streams.delete("KV_mesh_sinks");
   expect((await connected("bucket")).from).toEqual({ position: events[3]!.position, events: 4 });
+});
+
+test("a copy of an old message does not move the position back", async () => {
+  await rig.office.appendAll("copied", numbers(2));
+  const sink = await connected("copied");
+  for (const event of await rig.events("copied", 2)) await sink.store([event]);
+  const [{ data, headers: old }] = (await rig.messages("copied", 2)) as [JsMsg];
+  old!.delete("Nats-Expected-Last-Subject-Sequence");
+  await jetstream(rig.nats).publish("copied", data, { headers: old! });
+  expect((await connected("copied")).from.events).toBe(2);
 });
 
 test("the sink warns if a purge hides what an interrupted batch has stored", async () => {

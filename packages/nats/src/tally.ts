@@ -51,7 +51,10 @@ export class Tally {
     if (id === undefined && this.#progress.id === undefined) this.#addOfBridge(message);
     if (id === undefined || !isEventId(id) || topicsOf(message)[0] !== this.#topic) return;
     const [events, position] = headers.get(POSITION_HEADER)?.split(" ") ?? [];
-    if (decoded(position) !== undefined) this.#anchor(position!, Number(events) || 0);
+    // Another program may publish a copy of an old message, which must not move the position back.
+    const [anchored, mayBeOld] = [decoded(position), Number(events) <= this.#progress.events];
+    if (anchored && mayBeOld && (this.#position ?? decoded(this.#progress.position))?.contains(anchored)) return;
+    if (anchored !== undefined) this.#anchor(position!, Number(events) || 0);
     else {
       const [writer = "", incarnation = "", n] = id.split("/");
       this.#merge(decoded(headers.get(MARK_HEADER))).add(writerOf(writer), incarnation, Number(n));
