@@ -11,9 +11,12 @@ import { isFailedEvent } from "../groups/jobs.js";
 import { isWebhookName } from "../groups/webhook-name.js";
 import { GroupPosition } from "../state/group-position.js";
 import { type RecordContent, type RecordDraft, recordToJson } from "../state/record-format.js";
-import { GroupRecords, type RecordKind, recordKey, withIncrements } from "../state/records.js";
+import { GroupRecords, type RecordKind, recordKey, withIncrements, withoutReplaced } from "../state/records.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { INCLUDE_EXPIRED } from "./read.js";
+
+/** Stored records are merged in portions of this size, so that replaced ones need not be decoded. */
+const RECORDS_PER_MERGE = 32;
 
 /**
  * An internal option for writes to a table. It says that meshwork itself is storing the state of a group or reader, so
@@ -193,7 +196,13 @@ class Records {
   async sum(kind: RecordKind): Promise<GroupRecords> {
     const { topic, group } = this.#change;
     const [key, records] = [withIncrements(recordKey(kind, group)), new GroupRecords()];
-    for await (const event of read(this.#node, groupsTopicOf(topic), this.#change, { key })) records.add(event);
+    const waiting: ReadEvent[] = [];
+    const add = () => {
+      for (const event of withoutReplaced(waiting.splice(0))) records.add(event);
+    };
+    for await (const event of read(this.#node, groupsTopicOf(topic), this.#change, { key }))
+      if (waiting.push(event) === RECORDS_PER_MERGE) add();
+    add();
     return records;
   }
 

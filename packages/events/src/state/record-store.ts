@@ -14,7 +14,7 @@ import type { CursorStore } from "./cursor.js";
 import { GroupPosition } from "./group-position.js";
 import { RecordChain } from "./record-chain.js";
 import type { ConsumerAbout, RecordDraft } from "./record-format.js";
-import { type GroupRecord, GroupRecords, incrementKey, withIncrements } from "./records.js";
+import { type GroupRecord, GroupRecords, incrementKey, withIncrements, withoutReplaced } from "./records.js";
 
 export interface RecordStoreOptions {
   /** The topic in which the group or reader stores its progress, such as `mesh.groups.sales`. */
@@ -82,7 +82,7 @@ export class RecordStore implements CursorStore {
     const found = new GroupRecords(await topic?.gateOfRecords());
     this.#found = found;
     for await (const events of records.read({ ...query, key: withIncrements(key) })) {
-      for (const event of events) {
+      for (const event of withoutReplaced(events)) {
         found.add(event);
         if (event.key === key) this.#loadedWholeAtMs = Math.max(this.#loadedWholeAtMs, event.changedAtMs);
       }

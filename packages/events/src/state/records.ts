@@ -55,6 +55,27 @@ export function recordKeyOf(event: ReadEvent): string | undefined {
   return event.labels?.isOfProgram || !isGroupName(name) ? undefined : key;
 }
 
+/** A few records are needed to tell when a group has last made progress. */
+const NEWEST_RECORDS = 4;
+
+/**
+ * Omits the whole records of a group that the same process has since replaced several times. A busy leader writes up to
+ * 100 records a second, and each includes the progress of its earlier ones. Compaction deletes those too.
+ */
+export function withoutReplaced(events: readonly ReadEvent[]): readonly ReadEvent[] {
+  if (events.length <= NEWEST_RECORDS) return events;
+  const later = new Map<string, { count: number; sinceMs: number }>();
+  const isNeeded = ({ id, key = "", labels, changedAtMs }: ReadEvent) => {
+    if (!/^group\/[^/]*$/.test(key) || labels?.body === undefined || labels.isOfProgram) return true;
+    const name = id.slice(0, id.lastIndexOf("/") + 1) + key;
+    const { count, sinceMs } = later.get(name) ?? { count: 0, sinceMs: Number.POSITIVE_INFINITY };
+    if (changedAtMs >= sinceMs) return true;
+    later.set(name, { count: count + 1, sinceMs: changedAtMs });
+    return count < NEWEST_RECORDS;
+  };
+  return events.toReversed().filter(isNeeded).reverse();
+}
+
 export const incrementKey = (key: string, slot: number): string => `${key}/${slot}`;
 /** Returns a filter that matches the key of a record and the keys of its incremental updates. */
 export const withIncrements = (key: string): string => `${key}/#`;

@@ -201,7 +201,15 @@ export class Position {
     }
   }
 
+  /** Returns the writer's end if it is the only one, and belongs to this incarnation. That is the usual case. */
+  #onlyEnd(writer: string, incarnation: string): End | undefined {
+    const ends = this.endsOf(writer);
+    return ends.length === 1 && ends[0]!.incarnation === incarnation ? ends[0] : undefined;
+  }
+
   #join(writer: string, added: End): number {
+    const only = this.#onlyEnd(writer, added.incarnation);
+    if (only !== undefined && only.n >= added.n && only.gaps.equals(added.gaps)) return 0;
     const branch = this.#branch(added.incarnation, added.n);
     const isWhole = ({ incarnation, n, gaps }: End) =>
       incarnation === added.incarnation && n >= added.n && gaps.length === 0;
@@ -326,7 +334,14 @@ export class Position {
   }
 
   contains(other: Position): boolean {
-    return this.lacks(other).next().done === true;
+    for (const [writer, ends] of other.#ends) {
+      const [{ incarnation = "", n = 0, gaps = Gaps.NONE } = {}] = ends;
+      const only = ends.length === 1 ? this.#onlyEnd(writer, incarnation) : undefined;
+      if (only === undefined) return this.lacks(other).next().done === true;
+      if (only.n >= n && only.gaps.equals(gaps)) continue;
+      if (subtract(lackedBy(only, Math.min(only.n, n), 1, n), gaps.ranges()).length > 0) return false;
+    }
+    return true;
   }
 
   /**

@@ -310,5 +310,7 @@ function resized(bytes: Buffer, size: number): Buffer {
 }
 
 function failure(code: string, message: string): Error {
+  // A missing file is normal, and capturing a stack for each one would slow simulations down.
+  if (code === "ENOENT") return Object.assign(Object.create(Error.prototype), { message: `${code}: ${message}`, code });
   return Object.assign(new Error(`${code}: ${message}`), { code });
 }

@@ -58,5 +58,21 @@ export class VirtualClock implements Clock {
   }
 }
 
-/** Waits for all pending promise callbacks. A real `setImmediate` fires only after they have run. */
-const settled = () => new Promise<void>((resolve) => setImmediate(resolve));
+const IMMEDIATES_PER_TURN = 32;
+const waiters: (() => void)[] = [];
+let immediates = 0;
+
+/**
+ * Waits for all pending promise callbacks. A real `setImmediate` fires only after they have run. That also holds between
+ * the immediates of one turn of the event loop, so they are requested in advance, which saves most turns.
+ */
+function settled(): Promise<void> {
+  if (immediates <= waiters.length)
+    for (let left = IMMEDIATES_PER_TURN; left > 0; left--, immediates++) setImmediate(wakeNext);
+  return new Promise((resolve) => waiters.push(resolve));
+}
+
+function wakeNext(): void {
+  immediates--;
+  waiters.shift()?.();
+}
