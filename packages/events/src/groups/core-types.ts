@@ -12,6 +12,8 @@ export interface CoreJob {
    * attempts are counted under this id, so they start again at zero.
    */
   readonly letterId?: string;
+  /** Set if the job was delayed. A new leader finds such a job only after the later jobs of its key. */
+  readonly notBeforeMs?: number;
   readonly key: string | undefined;
   readonly bytes: number;
   /** Set if the job's content is only on disk (see shelf.ts). Such a job does not count towards the group's memory. */
@@ -114,8 +116,11 @@ export interface Inheritance {
    * even if the new leader crashes too.
    */
   readonly probation?: number;
-  /** Whether the leader may still find jobs that are older than the jobs that it has found so far. */
-  readonly isLoading?: () => boolean;
+  /**
+   * Whether the leader is still searching for a job that runs or has failed, and that may be older than the jobs found
+   * so far. The argument says whether a worker runs a job that the core lacks.
+   */
+  readonly isSearching?: (lacksRunningJob: boolean) => boolean;
 }
 
 /** The core's state of one job. */

@@ -160,3 +160,22 @@ test("the limit of days and compaction wait for delayed jobs, and a keeper repor
     expect(await textsOf(again, "aged")).toContain("job");
     expect(noticesOf(again, "kept-for-delays")).toHaveLength(1);
   }));
+
+test("under a new leader, delayed jobs that run or wait for a retry still hold the later jobs of their keys back", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, worker] = [mesh.start("office", KEEP), mesh.start("worker")];
+    const [keys, done] = [["ada", "bob", "cy"], [] as string[]];
+    await worker.work("mails", { group: "send" }, async ({ text, key, attempt, retryAfter }) => {
+      if (text() === "first" && key !== "ada") await mesh.sleep(5_000);
+      else if (text() === "first" && attempt === 1) throw retryAfter(5_000);
+      done.push(text());
+    });
+    for (const key of keys) await office.append("mails", "first", { key, delayMs: 100 });
+    await mesh.sleep(500);
+    for (const key of keys) await office.append("mails", "second", { key });
+    await office.close();
+    mesh.start("office");
+    await mesh.sleep(4_000);
+    expect(done).toEqual([]);
+    await mesh.until(() => done.length === 6, 2_000);
+  }));

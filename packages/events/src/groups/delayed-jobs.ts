@@ -54,6 +54,8 @@ export class DelayedJobs {
   /** The place of the last job that the index has handed out. */
   #through: DuePoint | undefined;
   /** True until this leader has searched those events of `#unscanned` that its log had at the start. */
+  #isScanning: boolean;
+  /** True until the first scan has ended, and the due jobs that fit into memory are released. */
   isLoading: boolean;
   #isReading = false;
   #isWoken = false;
@@ -74,7 +76,7 @@ export class DelayedJobs {
     this.#unscanned = position.rest.without(this.#progress.settled);
     this.#seen = new Position(position.rest.incarnations);
     this.#releasedEvents = new Position(position.rest.incarnations);
-    this.isLoading = this.#unscanned.count > 0;
+    this.isLoading = this.#isScanning = this.#unscanned.count > 0;
     this.#chargeMemory();
     source.onHolding();
     this.wake();
@@ -170,6 +172,7 @@ export class DelayedJobs {
     const { clock } = source;
     this.#chargeMemory();
     this.#release();
+    this.isLoading &&= this.#isScanning || (this.#hasRoom() && this.#index.nextMs <= clock.wallMs());
     this.#beginRead();
     if (this.#hasChanged || this.#isSettledStale) onChange();
     const untilDueMs = this.#index.nextMs - clock.wallMs();
@@ -194,7 +197,7 @@ export class DelayedJobs {
 
   #release(): void {
     const nowMs = this.#options.source.clock.wallMs();
-    while (!this.isLoading && this.#hasRoom()) {
+    while (!this.#isScanning && this.#hasRoom()) {
       const job = this.#index.shift(nowMs);
       if (job === undefined) return;
       // The ranges of two sections can overlap, and both can then supply the same job.
@@ -227,7 +230,7 @@ export class DelayedJobs {
     const { source, onError } = this.#options;
     const { clock } = source;
     if (this.#isReading || clock.nowMs() < this.#pausedUntilMs) return;
-    const isCheckDue = this.isLoading || clock.nowMs() >= this.#checkAtMs;
+    const isCheckDue = this.#isScanning || clock.nowMs() >= this.#checkAtMs;
     if (!isCheckDue && !this.#index.needsLoad(clock.wallMs())) return;
     this.#isReading = true;
     (isCheckDue ? this.#check() : this.#index.load(this.#readRanges, clock.wallMs()))
@@ -259,13 +262,13 @@ export class DelayedJobs {
     this.#progress.settle(this.#unscanned.sharedWith(gone));
     this.#unscanned.removeAll(gone);
     this.#checkAtMs = source.clock.nowMs() + CHECK_MS;
-    if (!this.isLoading) return;
+    if (!this.#isScanning) return;
     const { tally } = this.#progress;
     const found = unfinishedIn({ ...tally, released: this.#released.size, periods: this.#counts.from(0) });
     const lost = mayHaveLost ? Math.max(0, unfinishedIn(tally) - found) : 0;
     this.#progress.tally = { ...tally, lost: tally.lost + lost };
     if (lost > 0) source.onLost(lost);
-    this.isLoading = false;
+    this.#isScanning = false;
     this.#noteChange();
   }
 
@@ -311,7 +314,7 @@ export class DelayedJobs {
   /** Updates the group's position. Returns false if the group has no delayed jobs any more. */
   settle(): boolean {
     const { position, source } = this.#options;
-    if (this.isLoading) return true;
+    if (this.#isScanning) return true;
     const progress = this.#progress;
     const { nextMs } = this.#index;
     const isEmpty = nextMs === Number.POSITIVE_INFINITY && this.#released.size === 0;

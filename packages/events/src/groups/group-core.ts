@@ -68,7 +68,7 @@ export class GroupCore<J extends CoreJob> {
   readonly #earlierAttempts: Map<string, JobAttempts>;
   readonly #watched = new Set<Entry<J>>();
   readonly #isUnordered: boolean;
-  readonly #isLoading: () => boolean;
+  readonly #isSearching: NonNullable<Inheritance["isSearching"]>;
   #probation: number;
   #decisions: GroupDecision<J>[] = [];
   #bytes = 0;
@@ -77,9 +77,9 @@ export class GroupCore<J extends CoreJob> {
   #step = 0;
   #tick = 0;
 
-  constructor({ awaited = [], attempts = [], probation = 0, isLoading }: Inheritance = {}, isUnordered = false) {
+  constructor({ awaited = [], attempts = [], probation = 0, isSearching }: Inheritance = {}, isUnordered = false) {
     this.#isUnordered = isUnordered;
-    this.#isLoading = isLoading ?? (() => false);
+    this.#isSearching = isSearching ?? (() => false);
     this.#awaited = new Set(awaited);
     this.#earlierAttempts = new Map(attempts.map((each) => [each.id, each]));
     this.#probation = probation;
@@ -183,8 +183,8 @@ export class GroupCore<J extends CoreJob> {
     else if (event.kind === "stored") this.#remove(event.id);
     else if (event.kind === "done-elsewhere") this.#doneElsewhere(event.isDone);
     else this.#answered(event);
-    // A running job that the leader has not found yet must keep the other jobs of its key waiting.
-    if (this.#awaited.size === 0 && !(this.#runningAt.size > 0 && this.#isLoading())) this.#handOut();
+    // A started job that the leader has not found yet must keep the other jobs of its key waiting.
+    if (this.#awaited.size === 0 && !this.#isSearching(this.#runningAt.size > 0)) this.#handOut();
     const decisions = this.#decisions;
     this.#decisions = [];
     return decisions;
@@ -213,6 +213,7 @@ export class GroupCore<J extends CoreJob> {
     this.#entries.set(job.id, entry);
     this.#bytes += job.bytes;
     this.#keyQueues.append(entry);
+    if (earlier !== undefined && job.notBeforeMs !== undefined) this.#ready.delete(this.#keyQueues.promote(entry));
     const worker = this.#runningAt.get(job.id);
     this.#runningAt.delete(job.id);
     if (worker !== undefined) this.#adopt(entry, worker);
@@ -242,8 +243,7 @@ export class GroupCore<J extends CoreJob> {
   /** Assigns a job to a worker that has reported it as running. */
   #adopt(entry: Entry<J>, worker: Worker<J>): void {
     this.#assign(entry, worker);
-    const overtaken = this.#keyQueues.promote(entry);
-    if (overtaken !== undefined) this.#ready.delete(overtaken);
+    this.#ready.delete(this.#keyQueues.promote(entry));
   }
 
   /** Applies a pause that a joining worker reports. If the leader has missed that failure, it uses up no retry. */

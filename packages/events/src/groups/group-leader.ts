@@ -136,8 +136,10 @@ export class GroupLeader {
     const { position, lanes, again, members: workers, attempts, pauses } = this.#state;
     const probation = workers.length > 0 ? PROBATION_JOBS : 0;
     const awaited = workers.map(({ name }) => name);
-    const isLoading = () => this.#lanes?.isLoading === true;
-    const core = new GroupCore<LeaderJob>({ awaited, attempts, probation, isLoading }, this.#options.isUnordered);
+    // The wait for failed jobs is limited, because the search for delayed jobs does not end while their archive fails.
+    const lacksFailed = () => this.#pauses.hasUnclaimed && this.#tickAtMs - this.#begunAtMs <= INHERITED_MS;
+    const isSearching = (lacksRunning: boolean) => (lacksRunning || lacksFailed()) && this.#lanes?.isLoading === true;
+    const core = new GroupCore<LeaderJob>({ awaited, attempts, probation, isSearching }, this.#options.isUnordered);
     this.#core = core;
     if (pauses !== undefined) this.#pauses.inherit(pauses);
     for (const worker of workers) this.#workers.inherit(worker);

@@ -21,13 +21,13 @@ export class KeyQueues<J extends CoreJob> {
   }
 
   /**
-   * Moves a job that is already running to the front of its queue, unless the first job runs too. Returns the job that
-   * was first, and now has to wait.
+   * Moves a job that has already started to the front of its queue, unless the first job runs. Returns the job that now has
+   * to wait: the former first job, or the given job if it was not moved.
    */
-  promote(entry: Entry<J>): Entry<J> | undefined {
+  promote(entry: Entry<J>): Entry<J> {
     const queue = entry.key === undefined ? undefined : this.byKey.get(entry.key);
     const first = queue?.[0];
-    if (first === undefined || first.worker !== undefined) return undefined;
+    if (first === undefined || first.worker !== undefined) return entry;
     queue!.unshift(...queue!.splice(queue!.indexOf(entry), 1));
     return first;
   }

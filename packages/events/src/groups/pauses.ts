@@ -49,6 +49,10 @@ export class Pauses {
     return this.#ofJob.size;
   }
 
+  get hasUnclaimed(): boolean {
+    return this.#unclaimed.size > 0;
+  }
+
   /** Begins a job's pause. If the job already has a pause that ends later, that end stays. */
   set(id: string, ms: number, counts: FailureCounts): void {
     const nowMs = this.#clock.nowMs();
