@@ -335,7 +335,7 @@ export class GroupLeader {
 
   #pause({ job, ms, mayShelve, failures, deferrals }: Decision<"pause">): void {
     if (this.#core.get(job.id) !== job) return;
-    this.#pauses.set(job.id, ms, { failures, deferrals });
+    this.#pauses.set(job.id, ms, { failures, deferrals }, job.expiresAtMs);
     void this.#save();
     // Retried letters come from another topic, and `DelayedJobs` keeps its jobs in memory, so neither can be shelved.
     if (!mayShelve || ms < LEAST_SHELVED_MS || job.isShelved || job.isAgain || job.point !== undefined) return;

@@ -4,7 +4,7 @@
  *
  * A timer and a row for each job would be too much in an outage. So the end of a pause is rounded up by at most 1/32 of
  * its length, and jobs with the same end and the same counts form a cohort. A cohort has one timer, and lists its jobs
- * as ranges of event numbers. No pause ever becomes shorter.
+ * as ranges of event numbers. Rounding never shortens a pause.
  *
  * A `GroupLeader` owns this object and ends it with `close`. A job stays here from its first failure until it ends. Of
  * the jobs that the leader has only heard of, at most `MAX_UNCLAIMED` are kept.
@@ -53,8 +53,12 @@ export class Pauses {
     return this.#unclaimed.size > 0;
   }
 
-  /** Begins a job's pause. If the job already has a pause that ends later, that end stays. */
-  set(id: string, ms: number, counts: FailureCounts): void {
+  /**
+   * Begins a job's pause. If the job already has a pause that ends later, that end stays. A pause ends when its job
+   * expires, so that the later jobs of the key do not wait for a job that will never run.
+   */
+  set(id: string, wantedMs: number, counts: FailureCounts, expiresAtMs = Number.POSITIVE_INFINITY): void {
+    const ms = Math.min(wantedMs, Math.max(0, expiresAtMs + 1 - this.#clock.wallMs()));
     const nowMs = this.#clock.nowMs();
     const grainMs = 2 ** Math.floor(Math.log2(Math.max(1, ms / GRAINS_OF_PAUSE)));
     const knownMs = this.#ofJob.get(id)?.untilMs ?? OVER;

@@ -69,6 +69,19 @@ test("more pausing jobs than fit in memory let other keys pass, and keep their p
     expect([sizesAt(again).groupRetries, again.host.shares.pool("shelvedJobs").taken]).toEqual([0, 0]);
   }));
 
+test("a job that expires during its pause holds its key no longer", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const ran: string[] = [];
+    await office.work("jobs", PRINT, ({ text, retryAfter }) => {
+      if (ran.push(text()) === 1) throw retryAfter(3_600_000);
+    });
+    await office.append("jobs", "tea", { key: "berlin", expiresMs: 500 });
+    await office.append("jobs", "milk", { key: "berlin" });
+    await mesh.sleep(1_000);
+    expect(ran).toEqual(["tea", "milk"]);
+  }));
+
 test("a job that retention deletes from the shelf becomes a dead letter", () =>
   VirtualMesh.test(async (mesh) => {
     restore = limitGroupMemory(1);
