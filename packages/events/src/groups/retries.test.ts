@@ -1,6 +1,7 @@
 /** Tests backoff, `retryAfter`, `giveUp`, key filters and broken workers. `npm run sim -- jobs` adds random faults. */
 import { afterEach, expect, test } from "vitest";
 import type { WorkEvent } from "../api/types.js";
+import { settleFailed } from "../programs/operator.js";
 import { limitGroupMemory, onDeadLetter, type Restore, VirtualMesh, type VirtualNode } from "../testing/index.js";
 
 const KEEP = { keep: ["jobs"] };
@@ -147,6 +148,20 @@ test("a crash between a dead letter and the group's position counts the letter o
     const again = mesh.start("office");
     await mesh.sleep(6_000);
     expect([runs, await figuresAt(again)]).toMatchObject([1, { done: 1, failed: 1 }]);
+  }));
+
+test("a group that works on dead letters gets their headers also after --retry", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const seen: WorkEvent["headers"][] = [];
+    await office.work("jobs", PRINT, ({ giveUp }) => Promise.reject(giveUp("no paper")));
+    await office.work("jobs.print.failed", { group: "alert" }, ({ headers, giveUp }) => {
+      if (seen.push(headers) === 1) throw giveUp("no mail server");
+    });
+    await office.append("jobs", "tea");
+    await mesh.until(() => settleFailed(office, "retry", { topic: "jobs.print.failed", group: "alert", copies: 0 }));
+    await mesh.until(() => seen.length === 2);
+    expect(seen[1]).toEqual({ ...seen[0], "failed-error": "no paper" });
   }));
 
 test("a worker whose node has said goodbye holds no job back, whatever its graceMs", () =>

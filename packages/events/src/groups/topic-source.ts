@@ -207,7 +207,10 @@ export class TopicSource implements GroupSource {
     for await (const event of this.#events(failed, { after: again, from: "disk", signal })) {
       if (!event.isIn(wanted)) continue;
       const job = this.#isByKeeper(event) ? failedJobOf(event) : undefined;
-      const whole = job?.isEmpty === true ? await this.#withContent(job, signal) : job;
+      // If the failed event was itself a dead letter, its new letter has overwritten headers such as `failed-error`.
+      const isIncomplete = job !== undefined && (job.isEmpty || this.#options.key.endsWith(".failed"));
+      const original = isIncomplete ? await this.#withContent(job, signal) : undefined;
+      const whole = job?.isEmpty === true ? original : (original ?? job);
       if (whole === undefined) event.addTo(again);
       else yield whole;
     }
@@ -224,7 +227,7 @@ export class TopicSource implements GroupSource {
   }
 
   /**
-   * Restores the body and headers that a dead letter omitted because of their size. Returns undefined if the original
+   * Restores the body and headers that a dead letter does not hold in full. Returns undefined if the original
    * event is no longer in its topic.
    */
   async #withContent(job: LeaderJob, signal: AbortSignal): Promise<LeaderJob | undefined> {
