@@ -11,7 +11,7 @@ import { percentile, round } from "./lib/stats.mjs";
 
 export const title = "A group with a million delayed jobs";
 /** The due times are spread over `spreadS`. In each round, the group runs `others` jobs without a delay. */
-export const options = { jobs: 1_000_000, spreadS: 86_400, others: 30_000, rounds: 5, watchMs: 3_000 };
+export const options = { jobs: 1_000_000, spreadS: 86_400, others: 20_000, rounds: 5, watchMs: 3_000 };
 
 const PROGRAM = fileURLToPath(new URL("./lib/delay-node.mjs", import.meta.url));
 const LIBRARY = fileURLToPath(new URL("../packages/meshwork/dist/index.js", import.meta.url));
@@ -27,6 +27,9 @@ export async function run({ log, options: { jobs, spreadS, others, rounds, watch
     await delayed.worker.ask("fill", { count: jobs, delayMs: 1, spreadMs: spreadS * 1_000 });
     await delayed.worker.ask("fill", { count: 1 });
     while ((await delayed.worker.ask("plainCount")) === 0) await sleep(POLL_MS);
+    const megabytes = (kind) =>
+      Promise.all([plain, delayed].map(async ({ keeper }) => round((await keeper.ask(kind)) / 1e6, 0)));
+    log(`the peaks after storing the events are ${(await megabytes("peakBytes")).join(" MB and ")} MB`);
     const fromMs = Date.now();
     await sleep(watchMs + 1_000);
     // Round 0 is not counted, because the code is still being compiled then.
@@ -39,14 +42,14 @@ export async function run({ log, options: { jobs, spreadS, others, rounds, watch
     // A job that became due while the benchmark watched counts even if it has started much later.
     const all = await delayed.worker.ask("takeStarts");
     const starts = all.filter(({ dueMs }) => dueMs >= fromMs && dueMs < fromMs + watchMs).map(({ lateMs }) => lateMs);
-    const [plainMB, peakMB] = await Promise.all(
-      [plain, delayed].map(async ({ keeper }) => (await keeper.ask("peakBytes")) / 1e6),
-    );
+    const [plainMB, peakMB] = await megabytes("peakBytes");
+    const [plainLiveMB, liveMB] = await megabytes("liveBytes");
     const { delayed: heldBack } = await delayed.keeper.ask("group");
     const figures = {
       heldBack,
-      peakMB: round(peakMB, 0),
-      moreMB: round(peakMB - plainMB, 0),
+      peakMB,
+      moreMB: peakMB - plainMB,
+      moreLiveMB: liveMB - plainLiveMB,
       perSecond: percentile(delayed.rates, 0.5),
       plainPerSecond: percentile(plain.rates, 0.5),
       medianLateMs: percentile(starts, 0.5),

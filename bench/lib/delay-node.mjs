@@ -3,6 +3,8 @@
  * `BENCH_LIBRARY` is the path of the library that the process loads. A `Host` of node-hosts.mjs controls the process.
  */
 import { pathToFileURL } from "node:url";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { answerCalls } from "./answer-calls.mjs";
 
 const { startNode } = await import(pathToFileURL(process.env.BENCH_LIBRARY).href);
@@ -54,5 +56,14 @@ answerCalls({
   },
   warnings: () => warnings,
   peakBytes: () => process.resourceUsage().maxRSS * 1024,
+  /** Returns the memory that is still in use after a garbage collection. */
+  liveBytes() {
+    setFlagsFromString("--expose-gc");
+    const collect = runInNewContext("gc");
+    // The first collection only begins to free the buffers.
+    for (let times = 0; times < 2; times++) collect();
+    const { heapUsed, external } = process.memoryUsage();
+    return heapUsed + external;
+  },
   close: () => node.close(),
 });

@@ -89,6 +89,7 @@ export const SECTIONS = {
       setup: "The jobs have 100 bytes, and random due times within a day. The comparison is a keeper with as many ordinary events.",
       rows: [
         ["peak resident memory of the keeper; more than in the comparison", "% MB; %2 MB", "peakMB", "moreMB"],
+        ["memory in use after a garbage collection, more than in the comparison", "% MB", "moreLiveMB"],
         ["throughput of the group's other jobs; the same in the comparison", "% events/s; %2 events/s", "perSecond", "plainPerSecond"],
         ["from a job's due time to its start, median and worst", "% ms; %2 ms", "medianLateMs", "mostLateMs"],
         ["from a restart of the only keeper to the next delayed job", "% ms", "restartMs"],

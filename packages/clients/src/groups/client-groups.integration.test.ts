@@ -73,6 +73,15 @@ const finish = async (path: string, event: unknown, as = token) => {
   return response.status === 204 ? 204 : `${response.status} ${((await response.json()) as { code: string }).code}`;
 };
 
+test("a group holds back an event with a delay or a date", async () => {
+  const program = await Program.start("later?group=send");
+  expect((await ask("POST", "later?notBefore=10m", "bad")).status).toBe(400);
+  await ask("POST", "later?notBefore=2999-01-01T00:00Z", "never");
+  await ask("POST", "later?delay=200ms", "soon");
+  const { text, notBefore } = (await program.next()) as Line & { notBefore: number };
+  expect([text, notBefore <= Date.now()]).toEqual(["soon", true]);
+});
+
 test("programs of a group share the events, each of which has one line", async () => {
   await node.append("shared", "tea", { key: "berlin", headers: { source: "till" } });
   await node.append("shared", "milk");

@@ -14,7 +14,8 @@
 import type { Position, ReadOffset } from "@meshwork/log";
 import type { GroupPosition } from "../state/group-position.js";
 import { DelayedJobs } from "./delayed-jobs.js";
-import type { GroupSource, LeaderJob } from "./source.js";
+import { jobBytes } from "./jobs.js";
+import type { GroupSource, HoldBack, LeaderJob } from "./source.js";
 
 /**
  * A waiting read keeps its last events in memory, and with them the large chunks of the log in which they arrived. The
@@ -177,19 +178,25 @@ export class Backlog {
   /** Reads until `main` is ended, and resolves with the position after the last event. */
   async #readAfter(after: Position, main: { readonly end: AbortController; bytes: number }) {
     const { source, position, signal, hasRoom, offer } = this.#options;
-    let last: LeaderJob | undefined;
-    for await (const job of source.read(after, main.end.signal)) {
+    let last: Pick<LeaderJob, "reached"> | undefined;
+    const holdBack: HoldBack = (event) => {
+      last = { reached: () => event.reached };
+      main.bytes += jobBytes(event.key, event.body, []);
+      if (!event.isIn(position.rest)) this.#holdBack().add(event);
+      return hasRoom();
+    };
+    for await (const job of source.read(after, main.end.signal, holdBack)) {
       if (signal.aborted) break;
       last = job;
       main.bytes += job.bytes;
-      if (job.isIn(position.rest)) continue;
       const keyRead = job.key === undefined ? undefined : this.#keyReads.get(job.key);
-      if (job.delayed !== undefined) this.#holdBack().add(job.delayed);
-      else if (keyRead === undefined) offer(job);
-      else {
-        this.#postpone(job);
-        keyRead.isBehind = true;
-        continue;
+      if (!job.isIn(position.rest)) {
+        if (keyRead !== undefined) {
+          this.#postpone(job);
+          keyRead.isBehind = true;
+          continue;
+        }
+        offer(job);
       }
       while (!signal.aborted && !hasRoom()) {
         if (this.#parkBusiestKey()) continue;
@@ -263,7 +270,7 @@ export class Backlog {
       let last: LeaderJob | undefined;
       for await (const job of source.readKey(key, after, offset, signal)) {
         last = job;
-        if (job.delayed !== undefined || job.isIn(done)) continue;
+        if (job.isIn(done)) continue;
         if (!job.isIn(position.rest)) this.#postpone(job);
         jobs.push(job);
         offer(job);

@@ -36,7 +36,6 @@ export function jobOf(event: ReadEvent): LeaderJob {
     timeMs: time,
     ...(event.isDeletion && { isDeletion: true }),
     ...(labels !== undefined && hasForeignHeaders(labels) && { isOfProgram: true }),
-    ...(event.notBefore !== undefined && { delayed: event }),
     isAgain: false,
     addTo: (done) => event.addTo(done),
     removeFrom: (done) => event.removeFrom(done),

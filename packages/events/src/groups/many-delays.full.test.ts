@@ -1,7 +1,7 @@
 /** Tests groups with more delayed jobs than a leader holds in memory. */
 import { groupsTopicOf } from "@meshwork/protocol";
-import { expect, test } from "vitest";
-import { VirtualMesh, type VirtualNode } from "../testing/index.js";
+import { expect, onTestFinished, test } from "vitest";
+import { limitDelays, limitGroupMemory, VirtualMesh, type VirtualNode } from "../testing/index.js";
 
 const COUNT = 25_000;
 const KEEP = { keep: ["mails"] };
@@ -50,6 +50,7 @@ test.each<[string, (n: number) => number]>([
 
 test("a flood of overdue jobs of one key does not hold up the jobs without a delay", () =>
   VirtualMesh.test(async (mesh) => {
+    for (const restore of [limitDelays(), limitGroupMemory(20)]) onTestFinished(restore);
     const [, site] = [mesh.start("office", KEEP), mesh.start("site")];
     let open = () => {};
     const gate = new Promise<void>((resolve) => {
@@ -63,13 +64,13 @@ test("a flood of overdue jobs of one key does not hold up the jobs without a del
     await site.append("mails", "next year", { delayMs: 3e10 });
     await site.append("mails", "soon", { delayMs: 1_000 });
     await mesh.until(() => texts.length === 1);
-    const late = NUMBERS.slice(0, 12_000);
+    const late = NUMBERS.slice(0, 100);
     await site.appendAll("mails", late, { notBefore: nowOf(site) - 60_000, labels: () => ({ key: "berlin" }) });
     await site.append("mails", "now");
     await mesh.until(() => texts.length === 2);
     open();
-    await mesh.until(() => texts.length > 7_000, 600_000);
-    expect(texts.slice(0, 7_000)).toEqual(["soon", "now", ...late].slice(0, 7_000));
+    await mesh.until(() => texts.length === late.length + 2);
+    expect(texts).toEqual(["soon", "now", ...late]);
   }));
 
 test("a new keeper finds the delayed jobs in the archive", () =>

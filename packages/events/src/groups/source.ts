@@ -27,11 +27,15 @@ export interface LeaderJob extends CoreJob, Omit<GroupJob, "attempt" | "key" | "
   reached(): Position;
   /** From this Unix time on, no worker should run the job. */
   readonly expiresAtMs?: number | undefined;
-  /** Set if a read has found a delayed event. `Backlog` passes it to `DelayedJobs`, which later offers a job for it. */
-  readonly delayed?: ReadEvent;
   /** Set if the job was delayed. This is its place in the order of due times. */
   readonly point?: DuePoint;
 }
+
+/**
+ * Takes a delayed event from a read. If it returns false, the read also yields the event as a job, so that its consumer
+ * can pause the read.
+ */
+export type HoldBack = (event: ReadEvent) => boolean;
 
 /** What `DelayedJobs` needs from the node. */
 export interface DelaySource {
@@ -85,10 +89,10 @@ export interface GroupSource {
   /** The leader calls this on a clean stop, after its last `save`. It never rejects. */
   finish?(): Promise<void>;
   /** Returns the events that the position lacks, and then new events as they arrive. */
-  read(after: Position, signal: AbortSignal): AsyncIterable<LeaderJob>;
+  read(after: Position, signal: AbortSignal, holdBack: HoldBack): AsyncIterable<LeaderJob>;
   /**
-   * Yields the locally stored events of one key, and ends. Pass the same `offset` object to a later call to resume
-   * where this call stopped.
+   * Yields the locally stored events of one key that have no delay, and ends. Pass the same `offset` object to a later
+   * call to resume where this call stopped.
    */
   readKey(key: string, after: Position, offset: ReadOffset, signal: AbortSignal): AsyncIterable<LeaderJob>;
   /** Resolves with a position that covers all events that this keeper has ever stored, including deleted events. */

@@ -15,7 +15,7 @@ import type { Topics } from "../topics/topics.js";
 import { fateOf } from "./election.js";
 import { encodeFailed, failedJobOf, isFailedEvent, jobOf } from "./jobs.js";
 import { rangeOfId } from "./shelf.js";
-import type { DelaySource, DoneElsewhere, GroupSource, GroupState, LeaderJob, Letter } from "./source.js";
+import type { DelaySource, DoneElsewhere, GroupSource, GroupState, HoldBack, LeaderJob, Letter } from "./source.js";
 
 /**
  * A new leader waits this long for answers from the other keepers, which may have stored newer progress of the group.
@@ -163,16 +163,24 @@ export class TopicSource implements GroupSource {
     return this.#store.finish();
   }
 
-  read(after: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {
-    return this.#jobs({ after, live: true, signal });
+  /** The read can pass a million delayed events in seconds. It is lazy, so that their objects die young. */
+  async *read(after: Position, signal: AbortSignal, holdBack?: HoldBack): AsyncGenerator<LeaderJob> {
+    const { topics, key, share, group } = this.#options;
+    const query = { after, live: true, isLazy: true, signal, share, what: `the group ${group}` };
+    for await (const [last] of topics.readings.batches(key, { ...query, pool: "groupJobs" })) {
+      for (const event of last?.withEarlier() ?? []) {
+        if (signal.aborted) return;
+        if (event.notBefore !== undefined && holdBack?.(event)) continue;
+        if (event.headers.traceparent !== undefined) topics.host.tracing.begin(event)();
+        yield jobOf(event);
+      }
+    }
   }
 
-  readKey(key: string, after: Position, offset: ReadOffset, signal: AbortSignal): AsyncGenerator<LeaderJob> {
-    return this.#jobs({ key, after, offset, from: "disk", signal });
-  }
-
-  async *#jobs(query: ReadQuery): AsyncGenerator<LeaderJob> {
-    for await (const event of this.#events(this.#options.key, { ...query, includeExpired: true })) yield jobOf(event);
+  async *readKey(key: string, after: Position, offset: ReadOffset, signal: AbortSignal): AsyncGenerator<LeaderJob> {
+    const query = { key, after, offset, from: "disk", includeExpired: true, signal } as const;
+    for await (const event of this.#events(this.#options.key, query))
+      if (event.notBefore === undefined) yield jobOf(event);
   }
 
   async *readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncGenerator<LeaderJob> {
@@ -239,7 +247,8 @@ export class TopicSource implements GroupSource {
   async *readJobs(ids: ReadonlySet<string>, signal: AbortSignal): AsyncGenerator<LeaderJob> {
     const others = await this.stored();
     for (const id of ids) others.remove(...rangeOfId(id));
-    for await (const job of this.#jobs({ after: others, from: "disk", signal })) if (ids.has(job.id)) yield job;
+    const query = { after: others, from: "disk", includeExpired: true, signal } as const;
+    for await (const event of this.#events(this.#options.key, query)) if (ids.has(event.id)) yield jobOf(event);
   }
 
   async *others(skipped: Position, signal: AbortSignal): AsyncGenerator<DoneElsewhere> {
