@@ -19,7 +19,11 @@ const FILES_PER_REUSE = 200;
 /** At least every 16th file has a summary, so a start reads at most 16 files of a folder. */
 const SUMMARY_EVERY = 16;
 
-export type StoredFile = Pick<ListedObject, "name" | "bytes">;
+/** The sink warns with these words when it begins to write events again, and when it finds duplicates. */
+export const HOW_TO_RESTORE =
+  "To restore a backup, stop the sink, empty the folder, and then copy the backup, or events end up in two files";
+
+export type StoredFile = Pick<ListedObject, "name" | "bytes"> & Partial<ListedObject>;
 
 export interface NewFile {
   readonly day: string;
@@ -54,6 +58,8 @@ export class DayFolder {
   #ids = new IdSet();
   /** Maps the name of each file that `#ids` covers to its size. */
   #counted = new Map<string, number>();
+  /** The files of other programs that are in `#counted`, although their events are unknown. */
+  #unreadable: { readonly why: string; readonly storedAtMs: number }[] = [];
 
   constructor(day: string) {
     this.day = day;
@@ -75,24 +81,35 @@ export class DayFolder {
   async ids(place: Place): Promise<IdSet> {
     const { files } = this;
     if (files.filter(({ name, bytes }) => this.#counted.get(name) === bytes).length < this.#counted.size)
-      [this.#ids, this.#counted] = [new IdSet(), new Map()];
+      [this.#ids, this.#counted, this.#unreadable] = [new IdSet(), new Map(), []];
     for (let at = files.length - 1; at >= 0; at--)
       if (!this.#counted.has(files[at]!.name)) await this.#count(place, files[at]!, files.slice(0, at));
     return this.#ids;
   }
 
-  /** Makes a file of those events that the folder lacks. Returns undefined if the folder has them all. */
-  async fileFor(place: Place, events: readonly ReadEvent[]) {
+  /**
+   * Makes a file of those events that the folder lacks. Returns undefined if the folder has them all. Throws if they
+   * may be in a file that cannot be read, because that file is older than the position (`State.beganAtMs`).
+   */
+  async fileFor(place: Place, events: readonly ReadEvent[], beganAtMs: number) {
     const held = await this.ids(place);
     const given = idsOf(events);
     const lacking = events.filter((_, at) => !held.has(given[at]!));
     if (lacking.length === 0) return undefined;
+    const older = this.#unreadable.find(({ storedAtMs }) => storedAtMs <= beganAtMs);
+    if (older !== undefined)
+      throw new SetupError(
+        `the sink has lost its position, and might duplicate events, because ${older.why}`,
+        `rewrite that file with Snappy and the column id, in parts of at most ${MAX_OBJECT_BYTES >> 20} MiB; or move it away, and the sink writes the events again that the topic still has`,
+      );
     const ids = rangesOf(given.filter((id) => !held.has(id)));
     const all = new IdSet();
     for (const ranges of [held.toRanges(), ids]) all.add(ranges);
     const number = numberOf(this.files.at(-1) ?? { name: "" }) + 1;
     // With many writers, a summary can be larger than the events of a small file.
-    const hasSummary = number % SUMMARY_EVERY === 0 || lacking.length >= all.incarnationCount;
+    const isSummaryDue = number % SUMMARY_EVERY === 0 || lacking.length >= all.incarnationCount;
+    // A summary would hide from the next sink that the events of some files are unknown.
+    const hasSummary = isSummaryDue && this.#unreadable.length === 0;
     const summary = hasSummary && { summary: { earlier: digestOfFiles(this.files), ids: all.toRanges() } };
     const content = await encodeFile(lacking, { topic: place.topic, ...summary }, place.pause);
     const name = `part-${String(number).padStart(6, "0")}-${digestOf(JSON.stringify(ids))}.parquet`;
@@ -131,13 +148,16 @@ export class DayFolder {
       signal.throwIfAborted();
       const why = `${path} cannot be read: ${(error as Error).message}`;
       if (numberOf(file) > 0) throw new SetupError(why, "restore the file, or delete it");
-      place.warn(`${why}. If the sink copies events again that this file has, they are duplicated.`);
+      this.#unreadable.push({ why, storedAtMs: file.storedAtMs ?? 0 });
+      place.warn(`${why}. The sink cannot tell which events this file has.`);
     }
     if (footer !== undefined && footer.topic !== topic) throw otherTopic(path, footer.topic, topic);
     signal.throwIfAborted();
     // This happens if a backup is copied into the folder after the sink has written the same events again.
     if (!covered.some(({ name }) => this.#counted.has(name)) && this.#ids.overlaps(found))
-      place.warn(`${path} has events that other files in its folder have too; delete the files that are duplicates`);
+      place.warn(
+        `${path} has events that other files in its folder have too; look for repeated ids in all days, and delete the files that are duplicates. ${HOW_TO_RESTORE}`,
+      );
     this.#ids.add(found.toRanges());
     for (const { name, bytes } of covered) this.#counted.set(name, bytes);
   }

@@ -49,6 +49,8 @@ const lastRecordIn = (names: readonly string[]): string | undefined =>
   names.findLast((name) => name !== claimOf(name) && names.includes(claimOf(name)));
 
 export class Journal {
+  /** The store's Unix time at the last listing. */
+  listedAtMs = 0;
   readonly #place: Place;
   readonly #newId: () => string;
   #names: readonly string[] = [];
@@ -125,7 +127,8 @@ export class Journal {
   }
 
   async #list(): Promise<void> {
-    const { objects } = await this.#place.bucket.list(FOLDER, "", this.#place.signal);
+    const { objects, nowMs } = await this.#place.bucket.list(FOLDER, "", this.#place.signal);
+    this.listedAtMs = nowMs;
     const names = objects.map(({ name }) => name).filter((name) => NAME.test(name));
     const term = this.#term;
     if (term !== undefined && !(names.includes(nameOf(term, 0)) && termOf(names.at(-1)!) === term))

@@ -244,18 +244,39 @@ test("old days that the user deletes or merges stay as they are, also during a r
     await shop.expectAll();
   }));
 
-test("the sink warns if a backup brings back a file whose events it has written again", () =>
+test("a merged file that the sink cannot read lets late events in, but stops a sink that has lost its position", () =>
   inShop(async (shop) => {
     await shop.append(0);
     await shop.copy();
-    const [path, object] = [shop.files[0]!, shop.objects.get(shop.files[0]!)!];
+    const merged = shop.files[0]!.replace(/part.*/, "merged.parquet");
+    shop.remove((path) => path.endsWith(".parquet"));
+    shop.objects.set(merged, { body: Buffer.of(1), storedAtMs: [...shop.objects.values()].at(-1)!.storedAtMs });
     await shop.append(0);
-    shop.objects.clear();
     await shop.copy();
-    shop.objects.set(path, object);
+    const files = shop.files;
+    expect(files).toHaveLength(2);
+    shop.remove((path) => path.startsWith("_"));
+    await expect(shop.copy()).rejects.toThrow(/lost its position.*merged.parquet cannot be read/);
+    expect(shop.files).toEqual(files);
+    shop.objects.delete(merged);
     await shop.copy();
-    expect(shop.warnings.at(-1)).toContain("has events that other files in its folder have too");
+    await shop.expectAll();
   }));
+
+test.for([0, 1])("the sink warns before and after a backup brings back file %i, which it has replaced", (at) =>
+  inShop(async (shop) => {
+    await shop.append(0, 0);
+    const running = shop.connect();
+    await shop.copy(1, running);
+    const [path, object] = [shop.files[at]!, shop.objects.get(shop.files[at]!)!];
+    shop.objects.clear();
+    await shop.copy(2, running);
+    expect(shop.warnings).toEqual([expect.stringContaining("To restore a backup, stop the sink")]);
+    shop.objects.set(path, object);
+    await shop.copy(2, running);
+    expect(shop.warnings.at(-1)).toContain("has events that other files in its folder have too");
+  }),
+);
 
 test("a cut file and the folder of another topic are refused", () =>
   inShop(async (shop) => {

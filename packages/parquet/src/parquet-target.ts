@@ -10,7 +10,15 @@
 import type { Bucket, ReadEvent } from "@meshwork/events";
 import type { BatchLimits, Checkpoint, SinkBatch, SinkConnection, TargetHost } from "@meshwork/events/sink";
 import { positionFromText } from "@meshwork/log";
-import { DayFolder, folderOf, type NewFile, type Place, type StoredFile } from "./day-folder.js";
+import {
+  DayFolder,
+  folderOf,
+  HOW_TO_RESTORE,
+  type NewFile,
+  numberOf,
+  type Place,
+  type StoredFile,
+} from "./day-folder.js";
 import { parseId } from "./id-set.js";
 import { Journal, type JournalRecord } from "./journal.js";
 import { Pace } from "./pace.js";
@@ -88,7 +96,8 @@ class Connection implements SinkConnection {
     await this.#adopt(await this.#journal.read(), [...days.keys()]);
     if (!isCurrent()) return false;
     if (!this.#journal.hasTerm && !((await this.#beginTerm()) && isCurrent())) return false;
-    const state = this.#state;
+    const { beganAtMs = this.#journal.listedAtMs } = this.#state;
+    const state = { ...this.#state, beganAtMs };
     const storedBefore = state.repair && positionFromText(state.repair.before);
     const written: string[] = [];
     for (const [day, all] of days) {
@@ -98,7 +107,7 @@ class Connection implements SinkConnection {
       const folder = this.#folder(day);
       // `#adopt` has listed and checked the guarded days. Another listing could hide a deletion from the next audit.
       if (!state.guards.some((guard) => guard.day === day)) await folder.list(this.#place);
-      const planned = await folder.fileFor(this.#place, wanted);
+      const planned = await folder.fileFor(this.#place, wanted, beganAtMs);
       if (planned !== undefined && !(await this.#publish(planned.file))) return false;
       planned?.onStored();
       written.push(day);
@@ -144,7 +153,10 @@ class Connection implements SinkConnection {
    */
   async #adopt(record: JournalRecord | undefined, days: readonly string[] = []): Promise<void> {
     if (record !== undefined) {
-      this.#state = record.state;
+      // Another sink that repairs files also goes back, but it keeps what the position had.
+      const hasGoneBack = record.state.events < this.#state.events && record.state.repair === undefined;
+      if (hasGoneBack) this.#place.warn(`the position in ${this.#place.bucket.url} has gone back. ${HOW_TO_RESTORE}`);
+      this.#state = hasGoneBack ? { ...record.state, beganAtMs: undefined } : record.state;
       for (const folder of this.#folders.values()) folder.expire();
     }
     const guarded = this.#state.guards.map(({ day }) => day);
@@ -155,6 +167,10 @@ class Connection implements SinkConnection {
   async #audit(days: readonly string[]): Promise<void> {
     for (const day of days) await this.#folder(day).list(this.#place);
     const { guards } = this.#state;
+    // A file that the state does not count may come from a backup. Reading its ids warns of duplicates.
+    for (const { day, last } of guards)
+      if (days.includes(day) && this.#filesOf(day).some((file) => numberOf(file) > last))
+        await this.#folder(day).ids(this.#place);
     if (guards.every((guard) => isIntact(guard, this.#filesOf(guard.day)))) return;
     for (const { day } of guards) {
       this.#folder(day).expire();
@@ -165,7 +181,7 @@ class Connection implements SinkConnection {
     if (damaged.length === 0) return;
     const folders = damaged.map(folderOf).join(", ");
     this.#place.warn(
-      `files have gone or changed in ${folders}; the sink reads the topic again, and adds what the files lack`,
+      `files have gone or changed in ${folders}; the sink reads the topic again, and adds what the files lack. ${HOW_TO_RESTORE}`,
     );
   }
 

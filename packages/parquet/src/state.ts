@@ -26,6 +26,11 @@ export interface State extends Checkpoint {
   /** The day that was written last comes last. */
   readonly guards: readonly Guard[];
   /**
+   * The store's Unix time at which the sink last began without a position, or with an older one. A file from before
+   * that time may have events that the position lacks.
+   */
+  readonly beganAtMs?: number | undefined;
+  /**
    * Present while the sink reads the topic again. The events of the position `before` were stored once, so the sink
    * stores them again only into the folders of `days`.
    */
@@ -55,7 +60,7 @@ export function afterBatch(state: State, to: Checkpoint, days: readonly string[]
   const others = state.guards.filter(({ day }) => !days.includes(day));
   const guards = [...others, ...days.map((day) => guardOf(day, filesOf(day)))].slice(-GUARDED_DAYS);
   const isRepaired = state.repair && positionFromText(to.position).contains(positionFromText(state.repair.before));
-  return { position: to.position, events: to.events, guards, repair: isRepaired ? undefined : state.repair };
+  return { ...state, position: to.position, events: to.events, guards, repair: isRepaired ? undefined : state.repair };
 }
 
 /** Compares the guards with the folders. Returns the state to go on with, and the days that have to be repaired. */
@@ -73,7 +78,8 @@ export function afterAudit(state: State, filesOf: FilesOf): { state: State; dama
   if (kept.every(isEmpty)) return { state: EMPTY_STATE, damaged };
   const before = positionToText(unionOf(state.position, state.repair?.before ?? ""));
   const repair = { before, days: [...new Set([...(state.repair?.days ?? []), ...damaged])] };
-  return { state: { ...EMPTY_STATE, guards: kept.map(({ day }) => guardOf(day, filesOf(day))), repair }, damaged };
+  const guards = kept.map(({ day }) => guardOf(day, filesOf(day)));
+  return { state: { ...state, ...EMPTY_STATE, guards, repair }, damaged };
 }
 
 function unionOf(...texts: readonly string[]): Position {
