@@ -36,6 +36,7 @@ import type { OnStored } from "./programs/bulk-append.js";
 import { serveChange } from "./programs/change-request.js";
 import { clientRecords, type LoadRecord } from "./programs/client-records.js";
 import { type KafkaNames, KafkaProgress, type ProgressQuery } from "./programs/kafka-progress.js";
+import { MissedEvents } from "./programs/missed-events.js";
 import { readNamed } from "./programs/named-reader.js";
 import { type ReadClient, readTopic } from "./programs/read.js";
 import { Repeats } from "./programs/repeats.js";
@@ -75,6 +76,7 @@ export class Events {
   readonly sites: Sites;
   /** Remembers the idempotency keys of programs and HTTP clients. */
   readonly repeats: Repeats;
+  readonly missed: MissedEvents;
   readonly #once: AppendOnce;
   readonly #topics: Topics;
   readonly #siteService: SiteService;
@@ -97,6 +99,7 @@ export class Events {
     this.#topics = topics;
     const { clock, shares } = host;
     this.repeats = new Repeats({ clock, shares, removals: topics.removals, report: (notice) => host.report(notice) });
+    this.missed = new MissedEvents(topics);
     this.#once = new AppendOnce(topics, this.repeats);
     this.#tables = new Tables(topics);
     this.#derived = new DerivedTopics(topics, groups);

@@ -9,7 +9,7 @@ import { EXIT, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { Moments, roughly } from "../terminal/moments.js";
 import { plainColumn } from "../terminal/plain-text.js";
-import { eventsText, lossInWords } from "./topic-losses.js";
+import { eventsText, lossInWords, missedInWords } from "./topic-losses.js";
 
 /**
  * The command's summary line names up to this many writers whose events are missing. If there are more, each writer
@@ -89,7 +89,9 @@ export async function showComplete(context: CommandContext, node: MeshNode, mesh
   for (const hint of [...hintsFor(answer), ...hintsForConsumers(answer)]) io.err(`${hint}\n`);
 }
 
-function behindInWords({ name, kind, reason, sinceMs = 0 }: BehindConsumer, topic: string, moments: Moments): string {
+function behindInWords(consumer: BehindConsumer, topic: string, moments: Moments): string {
+  const { name, kind, reason, sinceMs = 0 } = consumer;
+  if (reason === "lost") return `lost: ${missedInWords(consumer)}`;
   if (name === "") return `the keepers know no sink of ${topic}`;
   if (reason === "unknown") return `the keepers know no consumer ${plainColumn(name)} of ${topic}`;
   const state = reason === "stopped" ? "is stopped or cut off" : "is behind";
@@ -100,6 +102,7 @@ function hintsForConsumers({ topic, behind }: TopicCompleteness): string[] {
   const has = (reason: BehindConsumer["reason"]) => behind.some((consumer) => consumer.reason === reason);
   return [
     ...(behind.some(({ isAwaited }) => !isAwaited) ? ["--sinks makes the exit code depend on the sinks too"] : []),
+    ...(has("lost") ? [`to go on without the deleted events: mesh topics ${topic} --accept-loss`] : []),
     ...(has("stopped") ? [`if it is gone for good: mesh topics ${topic} --forget NAME`] : []),
     ...(has("unknown") ? [`mesh topics ${topic} lists the consumers that have started`] : []),
   ];

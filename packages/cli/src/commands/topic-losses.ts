@@ -1,9 +1,10 @@
 /** `mesh topics NAME --accept-loss`, and the words in which the command describes lost events. */
-import type { Completeness, MeshNode } from "@meshwork/node";
+import type { BehindConsumer, Completeness, MeshNode } from "@meshwork/node";
 import { topicControl } from "@meshwork/node/parts";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { EXIT } from "../terminal/failure.js";
 import { Moments } from "../terminal/moments.js";
+import { plainColumn } from "../terminal/plain-text.js";
 
 type EventLoss = Completeness["losses"][number];
 
@@ -27,6 +28,9 @@ export function lossInWords(loss: EventLoss, moments: Moments): string {
   return `missing: ${events}; ${off}, and may have the only copy`;
 }
 
+export const missedInWords = ({ name, kind, missed = 0 }: Pick<BehindConsumer, "name" | "kind" | "missed">): string =>
+  `${eventsText(missed)}, deleted before the ${kind} ${plainColumn(name)} got ${missed === 1 ? "it" : "them"}`;
+
 export async function acceptLoss(
   context: CommandContext,
   node: MeshNode,
@@ -36,7 +40,7 @@ export async function acceptLoss(
 ): Promise<void> {
   const { io } = context;
   const result = await topicControl({ node, mesh, topic }).acceptLoss();
-  const { accepted, repairing, isArchiveDamaged, failed } = result;
+  const { accepted, consumers, repairing, isArchiveDamaged, failed } = result;
   if (failed.length > 0 || repairing > 0 || isArchiveDamaged) context.setExitCode(EXIT.failed);
   if (json) return printJson(context, result);
   const moments = new Moments(io.env, Date.now());
@@ -44,7 +48,8 @@ export async function acceptLoss(
     const note = loss.mayBeAtWriter ? "; the writer is switched off, and the keepers will not ask it for them" : "";
     io.out(`accepted the loss of ${describe(loss, moments)}${note}\n`);
   }
-  if (accepted.length === 0) io.out(`${topic} has no loss to accept\n`);
+  for (const consumer of consumers) io.out(`accepted the loss of ${missedInWords(consumer)}\n`);
+  if (accepted.length + consumers.length === 0) io.out(`${topic} has no loss to accept\n`);
   if (repairing > 0) io.err(`not accepted: ${eventsText(repairing)} that a running node may still have\n`);
   if (isArchiveDamaged) io.err(`the archive has damaged objects: mesh archive check ${topic} --accept-loss\n`);
   for (const { name, error } of failed) io.err(`${name} has not accepted anything: ${error}\n`);

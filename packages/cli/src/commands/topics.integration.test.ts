@@ -19,7 +19,8 @@ beforeAll(async () => {
   dataDir = mkdtempSync(join(tmpdir(), "meshwork-topics-"));
   tokens.manager = addClient(dataDir, "manager", { manage: ["*"] });
   tokens.user = addClient(dataDir, "user", { read: ["*"], append: ["*"], work: ["*"] });
-  node = await startNode({ mesh: "shop", type: "office", dataDir, keep: ["*"], sharedProcess: true, logger });
+  const keep = { "*": {}, scans: { bytes: 8 << 20 } };
+  node = await startNode({ mesh: "shop", type: "office", dataDir, keep, sharedProcess: true, logger });
   port = (await serveClients(node, { http: "127.0.0.1:0" }))!;
 });
 afterAll(async () => {
@@ -160,6 +161,23 @@ test.concurrent("only --sinks makes the exit code depend on the sinks, and --wai
   await sink.close();
   await overHttp("DELETE", "sales/consumers/db%2Fsales");
   expect((await node.topic("sales").status()).groups).toEqual([]);
+});
+
+test("a wait ends with the loss of events that were deleted before a sink got them, until it is accepted", async () => {
+  const wait = () => mesh(["topics", "scans", "--until", "now", "--wait", "--sinks"], {}, node);
+  const { events } = runtimeOf(node);
+  const topic = events.topic("scans");
+  for (let n = 0; n < 10; n++) await node.append("scans", Buffer.alloc(1_000_000));
+  await vi.waitFor(async () => expect((await topic.deleted()).count).toBeGreaterThan(0), PATIENCE);
+  await node.complete("scans", { until: Date.now() });
+  const sink = events.sinkProgress(topic, { label: "db/scans" });
+  sink.moved((await topic.position()).without(await topic.deleted()), undefined);
+  await sink.close();
+  const named = expect.stringContaining("deleted before the sink db/scans got");
+  expect(await wait()).toMatchObject({ exitCode: 5, out: named });
+  expect(await mesh(["topics", "scans", "--until", "now"], {}, node)).toMatchObject({ exitCode: 0, out: named });
+  expect(await mesh(["topics", "scans", "--accept-loss"], {}, node)).toMatchObject({ exitCode: 0, out: named });
+  expect(await wait()).toMatchObject({ exitCode: 0 });
 });
 
 test("a reader over HTTP waits only for the keys of its filter", async () => {

@@ -67,6 +67,7 @@ export class NodeSinks implements AttachedPart {
     const progress = ownRecord ? undefined : this.#events.sinkProgress?.(topic, identity);
     const sink = new Sink({
       ...{ ...options, topic, name, connect, limits: target.limits },
+      mayBeDeleted: (sinceMs, signal) => this.#events.missed?.mayReach(topic, sinceMs, signal),
       onStored: (stored, markedMs) => progress?.moved(stored, markedMs),
       completeUntilMs: (stored) => progress?.completeUntilMs(stored),
     });

@@ -76,12 +76,19 @@ async function behindAt(node: VirtualNode, untilMs: number): Promise<string[]> {
   return names.sort();
 }
 
-function startSink(mesh: VirtualMesh, node: VirtualNode, target: VirtualTarget, marks: number[] = []) {
+function startSink(
+  mesh: VirtualMesh,
+  node: VirtualNode,
+  target: VirtualTarget,
+  marks: number[] = [],
+  sinceMs?: number,
+) {
   const [topic, stopped] = [node.events.topic("sales"), new AbortController()];
-  const progress = node.events.sinkProgress(topic, { label: "db" });
+  const progress = node.events.sinkProgress(topic, { label: "db", sinceMs });
   const markComplete = async (_: unknown, untilMs: number) => void marks.push(untilMs);
   const sink = new Sink({
-    ...{ topic, name: "db", clock: node.events.clock, random: mesh.random.fork().next, report: () => {} },
+    ...{ topic, name: "db", clock: node.events.clock, random: mesh.random.fork().next, report: () => {}, sinceMs },
+    mayBeDeleted: (sinceMs, signal) => node.events.missed.mayReach(topic, sinceMs, signal),
     connect: async (signal) => ({ ...(await target.connect(signal)), markComplete }),
     onStored: (stored, markedMs) => progress.moved(stored, markedMs),
     completeUntilMs: (stored) => progress.completeUntilMs(stored),
@@ -180,4 +187,48 @@ test("a target is never said to be complete beyond a writer that is cut off, or 
     await mesh.until(() => marks.length > 0);
     expect(target.content.ids).toHaveLength(2);
     await stop();
+  }));
+
+const SMALL = { keep: { sales: { bytes: 4_000 }, "mesh.sites": {} }, fileBytes: 1_000 };
+
+/** Appends so many events that a keeper with the options `SMALL` deletes the first of them. */
+async function overflow(mesh: VirtualMesh, node: VirtualNode): Promise<void> {
+  for (let n = 0; n < 12; n++) await mesh.sleep(100).then(() => node.append("sales", Buffer.alloc(600)));
+  await mesh.sleep(20_000);
+}
+
+test.each([undefined, 1])(
+  "a target that lacks deleted events is complete only after each acceptance (since %s)",
+  (sinceMs) =>
+    VirtualMesh.test(async (mesh) => {
+      const [office, desk] = [mesh.start("office", SMALL), mesh.start("desk")];
+      await listEachOther(mesh, office, desk);
+      const [target, topic] = [new VirtualTarget(mesh), desk.events.topic("sales")];
+      let accepted = 0;
+      for (const round of [1, 2]) {
+        await overflow(mesh, office);
+        const [marks, appendedMs] = [[] as number[], office.host.clock.wallMs()];
+        const stop = startSink(mesh, desk, target, marks, sinceMs);
+        await mesh.sleep(20_000);
+        expect(marks).toEqual([]);
+        const [sink] = await storedConsumers(desk, "sales", {});
+        accepted += await desk.events.missed.accept(topic, "reader", sink!.recordName);
+        expect(accepted).toBe(12 * round - target.content.ids.length);
+        await mesh.until(() => marks.at(-1)! >= appendedMs);
+        await stop();
+      }
+    }),
+);
+
+test("deleted events are not missed if they are older than the sink's start, or if another keeper has them", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, vault] = [mesh.start("office", SMALL), mesh.start("vault", { keep: ["sales"] })];
+    await listEachOther(mesh, office, vault);
+    await overflow(mesh, vault);
+    const place = { kind: "reader", name: "db", done: new Position() } as const;
+    const count = (sinceMs?: number) => office.events.missed.count(office.events.topic("sales"), { ...place, sinceMs });
+    expect(await count()).toBe(0);
+    await vault.close();
+    await eventually(mesh, async () => expect(await count()).toBeGreaterThan(0));
+    expect(await count(office.host.clock.wallMs())).toBe(0);
   }));

@@ -12,13 +12,14 @@ import {
   keepsTopic,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
+import type { Events } from "../events.js";
 import { meshOf } from "../topic-keys.js";
 import type { SharedCall } from "../topics/peer-share.js";
 import type { Topics } from "../topics/topics.js";
 import { forgetConsumer, type GroupChange, isWebhook, type Program, rewindConsumer, settleFailed } from "./operator.js";
 import { DEAD_LETTER, serveRefused } from "./refused-events.js";
 
-const ACTIONS = ["retry", "discard", "forget", "rewind"] as const;
+const ACTIONS = ["retry", "discard", "forget", "rewind", "accept-loss"] as const;
 /**
  * The timeout of a request that asks a keeper to change a group or named reader. It is long because the keeper may read
  * all failed events of the group before it answers.
@@ -36,6 +37,7 @@ export interface Change {
 }
 
 interface Asking extends Program {
+  readonly events?: Pick<Events, "topic" | "missed">;
   request(
     id: string,
     operation: string,
@@ -45,8 +47,8 @@ interface Asking extends Program {
 }
 
 /**
- * Applies an operator's change to a group or named reader, and resolves with the number of failed events that were
- * retried or discarded. If the topic has a rule, pass the mesh's members as `members`. The function then asks a keeper
+ * Applies an operator's change to a group or named reader, and resolves with the number of events that were retried,
+ * discarded or given up. If the topic has a rule, pass the mesh's members as `members`. The function then asks a keeper
  * among them to apply the change. If `members` is empty, this node applies the change itself.
  */
 export async function changeConsumer(
@@ -71,14 +73,14 @@ export async function changeConsumer(
   // Keepers change a group or named reader on request only if its topic has a rule. No keeper has applied this change,
   // so either the topic has no rule or its keepers run an earlier version. This node therefore applies the change
   // itself.
-  return apply(node, target, change);
+  return apply(node, node.events, target, change);
 }
 
 /**
  * Handles `mesh.topic.change`. The reply is the number of affected events, or null if the topic has no rule or this
  * node does not keep it. The request also serves the sinks of webhooks, which ask for a dead letter to be stored.
  */
-export async function serveChange(topics: Topics, program: Program, call: SharedCall): Promise<Uint8Array> {
+export async function serveChange(topics: Topics, events: Events, call: SharedCall): Promise<Uint8Array> {
   const { host, realms, rights } = topics;
   const { from, share } = call;
   const { topic, change: json } = decodeTopicChange(call.body);
@@ -98,7 +100,7 @@ export async function serveChange(topics: Topics, program: Program, call: Shared
     );
   const { group, ...change } = changeIn(fields ?? {});
   await share.queue("topicFigures", 1);
-  return Buffer.from(JSON.stringify(await apply(program, { topic, group, copies: 0 }, change)));
+  return Buffer.from(JSON.stringify(await apply(events, events, { topic, group, copies: 0 }, change)));
 }
 
 function changeIn({ action, kind, group, event, sinceMs = 0 }: Change & { readonly group: string }) {
@@ -111,9 +113,12 @@ function changeIn({ action, kind, group, event, sinceMs = 0 }: Change & { readon
 
 async function apply(
   node: Program,
+  events: Asking["events"],
   target: GroupChange,
   { action, kind: reported, event, sinceMs = 0 }: Change,
 ): Promise<number> {
+  if (action === "accept-loss")
+    return events!.missed.accept(events!.topic(target.topic, target.mesh), reported, target.group);
   // A keeper of an earlier version reports a webhook as a named reader.
   const kind = reported === "reader" && (await isWebhook(node, target)) ? "group" : reported;
   if (action === "forget") await forgetConsumer(node, kind, target);

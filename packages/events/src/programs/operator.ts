@@ -93,7 +93,9 @@ export async function isWebhook(node: Program, change: GroupChange): Promise<boo
 export function forgetConsumer(node: Program, kind: "group" | "reader", change: GroupChange): Promise<void> {
   return withRecords(node, change, async (records) => {
     if (kind === "group") await records.delete("again");
-    await records.delete(await records.storedKind(kind));
+    const storedKind = await records.storedKind(kind);
+    await records.delete(`missed-${storedKind}`);
+    await records.delete(storedKind);
   });
 }
 

@@ -162,7 +162,7 @@ const textOf = ({ members, about = {} }: Partial<Published> = {}): string =>
   JSON.stringify([members, about], ["name", "node", "sinceMs", "completeUntilMs"]);
 
 /** Earlier versions show the record's name, so it includes the end of the label. */
-function recordNameOf({ kind, label, place = "" }: Publication): string {
+export function recordNameOf({ kind, label, place = "" }: Publication): string {
   const stem = label.toLowerCase().replace(/[^a-z0-9]/g, "-");
   const digest = createHash("sha256").update(`${place} ${label}`).digest("hex");
   return `${kind}-${stem.slice(-12)}-${digest.slice(0, 12)}`;

@@ -4,7 +4,7 @@
  *
  * The target is complete up to a time when the roster says that the keepers have all events up to that time, and the
  * target lacks none of these events. Such a time is waited for until the target has reached it. A newer time would
- * always be out of reach for a target that lags.
+ * always be out of reach for a target that lags. A deleted event counts as lacking until its loss is accepted.
  *
  * Whoever runs the sink owns this object, which holds two positions, and ends it with `close`.
  */
@@ -12,7 +12,8 @@ import type { Position } from "@meshwork/log";
 import type { RosterClient } from "../sites/roster-client.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
-import { type Publication, PublishedProgress } from "./published-progress.js";
+import { MissedEvents } from "./missed-events.js";
+import { type Publication, PublishedProgress, recordNameOf } from "./published-progress.js";
 
 /** The pause between two checks. It grows with the mesh, because the roster's keeper judges each site in a check. */
 const PAUSE_MS = { least: 4_000, perMember: 100, afterFailure: 30_000 } as const;
@@ -35,6 +36,7 @@ export class SinkProgress {
   readonly #roster: RosterClient;
   readonly #topic: Topic;
   readonly #sinceMs: number | undefined;
+  readonly #recordName: string;
   readonly #published: PublishedProgress | undefined;
   readonly #end = new AbortController();
   #awaited: Milestone | undefined;
@@ -46,8 +48,10 @@ export class SinkProgress {
     this.#roster = roster;
     this.#topic = topic;
     this.#sinceMs = sinceMs;
+    const publication = { ...identity, kind: "sink" } as const;
+    this.#recordName = recordNameOf(publication);
     if (PublishedProgress.isPossible(topics, topic))
-      this.#published = new PublishedProgress(topics, topic, { ...identity, kind: "sink" });
+      this.#published = new PublishedProgress(topics, topic, publication);
   }
 
   /** Call this with the target's position, and with the time that the target has recorded, if it records one. */
@@ -89,12 +93,13 @@ export class SinkProgress {
     return pauseMs;
   }
 
-  /** Positions alone cannot tell, because the keepers' position also lists later events and deleted events. */
+  /** Positions alone cannot tell, because the keepers' position also lists later events and compacted events. */
   async #lacksEvent(after: Position, untilMs: number): Promise<boolean> {
     const sinceMs = after.writerCount === 0 ? this.#sinceMs : undefined;
     const query = { after, sinceMs, includeExpired: true, failsOnLoss: true, signal: this.#end.signal };
     for await (const events of this.#topic.read(query)) if (events.some(({ time }) => time <= untilMs)) return true;
-    return false;
+    const place = { kind: "reader", name: this.#recordName, done: after, sinceMs } as const;
+    return (await new MissedEvents(this.#topics).count(this.#topic, place, query.signal)) > 0;
   }
 
   async close(): Promise<void> {

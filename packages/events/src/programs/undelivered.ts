@@ -17,6 +17,7 @@ export interface StoredConsumer {
   readonly name: string;
   /** The name of the consumer's record. */
   readonly recordName: string;
+  readonly recordKind: "group" | "reader";
   readonly record: GroupRecord;
 }
 
@@ -35,7 +36,13 @@ export async function storedConsumers(node: Program, topic: string, query: Query
     if (record === undefined || (stored !== "group" && stored !== "reader")) return [];
     const { sink, derive, share } = record.about ?? {};
     const kind = sink !== undefined ? "sink" : derive !== undefined ? "derive" : record.kafka ? "group" : stored;
-    return { kind, name: sink ?? derive ?? share ?? record.kafka?.group ?? recordName, recordName, record };
+    return {
+      kind,
+      name: sink ?? derive ?? share ?? record.kafka?.group ?? recordName,
+      recordName,
+      recordKind: stored,
+      record,
+    };
   });
 }
 

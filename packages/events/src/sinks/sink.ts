@@ -67,6 +67,11 @@ export interface SinkOptions {
   /** If the target has no position, the sink begins with the events from this Unix time. */
   readonly sinceMs?: number | undefined;
   /**
+   * Resolves with true if the keepers may have deleted events from this Unix time on. The sink then reads from the
+   * beginning, because a read that begins at a time passes over deleted events without leaving a gap.
+   */
+  readonly mayBeDeleted?: (sinceMs: number, signal: AbortSignal) => Promise<boolean> | undefined;
+  /**
    * Returns the Unix time before which the position `stored` covers all events of the topic, if that time is known. The
    * sink asks after each batch and every few seconds, if its target has the method `markComplete`.
    */
@@ -104,6 +109,8 @@ export class Sink {
   #inDoubt: Checkpoint | undefined;
   /** The time that this sink has last passed to `markComplete`. */
   #markedMs: number | undefined;
+  /** An empty target begins at this Unix time. */
+  #sinceMs: number | undefined;
   #isSpare = false;
   #hasCaughtUp = false;
   #failures = 0;
@@ -113,6 +120,7 @@ export class Sink {
 
   constructor(options: SinkOptions) {
     this.#options = options;
+    this.#sinceMs = options.sinceMs;
     this.#link = new TargetLink(options.connect, options.clock);
     this.#limits = { events: BATCH_EVENTS, bytes: BATCH_BYTES, lingerMs: LINGER_MS, ...options.limits };
   }
@@ -187,6 +195,10 @@ export class Sink {
    */
   async #round(signal: AbortSignal): Promise<void> {
     const found = await this.#ask();
+    const beginsAnew =
+      found.position === "" && (this.#expected?.position !== "" || this.#readAhead!.ended !== undefined);
+    if (beginsAnew && this.#sinceMs !== undefined && (await this.#options.mayBeDeleted?.(this.#sinceMs, signal)))
+      this.#sinceMs = undefined;
     if (signal.aborted) return;
     const readAhead = this.#adopt(found);
     if (!this.#isSpare) await this.#copy(readAhead);
@@ -233,7 +245,7 @@ export class Sink {
       if (count !== this.#lost) report({ kind: "lost", error });
       this.#lost = count;
     };
-    const sinceMs = after === "" ? this.#options.sinceMs : undefined;
+    const sinceMs = after === "" ? this.#sinceMs : undefined;
     this.#readAhead?.close();
     this.#readAhead = new ReadAhead({ topic, clock, name, after, limits: this.#limits, sinceMs, onLoss });
     return this.#readAhead;

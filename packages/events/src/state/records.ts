@@ -12,6 +12,7 @@
  * | `reader/kafka-…` | a node with a Kafka port | the events that a group has committed there (`kafka-progress.ts`) |
  * | `reader/sink-…`, `reader/derive-…` | a sink or a `derive` | a copy of its position (`published-progress.ts`) |
  * | `reader/webhook-…` | the sink of a webhook | its position, and the dead letters that it has sent again |
+ * | `missed-group/fraud`, `missed-reader/billing` | `mesh topics --accept-loss` | the deleted events that the consumer may lack (`missed-events.ts`) |
  * | `reader/billing/7`, `group/fraud/7` | the writer of the whole record | an incremental update (`record-chain.ts`) |
  *
  * An event without a body deletes the group or reader. Events that a program appends to `mesh.groups.sales` are
@@ -44,7 +45,7 @@ interface Increment extends RecordContent {
   readonly changedAtMs: number;
 }
 
-const KEY = /^((?:group|alone|again|reader)\/([^/]*))(?:\/(?:0|[1-9]\d*))?$/;
+const KEY = /^((?:group|alone|again|reader|missed-group|missed-reader)\/([^/]*))(?:\/(?:0|[1-9]\d*))?$/;
 
 /**
  * Returns the key of the record that the event changes. Returns undefined if the event holds neither a whole record nor

@@ -115,7 +115,7 @@ export interface AwaitDeliveryOptions extends DeliveryOptions {
   readonly onProgress?: ((completeness: TopicCompleteness) => void) | undefined;
 }
 
-/** With the option `sinks` or `for`, `isComplete` is true only if no consumer in `behind` is awaited. */
+/** With the option `sinks` or `for`, `isComplete` is true only if no consumer in `behind` is awaited. If an awaited consumer has the reason `lost`, `isLost` is true. */
 export interface TopicCompleteness extends Completeness {
   /** The sinks, and the consumers of the option `for`, that may lack events up to `untilMs`. */
   readonly behind: readonly BehindConsumer[];
@@ -126,8 +126,13 @@ export interface BehindConsumer {
   readonly name: string;
   /** The kind is absent if a name in the option `for` is unknown. */
   readonly kind?: "group" | "reader" | "sink" | "derive";
-  /** With `unknown`, the keepers have no position of the consumer. A `stopped` sink or derive does not run, or is cut off. */
-  readonly reason: "behind" | "stopped" | "unknown";
+  /**
+   * With `unknown`, the keepers have no position of the consumer. A `stopped` sink or derive does not run, or is cut off.
+   * With `lost`, events were deleted before the consumer got them, and nobody has accepted that loss.
+   */
+  readonly reason: "behind" | "stopped" | "unknown" | "lost";
+  /** The number of deleted events, if the reason is `lost`. */
+  readonly missed?: number;
   /** Whether the option `sinks` or `for` covers the consumer. */
   readonly isAwaited: boolean;
   /** The Unix time in ms of the first event that the consumer lacks. */
@@ -139,6 +144,8 @@ export interface AcceptedLoss {
   readonly topic: string;
   /** The losses that this call has accepted. With `mayBeAtWriter`, the writer is switched off and may have the events. */
   readonly accepted: readonly (Required<Omit<EventLoss, "state" | "mayHave">> & { readonly mayBeAtWriter: boolean })[];
+  /** The consumers for which this call has accepted that `missed` events were deleted before they got them. */
+  readonly consumers: readonly Required<Pick<BehindConsumer, "name" | "kind" | "missed">>[];
   /** The number of missing events that were not given up, because a running node may have them. */
   readonly repairing: number;
   /** True if the archive has damaged objects, whose loss only `mesh archive check` can accept. */

@@ -9,7 +9,7 @@ import type {
   DeliveryOptions,
   TopicCompleteness,
 } from "../api/types.js";
-import { isLeaf, type TopicAt, untilKept } from "./keepers.js";
+import { isLeaf, missedCounterOf, refusal, type TopicAt, untilKept } from "./keepers.js";
 
 const ASK_AGAIN_MS = 1_000;
 /** If nobody waits for the sinks, naming them may delay the answer by at most this time. */
@@ -67,6 +67,7 @@ export async function untilComplete(at: TopicAt, options: AwaitDeliveryOptions):
     if (result?.isComplete && (!found!.isRecording || acceptStopped || recordingMs >= RECORDING_MS)) return result;
     if (result?.isComplete) recordingMs += ASK_AGAIN_MS;
     else if (result !== undefined) options.onProgress?.(result);
+    if (result?.isLost) throw lostError(result);
     await sleep(ASK_AGAIN_MS, undefined, { signal }).catch(() => {});
   }
 }
@@ -74,8 +75,18 @@ export async function untilComplete(at: TopicAt, options: AwaitDeliveryOptions):
 const combined = (answer: Completeness, { behind }: Found): TopicCompleteness => ({
   ...answer,
   isComplete: answer.isComplete && !behind.some(({ isAwaited }) => isAwaited),
+  isLost: answer.isLost || behind.some(isAwaitedLoss),
   behind,
 });
+
+const isAwaitedLoss = ({ isAwaited, reason }: BehindConsumer): boolean => isAwaited && reason === "lost";
+
+function lostError({ topic, behind }: TopicCompleteness): MeshError {
+  const { kind, name } = behind.find(isAwaitedLoss)!;
+  return new MeshError("MESH_E_EVENTS_LOST", `events of ${topic} were deleted before the ${kind} ${name} got them`, {
+    hint: `to go on without the events, run \`mesh topics ${topic} --accept-loss\``,
+  });
+}
 
 async function findBehind(at: TopicAt, untilMs: number, options: DeliveryOptions): Promise<Found> {
   const { signal, sinks } = options;
@@ -99,6 +110,9 @@ async function compare(at: TopicAt, untilMs: number, options: DeliveryOptions): 
     .map((name) => ({ name, reason: "unknown", isAwaited: true }));
   if (sinks && !consumers.some(({ kind }) => kind === "sink"))
     behind.push({ name: "", kind: "sink", reason: "unknown", isAwaited: true });
+  const countMissed = missedCounterOf(at);
+  if (countMissed === undefined && (sinks || names.length > 0))
+    throw refusal("MESH_E_REFUSED", "the running node is too old to wait for consumers", "restart the node");
   let isRecording = false;
   for (const consumer of consumers) {
     const { name, kind, record } = consumer;
@@ -106,7 +120,11 @@ async function compare(at: TopicAt, untilMs: number, options: DeliveryOptions): 
     if (!isAwaited && kind !== "sink") continue;
     const sinceMs = await firstUndeliveredMs(node, topic, consumer, untilMs, { mesh, signal });
     const reason = isStopped(at, consumer) ? "stopped" : "behind";
-    if (sinceMs !== undefined) behind.push({ name, kind, reason, isAwaited, sinceMs });
+    // A target that was complete up to the time can have missed only later events.
+    const mayHaveMissed = (record.about?.completeUntilMs ?? -1) < untilMs && (isAwaited || sinceMs === undefined);
+    const missed = mayHaveMissed ? await countMissed?.(consumer, signal) : 0;
+    if (missed) behind.push({ name, kind, reason: "lost", isAwaited, missed });
+    else if (sinceMs !== undefined) behind.push({ name, kind, reason, isAwaited, sinceMs });
     else if (isAwaited && reason !== "stopped") isRecording ||= (record.about?.completeUntilMs ?? untilMs) < untilMs;
   }
   return { behind, isRecording };

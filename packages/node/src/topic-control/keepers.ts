@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
 import { MeshError, type MeshErrorCode } from "@meshwork/base";
-import type { Events, LocalTopic } from "@meshwork/events";
+import type { Events, LocalTopic, StoredConsumer } from "@meshwork/events";
 import { type DirectoryEntry, isLocalTopic, keepsTopic, parseKeptName } from "@meshwork/protocol";
 import type { MeshNode } from "../api/types.js";
 
@@ -97,6 +97,16 @@ export async function hasKeeper(node: MeshNode, mesh: string, topic: string): Pr
   const isLinked = mesh !== node.mesh && !node.observes.includes(mesh);
   if (isLocalTopic(topic)) return localTopicsOf(node, mesh).some(({ name }) => name === topic);
   return isLinked || keeps(await knownMembers(node, mesh), topic);
+}
+
+/** Returns undefined if a `mesh` command runs inside a node of an earlier version, which cannot count missed events. */
+export function missedCounterOf({ node, mesh, topic }: TopicAt) {
+  const { events }: MeshNode & { readonly events?: Events } = node;
+  if (events?.missed === undefined) return undefined;
+  return ({ recordKind: kind, recordName: name, record }: StoredConsumer, signal?: AbortSignal): Promise<number> => {
+    const place = { kind, name, done: record.position.rest, sinceMs: record.about?.sinceMs };
+    return events.missed.count(events.topic(topic, mesh), place, signal);
+  };
 }
 
 /** Returns the topics that Kafka's clients have created at this node. The directory does not list them. */

@@ -1,11 +1,13 @@
-/** Asks a topic's keepers to give up the events that no running node has. */
-import { acceptTopicLoss, askForStatus } from "@meshwork/events";
+/** Asks a topic's keepers to give up the events that no running node has, and those that its consumers have missed. */
+import { acceptTopicLoss, askForStatus, storedConsumers } from "@meshwork/events";
 import { writerOf } from "@meshwork/log";
 import { keepsTopic } from "@meshwork/protocol";
 import type { AcceptedLoss } from "../api/types.js";
-import { membersToAsk, type TopicAt, untilKept } from "./keepers.js";
+import { changeGroup } from "./group-changes.js";
+import { membersToAsk, missedCounterOf, type TopicAt, untilKept } from "./keepers.js";
 
-export async function acceptLoss({ node, mesh, topic }: TopicAt): Promise<AcceptedLoss> {
+export async function acceptLoss(at: TopicAt): Promise<AcceptedLoss> {
+  const { node, mesh, topic } = at;
   await untilKept(node, mesh, topic);
   const members = await membersToAsk(node, mesh, topic);
   const keepers = members.filter(({ record }) => keepsTopic(record.keeps, topic));
@@ -25,5 +27,23 @@ export async function acceptLoss({ node, mesh, topic }: TopicAt): Promise<Accept
     return { ...loss, writer: { id, name, ...(site?.label !== undefined && { label: site.label }) } };
   });
   const failed = failures.map(({ name, error }) => ({ name, error: error.message }));
-  return { topic, accepted, repairing, isArchiveDamaged, failed };
+  // This comes last, because the events that the keepers have just given up count as deleted.
+  const consumers: AcceptedLoss["consumers"][number][] = [];
+  try {
+    for await (const consumer of acceptMissed(at)) consumers.push(consumer);
+  } catch (error) {
+    failed.push({ name: node.name, error: `for the consumers: ${(error as Error).message}` });
+  }
+  return { topic, accepted, consumers, repairing, isArchiveDamaged, failed };
+}
+
+async function* acceptMissed(at: TopicAt): AsyncGenerator<AcceptedLoss["consumers"][number]> {
+  const [{ node, mesh, topic }, countMissed] = [at, missedCounterOf(at)];
+  if (countMissed === undefined) return;
+  for (const consumer of await storedConsumers(node, topic, { mesh })) {
+    const { name, kind, recordName: group, recordKind } = consumer;
+    if ((await countMissed(consumer)) === 0) continue;
+    const missed = await changeGroup(node, { mesh, topic, group }, { action: "accept-loss", kind: recordKind });
+    if (missed > 0) yield { name, kind, missed };
+  }
 }
