@@ -179,3 +179,18 @@ test("under a new leader, delayed jobs that run or wait for a retry still hold t
     expect(done).toEqual([]);
     await mesh.until(() => done.length === 6, 2_000);
   }));
+
+test("the limit of days keeps a delayed job whose file could not be read for a moment", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: { mails: { days: 1 / 1_440 } }, fileBytes: 2_000 });
+    await office.append("mails", "job", { delayMs: DAY_MS });
+    for (const fails of [false, true, false]) {
+      mesh.machine("office").drive.setFailingReads((path) => fails && path.endsWith(".log"));
+      for (let n = 0; n < 4; n++) await office.append("mails", "x".repeat(1_000));
+      await mesh.sleep(1_000);
+      // A keeper looks for expired files once an hour.
+      office.freeze(61 * MINUTE_MS);
+      await mesh.sleep(61 * MINUTE_MS);
+    }
+    expect(await textsOf(office, "mails")).toContain("job");
+  }));

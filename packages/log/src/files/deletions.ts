@@ -185,7 +185,7 @@ export class Deletions {
   async #waitsForJobs(file: LogFile, maxAgeMs: number, { onWaiting }: DelayLimits): Promise<boolean> {
     if (this.#log.files().at(-1)?.name === file.name) return false;
     const isKnown = this.#lastScanned?.name === file.name;
-    const dueMs = isKnown ? this.#lastScanned!.dueMs : await latestDueMsIn(this.#options.disk, file).catch(() => 0);
+    const dueMs = isKnown ? this.#lastScanned!.dueMs : await latestDueMsIn(this.#options.disk, file);
     this.#lastScanned = { name: file.name, dueMs };
     if (!this.#wasDueWithin(maxAgeMs, dueMs, file)) return false;
     if (!isKnown && dueMs > this.#options.now()) onWaiting(dueMs);
