@@ -76,10 +76,12 @@ export async function appendAll(
   if (options.idempotencyKey === undefined) return addAll(topics, events, bulk, add, end);
   // The node waits for a list until the lookup of its key has failed, or until the repeat has its copies.
   const ofList = finished;
-  const run = (given: Repeating) => {
-    repeating = given;
-    bulk.onStored = given.onStored;
-    return addAll(topics, events, bulk, add, ofList === undefined ? end : () => bulk.end());
+  // The lookup comes first, and the program may reuse its array meanwhile.
+  const given = Array.isArray(events) ? [...events] : events;
+  const run = (found: Repeating) => {
+    repeating = found;
+    bulk.onStored = found.onStored;
+    return addAll(topics, given, bulk, add, ofList === undefined ? end : () => bulk.end());
   };
   return once.appendAll(topic, options, run).finally(ofList);
 }

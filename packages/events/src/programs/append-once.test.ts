@@ -71,6 +71,15 @@ test("a repeated appendAll stores only the rest, and refuses other events", () =
     expect(await textsOf(office, "sales")).toEqual([..."abc"]);
   }));
 
+test("a program may empty its list while appendAll looks up the key", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEPER);
+    const batch = ["tea", "milk"];
+    const appending = office.appendAll("sales", batch, { idempotencyKey: "1" });
+    batch.length = 0;
+    expect(await appending).toBe(2);
+  }));
+
 test("a key that the node could not recognise again is refused", () =>
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", KEEPER);
