@@ -55,6 +55,8 @@ export function addAppend(program: Command, context: CommandContext): void {
       // Reject a missing body instead of storing an empty event, because a stored event cannot be taken back.
       if (body === undefined && !flags.lines) throw usage("give the event with --data, or with --file");
       if (flags.idempotencyKey !== undefined) checkRemembersKeys(context.node);
+      if (context.node !== undefined && (flags.delay ?? flags.notBefore) !== undefined)
+        checkKnows(context.node, flags.delay === undefined ? "--not-before" : "--delay");
       await useNode(context, flags, async (node, mesh) => {
         const target = { node, mesh, topic, flags, isTemporary: context.node === undefined };
         const outcome =

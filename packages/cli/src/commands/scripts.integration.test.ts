@@ -106,3 +106,15 @@ test("mesh table changes a value only if it still has the given id", async () =>
   expect((await run(`table stock tea --delete --if-id ${id}`)).exitCode).toBe(1);
   expect((await run("table stock --json")).out).toBe('{"tea":3}\n');
 });
+
+test("mesh append refuses a delay inside a node that would ignore it", async () => {
+  const earlier = new Proxy(node, {
+    has: (_, name) => name !== "events" && name in node,
+    get: (_, name) => Reflect.get(node, name)?.bind?.(node) ?? Reflect.get(node, name),
+  });
+  for (const flag of ["--delay 2h", "--not-before 2040-01-01"]) {
+    const line = `append mails --data ada ${flag}`;
+    expect((await mesh(line.split(" "), {}, earlier)).err).toContain("runs a version that does not know");
+    expect((await run(line)).exitCode).toBe(0);
+  }
+});

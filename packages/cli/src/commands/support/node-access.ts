@@ -36,10 +36,10 @@ export function withNode(command: Command): Command {
 }
 
 /**
- * Throws if the node is of a version without idempotency keys and conditional changes. After an upgrade, a command can
- * run inside such a node, which would ignore the option.
+ * Throws if the node is of a version without idempotency keys, conditional changes and delays. After an upgrade, a
+ * command can run inside such a node, which would ignore the option.
  */
-export function checkKnows(node: MeshNode, flag: "--idempotency-key" | "--if-id"): void {
+export function checkKnows(node: MeshNode, flag: "--idempotency-key" | "--if-id" | "--delay" | "--not-before"): void {
   const { events }: { readonly events?: object } = "events" in node ? runtimeOf(node) : {};
   if (events === undefined || !("repeats" in events))
     throw undecided(`${node.name} runs a version that does not know ${flag}`, "restart the node");
