@@ -86,7 +86,7 @@ export const SECTIONS = {
     },
     delays: {
       title: "A million delayed jobs",
-      setup: "The jobs have 100 bytes, and random due times within a day. The comparison is a keeper with as many ordinary events.",
+      setup: "The jobs have 100 bytes, and random due times within a day. The comparison is a keeper with as many ordinary events, which its group has skipped. The peaks are taken after both groups have run 120,000 other jobs. Directly after the million was stored, the peak was 91 MB above the comparison, whose group had read nothing yet.",
       rows: [
         ["peak resident memory of the keeper; more than in the comparison", "% MB; %2 MB", "peakMB", "moreMB"],
         ["memory in use after a garbage collection, more than in the comparison", "% MB", "moreLiveMB"],
