@@ -10,7 +10,7 @@ import { blocksOf, commandsOf, PAGES, ROOT, textOf } from "../kit/manual.js";
 
 const mesh = meshWith(TESTBED_COMMANDS);
 
-const LANGUAGES = ["sh", "console", "text", "js", "ts", "json", "rust", "bash", "python", "go", "html"];
+const LANGUAGES = ["sh", "console", "text", "js", "ts", "json", "rust", "bash", "python", "go", "html", "sql"];
 /**
  * TypeScript's error codes for an undefined name and an undefined shorthand property. They are ignored, because the
  * manual's examples may use variables that the reader has to define.

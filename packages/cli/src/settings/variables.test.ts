@@ -16,6 +16,7 @@ test("every MESH_ variable that is read is in a table, and every one in the tabl
   const reads = sources.flatMap((text) => [
     ...text.matchAll(/(?:env\)?|settings|values)\.(MESH_[A-Z_]+)/g),
     ...text.matchAll(/readVariable\([^,]+,\s*"(MESH_[A-Z_]+)"/g),
+    ...text.matchAll(/variable: "(MESH_[A-Z_]+)"/g),
   ]);
   const read = new Set(reads.map(([, name]) => name as string));
   expect([...read].filter((name) => !(name in NODE_VARIABLES) && !(name in COMMAND_VARIABLES))).toEqual([]);
