@@ -8,7 +8,7 @@ test("an address can list servers, and its label has no secret", () => {
   const address = parse("tls://mesh:p%40ss@n1,[::1]:4333/SALES?subject=shop.a+b&js-domain=hub");
   expect(address).toMatchObject({
     ...{ servers: ["n1:4222", "[::1]:4333"], stream: "SALES", subject: "shop.a+b" },
-    ...{ api: "$JS.hub.API", tls: "required", label: "nats://n1:4222/SALES" },
+    ...{ api: "$JS.hub.API", tls: "required", label: "nats://n1:4222/SALES?js-domain=hub" },
   });
   expect(address.secrets().login).toEqual({ user: "mesh", pass: "p@ss" });
   expect(parse("nats://secret@n1/SALES").secrets().login).toEqual({ token: "secret" });

@@ -26,7 +26,7 @@ export interface Address {
   readonly inboxPrefix: string | undefined;
   /** With "offered", the connection uses TLS if the server offers it. With "first", TLS begins before NATS's greeting. */
   readonly tls: "offered" | "required" | "first";
-  /** Names the stream in messages. */
+  /** Names the stream in messages. Keepers track one sink for each label, so different streams need different labels. */
   readonly label: string;
   /** The file that holds the login, if there is one. */
   readonly loginFile: SecretFile | undefined;
@@ -88,7 +88,7 @@ export function parseAddress({ address, passwordFile, cwd, nameOf }: AddressRequ
     ...{ servers, stream, subject, inboxPrefix, secrets },
     api: domain === undefined ? "$JS.API" : `$JS.${domain}.API`,
     tls: isTlsFirst ? "first" : needsTls ? "required" : "offered",
-    label: `nats://${servers[0]}/${stream}`,
+    label: `nats://${servers[0]}/${stream}${domain === undefined ? "" : `?js-domain=${domain}`}`,
     loginFile: creds ?? nkey ?? password,
   };
 }

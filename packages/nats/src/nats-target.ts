@@ -52,7 +52,9 @@ export const planNats: PlanTarget = (request) => {
     throw explained(address, error);
   };
   return {
-    label: address.label + (address.subject === undefined ? "" : `?subject=${subject}`),
+    label:
+      address.label +
+      (address.subject === undefined ? "" : `${address.label.includes("?js-domain=") ? "&" : "?"}subject=${subject}`),
     noun: "stream",
     missedIn: "the header Mesh-Missed",
     isShared: true,
