@@ -12,10 +12,11 @@ import {
   keepsTopic,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
-import type { Events } from "../events.js";
 import { meshOf } from "../topic-keys.js";
 import type { SharedCall } from "../topics/peer-share.js";
+import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
+import type { MissedEvents } from "./missed-events.js";
 import { forgetConsumer, type GroupChange, isWebhook, type Program, rewindConsumer, settleFailed } from "./operator.js";
 import { DEAD_LETTER, serveRefused } from "./refused-events.js";
 
@@ -36,8 +37,14 @@ export interface Change {
   readonly sinceMs?: number | undefined;
 }
 
+/** The part of `Events` that accepts a loss. */
+interface Accepting {
+  readonly missed: MissedEvents;
+  topic(name: string, mesh?: string): Topic;
+}
+
 interface Asking extends Program {
-  readonly events?: Pick<Events, "topic" | "missed">;
+  readonly events?: Accepting;
   request(
     id: string,
     operation: string,
@@ -80,7 +87,7 @@ export async function changeConsumer(
  * Handles `mesh.topic.change`. The reply is the number of affected events, or null if the topic has no rule or this
  * node does not keep it. The request also serves the sinks of webhooks, which ask for a dead letter to be stored.
  */
-export async function serveChange(topics: Topics, events: Events, call: SharedCall): Promise<Uint8Array> {
+export async function serveChange(topics: Topics, events: Program & Accepting, call: SharedCall): Promise<Uint8Array> {
   const { host, realms, rights } = topics;
   const { from, share } = call;
   const { topic, change: json } = decodeTopicChange(call.body);
@@ -113,7 +120,7 @@ function changeIn({ action, kind, group, event, sinceMs = 0 }: Change & { readon
 
 async function apply(
   node: Program,
-  events: Asking["events"],
+  events: Accepting | undefined,
   target: GroupChange,
   { action, kind: reported, event, sinceMs = 0 }: Change,
 ): Promise<number> {
