@@ -392,6 +392,13 @@ export const PEER_ROWS: readonly Row[] = [
   operation(TOPIC.figures, "member", () => ({ "all topics": "" })),
   operation(TOPIC.activity, "member", () => ({ "unknown topics": (n) => give(`@lima/t${n}`) })),
   operation(TOPIC.writers, "member", () => ({ "all topics": "*" })),
+  operation(TOPIC.goodbyes, "member", () => {
+    const workers = Array.from({ length: wire.WORK_LIMITS.absent }, (_, n) => ({
+      name: `1-${n}`,
+      node: "ab".repeat(32),
+    }));
+    return { "the most workers": wire.encodeAbsentWorkers(workers) };
+  }),
   operation(TOPIC.history, "member", () => ({ "all topics": "*" }), { needs: ["history"] }),
   operation(
     TOPIC.losses,

@@ -113,6 +113,7 @@ export class Events {
       ...ofTopics,
       [TOPIC_OPERATIONS.change]: (call) => serveChange(topics, this, call),
       [TOPIC_OPERATIONS.sites]: (call) => this.#siteService.serve(call),
+      [TOPIC_OPERATIONS.goodbyes]: (call) => groups.goodbyes.serve(call),
       [TOPIC_OPERATIONS.losses]: (call) => topics.losses.serve(call),
     };
     const all: typeof streams = { ...streams, [TOPIC_OPERATIONS.work]: (...call) => groups.leaders.serve(...call) };

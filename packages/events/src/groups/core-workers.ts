@@ -74,6 +74,11 @@ export class CoreWorkers<J extends CoreJob> {
     );
   }
 
+  /** Whether any worker that is not leaving takes jobs with this key. */
+  hasWorkerFor(key: string | undefined): boolean {
+    return [...this.byId.values()].some(({ isLeaving, takesKey }) => !isLeaving && takesKey(key));
+  }
+
   /** Returns the id of the least busy of these workers. `reservedFor` counts the retries that wait for a worker. */
   leastBusyFor(entry: Entry<J>, reservedFor: (id: string) => number): string | undefined {
     const loadOf = ({ id, running, parallel, takesMore }: Worker<J>) =>

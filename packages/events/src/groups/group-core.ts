@@ -445,7 +445,9 @@ export class GroupCore<J extends CoreJob> {
     if ((slot ?? worker ?? heldFor) !== undefined || !this.#keyQueues.isFirst(entry)) return;
     if (suspicionOf(entry) >= SUSPECT_AFTER_CRASHES) this.#ready.add(entry, RANK.suspect);
     else if (trials === undefined) this.#ready.add(entry, rank);
-    else if (this.#isHopeless(entry)) this.#deadLetter(entry, trials.exhausted!.error);
+    // While a deployment replaces all workers, a job goes on waiting for its second opinion.
+    else if (this.#isHopeless(entry) && (trials.isBadJob || this.#workers.hasWorkerFor(entry.job.key)))
+      this.#deadLetter(entry, trials.exhausted!.error);
     else this.#ready.add(entry, RANK.returned, this.#preferredFor(entry, trials));
   }
 

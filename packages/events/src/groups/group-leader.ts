@@ -15,6 +15,7 @@ import { MeshError, type Share } from "@meshwork/base";
 import { decodeResults, encodeJobs, FrameSplitter, type JoinGroup, WORK_LIMITS } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 import type { HostClock } from "../host.js";
+import type { WorkerRef } from "../state/record-format.js";
 import { SharedWrite } from "../state/shared-write.js";
 import { sleep } from "../timers.js";
 import type { GroupDecision, GroupEvent } from "./core-types.js";
@@ -39,6 +40,8 @@ export interface GroupLeaderOptions {
   readonly share: Share;
   /** Whether jobs with the same key may run at the same time. */
   readonly isUnordered?: boolean | undefined;
+  /** Asks other members about absent workers, and calls `onEnded` for each worker that has ended. */
+  readonly askAbout?: (workers: readonly WorkerRef[], onEnded: (name: string) => void) => void;
   /** Called when the leader has ended because of an error. */
   readonly onFailed: (error: unknown) => void;
 }
@@ -152,6 +155,7 @@ export class GroupLeader {
       hasRoom: () => this.#hasRoom && (this.#workers.byName.size > 0 || core.size === 0),
       isCrowded: () => this.#memory.isCrowded(core),
       onChange: () => void this.#save(),
+      onFull: () => source.onFull?.("lanes", false),
     });
     this.#retried = new RetriedLetters({
       ...{ source, again, signal, offer },
@@ -339,8 +343,10 @@ export class GroupLeader {
     void this.#save();
     // Retried letters come from another topic, and `DelayedJobs` keeps its jobs in memory, so neither can be shelved.
     if (!mayShelve || ms < LEAST_SHELVED_MS || job.isShelved || job.isAgain || job.point !== undefined) return;
-    const shelved =
-      this.#memory.isCrowded(this.#core) && this.#lanes!.hasRoomForGaps ? this.#shelf.add(job) : undefined;
+    if (!this.#memory.isCrowded(this.#core) || !this.#lanes!.hasRoomForGaps) return;
+    // A job that stays in memory takes the room of a new event, whose pause the group's record could not hold.
+    if (this.#pauses.isFull) return void this.#options.source.onFull?.("pauses", false);
+    const shelved = this.#shelf.add(job);
     if (shelved === undefined) return;
     this.#core.shelve(shelved);
     this.#lanes!.shelve(shelved);
@@ -422,7 +428,7 @@ export class GroupLeader {
       lanes: this.#lanes?.settle(),
       members: workers,
       attempts: this.#core.attempts(mayCrash),
-      pauses: this.#pauses.encode(),
+      pauses: this.#pauses.encode(() => this.#options.source.onFull?.("pauses", true)),
       letters: this.#letters.reflected,
     };
   }
@@ -433,6 +439,8 @@ export class GroupLeader {
     this.#after(TICK_MS, () => {
       if (this.#hasStalled()) return;
       this.#tickAtMs = this.#options.clock.nowMs();
+      const absent = this.#workers.toAskAbout();
+      if (absent.length > 0) this.#options.askAbout?.(absent, (name) => this.#workers.markEnded(name));
       this.checkAbsent();
       this.#handle({ kind: "tick" });
       this.#lanes?.check();

@@ -11,7 +11,8 @@ import type { Channel } from "@meshwork/replicator";
 import type { SharedCall } from "../topics/peer-share.js";
 import type { Topics } from "../topics/topics.js";
 import { leaderOf } from "./election.js";
-import { GroupLeader } from "./group-leader.js";
+import type { Goodbyes } from "./goodbyes.js";
+import { GroupLeader, type GroupLeaderOptions } from "./group-leader.js";
 import { LeaseSource } from "./lease-source.js";
 import { TopicSource } from "./topic-source.js";
 import { rightToJoin } from "./webhook-name.js";
@@ -45,13 +46,15 @@ interface Led {
 
 export class GroupLeaders {
   readonly #topics: Topics;
+  readonly #goodbyes: Goodbyes;
   readonly #led = new Map<string, Led>();
   readonly #stopWatching: () => void;
   readonly #startedAtMs: number;
   #cancelReturn = () => {};
   #isClosing = false;
 
-  constructor(topics: Topics) {
+  constructor(topics: Topics, goodbyes: Goodbyes) {
+    this.#goodbyes = goodbyes;
     this.#topics = topics;
     this.#startedAtMs = topics.host.clock.nowMs();
     this.#stopWatching = topics.host.members.onChange((change) => this.#membersChanged(change));
@@ -158,7 +161,9 @@ export class GroupLeaders {
       void this.#end(led);
       this.#leaderFailed(key, group, error);
     };
-    const leader = new GroupLeader({ clock, share, source, isUnordered, onFailed });
+    const askAbout: GroupLeaderOptions["askAbout"] = (workers, onEnded) =>
+      this.#goodbyes.ask(key, rightToJoin({ group, isAlone }), workers, onEnded);
+    const leader = new GroupLeader({ clock, share, source, isUnordered, onFailed, askAbout });
     const led: Led = { key, leader, user: user.name, workers: 0, cancelIdleEnd: undefined };
     this.#led.set(name, led);
     return led;

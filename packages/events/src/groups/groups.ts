@@ -23,6 +23,7 @@ import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { readersOf } from "../values/user-values.js";
 import { leaderOf, newWorkerName } from "./election.js";
+import { Goodbyes } from "./goodbyes.js";
 import { GroupLeaders } from "./group-leaders.js";
 import { GroupProgress } from "./group-progress.js";
 import { GroupWorker } from "./group-worker.js";
@@ -92,6 +93,7 @@ export interface Membership {
 }
 
 export class Groups {
+  readonly goodbyes: Goodbyes;
   readonly leaders: GroupLeaders;
   readonly progress: GroupProgress;
   readonly #topics: Topics;
@@ -100,7 +102,8 @@ export class Groups {
 
   constructor(topics: Topics) {
     this.#topics = topics;
-    this.leaders = new GroupLeaders(topics);
+    this.goodbyes = new Goodbyes(topics);
+    this.leaders = new GroupLeaders(topics, this.goodbyes);
     this.progress = new GroupProgress(topics);
     topics.removals.addUser(() => {
       for (const { key, fail } of [...this.#memberships.values()]) {
@@ -228,6 +231,7 @@ export class Groups {
     });
     const leave = async (timeoutMs: number) => {
       await worker.close(Math.min(timeoutMs, LONGEST_TIMER_MS));
+      if (worker.running === 0) this.goodbyes.add(name);
       this.#memberships.delete(membership);
       share.close();
       stopWaiting();

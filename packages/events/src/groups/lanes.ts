@@ -10,6 +10,7 @@
  * 3. The end of a job is recorded in the lanes that hold the job. Other lanes learn of it when they read the job. So no
  *    position gets a gap for each job that another lane has run ahead.
  * 4. A filter's lane is removed when the main lane has finished all events that this lane has passed.
+ * 5. The group's record must hold all lanes. When it is full, no lane is added, and only the main lane reads on.
  *
  * A `GroupLeader` owns the lanes and ends them through the abort signal. A group has at most `WORK_LIMITS.filters`
  * further lanes, each with up to `LANE_LIMITS` in memory.
@@ -18,7 +19,7 @@ import type { Share } from "@meshwork/base";
 import { WEIGHT_MARGIN, weightOf } from "@meshwork/log";
 import { keyMatcher, WORK_LIMITS } from "@meshwork/protocol";
 import type { GroupPosition } from "../state/group-position.js";
-import type { GroupLanes } from "../state/record-format.js";
+import { type GroupLanes, RECORD_LIMITS } from "../state/record-format.js";
 import { Backlog, type BacklogOptions } from "./backlog.js";
 import type { GroupCore } from "./group-core.js";
 import type { DoneElsewhere, LeaderJob } from "./source.js";
@@ -34,6 +35,8 @@ export interface LanesOptions extends Omit<BacklogOptions, "core"> {
   readonly share: Share;
   /** Whether so many jobs wait in memory that the main lane may be unable to deliver others. */
   readonly isCrowded: () => boolean;
+  /** Called when a filter's workers have to wait, because the group's record has no room for their lane. */
+  readonly onFull: () => void;
 }
 
 class Lane {
@@ -48,11 +51,21 @@ class Lane {
   /** The number and the size of the held jobs that are not shelved. */
   size = 0;
   bytes = 0;
+  /** The number of writers that the weight of all lanes counts for this lane. */
+  weighedWriters: number;
 
   constructor(filter: string | undefined, position: GroupPosition) {
     this.filter = filter;
     this.position = position;
+    this.weighedWriters = position.rest.writerCount;
     this.takes = filter === undefined ? () => true : keyMatcher(filter);
+  }
+
+  /** Estimates the size of the lane in the group's record, which also holds intersections of its positions. */
+  get weight(): number {
+    const { rest, parked, delays } = this.position;
+    const others = [...[...parked.values()].map(({ done }) => done), ...(delays?.positions ?? [])];
+    return others.reduce((sum, each) => sum + weightOf(each), (others.length > 0 ? 2 : 1) * weightOf(rest));
   }
 
   hold(job: LeaderJob): void {
@@ -83,6 +96,8 @@ export class Lanes {
   #all: Lane[];
   /** The number of jobs that are done, although the main lane has not read them. It is used only for statistics. */
   #doneAhead: number;
+  /** The weight of the filters' lanes at the last `check`, plus the writers that they have met since. */
+  #weight = 0;
 
   constructor(options: LanesOptions) {
     const { position, lanes, signal } = options;
@@ -149,7 +164,7 @@ export class Lanes {
 
   /** Begins and removes lanes, and lets all reads check whether they can continue. Call this regularly. */
   check(): void {
-    const { core, isCrowded, onChange } = this.#options;
+    const { core, isCrowded, onChange, onFull } = this.#options;
     if (this.size > 0) {
       const finished = this.#main.position.common;
       const isNeeded = (lane: Lane) =>
@@ -160,6 +175,9 @@ export class Lanes {
       if (this.size === 0) this.#doneAhead = 0;
       if (this.#all.length < count) onChange();
     }
+    this.#weight = this.#all.slice(1).reduce((sum, { weight }) => sum + weight, 0);
+    for (const lane of this.#all) lane.weighedWriters = lane.position.rest.writerCount;
+    if (this.#weight > RECORD_LIMITS.lanesWeight) onFull();
     for (const filter of isCrowded() || this.#main.backlog!.isCrowded ? core.filters : []) {
       const lane = core.isStarved(filter) ? this.#laneOf(filter) : undefined;
       if (lane !== undefined && lane.backlog === undefined) this.#start(lane);
@@ -173,17 +191,21 @@ export class Lanes {
     return filters.size <= WORK_LIMITS.filters;
   }
 
-  /** Returns the filter's lane, and adds the lane if it is new. Returns undefined if the group has too many lanes. */
+  /** Returns the filter's lane, and adds the lane if it is new. Returns undefined if the group has no room for it. */
   #laneOf(filter: string): Lane | undefined {
     const known = this.#all.find((lane) => lane.filter === filter);
     if (known !== undefined || this.size >= WORK_LIMITS.filters) return known;
     this.#main.backlog!.settle();
+    const weight = this.#weight + this.#main.weight;
+    if (weight > RECORD_LIMITS.lanesWeight) return void this.#options.onFull();
+    this.#weight = weight;
     this.#all.push(new Lane(filter, this.#main.position.copy()));
     return this.#all.at(-1);
   }
 
   #hasRoom(lane: Lane): boolean {
     if (lane === this.#main) return this.#options.hasRoom();
+    if (this.#weight > RECORD_LIMITS.lanesWeight) return false;
     const { share } = this.#options;
     if (lane.size < LANE_LIMITS.leastJobs) return lane.size === 0 || share.hasRoom("groupJobs");
     return lane.size < LANE_LIMITS.jobs && lane.bytes < LANE_LIMITS.bytes && !share.isTight("groupJobs");
@@ -219,6 +241,11 @@ export class Lanes {
   #offer(lane: Lane, job: LeaderJob): void {
     const { core, offer, onChange } = this.#options;
     if (lane.end.signal.aborted) return;
+    if (lane !== this.#main) {
+      const { writerCount } = lane.position.rest;
+      this.#weight += writerCount - lane.weighedWriters;
+      lane.weighedWriters = writerCount;
+    }
     if (this.size > 0 && (!lane.takes(job.key) || this.#all.some((other) => other !== lane && other.hasDone(job)))) {
       lane.release(job.id);
       lane.backlog!.markDone(job);

@@ -12,13 +12,15 @@
 import { Gaps } from "@meshwork/log";
 import { WORK_LIMITS } from "@meshwork/protocol";
 import type { HostClock } from "../host.js";
-import { MAX_PAUSES_CHARS } from "../state/record-format.js";
+import { RECORD_LIMITS } from "../state/record-format.js";
 import type { FailureCounts } from "./core-types.js";
 
 const GRAINS_OF_PAUSE = 32;
 const MAX_UNCLAIMED = 200_000;
 const OVER = Number.NEGATIVE_INFINITY;
 const RADIX = 36;
+/** A job that has not been encoded yet is assumed to take this many characters. */
+const JOB_CHARS = 8;
 
 interface Cohort extends FailureCounts {
   readonly name: string;
@@ -39,6 +41,8 @@ export class Pauses {
   readonly #ofJob = new Map<string, Cohort>();
   /** An earlier leader or a worker has reported these jobs, but this leader has not read them from the topic yet. */
   readonly #unclaimed = new Set<string>();
+  /** The size of the last encoding, and the number of its jobs. */
+  #encoded = { chars: 0, jobs: 0 };
 
   constructor(clock: HostClock, onDue: (ids: readonly string[]) => void) {
     this.#clock = clock;
@@ -47,6 +51,12 @@ export class Pauses {
 
   get size(): number {
     return this.#ofJob.size;
+  }
+
+  /** Whether the group's record has no room for the pauses of further events. */
+  get isFull(): boolean {
+    const { chars, jobs } = this.#encoded;
+    return chars + JOB_CHARS * (this.size - jobs) >= RECORD_LIMITS.usualPausesChars;
   }
 
   get hasUnclaimed(): boolean {
@@ -140,9 +150,10 @@ export class Pauses {
 
   /**
    * Encodes the pauses, with their ends as Unix times. If the string would be too long, it omits the pauses that end
-   * first. Returns undefined if no job has failed.
+   * first, and calls `onOmitted`. Returns undefined if no job has failed.
    */
-  encode(): string | undefined {
+  encode(onOmitted: () => void): string | undefined {
+    this.#encoded = { chars: 0, jobs: this.size };
     if (this.#cohorts.size === 0) return undefined;
     const toWallMs = this.#clock.wallMs() - this.#clock.nowMs();
     const prefixes = new Map<string, number>();
@@ -154,14 +165,16 @@ export class Pauses {
       for (const [prefix, each] of numbers) {
         const ranges = encodeRanges(each);
         chars += (prefixes.has(prefix) ? 0 : prefix.length + 3) + ranges.length + 12;
-        if (chars > MAX_PAUSES_CHARS) break;
+        if (chars > RECORD_LIMITS.pausesChars) break;
         if (!prefixes.has(prefix)) prefixes.set(prefix, prefixes.size);
         row[3].push([prefixes.get(prefix)!, ranges]);
       }
       chars += 40;
       if (row[3].length > 0) rows.push(JSON.stringify(row));
-      if (chars > MAX_PAUSES_CHARS) break;
+      if (chars > RECORD_LIMITS.pausesChars) break;
     }
+    if (chars > RECORD_LIMITS.pausesChars) onOmitted();
+    this.#encoded.chars = chars;
     return `[${JSON.stringify([...prefixes.keys()])},[${rows}]]`;
   }
 

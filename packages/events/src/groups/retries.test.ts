@@ -2,6 +2,7 @@
 import { afterEach, expect, test } from "vitest";
 import type { WorkEvent } from "../api/types.js";
 import { settleFailed } from "../programs/operator.js";
+import { RECORD_LIMITS } from "../state/record-format.js";
 import { limitGroupMemory, onDeadLetter, type Restore, VirtualMesh, type VirtualNode } from "../testing/index.js";
 
 const KEEP = { keep: ["jobs"] };
@@ -11,7 +12,16 @@ const figuresAt = async (keeper: VirtualNode) => (await keeper.events.groups.pro
 const sizesAt = (keeper: VirtualNode) => keeper.events.groups.sizes();
 
 let restore: Restore | undefined;
-afterEach(() => restore?.());
+const realLimits = { ...RECORD_LIMITS };
+afterEach(() => {
+  restore?.();
+  Object.assign(RECORD_LIMITS, realLimits);
+});
+
+const fullPartsAt = (keeper: VirtualNode) =>
+  keeper.notices.flatMap((notice) =>
+    notice.kind === "group-record-full" ? `${notice.part} ${notice.isOmitted ? "omitted" : "held"}` : [],
+  );
 
 async function lettersAt(node: VirtualNode): Promise<readonly (string | undefined)[][]> {
   const letters = [];
@@ -176,6 +186,112 @@ test("a worker whose node has said goodbye holds no job back, whatever its grace
     await old.close(100);
     await mesh.until(() => runs === 2, 1_000);
   }));
+
+test.each(["down", "cut off"])("a keeper that was %s learns of a worker's goodbye from another member", (how) =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, old, shop] = [mesh.start("office", KEEP), mesh.start("old"), mesh.start("shop")];
+    let runs = 0;
+    await old.work("jobs", { ...PRINT, graceMs: 600_000 }, () => new Promise(() => runs++));
+    await office.append("jobs", "tea");
+    await mesh.until(() => runs === 1);
+    if (how === "down") office.crash();
+    else mesh.split("office");
+    await mesh.sleep(6_000);
+    await old.close(100);
+    await mesh.sleep(1_000);
+    if (how === "down") mesh.start("office");
+    else mesh.heal();
+    await mesh.start("new").work("jobs", PRINT, () => void runs++);
+    await mesh.until(() => runs === 2, 8_000);
+    expect(shop.members.goodbyeOf(old.id)).toBeDefined();
+  }),
+);
+
+test("a keeper that was down learns from a worker's node that the worker has left, but waits for a crashed one", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, shop, old] = [mesh.start("office", KEEP), mesh.start("shop"), mesh.start("old")];
+    const ran: string[] = [];
+    const work = (node: VirtualNode, group: string) =>
+      node.work("jobs", { group, graceMs: 600_000 }, () => void ran.push(group));
+    const [left] = await Promise.all([work(shop, "left"), work(old, "crashed")]);
+    for (const node of [office, old]) node.crash();
+    await mesh.sleep(6_000);
+    await left.close();
+    const again = mesh.start("office");
+    await again.append("jobs", "tea");
+    await Promise.all([work(again, "left"), work(again, "crashed")]);
+    await mesh.sleep(8_000);
+    expect(ran).toEqual(["left"]);
+  }));
+
+test("a job that waits for a second opinion is no dead letter while the group has no workers", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const options = { ...PRINT, retries: 0, backoff: { firstMs: 1_000, maxMs: 1_000 } };
+    const runs: string[] = [];
+    const broken = await office.work("jobs", options, () => Promise.reject(runs.push("broken")));
+    const healthy = await office.work("jobs", options, () => {});
+    await office.append("jobs", "tea");
+    await mesh.sleep(500);
+    await Promise.all([broken.close(), healthy.close()]);
+    await mesh.sleep(1_000);
+    await office.work("jobs", options, () => void runs.push("healthy"));
+    await mesh.sleep(100);
+    expect(runs).toEqual(["broken", "healthy"]);
+  }));
+
+test.each([
+  [1_000, ["pauses held"]],
+  [300, ["pauses held", "pauses omitted"]],
+])("pauses that fill the record hold new events back, and warn (room for %i characters)", (pausesChars, parts) =>
+  VirtualMesh.test(async (mesh) => {
+    restore = limitGroupMemory(3);
+    Object.assign(RECORD_LIMITS, { usualPausesChars: 250, pausesChars });
+    const office = mesh.start("office", KEEP);
+    await office.appendAll("jobs", numbers(30));
+    const ran: number[] = [];
+    const handler = async ({ json, retryAfter }: WorkEvent<number>) => {
+      await mesh.sleep(50);
+      throw retryAfter(10_000 * (10 + ran.push(json())));
+    };
+    await office.work("jobs", PRINT, handler);
+    await mesh.sleep(2_000);
+    expect([ran.length < 10, fullPartsAt(office)]).toEqual([true, parts]);
+    if (parts.length > 1) return;
+    await office.close();
+    await mesh.start("office").work("jobs", PRINT, handler);
+    await mesh.sleep(2_000);
+    expect(ran).toEqual([...new Set(ran)]);
+  }),
+);
+
+test.each([
+  [{ lanesWeight: 1 }, 10, "lanes held"],
+  [{ chars: 1 }, 20, "lanes omitted"],
+])("filters run ahead only as far as the record can store it, and warn (%o)", (limits, ahead, part) =>
+  VirtualMesh.test(async (mesh) => {
+    restore = limitGroupMemory(3);
+    Object.assign(RECORD_LIMITS, limits);
+    const office = mesh.start("office", KEEP);
+    await office.append("jobs", "tea");
+    const keyOf = (n: unknown) => `${["lima", "berlin", "paris"][Math.floor((n as number) / 10)]}/${n}`;
+    const ran: string[] = [];
+    const work = (filter?: string) => office.work("jobs", { ...PRINT, key: filter }, ({ id }) => void ran.push(id));
+    const first = await work();
+    await mesh.until(() => ran.length === 1);
+    await first.close();
+    await office.appendAll("jobs", numbers(30), { labels: (n) => ({ key: keyOf(n) }) });
+    await mesh.sleep(100);
+    ran.length = 0;
+    await Promise.all([work("berlin/#"), work("paris/#")]);
+    await mesh.sleep(2_000);
+    expect([ran.length, fullPartsAt(office)]).toEqual([ahead, [part]]);
+    await work();
+    await mesh.sleep(2_000);
+    expect(ran.length).toBe(new Set(ran).size);
+    expect(await figuresAt(office)).toMatchObject({ done: 31, waiting: 0 });
+  }),
+);
 
 test("a full shelf makes further jobs wait in the topic, and none is lost", () =>
   VirtualMesh.test(async (mesh) => {

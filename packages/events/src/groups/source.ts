@@ -8,7 +8,7 @@ import type { ChangeStamp, GroupJob } from "@meshwork/protocol";
 import type { HostClock } from "../host.js";
 import type { DuePoint } from "../state/delay-progress.js";
 import type { GroupPosition } from "../state/group-position.js";
-import type { RecordContent, WorkerRef } from "../state/record-format.js";
+import type { RecordContent, RecordPart, WorkerRef } from "../state/record-format.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { CoreJob } from "./core-types.js";
 import type { Fate } from "./election.js";
@@ -86,6 +86,8 @@ export interface GroupSource {
   load(signal: AbortSignal): Promise<GroupState>;
   /** Stores the group's state on the local disk, and resolves with the size of the stored state. */
   save(state: GroupState, running: number): Promise<number>;
+  /** Warns that a part of the group's record is full. `isOmitted` means that the record has lost some of that part. */
+  onFull?(part: RecordPart, isOmitted: boolean): void;
   /** The leader calls this on a clean stop, after its last `save`. It never rejects. */
   finish?(): Promise<void>;
   /** Returns the events that the position lacks, and then new events as they arrive. */

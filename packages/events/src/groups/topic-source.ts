@@ -5,7 +5,7 @@ import { Incarnations, Position, type ReadOffset } from "@meshwork/log";
 import { FAILED_HEADER, failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
 import { GroupPosition } from "../state/group-position.js";
 import { othersReadIncrements } from "../state/increments.js";
-import type { WorkerRef } from "../state/record-format.js";
+import type { RecordPart, WorkerRef } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
 import { type GroupRecord, GroupRecords, recordKey } from "../state/records.js";
 import type { ReadQuery } from "../topics/reading/query.js";
@@ -50,6 +50,7 @@ export class TopicSource implements GroupSource {
   readonly #store: RecordStore;
   /** The Unix time at which the group's first worker reached this keeper. */
   readonly #askedAtMs: number;
+  readonly #warned = new Set<string>();
   #hasOpenedLetters = false;
 
   constructor(options: TopicSourceOptions, kind: "group" | "alone" = "group") {
@@ -156,7 +157,14 @@ export class TopicSource implements GroupSource {
   }
 
   save(state: GroupState, running: number): Promise<number> {
-    return this.#store.saveGroup({ ...state, running });
+    return this.#store.saveGroup({ ...state, running, onOmitted: (part) => this.onFull(part, true) });
+  }
+
+  onFull(part: RecordPart, isOmitted: boolean): void {
+    const { topics, key: topic, group } = this.#options;
+    if (this.#warned.has(`${part} ${isOmitted}`)) return;
+    this.#warned.add(`${part} ${isOmitted}`);
+    topics.host.report({ kind: "group-record-full", topic, group, part, isOmitted });
   }
 
   finish(): Promise<void> {

@@ -4,6 +4,7 @@
  *
  * A `GroupLeader` owns the list, and removes a worker when it is gone.
  */
+import { WORK_LIMITS } from "@meshwork/protocol";
 import type { HostClock } from "../host.js";
 import type { WorkerRef } from "../state/record-format.js";
 import type { GroupSource } from "./source.js";
@@ -15,6 +16,8 @@ const AWAITED_MS = 10_000;
  * earlier.
  */
 const LOST_MS = 30_000;
+/** The leader asks other members about a worker that has not rejoined after `firstMs`, and then ever less often. */
+const ASKING = { firstMs: 2_000, maxMs: 10_000 } as const;
 
 /** The state of a disconnected worker, which may still be running jobs. */
 interface Absence {
@@ -25,6 +28,9 @@ interface Absence {
   readonly startsUntilMs?: number | undefined;
   /** The last time at which the directory did not list the worker's node. */
   unlistedAtMs?: number;
+  askAtMs?: number;
+  /** Whether another member has confirmed that the worker has ended. */
+  hasEnded?: boolean;
 }
 
 export class WorkerList {
@@ -64,12 +70,30 @@ export class WorkerList {
     this.#absences.delete(name);
   }
 
+  /** Returns the disconnected workers about which the leader should ask now, because it may have missed a goodbye. */
+  toAskAbout(): WorkerRef[] {
+    const nowMs = this.#clock.nowMs();
+    const workers: WorkerRef[] = [];
+    for (const [name, absence] of this.#absences) {
+      const { sinceMs, askAtMs = sinceMs + ASKING.firstMs } = absence;
+      if (nowMs < askAtMs) continue;
+      absence.askAtMs = nowMs + Math.min(ASKING.maxMs, (nowMs - sinceMs) / 4);
+      if (workers.push(this.byName.get(name)!) === WORK_LIMITS.absent) break;
+    }
+    return workers;
+  }
+
+  markEnded(name: string): void {
+    const absence = this.#absences.get(name);
+    if (absence !== undefined) absence.hasEnded = true;
+  }
+
   /** Returns the names of the disconnected workers for which the group need not wait any longer. */
   gone(): string[] {
     const nowMs = this.#clock.nowMs();
     return [...this.#absences].flatMap(([name, absence]) => {
       const worker = this.byName.get(name)!;
-      const fate = this.#source.fateOf(worker);
+      const fate = absence.hasEnded ? "ended" : this.#source.fateOf(worker);
       if (fate !== "alive") absence.unlistedAtMs = nowMs;
       const { sinceMs, limitMs, unlistedAtMs = sinceMs, startsUntilMs = sinceMs } = absence;
       // During its grace period (`graceMs`), a disconnected worker keeps its jobs even if its node is declared dead.

@@ -15,9 +15,17 @@ import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-posit
  * runs some jobs again, but loses none.
  */
 const MAX_PARKED_CHARS = 512 * 1024;
-export const MAX_PAUSES_CHARS = 256 * 1024;
-/** A record must fit into one event. If it would exceed this size, it omits its pauses, and then its lanes. */
-const MAX_RECORD_CHARS = 900 * 1024;
+/** Tests lower these limits. */
+export const RECORD_LIMITS = {
+  /** A record must fit into one event. If it would exceed this size, it omits its pauses, and then its lanes. */
+  chars: 900 * 1024,
+  /** Beyond this size of its pauses, a group holds new events back. */
+  usualPausesChars: 256 * 1024,
+  /** This size leaves room for the jobs that the group has already read. Further pauses are omitted. */
+  pausesChars: 384 * 1024,
+  /** Beyond this weight (`weightOf`) of their positions, lanes read no further. A unit takes up to 45 characters. */
+  lanesWeight: 10_000,
+};
 
 /** The names in a `KafkaGroup` and the labels in a `ConsumerAbout` have at most this many characters. */
 export const MAX_NAME_CHARS = 150;
@@ -122,7 +130,13 @@ export interface RecordContent {
 /**
  * A state record that is about to be written. Only `position` is required, because a named reader has no other state.
  */
-export type RecordDraft = Partial<RecordContent> & Pick<RecordContent, "position">;
+export interface RecordDraft extends Partial<RecordContent> {
+  readonly position: GroupPosition;
+  /** Called if the record has no room for this part. */
+  readonly onOmitted?: (part: RecordPart) => void;
+}
+
+export type RecordPart = "pauses" | "lanes";
 
 export function recordToJson(content: RecordDraft): object {
   const {
@@ -156,7 +170,12 @@ export function recordToJson(content: RecordDraft): object {
   if (lanes === undefined && pauses === undefined) return json;
   const rows = [...(lanes?.positions ?? [])].map(([filter, own]) => [filter, positionToJson(own)]);
   const withLanes = { ...json, ...(lanes !== undefined && { lanes: rows, doneAhead: lanes.doneAhead }) };
-  return [{ ...withLanes, pauses }, withLanes].find((each) => JSON.stringify(each).length <= MAX_RECORD_CHARS) ?? json;
+  const fits = (fields: object) => JSON.stringify(fields).length <= RECORD_LIMITS.chars;
+  if (pauses !== undefined && fits({ ...withLanes, pauses })) return { ...withLanes, pauses };
+  if (pauses !== undefined) content.onOmitted?.("pauses");
+  if (lanes === undefined || fits(withLanes)) return withLanes;
+  content.onOmitted?.("lanes");
+  return json;
 }
 
 /** Returns the fields of a record that hold a group's position. */

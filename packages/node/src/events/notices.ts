@@ -193,6 +193,27 @@ export function showNotice(node: Reporter, notice: Notice): void {
       const why = `${leader} leads the group ${group} of ${topic}, and its version of meshwork ${effect}; upgrade that keeper`;
       return void warnOnce(`old leader ${name} ${topic} ${group} ${lacks}`, new MeshError("MESH_E_NO_CANDIDATE", why));
     }
+    case "group-record-full": {
+      const { topic, group, part, isOmitted } = notice;
+      const [what, held, omitted, hint] =
+        part === "pauses"
+          ? [
+              "pausing jobs",
+              "new events wait until some of them have ended",
+              "run some of them early",
+              "repair the cause of the failures",
+            ]
+          : [
+              "key filters and writers",
+              "some workers wait until the jobs of other keys have run",
+              "repeat the jobs that have run ahead of other keys",
+              "start workers for the other keys",
+            ];
+      const effect = isOmitted ? `the next leader would ${omitted}` : held;
+      const why = `the group ${group} of ${topic} has too many ${what} for its record, so ${effect}`;
+      const key = `full record ${name} ${topic} ${group} ${part} ${isOmitted}`;
+      return void warnOnce(key, new MeshError("MESH_E_OVERLOADED", why, { hint }));
+    }
     case "job-failed": {
       const { topic, group, id, attempt, error } = notice;
       const what = `the handler of the group ${group} of ${topic}`;

@@ -48,6 +48,8 @@ export const WORK_LIMITS = {
   pauseMs: 21 * 86_400_000,
   /** The maximum number of different key filters in one group. */
   filters: 256,
+  /** A leader asks about at most this many absent workers at a time. */
+  absent: 64,
 } as const;
 
 /** The pause before a retry begins at `firstMs`, and doubles with each attempt up to `maxMs`. */
@@ -269,6 +271,14 @@ export const encodeResults = (
 ): Uint8Array => framed(RESULTS.encode({ results, isLeaving: isLeaving || undefined, prefetch }));
 export const decodeResults = (content: Uint8Array) =>
   RESULTS.decode(content, WORK_LIMITS.messageBytes, "results of a group");
+
+const WORKER = new Message({ name: text(1, 64, "member"), node: text(2, 64, "node") });
+const ABSENT = new Message({ workers: list(WORK_LIMITS.absent, "workers", nested(1, 256, "worker", WORKER)) });
+
+/** Encodes a leader's question about its absent workers. The answer has the same form, and lists those that have ended. */
+export const encodeAbsentWorkers = (workers: readonly { readonly name: string; readonly node: string }[]): Uint8Array =>
+  ABSENT.encode({ workers });
+export const decodeAbsentWorkers = (content: Uint8Array) => ABSENT.decode(content, MAX_BODY_BYTES, "workers").workers;
 
 function framed(content: Uint8Array): Uint8Array {
   const frame = new Uint8Array(LENGTH_BYTES + content.length);

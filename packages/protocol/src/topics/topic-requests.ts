@@ -34,6 +34,8 @@ export const TOPIC_OPERATIONS = {
   activity: "mesh.topic.activity",
   /** A worker joins a group that this keeper leads (`group-work.ts`). */
   work: "mesh.topic.work",
+  /** The leader of a group asks a member which of the group's absent workers have ended (`group-work.ts`). */
+  goodbyes: "mesh.topic.goodbyes",
   /** An operator asks a keeper to change a group or a named reader. This operation is for topics that have a rule. */
   change: "mesh.topic.change",
   /**

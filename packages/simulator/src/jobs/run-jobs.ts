@@ -88,8 +88,6 @@ class Schedule {
   readonly #hasManyDelays: boolean;
   #isRepaired = false;
   #hasGuestHung = false;
-  /** False while a keeper's fault or the guest's stop is under way. They take turns. */
-  #isCalm = true;
 
   constructor(mesh: VirtualMesh, isTraced: boolean, hasManyDelays: boolean) {
     const { random } = mesh;
@@ -154,12 +152,8 @@ class Schedule {
   }
 
   async #leave(guest: VirtualNode): Promise<void> {
-    // A keeper that is away while the guest leaves cannot hear its goodbye, and would wait for its `graceMs`.
-    await this.#takeTurn();
     this.#log("guest leaves");
     await guest.close(200);
-    await this.#mesh.sleep(1_500);
-    this.#isCalm = true;
   }
 
   async #handle(worker: Worker, { json, attempt, notBefore, retryAfter, giveUp }: WorkEvent<number>): Promise<void> {
@@ -193,21 +187,14 @@ class Schedule {
     throw deferMs === undefined ? new Error("no paper") : retryAfter(deferMs);
   }
 
-  async #takeTurn(): Promise<void> {
-    while (!this.#isCalm) await this.#mesh.sleep(700);
-    this.#isCalm = false;
-  }
-
   async #injectFaults(): Promise<void> {
     const mesh = this.#mesh;
     const { random } = mesh;
     for (let left = random.pick([0, 1, 1, 2]); left > 0; left--) {
       await mesh.sleep(random.int(3_000));
-      await this.#takeTurn();
       const fault = random.weighted(FAULTS);
       this.faults[fault] = (this.faults[fault] ?? 0) + 1;
       await this.#inject(fault);
-      this.#isCalm = true;
       if (fault === "lose-keeper") return;
     }
   }
