@@ -69,7 +69,8 @@ export class NodeSinks implements AttachedPart {
       ...{ ...options, topic, name, connect, limits: target.limits },
       mayBeDeleted: (sinceMs, signal) => this.#events.missed?.mayReach(topic, sinceMs, signal),
       onStored: (stored, markedMs) => progress?.moved(stored, markedMs),
-      completeUntilMs: (stored) => progress?.completeUntilMs(stored),
+      completeUntilMs: (stored) =>
+        progress?.completeUntilMs(stored, (message) => options.report({ kind: "notice", level: "warn", message })),
     });
     const stopped = new AbortController();
     const ended = sink.run(stopped.signal).finally(() => progress?.close());

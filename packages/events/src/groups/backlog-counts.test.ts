@@ -82,6 +82,7 @@ function startSink(
   target: VirtualTarget,
   marks: number[] = [],
   sinceMs?: number,
+  warn = vi.fn(),
 ) {
   const [topic, stopped] = [node.events.topic("sales"), new AbortController()];
   const progress = node.events.sinkProgress(topic, { label: "db", sinceMs });
@@ -91,7 +92,7 @@ function startSink(
     mayBeDeleted: (sinceMs, signal) => node.events.missed.mayReach(topic, sinceMs, signal),
     connect: async (signal) => ({ ...(await target.connect(signal)), markComplete }),
     onStored: (stored, markedMs) => progress.moved(stored, markedMs),
-    completeUntilMs: (stored) => progress.completeUntilMs(stored),
+    completeUntilMs: (stored) => progress.completeUntilMs(stored, warn),
   });
   const ended = sink.run(stopped.signal).finally(() => progress.close());
   return () => {
@@ -153,6 +154,19 @@ test("a derive that is stuck is among the readers, although its node has another
     });
     isBroken = false;
     await eventually(mesh, async () => expect(await waitingAt(office)).toEqual({ totals: 0 }));
+  }));
+
+test("a sink warns once if no node keeps the roster, and records a time when a node does", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["sales"] });
+    await office.append("sales", "tea");
+    const [marks, warn] = [[] as number[], vi.fn()];
+    const stop = startSink(mesh, office, new VirtualTarget(mesh), marks, undefined, warn);
+    await mesh.sleep(120_000);
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/complete_until: no running node .* keeps mesh.sites/)]]);
+    mesh.start("roster", { keep: ["mesh.sites"] });
+    await mesh.until(() => marks.length > 0);
+    await stop();
   }));
 
 test("a target is never said to be complete beyond a writer that is cut off, or beyond its own content", () =>

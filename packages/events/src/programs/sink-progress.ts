@@ -8,7 +8,9 @@
  *
  * Whoever runs the sink owns this object, which holds two positions, and ends it with `close`.
  */
+import { MeshError } from "@meshwork/base";
 import type { Position } from "@meshwork/log";
+import { SITES_TOPIC } from "@meshwork/protocol";
 import type { RosterClient } from "../sites/roster-client.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
@@ -42,6 +44,8 @@ export class SinkProgress {
   #awaited: Milestone | undefined;
   #reached: Milestone | undefined;
   #checkAtMs = Number.NEGATIVE_INFINITY;
+  /** Counts the checks in a row that no keeper of the roster has answered. */
+  #unanswered = 0;
 
   constructor(topics: Topics, roster: RosterClient, topic: Topic, { sinceMs, ...identity }: SinkIdentity) {
     this.#topics = topics;
@@ -60,14 +64,24 @@ export class SinkProgress {
     this.#published?.changed(async () => ({ done, sinceMs, completeUntilMs }));
   }
 
-  /** Returns the latest time up to which a target at this position is known to be complete, and looks for a later one. */
-  completeUntilMs(stored: Position): number | undefined {
+  /**
+   * Returns the latest time up to which a target at this position is known to be complete, and looks for a later one.
+   * It warns once for each period in which the roster does not answer.
+   */
+  completeUntilMs(stored: Position, warn: (message: string) => void): number | undefined {
     const { clock, leaf, members } = this.#topics.host;
     if (clock.nowMs() >= this.#checkAtMs) {
       this.#checkAtMs = Number.POSITIVE_INFINITY;
       const usualMs = Math.max(PAUSE_MS.least, PAUSE_MS.perMember * members.entries(this.#topic.mesh).length);
       void this.#check(stored)
-        .catch(() => PAUSE_MS.afterFailure)
+        .catch((error) => {
+          // One failure is normal while nodes start.
+          if (error instanceof MeshError && error.code === "MESH_E_NO_ROSTER" && ++this.#unanswered === 2)
+            warn(
+              `the sink copies events, but cannot update complete_until: ${error.detail}. If reports need that time, run a node with --keep ${SITES_TOPIC}`,
+            );
+          return PAUSE_MS.afterFailure;
+        })
         .then((pauseMs) => {
           this.#checkAtMs = clock.nowMs() + Math.max(pauseMs, leaf === undefined ? usualMs : RARE_PAUSE_MS);
         });
@@ -82,6 +96,7 @@ export class SinkProgress {
     let pauseMs = 0;
     if (this.#awaited === undefined) {
       const answer = await this.#roster.routine(name, { mesh, signal: this.#end.signal });
+      this.#unanswered = 0;
       const untilMs = answer.completeUntilMs ?? (answer.isComplete ? answer.untilMs : 0);
       if (answer.completeUntilMs === undefined) pauseMs = RARE_PAUSE_MS;
       if (untilMs <= (this.#reached?.untilMs ?? 0)) return pauseMs;
