@@ -29,12 +29,20 @@ afterAll(async () => {
 const plan = (topic: string, address: string, options: TargetOptions = {}) =>
   planSink("mesh sink", { topic, address, cwd, env: {}, nameOf: (name) => name, ...options });
 
-async function startHook(topic: string, options: TargetOptions, answer: (to: ServerResponse, count: number) => void) {
+/** The receiver resets its first `resets` connections, as a proxy does whose server is down. */
+async function startHook(
+  topic: string,
+  options: TargetOptions,
+  answer: (to: ServerResponse, count: number) => void,
+  resets = 0,
+) {
   const requests: { url: string | undefined; headers: Record<string, string>; body: Buffer }[] = [];
   const server = createServer(async (request, response) => {
+    if (request.method !== "POST") return void response.writeHead(405).end();
     const [{ url }, headers] = [request, request.headers as Record<string, string>];
     answer(response, requests.push({ url, headers, body: await buffer(request) }));
   });
+  server.on("connection", (socket) => resets-- > 0 && socket.resetAndDestroy());
   await once(server.listen(0, "127.0.0.1"), "listening");
   const sink = await plan(topic, `http://127.0.0.1:${(server.address() as AddressInfo).port}/t0ken#erp`, options);
   const [{ events }, stopped, reports] = [runtimeOf(node), new AbortController(), [] as SinkReport[]];
@@ -94,6 +102,12 @@ test("headers that the receiver cannot take make one dead letter", async () => {
   const letters = [];
   for await (const { text } of node.read("large.webhook-erp.failed", { live: false })) letters.push(text());
   expect(letters).toEqual(["first"]);
+});
+
+test("an event with large headers waits through an outage that resets connections", async () => {
+  await node.append("reset", "first", { headers: { trace: "x".repeat(8_192) } });
+  const { requests } = await startHook("reset", {}, (to) => to.end(), 2);
+  expect(requests.map(({ body }) => `${body}`)).toEqual(["first"]);
 });
 
 test.each([

@@ -101,10 +101,20 @@ function post(url: URL, agent: Agent, message: WebhookRequest, signal: AbortSign
       // The receiver has closed the idle connection just as the request left. The agent now opens a new connection.
       else if (request.reusedSocket) resolve(post(url, agent, message, signal, closed));
       else if (Object.values(headers).join().length <= SAFE_HEADER_BYTES) reject(error);
-      else resolve({ status: HEADERS_TOO_LARGE, text: "it closed the connection, and the event has large headers" });
+      else resolve(blameHeaders(url, agent, signal));
     });
     request.end(body);
   });
+}
+
+/**
+ * A proxy whose server is down also closes connections. So large headers count as refused only if the receiver answers
+ * a request without them.
+ */
+async function blameHeaders(url: URL, agent: Agent, signal: AbortSignal): Promise<WebhookAnswer> {
+  const request = outgoingRequest(url, { method: "OPTIONS", agent, signal, headers: { "user-agent": "meshwork" } });
+  await answerOf(await new Promise((resolve, reject) => request.on("response", resolve).on("error", reject).end()));
+  return { status: HEADERS_TOO_LARGE, text: "it closed the connection, and the event has large headers" };
 }
 
 /** The status counts even if the rest of the answer never arrives. */
