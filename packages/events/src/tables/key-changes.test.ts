@@ -29,3 +29,21 @@ test("of concurrent changes with the same ifId, exactly one is made", () =>
     expect([stock.has("tea"), await unconfirmed]).toEqual([false, "MESH_E_TIMEOUT"]);
     await stock.close();
   }));
+
+test("a condition sees the appends that its node has just stored, and keeps its place before later appends", () =>
+  VirtualMesh.test(async (mesh) => {
+    for (const node of [mesh.start("office", { keep: ["stock"] }), mesh.start("till")]) {
+      const [stock, key] = [await node.table<number>("stock"), node.name];
+      const changed = { code: "MESH_E_CHANGED" };
+      await node.append("stock", 1, { key });
+      await expect(stock.set(key, 0, { ifId: null })).rejects.toMatchObject(changed);
+      const ifId = stock.idOf(key);
+      await node.appendAll("stock", [2], { labels: () => ({ key }) });
+      await expect(stock.delete(key, { ifId })).rejects.toMatchObject(changed);
+      await Promise.all([stock.set(key, 3, { ifId: stock.idOf(key) }), stock.set(key, 4)]);
+      await mesh.sleep(100);
+      await Promise.all([stock.set(key, 5, { ifId: stock.idOf(key) }), node.append("stock", 6, { key })]);
+      await mesh.sleep(100);
+      expect(stock.get(key)).toBe(6);
+    }
+  }));

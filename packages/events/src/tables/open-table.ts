@@ -12,6 +12,7 @@ import type { TableOptions, TableSetOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
 import { AS_OPERATOR } from "../programs/operator.js";
 import { follow } from "../state/follow.js";
+import { SharedWrite } from "../state/shared-write.js";
 import { unlessAborted } from "../timers.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
@@ -37,6 +38,8 @@ export class OpenTable {
   readonly #stop = new AbortController();
   readonly #catchUp: CatchUp;
   readonly #changes = new KeyChanges();
+  /** Applies the events on this node's disk. Appends wait for this read, so a client's share must not slow it down. */
+  readonly #diskRead = new SharedWrite(() => this.#read({ from: "disk", share: undefined }));
   /** The table's in-memory values include all changes up to this position. */
   #position = new Position();
   /** Whether the table has ever caught up with the keepers. */
@@ -148,7 +151,10 @@ export class OpenTable {
     return { onLoss };
   }
 
-  async #read(query: Pick<ReadQuery, "from" | "timeoutMs" | "onLoss">, onProgress?: () => void): Promise<void> {
+  async #read(
+    query: Pick<ReadQuery, "from" | "timeoutMs" | "onLoss" | "share">,
+    onProgress?: () => void,
+  ): Promise<void> {
     for await (const [last] of this.#topic.read({ ...this.#query, ...query, isLazy: true })) {
       this.#take(last!.withEarlier(), last!, true);
       onProgress?.();
@@ -230,8 +236,23 @@ export class OpenTable {
         const topic = AS_OPERATOR in options ? this.#topic : this.#programs.viewOf(this.#topic);
         return appendTo(topic, encodeEvent({ ...labels, changedAtMs, body }), { ...copies, hooks: { onStored } });
       });
-    const changing = this.#changes.run(key, check && (() => check(this.view.values.get(key)?.id)), store);
+    const change = () => this.#changes.run(key, check && (() => check(this.view.values.get(key)?.id)), store);
+    // The live read may not have applied an append that this node has already acknowledged. A check must see that append.
+    const changing = this.#inOrder(check && this.#diskRead.request(), change);
     await this.#unfinished.track(this.#topic.key, copies.copies, changing);
+  }
+
+  /** Calls `change` when `ready` has resolved. The node's later appends and changes do not overtake the change. */
+  #inOrder(ready: Promise<void> | undefined, change: () => Promise<void>): Promise<void> {
+    const { order } = this.#programs;
+    if (ready === undefined && !order.mustWait(this.#topic.key)) return change();
+    const place = order.reserve(this.#topic.key);
+    return new Promise((resolve, reject) => {
+      Promise.resolve(ready).then(
+        () => place(() => resolve(change())),
+        (error) => place(() => reject(error)),
+      );
+    });
   }
 
   /**

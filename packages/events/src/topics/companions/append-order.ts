@@ -1,6 +1,7 @@
 /**
  * Keeps a program's appends to a topic in the order of their calls, although an append with an idempotency key first
- * has to look up its key. Such an append reserves its place, and later appends wait behind that place.
+ * has to look up its key. Such an append reserves its place, and later appends wait behind that place. A conditional
+ * change of a table does the same while it reads the log.
  *
  * `ProgramEvents` owns this object. A topic has a queue only until its places are used, which takes at most one search
  * of its log.
