@@ -93,6 +93,7 @@ export type GroupDecision<J extends CoreJob> =
       readonly worker: string;
       readonly job: J;
       readonly attempt: number;
+      readonly deferrals: number;
       readonly isWatched: boolean;
       readonly isPrefetched: boolean;
     }

@@ -369,7 +369,7 @@ export class GroupCore<J extends CoreJob> {
     }
     // A worker that sets no pause gives up on a job within minutes. Its failing jobs stay in memory, so that they slow
     // the group down during an outage. Otherwise the group would turn its whole backlog into dead letters.
-    this.#pause(entry, pauseMs ?? pauseAfter(attemptsOf(entry)), pauseMs !== undefined);
+    this.#pause(entry, pauseMs ?? pauseAfter(entry.failures + entry.crashes), pauseMs !== undefined);
   }
 
   #isHopeless(entry: Entry<J>): boolean {
@@ -478,7 +478,7 @@ export class GroupCore<J extends CoreJob> {
   }
 
   #start(entry: Entry<J>, worker: Worker<J>): void {
-    const { job, failures, crashes, slot } = entry;
+    const { job, failures, deferrals, crashes, slot } = entry;
     invariant(entry.worker === undefined && entry.heldFor === undefined, "a job runs at one worker, and never early");
     if (slot!.rank === RANK.suspect) worker.suspect = entry;
     this.#ready.delete(entry);
@@ -493,7 +493,7 @@ export class GroupCore<J extends CoreJob> {
     this.#assign(entry, worker);
     this.#workers.update(worker);
     const [attempt, isWatched] = [attemptsOf(entry) + 1, this.#watched.has(entry)];
-    this.#decisions.push({ kind: "run", worker: worker.id, job, attempt, isWatched, isPrefetched });
+    this.#decisions.push({ kind: "run", worker: worker.id, job, attempt, deferrals, isWatched, isPrefetched });
   }
 }
 

@@ -173,12 +173,12 @@ export class GroupWorker {
   }
 
   /** Adds the pause of this worker's backoff to a failure, and remembers the pause in case the leader misses it. */
-  #withPause({ id, attempt }: GroupJob, failure: Omit<GroupResult, "id">): Omit<GroupResult, "id"> {
+  #withPause({ id, attempt, deferrals = 0 }: GroupJob, failure: Omit<GroupResult, "id">): Omit<GroupResult, "id"> {
     if (failure.isFinal) return failure;
     const { backoff, clock, join } = this.#options;
-    const pauseMs = failure.pauseMs ?? pauseAfter(attempt, backoff);
+    const pauseMs = failure.pauseMs ?? pauseAfter(attempt - deferrals, backoff);
     // After its last retry the job may be a dead letter, and a pause would then delay an operator's `--retry`.
-    if (failure.isDeferred || attempt <= join().retries)
+    if (failure.isDeferred || attempt - deferrals <= join().retries)
       this.#pausing.set(id, { attempt, untilMs: clock.nowMs() + pauseMs });
     return backoff === undefined ? failure : { ...failure, pauseMs };
   }

@@ -308,3 +308,17 @@ test("a full shelf makes further jobs wait in the topic, and none is lost", () =
     expect(attempts).toEqual([1, 1, 1, 1, 1]);
     await mesh.until(() => attempts.length === 24, 4_000);
   }));
+
+test.each([undefined, { firstMs: 100, maxMs: 30_000 }])("retryAfter does not lengthen the backoff %j", (backoff) =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const startsMs: number[] = [];
+    await office.work("jobs", { ...PRINT, backoff }, ({ attempt, retryAfter }) => {
+      if (attempt <= 12) throw retryAfter(10);
+      if (startsMs.push(mesh.clock.nowMs()) < 3) throw new Error("no paper");
+    });
+    await office.append("jobs", "tea");
+    await mesh.sleep(2_000);
+    expect(startsMs.map((atMs) => Math.floor((atMs - startsMs[0]!) / 100))).toEqual([0, 1, 3]);
+  }),
+);

@@ -13,6 +13,7 @@ import type { LeaderJob } from "./source.js";
 interface Assignment {
   readonly job: LeaderJob;
   readonly attempt: number;
+  readonly deferrals: number;
   readonly isPrefetched: boolean;
 }
 
@@ -53,10 +54,11 @@ export class WorkerSession {
     this.#delayed = delayed;
   }
 
-  #add({ job, attempt, isPrefetched }: Assignment): void {
+  #add({ job, attempt, deferrals, isPrefetched }: Assignment): void {
     const { id, timeMs, expiresAtMs, notBeforeMs, body, key, headers, isDeletion, isOfProgram, bytes } = job;
     const labels = {
       headers,
+      ...(deferrals > 0 && { deferrals }),
       ...(expiresAtMs !== undefined && { expiresAtMs }),
       ...(notBeforeMs !== undefined && { notBeforeMs }),
       ...(key !== undefined && { key }),

@@ -1,5 +1,5 @@
 export { ARCHIVE_FAULTS, type ArchiveFault } from "./archive-faults.js";
-export { JOB_FAULTS, type JobFault, limitDelays, limitGroupMemory, onDeadLetter } from "./job-faults.js";
+export { beforeHandler, JOB_FAULTS, type JobFault, limitDelays, limitGroupMemory, onDeadLetter } from "./job-faults.js";
 export { forceIncrements, PLANTED_FAULTS, type PlantedFault, type Restore, replace } from "./planted-faults.js";
 export { backUp, damageText, folderOfTopic, restore, textsOf } from "./topic-helpers.js";
 export { bytesOf, recordTraffic } from "./traffic.js";

@@ -5,6 +5,7 @@ import { DueIndex } from "../groups/due-index.js";
 import { GroupCore } from "../groups/group-core.js";
 import { GroupLeader } from "../groups/group-leader.js";
 import { GroupMemory } from "../groups/group-memory.js";
+import { Groups } from "../groups/groups.js";
 import { Lanes } from "../groups/lanes.js";
 import { Pauses } from "../groups/pauses.js";
 import { TopicSource } from "../groups/topic-source.js";
@@ -37,6 +38,13 @@ export const onDeadLetter = (run: () => void): Restore =>
   replace(DeadLetters, "store", (store) => async (...letter) => {
     await store(...letter);
     run();
+  });
+
+/** Calls `run` right before each handler, with the number of the job's earlier attempts that have used up no retry. */
+export const beforeHandler = (run: (deferrals: number) => void): Restore =>
+  replace(Groups, "eventOf", (eventOf) => (topic, job) => {
+    run(job.deferrals ?? 0);
+    return eventOf(topic, job);
   });
 
 /** Each bug is named after the rule that it breaks, as in `PLANTED_FAULTS`. */

@@ -66,7 +66,7 @@ export function backoffOf(firstMs: number | undefined, maxMs: number | undefined
   return { firstMs: first, maxMs: maxMs ?? Math.max(DEFAULT_BACKOFF.maxMs, first) };
 }
 
-/** Returns the pause that follows a failed attempt. The first attempt has the number 1. */
+/** Returns the pause that follows a failed attempt. The first attempt has the number 1, and deferrals do not count. */
 export const pauseAfter = (attempt: number, { firstMs, maxMs }: Backoff = DEFAULT_BACKOFF): number =>
   backOffMs(firstMs, maxMs, attempt - 1);
 
@@ -130,6 +130,8 @@ export interface GroupJob {
   readonly id: string;
   readonly timeMs: number;
   readonly attempt: number;
+  /** This many earlier attempts have used up no retry, so they do not lengthen the backoff. Unset means 0. */
+  readonly deferrals?: number;
   readonly body: Uint8Array;
   readonly key?: string;
   readonly headers: readonly (readonly [string, string])[];
@@ -224,6 +226,7 @@ const JOB = new Message({
   isOfProgram: optional(flag(8)),
   startWithinMs: optional(uint(9)),
   notBeforeMs: optional(uint(10)),
+  deferrals: optional(uint(11)),
   expiresAtMs: optional(uint(15)),
 });
 const RESULT = new Message({

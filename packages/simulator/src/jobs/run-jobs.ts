@@ -6,6 +6,7 @@
  */
 import { askForStatus, forEachFailed, type GroupWork, settleFailed, type WorkEvent } from "@meshwork/events";
 import {
+  beforeHandler,
   JOB_FAULTS,
   type JobFault,
   limitDelays,
@@ -58,6 +59,7 @@ export async function runJobs({ seed, omit, traced }: JobsOptions): Promise<Jobs
   const restores = [
     limitGroupMemory(mesh.random.pick([6, 12, 1_000])),
     hasManyDelays ? limitDelays() : undefined,
+    beforeHandler((deferrals) => (schedule.deferrals = deferrals)),
     onDeadLetter(() => schedule.atLetter?.()),
     omit && JOB_FAULTS[omit](),
   ];
@@ -78,6 +80,8 @@ class Schedule {
   atLetter: (() => void) | undefined;
   /** Called when a handler is about to ask for a later attempt. */
   atDeferral: (() => void) | undefined;
+  /** The number of deferrals of the job whose handler begins now. */
+  deferrals = 0;
   readonly #mesh: VirtualMesh;
   readonly #jobs: Job[] = [];
   readonly #options: { readonly retries: number; readonly backoff: Backoff };
@@ -159,6 +163,7 @@ class Schedule {
   async #handle(worker: Worker, { json, attempt, notBefore, retryAfter, giveUp }: WorkEvent<number>): Promise<void> {
     const { random, clock } = this.#mesh;
     const { node, isBroken } = worker;
+    const counted = attempt - this.deferrals;
     const job = this.#jobs[json()]!;
     const isFirstAtHealthy = job.attempts.every((each) => each.worker.isBroken);
     const run = this.judge.begin(job, worker, notBefore && node.host.clock.wallMs() - notBefore);
@@ -181,8 +186,8 @@ class Schedule {
     run.outcome = nature === "hopeless" && !isBroken ? "given-up" : "failed";
     if (run.outcome === "given-up") throw giveUp("bad IBAN");
     const deferMs = nature === "deferred" && !isBroken ? random.pick([300, 3_000, 15_000]) : undefined;
-    run.isReported = deferMs !== undefined || attempt <= this.#options.retries;
-    run.pausesUntilMs = clock.nowMs() + (deferMs ?? pauseAfter(attempt, this.#options.backoff));
+    run.isReported = deferMs !== undefined || counted <= this.#options.retries;
+    run.pausesUntilMs = clock.nowMs() + (deferMs ?? pauseAfter(counted, this.#options.backoff));
     if (deferMs !== undefined) this.atDeferral?.();
     throw deferMs === undefined ? new Error("no paper") : retryAfter(deferMs);
   }
