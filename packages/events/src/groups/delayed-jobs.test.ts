@@ -194,3 +194,20 @@ test("the limit of days keeps a delayed job whose file could not be read for a m
     }
     expect(await textsOf(office, "mails")).toContain("job");
   }));
+
+test.each([0, 1, 2])("after a rewind to event %i, each delayed job is counted once", (first) =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const group = await office.work("mails", { group: "send" }, () => {});
+    const timesMs: number[] = [];
+    for (const delayMs of [DAY_MS, DAY_MS, undefined]) {
+      timesMs.push(nowOf(office));
+      await office.append("mails", "mail", { delayMs });
+      await mesh.sleep(1_000);
+    }
+    await group.close();
+    await rewindConsumer(office, "group", { topic: "mails", group: "send", copies: 0 }, timesMs[first]! - 500);
+    await mesh.sleep(1_000);
+    expect(await figuresOf(office)).toMatchObject({ done: 0, waiting: 1, delayed: 2 });
+  }),
+);

@@ -7,8 +7,11 @@ import { MeshError } from "@meshwork/base";
 import { Position, positionToText, writerOf } from "@meshwork/log";
 import { DESPITE_LOSS, FAILED_HEADER, failedTopicOf, groupsTopicOf, isEventId } from "@meshwork/protocol";
 import type { ReadTopicOptions, TableOptions, TopicEvent, TopicEvents, TopicTable } from "../api/types.js";
+import { duePointOf } from "../groups/delayed-job.js";
 import { isFailedEvent } from "../groups/jobs.js";
+import { type Wanted, wantedBy } from "../groups/wanted-events.js";
 import { isWebhookName } from "../groups/webhook-name.js";
+import { DueCounts, EMPTY_TALLY } from "../state/due-counts.js";
 import { GroupPosition } from "../state/group-position.js";
 import { type RecordContent, type RecordDraft, recordToJson } from "../state/record-format.js";
 import { GroupRecords, type RecordKind, recordKey, withIncrements, withoutReplaced } from "../state/records.js";
@@ -126,12 +129,15 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
       await records.forEachFailed((event) => {
         if (lacks(done, event.headers[FAILED_HEADER.id])) event.addTo(again);
       });
+    const position = rewound(done, before);
+    if (before?.delays !== undefined && !done.contains(before.rest.without(before.delays.settled)))
+      await recountDelayed(node, change, position, wantedBy({ about }));
     const begun = begunMs ? { begunMs } : {};
     await records.set(storedKind, {
       ...begun,
       deletedMs,
       rewinds: rewinds + 1,
-      position: rewound(done, before),
+      position,
       again,
       about,
     });
@@ -145,6 +151,24 @@ function rewound(done: Position, before: GroupPosition | undefined): GroupPositi
   delays.settle(done.without(before.rest));
   delays.tally = { ...delays.tally, lost: 0 };
   return new GroupPosition(done, [], delays);
+}
+
+/** Counts the delayed jobs that a rewound group still holds back. Those after its position count as unread events. */
+async function recountDelayed(node: Program, change: GroupChange, position: GroupPosition, { wants }: Wanted) {
+  const [delays, counts] = [position.delays!, new DueCounts()];
+  const unsettled = position.rest.without(delays.settled);
+  const options = { after: positionToText(delays.settled), ...WITH_EXPIRED };
+  let [left, nextMs] = [unsettled.count, 0];
+  for await (const event of left === 0 ? [] : read(node, change.topic, change, options)) {
+    if (!event.isIn(unsettled)) continue;
+    const point = duePointOf(event);
+    if (point && !delays.has(point) && wants?.(event.labels, event.time) !== false) {
+      counts.add(point.dueMs, 1);
+      nextMs = Math.min(nextMs || point.dueMs, point.dueMs);
+    }
+    if (--left === 0) break;
+  }
+  delays.tally = { ...EMPTY_TALLY, changes: delays.tally.changes, nextMs, periods: counts.from(0) };
 }
 
 function lacks(position: Position, id = ""): boolean {
