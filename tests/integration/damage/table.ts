@@ -51,6 +51,7 @@ export const TABLE: Record<string, readonly Row[] | string> = {
   "gone-events": [planted(`${SALES}/gone`, "sales")],
   confirmations: [row("truck/topics/shop/readings/confirmed", "readings")],
   activity: [row(`${SALES}/activity`, "sales")],
+  "deleted-requests": [planted("office/topics/shop/notes/requests", "notes")],
   "file-ages": [planted("office/topics/shop/notes/ages", "notes")],
   "retention-clock": [planted("office/clock", "notes")],
   "writer-passes": [row("office/topics/shop/.passes", "sales")],

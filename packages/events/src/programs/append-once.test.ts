@@ -89,3 +89,26 @@ test("a key that the node could not recognise again is refused", () =>
         code: "MESH_E_BAD_OPTION",
       });
   }));
+
+test.each([{ compact: true }, { bytes: 4_000 }])("a key outlasts its event under the limit %j, and restarts", (sales) =>
+  VirtualMesh.test(async (mesh) => {
+    const start = () => mesh.start("office", { keep: { sales }, fileBytes: 2_000 });
+    let office = start();
+    const append = (body: string) => office.append("sales", body, { key: "tea", idempotencyKey: "one" });
+    const appendAll = () =>
+      office.appendAll("sales", [..."ab"], { labels: () => ({ key: "tea" }), idempotencyKey: "all" });
+    await append("old");
+    await appendAll();
+    for (let round = 0; round < 2; round++) {
+      office.crash();
+      office = start();
+      for (let n = 0; n < 12; n++) await office.append("sales", mesh.random.bytes(1_000), { key: "tea" });
+      await mesh.sleep(1_000);
+    }
+    office.crash({ losesPower: true });
+    office = start();
+    expect([await append("old"), await appendAll()]).toEqual([1, 2]);
+    await expect(append("other")).rejects.toMatchObject(OTHER);
+    expect((await textsOf(office, "sales")).filter((text) => text.length <= 3)).toEqual([]);
+  }),
+);

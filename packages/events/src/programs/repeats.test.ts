@@ -19,6 +19,7 @@ test("the names of events that come back after a restored backup are known again
       onRestored = listener;
       return () => {};
     },
+    deletedRequests: async () => [],
     lastAbsentOwnEvent: async () => 0,
     async *ownEvents() {
       for (const [n, event] of events.entries()) yield { name: { incarnation: "a", n: n + 1 }, event };
@@ -41,6 +42,7 @@ test("all waiting requests know the names of events that come back during the se
       onRestored = listener;
       return () => {};
     },
+    deletedRequests: async () => [],
     lastAbsentOwnEvent: async () => 0,
     async *ownEvents() {
       for (const event of events) yield { name: { incarnation: "a", n: 1 }, event };
@@ -63,6 +65,7 @@ test("a node is unsure of idempotency keys until its absent event is a week old"
     key: "m/sales",
     mayRegainOwnEvents: async () => false,
     onOwnEventsRestored: () => () => {},
+    deletedRequests: async () => [],
     lastAbsentOwnEvent: async () => 1,
     async *ownEvents() {
       yield { name: { incarnation: "a", n: 2 }, timeMs: dayMs, event: encodeEvent({ body }) };
@@ -82,6 +85,7 @@ test("one client's names do not push out those of another, in the same topic or 
     key,
     mayRegainOwnEvents: async () => false,
     onOwnEventsRestored: () => () => {},
+    deletedRequests: async () => [],
     lastAbsentOwnEvent: async () => 0,
     async *ownEvents() {},
   });

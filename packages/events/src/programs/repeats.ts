@@ -1,7 +1,8 @@
 /**
  * Lets programs and HTTP clients repeat an append without storing its events twice. The caller names each request with
  * an idempotency key, and each event carries that name in a header. The node's own log therefore shows which events of
- * each request are stored, even after a crash. The node's own programs and commands together count as one client.
+ * each request are stored, even after a crash. `DeletedRequests` supplies the requests whose events the log has deleted.
+ * The node's own programs and commands together count as one client.
  *
  * `Events` owns this object and closes it. For each client, the object remembers up to `MAX_REQUESTS` requests
  * per topic, in up to `MAX_TOPICS` topics. The memory for these requests counts against the client's own share of the
@@ -9,9 +10,9 @@
  */
 import { clientUser, type Hold, MeshError, type Share } from "@meshwork/base";
 import { type EventName, isDiskFault } from "@meshwork/log";
-import { decodeEvent, isLabelled, requestNameOf } from "@meshwork/protocol";
 import type { Appending } from "@meshwork/replicator";
 import type { EventsHost, HostClock } from "../host.js";
+import { type DeletedRequest, MAX_REQUESTS, OWN_EVENTS, requestIn } from "../topics/storage/deleted-requests.js";
 import type { Removals } from "../topics/storage/removals.js";
 import type { Topic } from "../topics/topic.js";
 import { Progress } from "./request-progress.js";
@@ -19,7 +20,6 @@ import { Progress } from "./request-progress.js";
 /** The client name under which the node's own programs append. No real client can have this name. */
 export const OWN_PROGRAMS = "@node";
 export const MAX_IDEMPOTENCY_KEY_CHARS = 256;
-const MAX_REQUESTS = 10_000;
 const MAX_TOPICS = 1_000;
 /**
  * The node remembers a client's idempotency keys for this many topics, even if the client's share is nearly used up.
@@ -29,8 +29,6 @@ const LEAST_TOPICS = 64;
 const LEAST_REQUESTS = 100;
 /** The approximate memory needed to remember one request, not counting its idempotency key. */
 const REQUEST_BYTES = 450;
-/** After a restart, the node searches this many of its own latest events for idempotency keys. */
-const OWN_EVENTS = 200_000;
 /**
  * If the search misses an event, the node warns its clients until that event is this old. Without a limit, a topic
  * whose old events expire would cause warnings for ever. A week is a guess that covers a program's longest outage.
@@ -251,6 +249,8 @@ export class Repeats {
     let next = 1;
     if (before !== undefined) release(before);
     try {
+      const deleted = await topic.deletedRequests();
+      this.#restore(known, deleted);
       // Charge this read to the node's own share, not to a client's share. All clients of the topic wait for the read,
       // so one client's limit must not delay it.
       for await (const { name, timeMs, event } of topic.ownEvents(OWN_EVENTS, this.#options.shares.own)) {
@@ -258,8 +258,12 @@ export class Repeats {
         if (turn !== undefined) await turn;
         if (name.n !== next) afterGaps.set(name.n, timeMs);
         next = name.n + 1;
-        if (isLabelled(event)) this.#recall(known, name, event);
+        this.#recall(known, name, event);
       }
+      // The log may have deleted further events before the search reached them.
+      const restored = new Set(deleted.map(String));
+      const further = (await topic.deletedRequests()).filter((request) => !restored.has(String(request)));
+      this.#restore(known, further);
       if (before === undefined && (await topic.mayRegainOwnEvents()))
         throw new MeshError(
           "MESH_E_DATA_DIR",
@@ -297,15 +301,23 @@ export class Repeats {
     return untilMs;
   }
 
+  #restore(known: TopicRequests, deleted: readonly DeletedRequest[]): void {
+    for (const [client, given, line, digest, incarnation, n] of deleted) {
+      const [own, name] = [this.#requestsOf(known, client), nameOf(client, given)];
+      const request = own.get(name) ?? newRequest();
+      if (line > request.progress.lines) request.progress.restore(line, digest, { incarnation, n });
+      own.set(name, request);
+    }
+  }
+
   #recall(known: TopicRequests, name: EventName, event: Uint8Array): void {
-    const labels = decodeEvent(event);
-    const { key, body = new Uint8Array(0) } = labels;
-    const [, client, line = "1", given] = /^([^/#]+)(?:#(\d+))?\/(.*)$/s.exec(requestNameOf(labels) ?? "") ?? [];
-    if (client === undefined || given === undefined) return;
+    const found = requestIn(event);
+    if (found === undefined) return;
+    const [client, given, line] = found.line;
     const own = this.#requestsOf(known, client);
-    const requestName = client === OWN_PROGRAMS ? given : unquoted(given);
+    const requestName = nameOf(client, given);
     const request = own.get(requestName) ?? newRequest();
-    const earlierLines = Number(line) - 1;
+    const earlierLines = line - 1;
     if (earlierLines < request.progress.lines) {
       request.progress.mayBeDuplicate = true;
       return;
@@ -314,12 +326,13 @@ export class Repeats {
     // because the disk has lost them, or because only the latest `OWN_EVENTS` events are searched.
     if (earlierLines > request.progress.lines) request.progress.skipTo(earlierLines);
     // Assume 0 copies, because the log does not record how many keepers confirmed the event.
-    request.progress.add(key, body, name, 0);
+    request.progress.add(found.key, found.body, name, 0);
     own.set(requestName, request);
   }
 }
 
 const ignore = () => {};
+const nameOf = (client: string, given: string): string => (client === OWN_PROGRAMS ? given : unquoted(given));
 
 function release(all: TopicRequests): void {
   for (const requests of all.values()) requests.release();

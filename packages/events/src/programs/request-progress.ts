@@ -2,9 +2,9 @@
  * Tracks how much of a request with an idempotency key is stored, and recognises a request whose content differs from
  * an earlier request with the same key. A request is one `append`, one `appendAll` or one HTTP request.
  */
-import { createHash } from "node:crypto";
 import { MeshError, type Share } from "@meshwork/base";
 import type { EventName } from "@meshwork/log";
+import { digestOf } from "../topics/storage/deleted-requests.js";
 
 /** Compares the lines of a repeated request with the stored lines. Both methods throw MESH_E_OTHER_REQUEST. */
 export interface Replay {
@@ -67,6 +67,12 @@ export class Progress {
     this.#digest = "";
   }
 
+  /** Counts the first `lines` lines as stored. Only the digest of the last line is known. */
+  restore(lines: number, digest: string, last: EventName): void {
+    this.skipTo(lines - 1);
+    [this.lines, this.#digest, this.last, this.copies] = [lines, digest, last, 0];
+  }
+
   add(key: string | undefined, line: Uint8Array, name: EventName, copies: number): void {
     if (this.#digest !== undefined) this.#digest = digestOf(this.#digest, key, line);
     this.lines++;
@@ -81,6 +87,3 @@ export class Progress {
 }
 
 const otherRequest = (): MeshError => new MeshError("MESH_E_OTHER_REQUEST", "");
-
-const digestOf = (before: string, key = "", line: Uint8Array): string =>
-  createHash("sha256").update(`${before} ${key}\n`).update(line).digest("base64");

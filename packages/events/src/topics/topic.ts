@@ -22,6 +22,7 @@ import type { ReadEvent } from "./reading/read-event.js";
 import type { Readings } from "./reading/readings.js";
 import { StoredEvents } from "./reading/stored-events.js";
 import type { Appends } from "./storage/appends.js";
+import type { DeletedRequest } from "./storage/deleted-requests.js";
 import { type FollowedLog, followedLogOf } from "./storage/followed-log.js";
 import type { Replicas } from "./storage/replicas.js";
 import type { TopicFolders } from "./storage/topic-folders.js";
@@ -90,6 +91,8 @@ export interface Topic {
   missing(): Promise<Position>;
   /** Returns the last events that this node has appended and still has on its disk. */
   ownEvents(last: number, share?: Share): AsyncIterable<OwnEvent>;
+  /** Resolves with this node's last requests with an idempotency key whose events its disk has deleted. */
+  deletedRequests(): Promise<readonly DeletedRequest[]>;
   /**
    * Resolves with true if this node's disk lacks some of the node's own events, and these events may be back soon. That
    * is the case while read errors are recent, and while other keepers repair the log.
@@ -260,6 +263,10 @@ export class TopicHandle implements Topic {
       // because other writers can append faster than it reads.
       if (position.contains(all)) return;
     }
+  }
+
+  async deletedRequests(): Promise<readonly DeletedRequest[]> {
+    return (await this.#parts.replicas.open(this.key)).deletedRequests();
   }
 
   async mayRegainOwnEvents(): Promise<boolean> {

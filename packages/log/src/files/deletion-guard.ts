@@ -16,6 +16,8 @@ export interface DeletionGuard {
    * by another node's clock.
    */
   passedSince(timeMs: number, isWitnessed: boolean): number;
+  /** Lets the node read events for the last time before they are deleted. The promise must not reject. */
+  beforeDeleting?(events: () => Promise<Position> | Position): Promise<void> | undefined;
 }
 
 /** The guard of a log without a node. Such a log has no archive, and believes the timestamps of its events. */

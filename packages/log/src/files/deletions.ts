@@ -221,6 +221,8 @@ export class Deletions {
     let isDeleted = false;
     await deleteEvents({ proofs, needsArchive: guard.needsArchive() }, () =>
       this.#delete(async () => {
+        const reading = guard.beforeDeleting?.(() => this.#eventsOfOldest());
+        if (reading !== undefined) await reading;
         if ((confirmed ?? settled) && isOldest() && (await this.#holdsMissingEvents(name))) return;
         if (confirmed !== undefined && isOldest()) await this.#log.absences().rememberElsewhere();
         await this.#log.following.guard(async () => {
@@ -328,6 +330,10 @@ export class Deletions {
       roomBytes,
     );
     if (compaction === undefined) return bytes;
+    const { found, staying, before } = compaction;
+    await guard.beforeDeleting?.(() =>
+      found.position(before.incarnations).without(staying.position(before.incarnations)),
+    );
     // Before the files are replaced, wait until all damaged events are recorded as lost. Otherwise the log would
     // mistake them for events that the compaction has deleted.
     const replace = () => this.#log.betweenScans(() => this.#replace(compaction));

@@ -67,6 +67,7 @@ const ROWS = {
   confirmations: { place: "data", path: "topics/**/confirmed", recovery: "cache", skipsSync: true },
   activity: { place: "data", path: "topics/**/activity", recovery: "cache", skipsSync: true },
   "file-ages": { place: "data", path: "topics/**/ages", recovery: "cache", skipsSync: true },
+  "deleted-requests": { place: "data", path: "topics/**/requests", recovery: "cache" },
   "local-copy": {
     place: "data",
     path: "topics/**/copied",

@@ -21,6 +21,7 @@ export const HTTP_FAULTS = {
           inTurn(
             Object.assign(Object.create(topic), {
               mayRegainOwnEvents: async () => false,
+              deletedRequests: async () => [],
               lastAbsentOwnEvent: async () => 0,
               onOwnEventsRestored: () => () => {},
               async *ownEvents() {},

@@ -24,6 +24,7 @@ import { Unconfirmed } from "../figures/unconfirmed.js";
 import type { Keepers } from "../keepers.js";
 import type { KeptSet } from "../kept-set.js";
 import { newEvents, type ReadEvent } from "../reading/read-event.js";
+import type { DeletedRequest } from "./deleted-requests.js";
 import { diskOf, lacksInodes } from "./disk-space.js";
 import { dropConfirmed } from "./drop-confirmed.js";
 import { fileBytesFor, ownBytesOn } from "./file-sizes.js";
@@ -224,6 +225,10 @@ export class Replica {
   /** Set while this node keeps the topic without the archive that it had. */
   get archiveFailure(): TopicGuard["archiveFailure"] {
     return this.limits && this.#guard.archiveFailure;
+  }
+
+  deletedRequests(): DeletedRequest[] {
+    return this.#guard.requests!.load();
   }
 
   get #hasAgeLimit(): boolean {

@@ -7,12 +7,13 @@
  */
 
 import { MeshError } from "@meshwork/base";
-import type { DeletionGuard, Folder, Log, LogFile, Position } from "@meshwork/log";
+import { type DeletionGuard, type Folder, type Log, type LogFile, type Position, writerOf } from "@meshwork/log";
 import type { Archive } from "../../archive/archive.js";
 import { hasArchived } from "../../archive/state-file.js";
 import type { EventsHost } from "../../host.js";
 import { isPlausible, type RetentionClock } from "../../retention-clock.js";
 import { nameOf } from "../../topic-keys.js";
+import { DeletedRequests } from "./deleted-requests.js";
 import { FileAges } from "./file-ages.js";
 
 interface TopicGuardOptions {
@@ -27,6 +28,8 @@ interface TopicGuardOptions {
 
 export class TopicGuard implements DeletionGuard {
   readonly ages: FileAges;
+  /** This field is set when the log has opened. */
+  requests: DeletedRequests | undefined;
   /** Whether this node has archived the topic, and now runs without an archive for it. */
   lacksArchive: boolean;
   readonly #options: TopicGuardOptions;
@@ -51,7 +54,8 @@ export class TopicGuard implements DeletionGuard {
   }
 
   open(log: Log): void {
-    const { host, key, clock } = this.#options;
+    const { host, key, clock, folder } = this.#options;
+    this.requests = new DeletedRequests(folder, log, writerOf(host.self.id));
     // The age of the time 0 is the time of the log's newest event.
     clock.witness(log.retention.ageOf(0));
     this.ages.open(log);
@@ -79,6 +83,10 @@ export class TopicGuard implements DeletionGuard {
   async readBack(events: Position): Promise<boolean> {
     const reading = this.#options.archive()?.readBack.events(events);
     return (await reading?.catch(() => false)) ?? false;
+  }
+
+  beforeDeleting(events: () => Promise<Position> | Position): Promise<void> | undefined {
+    return this.requests?.add(events);
   }
 
   heldMs(file: LogFile, newestMs: number): number {
