@@ -211,3 +211,24 @@ test.each([0, 1, 2])("after a rewind to event %i, each delayed job is counted on
     expect(await figuresOf(office)).toMatchObject({ done: 0, waiting: 1, delayed: 2 });
   }),
 );
+
+test.each([[["unread"]], [["read", "unread"]]])("a forward rewind keeps the delayed jobs %j", (jobs) =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const group = await office.work("mails", { group: "send" }, () => {});
+    await office.append("mails", "done", { delayMs: 100 });
+    if (jobs.includes("read")) await office.append("mails", "read", { delayMs: 100_000 });
+    await mesh.sleep(2_000);
+    await group.close();
+    await mesh.sleep(90_000);
+    await office.append("mails", "unread", { delayMs: 10_000 });
+    await office.append("mails", "skipped");
+    await mesh.sleep(1_000);
+    await rewindConsumer(office, "group", { topic: "mails", group: "send", copies: 0 }, nowOf(office));
+    await mesh.sleep(1_000);
+    expect(await figuresOf(office)).toMatchObject({ waiting: 0, delayed: jobs.length });
+    const texts = await sent(office);
+    await mesh.sleep(10_000);
+    expect(texts).toEqual(jobs);
+  }),
+);

@@ -11,6 +11,7 @@ import { duePointOf } from "../groups/delayed-job.js";
 import { isFailedEvent } from "../groups/jobs.js";
 import { type Wanted, wantedBy } from "../groups/wanted-events.js";
 import { isWebhookName } from "../groups/webhook-name.js";
+import { DelayProgress } from "../state/delay-progress.js";
 import { DueCounts, EMPTY_TALLY } from "../state/due-counts.js";
 import { GroupPosition } from "../state/group-position.js";
 import { type RecordContent, type RecordDraft, recordToJson } from "../state/record-format.js";
@@ -129,9 +130,9 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
       await records.forEachFailed((event) => {
         if (lacks(done, event.headers[FAILED_HEADER.id])) event.addTo(again);
       });
-    const position = rewound(done, before);
-    if (before?.delays !== undefined && !done.contains(before.rest.without(before.delays.settled)))
-      await recountDelayed(node, change, position, wantedBy({ about }));
+    const position = new GroupPosition(done);
+    if (storedKind === "group" && before !== undefined)
+      await keepDelayed(node, change, position, before, wantedBy({ about }));
     const begun = begunMs ? { begunMs } : {};
     await records.set(storedKind, {
       ...begun,
@@ -144,13 +145,21 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
   });
 }
 
-/** Returns the position of a group that goes on after `done`. The delayed jobs that it has held back still run. */
-function rewound(done: Position, before: GroupPosition | undefined): GroupPosition {
-  if (before?.delays === undefined) return new GroupPosition(done);
-  const delays = before.delays.map((events) => events.sharedWith(done));
-  delays.settle(done.without(before.rest));
+/** Makes a rewound group hold back every delayed job that it has not finished, whether or not it has read the job. */
+async function keepDelayed(
+  node: Program,
+  change: GroupChange,
+  after: GroupPosition,
+  before: GroupPosition,
+  wanted: Wanted,
+) {
+  const earlier = before.delays ?? new DelayProgress(before.rest);
+  const delays = earlier.map((events) => events.sharedWith(after.rest));
+  after.delays = delays;
   delays.tally = { ...delays.tally, lost: 0 };
-  return new GroupPosition(done, [], delays);
+  const hasSameJobs = after.rest.contains(before.rest.without(earlier.settled)) && before.rest.contains(after.rest);
+  if (!hasSameJobs) await recountDelayed(node, change, after, wanted);
+  if (before.delays === undefined && delays.tally.periods.length === 0) after.delays = undefined;
 }
 
 /** Counts the delayed jobs that a rewound group still holds back. Those after its position count as unread events. */
