@@ -99,6 +99,8 @@ export type Notice =
    * callback, which computes the key in the derived topic, has thrown for that event.
    */
   | { kind: "deletion-not-derived"; topic: string; source: string; eventId: string; error: unknown }
+  /** A result of `derive` is stored, but the rule of its topic may delete it after `days`, before it is due. */
+  | { kind: "result-due-too-late"; topic: string; source: string; eventId: string; days: number }
   /**
    * A rule has deleted the topic, so this node has stopped working for a group or computing a derived topic. `what`
    * describes the work that has stopped.

@@ -253,7 +253,7 @@ export class Derivation {
   }
 
   async #make(event: ReadEvent, progress: Progress, signal: AbortSignal): Promise<Uint8Array | undefined> {
-    const { topics, from, to, result } = this.#options;
+    const { from, to, result } = this.#options;
     const before = event.labels?.source;
     const earlier = before && [...(before.earlier ?? []), before.topic].slice(-MAX_EARLIER);
     // Skip a source event that was itself derived from the topic to which this derivation writes. Otherwise two topics
@@ -265,7 +265,7 @@ export class Derivation {
     if (value === undefined) return undefined;
     const isDeletion = value === DELETION;
     const { key, headers, notBeforeMs } = this.#labelsOf(event);
-    topics.delays.check(to.key, notBeforeMs);
+    if (notBeforeMs !== undefined) this.#checkDelay(event, notBeforeMs);
     if (isDeletion && key === undefined) return undefined;
     const marked = event.marked;
     const source: EventSource = { topic: from.key, settles: encodePosition(marked.without(progress.settled)), earlier };
@@ -284,6 +284,19 @@ export class Derivation {
       throw new MeshError("MESH_E_BODY_TOO_LARGE", `${bytes.length} bytes, at most ${MAX_EVENT_BYTES}`);
     progress.settled.merge(marked);
     return bytes;
+  }
+
+  /**
+   * Unlike `append`, a derivation only warns if the target's rule may delete a result before it is due. Any writer of
+   * the source can choose that time, and a refusal would stop all later events.
+   */
+  #checkDelay(event: ReadEvent, notBeforeMs: number): void {
+    const { topics, from, to } = this.#options;
+    if (notBeforeMs <= topics.host.clock.wallMs()) return;
+    topics.delays.checkKeepers(to.key);
+    const days = topics.delays.exceededDays(to.key, notBeforeMs);
+    if (days !== undefined)
+      this.#report({ kind: "result-due-too-late", topic: to.key, source: from.key, eventId: event.id, days });
   }
 
   async #awaitCall(call: PromiseLike<unknown>, signal: AbortSignal): Promise<unknown> {

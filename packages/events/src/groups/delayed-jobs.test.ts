@@ -69,6 +69,21 @@ test("a result of derive keeps the due time of its source, unless it gets its ow
     expect(times).toEqual([notBefore, undefined]);
   }));
 
+test("derive stores a result that is due after the days of the target's rule, warns, and goes on", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["orders", "mails"] });
+    mesh.signRules([{ topic: "mails", days: 1 / 1_440 }], "office");
+    const texts = await sent(office);
+    await office.append("orders", "later", { delayMs: 1.5 * MINUTE_MS });
+    await office.append("orders", "now");
+    await office.derive({ from: "orders", to: "mails" }, ({ text }) => text());
+    await mesh.sleep(5_000);
+    expect(texts).toEqual(["now"]);
+    expect(office.notices).toMatchObject([{ kind: "result-due-too-late", topic: "shop/mails" }]);
+    await mesh.sleep(1.5 * MINUTE_MS);
+    expect(texts).toEqual(["now", "later"]);
+  }));
+
 test("append refuses a delay that cannot work", () =>
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", KEEP);

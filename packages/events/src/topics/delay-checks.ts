@@ -30,12 +30,23 @@ export class DelayChecks {
   /** Throws if an event that is due at `notBeforeMs` must not be appended to the topic. */
   check(key: string, notBeforeMs: number | undefined): void {
     if (notBeforeMs === undefined) return;
-    const { host, rules } = this.#options;
-    const days = rules.of(key)?.days;
-    if (days !== undefined && notBeforeMs - host.clock.wallMs() >= days * DAY_MS) {
+    const days = this.exceededDays(key, notBeforeMs);
+    if (days !== undefined) {
       const why = `the rule for ${key} deletes events after ${days} days, and this event would not be due by then`;
       throw new MeshError("MESH_E_REFUSED", why, { hint: "use a shorter delay, or a topic that is kept longer" });
     }
+    this.checkKeepers(key);
+  }
+
+  /** Returns the `days` of the topic's rule if they end before `notBeforeMs`. */
+  exceededDays(key: string, notBeforeMs: number): number | undefined {
+    const { host, rules } = this.#options;
+    const days = rules.of(key)?.days;
+    return days !== undefined && notBeforeMs - host.clock.wallMs() >= days * DAY_MS ? days : undefined;
+  }
+
+  /** Throws if a keeper of the topic would run a delayed event at once. */
+  checkKeepers(key: string): void {
     const names = this.#earlierKeepers.get(key) ?? this.#update(key);
     if (names !== "") throw ignoredBy(names, key);
   }

@@ -229,6 +229,12 @@ export function showNotice(node: Reporter, notice: Notice): void {
       const why = `${name}: ${topic} does not get the deletion ${eventId} of ${source}, because labels has failed for it`;
       return void warn(new MeshError("MESH_E_LISTENER_FAILED", `${why} (see isDeletion): ${textOf(error)}`), error);
     }
+    case "result-due-too-late": {
+      const { topic, source, eventId, days } = notice;
+      const why = `${name}: the rule for ${topic} deletes events after ${days} days, so it may delete the result of the event ${eventId} of ${source} before that result is due`;
+      const hint = "raise the rule's days, or let the option labels of derive return a shorter delay";
+      return void warn(new MeshError("MESH_E_BAD_OPTION", why, { hint }));
+    }
     case "ended-by-deletion": {
       const { topic, what, error } = notice;
       return void warn(new MeshError(error.code, `${name}: ${what} of ${topic} has ended, because ${error.detail}`));
