@@ -1,5 +1,8 @@
 import { Log } from "@meshwork/log";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { GroupPosition } from "../state/group-position.js";
+import { RecordStore } from "../state/record-store.js";
+import { GroupRecords } from "../state/records.js";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
 
 const keep = ["sales"];
@@ -54,4 +57,21 @@ test("a keeper shares its reads of the log among all callers that ask how long t
     expect(readsOfSales()).toHaveLength(2);
     await office.events.figures();
     expect(readsOfSales()).toHaveLength(2);
+  }));
+
+test("a keeper and a leader merge only the newest records of a group, also if each record is large", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    await append(office, 1);
+    const records = office.events.topic("mesh.groups.sales");
+    const store = new RecordStore({ records, key: "group/fraud", clock: office.host.clock, copies: 0 });
+    await store.load();
+    for (let running = 1; running <= 9; running++)
+      await store.saveGroup({ position: new GroupPosition(), running, pauses: " ".repeat(200_000) });
+    const add = vi.spyOn(GroupRecords.prototype, "add");
+    onTestFinished(() => add.mockRestore());
+    expect(await office.events.groups.progress.of("shop/sales")).toMatchObject([{ name: "fraud", waiting: 1 }]);
+    expect(add).toHaveBeenCalledTimes(4);
+    expect(await store.load({ from: "disk" })).toMatchObject({ running: 9 });
+    expect(add).toHaveBeenCalledTimes(8);
   }));

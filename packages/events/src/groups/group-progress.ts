@@ -13,7 +13,7 @@ import { failedTopicOf, type GroupFigures, groupsTopicOf } from "@meshwork/proto
 import { delayCountsAt, EMPTY_TALLY, unfinishedIn } from "../state/due-counts.js";
 import type { ConsumerAbout, KafkaGroup } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
-import { type GroupRecord, recordKey } from "../state/records.js";
+import { type GroupRecord, newestOf, recordKey } from "../state/records.js";
 import { isLate } from "../topics/figures/topic-figures.js";
 import type { Topics } from "../topics/topics.js";
 import { BacklogCounts } from "./backlog-counts.js";
@@ -114,7 +114,8 @@ export class GroupProgress {
 
   async #read(groups: string, known: Known): Promise<void> {
     const { after, offset } = known;
-    for await (const events of this.#topics.at(groups).read({ after, offset, from: "disk", includeExpired: true })) {
+    const read = this.#topics.at(groups).read({ after, offset, from: "disk", includeExpired: true });
+    for await (const events of newestOf(read)) {
       await known.records.add(events);
       known.after = events.at(-1)!.reached;
     }

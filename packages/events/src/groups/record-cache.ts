@@ -13,7 +13,7 @@
 import { type Hold, peerUser, type Share, type Shares } from "@meshwork/base";
 import { memoryOf, type PositionGate } from "@meshwork/log";
 import type { RecordContent } from "../state/record-format.js";
-import { type GroupRecord, GroupRecords, recordKeyOf, withoutReplaced } from "../state/records.js";
+import { type GroupRecord, GroupRecords, recordKeyOf } from "../state/records.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 
 /**
@@ -98,7 +98,7 @@ export class RecordCache {
   }
 
   async add(events: readonly ReadEvent[]): Promise<void> {
-    for (const event of withoutReplaced(events)) {
+    for (const event of events) {
       const key = recordKeyOf(event);
       if (key === undefined) continue;
       await this.#accounts.timeOf(event.from.id).turn();

@@ -14,7 +14,7 @@ import type { CursorStore } from "./cursor.js";
 import { GroupPosition } from "./group-position.js";
 import { RecordChain } from "./record-chain.js";
 import type { ConsumerAbout, RecordDraft } from "./record-format.js";
-import { type GroupRecord, GroupRecords, incrementKey, withIncrements, withoutReplaced } from "./records.js";
+import { type GroupRecord, GroupRecords, incrementKey, newestOf, withIncrements } from "./records.js";
 
 export interface RecordStoreOptions {
   /** The topic in which the group or reader stores its progress, such as `mesh.groups.sales`. */
@@ -81,8 +81,8 @@ export class RecordStore implements CursorStore {
     const { records, key, topic } = this.#options;
     const found = new GroupRecords(await topic?.gateOfRecords());
     this.#found = found;
-    for await (const events of records.read({ ...query, key: withIncrements(key) })) {
-      for (const event of withoutReplaced(events)) {
+    for await (const events of newestOf(records.read({ ...query, key: withIncrements(key) }))) {
+      for (const event of events) {
         found.add(event);
         if (event.key === key) this.#loadedWholeAtMs = Math.max(this.#loadedWholeAtMs, event.changedAtMs);
       }

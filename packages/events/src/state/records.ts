@@ -77,6 +77,28 @@ export function withoutReplaced(events: readonly ReadEvent[]): readonly ReadEven
   return events.toReversed().filter(isNeeded).reverse();
 }
 
+/** Each event keeps its portion of a read in memory, so `newestOf` holds events of at most this many portions. */
+const MAX_HELD_PORTIONS = 8;
+
+/**
+ * Applies `withoutReplaced` across the portions of a read that is not live. One portion holds only a few records of a
+ * large group, so almost no record is replaced within its own portion. The last event of the read is always yielded.
+ */
+export async function* newestOf(read: AsyncIterable<readonly ReadEvent[]>): AsyncGenerator<readonly ReadEvent[]> {
+  let held: (readonly ReadEvent[])[] = [];
+  try {
+    for await (const events of read) {
+      held.push(events);
+      const needed = new Set(withoutReplaced(held.flat()));
+      held = held.map((portion) => portion.filter((event) => needed.has(event))).filter(({ length }) => length > 0);
+      if (held.length >= MAX_HELD_PORTIONS) yield held.splice(0).flat();
+    }
+  } finally {
+    // A read that has failed resumes after the held events, so the caller needs them in that case too.
+    if (held.length > 0) yield held.flat();
+  }
+}
+
 export const incrementKey = (key: string, slot: number): string => `${key}/${slot}`;
 /** Returns a filter that matches the key of a record and the keys of its incremental updates. */
 export const withIncrements = (key: string): string => `${key}/#`;
