@@ -64,6 +64,11 @@ const MAX_PAUSE_MS = 2_000;
  * arrives.
  */
 const REPORT_TIMEOUT_MS = { connected: 10_000, disconnected: 3_000 } as const;
+/**
+ * A leader may have missed the failures of this long before its stream ended, or may not have passed them on to the
+ * other keepers. The time includes the wait until a silent connection counts as lost.
+ */
+const UNSURE_MS = 60_000;
 
 export class GroupWorker {
   readonly #options: GroupWorkerOptions;
@@ -125,7 +130,7 @@ export class GroupWorker {
     this.#hasLeft = false;
     this.#hasJoined = false;
     dropOldest(this.#finished, WORK_LIMITS.finished);
-    const jobs = { running: [...this.#running.keys()], finished: [...this.#finished], pausing: this.#stillPausing() };
+    const jobs = { running: [...this.#running.keys()], finished: [...this.#finished], pausing: this.#failedJobs() };
     const channel = await open(encodeJoinGroup({ ...join(), ...jobs }));
     if (this.#isOver) return channel.destroy();
     this.#channel = channel;
@@ -158,18 +163,21 @@ export class GroupWorker {
       throw error;
     } finally {
       if (this.#channel === channel) this.#channel = undefined;
+      if (this.#hasJoined)
+        for (const [id, { untilMs }] of this.#pausing)
+          if (untilMs < clock.nowMs() - UNSURE_MS) this.#pausing.delete(id);
       // The next join message does not list the waiting jobs, so the leader hands them out again.
       this.#prefetch?.waiting.clear();
       channel.destroy();
     }
   }
 
-  #stillPausing(): PausingJob[] {
+  /** Also lists the jobs whose pauses are over, because the next leader may not know their counts of attempts. */
+  #failedJobs(): PausingJob[] {
     const nowMs = this.#options.clock.nowMs();
     return [...this.#pausing]
       .slice(-WORK_LIMITS.finished)
-      .map(([id, { attempt, untilMs }]) => ({ id, attempt, leftMs: Math.ceil(untilMs - nowMs) }))
-      .filter(({ leftMs }) => leftMs > 0);
+      .map(([id, { attempt, untilMs }]) => ({ id, attempt, leftMs: Math.max(0, Math.ceil(untilMs - nowMs)) }));
   }
 
   /** Adds the pause of this worker's backoff to a failure, and remembers the pause in case the leader misses it. */

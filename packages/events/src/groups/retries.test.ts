@@ -322,3 +322,19 @@ test.each([undefined, { firstMs: 100, maxMs: 30_000 }])("retryAfter does not len
     expect(startsMs.map((atMs) => Math.floor((atMs - startsMs[0]!) / 100))).toEqual([0, 1, 3]);
   }),
 );
+
+test("a failure that no leader has heard of counts as an attempt, also if its pause is over", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, printer] = [mesh.start("office", KEEP), mesh.start("printer")];
+    const attempts: number[] = [];
+    await printer.work("jobs", { ...PRINT, backoff: { firstMs: 100, maxMs: 100 } }, async ({ attempt }) => {
+      if (attempts.push(attempt) > 1) return;
+      await office.close();
+      throw new Error("no paper");
+    });
+    await office.append("jobs", "tea");
+    await mesh.sleep(5_000);
+    mesh.start("office");
+    await mesh.until(() => attempts.length === 2);
+    expect(attempts).toEqual([1, 2]);
+  }));

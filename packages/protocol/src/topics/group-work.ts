@@ -111,7 +111,7 @@ export interface JoinGroup {
   readonly key?: string | undefined;
   /** Set if the worker passes its jobs on to a client. The value is the client's name. */
   readonly client?: string | undefined;
-  /** The jobs that the worker has recently failed, and whose pauses are not over. The leader may have missed them. */
+  /** The jobs that the worker has recently failed, with the rest of their pauses. The leader may have missed them. */
   readonly pausing?: readonly PausingJob[] | undefined;
   /** The ids of the events that the worker is still processing, and of those that it has recently finished. */
   readonly running: readonly string[];
