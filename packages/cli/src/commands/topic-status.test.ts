@@ -1,3 +1,4 @@
+import { topicControl } from "@meshwork/node/parts";
 import { expect, test } from "vitest";
 import { groupCommandIn, runGroupCommand } from "./topic-group-changes.js";
 import { showTopic } from "./topic-status.js";
@@ -18,6 +19,11 @@ test("says nothing about a topic whose keepers do not answer, except who they ar
     out: ["no keeper of devices has answered\n"],
     err: ["no answer from home.hub.aaaaaa\n"],
   });
+  await showTopic({ io }, node, "home", "devices", { json: true });
+  expect(JSON.parse(out[1])).toMatchObject({ groups: [], areGroupsUnknown: true });
+  const control = topicControl({ node, mesh: "home", topic: "devices" });
+  await expect(control.status()).rejects.toMatchObject({ code: "MESH_E_TIMEOUT" });
+  await expect(control.retry("fraud")).rejects.toThrow("no keeper of devices has answered");
 });
 
 test("lists a Kafka group by its own name, and leaves its offsets to Kafka's tool", async () => {

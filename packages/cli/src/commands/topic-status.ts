@@ -24,7 +24,7 @@ export async function showTopic(
   const { report, answers, isKept } = await surveyOf({ node, mesh, topic });
   const { writers, keepers, waiting, missing = [], troubles, forks, silent, compressionFactor, sessions = [] } = report;
   const groups = await withFilters(node, mesh, topic, report.groups);
-  if (json) return printJson(context, { ...report, groups });
+  if (json) return printJson(context, { ...report, groups, ...(keepers.length === 0 && { areGroupsUnknown: true }) });
   // If the topic has keepers but none of them answers, it is unknown which events they store.
   const isUnknown = isKept && keepers.length === 0 && silent.length > 0;
   const { io } = context;

@@ -16,7 +16,10 @@ export interface TopicControlOptions {
  * MESH_E_NO_CANDIDATE if no node keeps the topic.
  */
 export interface TopicControl {
-  /** Resolves with the figures of the topic's keepers, writers and consumers. */
+  /**
+   * Resolves with the figures of the topic's keepers, writers and consumers. Rejects with MESH_E_TIMEOUT if no keeper
+   * answers.
+   */
   status(): Promise<TopicReport>;
   /** Yields the group's dead letters that are neither retried nor discarded. */
   failed(group: string): AsyncIterable<FailedEvent>;

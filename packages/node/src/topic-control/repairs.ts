@@ -22,7 +22,10 @@ export async function consumerFor({ node, mesh, topic }: TopicAt, repair: Repair
   const { action, name } = repair;
   if (isLeaf(node)) throw new MeshError("MESH_E_LEAF", `it takes no part in groups; use --${action} on a full member`);
   await untilKept(node, mesh, topic);
-  const groups = groupsIn((await askForStatus(node, node.directory.entries({ mesh }), topic)).answers);
+  const { answers } = await askForStatus(node, node.directory.entries({ mesh }), topic);
+  if (!answers.some(({ status }) => status.keeps))
+    throw refusal("MESH_E_BAD_OPTION", `no keeper of ${topic} has answered, so its groups are unknown`, "try again");
+  const groups = groupsIn(answers);
   const named = groups.filter((each) => each.name === name);
   // Kafka groups at several ports, and sinks on several machines, can have one name. Only a stopped one can be changed.
   const shown = groups.filter((each) => shownNameOf(each) === name);

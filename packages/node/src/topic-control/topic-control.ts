@@ -6,7 +6,7 @@ import { MeshError } from "@meshwork/base";
 import { describe } from "@meshwork/events/values";
 import type { FailedChoice, TopicControl } from "../api/types.js";
 import { completenessOf, untilComplete } from "./delivery.js";
-import type { TopicAt } from "./keepers.js";
+import { notKept, refusal, type TopicAt } from "./keepers.js";
 import { acceptLoss } from "./losses.js";
 import { applyRepair, consumerFor, failedOf } from "./repairs.js";
 import { surveyOf } from "./report.js";
@@ -20,7 +20,13 @@ export function topicControl(topic: TopicAt, checkOpen: () => void = () => {}): 
   const change = async (repair: Parameters<typeof applyRepair>[2]) =>
     applyRepair(topic, await consumerFor(at(), repair), repair);
   return {
-    status: async () => (await surveyOf(at())).report,
+    async status() {
+      const { report, isKept } = await surveyOf(at());
+      // Only keepers know the groups, so a report without a keeper would look like a topic without groups.
+      if (report.keepers.length > 0) return report;
+      if (!isKept) throw notKept(topic.node, topic.mesh, topic.topic);
+      throw refusal("MESH_E_TIMEOUT", `no keeper of ${topic.topic} has answered`, "try again");
+    },
     async *failed(name) {
       yield* failedOf(topic, await consumerFor(at(), { action: "failed", name }));
     },
