@@ -70,7 +70,8 @@ async function listFailed({ io }: CommandContext, failed: AsyncIterable<FailedEv
   let count = 0;
   for await (const event of failed) {
     const { id, key, failedAt, attempts, error } = event;
-    const columns = [id, new Date(failedAt).toISOString(), key ?? "-", `${attempts} attempts`, error];
+    const tried = attempts === 1 ? "1 attempt" : `${attempts} attempts`;
+    const columns = [id, new Date(failedAt).toISOString(), key ?? "-", tried, error];
     io.out(`${json ? JSON.stringify(event) : columns.map((column) => plainColumn(column)).join("  ")}\n`);
     count++;
   }

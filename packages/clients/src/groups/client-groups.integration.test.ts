@@ -76,6 +76,9 @@ const finish = async (path: string, event: unknown, as = token) => {
 test("a group holds back an event with a delay or a date", async () => {
   const program = await Program.start("later?group=send");
   expect((await ask("POST", "later?notBefore=10m", "bad")).status).toBe(400);
+  expect(await (await ask("POST", "later?notBefore=2999-01-01T00:00Z&delay=1s", "bad")).text()).toContain(
+    "delay or notBefore",
+  );
   await ask("POST", "later?notBefore=2999-01-01T00:00Z", "never");
   await ask("POST", "later?delay=200ms", "soon");
   const { text, notBefore } = (await program.next()) as Line & { notBefore: number };

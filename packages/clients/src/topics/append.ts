@@ -274,6 +274,9 @@ function wantedBy({ request, client, share, untilDone, params, query }: Exchange
       "MESH_E_INVALID_INPUT",
       `the Idempotency-Key has more than ${MAX_IDEMPOTENCY_KEY_CHARS} characters`,
     );
+  const [delayMs, notBefore] = [quantityIn(query, "delay", "time"), dateIn(query, "notBefore")];
+  if (delayMs !== undefined && notBefore !== undefined)
+    throw new ClientError("MESH_E_INVALID_INPUT", "give the parameter delay or notBefore, not both");
   return {
     topic: params.topic!,
     account: share.account,
@@ -283,8 +286,8 @@ function wantedBy({ request, client, share, untilDone, params, query }: Exchange
     copies: quantityIn(query, "copies", "whole") ?? 0,
     timeoutMs: quantityIn(query, "timeout", "time"),
     expiresMs: quantityIn(query, "expires", "time"),
-    delayMs: quantityIn(query, "delay", "time"),
-    notBefore: dateIn(query, "notBefore"),
+    delayMs,
+    notBefore,
     headers: eventHeaders(request.headers),
     name: name === "" ? undefined : { client: client.name, name },
   };

@@ -48,6 +48,8 @@ test("pauses follow the backoff, retryAfter uses up no retry, and giveUp ends a 
       ["hopeless", "bad IBAN", "1"],
       ["bad", "no paper", "5"],
     ]);
+    const reported = office.notices.flatMap((notice) => (notice.kind === "job-failed" ? String(notice.error) : []));
+    expect(new Set(reported)).toEqual(new Set(["Error: no paper"]));
     for (const wrong of [{ backoff: { firstMs: 5, maxMs: 4 } }, { backoff: 5 as never }, { key: "#/berlin" }])
       await expect(office.work("jobs", { ...PRINT, ...wrong }, () => {})).rejects.toThrow(/backoff|key/);
   }));

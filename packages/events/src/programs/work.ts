@@ -68,7 +68,7 @@ export async function work<T>(
       return {};
     } catch (error) {
       const verdict = error instanceof Verdict ? error : undefined;
-      if (!abandoned.signal.aborted && !verdict?.result.isDeferred)
+      if (!abandoned.signal.aborted && verdict === undefined)
         host.report({ kind: "job-failed", topic: topic.key, group, id: job.id, attempt: job.attempt, error });
       const text = (verdict?.message ?? textOf(error)).slice(0, MAX_ERROR_CHARS);
       return { error: text || "no message", ...verdict?.result };
