@@ -2,6 +2,7 @@
 import { decodePosition, encodePosition, Incarnations, type Position } from "@meshwork/log";
 import { encodeTopicRead, TOPIC_OPERATIONS, type TopicSeen } from "@meshwork/protocol";
 import { readAnswer } from "./channel.js";
+import { clarify } from "./clarify.js";
 import { withChannel } from "./opening.js";
 import type { Replicator } from "./replicator.js";
 import type { TopicServer } from "./topic-server.js";
@@ -20,14 +21,21 @@ export interface KeeperLoss {
 /**
  * Asks each keeper how many of the events after `position` it has deleted because of retention. If this node is a
  * keeper, the result also includes its own count. Rejects if a keeper does not answer.
+ *
+ * An answer lists only a writer's latest incarnations, so it may seem to lack events of `position` that are older. With
+ * `clarifies`, the keepers are then asked for the earlier incarnations.
  */
 export async function askForLosses(
   { replicator, server }: { readonly replicator: Replicator; readonly server: TopicServer },
   position: Position,
   signal: AbortSignal,
+  { clarifies = false } = {},
 ): Promise<readonly KeeperLoss[]> {
   const { id, log, keeps } = replicator.options;
   const answers = await Promise.all(replicator.keepers.map((keeper) => ask(replicator, keeper.id, position, signal)));
+  for (const { seen } of clarifies ? answers : [])
+    for (const writer of new Set([...seen.lacks(position)].map(([writer]) => writer)))
+      if (!seen.isClear(writer)) await clarify(replicator, seen, writer, signal);
   if (!keeps) return answers;
   const dropped = server.countDropped(position.rebasedOn(new Incarnations(log.seen.incarnations)));
   return [{ keeper: id, seen: log.seen.copy(), dropped }, ...answers];

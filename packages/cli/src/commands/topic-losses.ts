@@ -28,8 +28,10 @@ export function lossInWords(loss: EventLoss, moments: Moments): string {
   return `missing: ${events}; ${off}, and may have the only copy`;
 }
 
-export const missedInWords = ({ name, kind, missed = 0 }: Pick<BehindConsumer, "name" | "kind" | "missed">): string =>
-  `${eventsText(missed)}, deleted before the ${kind} ${plainColumn(name)} got ${missed === 1 ? "it" : "them"}`;
+export const missedInWords = ({ name, kind, missed }: Pick<BehindConsumer, "name" | "kind" | "missed">): string =>
+  missed === undefined
+    ? `any events that the ${kind} ${plainColumn(name)} lacked when the topic was deleted`
+    : `${eventsText(missed)}, deleted before the ${kind} ${plainColumn(name)} got ${missed === 1 ? "it" : "them"}`;
 
 export async function acceptLoss(
   context: CommandContext,

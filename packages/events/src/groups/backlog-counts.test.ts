@@ -4,8 +4,11 @@ import { encodeEvent } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test, vi } from "vitest";
 import type { HostClock } from "../host.js";
-import { firstUndeliveredMs, storedConsumers } from "../programs/undelivered.js";
+import { changeConsumer } from "../programs/change-request.js";
+import { rewindConsumer } from "../programs/operator.js";
+import { firstUndeliveredMs, type StoredConsumer, storedConsumers } from "../programs/undelivered.js";
 import { Sink } from "../sinks/sink.js";
+import { GroupPosition } from "../state/group-position.js";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
 import { eventually, listEachOther } from "../testing/topic-helpers.js";
 import { VirtualTarget } from "../testing/virtual-target.js";
@@ -239,10 +242,83 @@ test("deleted events are not missed if they are older than the sink's start, or 
     const [office, vault] = [mesh.start("office", SMALL), mesh.start("vault", { keep: ["sales"] })];
     await listEachOther(mesh, office, vault);
     await overflow(mesh, vault);
-    const place = { kind: "reader", name: "db", done: new Position() } as const;
-    const count = (sinceMs?: number) => office.events.missed.count(office.events.topic("sales"), { ...place, sinceMs });
+    const place = { kind: "reader", name: "db", position: new GroupPosition() } as const;
+    const count = (sinceMs?: number) =>
+      office.events.missed.count(office.events.topic("sales"), { ...place, about: { sinceMs } });
     expect(await count()).toBe(0);
     await vault.close();
     await eventually(mesh, async () => expect(await count()).toBeGreaterThan(0));
     expect(await count(office.host.clock.wallMs())).toBe(0);
+  }));
+
+test("after its topic was deleted, a target is complete only after an acceptance, which a keeper stores under a rule", () =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.isClosed = mesh.provesTypes = true;
+    const [office, desk] = [mesh.start("office", { keep: ["sales", "mesh.sites"] }), mesh.start("desk")];
+    await listEachOther(mesh, office, desk);
+    const [target, marks] = [new VirtualTarget(mesh), [] as number[]];
+    const stop = startSink(mesh, desk, target, marks);
+    await office.append("sales", "copied");
+    await mesh.until(() => target.content.ids.length === 1);
+    target.isDown = true;
+    const missedMs = office.host.clock.wallMs();
+    await office.append("sales", "missed");
+    mesh.signRules([{ topic: "sales", isDeleted: true }], "office");
+    await mesh.sleep(5_000);
+    mesh.signRules([{ topic: "sales", keepers: ["office"] }], "office");
+    await mesh.sleep(1_000);
+    target.isDown = false;
+    await office.append("sales", "anew");
+    await mesh.sleep(70_000);
+    expect(target.content.ids).toHaveLength(2);
+    expect(marks.filter((ms) => ms > missedMs)).toEqual([]);
+    const [sink] = await storedConsumers(desk, "sales", {});
+    const change = { topic: "sales", group: sink!.recordName, copies: 0 };
+    const accept = (node: VirtualNode) =>
+      changeConsumer(node, [office.entry], change, { action: "accept-loss", kind: "reader" });
+    await expect(accept(desk)).rejects.toThrow("has a rule");
+    await accept(office);
+    await mesh.until(() => marks.at(-1)! > missedMs);
+    await stop();
+  }));
+
+test("a group has missed the delayed jobs that a size limit deletes, until each loss is accepted", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", SMALL);
+    const [{ missed }, topic] = [office.events, office.events.topic("sales")];
+    const count = async () => {
+      const [{ record }] = (await storedConsumers(office, "sales", {})) as [StoredConsumer];
+      return missed.count(topic, { ...record, kind: "group", name: "send" });
+    };
+    for (const rewinds of [true, false]) {
+      const group = await office.work("sales", { group: "send" }, () => {});
+      await office.append("sales", "job", { delayMs: 86_400_000 });
+      await mesh.sleep(1_000);
+      await overflow(mesh, office);
+      expect(await count()).toBe(1);
+      expect(await missed.accept(topic, "group", "send")).toBe(1);
+      expect(await count()).toBe(0);
+      await group.close();
+      if (rewinds) await rewindConsumer(office, "group", { topic: "sales", group: "send", copies: 0 }, 0);
+    }
+  }));
+
+test("a sink has missed nothing if its writer has often restarted since, and compaction has deleted those events", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, desk] = [
+      mesh.start("office", { keep: { sales: { compact: true } }, fileBytes: 1_000 }),
+      mesh.start("desk"),
+    ];
+    const target = new VirtualTarget(mesh);
+    const stop = startSink(mesh, desk, target);
+    for (let n = 0; n < 12; n++) {
+      const till = mesh.start("till");
+      await till.append("sales", Buffer.alloc(600), { key: "tea", copies: 1 });
+      if (n === 0) await mesh.until(() => target.content.ids.length === 1).then(stop);
+      await till.close();
+    }
+    await mesh.sleep(20_000);
+    const [{ record, recordName: name }] = (await storedConsumers(desk, "sales", {})) as [StoredConsumer];
+    for (const { events } of [desk, office])
+      expect(await events.missed.count(events.topic("sales"), { ...record, kind: "reader", name })).toBe(0);
   }));

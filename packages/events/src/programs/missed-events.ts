@@ -4,22 +4,24 @@
  *
  * The keepers no longer know the times and keys of deleted events, so each of them counts, whatever the consumer wants.
  *
+ * A rule that deletes a topic leaves no list of its events. A sink's position survives in its target, and then lists
+ * events that no keeper knows. Nobody can tell whether that sink had all events, so that counts as a loss too.
+ *
+ * A group's position passes delayed jobs before they run. The group's leader counts the deleted jobs among them, and an
+ * acceptance stores that count.
+ *
  * This object holds no state, and needs no `close`.
  */
 import { Incarnations, Position } from "@meshwork/log";
 import { groupsTopicOf, type RecordKind, recordKey } from "@meshwork/protocol";
+import type { RecordDraft } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 
-export interface ConsumerPlace {
-  /** The kind and the name of the consumer's record. */
-  readonly kind: "group" | "reader";
-  readonly name: string;
-  readonly done: Position;
-  /** While `done` is empty, the consumer wants only the events from this Unix time on. */
-  readonly sinceMs?: number | undefined;
-}
+/** The fields of a consumer's record that say which events the consumer has got. */
+export type ConsumerPlace = Pick<RecordDraft, "position" | "about" | "rewinds">;
+type ConsumerKind = "group" | "reader";
 
 const NO_SIGNAL = new AbortController().signal;
 
@@ -30,18 +32,29 @@ export class MissedEvents {
     this.#topics = topics;
   }
 
-  /** Counts the consumer's missed events whose loss nobody has accepted. Rejects if a keeper does not answer. */
-  async count(topic: Topic, consumer: ConsumerPlace, signal: AbortSignal = NO_SIGNAL): Promise<number> {
-    return (await this.#find(topic, consumer, signal))?.count ?? 0;
+  /**
+   * Counts the missed events whose loss nobody has accepted, for the consumer whose record has this kind and name. The
+   * number is unknown if the topic was deleted. Rejects if a keeper does not answer.
+   */
+  async count(
+    topic: Topic,
+    consumer: ConsumerPlace & { readonly kind: ConsumerKind; readonly name: string },
+    signal: AbortSignal = NO_SIGNAL,
+  ): Promise<number | "unknown"> {
+    const store = this.#storeOf(topic, `missed-${consumer.kind}`, consumer.name);
+    const found = await this.#find(topic, consumer, store, signal);
+    return found?.wasDeleted ? "unknown" : (found?.count ?? 0);
   }
 
-  /** Accepts the loss of the events that this consumer has missed so far, and resolves with their number. */
-  async accept(topic: Topic, kind: ConsumerPlace["kind"], name: string): Promise<number> {
+  /** Accepts the loss of the events that this consumer has missed so far, and resolves with their known number. */
+  async accept(topic: Topic, kind: ConsumerKind, name: string): Promise<number> {
     const record = await this.#storeOf(topic, kind, name).load();
-    const consumer = record && { kind, name, done: record.position.rest, sinceMs: record.about?.sinceMs };
-    const found = consumer && (await this.#find(topic, consumer, NO_SIGNAL));
-    await found?.store.save(found.accepting);
-    return found?.count ?? 0;
+    const store = this.#storeOf(topic, `missed-${kind}`, name);
+    const found = record && (await this.#find(topic, record, store, NO_SIGNAL));
+    if (found === undefined) return 0;
+    store.about = found.about;
+    await store.save(found.accepting);
+    return found.count;
   }
 
   /** Whether the keepers may have deleted events from this Unix time on. They delete their oldest events first. */
@@ -51,30 +64,39 @@ export class MissedEvents {
     return true;
   }
 
-  async #find(topic: Topic, { kind, name, done, sinceMs }: ConsumerPlace, signal: AbortSignal) {
+  /** `store` holds the consumer's acceptance. The result has the content of an acceptance that covers the new loss. */
+  async #find(topic: Topic, consumer: ConsumerPlace, store: RecordStore, signal: AbortSignal) {
+    const { position, about: { sinceMs, sink } = {}, rewinds = 0 } = consumer;
+    const [done, lostJobs] = [position.rest, position.delays?.tally.lost ?? 0];
     if (done.writerCount === 0 && sinceMs !== undefined && !(await this.mayReach(topic, sinceMs, signal))) return;
-    const { count: deleted, seen } = await this.#ask(topic, done, signal);
-    if (deleted === 0) return;
-    const store = this.#storeOf(topic, `missed-${kind}`, name);
-    const accepted = (await store.load({ signal }))?.done ?? new Position();
+    const { count: deleted, seen, hasKeeper } = await this.#ask(topic, done, signal, sink !== undefined);
+    const isForeign = sink !== undefined && hasKeeper && !seen.contains(done);
+    if (deleted + lostJobs === 0 && !isForeign) return;
+    const { done: accepted = new Position(), about } = (await store.load({ signal })) ?? {};
+    // A rewind sets the group's count of lost jobs back to 0.
+    let count = Math.max(0, lostJobs - (about?.lostAfterRewinds === rewinds ? (about.lostJobs ?? 0) : 0));
     const after = done.rebasedOn(new Incarnations(seen.incarnations));
-    after.merge(accepted);
-    if ((await this.#ask(topic, after, signal)).count === 0) return;
-    // Another keeper or its archive may still have the events.
-    let reachable = after;
-    for await (const events of topic.read({ after, isLazy: true, signal })) reachable = events.at(-1)!.reached;
-    const { count } = await this.#ask(topic, reachable, signal);
-    const accepting = seen.without(reachable).trimmed();
+    const accepting = isForeign ? after.without(seen).trimmed() : new Position();
+    const wasDeleted = !accepted.contains(accepting);
     accepting.merge(accepted);
-    return count === 0 ? undefined : { count, accepting, store };
+    after.merge(accepted);
+    if (deleted > 0 && (await this.#ask(topic, after, signal)).count > 0) {
+      // Another keeper or its archive may still have the events.
+      let reachable = after;
+      for await (const events of topic.read({ after, isLazy: true, signal })) reachable = events.at(-1)!.reached;
+      count += (await this.#ask(topic, reachable, signal)).count;
+      accepting.merge(seen.without(reachable).trimmed());
+    }
+    if (count === 0 && !wasDeleted) return;
+    return { count, wasDeleted, accepting, about: lostJobs > 0 ? { lostJobs, lostAfterRewinds: rewinds } : undefined };
   }
 
   /** `count` is the most events outside `position` that one keeper has deleted. `seen` includes these events. */
-  async #ask({ key }: Topic, position: Position, signal: AbortSignal) {
-    const answers = await this.#topics.readings.losses(key, position, signal);
+  async #ask({ key }: Topic, position: Position, signal: AbortSignal, clarifies = false) {
+    const answers = await this.#topics.readings.losses(key, position, signal, { clarifies });
     const seen = new Position();
     for (const answer of answers) seen.merge(answer.seen);
-    return { count: Math.max(0, ...answers.map(({ dropped = 0 }) => dropped)), seen };
+    return { count: Math.max(0, ...answers.map(({ dropped = 0 }) => dropped)), seen, hasKeeper: answers.length > 0 };
   }
 
   #storeOf(topic: Topic, kind: RecordKind, name: string): RecordStore {

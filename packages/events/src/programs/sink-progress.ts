@@ -12,6 +12,7 @@ import { MeshError } from "@meshwork/base";
 import type { Position } from "@meshwork/log";
 import { SITES_TOPIC } from "@meshwork/protocol";
 import type { RosterClient } from "../sites/roster-client.js";
+import { GroupPosition } from "../state/group-position.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { MissedEvents } from "./missed-events.js";
@@ -103,8 +104,11 @@ export class SinkProgress {
       this.#awaited = { untilMs, position: (await this.#topic.gateOfRecords()).admit(answer.position) };
     }
     const { untilMs, position } = this.#awaited;
-    if (stored.contains(position) || !(await this.#lacksEvent(stored, untilMs)))
-      [this.#reached, this.#awaited] = [{ untilMs, position: stored }, undefined];
+    const hasAll = stored.contains(position);
+    if (!hasAll && (await this.#lacksEvent(stored, untilMs))) return pauseMs;
+    // If the target has events that the keepers do not list, the topic may have been deleted.
+    if (!(hasAll && position.contains(stored)) && (await this.#hasMissed(stored))) return pauseMs;
+    [this.#reached, this.#awaited] = [{ untilMs, position: stored }, undefined];
     return pauseMs;
   }
 
@@ -113,8 +117,13 @@ export class SinkProgress {
     const sinceMs = after.writerCount === 0 ? this.#sinceMs : undefined;
     const query = { after, sinceMs, includeExpired: true, failsOnLoss: true, signal: this.#end.signal };
     for await (const events of this.#topic.read(query)) if (events.some(({ time }) => time <= untilMs)) return true;
-    const place = { kind: "reader", name: this.#recordName, done: after, sinceMs } as const;
-    return (await new MissedEvents(this.#topics).count(this.#topic, place, query.signal)) > 0;
+    return false;
+  }
+
+  async #hasMissed(done: Position): Promise<boolean> {
+    const about = { sink: this.#recordName, sinceMs: this.#sinceMs };
+    const place = { kind: "reader", name: this.#recordName, position: new GroupPosition(done), about } as const;
+    return (await new MissedEvents(this.#topics).count(this.#topic, place, this.#end.signal)) !== 0;
   }
 
   async close(): Promise<void> {

@@ -64,6 +64,10 @@ export interface ConsumerAbout {
   readonly sinceMs?: number | undefined;
   /** A sink's target records that it is complete up to this Unix time. Absent if the target records no such time. */
   readonly completeUntilMs?: number | undefined;
+  /** An accepted loss covers this many of the delayed jobs that a group has counted as deleted. */
+  readonly lostJobs?: number | undefined;
+  /** `lostJobs` applies only while the group has this number of rewinds. */
+  readonly lostAfterRewinds?: number | undefined;
 }
 
 /** Identifies a worker of a group by its name and the id of its node. */
@@ -330,6 +334,7 @@ function aboutIn(fields: Fields | null): ConsumerAbout {
   const checks: Record<keyof ConsumerAbout, (value: unknown) => boolean> = {
     ...{ key: isFilter, share: isFilter, sink: isName, derive: isName, node: isName },
     ...{ sinceMs: Number.isSafeInteger, completeUntilMs: Number.isSafeInteger, isWebhook: (value) => value === true },
+    ...{ lostJobs: Number.isSafeInteger, lostAfterRewinds: Number.isSafeInteger },
   };
   const valid = Object.entries(checks).filter(([name, isValid]) => isValid(fields?.[name]));
   return Object.fromEntries(valid.map(([name]) => [name, fields![name]]));

@@ -134,7 +134,7 @@ export interface BehindConsumer {
    * With `lost`, events were deleted before the consumer got them, and nobody has accepted that loss.
    */
   readonly reason: "behind" | "stopped" | "unknown" | "lost";
-  /** The number of deleted events, if the reason is `lost`. */
+  /** The number of deleted events, if the reason is `lost`. It is absent if a rule has deleted the whole topic. */
   readonly missed?: number;
   /** Whether the option `sinks` or `for` covers the consumer. */
   readonly isAwaited: boolean;
@@ -148,7 +148,7 @@ export interface AcceptedLoss {
   /** The losses that this call has accepted. With `mayBeAtWriter`, the writer is switched off and may have the events. */
   readonly accepted: readonly (Required<Omit<EventLoss, "state" | "mayHave">> & { readonly mayBeAtWriter: boolean })[];
   /** The consumers for which this call has accepted that `missed` events were deleted before they got them. */
-  readonly consumers: readonly Required<Pick<BehindConsumer, "name" | "kind" | "missed">>[];
+  readonly consumers: readonly Pick<BehindConsumer, "name" | "kind" | "missed">[];
   /** The number of missing events that were not given up, because a running node may have them. */
   readonly repairing: number;
   /** True if the archive has damaged objects, whose loss only `mesh archive check` can accept. */

@@ -123,7 +123,7 @@ async function compare(at: TopicAt, untilMs: number, options: DeliveryOptions): 
     // A target that was complete up to the time can have missed only later events.
     const mayHaveMissed = (record.about?.completeUntilMs ?? -1) < untilMs && (isAwaited || sinceMs === undefined);
     const missed = mayHaveMissed ? await countMissed?.(consumer, signal) : 0;
-    if (missed) behind.push({ name, kind, reason: "lost", isAwaited, missed });
+    if (missed) behind.push({ name, kind, reason: "lost", isAwaited, ...(missed !== "unknown" && { missed }) });
     else if (sinceMs !== undefined) behind.push({ name, kind, reason, isAwaited, sinceMs });
     else if (isAwaited && reason !== "stopped") isRecording ||= (record.about?.completeUntilMs ?? untilMs) < untilMs;
   }

@@ -103,10 +103,8 @@ export async function hasKeeper(node: MeshNode, mesh: string, topic: string): Pr
 export function missedCounterOf({ node, mesh, topic }: TopicAt) {
   const { events }: MeshNode & { readonly events?: Events } = node;
   if (events?.missed === undefined) return undefined;
-  return ({ recordKind: kind, recordName: name, record }: StoredConsumer, signal?: AbortSignal): Promise<number> => {
-    const place = { kind, name, done: record.position.rest, sinceMs: record.about?.sinceMs };
-    return events.missed.count(events.topic(topic, mesh), place, signal);
-  };
+  return ({ recordKind: kind, recordName: name, record }: StoredConsumer, signal?: AbortSignal) =>
+    events.missed.count(events.topic(topic, mesh), { ...record, kind, name }, signal);
 }
 
 /** Returns the topics that Kafka's clients have created at this node. The directory does not list them. */

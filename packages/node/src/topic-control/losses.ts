@@ -42,8 +42,10 @@ async function* acceptMissed(at: TopicAt): AsyncGenerator<AcceptedLoss["consumer
   if (countMissed === undefined) return;
   for (const consumer of await storedConsumers(node, topic, { mesh })) {
     const { name, kind, recordName: group, recordKind } = consumer;
-    if ((await countMissed(consumer)) === 0) continue;
+    const found = await countMissed(consumer);
+    if (found === 0) continue;
     const missed = await changeGroup(node, { mesh, topic, group }, { action: "accept-loss", kind: recordKind });
-    if (missed > 0) yield { name, kind, missed };
+    if (found === "unknown") yield { name, kind };
+    else if (missed > 0) yield { name, kind, missed };
   }
 }

@@ -270,10 +270,15 @@ export class Readings {
   }
 
   /** Asks each keeper whether its retention has deleted events that a reader at `position` has not read yet. */
-  async losses(named: string, position: Position, signal: AbortSignal): Promise<readonly KeeperLoss[]> {
+  async losses(
+    named: string,
+    position: Position,
+    signal: AbortSignal,
+    options?: { clarifies: boolean },
+  ): Promise<readonly KeeperLoss[]> {
     const { linked, replicas } = this.#options;
     const { replica, release } = await replicas.borrow(await linked.keyToRead(named, signal, DEFAULT_TIMEOUT_MS));
-    return askForLosses(replica, position, signal).finally(release);
+    return askForLosses(replica, position, signal, options).finally(release);
   }
 
   /** Fails the reads of the topics that a rule has deleted. */
