@@ -68,6 +68,7 @@ export class NodeSinks implements AttachedPart {
     const sink = new Sink({
       ...{ ...options, topic, name, connect, limits: target.limits },
       mayBeDeleted: (sinceMs, signal) => this.#events.missed?.mayReach(topic, sinceMs, signal),
+      deletionsAfter: (position, signal) => this.#events.missed?.deletionsAfter(topic, position, signal),
       onStored: (stored, markedMs) => progress?.moved(stored, markedMs),
       completeUntilMs: (stored) =>
         progress?.completeUntilMs(stored, (message) => options.report({ kind: "notice", level: "warn", message })),

@@ -93,6 +93,7 @@ function startSink(
   const sink = new Sink({
     ...{ topic, name: "db", clock: node.events.clock, random: mesh.random.fork().next, report: () => {}, sinceMs },
     mayBeDeleted: (sinceMs, signal) => node.events.missed.mayReach(topic, sinceMs, signal),
+    deletionsAfter: (position, signal) => node.events.missed.deletionsAfter(topic, position, signal),
     connect: async (signal) => ({ ...(await target.connect(signal)), markComplete }),
     onStored: (stored, markedMs) => progress.moved(stored, markedMs),
     completeUntilMs: (stored) => progress.completeUntilMs(stored, warn),
@@ -301,6 +302,29 @@ test("a group has missed the delayed jobs that a size limit deletes, until each 
       await group.close();
       if (rewinds) await rewindConsumer(office, "group", { topic: "sales", group: "send", copies: 0 }, 0);
     }
+  }));
+
+test("a sink gets the events that only the keeper with the longer retention has, in their order", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, vault] = [mesh.start("office", SMALL), mesh.start("vault", { keep: ["sales"] })];
+    await listEachOther(mesh, office, vault);
+    await overflow(mesh, vault);
+    const target = new VirtualTarget(mesh);
+    const stop = startSink(mesh, office, target);
+    await mesh.sleep(5_000);
+    expect(target.content.ids.map((id) => Number(id.split("/").at(-1)))).toEqual([
+      1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12,
+    ]);
+    await stop();
+    // The next sink starts while that keeper is off.
+    await overflow(mesh, vault);
+    await vault.close();
+    const stopNext = startSink(mesh, office, target);
+    await mesh.until(() => target.content.ids.length > 12);
+    mesh.start("vault");
+    await eventually(mesh, () => expect(new Set(target.content.ids).size).toBe(24));
+    expect(target.content.ids).toHaveLength(24);
+    await stopNext();
   }));
 
 test("a sink has missed nothing if its writer has often restarted since, and compaction has deleted those events", () =>

@@ -57,6 +57,16 @@ export class MissedEvents {
     return found.count;
   }
 
+  /**
+   * Describes how many events outside `position` each keeper has deleted. Resolves with undefined if no keeper has
+   * deleted such events, or if there is no second keeper that may still have them.
+   */
+  async deletionsAfter({ key }: Topic, position: Position, signal: AbortSignal): Promise<string | undefined> {
+    const answers = await this.#topics.readings.losses(key, position, signal);
+    if (answers.length < 2 || answers.every(({ dropped }) => !dropped)) return undefined;
+    return answers.map(({ keeper, dropped }) => `${keeper} ${dropped}`).join();
+  }
+
   /** Whether the keepers may have deleted events from this Unix time on. They delete their oldest events first. */
   async mayReach(topic: Topic, sinceMs: number, signal: AbortSignal): Promise<boolean> {
     if ((await this.#ask(topic, new Position(), signal)).count === 0) return false;

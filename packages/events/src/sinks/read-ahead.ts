@@ -5,9 +5,12 @@
  * A `Sink` owns the read-ahead, and replaces it if the position stored in the target differs from what the sink
  * expects. The read-ahead stops reading when it holds the events for two full batches. Events arrive in arrays,
  * and the read-ahead can hold up to two such arrays beyond that limit.
+ *
+ * A live read follows one keeper, and passes over the events that this keeper has deleted. Another keeper may still
+ * have them. Whenever there are new deletions, the read-ahead therefore catches up with a read that asks all keepers.
  */
 import type { Clock, Position } from "@meshwork/log";
-import { sleep } from "../timers.js";
+import { sleep, within } from "../timers.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
@@ -24,6 +27,10 @@ export const BATCH_BYTES = 4 * 1024 * 1024;
 
 /** Names the sink in the warning about lost events. */
 const WHAT = "the sink";
+/** The keepers are asked for deletions at the start, at each gap, and at this interval. */
+const DELETIONS_MS = 60_000;
+/** A silent keeper holds up the read for at most this long. */
+const ASK_MS = 2_000;
 
 export interface ReadAheadOptions extends Pick<ReadQuery, "sinceMs" | "onLoss"> {
   readonly topic: Topic;
@@ -32,6 +39,10 @@ export interface ReadAheadOptions extends Pick<ReadQuery, "sinceMs" | "onLoss"> 
   readonly name: string;
   readonly after: string;
   readonly limits: BatchLimits;
+  /** Describes the events outside a position that one of several keepers has deleted, if there are such events. */
+  readonly deletionsAfter?:
+    | ((position: Position, signal: AbortSignal) => Promise<string | undefined> | undefined)
+    | undefined;
 }
 
 export class ReadAhead {
@@ -43,6 +54,9 @@ export class ReadAhead {
   readonly #sinceMs: number | undefined;
   readonly #closed = new AbortController();
   readonly #events: ReadEvent[] = [];
+  readonly #deletionsAfter: ReadAheadOptions["deletionsAfter"];
+  /** The last answer of `#deletionsAfter`. */
+  #deletions: string | undefined;
   #bytes = 0;
   #stored: Position;
   /**
@@ -53,7 +67,8 @@ export class ReadAhead {
   #onRoom = (): void => {};
   #onChange = (): void => {};
 
-  constructor({ topic, clock, name, after, limits, sinceMs, onLoss }: ReadAheadOptions) {
+  constructor({ topic, clock, name, after, limits, sinceMs, onLoss, deletionsAfter }: ReadAheadOptions) {
+    this.#deletionsAfter = deletionsAfter;
     this.#limits = limits;
     this.#sinceMs = sinceMs;
     this.#topic = topic;
@@ -153,24 +168,83 @@ export class ReadAhead {
     return { after: this.#stored, sinceMs: this.#sinceMs, includeExpired: true, signal, what: WHAT };
   }
 
+  /** The position after the buffered events. */
+  get #reached(): Position {
+    return this.#events.at(-1)?.reached ?? this.#stored;
+  }
+
+  /** `sinceMs` only chooses the first event, so it must not leave out later events that have an older time. */
+  #resumed(query: ReadQuery): ReadQuery {
+    const after = this.#reached;
+    return { ...query, after, sinceMs: after.writerCount === 0 ? this.#sinceMs : undefined };
+  }
+
   async #read(client: string, onLoss: ReadQuery["onLoss"]): Promise<void> {
-    const { signal } = this.#closed;
-    const tracking = { client, untaken: () => this.size };
-    const query = { ...this.#query, live: true, tracking, onLoss };
+    const query = { ...this.#query, tracking: { client, untaken: () => this.size }, onLoss };
     try {
-      for await (const events of this.#topic.read(query)) {
-        while (!signal.aborted && (this.size >= 2 * this.#limits.events || this.#bytes >= 2 * this.#limits.bytes))
-          await new Promise<void>((resolve) => (this.#onRoom = resolve));
-        if (signal.aborted) break;
-        for (const event of events) {
-          this.#events.push(event);
-          this.#bytes += sizeOf(event);
-        }
-        this.#onChange();
-      }
+      let isBehind = await this.#hasNewDeletions();
+      do {
+        const hasFailed = isBehind && !(await this.#catchUp(query));
+        isBehind = await this.#follow(query, hasFailed);
+      } while (isBehind);
       this.ended = {};
     } catch (error) {
       this.ended = { error };
+    }
+    this.#onChange();
+  }
+
+  /** Reads from all keepers. Resolves with false after an error, because the live read can go on without a keeper. */
+  async #catchUp(query: ReadQuery): Promise<boolean> {
+    try {
+      for await (const events of this.#topic.read(this.#resumed(query))) await this.#buffer(events);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Reads live. Resolves with true if it is time to catch up, and with false if the read has ended. */
+  async #follow(query: ReadQuery, hasFailed: boolean): Promise<boolean> {
+    const left = new AbortController();
+    const signal = AbortSignal.any([this.#closed.signal, left.signal]);
+    const watch = async () => {
+      do await sleep(this.#clock, DELETIONS_MS, signal);
+      while (!signal.aborted && !hasFailed && !(await this.#hasNewDeletions()));
+      left.abort();
+    };
+    void watch();
+    try {
+      for await (const events of this.#topic.read({ ...this.#resumed(query), live: true, signal })) {
+        if (events.some(({ missed }) => missed > 0) && (await this.#hasNewDeletions())) left.abort();
+        if (signal.aborted) break;
+        await this.#buffer(events);
+      }
+      return left.signal.aborted && !this.#closed.signal.aborted;
+    } finally {
+      left.abort();
+    }
+  }
+
+  /** Never rejects. If a keeper does not answer, the next call asks again. */
+  async #hasNewDeletions(): Promise<boolean> {
+    const { signal } = this.#closed;
+    let found: string | undefined;
+    const asking = this.#deletionsAfter?.(this.#reached, signal)?.then((deletions) => (found = deletions));
+    if (asking !== undefined) await within(this.#clock, ASK_MS, asking, signal);
+    const isNew = found !== undefined && found !== this.#deletions;
+    this.#deletions = found;
+    return isNew;
+  }
+
+  async #buffer(events: readonly ReadEvent[]): Promise<void> {
+    const { signal } = this.#closed;
+    while (!signal.aborted && (this.size >= 2 * this.#limits.events || this.#bytes >= 2 * this.#limits.bytes))
+      await new Promise<void>((resolve) => (this.#onRoom = resolve));
+    if (signal.aborted) return;
+    for (const event of events) {
+      this.#events.push(event);
+      this.#bytes += sizeOf(event);
     }
     this.#onChange();
   }

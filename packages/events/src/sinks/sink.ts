@@ -20,7 +20,7 @@ import { backOffMs } from "@meshwork/base";
 import type { Clock, Position } from "@meshwork/log";
 import { sleep } from "../timers.js";
 import type { Topic } from "../topics/topic.js";
-import { BATCH_BYTES, BATCH_EVENTS, ReadAhead } from "./read-ahead.js";
+import { BATCH_BYTES, BATCH_EVENTS, ReadAhead, type ReadAheadOptions } from "./read-ahead.js";
 import { type BatchLimits, type Checkpoint, type ConnectToTarget, TryLater } from "./target.js";
 import { TargetLink } from "./target-link.js";
 
@@ -58,7 +58,7 @@ export type SinkReport =
   | { readonly kind: "lost"; readonly error: MeshError | undefined }
   | { readonly kind: "failed" | "stalled"; readonly error: unknown };
 
-export interface SinkOptions {
+export interface SinkOptions extends Pick<ReadAheadOptions, "deletionsAfter"> {
   readonly topic: Topic;
   /** Keepers list the sink among the topic's readers under this name. */
   readonly name: string;
@@ -239,7 +239,7 @@ export class Sink {
   }
 
   #readAfter(after: string): ReadAhead {
-    const { topic, clock, name, report } = this.#options;
+    const { report } = this.#options;
     const onLoss = (error: MeshError | undefined) => {
       const count = error?.lost?.count ?? 0;
       if (count !== this.#lost) report({ kind: "lost", error });
@@ -247,7 +247,7 @@ export class Sink {
     };
     const sinceMs = after === "" ? this.#sinceMs : undefined;
     this.#readAhead?.close();
-    this.#readAhead = new ReadAhead({ topic, clock, name, after, limits: this.#limits, sinceMs, onLoss });
+    this.#readAhead = new ReadAhead({ ...this.#options, after, limits: this.#limits, sinceMs, onLoss });
     return this.#readAhead;
   }
 
