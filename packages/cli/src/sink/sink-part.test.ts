@@ -33,6 +33,10 @@ test("a topic can have an address of its own, which does not get the password of
   expect(sinks[1]!.sinceMs).toBe(Date.UTC(2026, 11, 22));
 });
 
+test("MESH_SINK_SINCE refuses a time span, which would mean a later time after each restart", async () => {
+  await expect(sinksOf({ MESH_SINK_SINCE: "2h" })).rejects.toThrow("must be a date");
+});
+
 test.each([
   ...["me:s3cret@db/shop", "mysql://me:s3cret@db/shop"].map((url) => ["MESH_SINK_URL", url]),
   ...[

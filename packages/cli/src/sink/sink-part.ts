@@ -7,7 +7,7 @@ import { listItems } from "@meshwork/base";
 import { badSinkSetting, type TargetRequest } from "@meshwork/events/sink";
 import type { PartHost, Settings } from "@meshwork/node/parts";
 import { hasPassword } from "../settings/hide-secrets.js";
-import { pastTimeIn } from "../terminal/past-time.js";
+import { dateOf } from "../terminal/past-time.js";
 import { inWords, type SinkMessage } from "./messages.js";
 import { NodeSinks } from "./node-sinks.js";
 import { OPTION_NAMES, OPTIONS, type PlannedSink, planSink, targetAt } from "./targets.js";
@@ -42,7 +42,11 @@ async function configuredSinks(settings: Settings, cwd: string, env: Env): Promi
   if (items.length === 0 || items.length > MAX_SINKS)
     throw badSinkSetting(`MESH_SINK must list 1 to ${MAX_SINKS} topics, for example for the target in MESH_SINK_URL`);
   const since = settings.MESH_SINK_SINCE;
-  const sinceMs = since === undefined ? undefined : pastTimeIn("MESH_SINK_SINCE", since, badSinkSetting);
+  const sinceMs = since === undefined ? undefined : Math.max(0, dateOf(since));
+  if (Number.isNaN(sinceMs))
+    throw badSinkSetting(
+      `MESH_SINK_SINCE is ${JSON.stringify(since)}; it must be a date such as 2026-12-22 or 2026-12-22T08:00Z, because a time span would move with each restart`,
+    );
   const sinks: PlannedSink[] = [];
   for (const item of items)
     sinks.push(await planSink("MESH_SINK", { ...requestOf(item, settings), cwd, env }, sinceMs));

@@ -2,12 +2,12 @@
 import { readQuantity } from "@meshwork/base";
 import { usage } from "./failure.js";
 
-/** Returns a Unix time. `name` is the flag or variable, for the error message. */
-export function pastTimeIn(name: string, text: string, refusal: (message: string) => Error = usage): number {
+/** Returns a Unix time. `name` is the flag, for the error message. */
+export function pastTimeIn(name: string, text: string): number {
   const spanMs = /^\d+$/.test(text) ? undefined : readQuantity("time", text);
   const timeMs = typeof spanMs === "number" ? Date.now() - spanMs : dateOf(text);
   if (Number.isNaN(timeMs))
-    throw refusal(`${name} is ${JSON.stringify(text)}; it must be a date such as 2026-12-22, or a time such as 2h`);
+    throw usage(`${name} is ${JSON.stringify(text)}; it must be a date such as 2026-12-22, or a time such as 2h`);
   return Math.max(0, Math.floor(timeMs));
 }
 
