@@ -11,6 +11,8 @@ import { FLAGS } from "./flags.js";
 const SECRET_OPTIONS = FLAGS.filter(({ row }) => row.isSecret).map(({ long }) => long);
 const ADDRESS_WITH_PASSWORD =
   /^\s*(postgres(ql)?:\/\/.*(:.*@|password=)|(nats|tls):\/\/[^?]*@|(parquet:)?[a-z][a-z\d+]*:\/\/[^/]*:[^/]*@)/is;
+/** Matches the part of a webhook's address after the host, because its path or query may contain a token. */
+const WEBHOOK_PATH = /(?<=^\s*https?:\/\/[^/?]+)[/?].+/is;
 const HIDDEN = "…";
 
 export const hasPassword = (address: string): boolean => ADDRESS_WITH_PASSWORD.test(address);
@@ -34,7 +36,8 @@ export function withoutSecrets(args: readonly string[]): string[] {
     if (hasPassword(arg)) return HIDDEN;
     const [option = ""] = arg.split("=", 1);
     if (SECRET_OPTIONS.includes(option) && arg !== option) return `${option}=${HIDDEN}`;
-    return at > 0 && SECRET_OPTIONS.includes(args[at - 1] as string) && arg !== "-" ? HIDDEN : arg;
+    if (at > 0 && SECRET_OPTIONS.includes(args[at - 1] as string) && arg !== "-") return HIDDEN;
+    return args.includes("sink") ? arg.replace(WEBHOOK_PATH, `/${HIDDEN}`) : arg;
   });
 }
 
