@@ -8,10 +8,14 @@ test("an address can list servers, and its label has no secret", () => {
   const address = parse("tls://mesh:p%40ss@n1,[::1]:4333/SALES?subject=shop.a+b&js-domain=hub");
   expect(address).toMatchObject({
     ...{ servers: ["n1:4222", "[::1]:4333"], stream: "SALES", subject: "shop.a+b" },
-    ...{ api: "$JS.hub.API", tls: "required", label: "nats://n1:4222/SALES?js-domain=hub" },
+    ...{ api: "$JS.hub.API", tls: "required", label: "nats://[::1]:4333/SALES?js-domain=hub" },
   });
   expect(address.secrets().login).toEqual({ user: "mesh", pass: "p@ss" });
   expect(parse("nats://secret@n1/SALES").secrets().login).toEqual({ token: "secret" });
+});
+
+test("the order of the servers does not change the label", () => {
+  expect(parse("nats://n2,n3,n1/SALES").label).toBe(parse("nats://n1,n2,n3/SALES").label);
 });
 
 test.each([

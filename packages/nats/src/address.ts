@@ -88,7 +88,8 @@ export function parseAddress({ address, passwordFile, cwd, nameOf }: AddressRequ
     ...{ servers, stream, subject, inboxPrefix, secrets },
     api: domain === undefined ? "$JS.API" : `$JS.${domain}.API`,
     tls: isTlsFirst ? "first" : needsTls ? "required" : "offered",
-    label: `nats://${servers[0]}/${stream}${domain === undefined ? "" : `?js-domain=${domain}`}`,
+    // The order of the servers must not matter, because a new label would leave the record of a stopped sink behind.
+    label: `nats://${servers.toSorted()[0]}/${stream}${domain === undefined ? "" : `?js-domain=${domain}`}`,
     loginFile: creds ?? nkey ?? password,
   };
 }

@@ -346,3 +346,13 @@ test("a sink has missed nothing if its writer has often restarted since, and com
     for (const { events } of [desk, office])
       expect(await events.missed.count(events.topic("sales"), { ...record, kind: "reader", name })).toBe(0);
   }));
+
+test("a sink into a local target keeps its record when the host name changes", () =>
+  VirtualMesh.test(async (mesh) => {
+    for (const hostName of ["pod-1", "pod-2"]) {
+      const office = mesh.start("office", { keep: ["sales"] });
+      await office.events.sinkProgress(office.events.topic("sales"), { label: "localhost/db", hostName }).close();
+      expect(await storedConsumers(office, "sales", {})).toHaveLength(1);
+      await office.close();
+    }
+  }));

@@ -8,8 +8,8 @@
  *
  * Whoever runs the sink owns this object, which holds two positions, and ends it with `close`.
  */
-import { MeshError } from "@meshwork/base";
-import type { Position } from "@meshwork/log";
+import { attempt, MeshError } from "@meshwork/base";
+import { type Position, SmallFile } from "@meshwork/log";
 import { SITES_TOPIC } from "@meshwork/protocol";
 import type { RosterClient } from "../sites/roster-client.js";
 import { GroupPosition } from "../state/group-position.js";
@@ -23,7 +23,9 @@ const PAUSE_MS = { least: 4_000, perMember: 100, afterFailure: 30_000 } as const
 /** This pause applies on a leaf, and with a roster of an earlier version, which asks all members in each check. */
 const RARE_PAUSE_MS = 900_000;
 
-export interface SinkIdentity extends Omit<Publication, "kind"> {
+export interface SinkIdentity extends Pick<Publication, "label"> {
+  /** The name of this machine, if the label would mean another target on another machine. */
+  readonly hostName?: string | undefined;
   /** An empty target begins with the events from this Unix time on. */
   readonly sinceMs?: number | undefined;
 }
@@ -48,12 +50,12 @@ export class SinkProgress {
   /** Counts the checks in a row that no keeper of the roster has answered. */
   #unanswered = 0;
 
-  constructor(topics: Topics, roster: RosterClient, topic: Topic, { sinceMs, ...identity }: SinkIdentity) {
+  constructor(topics: Topics, roster: RosterClient, topic: Topic, { label, hostName, sinceMs }: SinkIdentity) {
     this.#topics = topics;
     this.#roster = roster;
     this.#topic = topic;
     this.#sinceMs = sinceMs;
-    const publication = { ...identity, kind: "sink" } as const;
+    const publication = { kind: "sink", label, place: hostName && firstHostName(topics, hostName) } as const;
     this.#recordName = recordNameOf(publication);
     if (PublishedProgress.isPossible(topics, topic))
       this.#published = new PublishedProgress(topics, topic, publication);
@@ -130,4 +132,15 @@ export class SinkProgress {
     this.#end.abort();
     await this.#published?.close();
   }
+}
+
+/**
+ * Returns the host name under which this data directory has first run a sink. A container gets a new host name at each
+ * start, and its sink would otherwise leave a stopped record behind each time.
+ */
+function firstHostName({ host }: Topics, current: string): string {
+  const file = new SmallFile(host.diskAt(""), "sink-host", "sink-host");
+  const first = file.read(({ name }) => (typeof name === "string" ? name : undefined));
+  if (first === undefined) attempt(() => file.write({ name: current }));
+  return first ?? current;
 }

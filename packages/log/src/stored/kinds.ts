@@ -117,6 +117,7 @@ const ROWS = {
     isNumbered: true,
     remedy: "start the Kafka port, which then takes a new cluster id",
   },
+  "sink-host": { place: "data", path: "sink-host", recovery: "cache" },
   removals: { place: "data", path: "removals", recovery: "cache" },
   scrub: { place: "data", path: "scrub", recovery: "cache", skipsSync: true },
   findings: { place: "data", path: "findings", recovery: "cache" },
