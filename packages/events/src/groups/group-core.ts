@@ -17,7 +17,7 @@
  * 7. A retry waits for a healthy worker that has not failed the job. Such a worker also gets a job that has used up its
  *    retries, unless the job is known to be bad (see worker-health.ts).
  */
-import { invariant } from "@meshwork/base";
+import { invariant, setNewest } from "@meshwork/base";
 import { type PausingJob, pauseAfter } from "@meshwork/protocol";
 import type { JobAttempts } from "../state/record-format.js";
 import type { CoreJob, Entry, Failure, GroupDecision, GroupEvent, Inheritance, Worker } from "./core-types.js";
@@ -31,6 +31,8 @@ import { Trials } from "./worker-health.js";
  * most this many ids of those jobs.
  */
 const MAX_FINISHED_IDS = 100_000;
+/** The limit for jobs that have given up is lower, because each of them has an error text. */
+const MAX_GIVEN_UP = 1_000;
 /**
  * A job is suspected of causing crashes after this many workers have died while running it. A worker is handed only one
  * suspect at a time, so that the next crash can be blamed on one job.
@@ -59,6 +61,8 @@ export class GroupCore<J extends CoreJob> {
    * still read those jobs from the topic later.
    */
   readonly #finished = new Set<string>();
+  /** Like `#finished`, for jobs whose handlers have given up. The values are the errors. */
+  readonly #givenUp = new Map<string, string>();
   /**
    * The previous leader's workers that have not rejoined yet. A worker is also removed from this set when this leader
    * learns that it has exited or died.
@@ -216,7 +220,10 @@ export class GroupCore<J extends CoreJob> {
     if (earlier !== undefined && job.notBeforeMs !== undefined) this.#ready.delete(this.#keyQueues.promote(entry));
     const worker = this.#runningAt.get(job.id);
     this.#runningAt.delete(job.id);
+    const error = job.letterId === undefined ? this.#givenUp.get(job.id) : undefined;
+    this.#givenUp.delete(job.id);
     if (worker !== undefined) this.#adopt(entry, worker);
+    else if (error !== undefined) this.#deadLetter(Object.assign(entry, { failures: entry.failures + 1 }), error);
     else if (earlier !== undefined && earlier.pauseMs > 0) this.#pause(entry, earlier.pauseMs, true);
     else this.#enqueue(entry, RANK.fresh);
   }
@@ -329,6 +336,8 @@ export class GroupCore<J extends CoreJob> {
     // A job has no entry if the leader has not read it yet, or if it has already ended. Remember a success anyway, so
     // that the job does not run again when the leader reads it.
     if (entry === undefined && event.kind === "done") return void this.#finish(event.id);
+    if (entry === undefined && event.kind === "failed" && event.isFinal && this.#runningAt.has(event.id))
+      setNewest(this.#givenUp, event.id, event.error, MAX_GIVEN_UP);
     if (entry === undefined) return void this.#runningAt.delete(event.id);
     const isOwn = worker !== undefined && entry.worker === worker;
     if (event.kind === "done" || (event.kind === "back" && event.isExpired)) {

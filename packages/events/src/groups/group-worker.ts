@@ -77,6 +77,8 @@ export class GroupWorker {
   /** The jobs that have failed here and will be retried, with the ends of their pauses. */
   readonly #pausing = new Map<string, { readonly attempt: number; readonly untilMs: number }>();
   #results: GroupResult[] = [];
+  /** The results of jobs that have given up, until they are sent to a leader. The join message has no field for them. */
+  #givenUp: GroupResult[] = [];
   #channel: Channel | undefined;
   /** The waiting jobs and the measurements of the current stream. Undefined if the worker does not prefetch. */
   #prefetch: { readonly waiting: WaitingJobs; readonly demand: PrefetchDemand } | undefined;
@@ -126,11 +128,13 @@ export class GroupWorker {
   /** Joins the group and receives jobs. The promise resolves when the leader has ended the stream. */
   async #runSession(joined: () => void): Promise<void> {
     const { join, open, onJoined, clock, prefetch } = this.#options;
-    this.#results = [];
+    this.#results = [...this.#givenUp];
     this.#hasLeft = false;
     this.#hasJoined = false;
     dropOldest(this.#finished, WORK_LIMITS.finished);
-    const jobs = { running: [...this.#running.keys()], finished: [...this.#finished], pausing: this.#failedJobs() };
+    // The leader accepts a failure only from the worker that runs the job.
+    const running = [...this.#running.keys(), ...this.#givenUp.map(({ id }) => id)];
+    const jobs = { running, finished: [...this.#finished], pausing: this.#failedJobs() };
     const channel = await open(encodeJoinGroup({ ...join(), ...jobs }));
     if (this.#isOver) return channel.destroy();
     this.#channel = channel;
@@ -147,6 +151,7 @@ export class GroupWorker {
           if (!this.#hasJoined) {
             this.#hasJoined = true;
             this.#hasUnreportedResults = this.#results.length > 0;
+            this.#givenUp = [];
             joined();
             onJoined();
           }
@@ -245,6 +250,7 @@ export class GroupWorker {
         this.#prefetch?.demand.finished(startedAtMs, clock.nowMs());
       }
       this.#results.push({ id, ...(result.error === undefined ? result : this.#withPause(job, result)) });
+      if (result.isFinal) this.#givenUp.push({ id, ...result });
       this.#hasUnreportedResults = true;
       if (this.#running.size === 0) this.#wakeIdleWaiters();
       this.#flushSoon();
@@ -280,6 +286,7 @@ export class GroupWorker {
     // A keeper that has not accepted the worker yet may still refuse it, and would then not read the results.
     if (this.#hasJoined && this.#hasUnreportedResults) {
       this.#hasUnreportedResults = false;
+      this.#givenUp = [];
       this.#reportedAtMs = clock.nowMs();
     }
     const request = this.#prefetch?.demand.request(clock.nowMs(), prefetch!.share.isTight("prefetchedJobs"));

@@ -340,3 +340,23 @@ test("a failure that no leader has heard of counts as an attempt, also if its pa
     await mesh.until(() => attempts.length === 2);
     expect(attempts).toEqual([1, 2]);
   }));
+
+test.each([0, 1])("a job that gives up while no keeper runs does not run again (delay %i ms)", (delayMs) =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, printer] = [mesh.start("office", KEEP), mesh.start("printer")];
+    let runs = 0;
+    await printer.work("jobs", PRINT, async (event) => {
+      if (++runs > 1) return;
+      await office.close();
+      await mesh.sleep(1_000);
+      throw event.giveUp("no such paper");
+    });
+    await office.append("jobs", "tea", { delayMs });
+    await mesh.sleep(5_000);
+    const next = mesh.start("office");
+    await mesh.sleep(5_000);
+    expect([runs, (await figuresAt(next)).failed]).toEqual([1, 1]);
+    await settleFailed(next, "retry", { topic: "jobs", ...PRINT, copies: 0 });
+    await mesh.until(() => runs === 2);
+  }),
+);
