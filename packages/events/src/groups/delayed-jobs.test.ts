@@ -1,7 +1,7 @@
 /** Tests delayed jobs on the virtual mesh. `many-delays.full.test.ts` has more jobs than a leader's memory holds. */
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { rewindConsumer, settleFailed } from "../programs/operator.js";
-import { VirtualMesh, type VirtualNode } from "../testing/index.js";
+import { limitGroupMemory, VirtualMesh, type VirtualNode } from "../testing/index.js";
 import { listEachOther, textsOf } from "../testing/topic-helpers.js";
 
 const KEEP = { keep: ["mails"] };
@@ -245,5 +245,29 @@ test.each([[["unread"]], [["read", "unread"]]])("a forward rewind keeps the dela
     const texts = await sent(office);
     await mesh.sleep(10_000);
     expect(texts).toEqual(jobs);
+  }),
+);
+
+test.each([
+  ["forward", []],
+  ["back", ["done"]],
+])("a rewind %s repeats a delayed job that ran ahead of other keys only if it is after the start", (way, repeated) =>
+  VirtualMesh.test(async (mesh) => {
+    onTestFinished(limitGroupMemory(3));
+    const office = mesh.start("office", KEEP);
+    for (let n = 0; n < 6; n++) await office.append("mails", "skipped", { key: `paris/${n}` });
+    await office.append("mails", "open", { key: "berlin/1", delayMs: 20_000 });
+    await mesh.sleep(1_000);
+    const middleMs = nowOf(office);
+    await office.append("mails", "done", { key: "berlin/2", delayMs: 100 });
+    const group = await office.work("mails", { group: "send", key: "berlin/#" }, () => {});
+    await mesh.sleep(3_000);
+    await group.close();
+    const sinceMs = way === "back" ? middleMs : nowOf(office);
+    await rewindConsumer(office, "group", { topic: "mails", group: "send", copies: 0 }, sinceMs);
+    const texts = await sent(office);
+    await mesh.sleep(20_000);
+    expect(texts).toEqual([...repeated, "open"]);
+    expect(await figuresOf(office)).toMatchObject({ waiting: 0 });
   }),
 );

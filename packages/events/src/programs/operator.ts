@@ -14,7 +14,7 @@ import { isWebhookName } from "../groups/webhook-name.js";
 import { DelayProgress } from "../state/delay-progress.js";
 import { DueCounts, EMPTY_TALLY } from "../state/due-counts.js";
 import { GroupPosition } from "../state/group-position.js";
-import { type RecordContent, type RecordDraft, recordToJson } from "../state/record-format.js";
+import { type GroupLanes, type RecordContent, type RecordDraft, recordToJson } from "../state/record-format.js";
 import { GroupRecords, type RecordKind, recordKey, withIncrements, withoutReplaced } from "../state/records.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { INCLUDE_EXPIRED } from "./read.js";
@@ -118,7 +118,7 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     // may come from a reader or leader that had not seen the last rewind or deletion yet.
     const storedKind = await records.storedKind(kind);
     const [sum, key] = [await records.sum(storedKind), recordKey(storedKind, change.group)];
-    const { begunMs, rewinds = 0, again = new Position(), kafka, about, position: before } = sum.get(key) ?? {};
+    const { begunMs, rewinds = 0, again = new Position(), kafka, about, lanes, position: before } = sum.get(key) ?? {};
     if (kafka !== undefined)
       throw new MeshError("MESH_E_REFUSED", `only Kafka's tools move a group of the Kafka port of ${kafka.node}`);
     if ((about?.sink ?? about?.derive) !== undefined && !about?.isWebhook)
@@ -139,10 +139,17 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
       deletedMs,
       rewinds: rewinds + 1,
       position,
+      lanes: position.delays && lanes && lanesWithin(done, lanes),
       again,
       about,
     });
   });
+}
+
+/** Only a filter's lane knows which delayed jobs have run ahead of other keys. Without it, they would run again. */
+function lanesWithin(done: Position, { positions }: GroupLanes): GroupLanes {
+  const cut = [...positions].map(([filter, own]) => [filter, own.map((events) => events.sharedWith(done))] as const);
+  return { positions: new Map(cut), doneAhead: 0 };
 }
 
 /** Makes a rewound group hold back every delayed job that it has not finished, whether or not it has read the job. */
