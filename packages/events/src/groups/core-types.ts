@@ -59,6 +59,7 @@ export type GroupEvent<J extends CoreJob> =
       readonly kind: "joined";
       readonly worker: CoreWorker;
       readonly running: readonly string[];
+      readonly keyHashes?: readonly number[] | undefined;
       readonly finished: readonly string[];
       readonly pausing?: readonly PausingJob[] | undefined;
     }

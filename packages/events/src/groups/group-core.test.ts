@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { CoreJob, GroupEvent } from "./core-types.js";
 import { GroupCore } from "./group-core.js";
 import { PrefetchWindow } from "./prefetch-window.js";
+import { hashOfKey } from "./unread-jobs.js";
 
 const job = (id: string, key?: string): CoreJob => ({ id, key, bytes: 1 });
 const joins = (id: string, parallel = 1, running: string[] = [], finished: string[] = []): GroupEvent<CoreJob> => ({
@@ -80,4 +81,17 @@ test("a job that a worker still runs occupies its slot, although another worker 
   expect(happens(joins("y"))).toEqual(["y runs 1, attempt 1"]);
   expect(happens({ kind: "joined", worker, running: ["1"], finished: [] })).toEqual([]);
   expect(happens({ kind: "failed", worker: "x", id: "1", error: "no tea" })).toEqual(["x runs 2, attempt 1"]);
+});
+
+test.each<[string, GroupEvent<CoreJob>]>([
+  ["ends", { kind: "done", worker: "x", id: "1" }],
+  ["loses its worker", { kind: "gone", worker: "x" }],
+  ["is no longer reported", joins("x", 0)],
+])("a running job that the leader has not read holds only its own key back, until it %s", (_, end) => {
+  const happens = wordsOf(new GroupCore());
+  const worker = { id: "x", parallel: 0, retries: 1 };
+  happens({ kind: "joined", worker, running: ["1"], keyHashes: [hashOfKey("a")], finished: [] });
+  for (const found of [job("2", "a"), job("3", "b")]) happens({ kind: "found", job: found });
+  expect(happens(joins("y", 3))).toEqual(["y runs 3, attempt 1"]);
+  expect(happens(end)).toEqual(["y runs 2, attempt 1"]);
 });

@@ -24,6 +24,7 @@ import type { CoreJob, Entry, Failure, GroupDecision, GroupEvent, Inheritance, W
 import { CoreWorkers, runsSuspect } from "./core-workers.js";
 import { KeyQueues } from "./key-queues.js";
 import { RANK, ReadyJobs } from "./ready-jobs.js";
+import { UnreadJobs } from "./unread-jobs.js";
 import { Trials } from "./worker-health.js";
 
 /**
@@ -54,8 +55,7 @@ export class GroupCore<J extends CoreJob> {
   readonly #keyQueues = new KeyQueues<J>();
   readonly #ready = new ReadyJobs<J>();
   readonly #workers = new CoreWorkers<J>();
-  /** Workers have reported these jobs as running, but the leader has not read them from the topic yet. */
-  readonly #runningAt = new Map<string, Worker<J>>();
+  readonly #unread = new UnreadJobs<J>((entry) => this.#enqueue(entry, RANK.returned));
   /**
    * The ids of jobs that workers have reported as finished, but that the leader does not hold in memory. The leader may
    * still read those jobs from the topic later.
@@ -133,7 +133,7 @@ export class GroupCore<J extends CoreJob> {
   /** Whether the worker is running no job, as far as the leader knows. */
   isIdle(id: string): boolean {
     const worker = this.#workers.byId.get(id);
-    return worker?.running.size === 0 && ![...this.#runningAt.values()].includes(worker);
+    return worker?.running.size === 0 && this.#unread.idsAt(worker).length === 0;
   }
 
   /** Removes these jobs from the key's queue. The key's first job and the jobs that have been tried are kept. */
@@ -188,7 +188,7 @@ export class GroupCore<J extends CoreJob> {
     else if (event.kind === "done-elsewhere") this.#doneElsewhere(event.isDone);
     else this.#answered(event);
     // A started job that the leader has not found yet must keep the other jobs of its key waiting.
-    if (this.#awaited.size === 0 && !this.#isSearching(this.#runningAt.size > 0)) this.#handOut();
+    if (this.#awaited.size === 0 && !this.#isSearching(this.#unread.size > 0)) this.#handOut();
     const decisions = this.#decisions;
     this.#decisions = [];
     return decisions;
@@ -218,8 +218,7 @@ export class GroupCore<J extends CoreJob> {
     this.#bytes += job.bytes;
     this.#keyQueues.append(entry);
     if (earlier !== undefined && job.notBeforeMs !== undefined) this.#ready.delete(this.#keyQueues.promote(entry));
-    const worker = this.#runningAt.get(job.id);
-    this.#runningAt.delete(job.id);
+    const worker = this.#unread.delete(job.id);
     const error = job.letterId === undefined ? this.#givenUp.get(job.id) : undefined;
     this.#givenUp.delete(job.id);
     if (worker !== undefined) this.#adopt(entry, worker);
@@ -228,22 +227,23 @@ export class GroupCore<J extends CoreJob> {
     else this.#enqueue(entry, RANK.fresh);
   }
 
-  #joined({ worker: given, running, finished, pausing = [] }: EventOf<J, "joined">): void {
+  #joined({ worker: given, running, keyHashes, finished, pausing = [] }: EventOf<J, "joined">): void {
     this.#awaited.delete(given.id);
     const previous = this.#workers.byId.get(given.id);
     const worker = this.#workers.add(given, ++this.#step);
     if (given.filter !== undefined) this.#ready.setFilters(this.#workers.filters);
     for (const id of finished) this.#finish(id);
-    for (const id of running) {
+    for (const [at, id] of running.entries()) {
       worker.window?.add(id, 0);
       const entry = this.#entries.get(id);
-      if (entry === undefined) this.#runningAt.set(id, worker);
+      if (entry === undefined) this.#unread.add(id, worker, keyHashes?.[at]);
       else if (entry.worker === undefined || entry.worker === previous) this.#adopt(entry, worker);
     }
     for (const job of pausing) this.#resumePause(job, previous);
     // Requeue the assigned jobs that the rejoining worker did not report. The worker either never received those jobs,
     // or has returned them, or has failed them so long ago that their pauses are over.
     for (const entry of previous?.running ?? []) if (entry.worker === previous) this.#giveBack(entry);
+    for (const id of this.#unread.idsAt(previous)) this.#unread.delete(id);
     this.#workers.update(worker);
   }
 
@@ -269,7 +269,7 @@ export class GroupCore<J extends CoreJob> {
 
   #finish(id: string): void {
     if (this.#entries.has(id)) return void this.#done(id);
-    this.#runningAt.delete(id);
+    this.#unread.delete(id);
     this.#finished.add(id);
     if (this.#finished.size > MAX_FINISHED_IDS) this.#finished.delete(this.#finished.values().next().value!);
   }
@@ -319,7 +319,7 @@ export class GroupCore<J extends CoreJob> {
       }
       this.#giveBack(entry);
     }
-    for (const [event, at] of this.#runningAt) if (at === worker) this.#runningAt.delete(event);
+    for (const unread of this.#unread.idsAt(worker)) this.#unread.delete(unread);
     if (this.#ready.countReservedFor(id) > 0) this.#reserveAnew();
   }
 
@@ -336,9 +336,9 @@ export class GroupCore<J extends CoreJob> {
     // A job has no entry if the leader has not read it yet, or if it has already ended. Remember a success anyway, so
     // that the job does not run again when the leader reads it.
     if (entry === undefined && event.kind === "done") return void this.#finish(event.id);
-    if (entry === undefined && event.kind === "failed" && event.isFinal && this.#runningAt.has(event.id))
+    if (entry === undefined && this.#unread.delete(event.id) && event.kind === "failed" && event.isFinal)
       setNewest(this.#givenUp, event.id, event.error, MAX_GIVEN_UP);
-    if (entry === undefined) return void this.#runningAt.delete(event.id);
+    if (entry === undefined) return;
     const isOwn = worker !== undefined && entry.worker === worker;
     if (event.kind === "done" || (event.kind === "back" && event.isExpired)) {
       if (isOwn && event.kind === "done") this.#judgeWorkers(entry, worker);
@@ -489,8 +489,9 @@ export class GroupCore<J extends CoreJob> {
   #start(entry: Entry<J>, worker: Worker<J>): void {
     const { job, failures, deferrals, crashes, slot } = entry;
     invariant(entry.worker === undefined && entry.heldFor === undefined, "a job runs at one worker, and never early");
-    if (slot!.rank === RANK.suspect) worker.suspect = entry;
     this.#ready.delete(entry);
+    if (this.#unread.holdBack(entry)) return void this.#workers.update(worker);
+    if (slot!.rank === RANK.suspect) worker.suspect = entry;
     // Dead-letter the job without running it, because it has used up its retries by crashing earlier leaders.
     if (entry === worker.suspect && failures > worker.retries) {
       this.#workers.update(worker);

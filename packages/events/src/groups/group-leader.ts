@@ -224,7 +224,7 @@ export class GroupLeader {
    * Serves a worker until it leaves. Rejects if the stream fails, or if a message exceeds the memory left in `share`.
    */
   async accept(channel: Channel, join: JoinGroup, node: string, share: Share): Promise<void> {
-    const { member: worker, parallel, retries, key: filter, running, finished } = join;
+    const { member: worker, parallel, retries, key: filter, running, keyHashes, finished } = join;
     const graceMs = Math.min(join.graceMs ?? 0, WORK_LIMITS.graceMs);
     const { signal } = this.#end;
     await this.#ready;
@@ -246,7 +246,7 @@ export class GroupLeader {
     const pausing = (join.pausing ?? []).map((job) => ({ ...job, leftMs: Math.min(job.leftMs, WORK_LIMITS.pauseMs) }));
     for (const { id, leftMs, attempt } of pausing) if (!this.#core.get(id)) this.#pauses.expect(id, leftMs, attempt);
     const own = { id: worker, parallel, retries, filter, window };
-    this.#handle({ kind: "joined", worker: own, running, finished, pausing });
+    this.#handle({ kind: "joined", worker: own, running, keyHashes, finished, pausing });
     const splitter = new FrameSplitter();
     const unfinished = share.count("memory");
     try {

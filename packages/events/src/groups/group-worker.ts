@@ -25,12 +25,13 @@ import {
 import type { Channel } from "@meshwork/replicator";
 import type { HostClock } from "../host.js";
 import { PrefetchDemand } from "./prefetch-demand.js";
+import { hashOfKey } from "./unread-jobs.js";
 import { WaitingJobs } from "./waiting-jobs.js";
 
 export interface GroupWorkerOptions {
   readonly clock: HostClock;
   /** Returns the worker's name and settings for the message with which it joins a leader. */
-  readonly join: () => Omit<JoinGroup, "running" | "finished" | "pausing">;
+  readonly join: () => Omit<JoinGroup, "running" | "keyHashes" | "finished" | "pausing">;
   readonly backoff?: Backoff | undefined;
   /**
    * The ids of jobs that were already done before this worker started. The worker reports them to the leader when it
@@ -134,7 +135,8 @@ export class GroupWorker {
     dropOldest(this.#finished, WORK_LIMITS.finished);
     // The leader accepts a failure only from the worker that runs the job.
     const running = [...this.#running.keys(), ...this.#givenUp.map(({ id }) => id)];
-    const jobs = { running, finished: [...this.#finished], pausing: this.#failedJobs() };
+    const keyHashes = [...this.#running.values()].map(({ key }) => hashOfKey(key));
+    const jobs = { running, keyHashes, finished: [...this.#finished], pausing: this.#failedJobs() };
     const channel = await open(encodeJoinGroup({ ...join(), ...jobs }));
     if (this.#isOver) return channel.destroy();
     this.#channel = channel;

@@ -116,6 +116,8 @@ export interface JoinGroup {
   /** The ids of the events that the worker is still processing, and of those that it has recently finished. */
   readonly running: readonly string[];
   readonly finished: readonly string[];
+  /** The hashes of the keys of `running`, in the same order. The leader may not have these events yet. */
+  readonly keyHashes?: readonly number[] | undefined;
 }
 
 export interface PausingJob {
@@ -213,6 +215,7 @@ const JOIN = new Message({
   key: optional(text(14, MAX_KEY_BYTES, "key", isKeyFilter, "the key filter is not valid")),
   client: optional(text(15, MAX_ID_BYTES, "client")),
   pausing: optional(list(WORK_LIMITS.finished, "pausing events", nested(16, 2 * MAX_ID_BYTES, "event", PAUSING))),
+  keyHashes: optional(list(WORK_LIMITS.parallel, "hashes of keys", uint(17))),
   subscription: optional(text(20, MAX_KEY_BYTES, "subscription")),
 });
 const JOB = new Message({

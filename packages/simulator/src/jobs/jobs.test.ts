@@ -13,6 +13,13 @@ test.each(Array.from({ length: SCHEDULES }, (_, index) => index + 1))(
   },
 );
 
+/** Each of these seeds has found a bug. */
+const REGRESSIONS = [821];
+
+test.each(REGRESSIONS)("schedule %i keeps all promises again", async (seed) => {
+  expect((await runJobs({ seed })).failure).toBeUndefined();
+});
+
 /** For each planted bug, a seed that finds it, and what the schedule then reports. */
 const FINDINGS: Record<JobFault, readonly [number, RegExp]> = {
   "keep-shelved-jobs-open": [6, /^lost/],
