@@ -438,6 +438,9 @@ export interface GroupWork {
   readonly group: string;
   /** The number of events that this program is running now. */
   readonly running: number;
-  /** Stops taking events, and waits for the running handlers. The other programs of the group go on. */
+  /**
+   * Stops taking events, and waits for the running handlers. The other programs of the group go on. If a handler calls
+   * `close`, the call waits only a second for that handler, whose event is confirmed when it returns.
+   */
   close(): Promise<void>;
 }
