@@ -254,9 +254,10 @@ export class GroupCore<J extends CoreJob> {
   }
 
   /** Applies a pause that a joining worker reports. If the leader has missed that failure, it uses up no retry. */
-  #resumePause({ id, attempt, leftMs }: PausingJob, previous: Worker<J> | undefined): void {
+  #resumePause({ id, attempt, leftMs, isLast }: PausingJob, previous: Worker<J> | undefined): void {
     const entry = this.#entries.get(id);
     if (entry === undefined || entry.heldFor === "dead-letter" || (entry.worker ?? previous) !== previous) return;
+    if (isLast && entry.worker === undefined) return;
     this.#unassign(entry);
     entry.deferrals += Math.max(0, attempt - attemptsOf(entry));
     this.#pause(entry, leftMs, false);

@@ -244,7 +244,8 @@ export class GroupLeader {
     this.#sessions.set(worker, session);
     this.#workers.connected(worker);
     const pausing = (join.pausing ?? []).map((job) => ({ ...job, leftMs: Math.min(job.leftMs, WORK_LIMITS.pauseMs) }));
-    for (const { id, leftMs, attempt } of pausing) if (!this.#core.get(id)) this.#pauses.expect(id, leftMs, attempt);
+    for (const { id, leftMs, attempt, isLast } of pausing)
+      if (!isLast && !this.#core.get(id)) this.#pauses.expect(id, leftMs, attempt);
     const own = { id: worker, parallel, retries, filter, window };
     this.#handle({ kind: "joined", worker: own, running, keyHashes, finished, pausing });
     const splitter = new FrameSplitter();

@@ -75,8 +75,8 @@ export class GroupWorker {
   readonly #options: GroupWorkerOptions;
   readonly #running = new Map<string, GroupJob>();
   readonly #finished = new Set<string>();
-  /** The jobs that have failed here and will be retried, with the ends of their pauses. */
-  readonly #pausing = new Map<string, { readonly attempt: number; readonly untilMs: number }>();
+  /** The jobs that have failed here and may be retried, with the ends of their pauses. */
+  readonly #pausing = new Map<string, Pick<PausingJob, "attempt" | "isLast"> & { readonly untilMs: number }>();
   #results: GroupResult[] = [];
   /** The results of jobs that have given up, until they are sent to a leader. The join message has no field for them. */
   #givenUp: GroupResult[] = [];
@@ -184,7 +184,7 @@ export class GroupWorker {
     const nowMs = this.#options.clock.nowMs();
     return [...this.#pausing]
       .slice(-WORK_LIMITS.finished)
-      .map(([id, { attempt, untilMs }]) => ({ id, attempt, leftMs: Math.max(0, Math.ceil(untilMs - nowMs)) }));
+      .map(([id, { untilMs, ...job }]) => ({ id, ...job, leftMs: Math.max(0, Math.ceil(untilMs - nowMs)) }));
   }
 
   /** Adds the pause of this worker's backoff to a failure, and remembers the pause in case the leader misses it. */
@@ -192,9 +192,8 @@ export class GroupWorker {
     if (failure.isFinal) return failure;
     const { backoff, clock, join } = this.#options;
     const pauseMs = failure.pauseMs ?? pauseAfter(attempt - deferrals, backoff);
-    // After its last retry the job may be a dead letter, and a pause would then delay an operator's `--retry`.
-    if (failure.isDeferred || attempt - deferrals <= join().retries)
-      this.#pausing.set(id, { attempt, untilMs: clock.nowMs() + pauseMs });
+    const isLast = !failure.isDeferred && attempt - deferrals > join().retries;
+    this.#pausing.set(id, { attempt, untilMs: clock.nowMs() + pauseMs, ...(isLast && { isLast }) });
     return backoff === undefined ? failure : { ...failure, pauseMs };
   }
 

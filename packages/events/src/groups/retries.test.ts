@@ -360,3 +360,17 @@ test.each([0, 1])("a job that gives up while no keeper runs does not run again (
     await mesh.until(() => runs === 2);
   }),
 );
+
+test("a failure without a retry left keeps its pause, although its result is lost with the connection", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, printer] = [mesh.start("office", KEEP), mesh.start("printer")];
+    const startsMs: number[] = [];
+    await printer.work("jobs", { ...PRINT, retries: 0, backoff: { firstMs: 2_000 } }, () => {
+      if (startsMs.push(mesh.clock.nowMs()) > 1) return;
+      mesh.breakConnection(office, printer);
+      throw new Error("no paper");
+    });
+    await office.append("jobs", "tea");
+    await mesh.until(() => startsMs.length === 2);
+    expect(startsMs[1]! - startsMs[0]!).toBeGreaterThanOrEqual(2_000);
+  }));

@@ -125,6 +125,11 @@ export interface PausingJob {
   /** The number of the attempt that has failed. */
   readonly attempt: number;
   readonly leftMs: number;
+  /**
+   * True if the job had no retry left. It may be a dead letter by now, whose `--retry` must not wait. So the pause counts
+   * only if the job is still assigned to the worker.
+   */
+  readonly isLast?: boolean;
 }
 
 /** An event that is assigned to a worker for processing. */
@@ -197,7 +202,12 @@ const headerField: Field<readonly [string, string]> = mapped(
   ({ name, value }) => [name, value],
   ([name, value]) => ({ name, value }),
 );
-const PAUSING = new Message({ id: eventId(1), attempt: orElse(uint(2), 0), leftMs: orElse(uint(3), 0) });
+const PAUSING = new Message({
+  id: eventId(1),
+  attempt: orElse(uint(2), 0),
+  leftMs: orElse(uint(3), 0),
+  isLast: optional(flag(4)),
+});
 const JOIN = new Message({
   topic: topicName(1),
   group: text(2, 32, "group", isGroupName, "the group is not a valid name"),

@@ -31,7 +31,7 @@ export interface Attempt {
   outcome?: "done" | "failed" | "given-up";
   /** The job must not start again before this time. */
   pausesUntilMs?: number;
-  /** Whether the worker would report this pause to a new leader. It does not do so after the job's last retry. */
+  /** Whether a new leader would accept the worker's report of this pause. It does not do so after the job's last retry. */
   isReported?: boolean;
 }
 

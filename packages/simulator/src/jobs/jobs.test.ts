@@ -14,7 +14,7 @@ test.each(Array.from({ length: SCHEDULES }, (_, index) => index + 1))(
 );
 
 /** Each of these seeds has found a bug. */
-const REGRESSIONS = [821];
+const REGRESSIONS = [821, 1104];
 
 test.each(REGRESSIONS)("schedule %i keeps all promises again", async (seed) => {
   expect((await runJobs({ seed })).failure).toBeUndefined();
