@@ -3,6 +3,7 @@
 import { startNode } from "meshwork";
 import mqtt from "mqtt";
 import { afterEach, expect, test } from "vitest";
+import { freePort } from "../kit/free-port.mjs";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
 import { Hosts } from "../kit/node-hosts.mjs";
 import { eventually } from "../kit/wait.mjs";
@@ -39,15 +40,6 @@ function messagesOf(client) {
 }
 
 const hub = (port, options = {}) => hosts.node({ mesh: "home", type: "hub", mqtt: `${port}`, ...options });
-
-async function freePort() {
-  const { createServer } = await import("node:net");
-  const server = createServer().listen(0, "127.0.0.1");
-  await new Promise((resolve) => server.once("listening", resolve));
-  const { port } = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
 
 test("a message reaches clients of both sites, and a later one gets the retained value", async () => {
   const [one, other] = [await freePort(), await freePort()];
