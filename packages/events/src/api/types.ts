@@ -439,8 +439,8 @@ export interface GroupWork {
   /** The number of events that this program is running now. */
   readonly running: number;
   /**
-   * Stops taking events, and waits for the running handlers. The other programs of the group go on. If a handler calls
-   * `close`, the call waits only a second for that handler, whose event is confirmed when it returns.
+   * Stops taking events, and waits for the running handlers. The other programs of the group go on. A handler may call
+   * `close`, but must not await it, because the call waits for that handler too.
    */
   close(): Promise<void>;
 }

@@ -106,21 +106,3 @@ test("a failing key does not stop other keys, an expired job never runs, and a d
     await office.work("sales", { group: "fraud" }, handler);
     await mesh.until(() => ran.includes("lima 0"));
   }));
-
-test("handlers can await the close of their own worker, which waits for the other handlers and repeats nothing", () =>
-  VirtualMesh.test(async (mesh) => {
-    const office = mesh.start("office", { keep });
-    const ended: number[] = [];
-    const work = await office.work<{ number: number }>("sales", { group: "fraud" }, async ({ json }) => {
-      const { number } = json();
-      await mesh.sleep(number === 2 ? 3_000 : 500);
-      if (number < 2) await work.close();
-      ended.push(number);
-    });
-    await append(office, 3);
-    await mesh.until(() => ended.length === 3, 5_000);
-    await work.close();
-    await office.work("sales", { group: "fraud" }, () => void ended.push(-1));
-    await mesh.sleep(500);
-    expect([ended[0], ended.length]).toEqual([2, 3]);
-  }));

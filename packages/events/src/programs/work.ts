@@ -2,7 +2,6 @@
  * Implements `work`, which makes a program a worker of a group. It checks the options, joins the group, and runs the
  * handler for each job.
  */
-import { AsyncLocalStorage } from "node:async_hooks";
 import { setMaxListeners } from "node:events";
 import { isDate } from "node:util/types";
 import { MeshError } from "@meshwork/base";
@@ -11,7 +10,7 @@ import { type Backoff, backoffOf, type GroupJob, type GroupResult, WORK_LIMITS }
 import type { GroupWork, WorkHandler, WorkOptions } from "../api/types.js";
 import type { Groups } from "../groups/groups.js";
 import type { EventsHost } from "../host.js";
-import { pollUntil, sleep, unlessAborted } from "../timers.js";
+import { unlessAborted } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
 import { badOption, checkedFilter, checkGroupName, reportUnknown } from "../values/arguments.js";
 import { describe, textOf } from "../values/user-values.js";
@@ -22,14 +21,6 @@ const MAX_RETRIES = 1_000;
 const MAX_TIMEOUT_MS = 86_400_000;
 const MAX_ERROR_CHARS = 1_000;
 const OPTIONS = ["group", "key", "parallel", "retries", "backoff", "from", "timeoutMs", "graceMs", "mesh"];
-/**
- * A handler that calls `close` may await the call, or may return and let its program exit after the call. `close` cannot
- * tell these cases apart, so it waits this long for that handler.
- */
-const OWN_HANDLER_MS = 1_000;
-
-/** Identifies the call of a handler to which the running code belongs. */
-const currentCall = new AsyncLocalStorage<symbol>();
 
 /** A handler throws this error to decide what happens to its job. */
 class Verdict extends Error {
@@ -70,15 +61,10 @@ export async function work<T>(
   setMaxListeners(0, abandoned.signal);
   const attempt = (job: GroupJob, signal: AbortSignal) =>
     handler(Object.assign(groups.eventOf<T>(topic, job), { signal, retryAfter, giveUp }));
-  /** Says for each running call of the handler whether it has called `close`. */
-  const calls = new Map<symbol, boolean>();
   const run = async (job: GroupJob): Promise<Omit<GroupResult, "id">> => {
-    const call = Symbol();
-    const start = (signal: AbortSignal) => currentCall.run(call, attempt, job, signal);
-    calls.set(call, false);
     try {
-      if (timeoutMs === undefined) await start(abandoned.signal);
-      else await inTime(host.clock, timeoutMs, abandoned.signal, async (signal) => start(signal));
+      if (timeoutMs === undefined) await attempt(job, abandoned.signal);
+      else await inTime(host.clock, timeoutMs, abandoned.signal, async (signal) => attempt(job, signal));
       return {};
     } catch (error) {
       const verdict = error instanceof Verdict ? error : undefined;
@@ -86,8 +72,6 @@ export async function work<T>(
         host.report({ kind: "job-failed", topic: topic.key, group, id: job.id, attempt: job.attempt, error });
       const text = (verdict?.message ?? textOf(error)).slice(0, MAX_ERROR_CHARS);
       return { error: text || "no message", ...verdict?.result };
-    } finally {
-      calls.delete(call);
     }
   };
   const { timeoutMs: _, ...worker } = joining;
@@ -97,16 +81,6 @@ export async function work<T>(
     onJob: (job, answer) => void run(job).then(answer),
     onLeft: () => abandoned.abort(new MeshError("MESH_E_CLOSED", "the program has left its group")),
   });
-  const close = async () => {
-    const left = membership.leave(Number.POSITIVE_INFINITY);
-    const call = currentCall.getStore();
-    if (call === undefined || !calls.has(call)) return left;
-    calls.set(call, true);
-    await sleep(host.clock, OWN_HANDLER_MS, abandoned.signal);
-    const isWaitOver = () => abandoned.signal.aborted || [...calls.values()].every(Boolean);
-    await pollUntil(host.clock, Number.POSITIVE_INFINITY, isWaitOver);
-    if (!calls.has(call)) await left;
-  };
   await membership.joined;
   return {
     topic: name,
@@ -114,7 +88,7 @@ export async function work<T>(
     get running() {
       return membership.worker.running;
     },
-    close,
+    close: () => membership.leave(Number.POSITIVE_INFINITY),
   };
 }
 
