@@ -327,6 +327,28 @@ test("a sink gets the events that only the keeper with the longer retention has,
     await stopNext();
   }));
 
+test.each(["pauses", "crashes"])("a sink with a start time skips nothing if the keeper with more events %s", (fault) =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, vault] = [mesh.start("office", SMALL), mesh.start("vault", { keep: ["sales"] })];
+    await listEachOther(mesh, office, vault);
+    await vault.append("sales", "too old");
+    await mesh.sleep(1_000);
+    const sinceMs = vault.host.clock.wallMs();
+    await overflow(mesh, vault);
+    const { missed } = office.events;
+    const mayReach = missed.mayReach.bind(missed);
+    vi.spyOn(missed, "mayReach").mockImplementationOnce((...call) =>
+      mayReach(...call).finally(() => (fault === "pauses" ? vault.freeze(2_500) : vault.crash())),
+    );
+    const target = new VirtualTarget(mesh);
+    const stop = startSink(mesh, office, target, [], sinceMs);
+    await mesh.sleep(10_000);
+    if (fault === "crashes") mesh.start("vault");
+    await eventually(mesh, () => expect(target.content.ids.filter((id) => !id.endsWith("/1"))).toHaveLength(12));
+    await stop();
+  }),
+);
+
 test("a sink has missed nothing if its writer has often restarted since, and compaction has deleted those events", () =>
   VirtualMesh.test(async (mesh) => {
     const [office, desk] = [

@@ -182,7 +182,8 @@ export class ReadAhead {
   async #read(client: string, onLoss: ReadQuery["onLoss"]): Promise<void> {
     const query = { ...this.#query, tracking: { client, untaken: () => this.size }, onLoss };
     try {
-      let isBehind = await this.#hasNewDeletions();
+      if (this.#sinceMs !== undefined) await this.#beginAtTime(query);
+      let isBehind = this.#sinceMs === undefined && (await this.#hasNewDeletions());
       do {
         const hasFailed = isBehind && !(await this.#catchUp(query));
         isBehind = await this.#follow(query, hasFailed);
@@ -192,6 +193,15 @@ export class ReadAhead {
       this.ended = { error };
     }
     this.#onChange();
+  }
+
+  /**
+   * A live read that begins at a time skips its keeper's deleted events without leaving a gap, so no later read gets
+   * them from another keeper. This method therefore waits for all keepers, and rejects if one of them fails.
+   */
+  async #beginAtTime(query: ReadQuery): Promise<void> {
+    this.#deletions = await this.#deletionsAfter?.(this.#stored, this.#closed.signal);
+    if (this.#deletions !== undefined) for await (const events of this.#topic.read(query)) await this.#buffer(events);
   }
 
   /** Reads from all keepers. Resolves with false after an error, because the live read can go on without a keeper. */
