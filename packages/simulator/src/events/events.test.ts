@@ -77,6 +77,8 @@ const rules = { programs: [], hasRules: true, fileBytes: 2_048 } as const;
 const roster = { programs: [], roster: "keepers" } as const;
 const leaves = { programs: [], leaves: 2 } as const;
 const workers = { programs: ["workers"] } as const;
+/** With these jobs, several workers are likely to be busy when their leader dies. */
+const slowJobs = { slowShare: 0.5, keyShare: 0 };
 
 type Rule = [PlantedFault, Verdict, seed: number, Partial<Plan>];
 /** This case runs only with MESH_TEST_FULL=1, because it takes as long as all other cases together. */
@@ -94,7 +96,7 @@ const WITH_FLOOD: Rule = [
 test.each<Rule>([
   ["hand-out-every-job", "handled/never-ended", 1, workers],
   ["one-job-per-key", "order/overlapped", 1, workers],
-  ["await-previous-members", "repeats/ran-twice", 20, { ...workers, faults: ["crash"], keepers: 2 }],
+  ["await-previous-members", "repeats/ran-twice", 23, { ...workers, ...slowJobs, faults: ["crash"], keepers: 2 }],
   ["report-finished-jobs", "repeats/ran-twice", 25, { ...workers, faults: ["crash", "disconnect"] }],
   ["wait-for-lost-member", "repeats/ran-twice", 25, { ...workers, faults: ["disconnect"] }],
   ["read-ahead", "blocking/free-key-waits", 3, { ...workers, hotShare: 0.5, keyShare: 1, slowShare: 0.3 }],
