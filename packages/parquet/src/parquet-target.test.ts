@@ -244,6 +244,20 @@ test("old days that the user deletes or merges stay as they are, also during a r
     await shop.expectAll();
   }));
 
+test("a deleted day stays deleted if only merged files are left", () =>
+  inShop(async (shop) => {
+    await shop.append(0, 1, 2);
+    await shop.copy();
+    const [expired, merged, lost] = shop.files as [string, string, string];
+    shop.objects.set(merged.replace(/part.*/, "merged.parquet"), shop.objects.get(merged)!);
+    shop.remove((path) => [expired, merged].includes(path));
+    await shop.append(2);
+    await shop.copy();
+    shop.remove((path) => path.startsWith(lost.replace(/part.*/, "")));
+    await shop.copy();
+    await shop.expectAll(shop.events.slice(1));
+  }));
+
 test("a merged file that the sink cannot read lets late events in, but stops a sink that has lost its position", () =>
   inShop(async (shop) => {
     await shop.append(0);

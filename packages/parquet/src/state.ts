@@ -71,7 +71,10 @@ export function afterAudit(state: State, filesOf: FilesOf): { state: State; dama
   const hasExpired = ({ day }: Guard) =>
     state.guards.every((other) => other.day > day || isEmpty(other)) &&
     state.guards.some((other) => other.day > day && !isEmpty(other));
-  const kept = state.guards.filter((guard) => isWhole(guard) || !(wasMerged(guard) || hasExpired(guard)));
+  // A merged day keeps a guard, because its files show that the directory has not been emptied.
+  const kept = state.guards
+    .map((guard) => (!isWhole(guard) && wasMerged(guard) ? guardOf(guard.day, filesOf(guard.day)) : guard))
+    .filter((guard) => isWhole(guard) || !hasExpired(guard));
   const damaged = kept.filter((guard) => !isWhole(guard)).map(({ day }) => day);
   if (damaged.length === 0) return { state: { ...state, guards: kept }, damaged };
   // Somebody has deleted all the files, so the older days are wanted again too.
