@@ -140,14 +140,14 @@ export class Journal {
     for (const name of names) await this.#place.bucket.delete(FOLDER, name, this.#place.signal);
   }
 
-  /** Returns undefined if the record is damaged. */
-  #decode(name: string, bytes: Uint8Array): JournalRecord | undefined {
+  /** A damaged record gives a state that begins with the topic's first event. */
+  #decode(name: string, bytes: Uint8Array): JournalRecord {
     const { bucket, topic, warn } = this.#place;
     const end = bytes.indexOf(0x0a) + 1;
     const decoded = attempt(() => decodeChecked(Buffer.from(bytes.subarray(0, end)).toString()));
     if (!decoded?.hasChecksum) {
       warn(`${bucket.url}/${FOLDER}/${name} is damaged; the sink reads the topic again, and adds what the files lack`);
-      return undefined;
+      return { state: { ...EMPTY_STATE, sinceMs: 0 } };
     }
     const { format, topic: held, state, file } = decoded.content as Header;
     if (format !== FORMAT) throw new SetupError(`a later version has written ${bucket.url}`, "upgrade this node");

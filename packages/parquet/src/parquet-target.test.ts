@@ -258,6 +258,38 @@ test("a deleted day stays deleted if only merged files are left", () =>
     await shop.expectAll(shop.events.slice(1));
   }));
 
+test.for([
+  ["one file is deleted", [1, 2, 3, 4]],
+  ["all files are deleted", [1, 2, 3, 4]],
+  ["the record is damaged", [0, 1, 2, 3, 4]],
+] as const)("a restart with a later start time skips nothing if %s", ([fate, expected]) =>
+  inShop(async (shop) => {
+    const { mesh, office } = shop;
+    const { clock } = office.events;
+    const appendAndCopy = async (copies: boolean) => {
+      await mesh.sleep(1_000);
+      const sinceMs = clock.wallMs();
+      await office.append("sales", "sale");
+      if (!copies) return;
+      const stopped = new AbortController();
+      await new Sink({
+        ...{ topic: office.events.topic("sales"), name: "sink", clock, random: mesh.random.next, sinceMs },
+        connect: async () => shop.connect(),
+        report: ({ kind }) => kind === "caught-up" && stopped.abort(),
+      }).run(stopped.signal);
+    };
+    for (const copies of [false, true, true, false]) await appendAndCopy(copies);
+    if (fate === "the record is damaged")
+      for (const [path, object] of shop.objects) {
+        if (path.startsWith("_")) shop.objects.set(path, { ...object, body: Buffer.of(1) });
+      }
+    else for (const path of shop.files.slice(0, fate === "one file is deleted" ? 1 : 2)) shop.objects.delete(path);
+    await appendAndCopy(true);
+    await shop.append();
+    await shop.expectAll(expected.map((at) => shop.events[at]!));
+  }),
+);
+
 test("a merged file that the sink cannot read lets late events in, but stops a sink that has lost its position", () =>
   inShop(async (shop) => {
     await shop.append(0);

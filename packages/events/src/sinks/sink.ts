@@ -195,8 +195,9 @@ export class Sink {
    */
   async #round(signal: AbortSignal): Promise<void> {
     const found = await this.#ask();
-    const beginsAnew =
-      found.position === "" && (this.#expected?.position !== "" || this.#readAhead!.ended !== undefined);
+    if (found.sinceMs !== undefined && found.sinceMs !== this.#expected?.sinceMs)
+      this.#sinceMs = found.sinceMs || undefined;
+    const beginsAnew = found.position === "" && !this.#readsAfter(found);
     if (beginsAnew && this.#sinceMs !== undefined && (await this.#options.mayBeDeleted?.(this.#sinceMs, signal)))
       this.#sinceMs = undefined;
     if (signal.aborted) return;
@@ -208,6 +209,13 @@ export class Sink {
     else await sleep(this.#options.clock, CHECK_MS, signal);
   }
 
+  /** Whether the current read delivers the events that follow this checkpoint. */
+  #readsAfter({ position, sinceMs }: Checkpoint): boolean {
+    const expected = this.#expected;
+    const isSame = position === expected?.position && (position !== "" || sinceMs === expected.sinceMs);
+    return isSame && this.#readAhead!.ended === undefined;
+  }
+
   /**
    * Makes the sink continue from the position that it found in the target. Returns a `ReadAhead`, which reads and
    * buffers the events after that position.
@@ -217,11 +225,11 @@ export class Sink {
     const isExpected = found.position === expected?.position;
     // A target without transactions may have stored only the first events of the batch that has failed.
     const isOwn = found.position === this.#inDoubt?.position || found.events < (this.#inDoubt?.events ?? 0);
-    const isUsable = isExpected && this.#readAhead!.ended === undefined;
-    const readAhead = isUsable ? this.#readAhead! : this.#readAfter(found.position);
+    const readAhead = this.#readsAfter(found) ? this.#readAhead! : this.#readAfter(found.position);
     this.#expected = found;
     if (!isExpected) this.#markedMs = undefined;
-    const { sinceMs, report } = this.#options;
+    const { report } = this.#options;
+    const sinceMs = found.sinceMs === undefined ? this.#options.sinceMs : this.#sinceMs;
     if (expected === undefined)
       report({ kind: "started", events: found.events, ...(sinceMs !== undefined && { sinceMs }) });
     else if (found.events < expected.events) {
@@ -325,7 +333,7 @@ export class Sink {
     if (missed > 0 && !isRetry) report({ kind: "missed", missed });
     this.#inDoubt = to;
     const isStored = await this.#link.call("store", (target, timeoutMs) =>
-      target.store({ from, to, events }, timeoutMs),
+      target.store({ from, to, events, sinceMs: this.#sinceMs }, timeoutMs),
     );
     this.#inDoubt = undefined;
     if (!isStored) return false;

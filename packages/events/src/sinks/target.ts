@@ -21,6 +21,11 @@ export interface Checkpoint {
    * resolves with true, it waits a few seconds for its turn. Other targets leave this field out.
    */
   readonly isTaken?: boolean;
+  /**
+   * A target that resets its own position says here at which Unix time it first began, or 0 for the topic's first event.
+   * That time replaces the sink's option, which may have changed since.
+   */
+  readonly sinceMs?: number | undefined;
 }
 
 export interface SinkBatch {
@@ -28,6 +33,8 @@ export interface SinkBatch {
   readonly to: Checkpoint;
   /** A batch has at least one event. */
   readonly events: readonly ReadEvent[];
+  /** If `from` has no position, the sink has begun with the events from this Unix time. */
+  readonly sinceMs?: number | undefined;
 }
 
 /**
