@@ -35,10 +35,11 @@ async function startHook(
   options: TargetOptions,
   answer: (to: ServerResponse, count: number) => void,
   resets = 0,
+  statusOfOptions = 405,
 ) {
   const requests: { url: string | undefined; headers: Record<string, string>; body: Buffer }[] = [];
   const server = createServer(async (request, response) => {
-    if (request.method !== "POST") return void response.writeHead(405).end();
+    if (request.method !== "POST") return void response.writeHead(statusOfOptions).end();
     const [{ url }, headers] = [request, request.headers as Record<string, string>];
     answer(response, requests.push({ url, headers, body: await buffer(request) }));
   });
@@ -108,6 +109,13 @@ test("an event with large headers waits through an outage that resets connection
   await node.append("reset", "first", { headers: { trace: "x".repeat(8_192) } });
   const { requests } = await startHook("reset", {}, (to) => to.end(), 2);
   expect(requests.map(({ body }) => `${body}`)).toEqual(["first"]);
+});
+
+test("an event with large headers waits while a proxy says that its server is down", async () => {
+  await node.append("proxy", "first", { headers: { trace: "x".repeat(8_192) } });
+  const { requests, said } = await startHook("proxy", {}, (to) => to.end(), 1, 502);
+  expect(requests.map(({ body }) => `${body}`)).toEqual(["first"]);
+  expect(said).toContain("answered 502");
 });
 
 test.each([

@@ -20,6 +20,8 @@ const BODY = { ms: 1_000, bytes: 64 * 1024 } as const;
 /** Common servers accept headers up to this size. Some answer larger headers by closing the connection. */
 const SAFE_HEADER_BYTES = 8_192;
 const HEADERS_TOO_LARGE = 431;
+/** Some healthy servers answer OPTIONS with this status. */
+const NOT_IMPLEMENTED = 501;
 /** A NAT may forget an idle connection silently, and the next request would then run into its timeout. */
 const IDLE_MS = 20_000;
 
@@ -109,11 +111,14 @@ function post(url: URL, agent: Agent, message: WebhookRequest, signal: AbortSign
 
 /**
  * A proxy whose server is down also closes connections. So large headers count as refused only if the receiver answers
- * a request without them.
+ * a request without them. A status above 501 comes from a proxy or reports an outage, so the sink tries again later.
  */
 async function blameHeaders(url: URL, agent: Agent, signal: AbortSignal): Promise<WebhookAnswer> {
   const request = outgoingRequest(url, { method: "OPTIONS", agent, signal, headers: { "user-agent": "meshwork" } });
-  await answerOf(await new Promise((resolve, reject) => request.on("response", resolve).on("error", reject).end()));
+  const answer = await answerOf(
+    await new Promise((resolve, reject) => request.on("response", resolve).on("error", reject).end()),
+  );
+  if (answer.status > NOT_IMPLEMENTED) return answer;
   return { status: HEADERS_TOO_LARGE, text: "it closed the connection, and the event has large headers" };
 }
 
