@@ -269,7 +269,9 @@ class Schedule {
     const jobs = this.#jobs;
     const { clock } = this.#mesh;
     const mayBeOver = ({ isDone, attempts }: Job) => {
-      const { outcome, isReported, pausesUntilMs = 0 } = attempts.at(-1) ?? {};
+      const { worker, outcome, isReported, pausesUntilMs = 0 } = attempts.at(-1) ?? {};
+      // A job without retries left becomes a dead letter if the worker of its extra attempt leaves.
+      if (outcome === undefined && worker?.node.hasLeft && attempts.length > this.#options.retries + 1) return true;
       return isDone || (outcome !== undefined && (!isReported || pausesUntilMs < clock.nowMs()));
     };
     const isAllDone = async () => {
