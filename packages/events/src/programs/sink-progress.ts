@@ -6,7 +6,7 @@
  * target lacks none of these events. Such a time is waited for until the target has reached it. A newer time would
  * always be out of reach for a target that lags. A deleted event counts as lacking until its loss is accepted.
  *
- * Whoever runs the sink owns this object, which holds two positions, and ends it with `close`.
+ * The code that runs the sink owns this object, and ends it with `close`. The object holds two positions.
  */
 import { attempt, MeshError } from "@meshwork/base";
 import { type Position, SmallFile } from "@meshwork/log";

@@ -43,7 +43,7 @@ const TURN_MS = 5_000;
 /** A sink that stops waits this long for a keeper to store its position. */
 const LAST_WRITE_MS = 2_000;
 const RETRY_JOBS = 16;
-/** So many of the newest dead letters are searched for the event before another one is stored. */
+/** Before the ledger stores a dead letter, it looks for the same event in this many of the newest dead letters. */
 const RECENT_LETTERS = 8;
 
 export interface WebhookIdentity {
