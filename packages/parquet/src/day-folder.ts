@@ -149,7 +149,9 @@ export class DayFolder {
       const why = `${path} cannot be read: ${(error as Error).message}`;
       if (numberOf(file) > 0) throw new SetupError(why, "restore the file, or delete it");
       this.#unreadable.push({ why, storedAtMs: file.storedAtMs ?? 0 });
-      place.warn(`${why}. The sink cannot tell which events this file has.`);
+      place.warn(
+        `${why}. The sink cannot tell which events this file has, and would write them again if its position were replaced by an older copy.`,
+      );
     }
     if (footer !== undefined && footer.topic !== topic) throw otherTopic(path, footer.topic, topic);
     signal.throwIfAborted();
