@@ -18,6 +18,8 @@ export interface CoreJob {
   readonly bytes: number;
   /** Set if the job's content is only on disk (see shelf.ts). Such a job does not count towards the group's memory. */
   readonly isShelved?: boolean;
+  /** Set for the job of a lease. Its holder runs it until the holder ends, so a crash says nothing about the job. */
+  readonly isEndless?: boolean;
 }
 
 /** Counts the attempts of a job that have ended with an error. */

@@ -314,7 +314,7 @@ export class GroupCore<J extends CoreJob> {
         this.#failed(entry, worker, { error: CRASH_ERROR, isFinal: entry.failures >= worker.retries });
         continue;
       }
-      if (!worker.isLeaving) {
+      if (!worker.isLeaving && !entry.job.isEndless) {
         if (waiting.has(entry.job.id)) entry.hasWaitedInCrash = true;
         else entry.crashes++;
       }

@@ -15,6 +15,7 @@ export const LEASE_JOB: LeaderJob = {
   headers: [],
   timeMs: 0,
   isAgain: false,
+  isEndless: true,
   addTo: () => {},
   removeFrom: () => {},
   isIn: () => false,

@@ -26,3 +26,17 @@ test("one node at a time derives a topic, and the next node resumes when the fir
     for await (const { json } of office.read<{ number: number }>("toys")) if (toys.push(json().number) === 10) break;
     expect(toys).toEqual([0, 1, 2, 3, 4, 0, 1, 2, 3, 4]);
   }));
+
+test("a node that is killed again and again gets its lease back as fast as the first time", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["sales", "toys"] });
+    const waitsMs: number[] = [];
+    for (let life = 0; life < 8; life++) {
+      const [maker, startedAtMs] = [mesh.start("maker"), mesh.clock.nowMs()];
+      await append(office, 1);
+      await new Promise((resolve) => maker.derive({ from: "sales", to: "toys" }, () => resolve(undefined)));
+      waitsMs.push(mesh.clock.nowMs() - startedAtMs);
+      maker.crash();
+    }
+    expect(waitsMs.at(-1)).toBeLessThan(waitsMs[1]! + 1_000);
+  }));
