@@ -31,7 +31,7 @@ export interface FailureCounts {
 }
 
 /** A worker's report on an attempt that has ended with an error. */
-export interface Failure extends Pick<GroupResult, "pauseMs" | "isDeferred" | "isFinal"> {
+export interface Failure extends Pick<GroupResult, "pauseMs" | "isDeferred" | "isFinal" | "letterId"> {
   readonly error: string;
 }
 
@@ -64,6 +64,7 @@ export type GroupEvent<J extends CoreJob> =
       readonly keyHashes?: readonly number[] | undefined;
       readonly finished: readonly string[];
       readonly pausing?: readonly PausingJob[] | undefined;
+      readonly givenUp?: readonly GroupResult[] | undefined;
     }
   /** The worker is shutting down: it finishes its running jobs and accepts no new jobs. */
   | { readonly kind: "leaving"; readonly worker: string }

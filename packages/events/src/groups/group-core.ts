@@ -18,7 +18,7 @@
  *    retries, unless the job is known to be bad (see worker-health.ts).
  */
 import { invariant, setNewest } from "@meshwork/base";
-import { type PausingJob, pauseAfter } from "@meshwork/protocol";
+import { type GroupResult, type PausingJob, pauseAfter } from "@meshwork/protocol";
 import type { JobAttempts } from "../state/record-format.js";
 import type { CoreJob, Entry, Failure, GroupDecision, GroupEvent, Inheritance, Worker } from "./core-types.js";
 import { CoreWorkers, runsSuspect } from "./core-workers.js";
@@ -61,7 +61,7 @@ export class GroupCore<J extends CoreJob> {
    * still read those jobs from the topic later.
    */
   readonly #finished = new Set<string>();
-  /** Like `#finished`, for jobs whose handlers have given up. The values are the errors. */
+  /** Like `#finished`, for jobs whose handlers have given up. It maps `letterId ?? id` to the error. */
   readonly #givenUp = new Map<string, string>();
   /**
    * The previous leader's workers that have not rejoined yet. A worker is also removed from this set when this leader
@@ -219,15 +219,15 @@ export class GroupCore<J extends CoreJob> {
     this.#keyQueues.append(entry);
     if (earlier !== undefined && job.notBeforeMs !== undefined) this.#ready.delete(this.#keyQueues.promote(entry));
     const worker = this.#unread.delete(job.id);
-    const error = job.letterId === undefined ? this.#givenUp.get(job.id) : undefined;
-    this.#givenUp.delete(job.id);
+    const error = this.#givenUp.get(attemptsId);
+    this.#givenUp.delete(attemptsId);
     if (worker !== undefined) this.#adopt(entry, worker);
     else if (error !== undefined) this.#deadLetter(Object.assign(entry, { failures: entry.failures + 1 }), error);
     else if (earlier !== undefined && earlier.pauseMs > 0) this.#pause(entry, earlier.pauseMs, true);
     else this.#enqueue(entry, RANK.fresh);
   }
 
-  #joined({ worker: given, running, keyHashes, finished, pausing = [] }: EventOf<J, "joined">): void {
+  #joined({ worker: given, running, keyHashes, finished, pausing = [], givenUp = [] }: EventOf<J, "joined">): void {
     this.#awaited.delete(given.id);
     const previous = this.#workers.byId.get(given.id);
     const worker = this.#workers.add(given, ++this.#step);
@@ -240,6 +240,7 @@ export class GroupCore<J extends CoreJob> {
       else if (entry.worker === undefined || entry.worker === previous) this.#adopt(entry, worker);
     }
     for (const job of pausing) this.#resumePause(job, previous);
+    for (const result of givenUp) this.#gaveUp(result, worker, previous);
     // Requeue the assigned jobs that the rejoining worker did not report. The worker either never received those jobs,
     // or has returned them, or has failed them so long ago that their pauses are over.
     for (const entry of previous?.running ?? []) if (entry.worker === previous) this.#giveBack(entry);
@@ -261,6 +262,16 @@ export class GroupCore<J extends CoreJob> {
     this.#unassign(entry);
     entry.deferrals += Math.max(0, attempt - attemptsOf(entry));
     this.#pause(entry, leftMs, false);
+  }
+
+  /** Ends a job that a joining worker has given up, unless the job has ended or another worker runs it. */
+  #gaveUp({ id, letterId, error = "" }: GroupResult, worker: Worker<J>, previous: Worker<J> | undefined): void {
+    const entry = this.#entries.get(id);
+    if (entry === undefined || entry.job.letterId !== letterId)
+      return void setNewest(this.#givenUp, letterId ?? id, error, MAX_GIVEN_UP);
+    if (entry.heldFor === "dead-letter" || (entry.worker ?? previous) !== previous) return;
+    this.#assign(entry, worker);
+    this.#failed(entry, worker, { error, isFinal: true });
   }
 
   /** Marks the jobs that another keeper reports as done. A job that is running at a worker is left to finish. */
@@ -338,7 +349,7 @@ export class GroupCore<J extends CoreJob> {
     // that the job does not run again when the leader reads it.
     if (entry === undefined && event.kind === "done") return void this.#finish(event.id);
     if (entry === undefined && this.#unread.delete(event.id) && event.kind === "failed" && event.isFinal)
-      setNewest(this.#givenUp, event.id, event.error, MAX_GIVEN_UP);
+      setNewest(this.#givenUp, event.letterId ?? event.id, event.error, MAX_GIVEN_UP);
     if (entry === undefined) return;
     const isOwn = worker !== undefined && entry.worker === worker;
     if (event.kind === "done" || (event.kind === "back" && event.isExpired)) {

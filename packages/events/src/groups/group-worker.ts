@@ -4,8 +4,8 @@
  * when it rejoins.
  *
  * The caller that joins the group must call `close`. The worker runs at most `parallel` jobs, and remembers the ids of
- * the last `WORK_LIMITS.finished` finished jobs and of as many failed jobs. A worker that prefetches keeps further jobs in `WaitingJobs`, but only
- * for as long as the stream lasts on which they arrived.
+ * the last `WORK_LIMITS.finished` finished jobs. `FailedJobs` remembers its failures. A worker that prefetches keeps
+ * further jobs in `WaitingJobs`, but only for as long as the stream lasts on which they arrived.
  */
 import { backOffMs, dropOldest, type Share } from "@meshwork/base";
 import {
@@ -17,13 +17,13 @@ import {
   type GroupJob,
   type GroupResult,
   type JoinGroup,
-  type PausingJob,
   pauseAfter,
   type StampEcho,
   WORK_LIMITS,
 } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 import type { HostClock } from "../host.js";
+import { FailedJobs } from "./failed-jobs.js";
 import { PrefetchDemand } from "./prefetch-demand.js";
 import { hashOfKey } from "./unread-jobs.js";
 import { WaitingJobs } from "./waiting-jobs.js";
@@ -31,7 +31,7 @@ import { WaitingJobs } from "./waiting-jobs.js";
 export interface GroupWorkerOptions {
   readonly clock: HostClock;
   /** Returns the worker's name and settings for the message with which it joins a leader. */
-  readonly join: () => Omit<JoinGroup, "running" | "keyHashes" | "finished" | "pausing">;
+  readonly join: () => Omit<JoinGroup, "running" | "keyHashes" | "finished" | "pausing" | "givenUp">;
   readonly backoff?: Backoff | undefined;
   /**
    * The ids of jobs that were already done before this worker started. The worker reports them to the leader when it
@@ -65,21 +65,13 @@ const MAX_PAUSE_MS = 2_000;
  * arrives.
  */
 const REPORT_TIMEOUT_MS = { connected: 10_000, disconnected: 3_000 } as const;
-/**
- * A leader may have missed the failures of this long before its stream ended, or may not have passed them on to the
- * other keepers. The time includes the wait until a silent connection counts as lost.
- */
-const UNSURE_MS = 60_000;
 
 export class GroupWorker {
   readonly #options: GroupWorkerOptions;
   readonly #running = new Map<string, GroupJob>();
   readonly #finished = new Set<string>();
-  /** The jobs that have failed here and may be retried, with the ends of their pauses. */
-  readonly #pausing = new Map<string, Pick<PausingJob, "attempt" | "isLast"> & { readonly untilMs: number }>();
+  readonly #failed: FailedJobs;
   #results: GroupResult[] = [];
-  /** The results of jobs that have given up, until they are sent to a leader. The join message has no field for them. */
-  #givenUp: GroupResult[] = [];
   #channel: Channel | undefined;
   /** The waiting jobs and the measurements of the current stream. Undefined if the worker does not prefetch. */
   #prefetch: { readonly waiting: WaitingJobs; readonly demand: PrefetchDemand } | undefined;
@@ -100,6 +92,7 @@ export class GroupWorker {
 
   constructor(options: GroupWorkerOptions) {
     this.#options = options;
+    this.#failed = new FailedJobs(options.clock);
     for (const id of options.finished ?? []) this.#finished.add(id);
     this.#ended = this.#run();
   }
@@ -129,14 +122,13 @@ export class GroupWorker {
   /** Joins the group and receives jobs. The promise resolves when the leader has ended the stream. */
   async #runSession(joined: () => void): Promise<void> {
     const { join, open, onJoined, clock, prefetch } = this.#options;
-    this.#results = [...this.#givenUp];
+    this.#results = [];
     this.#hasLeft = false;
     this.#hasJoined = false;
     dropOldest(this.#finished, WORK_LIMITS.finished);
-    // The leader accepts a failure only from the worker that runs the job.
-    const running = [...this.#running.keys(), ...this.#givenUp.map(({ id }) => id)];
+    const running = [...this.#running.keys()];
     const keyHashes = [...this.#running.values()].map(({ key }) => hashOfKey(key));
-    const jobs = { running, keyHashes, finished: [...this.#finished], pausing: this.#failedJobs() };
+    const jobs = { running, keyHashes, finished: [...this.#finished], ...this.#failed.report() };
     const channel = await open(encodeJoinGroup({ ...join(), ...jobs }));
     if (this.#isOver) return channel.destroy();
     this.#channel = channel;
@@ -153,7 +145,6 @@ export class GroupWorker {
           if (!this.#hasJoined) {
             this.#hasJoined = true;
             this.#hasUnreportedResults = this.#results.length > 0;
-            this.#givenUp = [];
             joined();
             onJoined();
           }
@@ -170,30 +161,25 @@ export class GroupWorker {
       throw error;
     } finally {
       if (this.#channel === channel) this.#channel = undefined;
-      if (this.#hasJoined)
-        for (const [id, { untilMs }] of this.#pausing)
-          if (untilMs < clock.nowMs() - UNSURE_MS) this.#pausing.delete(id);
+      if (this.#hasJoined) this.#failed.forgetOld();
       // The next join message does not list the waiting jobs, so the leader hands them out again.
       this.#prefetch?.waiting.clear();
       channel.destroy();
     }
   }
 
-  /** Also lists the jobs whose pauses are over, because the next leader may not know their counts of attempts. */
-  #failedJobs(): PausingJob[] {
-    const nowMs = this.#options.clock.nowMs();
-    return [...this.#pausing]
-      .slice(-WORK_LIMITS.finished)
-      .map(([id, { untilMs, ...job }]) => ({ id, ...job, leftMs: Math.max(0, Math.ceil(untilMs - nowMs)) }));
-  }
-
-  /** Adds the pause of this worker's backoff to a failure, and remembers the pause in case the leader misses it. */
-  #withPause({ id, attempt, deferrals = 0 }: GroupJob, failure: Omit<GroupResult, "id">): Omit<GroupResult, "id"> {
-    if (failure.isFinal) return failure;
-    const { backoff, clock, join } = this.#options;
+  /** Remembers a failure in case the leader misses it. Returns the failure with the fields that the leader needs. */
+  #remember(job: GroupJob, failure: Omit<GroupResult, "id">): Omit<GroupResult, "id"> {
+    const { id, letterId, attempt, deferrals = 0 } = job;
+    if (failure.isFinal) {
+      const result = { id, ...failure, ...(letterId !== undefined && { letterId }) };
+      this.#failed.addGivenUp(result);
+      return result;
+    }
+    const { backoff, join } = this.#options;
     const pauseMs = failure.pauseMs ?? pauseAfter(attempt - deferrals, backoff);
     const isLast = !failure.isDeferred && attempt - deferrals > join().retries;
-    this.#pausing.set(id, { attempt, untilMs: clock.nowMs() + pauseMs, ...(isLast && { isLast }) });
+    this.#failed.addPausing({ id, attempt, leftMs: pauseMs, ...(isLast && { isLast }) });
     return backoff === undefined ? failure : { ...failure, pauseMs };
   }
 
@@ -240,7 +226,7 @@ export class GroupWorker {
     }
     const startedAtMs = clock.nowMs();
     this.#running.set(id, job);
-    this.#pausing.delete(id);
+    this.#failed.delete(id);
     this.#options.onJob(job, (result) => {
       if (this.#running.get(id) !== job) return;
       this.#running.delete(id);
@@ -250,8 +236,7 @@ export class GroupWorker {
         this.#finished.add(id);
         this.#prefetch?.demand.finished(startedAtMs, clock.nowMs());
       }
-      this.#results.push({ id, ...(result.error === undefined ? result : this.#withPause(job, result)) });
-      if (result.isFinal) this.#givenUp.push({ id, ...result });
+      this.#results.push({ id, ...(result.error === undefined ? result : this.#remember(job, result)) });
       this.#hasUnreportedResults = true;
       if (this.#running.size === 0) this.#wakeIdleWaiters();
       this.#flushSoon();
@@ -266,7 +251,7 @@ export class GroupWorker {
       // Drop the oldest ids from `#finished` once per flush, rather than after each job. Finding the oldest entry of a
       // `Set` is slow, because the iterator has to skip all deleted entries.
       dropOldest(this.#finished, WORK_LIMITS.finished);
-      dropOldest(this.#pausing, WORK_LIMITS.finished);
+      this.#failed.trim();
       this.#flush();
       // Start waiting jobs only after the results are sent, because the results tell the leader which jobs run now. A
       // long queue of quick jobs then also cannot block the event loop.
@@ -287,7 +272,6 @@ export class GroupWorker {
     // A keeper that has not accepted the worker yet may still refuse it, and would then not read the results.
     if (this.#hasJoined && this.#hasUnreportedResults) {
       this.#hasUnreportedResults = false;
-      this.#givenUp = [];
       this.#reportedAtMs = clock.nowMs();
     }
     const request = this.#prefetch?.demand.request(clock.nowMs(), prefetch!.share.isTight("prefetchedJobs"));

@@ -374,3 +374,24 @@ test("a failure without a retry left keeps its pause, although its result is los
     await mesh.until(() => startsMs.length === 2);
     expect(startsMs[1]! - startsMs[0]!).toBeGreaterThanOrEqual(2_000);
   }));
+
+test("a giveUp that is lost with its connection counts, also in a --retry, but ends no later --retry", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, printer] = [mesh.start("office", KEEP), mesh.start("printer")];
+    let runs = 0;
+    await printer.work("jobs", PRINT, (event) => {
+      if (++runs === 3) return;
+      mesh.clock.after(1, () => mesh.breakConnection(office, printer));
+      throw event.giveUp("no such paper");
+    });
+    mesh.setLatency(office, printer, 20);
+    await office.append("jobs", "tea");
+    for (const expected of [1, 2]) {
+      await mesh.sleep(2_000);
+      mesh.breakConnection(office, printer);
+      await mesh.sleep(1_000);
+      expect([runs, (await figuresAt(office)).failed]).toEqual([expected, 1]);
+      await settleFailed(office, "retry", { topic: "jobs", ...PRINT, copies: 0 });
+    }
+    await mesh.until(() => runs === 3);
+  }));

@@ -58,6 +58,7 @@ export class WorkerSession {
     const { id, timeMs, expiresAtMs, notBeforeMs, body, key, headers, isDeletion, isOfProgram, bytes } = job;
     const labels = {
       headers,
+      ...(job.letterId !== undefined && { letterId: job.letterId }),
       ...(deferrals > 0 && { deferrals }),
       ...(expiresAtMs !== undefined && { expiresAtMs }),
       ...(notBeforeMs !== undefined && { notBeforeMs }),

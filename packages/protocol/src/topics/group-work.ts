@@ -113,6 +113,8 @@ export interface JoinGroup {
   readonly client?: string | undefined;
   /** The jobs that the worker has recently failed, with the rest of their pauses. The leader may have missed them. */
   readonly pausing?: readonly PausingJob[] | undefined;
+  /** The results of the jobs that have recently given up. The leader may have missed them too. */
+  readonly givenUp?: readonly GroupResult[] | undefined;
   /** The ids of the events that the worker is still processing, and of those that it has recently finished. */
   readonly running: readonly string[];
   readonly finished: readonly string[];
@@ -135,6 +137,8 @@ export interface PausingJob {
 /** An event that is assigned to a worker for processing. */
 export interface GroupJob {
   readonly id: string;
+  /** Set if the job retries a dead letter. The value is the letter's id in the dead-letter topic. */
+  readonly letterId?: string;
   readonly timeMs: number;
   readonly attempt: number;
   /** This many earlier attempts have used up no retry, so they do not lengthen the backoff. Unset means 0. */
@@ -189,6 +193,8 @@ export interface GroupResult {
   readonly isDeferred?: boolean;
   /** With an error: true if the job is to be dead-lettered without further attempts. */
   readonly isFinal?: boolean;
+  /** With `isFinal`: the job's `letterId`, so that the result cannot end a later `--retry` of the same event. */
+  readonly letterId?: string;
 }
 
 const topicName = (number: number) => text(number, 128, "topic", isOperationName, "the topic is not a valid name");
@@ -208,6 +214,15 @@ const PAUSING = new Message({
   leftMs: orElse(uint(3), 0),
   isLast: optional(flag(4)),
 });
+const RESULT = new Message({
+  id: eventId(1),
+  error: optional(text(2, MAX_ERROR_BYTES, "error")),
+  isBack: optional(flag(3)),
+  pauseMs: optional(uint(4)),
+  isDeferred: optional(flag(5)),
+  isFinal: optional(flag(6)),
+  letterId: optional(eventId(7)),
+});
 const JOIN = new Message({
   topic: topicName(1),
   group: text(2, 32, "group", isGroupName, "the group is not a valid name"),
@@ -226,6 +241,7 @@ const JOIN = new Message({
   client: optional(text(15, MAX_ID_BYTES, "client")),
   pausing: optional(list(WORK_LIMITS.finished, "pausing events", nested(16, 2 * MAX_ID_BYTES, "event", PAUSING))),
   keyHashes: optional(list(WORK_LIMITS.parallel, "hashes of keys", uint(17))),
+  givenUp: optional(list(WORK_LIMITS.parallel, "events given up", nested(18, 2 * MAX_ERROR_BYTES, "result", RESULT))),
   subscription: optional(text(20, MAX_KEY_BYTES, "subscription")),
 });
 const JOB = new Message({
@@ -240,15 +256,8 @@ const JOB = new Message({
   startWithinMs: optional(uint(9)),
   notBeforeMs: optional(uint(10)),
   deferrals: optional(uint(11)),
+  letterId: optional(eventId(12)),
   expiresAtMs: optional(uint(15)),
-});
-const RESULT = new Message({
-  id: eventId(1),
-  error: optional(text(2, MAX_ERROR_BYTES, "error")),
-  isBack: optional(flag(3)),
-  pauseMs: optional(uint(4)),
-  isDeferred: optional(flag(5)),
-  isFinal: optional(flag(6)),
 });
 const MAX_ITEMS = 10_000;
 const ECHO = new Message({ stampMs: orElse(uint(1), 0), heldMs: orElse(uint(2), 0) });

@@ -84,8 +84,7 @@ export class JobJudge {
         (before.outcome === undefined && before.worker.node.life.isAlive && !before.worker.node.isClosing)
       )
         this.find("repeats/ran-twice", job, `runs again ${where}`);
-      if (before.outcome === "given-up" && this.#faultsSince(before.fromMs).length === 0)
-        this.find("repeats/after-giving-up", job, `runs again ${where}`);
+      if (before.outcome === "given-up") this.find("repeats/after-giving-up", job, `runs again ${where}`);
     }
     this.#judgeOrder(job);
     const attempt: Attempt = { worker, fromMs };
