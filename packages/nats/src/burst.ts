@@ -6,8 +6,6 @@ import { FRAME_BYTES, line } from "./header-block.js";
 import type { Outgoing } from "./publish.js";
 import { MARK_HEADER, POSITION_HEADER } from "./tally.js";
 
-/** Messages are added to a burst until it reaches this size. */
-const BURST_BYTES = 1024 * 1024;
 /** JetStream's limit for the headers of a message. */
 const MAX_HEADER_BYTES = 65_535;
 /** A longer position or mark is left out. That position has about 300 writers. */
@@ -20,6 +18,8 @@ export interface BurstOptions {
   /** Events that have come from this stream are left out. */
   readonly streamId: string;
   readonly maxMessages: number;
+  /** Messages are added to the burst until it reaches this size. */
+  readonly fullBytes: number;
   /** The largest message that the server and the stream take. */
   readonly maxBytes: number;
   /** Each message needs room for this many further bytes of headers. */
@@ -48,7 +48,7 @@ interface Draft {
 }
 
 export function burstOf({ from, events }: SinkBatch, start: number, options: BurstOptions): Burst {
-  const { topic, streamId, maxMessages, maxBytes } = options;
+  const { topic, streamId, maxMessages, fullBytes, maxBytes } = options;
   const messages: Draft[] = [];
   const tooLarge: { id: string; bytes: number }[] = [];
   const draftOf = (lines: string, body: Uint8Array): Draft => {
@@ -63,7 +63,7 @@ export function burstOf({ from, events }: SinkBatch, start: number, options: Bur
   let [end, bytes] = [start, 0];
   let previous: ReadEvent | undefined;
   let last: ReadEvent | undefined;
-  for (; end < events.length && messages.length < maxMessages && bytes < BURST_BYTES; end++) {
+  for (; end < events.length && messages.length < maxMessages && bytes < fullBytes; end++) {
     const event = events[end]!;
     if (cameFrom(event, streamId)) {
       previous = undefined;

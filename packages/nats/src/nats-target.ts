@@ -27,7 +27,8 @@ import {
   CONTROL_BYTES,
   hasSafeBatches,
   isConflict,
-  MAX_BURST_MESSAGES,
+  MAX_BATCH_MESSAGES,
+  MAX_CHAIN_MESSAGES,
   sendBurst,
   TieChoice,
   tiesFor,
@@ -38,6 +39,8 @@ import { checkRetention, type Refusal, Stream, type StreamConfig, type StreamInf
 const MAX_ATTEMPTS = 15;
 /** Within one attempt, the sink sends a burst this often while only other programs get in its way. */
 const MAX_TRIES = 5;
+/** A burst has this many bytes for each message that it may have, and at least as many as a full atomic batch. */
+const BURST_BYTES_PER_MESSAGE = 1024;
 /** One warning names at most this many events that are too large. */
 const MAX_NAMED = 5;
 
@@ -79,7 +82,7 @@ class Connection implements SinkConnection {
   readonly #named = new Set<string>();
   #info: StreamInfo | undefined;
   /** The most messages in the next burst. It shrinks after a refusal, so that a burst fits between others' messages. */
-  #burstMessages = MAX_BURST_MESSAGES;
+  #burstMessages = MAX_BATCH_MESSAGES;
   #hasAdvised = false;
 
   constructor(stream: Stream, subject: string, host: TargetHost) {
@@ -153,10 +156,12 @@ class Connection implements SinkConnection {
     const maxBytes = config.max_msg_size > 0 ? Math.min(config.max_msg_size, max_payload) : max_payload;
     const reservedBytes = CONTROL_BYTES + Buffer.byteLength(stream.name);
     const options = { topic: this.#host.topic.key, streamId: streamIdOf(created), maxBytes, reservedBytes };
-    const burstFrom = (at: number): Burst | undefined =>
-      at < batch.events.length
-        ? burstOf(batch, at, { ...options, maxMessages: ties.includes("none") ? 1 : this.#burstMessages })
-        : undefined;
+    const mostMessages = ties.includes("chain") ? MAX_CHAIN_MESSAGES : ties.includes("batch") ? MAX_BATCH_MESSAGES : 1;
+    const burstFrom = (at: number): Burst | undefined => {
+      const maxMessages = Math.min(mostMessages, this.#burstMessages);
+      const fullBytes = BURST_BYTES_PER_MESSAGE * Math.max(MAX_BATCH_MESSAGES, maxMessages);
+      return at < batch.events.length ? burstOf(batch, at, { ...options, maxMessages, fullBytes }) : undefined;
+    };
     for (let [at, next, tries] = [start, burstFrom(start), 0]; next !== undefined; ) {
       const { messages, bytes, end, to, lastId, tooLarge } = next;
       if (messages.length === 0) {
@@ -167,7 +172,8 @@ class Connection implements SinkConnection {
       const unnamed = tooLarge.filter(({ id }) => !this.#named.has(id));
       if (unnamed.length > 0) this.#host.notify("warn", describeTooLarge(unnamed, maxBytes));
       for (const { id } of unnamed) this.#named.add(id);
-      const [tie, startedAtMs] = [this.#ties.among(ties), this.#host.clock.nowMs()];
+      const tie = messages.length > MAX_BATCH_MESSAGES ? "chain" : this.#ties.among(ties);
+      const startedAtMs = this.#host.clock.nowMs();
       const sending = sendBurst(stream, this.#subject, messages, { tie, expected: store.lastOfSubject, bytes });
       // Prepare the next burst while the server works. The client sends its buffer in a microtask.
       const [answer, prepared] = await Promise.all([
@@ -186,7 +192,8 @@ class Connection implements SinkConnection {
       }
       store.lastOfSubject = answer;
       store.progress = { ...to, scanned: answer, sequence: answer, id: lastId };
-      this.#burstMessages = Math.min(MAX_BURST_MESSAGES, 2 * this.#burstMessages);
+      const staysChained = tie === "chain" && this.#ties.among(ties) === "chain";
+      this.#burstMessages = Math.min(staysChained ? MAX_CHAIN_MESSAGES : MAX_BATCH_MESSAGES, 2 * this.#burstMessages);
       [at, next, tries] = [end, prepared ?? burstFrom(end), 0];
     }
     return batch.events.length;

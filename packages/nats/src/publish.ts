@@ -19,7 +19,12 @@ import { answerMs, type Refusal, type Stream, type StreamConfig } from "./stream
 
 export const EXPECTED_HEADER = "Nats-Expected-Last-Subject-Sequence";
 /** A server takes at most this many messages in an atomic batch, unless it is configured otherwise. */
-export const MAX_BURST_MESSAGES = 1_000;
+export const MAX_BATCH_MESSAGES = 1_000;
+/**
+ * A long chain keeps the server busy while the sink reads its next events. Older servers drop messages if 10,000 of
+ * them wait for one stream.
+ */
+export const MAX_CHAIN_MESSAGES = 5_000;
 /** The headers that `sendBurst` adds take at most this many bytes, besides the stream's name. */
 export const CONTROL_BYTES = 180;
 /** JetStream's codes for a wrong last id, and for a wrong last sequence. */
