@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SetupError } from "@meshwork/events/sink";
+import { planNats } from "@meshwork/nats";
 import { nkeys } from "@nats-io/transport-node";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
@@ -140,4 +141,12 @@ test.each([
   const error = await copy(wrong).catch((error: Error) => error);
   expect([`${error}`, error instanceof SetupError]).toEqual([expect.stringContaining(why), true]);
   expect(`${error}`).not.toMatch(/s3.*cr:t/);
+});
+
+test.each([
+  ["creds=user.creds", account.getPublicKey().slice(0, 10)],
+  ["nkey=user.nk", user.getPublicKey().slice(0, 10)],
+  ["tlscert=own.pem&tlskey=own.key", "own"],
+])("with %s, the label names the stream's owner", (login, owner) => {
+  expect(planNats(requestFor("sales", `nats://n1/S?${login}`, { cwd })).label).toBe(`nats://${owner}@n1:4222/S`);
 });

@@ -65,11 +65,11 @@ export class NatsRig {
     });
   }
 
-  source(topic: string, stream = topic) {
+  source(topic: string, stream = topic, url = this.urlOf(stream)) {
     const { events } = runtimeOf(this.office);
     return running((said, signal) => {
       const copying = events.importInto(events.topic(topic), {
-        source: planNatsSource(requestFor(topic, this.urlOf(stream))),
+        source: planNatsSource(requestFor(topic, url)),
         report: (each) =>
           void said.push("error" in each ? `${each.error}` : "message" in each ? each.message : each.kind),
       });

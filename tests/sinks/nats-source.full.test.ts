@@ -1,11 +1,13 @@
 /** `mesh source` against a real server. MESH_TEST_KILLS lowers the number of kills for a quick run. */
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { jetstream } from "@nats-io/jetstream";
+import { jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { headers } from "@nats-io/transport-node";
 import type { TopicEvent } from "meshwork";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
+import { NatsServers } from "../kit/nats-servers.mjs";
+import { connectPatiently } from "../kit/nats-streams.js";
 import { eventually, sleep } from "../kit/wait.mjs";
 import { startMesh } from "../postgres/programs.js";
 import { NatsRig, numbers } from "./nats-rig.js";
@@ -150,4 +152,20 @@ test("the source goes on after the last event of examples/bridge.mjs", async () 
   await rig.office.append("bridged", { sequence: 2, subject: "bridged", time, text: "1" });
   rig.source("bridged");
   expect((await textsOf("bridged", 2)).slice(1)).toEqual(["2"]);
+});
+
+test("a source follows its stream to a new address, but refuses the position of another server's stream", async () => {
+  const other = await NatsServers.start(["n1"], [], "2m");
+  const nats = await connectPatiently({ servers: other.addresses });
+  onTestFinished(() => nats.close().then(() => other.stop()));
+  await (await jetstreamManager(nats)).streams.add({ name: "twin", subjects: ["twin"] });
+  await jetstream(nats).publish("twin", "other");
+  await create("twin");
+  for (const [at, url] of [rig.urlOf("twin"), `${rig.urlOf("twin")}#moved`].entries()) {
+    await rig.publish("twin", [`${at}`]);
+    const source = rig.source("twin", "twin", url);
+    expect(await textsOf("twin", at + 1)).toEqual(numbers(at + 1));
+    await source.stop();
+  }
+  await rig.source("twin", "twin", `nats://${other.addresses}/twin`).says("the position of another stream");
 });

@@ -2,17 +2,26 @@
  * Parses the address of a stream, and reads the files of its login. Error messages never quote the address, because it
  * may contain a password.
  */
+import { X509Certificate } from "node:crypto";
 import type { ConnectionOptions as TlsOptions } from "node:tls";
 import { attempt } from "@meshwork/base";
 import { SecretFile } from "@meshwork/base/system";
 import { badSinkSetting, type TargetRequest } from "@meshwork/events/sink";
-import { type ConnectionOptions, credsAuthenticator, nkeyAuthenticator } from "@nats-io/transport-node";
+import {
+  type Authenticator,
+  type ConnectionOptions,
+  credsAuthenticator,
+  type JwtAuth,
+  nkeyAuthenticator,
+} from "@nats-io/transport-node";
 
 /** The names are those of the flags of NATS's own command. */
 const PARAMETERS = ["subject", "creds", "nkey", "tlsca", "tlscert", "tlskey", "tlsfirst", "js-domain", "inbox-prefix"];
-const FORM = /^(nats|tls):\/\/(?:([^/?#]*)@)?([^/?#@]+)\/([^/?#@]+)\/?(?:\?([^#]*))?$/i;
+const FORM = /^(nats|tls):\/\/(?:([^/?#]*)@)?([^/?#@]+)\/([^/?#@]+)\/?(?:\?([^#]*))?(?:#([\w.-]{1,32}))?$/i;
 const SERVER = /^(\[[\da-f:.]+\]|[\w.-]+)(?::(\d{1,5}))?$/i;
 const STREAM = /^[^\s\p{Cc}.*>/\\]{1,255}$/u;
+/** A label has this many characters of a public key. */
+const KEY_CHARS = 10;
 
 type Login = Pick<ConnectionOptions, "user" | "pass" | "token" | "authenticator">;
 
@@ -47,7 +56,7 @@ export function parseAddress({ address, passwordFile, cwd, nameOf }: AddressRequ
   };
   const badForm = () => refuse("must have the form nats://HOST:PORT/STREAM, with special characters written as in %2F");
   const decode = (part: string): string => attempt(() => decodeURIComponent(part)) ?? badForm();
-  const [, scheme = "", account = "", hosts = "", path = "", query = ""] = FORM.exec(address) ?? badForm();
+  const [, scheme = "", account = "", hosts = "", path = "", query = "", name] = FORM.exec(address) ?? badForm();
   const servers = hosts.split(",").map((text) => {
     const [, host, port = "4222"] = SERVER.exec(text) ?? badForm();
     return Number(port) > 0 && Number(port) < 65_536 ? `${host}:${port}` : badForm();
@@ -81,7 +90,8 @@ export function parseAddress({ address, passwordFile, cwd, nameOf }: AddressRequ
     login: login(),
     tls: { ca: pem(ca, "CERTIFICATE"), cert: pem(cert, "CERTIFICATE"), key: pem(key, "PRIVATE KEY") },
   });
-  secrets();
+  const found = secrets();
+  const owner = name ?? ownerOf(found);
   const needsTls = scheme.toLowerCase() === "tls" || (ca ?? cert) !== undefined;
   const isTlsFirst = !["0", "false"].includes(parameters.get("tlsfirst") ?? "0");
   return {
@@ -89,9 +99,23 @@ export function parseAddress({ address, passwordFile, cwd, nameOf }: AddressRequ
     api: domain === undefined ? "$JS.API" : `$JS.${domain}.API`,
     tls: isTlsFirst ? "first" : needsTls ? "required" : "offered",
     // The order of the servers must not matter, because a new label would leave the record of a stopped sink behind.
-    label: `nats://${servers.toSorted()[0]}/${stream}${domain === undefined ? "" : `?js-domain=${domain}`}`,
+    label: `nats://${owner ? `${owner}@` : ""}${servers.toSorted()[0]}/${stream}${domain === undefined ? "" : `?js-domain=${domain}`}`,
     loginFile: creds ?? nkey ?? password,
   };
+}
+
+/**
+ * Returns the public part of a login, because each account of a server has its own streams. It is the account if the
+ * login names one, and otherwise the user. A token names neither.
+ */
+function ownerOf({ login, tls }: ReturnType<Address["secrets"]>): string | undefined {
+  if (login.user !== undefined) return encodeURIComponent(login.user);
+  const { jwt, nkey } = ((login.authenticator as Authenticator | undefined)?.() ?? {}) as Partial<JwtAuth>;
+  const claims = attempt(() => JSON.parse(Buffer.from(jwt!.split(".")[1]!, "base64url").toString()));
+  const key = claims?.nats?.issuer_account ?? claims?.iss ?? nkey;
+  if (typeof key === "string") return key.slice(0, KEY_CHARS);
+  const subject = attempt(() => new X509Certificate(tls.cert as string).subject);
+  return subject && encodeURIComponent(/^CN=(.+)$/m.exec(subject)?.[1] ?? subject);
 }
 
 const seedAuthenticator = (file: Uint8Array) =>

@@ -123,15 +123,20 @@ export const streamIdOf = (created: string): string => BigInt(timeNsOf(created))
 
 /** Says how far a source has copied a stream: up to the message with this sequence and time. */
 export interface Cursor extends Pick<Message, "sequence" | "timeNs"> {
+  /** A digest of the label of the address at which the source has read the stream. */
+  readonly place: string;
   readonly streamId: string;
 }
 
-export const cursorText = (streamId: string, { sequence, timeNs }: Omit<Cursor, "streamId">): string =>
-  `${sequence}/${timeNs}/${streamId}`;
+export const cursorText = (
+  { place, streamId }: Pick<Cursor, "place" | "streamId">,
+  { sequence, timeNs }: Pick<Cursor, "sequence" | "timeNs">,
+): string => `${sequence}/${timeNs}/${place}/${streamId}`;
 
 export function parseCursor(text: string | undefined): Cursor | undefined {
-  const [, sequence, timeNs = "", streamId = ""] = /^(\d{1,16})\/(\d{10,19})\/(\w+)$/.exec(text ?? "") ?? [];
-  return sequence === undefined ? undefined : { sequence: Number(sequence), timeNs, streamId };
+  const [, sequence, timeNs = "", place = "", streamId = ""] =
+    /^(\d{1,16})\/(\d{10,19})\/(\w+)\/(\w+)$/.exec(text ?? "") ?? [];
+  return sequence === undefined ? undefined : { sequence: Number(sequence), timeNs, place, streamId };
 }
 
 /** Whether a source has made the event of a message of this stream. */

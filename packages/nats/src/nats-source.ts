@@ -2,6 +2,7 @@
  * Reads a JetStream stream for `mesh source`. The topic stores how far the stream is copied, as the sequence and the
  * time of a message, so the source stores nothing in NATS.
  */
+import { createHash } from "node:crypto";
 import { attempt } from "@meshwork/base";
 import type { ImportedItem, ImportSource, Topic } from "@meshwork/events";
 import { badSinkSetting, SetupError } from "@meshwork/events/sink";
@@ -15,6 +16,7 @@ import { checkRetention, Stream, type StreamInfo, timeNsOf, timeOf } from "./str
 export function planNatsSource(request: AddressRequest): ImportSource {
   const address = parseAddress(request);
   if (address.subject !== undefined) throw badSinkSetting("a source copies the whole stream, so it takes no subject");
+  const place = createHash("sha256").update(address.label).digest("hex").slice(0, 6);
   return {
     name: address.stream,
     label: address.label,
@@ -23,7 +25,8 @@ export function planNatsSource(request: AddressRequest): ImportSource {
       try {
         const nats = await connectTo(address, AbortSignal.any([signal, closed.signal]));
         const stream = new Stream(nats, address.api, address.stream);
-        yield* itemsOf(stream, topic, parseCursor(after) ?? (await cursorOfBridge(stream, topic, signal)), warn);
+        const cursor = parseCursor(after) ?? (await cursorOfBridge(stream, topic, signal));
+        yield* itemsOf(stream, place, topic, cursor, warn);
       } catch (error) {
         throw explained(address, error);
       } finally {
@@ -35,6 +38,7 @@ export function planNatsSource(request: AddressRequest): ImportSource {
 
 async function* itemsOf(
   stream: Stream,
+  place: string,
   topic: Topic,
   cursor: Cursor | undefined,
   warn: (message: string) => void,
@@ -42,7 +46,12 @@ async function* itemsOf(
   const { name } = stream;
   const info = await infoOf(stream);
   checkRetention(name, info.config);
-  const streamId = streamIdOf(info.created);
+  const origin = { place, streamId: streamIdOf(info.created) };
+  if (cursor !== undefined && (await isOfOtherStream(stream, origin, cursor)))
+    throw new SetupError(
+      `${topic.name} has the position of another stream ${name}, from another server or account`,
+      "give this source a position of its own with --name",
+    );
   /** The last message that was read. It is undefined as long as no sequence is expected. */
   let last: Pick<Cursor, "sequence" | "timeNs"> | undefined = cursor;
   let start: Start = fromSequence((cursor?.sequence ?? 0) + 1);
@@ -63,14 +72,14 @@ async function* itemsOf(
       if (gap > 0) [missed, before] = [missed + gap, message.sequence];
       last = message;
       const event = eventOf(message, topic.key);
-      items.push({ cursor: cursorText(streamId, message), number: message.sequence, event });
+      items.push({ cursor: cursorText(origin, message), number: message.sequence, event });
     }
     if (messages.length === 0 && last !== undefined) {
       // After a purge, no later message may come to show the gap.
       const sequence = (await infoOf(stream)).state.first_seq - 1;
       [missed, before] = [sequence - last.sequence, sequence + 1];
       if (missed > 0) last = { sequence, timeNs: last.timeNs };
-      if (missed > 0) items.push({ cursor: cursorText(streamId, last), number: sequence, event: undefined });
+      if (missed > 0) items.push({ cursor: cursorText(origin, last), number: sequence, event: undefined });
     }
     if (missed > 0) lacks(missed, before);
     yield items;
@@ -81,6 +90,16 @@ async function infoOf(stream: Stream): Promise<StreamInfo> {
   const info = await stream.info();
   if (info !== undefined) return info;
   throw new SetupError(`the stream ${stream.name} does not exist`, "`nats stream ls` lists the streams");
+}
+
+/** A stream that has moved to another address still has its id, or at least the cursor's message. */
+async function isOfOtherStream(
+  stream: Stream,
+  own: Pick<Cursor, "place" | "streamId">,
+  cursor: Cursor,
+): Promise<boolean> {
+  if (cursor.place === own.place || cursor.streamId === own.streamId) return false;
+  return (await stream.message({ seq: cursor.sequence }))?.timeNs !== cursor.timeNs;
 }
 
 /** Whether the stream no longer has the history that ends with the cursor, and may use its sequences again. */
@@ -97,7 +116,7 @@ async function cursorOfBridge(stream: Stream, topic: Topic, signal: AbortSignal)
   for await (const events of topic.read({ last: 1, signal })) copied = attempt(() => events.at(-1)!.json());
   const { sequence, time } = copied ?? {};
   if (!Number.isSafeInteger(sequence) || typeof time !== "string" || !(Date.parse(time) > 1e12)) return undefined;
-  const cursor = { sequence: sequence as number, timeNs: timeNsOf(time), streamId: "" };
+  const cursor = { sequence: sequence as number, timeNs: timeNsOf(time), place: "", streamId: "" };
   if (cursor.sequence < 1) return undefined;
   return (await stream.message({ seq: cursor.sequence }))?.timeNs === cursor.timeNs ? cursor : undefined;
 }

@@ -98,7 +98,7 @@ function textOf(report: ImportReport): string {
     case "progress":
       return `${count(report.items)} read`;
     case "spare":
-      return "another source fills the topic; this source waits as a spare";
+      return "another source of this name fills the topic, so this source waits as a spare; if that source copies another stream, give this source its own --name";
     case "notice":
       return report.message;
     case "failed": {
