@@ -157,6 +157,19 @@ test("the sink warns if a purge hides what an interrupted batch has stored", asy
   expect(said.join()).toContain("may get them twice");
 });
 
+test.each([
+  ["holes", {}, 1],
+  ["limited", { max_msgs_per_subject: 100 }, 0],
+])("the sink warns once of messages that are missing in the middle of %s", async (name, limits, warnings) => {
+  await rig.streams.add({ name, subjects: [name], ...limits });
+  await rig.office.appendAll(name, numbers(6));
+  const said: string[] = [];
+  await (await connected(name, said)).store(await rig.events(name, 6));
+  for (const sequence of [1, 3, 4]) await rig.streams.deleteMessage(name, sequence);
+  for (const _ of numbers(2)) await connected(name, said);
+  expect(said).toEqual(Array(warnings).fill(expect.stringMatching(/has lost 2 of the messages.*nats stream rm holes/)));
+});
+
 test("an event that is too large is named, and leaves an empty message in its place", async () => {
   await rig.office.appendAll("large", ["before", "x".repeat(2 ** 20 - 50), "y".repeat(2 ** 20 - 1_000)]);
   const long = Object.fromEntries(numbers(9).map((name) => [name, "h".repeat(8_000)]));

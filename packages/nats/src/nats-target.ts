@@ -41,6 +41,8 @@ const MAX_ATTEMPTS = 15;
 const MAX_TRIES = 5;
 /** A burst has this many bytes for each message that it may have, and at least as many as a full atomic batch. */
 const BURST_BYTES_PER_MESSAGE = 1024;
+/** A sink that is never idle looks at the stream's state and settings at this interval. */
+const LOAD_MS = 60_000;
 /** One warning names at most this many events that are too large. */
 const MAX_NAMED = 5;
 
@@ -81,6 +83,7 @@ class Connection implements SinkConnection {
   /** The events of the current batch that a warning has named. */
   readonly #named = new Set<string>();
   #info: StreamInfo | undefined;
+  #loadedAtMs = 0;
   /** The most messages in the next burst. It shrinks after a refusal, so that a burst fits between others' messages. */
   #burstMessages = MAX_BATCH_MESSAGES;
   #hasAdvised = false;
@@ -107,6 +110,7 @@ class Connection implements SinkConnection {
     if (!mayReuse || before !== this.#store.progress || stamp(info) !== stamp(this.#info))
       await this.#store.catchUp(info);
     this.#info = info;
+    this.#loadedAtMs = this.#host.clock.nowMs();
   }
 
   async #prepare(): Promise<StreamInfo> {
@@ -126,6 +130,7 @@ class Connection implements SinkConnection {
   async store(batch: SinkBatch): Promise<boolean> {
     const store = this.#store;
     this.#named.clear();
+    if (this.#host.clock.nowMs() - this.#loadedAtMs >= LOAD_MS) await this.#load();
     let [furthest, attempts] = [0, 0];
     /** If the stream has more of the batch's events than this sink may have stored, another sink is at work. */
     let own = 0;

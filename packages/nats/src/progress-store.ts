@@ -17,7 +17,7 @@ import { HEADER } from "./event-headers.js";
 import { blockOf, line } from "./header-block.js";
 import { EXPECTED_HEADER, isConflict, publishAndWait } from "./publish.js";
 import { fromSequence, pull } from "./pull.js";
-import { type Message, Stream, type StreamInfo } from "./stream.js";
+import { type Message, Stream, type StreamInfo, unexplainedGaps } from "./stream.js";
 import { NO_PROGRESS, type Progress, Tally } from "./tally.js";
 
 const BUCKET = "mesh_sinks";
@@ -36,6 +36,8 @@ const SAVE_EVERY = 200_000;
 interface Saved extends Progress {
   /** True if a sink may have sent further messages. */
   readonly isSending?: boolean;
+  /** The number of messages that were missing in the stream's middle when a sink last looked. */
+  readonly gaps?: number;
 }
 
 /** A key may contain only letters, digits and a few signs, so each other byte is written as in `=2E`. */
@@ -54,6 +56,7 @@ export class ProgressStore {
   /** The record's sequence in the bucket, or 0 if there is no record. */
   #revision = 0;
   #isSending = false;
+  #gaps = 0;
   /** Whether the record that was just read says that another connection has begun to send. */
   #isInterrupted = false;
 
@@ -76,15 +79,16 @@ export class ProgressStore {
     const numbers = [saved?.events, saved?.scanned, saved?.sequence];
     // Without a valid record, the sink keeps what it knows.
     if (typeof saved?.position !== "string" || !numbers.every(Number.isSafeInteger)) return;
-    const { isSending = false, ...progress } = saved;
+    const { isSending = false, gaps = 0, ...progress } = saved;
     this.progress = progress;
     this.#isSending = isSending;
     this.#isInterrupted = isSending;
+    this.#gaps = gaps;
   }
 
   /** Adds the messages that the stream has stored since the record. */
-  async catchUp({ state }: StreamInfo): Promise<void> {
-    const before = this.progress;
+  async catchUp(info: StreamInfo): Promise<void> {
+    const [before, { state }] = [this.progress, info];
     const last = await this.#stream.message({ last_by_subj: this.#subject });
     this.lastOfSubject = last?.sequence ?? 0;
     const isRewound = await this.#hasLostOwnMessage(state.last_seq, last);
@@ -99,7 +103,21 @@ export class ProgressStore {
       this.#host.notify("warn", `${what}; the events of that batch are sent again, so consumers may get them twice`);
     }
     this.#isInterrupted = false;
-    if (hasFound || isRewound || isInDoubt || this.#revision === 0) await this.save(this.#isSending && !isInDoubt);
+    const hasNewGaps = this.#warnOfGaps(unexplainedGaps(info), before.sequence > 0);
+    if (hasFound || isRewound || isInDoubt || hasNewGaps || this.#revision === 0)
+      await this.save(this.#isSending && !isInDoubt);
+  }
+
+  /** Returns true if there are more gaps than before. Gaps from before the sink's first message get no warning. */
+  #warnOfGaps(gaps: number, hasSent: boolean): boolean {
+    const [added, { name }] = [gaps - this.#gaps, this.#stream];
+    this.#gaps = gaps;
+    if (added > 0 && hasSent) {
+      const what = `${name} has lost ${added.toLocaleString("en")} of the messages in its middle, and its limits do not explain that`;
+      const cure = `If nobody has deleted them, check the server's disk, and run: nats stream rm ${name}. The sink then sends all events again that the topic still has`;
+      this.#host.notify("warn", `${what}. ${cure}`);
+    }
+    return added > 0;
   }
 
   /**
@@ -177,7 +195,7 @@ export class ProgressStore {
   /** Saves the progress. Resolves with false if another sink has changed the record since this sink has read it. */
   async save(isSending: boolean): Promise<boolean> {
     const { nats, api } = this.#bucket;
-    const body = Buffer.from(JSON.stringify({ ...this.progress, isSending } satisfies Saved));
+    const body = Buffer.from(JSON.stringify({ ...this.progress, isSending, gaps: this.#gaps } satisfies Saved));
     // The bucket of another JetStream domain is reached through that domain's API.
     const subject = api === "$JS.API" ? this.#key : `${api}.${this.#key}`;
     const headers = blockOf(line(EXPECTED_HEADER, this.#revision));

@@ -25,6 +25,9 @@ export interface StreamConfig {
   readonly retention: string;
   readonly num_replicas: number;
   readonly max_msg_size: number;
+  readonly max_msgs_per_subject: number;
+  readonly allow_rollup_hdrs?: boolean;
+  readonly allow_msg_ttl?: boolean;
   readonly allow_atomic?: boolean;
   readonly no_ack?: boolean;
   readonly subject_transform?: object;
@@ -128,6 +131,12 @@ export function checkRetention(name: string, { retention }: StreamConfig): void 
     `${name} must have the retention limits, because ${retention} deletes what its consumers have`,
     "use a second stream, and let one of the two streams have the other as its source",
   );
+}
+
+/** Counts the messages that are missing between the stream's first and last message, unless its settings explain them. */
+export function unexplainedGaps({ config, state }: StreamInfo): number {
+  const deletesInMiddle = config.max_msgs_per_subject > 0 || config.allow_rollup_hdrs || config.allow_msg_ttl;
+  return deletesInMiddle || state.messages === 0 ? 0 : state.last_seq - state.first_seq + 1 - state.messages;
 }
 
 /** Converts a time such as `2026-12-29T10:00:00.123456789Z`. */
