@@ -21,6 +21,7 @@ async function connected(topic: string, said: string[] = []) {
   let from = await connection.checkpoint(30_000);
   return {
     from,
+    connection,
     store: async (events: readonly unknown[]) => {
       const batch = events as readonly ReadEvent[];
       const to = { position: batch.at(-1)!.position, events: from.events + batch.length };
@@ -180,6 +181,33 @@ test("an event that is too large is named, and leaves an empty message in its pl
   expect(messages.map(({ data }) => data.length)).toEqual([6, 0, 2 ** 20 - 1_000, 0, 5]);
   expect(messages.map(({ headers }) => headers!.has("Mesh-Too-Large"))).toEqual([false, true, false, true, false]);
   for (const at of [1, 3]) await sink.says(events[at]!.id);
+});
+
+test("events that were too large are sent once after the limit is raised, although the record misses steps", async () => {
+  await rig.streams.add({ name: "raised", subjects: ["raised"], max_msg_size: 2_000 });
+  await rig.office.appendAll("raised", ["0", "x".repeat(3_000), "y".repeat(4_000), "z".repeat(9_000), "4"]);
+  const events = await rig.events("raised", 5);
+  const key = "$KV.mesh_sinks.raised.shop/raised.raised";
+  /** Leaves the record as it would be if the sink had died before it could save the result of `work`. */
+  const withoutSaving = async (work: () => Promise<unknown>) => {
+    const record = (await rig.streams.getMessage("KV_mesh_sinks", { last_by_subj: key }))!.json<object>();
+    await work();
+    await jetstream(rig.nats).publish(key, JSON.stringify({ ...record, isSending: true }));
+  };
+  const first = await connected("raised");
+  await first.store(events.slice(0, 1));
+  await withoutSaving(() => first.store(events.slice(1)));
+  expect((await connected("raised")).connection.hasRetries).toBe(false);
+  await rig.streams.update("raised", { max_msg_size: 8_000 });
+  const [active, frozen] = [await connected("raised"), await connected("raised")];
+  await withoutSaving(() => active.connection.retry!(30_000));
+  await frozen.connection.retry!(30_000);
+  await rig.sink("raised").says("caught-up");
+  const messages = await rig.messages("raised", 7);
+  expect(messages.map(({ data }) => data.length)).toEqual([1, 0, 0, 0, 1, 3_000, 4_000]);
+  expect(["Id", "Resent"].map((name) => messages[5]!.headers!.get(`Mesh-${name}`))).toEqual([events[1]!.id, "true"]);
+  await rig.streams.delete("KV_mesh_sinks");
+  expect((await connected("raised")).from).toEqual({ position: events[4]!.position, events: 5 });
 });
 
 test("the sink goes on after the marks of the bridge of version 0.6", async () => {

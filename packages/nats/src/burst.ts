@@ -3,6 +3,7 @@ import type { ReadEvent } from "@meshwork/events";
 import type { Checkpoint, SinkBatch } from "@meshwork/events/sink";
 import { cameFrom, fieldLines, HEADER, ownLines } from "./event-headers.js";
 import { FRAME_BYTES, line } from "./header-block.js";
+import type { LeftOut } from "./left-out.js";
 import type { Outgoing } from "./publish.js";
 import { MARK_HEADER, POSITION_HEADER } from "./tally.js";
 
@@ -12,18 +13,21 @@ const MAX_HEADER_BYTES = 65_535;
 const MAX_POSITION_CHARS = 16_000;
 const EMPTY = new Uint8Array(0);
 
-export interface BurstOptions {
+export interface MessageOptions {
   /** The topic's full name. */
   readonly topic: string;
+  /** The largest message that the server and the stream take. */
+  readonly maxBytes: number;
+  /** Each message needs room for this many further bytes of headers. */
+  readonly reservedBytes: number;
+}
+
+export interface BurstOptions extends MessageOptions {
   /** Events that have come from this stream are left out. */
   readonly streamId: string;
   readonly maxMessages: number;
   /** Messages are added to the burst until it reaches this size. */
   readonly fullBytes: number;
-  /** The largest message that the server and the stream take. */
-  readonly maxBytes: number;
-  /** Each message needs room for this many further bytes of headers. */
-  readonly reservedBytes: number;
 }
 
 export interface Burst {
@@ -36,7 +40,7 @@ export interface Burst {
   /** The id of the last message's event. */
   readonly lastId: string | undefined;
   /** The events whose messages have neither their body nor their own headers. */
-  readonly tooLarge: readonly { readonly id: string; readonly bytes: number }[];
+  readonly tooLarge: readonly LeftOut[];
 }
 
 interface Draft {
@@ -48,14 +52,13 @@ interface Draft {
 }
 
 export function burstOf({ from, events }: SinkBatch, start: number, options: BurstOptions): Burst {
-  const { topic, streamId, maxMessages, fullBytes, maxBytes } = options;
+  const { topic, streamId, maxMessages, fullBytes } = options;
   const messages: Draft[] = [];
-  const tooLarge: { id: string; bytes: number }[] = [];
+  const tooLarge: LeftOut[] = [];
   const draftOf = (lines: string, body: Uint8Array): Draft => {
     const linesBytes = Buffer.byteLength(lines);
-    const headerBytes = FRAME_BYTES + options.reservedBytes + linesBytes;
-    bytes += headerBytes + body.length;
-    return { lines, linesBytes, body, room: Math.min(MAX_HEADER_BYTES, maxBytes - body.length) - headerBytes };
+    bytes += FRAME_BYTES + options.reservedBytes + linesBytes + body.length;
+    return { lines, linesBytes, body, room: roomIn(linesBytes, body, options) };
   };
   const checkpointAfter = (at: number) => ({ position: events[at]!.position, events: from.events + at + 1 });
   const anchor = (draft: Draft, { position, events }: Checkpoint) =>
@@ -88,6 +91,16 @@ export function burstOf({ from, events }: SinkBatch, start: number, options: Bur
   if (draft !== undefined && !draft.lines.includes(`\n${POSITION_HEADER}:`)) anchor(draft, to);
   return { messages, bytes, end, to, lastId: last?.id, tooLarge };
 }
+
+/** Returns the whole message for an event that was left out, or undefined if it still does not fit. */
+export function resentOf(event: ReadEvent, options: MessageOptions): Outgoing | undefined {
+  const lines = fieldLines(event, options.topic) + line(HEADER.resent, "true") + ownLines(event);
+  const [linesBytes, { body }] = [Buffer.byteLength(lines), event];
+  return roomIn(linesBytes, body, options) < 0 ? undefined : { lines, linesBytes, body };
+}
+
+const roomIn = (linesBytes: number, body: Uint8Array, { maxBytes, reservedBytes }: MessageOptions): number =>
+  Math.min(MAX_HEADER_BYTES, maxBytes - body.length) - FRAME_BYTES - reservedBytes - linesBytes;
 
 function addIfRoom(draft: Draft, name: string, value: string): void {
   const added = line(name, value);

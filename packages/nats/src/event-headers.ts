@@ -24,6 +24,8 @@ export const HEADER = {
   encoded: "Mesh-Header",
   /** The size of an event whose body and headers were left out. */
   tooLarge: "Mesh-Too-Large",
+  /** Marks the whole message for an event that was too large before. */
+  resent: "Mesh-Resent",
 } as const;
 
 /** The headers that an event gets from the message that it was made of. */

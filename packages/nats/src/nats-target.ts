@@ -6,8 +6,10 @@
  * 2. After a refusal, the sink reads what was published (`progress-store.ts`). It goes on only if the stream holds
  *    exactly the first events of its batch.
  * 3. The sink saves its progress before it sends, and again when the batch is stored.
+ * 4. An event that was too large is sent again under the same rules, as a burst of its own (`left-out.ts`).
  */
 import { MeshError } from "@meshwork/base";
+import { findEvent } from "@meshwork/events";
 import {
   badSinkSetting,
   type Checkpoint,
@@ -19,9 +21,10 @@ import {
 } from "@meshwork/events/sink";
 import { positionFromText } from "@meshwork/log";
 import { isSubject, parseAddress } from "./address.js";
-import { type Burst, burstOf } from "./burst.js";
+import { type Burst, burstOf, type MessageOptions, resentOf } from "./burst.js";
 import { connectTo, explained } from "./connection.js";
-import { HEADER, streamIdOf } from "./event-headers.js";
+import { streamIdOf } from "./event-headers.js";
+import { describeLeftOut, firstThatFits, type LeftOut, withLeftOut, withoutLeftOut } from "./left-out.js";
 import { ProgressStore } from "./progress-store.js";
 import {
   CONTROL_BYTES,
@@ -29,6 +32,7 @@ import {
   isConflict,
   MAX_BATCH_MESSAGES,
   MAX_CHAIN_MESSAGES,
+  type Outgoing,
   sendBurst,
   TieChoice,
   tiesFor,
@@ -43,8 +47,6 @@ const MAX_TRIES = 5;
 const BURST_BYTES_PER_MESSAGE = 1024;
 /** A sink that is never idle looks at the stream's state and settings at this interval. */
 const LOAD_MS = 60_000;
-/** One warning names at most this many events that are too large. */
-const MAX_NAMED = 5;
 
 export const planNats: PlanTarget = (request) => {
   const address = parseAddress(request);
@@ -69,6 +71,10 @@ export const planNats: PlanTarget = (request) => {
       return {
         checkpoint: () => connection.checkpoint().catch(explain),
         store: (batch) => connection.store(batch).catch(explain),
+        get hasRetries() {
+          return connection.due !== undefined;
+        },
+        retry: () => connection.resend(signal).catch(explain),
       };
     },
   };
@@ -145,10 +151,7 @@ class Connection implements SinkConnection {
         own = await this.#sendFrom(batch, start);
         if (store.progress.position === batch.to.position) continue;
       }
-      if (++attempts === MAX_ATTEMPTS)
-        throw new MeshError("MESH_E_SINK", `others publish to ${this.#subject} so often that the sink gets no turn`, {
-          hint: "give the sink a subject of its own, with ?subject=NAME",
-        });
+      if (++attempts === MAX_ATTEMPTS) throw this.#noTurn();
       await this.#load();
     }
   }
@@ -156,11 +159,8 @@ class Connection implements SinkConnection {
   /** Sends bursts until one is refused. Resolves with the number of the batch's events that the stream may have. */
   async #sendFrom(batch: SinkBatch, start: number): Promise<number> {
     const [stream, store, { config, created }] = [this.#stream, this.#store, this.#info!];
-    const { version, max_payload = 0 } = stream.nats.info ?? {};
-    const ties = tiesFor(config, version);
-    const maxBytes = config.max_msg_size > 0 ? Math.min(config.max_msg_size, max_payload) : max_payload;
-    const reservedBytes = CONTROL_BYTES + Buffer.byteLength(stream.name);
-    const options = { topic: this.#host.topic.key, streamId: streamIdOf(created), maxBytes, reservedBytes };
+    const ties = tiesFor(config, stream.nats.info?.version);
+    const options = { ...this.#messageOptions, streamId: streamIdOf(created) };
     const mostMessages = ties.includes("chain") ? MAX_CHAIN_MESSAGES : ties.includes("batch") ? MAX_BATCH_MESSAGES : 1;
     const burstFrom = (at: number): Burst | undefined => {
       const maxMessages = Math.min(mostMessages, this.#burstMessages);
@@ -175,7 +175,8 @@ class Connection implements SinkConnection {
       }
       // Warn first, because the sink may never learn that the stream has stored the burst.
       const unnamed = tooLarge.filter(({ id }) => !this.#named.has(id));
-      if (unnamed.length > 0) this.#host.notify("warn", describeTooLarge(unnamed, maxBytes));
+      const { leftOut } = store.progress;
+      if (unnamed.length > 0) this.#host.notify("warn", describeLeftOut(unnamed, options.maxBytes, leftOut.length));
       for (const { id } of unnamed) this.#named.add(id);
       const tie = messages.length > MAX_BATCH_MESSAGES ? "chain" : this.#ties.among(ties);
       const startedAtMs = this.#host.clock.nowMs();
@@ -196,12 +197,73 @@ class Connection implements SinkConnection {
         return at;
       }
       store.lastOfSubject = answer;
-      store.progress = { ...to, scanned: answer, sequence: answer, id: lastId };
+      store.progress = {
+        ...to,
+        scanned: answer,
+        sequence: answer,
+        id: lastId,
+        leftOut: withLeftOut(leftOut, tooLarge),
+      };
       const staysChained = tie === "chain" && this.#ties.among(ties) === "chain";
       this.#burstMessages = Math.min(staysChained ? MAX_CHAIN_MESSAGES : MAX_BATCH_MESSAGES, 2 * this.#burstMessages);
       [at, next, tries] = [end, prepared ?? burstFrom(end), 0];
     }
     return batch.events.length;
+  }
+
+  get #messageOptions(): MessageOptions {
+    const [{ name, nats }, { max_msg_size }] = [this.#stream, this.#info!.config];
+    const maxBytes = Math.min(max_msg_size > 0 ? max_msg_size : Number.POSITIVE_INFINITY, nats.info?.max_payload ?? 0);
+    return { topic: this.#host.topic.key, maxBytes, reservedBytes: CONTROL_BYTES + Buffer.byteLength(name) };
+  }
+
+  /** The next event that was left out, and that the stream would take now. */
+  get due(): LeftOut | undefined {
+    return this.#info && firstThatFits(this.#store.progress.leftOut, this.#messageOptions.maxBytes);
+  }
+
+  /** Sends the event that is due, unless another sink gets there first. */
+  async resend(signal: AbortSignal): Promise<void> {
+    const [store, { topic, notify }, { id, bytes }] = [this.#store, this.#host, this.due!];
+    const event = await findEvent(topic, id, positionFromText(store.progress.position), { signal });
+    // The empty message has already reported the gap before this event.
+    if (event !== undefined) event.missed = 0;
+    const message = event && resentOf(event, this.#messageOptions);
+    if (message === undefined) {
+      const why = event ? "its headers exceed 64 KiB" : "its topic has deleted it";
+      notify("warn", `the stream keeps its empty message for the event ${id}, because ${why}`);
+    }
+    for (let attempts = 0; this.due?.id === id; attempts++) {
+      if (attempts === MAX_ATTEMPTS) throw this.#noTurn();
+      if (message === undefined || ((await store.save(true)) && (await this.#sendAlone(message, id, bytes)))) {
+        store.progress = { ...store.progress, leftOut: withoutLeftOut(store.progress.leftOut, id) };
+        if (await store.save(false)) return;
+      }
+      await this.#load();
+    }
+  }
+
+  /** Resolves with false if the sink has to look at the stream before it tries again. */
+  async #sendAlone(message: Outgoing, id: string, bytes: number): Promise<boolean> {
+    const store = this.#store;
+    for (let tries = 1; ; tries++) {
+      const how = { tie: "none", expected: store.lastOfSubject, bytes } as const;
+      const answer = await sendBurst(this.#stream, this.#subject, [message], how);
+      if (typeof answer === "number") {
+        store.lastOfSubject = answer;
+        store.progress = { ...store.progress, scanned: answer, sequence: answer, id };
+        this.#host.notify("info", `the event ${id}, which was too large, is now message ${answer}`);
+        return true;
+      }
+      this.#refused(answer, 1);
+      if (tries === MAX_TRIES || !(await store.skipOthers())) return false;
+    }
+  }
+
+  #noTurn(): MeshError {
+    return new MeshError("MESH_E_SINK", `others publish to ${this.#subject} so often that the sink gets no turn`, {
+      hint: "give the sink a subject of its own, with ?subject=NAME",
+    });
   }
 
   /** Throws unless another attempt may succeed. A smaller burst may, because only its size may have been refused. */
@@ -242,12 +304,4 @@ function matches(pattern: string, subject: string): boolean {
   const [wanted, tokens] = [pattern.split("."), subject.split(".")];
   const fits = wanted.at(-1) === ">" ? tokens.length >= wanted.length : tokens.length === wanted.length;
   return fits && wanted.every((token, at) => token === "*" || token === ">" || token === tokens[at]);
-}
-
-function describeTooLarge(events: Burst["tooLarge"], maxBytes: number): string {
-  const named = events.slice(0, MAX_NAMED).map(({ id, bytes }) => `${id} (${bytes.toLocaleString("en")} bytes)`);
-  const more = events.length > MAX_NAMED ? ` and ${events.length - MAX_NAMED} more` : "";
-  const limit = `NATS takes ${maxBytes.toLocaleString("en")} bytes in a message, of which 64 KiB may be headers`;
-  const cure = "raise the server's max_payload and the stream's max_msg_size to 2MB";
-  return `too large for the stream: event ${named.join(", ")}${more}. ${limit}. The stream gets an empty message with the header ${HEADER.tooLarge} instead; ${cure}`;
 }

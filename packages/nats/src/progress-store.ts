@@ -80,7 +80,7 @@ export class ProgressStore {
     // Without a valid record, the sink keeps what it knows.
     if (typeof saved?.position !== "string" || !numbers.every(Number.isSafeInteger)) return;
     const { isSending = false, gaps = 0, ...progress } = saved;
-    this.progress = progress;
+    this.progress = { ...progress, leftOut: Array.isArray(progress.leftOut) ? progress.leftOut : [] };
     this.#isSending = isSending;
     this.#isInterrupted = isSending;
     this.#gaps = gaps;
@@ -161,7 +161,9 @@ export class ProgressStore {
 
   async #scanUpTo(last: Message): Promise<void> {
     const first = this.progress.scanned + 1;
-    for (const span of SPANS) {
+    // An anchor does not say which events were left out or sent again, so no message is skipped if that may have changed.
+    const readsAll = this.#isSending || this.progress.leftOut.length > 0;
+    for (const span of readsAll ? SPANS.slice(-1) : SPANS) {
       const from = Math.max(first, last.sequence - span + 1);
       const tally = new Tally(this.#host.topic.key, this.progress);
       let unsaved = 0;

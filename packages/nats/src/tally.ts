@@ -9,6 +9,7 @@ import type { Checkpoint } from "@meshwork/events/sink";
 import { Position, positionFromText, positionToText, writerOf } from "@meshwork/log";
 import { isEventId } from "@meshwork/protocol";
 import { HEADER, topicsOf } from "./event-headers.js";
+import { type LeftOut, withLeftOut, withoutLeftOut } from "./left-out.js";
 import type { Message } from "./stream.js";
 
 export const MARK_HEADER = "Mesh-Mark";
@@ -21,9 +22,11 @@ export interface Progress extends Checkpoint {
   /** The sequence of the sink's last message, or 0. With `id`, it shows whether the stream has lost that message. */
   readonly sequence: number;
   readonly id: string | undefined;
+  /** The events for which the stream has only an empty message. */
+  readonly leftOut: readonly LeftOut[];
 }
 
-export const NO_PROGRESS: Progress = { position: "", events: 0, scanned: 0, sequence: 0, id: undefined };
+export const NO_PROGRESS: Progress = { position: "", events: 0, scanned: 0, sequence: 0, id: undefined, leftOut: [] };
 
 const decoded = (text: string | undefined): Position | undefined =>
   text ? attempt(() => positionFromText(text)) : undefined;
@@ -50,13 +53,22 @@ export class Tally {
     this.#progress = { ...this.#progress, scanned: sequence };
     if (id === undefined && this.#progress.id === undefined) this.#addOfBridge(message);
     if (id === undefined || !isEventId(id) || topicsOf(message)[0] !== this.#topic) return;
+    const [writer = "", incarnation = "", n] = id.split("/");
+    const { leftOut } = this.#progress;
+    if (headers.get(HEADER.resent) !== undefined) {
+      this.#progress = { ...this.#progress, sequence, id, leftOut: withoutLeftOut(leftOut, id) };
+      return;
+    }
+    const bytes = Number(headers.get(HEADER.tooLarge));
+    // A copy of an old empty message must not list its event again.
+    if (bytes > 0 && this.#merge(undefined).missing(writerOf(writer), incarnation, Number(n), Number(n)).length > 0)
+      this.#progress = { ...this.#progress, leftOut: withLeftOut(leftOut, [{ id, bytes }]) };
     const [events, position] = headers.get(POSITION_HEADER)?.split(" ") ?? [];
     // Another program may publish a copy of an old message, which must not move the position back.
     const [anchored, mayBeOld] = [decoded(position), Number(events) <= this.#progress.events];
     if (anchored && mayBeOld && (this.#position ?? decoded(this.#progress.position))?.contains(anchored)) return;
     if (anchored !== undefined) this.#anchor(position!, Number(events) || 0);
     else {
-      const [writer = "", incarnation = "", n] = id.split("/");
       this.#merge(decoded(headers.get(MARK_HEADER))).add(writerOf(writer), incarnation, Number(n));
       this.#progress = { ...this.#progress, events: this.#progress.events + 1 };
     }
