@@ -2,8 +2,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { join } from "node:path";
+import { freePort } from "../kit/free-port.mjs";
 import { killOnExit, temporaryDirectory } from "../kit/leftovers.mjs";
 import { linesOf } from "../kit/processes.mjs";
 import { eventually } from "../kit/wait.mjs";
@@ -40,17 +40,9 @@ export interface Jaeger extends Backend {
 }
 
 async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer());
-  const ports = await Promise.all(
-    servers.map(
-      (server) =>
-        new Promise<number>((resolve) =>
-          server.listen(0, "127.0.0.1", () => resolve((server.address() as { port: number }).port)),
-        ),
-    ),
-  );
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
+  const ports = new Set<number>();
+  while (ports.size < count) ports.add(await freePort());
+  return [...ports];
 }
 
 function run(variable: string, args: readonly string[]) {
@@ -105,7 +97,7 @@ export async function startJaeger(): Promise<Jaeger> {
 
 /** Starts a Collector that accepts OTLP and forwards everything to `next`. */
 export async function startCollector(next: string): Promise<Backend> {
-  const [port] = await freePorts(1);
+  const port = await freePort();
   const config = join(temporaryDirectory(), "otelcol.yaml");
   writeFileSync(
     config,

@@ -6,11 +6,8 @@ import type { HostClock } from "@meshwork/events";
 import type { PlannedTarget, SinkReport } from "@meshwork/events/sink";
 import { describeFailure } from "../terminal/failure.js";
 
-/**
- * If a failure persists, or the sink keeps missing events, the log message about that problem is repeated at this
- * interval.
- */
-const REPEAT_MS = 60_000;
+/** A message about a problem that persists is repeated at this interval. */
+export const REPEAT_MS = 60_000;
 /**
  * These error codes mean that no keeper answers. The sink prints its own message for them, because the original
  * messages recommend an option of `node.read()` that sinks do not have.

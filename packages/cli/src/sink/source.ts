@@ -7,9 +7,8 @@ import { type CommandContext, printJson } from "../terminal/command.js";
 import { describeFailure } from "../terminal/failure.js";
 import { Progress } from "../terminal/progress.js";
 import { isFatal } from "./foreground.js";
+import { REPEAT_MS } from "./messages.js";
 
-/** A message that stays true is repeated at this interval. */
-const REPEAT_MS = 60_000;
 const PROGRESS_MS = 5_000;
 
 interface SourceOptions {

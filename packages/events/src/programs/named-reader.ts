@@ -28,15 +28,10 @@ import type { Topics } from "../topics/topics.js";
 import { checkGroupName } from "../values/arguments.js";
 import { checkedQuery } from "./read.js";
 import { ReaderGate } from "./reader-gate.js";
-import { loadReader } from "./reader-store.js";
+import { LAST_WRITE_MS, loadReader } from "./reader-store.js";
 
 /** A live reader stores its cursor again if no keeper has confirmed the write within this time. */
 const RECORD_AGAIN_MS = 60_000;
-/**
- * After the program has aborted the read, the reader still waits this long for a keeper to store the cursor. So a
- * program that shuts down cleanly can still confirm its last event.
- */
-const LAST_WRITE_MS = 2_000;
 /**
  * If the keepers answer within this time, a new reader with `last: 0` starts after the events that the keepers have
  * now. Otherwise it starts with the events whose timestamp is later than the call to `read`.

@@ -7,6 +7,12 @@ import type { ReadQuery } from "../topics/reading/query.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 
+/**
+ * A reader or a webhook's sink that stops still waits this long for a keeper to store its cursor. So a program that
+ * shuts down cleanly can still confirm its last event.
+ */
+export const LAST_WRITE_MS = 2_000;
+
 export interface StoredReader {
   readonly topic: Topic;
   readonly name: string;

@@ -35,13 +35,11 @@ import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
-import { loadReader } from "./reader-store.js";
+import { LAST_WRITE_MS, loadReader } from "./reader-store.js";
 import { findEvent, storeRefused } from "./refused-events.js";
 
 /** A sink without the lease waits this long for it in each call of `checkpoint`. */
 const TURN_MS = 5_000;
-/** A sink that stops waits this long for a keeper to store its position. */
-const LAST_WRITE_MS = 2_000;
 const RETRY_JOBS = 16;
 /** Before the ledger stores a dead letter, it looks for the same event in this many of the newest dead letters. */
 const RECENT_LETTERS = 8;
