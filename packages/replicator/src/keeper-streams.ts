@@ -17,6 +17,7 @@ import { encodeTaken, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protoc
 import { type Channel, Chunks, readAnswer } from "./channel.js";
 import { offerOf } from "./compression.js";
 import type { DiskReader } from "./disk-reader.js";
+import type { KeeperLoss } from "./losses.js";
 import { openedUnlessAborted } from "./opening.js";
 import { countEvents, inPortions, portionsOf } from "./portions.js";
 import type { LossAnswer } from "./read-losses.js";
@@ -24,6 +25,7 @@ import {
   afterAnswer,
   beginningNow,
   eventsOf,
+  KeeperHasDeleted,
   learnIncarnations,
   PAUSE_MS,
   type Reading,
@@ -71,14 +73,11 @@ export class KeeperStreams<T> {
       if (!this.#replicator.keepers.some(({ id }) => id === keeper)) channel.destroy();
   }
 
-  /** Yields the events that the keeper has seen, without reading any. */
-  async *query(
-    keeper: string,
-    signal: AbortSignal,
-  ): AsyncGenerator<{ readonly keeper: string; readonly seen: Position }> {
-    const seen = new Position();
+  /** Yields what the keeper has seen, and how many events outside `after` it has deleted. It reads no events. */
+  async *query(keeper: string, signal: AbortSignal, after = new Position()): AsyncGenerator<KeeperLoss> {
+    let answer: KeeperAnswer | undefined;
     const query = {
-      position: new Position(),
+      position: after.copy(),
       beginning: { last: 0 },
       live: false,
       signal,
@@ -86,15 +85,15 @@ export class KeeperStreams<T> {
       askedAtMs: 0,
       looks: true,
     };
-    for await (const _ of this.read(keeper, { ...query, seenBefore: undefined }, (answer) => seen.merge(answer)));
-    yield { keeper, seen };
+    for await (const _ of this.read(keeper, { ...query, seenBefore: undefined }, (given) => (answer = given)));
+    yield { keeper, seen: answer!.seen, dropped: answer!.dropped };
   }
 
   /** Yields the keeper's events. Calls `onAnswer` when the keeper has chosen the starting point. */
   async *read(
     keeper: string,
     reading: Reading,
-    onAnswer: (seen: Position) => void = () => {},
+    onAnswer: (answer: KeeperAnswer) => void = () => {},
     travelMs = TRAVEL_MS,
   ): AsyncGenerator<readonly T[]> {
     const { position, live, signal, looks, key, client } = reading;
@@ -133,7 +132,9 @@ export class KeeperStreams<T> {
       if (live && !this.#replicator.keepers.some(({ id }) => id === keeper)) return;
       if (!live) channel.end();
       const { last } = reading.beginning ?? {};
-      const { seen, skipped, takenEveryMs, losses, chunks } = await answerOf(channel, reading, this.#replicator);
+      const answer = await answerOf(channel, reading, this.#replicator);
+      const { seen, skipped, takenEveryMs, losses, chunks } = answer;
+      if (reading.refusesDeletions && answer.dropped) throw new KeeperHasDeleted();
       const tookMs = clock.nowMs() - openedAtMs;
       if (last !== undefined && live && tookMs > travelMs && travelMs < MAX_TRAVEL_MS) {
         channel.destroy();
@@ -147,7 +148,7 @@ export class KeeperStreams<T> {
       // reader asked for a starting point. Otherwise a malicious keeper could use this list to hide all events.
       if (skipped !== undefined && reading.beginning !== undefined) position.merge(skipped);
       rest = afterAnswer(reading);
-      onAnswer(seen);
+      onAnswer(answer);
       reading.losses?.heard(keeper, { ...losses, seen });
       let delivered = 0;
       const deliver = (batches: readonly Batch[]) => {
@@ -222,6 +223,7 @@ export class KeeperStreams<T> {
 interface KeeperAnswer {
   readonly seen: Position;
   readonly skipped: Position | undefined;
+  readonly dropped: number | undefined;
   readonly takenEveryMs: number | undefined;
   readonly losses: Omit<LossAnswer, "seen">;
 }
@@ -240,9 +242,15 @@ async function answerOf(channel: Channel, { position, key, share }: Reading, { o
     onSeen = resolve;
   });
   const ended = readAnswer(channel, {
-    seen: ({ position, skipped, takenEveryMs, losses: encoded = new Uint8Array(0) }) => {
+    seen: ({ position, skipped, dropped, takenEveryMs, losses: encoded = new Uint8Array(0) }) => {
       const losses = decodeLosses(encoded);
-      onSeen({ seen: decodePosition(position), skipped: skipped && decodePosition(skipped), takenEveryMs, losses });
+      onSeen({
+        seen: decodePosition(position),
+        skipped: skipped && decodePosition(skipped),
+        dropped,
+        takenEveryMs,
+        losses,
+      });
       return undefined;
     },
     take: (batches) => chunks.put(batches),

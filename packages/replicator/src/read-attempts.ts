@@ -3,12 +3,19 @@
  * Each `TopicReader` owns one instance. A pause is removed when it ends.
  */
 import { backOffMs, LazySet, MeshError } from "@meshwork/base";
-import type { KeeperState } from "./core-types.js";
+import type { Keeper, KeeperState } from "./core-types.js";
 import type { DiskReader } from "./disk-reader.js";
 import { IdleTimeout } from "./idle-timeout.js";
 import { archiveErrorIn } from "./keeper-archive.js";
 import { isLostConnection } from "./leaf-keepers.js";
-import { MAX_LEAF_PAUSE_MS, NO_KEEPER_MS, PAUSE_MS, type Reading, type TopicReaderOptions } from "./reading.js";
+import {
+  KeeperHasDeleted,
+  MAX_LEAF_PAUSE_MS,
+  NO_KEEPER_MS,
+  PAUSE_MS,
+  type Reading,
+  type TopicReaderOptions,
+} from "./reading.js";
 import { readerRefusalIn } from "./refusals.js";
 import type { Replicator } from "./replicator.js";
 import { unprovenIn } from "./unproven.js";
@@ -37,15 +44,17 @@ export class ReadAttempts<T> {
 
   /**
    * Hands this node's own events over, and then calls `ask` for each keeper until that keeper has answered or is gone.
-   * Yields whatever `ask` yields.
+   * Yields whatever `ask` yields. A keeper is not asked until all keepers with a lower number in `ranks` have answered.
    */
   async *askEach<Found>(
     { timeoutMs, signal }: Reading,
     ask: (keeper: string, signal: AbortSignal) => AsyncGenerator<Found>,
+    ranks?: ReadonlyMap<string, number>,
   ): AsyncGenerator<Found> {
     const idleTimeout = new IdleTimeout(this.#replicator.options.clock, timeoutMs, signal);
     const asked = new Set<string>();
     const failed = new Map<string, unknown>();
+    const rankOf = ({ id }: Keeper) => ranks?.get(id) ?? 0;
     let leafPauses = 0;
     let mustHandOver = true;
     // Remember the errors that keepers report about their archive. The read's last attempt usually just times out, and
@@ -53,7 +62,9 @@ export class ReadAttempts<T> {
     const archiveErrors = new Map<string | undefined, MeshError>();
     const unanswered = () => archiveErrors.get([...failed.keys()][0]) ?? this.#unanswered(timeoutMs, failed);
     for (let progress = 0; ; ) {
-      const keeper = this.#replicator.keepersToRead.find(({ id }) => !asked.has(id) && !failed.has(id))?.id;
+      const left = this.#replicator.keepersToRead.filter(({ id }) => !asked.has(id));
+      const least = Math.min(...left.map(rankOf));
+      const keeper = left.find((each) => rankOf(each) === least && !failed.has(each.id))?.id;
       if (keeper === undefined) {
         const { isKnown, isAlone } = this.#options.mesh();
         const isOnlyKeeper = this.#replicator.options.keeps && asked.size === 0;
@@ -92,6 +103,7 @@ export class ReadAttempts<T> {
         idleTimeout.isOver(++progress);
       } catch (error) {
         signal.throwIfAborted();
+        if (error instanceof KeeperHasDeleted) throw error;
         const refusal = readerRefusalIn(error) ?? unprovenIn(error);
         if (refusal !== undefined) throw refusal;
         failed.set(keeper, error);

@@ -57,7 +57,12 @@ export interface Reading extends Pacing {
   readonly losses?: ReadLosses | undefined;
   /** If true, a read of only the local disk waits for the repair of lost events, as every other read does. */
   readonly awaitsRepair?: boolean | undefined;
+  /** If true, a keeper's stream fails with `KeeperHasDeleted` if that keeper has deleted events that the reader lacks. */
+  readonly refusesDeletions?: boolean | undefined;
 }
+
+/** Ends the stream of a keeper before its first event, so that the read can begin with a keeper that has more. */
+export class KeeperHasDeleted extends Error {}
 
 export interface TopicReaderOptions<T> {
   readonly replicator: Replicator;

@@ -29,6 +29,7 @@ import { ReadAttempts } from "./read-attempts.js";
 import {
   afterAnswer,
   atMost,
+  KeeperHasDeleted,
   MAX_LEAF_PAUSE_MS,
   NO_KEEPER_MS,
   PAUSE_MS,
@@ -217,13 +218,41 @@ export class TopicReader<T> {
    * the events that only this node has.
    */
   async *#readAll(reading: Reading): AsyncGenerator<readonly T[]> {
-    yield* this.#attempts.askEach(reading, (keeper, signal) => this.#streams.read(keeper, { ...reading, signal }));
+    const { keepersToRead, options } = this.#replicator;
+    const refusesDeletions = reading.beginning?.last === undefined && keepersToRead.length > (options.keeps ? 0 : 1);
+    try {
+      yield* this.#readEach({ ...reading, refusesDeletions });
+    } catch (error) {
+      if (!(error instanceof KeeperHasDeleted)) throw error;
+      yield* this.#readFullestFirst(reading);
+    }
     const { seen, readable, archive } = this.#log;
     const hasAll = reading.position.rebasedOn(new Incarnations(seen.incarnations)).contains(readable);
     // Read the local log if it has events that the reader still lacks. If this node's log has an archive, read the log
     // in any case. The archive may have lost events, and only a local read tells the reader about that loss.
     if (!hasAll || archive !== undefined || this.#replicator.losses.isRepairing)
       yield* this.#disk.readRepaired(reading);
+  }
+
+  #readEach(reading: Reading, ranks?: ReadonlyMap<string, number>): AsyncGenerator<readonly T[]> {
+    const read = (keeper: string, signal: AbortSignal) => this.#streams.read(keeper, { ...reading, signal });
+    return this.#attempts.askEach(reading, read, ranks);
+  }
+
+  /**
+   * Begins with the keeper that has deleted the fewest of the reader's events, which may be this node. Any other keeper
+   * would deliver newer events first, and a read that begins at a time would skip that keeper's deleted events for good.
+   */
+  async *#readFullestFirst(reading: Reading): AsyncGenerator<readonly T[]> {
+    const { position } = reading;
+    const ranks = new Map<string, number>();
+    const query = (keeper: string, signal: AbortSignal) => this.#streams.query(keeper, signal, position);
+    for await (const { keeper, dropped = 0 } of this.#attempts.askEach(reading, query)) ranks.set(keeper, dropped);
+    if (this.#replicator.options.keeps) {
+      const own = this.#options.server.countDropped(position.rebasedOn(new Incarnations(this.#log.seen.incarnations)));
+      if ((own ?? 0) < Math.min(...ranks.values())) yield* this.#disk.readRepaired(reading);
+    }
+    yield* this.#readEach(reading, ranks);
   }
 
   /**

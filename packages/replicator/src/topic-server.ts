@@ -405,7 +405,7 @@ export class TopicServer {
       throw new MeshError("MESH_E_ARCHIVE", "older events are only in the archive of another keeper");
     if (!live && !isKeeper && this.#options.archiveError?.()) await this.checkArchive(beginning, position);
     share?.hold("overhead", memoryOf(position) + (isFramed ? DICTIONARY_BYTES : 0));
-    const dropped = beginning.last === 0 && !live ? this.countDropped(position) : undefined;
+    const dropped = !live && (last === 0 || !isKeeper) ? this.countDropped(position) : undefined;
     const isPartial = beginning.last !== undefined || beginning.sinceMs !== undefined;
     const { losses } = this.#replicator;
     // A read of no events only asks what this keeper has.

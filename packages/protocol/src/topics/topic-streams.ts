@@ -392,8 +392,8 @@ export interface TopicSeen {
   readonly takenEveryMs?: number;
   /**
    * The number of events that retention has deleted before the reader could read them. The field is sent only for a
-   * read with `live: false` and `last: 0`. A keeper omits it if the keeper compacts, has no retention limit, or runs an
-   * earlier version.
+   * read that is not live, and keepers of 0.5.0 send it only with `last: 0`. A keeper omits it if the keeper compacts
+   * or has no retention limit.
    */
   readonly dropped?: number;
   /**
