@@ -147,7 +147,7 @@ export class Journal {
     const decoded = attempt(() => decodeChecked(Buffer.from(bytes.subarray(0, end)).toString()));
     if (!decoded?.hasChecksum) {
       warn(`${bucket.url}/${FOLDER}/${name} is damaged; the sink reads the topic again, and adds what the files lack`);
-      return { state: { ...EMPTY_STATE, sinceMs: 0 } };
+      return { state: { ...EMPTY_STATE, beginning: "" } };
     }
     const { format, topic: held, state, file } = decoded.content as Header;
     if (format !== FORMAT) throw new SetupError(`a later version has written ${bucket.url}`, "upgrade this node");

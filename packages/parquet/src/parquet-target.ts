@@ -81,23 +81,23 @@ class Connection implements SinkConnection {
   async checkpoint(): Promise<Checkpoint> {
     const before = this.#state.events;
     await this.#adopt(await this.#journal.read());
-    const { position, events, sinceMs } = this.#state;
+    const { position, events, beginning } = this.#state;
     // A standby counts the files of the active sink, so that it expects the same wait.
     if (before > 0 && events > before) {
       this.#onSmallFile();
       this.#forgetUnguarded();
     }
-    return { position, events, sinceMs };
+    return { position, events, beginning };
   }
 
-  async store({ from, to, events, sinceMs = 0 }: SinkBatch): Promise<boolean> {
+  async store({ from, to, events, beginning = "" }: SinkBatch): Promise<boolean> {
     const days = byDay(events);
     const isCurrent = () =>
-      this.#state.position === from.position && (from.position !== "" || this.#state.sinceMs === from.sinceMs);
+      this.#state.position === from.position && (from.position !== "" || this.#state.beginning === from.beginning);
     await this.#adopt(await this.#journal.read(), [...days.keys()]);
     if (!isCurrent()) return false;
     if (!this.#journal.hasTerm && !((await this.#beginTerm()) && isCurrent())) return false;
-    this.#state = { ...this.#state, sinceMs: this.#state.sinceMs ?? sinceMs };
+    this.#state = { ...this.#state, beginning: this.#state.beginning ?? beginning };
     const { beganAtMs = this.#journal.listedAtMs } = this.#state;
     const state = { ...this.#state, beganAtMs };
     const storedBefore = state.repair && positionFromText(state.repair.before);

@@ -78,7 +78,7 @@ export function afterAudit(state: State, filesOf: FilesOf): { state: State; dama
   const damaged = kept.filter((guard) => !isWhole(guard)).map(({ day }) => day);
   if (damaged.length === 0) return { state: { ...state, guards: kept }, damaged };
   // Somebody has deleted all the files, so the older days are wanted again too.
-  if (kept.every(isEmpty)) return { state: { ...EMPTY_STATE, sinceMs: state.sinceMs }, damaged };
+  if (kept.every(isEmpty)) return { state: { ...EMPTY_STATE, beginning: state.beginning }, damaged };
   const before = positionToText(unionOf(state.position, state.repair?.before ?? ""));
   const repair = { before, days: [...new Set([...(state.repair?.days ?? []), ...damaged])] };
   const guards = kept.map(({ day }) => guardOf(day, filesOf(day)));

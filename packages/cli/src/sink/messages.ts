@@ -81,14 +81,12 @@ function textOf(report: SinkReport, { noun, missedIn }: Words): string {
     case "lost":
       if (report.error === undefined) return "no lost event is awaited any more";
       return `${report.error.message}. The sink goes on, and copies these events if they come back.`;
-    case "stalled": {
-      const { code, message } = describeFailure(report.error);
-      const why = NO_ANSWER.includes(code) ? "a keeper of the topic is missing or does not answer" : message;
-      return `the sink cannot catch up: ${why}. The sink keeps trying.`;
-    }
+    case "stalled":
     case "failed": {
-      const { message, hint } = describeFailure(report.error);
-      return `${message}; ${hint}. The sink keeps trying.`;
+      const { code, message, hint } = describeFailure(report.error);
+      const why = NO_ANSWER.includes(code) ? "a keeper of the topic is missing or does not answer" : undefined;
+      if (report.kind === "failed" && why === undefined) return `${message}; ${hint}. The sink keeps trying.`;
+      return `the sink cannot catch up: ${why ?? message}. The sink keeps trying.`;
     }
   }
 }

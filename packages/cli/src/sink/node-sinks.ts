@@ -62,11 +62,7 @@ export class NodeSinks implements AttachedPart {
       notify: (level, message) => options.report({ kind: "notice", level, message }),
     });
     const { label, ownRecord } = target;
-    const identity = {
-      label,
-      hostName: ON_THIS_MACHINE.test(label) ? hostname() : undefined,
-      sinceMs: options.sinceMs,
-    };
+    const identity = { label, hostName: ON_THIS_MACHINE.test(label) ? hostname() : undefined };
     // `mesh sink` can run inside a node of an earlier version, which publishes no progress.
     const progress = ownRecord ? undefined : this.#events.sinkProgress?.(topic, identity);
     const sink = new Sink({

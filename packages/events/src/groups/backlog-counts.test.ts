@@ -88,7 +88,7 @@ function startSink(
   warn = vi.fn(),
 ) {
   const [topic, stopped] = [node.events.topic("sales"), new AbortController()];
-  const progress = node.events.sinkProgress(topic, { label: "db", sinceMs });
+  const progress = node.events.sinkProgress(topic, { label: "db" });
   const markComplete = async (_: unknown, untilMs: number) => void marks.push(untilMs);
   const sink = new Sink({
     ...{ topic, name: "db", clock: node.events.clock, random: mesh.random.fork().next, report: () => {}, sinceMs },
@@ -325,6 +325,46 @@ test("a sink gets the events that only the keeper with the longer retention has,
     await eventually(mesh, () => expect(new Set(target.content.ids).size).toBe(24));
     expect(target.content.ids).toHaveLength(24);
     await stopNext();
+  }));
+
+test("a sink with a start time is not complete if the keeper with more events dies for good as it begins", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, vault] = [mesh.start("office", SMALL), mesh.start("vault", { keep: ["sales"] })];
+    await listEachOther(mesh, office, vault);
+    await vault.append("sales", "too old");
+    await mesh.sleep(1_000);
+    const sinceMs = vault.host.clock.wallMs();
+    await overflow(mesh, vault);
+    const { missed } = office.events;
+    const mayReach = missed.mayReach.bind(missed);
+    vi.spyOn(missed, "mayReach").mockImplementationOnce((...call) => mayReach(...call).finally(() => vault.close()));
+    const target = new VirtualTarget(mesh);
+    const stop = startSink(mesh, office, target, [], sinceMs);
+    await mesh.until(() => target.content.ids.length > 0);
+    await mesh.sleep(5_000);
+    const [{ record, recordName: name }] = (await storedConsumers(office, "sales", {})) as [StoredConsumer];
+    const count = await missed.count(office.events.topic("sales"), { ...record, kind: "reader", name });
+    expect(count).toBe(13 - target.content.ids.length);
+    await stop();
+  }));
+
+test("each reader begins with the keeper that has deleted the fewest events", () =>
+  VirtualMesh.test(async (mesh) => {
+    const keeping = (bytes: number) => ({ keep: { sales: { bytes } }, fileBytes: 1_000 });
+    const nodes = [3_000, 7_000, 4_000].map((bytes, at) => mesh.start(`keeper${at}`, keeping(bytes)));
+    nodes.push(mesh.start("desk"));
+    await listEachOther(mesh, ...nodes);
+    await overflow(mesh, nodes[1]!);
+    const read = async (node: VirtualNode, options: object) => {
+      const events = [];
+      for await (const { n, missed } of node.read("sales", { ...options, live: false })) events.push([n, missed]);
+      return events;
+    };
+    for (const options of [{}, { since: 1 }]) {
+      const longest = await read(nodes[1]!, { ...options, from: "disk" });
+      expect(longest.length).toBeLessThan(12);
+      for (const node of nodes) expect(await read(node, options), node.name).toEqual(longest);
+    }
   }));
 
 test.each(["pauses", "crashes"])("a sink with a start time skips nothing if the keeper with more events %s", (fault) =>

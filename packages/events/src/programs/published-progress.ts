@@ -41,7 +41,7 @@ export interface Publication {
   readonly place?: string | undefined;
 }
 
-interface Progress extends Pick<ConsumerAbout, "sinceMs" | "completeUntilMs"> {
+interface Progress extends Pick<ConsumerAbout, "completeUntilMs"> {
   readonly done: Position;
 }
 
@@ -159,7 +159,7 @@ export class PublishedProgress {
 }
 
 const textOf = ({ members, about = {} }: Partial<Published> = {}): string =>
-  JSON.stringify([members, about], ["name", "node", "sinceMs", "completeUntilMs"]);
+  JSON.stringify([members, about], ["name", "node", "completeUntilMs"]);
 
 /** Earlier versions show the record's name, so it includes the end of the label. */
 export function recordNameOf({ kind, label, place = "" }: Publication): string {

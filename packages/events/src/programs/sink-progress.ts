@@ -26,8 +26,6 @@ const RARE_PAUSE_MS = 900_000;
 export interface SinkIdentity extends Pick<Publication, "label"> {
   /** The name of this machine, if the label would mean another target on another machine. */
   readonly hostName?: string | undefined;
-  /** An empty target begins with the events from this Unix time on. */
-  readonly sinceMs?: number | undefined;
 }
 
 /** The events of `position` include all events up to `untilMs` that the sink can get. */
@@ -40,7 +38,6 @@ export class SinkProgress {
   readonly #topics: Topics;
   readonly #roster: RosterClient;
   readonly #topic: Topic;
-  readonly #sinceMs: number | undefined;
   readonly #recordName: string;
   readonly #published: PublishedProgress | undefined;
   readonly #end = new AbortController();
@@ -50,11 +47,10 @@ export class SinkProgress {
   /** Counts the checks in a row that no keeper of the roster has answered. */
   #unanswered = 0;
 
-  constructor(topics: Topics, roster: RosterClient, topic: Topic, { label, hostName, sinceMs }: SinkIdentity) {
+  constructor(topics: Topics, roster: RosterClient, topic: Topic, { label, hostName }: SinkIdentity) {
     this.#topics = topics;
     this.#roster = roster;
     this.#topic = topic;
-    this.#sinceMs = sinceMs;
     const publication = { kind: "sink", label, place: hostName && firstHostName(topics, hostName) } as const;
     this.#recordName = recordNameOf(publication);
     if (PublishedProgress.isPossible(topics, topic))
@@ -63,8 +59,7 @@ export class SinkProgress {
 
   /** Call this with the target's position, and with the time that the target has recorded, if it records one. */
   moved(done: Position, completeUntilMs: number | undefined): void {
-    const sinceMs = done.writerCount === 0 ? this.#sinceMs : undefined;
-    this.#published?.changed(async () => ({ done, sinceMs, completeUntilMs }));
+    this.#published?.changed(async () => ({ done, completeUntilMs }));
   }
 
   /**
@@ -116,14 +111,13 @@ export class SinkProgress {
 
   /** Positions alone cannot tell, because the keepers' position also lists later events and compacted events. */
   async #lacksEvent(after: Position, untilMs: number): Promise<boolean> {
-    const sinceMs = after.writerCount === 0 ? this.#sinceMs : undefined;
-    const query = { after, sinceMs, includeExpired: true, failsOnLoss: true, signal: this.#end.signal };
+    const query = { after, includeExpired: true, failsOnLoss: true, signal: this.#end.signal };
     for await (const events of this.#topic.read(query)) if (events.some(({ time }) => time <= untilMs)) return true;
     return false;
   }
 
   async #hasMissed(done: Position): Promise<boolean> {
-    const about = { sink: this.#recordName, sinceMs: this.#sinceMs };
+    const about = { sink: this.#recordName };
     const place = { kind: "reader", name: this.#recordName, position: new GroupPosition(done), about } as const;
     return (await new MissedEvents(this.#topics).count(this.#topic, place, this.#end.signal)) !== 0;
   }

@@ -32,7 +32,7 @@ const DELETIONS_MS = 60_000;
 /** A silent keeper holds up the read for at most this long. */
 const ASK_MS = 2_000;
 
-export interface ReadAheadOptions extends Pick<ReadQuery, "sinceMs" | "onLoss"> {
+export interface ReadAheadOptions extends Pick<ReadQuery, "onLoss"> {
   readonly topic: Topic;
   readonly clock: Clock;
   /** Keepers list the sink among the topic's readers under this name. */
@@ -51,7 +51,6 @@ export class ReadAhead {
   readonly #topic: Topic;
   readonly #clock: Clock;
   readonly #limits: BatchLimits;
-  readonly #sinceMs: number | undefined;
   readonly #closed = new AbortController();
   readonly #events: ReadEvent[] = [];
   readonly #deletionsAfter: ReadAheadOptions["deletionsAfter"];
@@ -67,10 +66,9 @@ export class ReadAhead {
   #onRoom = (): void => {};
   #onChange = (): void => {};
 
-  constructor({ topic, clock, name, after, limits, sinceMs, onLoss, deletionsAfter }: ReadAheadOptions) {
+  constructor({ topic, clock, name, after, limits, onLoss, deletionsAfter }: ReadAheadOptions) {
     this.#deletionsAfter = deletionsAfter;
     this.#limits = limits;
-    this.#sinceMs = sinceMs;
     this.#topic = topic;
     this.#clock = clock;
     this.#stored = positionAfter(after);
@@ -165,7 +163,7 @@ export class ReadAhead {
   /** Includes expired events, so that the content of the target does not depend on when the sink ran. */
   get #query(): ReadQuery {
     const { signal } = this.#closed;
-    return { after: this.#stored, sinceMs: this.#sinceMs, includeExpired: true, signal, what: WHAT };
+    return { after: this.#stored, includeExpired: true, signal, what: WHAT };
   }
 
   /** The position after the buffered events. */
@@ -173,17 +171,10 @@ export class ReadAhead {
     return this.#events.at(-1)?.reached ?? this.#stored;
   }
 
-  /** `sinceMs` only chooses the first event, so it must not leave out later events that have an older time. */
-  #resumed(query: ReadQuery): ReadQuery {
-    const after = this.#reached;
-    return { ...query, after, sinceMs: after.writerCount === 0 ? this.#sinceMs : undefined };
-  }
-
   async #read(client: string, onLoss: ReadQuery["onLoss"]): Promise<void> {
     const query = { ...this.#query, tracking: { client, untaken: () => this.size }, onLoss };
     try {
-      if (this.#sinceMs !== undefined) await this.#beginAtTime(query);
-      let isBehind = this.#sinceMs === undefined && (await this.#hasNewDeletions());
+      let isBehind = await this.#hasNewDeletions();
       do {
         const hasFailed = isBehind && !(await this.#catchUp(query));
         isBehind = await this.#follow(query, hasFailed);
@@ -195,19 +186,12 @@ export class ReadAhead {
     this.#onChange();
   }
 
-  /**
-   * A live read that begins at a time skips its keeper's deleted events without leaving a gap, so no later read gets
-   * them from another keeper. This method therefore waits for all keepers, and rejects if one of them fails.
-   */
-  async #beginAtTime(query: ReadQuery): Promise<void> {
-    this.#deletions = await this.#deletionsAfter?.(this.#stored, this.#closed.signal);
-    if (this.#deletions !== undefined) for await (const events of this.#topic.read(query)) await this.#buffer(events);
-  }
-
   /** Reads from all keepers. Resolves with false after an error, because the live read can go on without a keeper. */
   async #catchUp(query: ReadQuery): Promise<boolean> {
     try {
-      for await (const events of this.#topic.read(this.#resumed(query))) await this.#buffer(events);
+      // Ask again afterwards. Otherwise the next deletion would not look new if it had as many events as this one.
+      do for await (const events of this.#topic.read({ ...query, after: this.#reached })) await this.#buffer(events);
+      while (await this.#hasNewDeletions());
       return true;
     } catch {
       return false;
@@ -225,7 +209,7 @@ export class ReadAhead {
     };
     void watch();
     try {
-      for await (const events of this.#topic.read({ ...this.#resumed(query), live: true, signal })) {
+      for await (const events of this.#topic.read({ ...query, after: this.#reached, live: true, signal })) {
         if (events.some(({ missed }) => missed > 0) && (await this.#hasNewDeletions())) left.abort();
         if (signal.aborted) break;
         await this.#buffer(events);

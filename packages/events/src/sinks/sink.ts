@@ -17,9 +17,9 @@
 
 import type { MeshError } from "@meshwork/base";
 import { backOffMs } from "@meshwork/base";
-import type { Clock, Position } from "@meshwork/log";
+import { type Clock, type Position, positionToText } from "@meshwork/log";
 import { sleep } from "../timers.js";
-import type { Topic } from "../topics/topic.js";
+import { type BeginningOptions, findBeginning } from "./beginning.js";
 import { BATCH_BYTES, BATCH_EVENTS, ReadAhead, type ReadAheadOptions } from "./read-ahead.js";
 import { type BatchLimits, type Checkpoint, type ConnectToTarget, TryLater } from "./target.js";
 import { TargetLink } from "./target-link.js";
@@ -58,19 +58,11 @@ export type SinkReport =
   | { readonly kind: "lost"; readonly error: MeshError | undefined }
   | { readonly kind: "failed" | "stalled"; readonly error: unknown };
 
-export interface SinkOptions extends Pick<ReadAheadOptions, "deletionsAfter"> {
-  readonly topic: Topic;
+export interface SinkOptions extends BeginningOptions, Pick<ReadAheadOptions, "deletionsAfter"> {
   /** Keepers list the sink among the topic's readers under this name. */
   readonly name: string;
   readonly connect: ConnectToTarget;
   readonly limits?: Partial<BatchLimits> | undefined;
-  /** If the target has no position, the sink begins with the events from this Unix time. */
-  readonly sinceMs?: number | undefined;
-  /**
-   * Resolves with true if the keepers may have deleted events from this Unix time on. The sink then reads from the
-   * beginning, because a read that begins at a time passes over deleted events without leaving a gap.
-   */
-  readonly mayBeDeleted?: (sinceMs: number, signal: AbortSignal) => Promise<boolean> | undefined;
   /**
    * Returns the Unix time before which the position `stored` covers all events of the topic, if that time is known. The
    * sink asks after each batch and every few seconds, if its target has the method `markComplete`.
@@ -96,10 +88,6 @@ export class Sink {
   readonly #link: TargetLink;
   readonly #limits: BatchLimits;
   readonly #stopping = new AbortController();
-  /** Whether a stopping sink may still store a batch. That is false once the signal of `run` has aborted. */
-  #mayFinish = true;
-  /** Whether the sink is connecting or asking for the position. A stop need not wait for that. */
-  #isAsking = false;
   #readAhead: ReadAhead | undefined;
   #expected: Checkpoint | undefined;
   /**
@@ -109,8 +97,6 @@ export class Sink {
   #inDoubt: Checkpoint | undefined;
   /** The time that this sink has last passed to `markComplete`. */
   #markedMs: number | undefined;
-  /** An empty target begins at this Unix time. */
-  #sinceMs: number | undefined;
   #isSpare = false;
   #hasCaughtUp = false;
   #failures = 0;
@@ -120,7 +106,6 @@ export class Sink {
 
   constructor(options: SinkOptions) {
     this.#options = options;
-    this.#sinceMs = options.sinceMs;
     this.#link = new TargetLink(options.connect, options.clock);
     this.#limits = { events: BATCH_EVENTS, bytes: BATCH_BYTES, lingerMs: LINGER_MS, ...options.limits };
   }
@@ -136,7 +121,6 @@ export class Sink {
     const startedAtMs = clock.nowMs();
     const stopping = this.#stopping.signal;
     const close = () => {
-      this.#mayFinish = false;
       this.#link.disconnect();
       this.stop();
     };
@@ -145,7 +129,7 @@ export class Sink {
     try {
       while (!stopping.aborted) {
         try {
-          await this.#round(stopping);
+          await this.#round(signal);
         } catch (error) {
           if (stopping.aborted) break;
           if (isFatal?.(error, this.#expected !== undefined)) throw error;
@@ -170,16 +154,17 @@ export class Sink {
   stop(): void {
     this.#stopping.abort();
     this.#readAhead?.close();
-    if (this.#isAsking) this.#link.disconnect();
   }
 
-  /** Asks the target for its position. */
+  /** Asks the target for its position. A stop does not wait for the answer. */
   async #ask(): Promise<Checkpoint> {
-    this.#isAsking = true;
+    const { signal } = this.#stopping;
+    const giveUp = () => this.#link.disconnect();
+    signal.addEventListener("abort", giveUp);
     try {
       return await this.#link.call("checkpoint", (target, timeoutMs) => target.checkpoint(timeoutMs));
     } finally {
-      this.#isAsking = false;
+      signal.removeEventListener("abort", giveUp);
     }
   }
 
@@ -191,18 +176,19 @@ export class Sink {
   /**
    * Reads the position that is stored in the target, and copies the events after it into the target. Returns when
    * no more events arrive, or when the target refuses a batch. If another sink is writing to the target, this sink
-   * stands by instead of copying.
+   * stands by instead of copying. `cutOff` is the signal of `run`.
    */
-  async #round(signal: AbortSignal): Promise<void> {
+  async #round(cutOff: AbortSignal): Promise<void> {
+    const { signal } = this.#stopping;
     const found = await this.#ask();
-    if (found.sinceMs !== undefined && found.sinceMs !== this.#expected?.sinceMs)
-      this.#sinceMs = found.sinceMs || undefined;
-    const beginsAnew = found.position === "" && !this.#readsAfter(found);
-    if (beginsAnew && this.#sinceMs !== undefined && (await this.#options.mayBeDeleted?.(this.#sinceMs, signal)))
-      this.#sinceMs = undefined;
-    if (signal.aborted) return;
-    const readAhead = this.#adopt(found);
-    if (!this.#isSpare) await this.#copy(readAhead);
+    let readAhead = this.#readAhead!;
+    if (!this.#readsAfter(found)) {
+      const after = found.position || (found.beginning ?? (await findBeginning(this.#options, signal)));
+      if (signal.aborted) return;
+      readAhead = this.#readAfter(after);
+    }
+    this.#adopt(found, readAhead);
+    if (!this.#isSpare) await this.#copy(readAhead, cutOff);
     else if (found.isTaken === undefined) await this.#standBy(readAhead);
     if (readAhead.ended?.error !== undefined) throw readAhead.ended.error;
     if (readAhead.ended === undefined) this.#succeeded();
@@ -210,26 +196,22 @@ export class Sink {
   }
 
   /** Whether the current read delivers the events that follow this checkpoint. */
-  #readsAfter({ position, sinceMs }: Checkpoint): boolean {
+  #readsAfter({ position, beginning }: Checkpoint): boolean {
     const expected = this.#expected;
-    const isSame = position === expected?.position && (position !== "" || sinceMs === expected.sinceMs);
+    const isSame = position === expected?.position && (position !== "" || beginning === expected.beginning);
     return isSame && this.#readAhead!.ended === undefined;
   }
 
-  /**
-   * Makes the sink continue from the position that it found in the target. Returns a `ReadAhead`, which reads and
-   * buffers the events after that position.
-   */
-  #adopt(found: Checkpoint): ReadAhead {
+  /** Makes the sink continue from the position that it found in the target, and reports what has changed there. */
+  #adopt(found: Checkpoint, readAhead: ReadAhead): void {
     const expected = this.#expected;
     const isExpected = found.position === expected?.position;
     // A target without transactions may have stored only the first events of the batch that has failed.
     const isOwn = found.position === this.#inDoubt?.position || found.events < (this.#inDoubt?.events ?? 0);
-    const readAhead = this.#readsAfter(found) ? this.#readAhead! : this.#readAfter(found.position);
     this.#expected = found;
     if (!isExpected) this.#markedMs = undefined;
     const { report } = this.#options;
-    const sinceMs = found.sinceMs === undefined ? this.#options.sinceMs : this.#sinceMs;
+    const sinceMs = found.beginning === undefined ? this.#options.sinceMs : undefined;
     if (expected === undefined)
       report({ kind: "started", events: found.events, ...(sinceMs !== undefined && { sinceMs }) });
     else if (found.events < expected.events) {
@@ -238,7 +220,6 @@ export class Sink {
     } else if (!isExpected && !isOwn && found.isTaken === undefined) this.#setSpare(true);
     if (found.isTaken !== undefined) this.#setSpare(found.isTaken);
     this.#tellStored(readAhead);
-    return readAhead;
   }
 
   #setSpare(isSpare: boolean): void {
@@ -253,9 +234,8 @@ export class Sink {
       if (count !== this.#lost) report({ kind: "lost", error });
       this.#lost = count;
     };
-    const sinceMs = after === "" ? this.#sinceMs : undefined;
     this.#readAhead?.close();
-    this.#readAhead = new ReadAhead({ ...this.#options, after, limits: this.#limits, sinceMs, onLoss });
+    this.#readAhead = new ReadAhead({ ...this.#options, after, limits: this.#limits, onLoss });
     return this.#readAhead;
   }
 
@@ -272,7 +252,7 @@ export class Sink {
    * Writes batches of events to the target. Stops when no more events arrive, or when the position that is stored in
    * the target differs from the position that this sink expects.
    */
-  async #copy(readAhead: ReadAhead): Promise<void> {
+  async #copy(readAhead: ReadAhead, cutOff: AbortSignal): Promise<void> {
     if (!this.#hasCaughtUp) void readAhead.findEnd();
     const catchesUpNow = () => !this.#hasCaughtUp && readAhead.left === 0;
     const hasHistory = () => !this.#hasCaughtUp && (readAhead.left ?? Number.POSITIVE_INFINITY) <= readAhead.size;
@@ -292,7 +272,7 @@ export class Sink {
         return;
       }
       await readAhead.until(() => readAhead.hasFullBatch || hasHistory(), this.#lingerMs);
-      const isWanted = this.#stopping.signal.aborted ? this.#mayFinish : readAhead.ended === undefined;
+      const isWanted = this.#stopping.signal.aborted ? !cutOff.aborted : readAhead.ended === undefined;
       if (!isWanted || !(await this.#store(readAhead))) return;
     }
   }
@@ -331,9 +311,10 @@ export class Sink {
     // again.
     const missed = events.reduce((sum, event) => sum + event.missed, 0);
     if (missed > 0 && !isRetry) report({ kind: "missed", missed });
+    const beginning = from.position === "" ? positionToText(readAhead.stored) : undefined;
     this.#inDoubt = to;
     const isStored = await this.#link.call("store", (target, timeoutMs) =>
-      target.store({ from, to, events, sinceMs: this.#sinceMs }, timeoutMs),
+      target.store({ from, to, events, beginning }, timeoutMs),
     );
     this.#inDoubt = undefined;
     if (!isStored) return false;

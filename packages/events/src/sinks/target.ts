@@ -22,10 +22,10 @@ export interface Checkpoint {
    */
   readonly isTaken?: boolean;
   /**
-   * A target that resets its own position says here at which Unix time it first began, or 0 for the topic's first event.
-   * That time replaces the sink's option, which may have changed since.
+   * A target that resets its own position stores the `beginning` of its first batch, and returns it here. The sink then
+   * begins there again, and ignores its start time, which may have changed since.
    */
-  readonly sinceMs?: number | undefined;
+  readonly beginning?: string | undefined;
 }
 
 export interface SinkBatch {
@@ -33,8 +33,8 @@ export interface SinkBatch {
   readonly to: Checkpoint;
   /** A batch has at least one event. */
   readonly events: readonly ReadEvent[];
-  /** If `from` has no position, the sink has begun with the events from this Unix time. */
-  readonly sinceMs?: number | undefined;
+  /** If `from` has no position, this position covers the events that the sink has left out as too old. */
+  readonly beginning?: string | undefined;
 }
 
 /**

@@ -1,0 +1,38 @@
+/**
+ * Turns a sink's start time into a position, which covers the events that the sink leaves out. All later reads begin
+ * after a position, so a deleted or late event can never pass for one that was too old.
+ */
+import { positionToText } from "@meshwork/log";
+import type { ReadQuery } from "../topics/reading/query.js";
+import type { ReadEvent } from "../topics/reading/read-event.js";
+import type { Topic } from "../topics/topic.js";
+
+export interface BeginningOptions {
+  readonly topic: Topic;
+  /** If the target has no position, the sink begins with the events from this Unix time. */
+  readonly sinceMs?: number | undefined;
+  /**
+   * Resolves with true if the keepers may have deleted events from this Unix time on. The sink then leaves out nothing,
+   * because a read that begins at a time passes over deleted events without leaving a gap.
+   */
+  readonly mayBeDeleted?: (sinceMs: number, signal: AbortSignal) => Promise<boolean> | undefined;
+}
+
+/** Resolves with an empty string if the sink leaves out nothing. Rejects if a keeper does not answer. */
+export async function findBeginning(
+  { topic, sinceMs, mayBeDeleted }: BeginningOptions,
+  signal: AbortSignal,
+): Promise<string> {
+  if (sinceMs === undefined || (await mayBeDeleted?.(sinceMs, signal))) return "";
+  const firstOf = async (query: ReadQuery): Promise<ReadEvent | undefined> => {
+    for await (const [event] of topic.read({ ...query, includeExpired: true, signal })) if (event) return event;
+    return undefined;
+  };
+  const last = await firstOf({ last: 1 });
+  const first = await firstOf({ sinceMs });
+  const position = (first ?? last)?.reached;
+  // Ask again, because the keeper with the oldest events may have died during these reads.
+  if (position === undefined || (await mayBeDeleted?.(sinceMs, signal))) return "";
+  first?.removeFrom(position);
+  return positionToText(position.trimmed());
+}
