@@ -130,6 +130,11 @@ export class Events {
     return this.#topics.get(name, mesh);
   }
 
+  /** Whether each running keeper that could lead the topic's groups knows delayed jobs. */
+  holdsDelays({ key }: Topic): boolean {
+    return this.#topics.keepers.leadersOf(key).every(({ holdsDelays }) => holdsDelays);
+  }
+
   /** Reports which topics a rule has deleted, so that other packages can remove their own data about those topics. */
   get removals(): Pick<Removals, "refusalOf" | "addUser"> {
     return this.#topics.removals;

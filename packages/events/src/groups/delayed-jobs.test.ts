@@ -271,3 +271,28 @@ test.each([
     expect(await figuresOf(office)).toMatchObject({ waiting: 0 });
   }),
 );
+
+test.each([Number.POSITIVE_INFINITY, 0])(
+  "a rewind back and then forward repeats no delayed job, and keeps the unfinished one (it may read %s bytes)",
+  (maxReadBytes) =>
+    VirtualMesh.test(async (mesh) => {
+      const office = mesh.start("office", KEEP);
+      const group = await office.work("mails", { group: "send" }, () => {});
+      await office.append("mails", "unfinished", { delayMs: 10_000 });
+      await office.append("mails", "done", { delayMs: 100 });
+      await mesh.sleep(3_000);
+      await group.close();
+      await mesh.sleep(1_000);
+      const change = { topic: "mails", group: "send", copies: 0 };
+      for (const sinceMs of [0, 0]) await rewindConsumer(office, "group", change, sinceMs);
+      await office.append("mails", "skipped");
+      await rewindConsumer(office, "group", change, nowOf(office) + 1, maxReadBytes);
+      await mesh.sleep(1_000);
+      expect(await figuresOf(office)).toMatchObject({ waiting: 0 });
+      const texts = await sent(office);
+      await mesh.sleep(1_000);
+      expect(await figuresOf(office)).toMatchObject({ waiting: 0, delayed: 1 });
+      await mesh.sleep(8_000);
+      expect(texts).toEqual(["unfinished"]);
+    }),
+);

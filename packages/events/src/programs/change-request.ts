@@ -26,6 +26,8 @@ const ACTIONS = ["retry", "discard", "forget", "rewind", "accept-loss"] as const
  * all failed events of the group before it answers.
  */
 const TIMEOUT_MS = 120_000;
+/** A rewind reads at most this many bytes of events, so that it ends well within that timeout. */
+const REWIND_BYTES = 32 * 1024 * 1024;
 const MAX_BYTES = 1_024;
 
 export interface Change {
@@ -37,10 +39,11 @@ export interface Change {
   readonly sinceMs?: number | undefined;
 }
 
-/** The part of `Events` that accepts a loss. */
+/** The part of `Events` that a change needs. */
 interface Accepting {
   readonly missed: MissedEvents;
   topic(name: string, mesh?: string): Topic;
+  holdsDelays(topic: Topic): boolean;
 }
 
 interface Asking extends Program {
@@ -129,7 +132,10 @@ async function apply(
   // A keeper of an earlier version reports a webhook as a named reader.
   const kind = reported === "reader" && (await isWebhook(node, target)) ? "group" : reported;
   if (action === "forget") await forgetConsumer(node, kind, target);
-  else if (action === "rewind") await rewindConsumer(node, kind, target, sinceMs);
-  else if (kind === "group") return settleFailed(node, action, target, event);
+  else if (action === "rewind") {
+    // A leader of an earlier version would run all events that the rewind has not searched for delayed jobs.
+    const mayStopEarly = events?.holdsDelays(events.topic(target.topic, target.mesh));
+    await rewindConsumer(node, kind, target, sinceMs, mayStopEarly ? REWIND_BYTES : undefined);
+  } else if (kind === "group") return settleFailed(node, action, target, event);
   return 0;
 }

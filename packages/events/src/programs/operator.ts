@@ -7,17 +7,14 @@ import { MeshError } from "@meshwork/base";
 import { Position, positionToText, writerOf } from "@meshwork/log";
 import { DESPITE_LOSS, FAILED_HEADER, failedTopicOf, groupsTopicOf, isEventId } from "@meshwork/protocol";
 import type { ReadTopicOptions, TableOptions, TopicEvent, TopicEvents, TopicTable } from "../api/types.js";
-import { duePointOf } from "../groups/delayed-job.js";
 import { isFailedEvent } from "../groups/jobs.js";
-import { type Wanted, wantedBy } from "../groups/wanted-events.js";
 import { isWebhookName } from "../groups/webhook-name.js";
-import { DelayProgress } from "../state/delay-progress.js";
-import { DueCounts, EMPTY_TALLY } from "../state/due-counts.js";
 import { GroupPosition } from "../state/group-position.js";
-import { type GroupLanes, type RecordContent, type RecordDraft, recordToJson } from "../state/record-format.js";
+import { type RecordContent, type RecordDraft, recordToJson } from "../state/record-format.js";
 import { GroupRecords, type RecordKind, recordKey, withIncrements, withoutReplaced } from "../state/records.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { INCLUDE_EXPIRED } from "./read.js";
+import { everFinished, isMovedBack, type Progress, rewoundTo } from "./rewound-group.js";
 
 /** Stored records are merged in portions of this size, so that replaced ones need not be decoded. */
 const RECORDS_PER_MERGE = 32;
@@ -96,15 +93,24 @@ export async function isWebhook(node: Program, change: GroupChange): Promise<boo
 /** Deletes a group or a named reader. A later group or reader of this name starts afresh. */
 export function forgetConsumer(node: Program, kind: "group" | "reader", change: GroupChange): Promise<void> {
   return withRecords(node, change, async (records) => {
-    if (kind === "group") await records.delete("again");
+    if (kind === "group") for (const own of ["again", "rewound"] as const) await records.delete(own);
     const storedKind = await records.storedKind(kind);
     await records.delete(`missed-${storedKind}`);
     await records.delete(storedKind);
   });
 }
 
-/** Moves a group or a named reader, so that it goes on with the events from this Unix time on. */
-export function rewindConsumer(node: Program, kind: "group" | "reader", change: GroupChange, sinceMs: number) {
+/**
+ * Moves a group or a named reader, so that it goes on with the events from this Unix time on. The call counts a group's
+ * delayed jobs in at most `maxReadBytes` of events, and leaves the further events to the group's leader.
+ */
+export function rewindConsumer(
+  node: Program,
+  kind: "group" | "reader",
+  change: GroupChange,
+  sinceMs: number,
+  maxReadBytes = Number.POSITIVE_INFINITY,
+) {
   const firstOf = async (options: ReadTopicOptions) => {
     for await (const event of read(node, change.topic, change, { ...options, ...WITH_EXPIRED })) return event;
     return undefined;
@@ -118,7 +124,8 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     // may come from a reader or leader that had not seen the last rewind or deletion yet.
     const storedKind = await records.storedKind(kind);
     const [sum, key] = [await records.sum(storedKind), recordKey(storedKind, change.group)];
-    const { begunMs, rewinds = 0, again = new Position(), kafka, about, lanes, position: before } = sum.get(key) ?? {};
+    const before = sum.get(key);
+    const { begunMs, rewinds = 0, again = new Position(), kafka, about } = before ?? {};
     if (kafka !== undefined)
       throw new MeshError("MESH_E_REFUSED", `only Kafka's tools move a group of the Kafka port of ${kafka.node}`);
     if ((about?.sink ?? about?.derive) !== undefined && !about?.isWebhook)
@@ -130,61 +137,20 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
       await records.forEachFailed((event) => {
         if (lacks(done, event.headers[FAILED_HEADER.id])) event.addTo(again);
       });
-    const position = new GroupPosition(done);
-    if (storedKind === "group" && before !== undefined)
-      await keepDelayed(node, change, position, before, wantedBy({ about }));
-    const begun = begunMs ? { begunMs } : {};
-    await records.set(storedKind, {
-      ...begun,
-      deletedMs,
-      rewinds: rewinds + 1,
-      position,
-      lanes: position.delays && lanes && lanesWithin(done, lanes),
-      again,
-      about,
-    });
-  });
-}
-
-/** Only a filter's lane knows which delayed jobs have run ahead of other keys. Without it, they would run again. */
-function lanesWithin(done: Position, { positions }: GroupLanes): GroupLanes {
-  const cut = [...positions].map(([filter, own]) => [filter, own.map((events) => events.sharedWith(done))] as const);
-  return { positions: new Map(cut), doneAhead: 0 };
-}
-
-/** Makes a rewound group hold back every delayed job that it has not finished, whether or not it has read the job. */
-async function keepDelayed(
-  node: Program,
-  change: GroupChange,
-  after: GroupPosition,
-  before: GroupPosition,
-  wanted: Wanted,
-) {
-  const earlier = before.delays ?? new DelayProgress(before.rest);
-  const delays = earlier.map((events) => events.sharedWith(after.rest));
-  after.delays = delays;
-  delays.tally = { ...delays.tally, lost: 0 };
-  const hasSameJobs = after.rest.contains(before.rest.without(earlier.settled)) && before.rest.contains(after.rest);
-  if (!hasSameJobs) await recountDelayed(node, change, after, wanted);
-  if (before.delays === undefined && delays.tally.periods.length === 0) after.delays = undefined;
-}
-
-/** Counts the delayed jobs that a rewound group still holds back. Those after its position count as unread events. */
-async function recountDelayed(node: Program, change: GroupChange, position: GroupPosition, { wants }: Wanted) {
-  const [delays, counts] = [position.delays!, new DueCounts()];
-  const unsettled = position.rest.without(delays.settled);
-  const options = { after: positionToText(delays.settled), ...WITH_EXPIRED };
-  let [left, nextMs] = [unsettled.count, 0];
-  for await (const event of left === 0 ? [] : read(node, change.topic, change, options)) {
-    if (!event.isIn(unsettled)) continue;
-    const point = duePointOf(event);
-    if (point && !delays.has(point) && wants?.(event.labels, event.time) !== false) {
-      counts.add(point.dueMs, 1);
-      nextMs = Math.min(nextMs || point.dueMs, point.dueMs);
+    let progress: Progress = { position: new GroupPosition(done) };
+    if (storedKind === "group" && before !== undefined) {
+      // An earlier version of `--forget` leaves this record behind.
+      const found = (await records.sum("rewound")).get(recordKey("rewound", change.group));
+      const saved = found !== undefined && found.begunMs > deletedMs ? found : undefined;
+      if (isMovedBack(before, done))
+        await records.set("rewound", { ...everFinished(before, saved), begunMs: before.begunMs, deletedMs });
+      const readAfter = (after: Position) =>
+        read(node, change.topic, change, { after: positionToText(after), ...WITH_EXPIRED });
+      progress = await rewoundTo(done, { before, saved, readAfter, maxReadBytes });
     }
-    if (--left === 0) break;
-  }
-  delays.tally = { ...EMPTY_TALLY, changes: delays.tally.changes, nextMs, periods: counts.from(0) };
+    const begun = begunMs ? { begunMs } : {};
+    await records.set(storedKind, { ...begun, deletedMs, rewinds: rewinds + 1, ...progress, again, about });
+  });
 }
 
 function lacks(position: Position, id = ""): boolean {

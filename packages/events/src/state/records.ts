@@ -8,6 +8,7 @@
  * | `group/fraud` | the group's leader | the events that are done, and the workers |
  * | `alone/<hash>` | the keeper that grants a mesh-wide lock | the nodes that hold the lock or wait for it |
  * | `again/fraud` | `mesh topics --retry` | the failed events that have to run again, and those that are discarded |
+ * | `rewound/fraud` | `mesh topics --rewind` | the events that the group had done before it was rewound |
  * | `reader/billing` | the node that reads | the events that are done |
  * | `reader/kafka-…` | a node with a Kafka port | the events that a group has committed there (`kafka-progress.ts`) |
  * | `reader/sink-…`, `reader/derive-…` | a sink or a `derive` | a copy of its position (`published-progress.ts`) |
@@ -45,7 +46,7 @@ interface Increment extends RecordContent {
   readonly changedAtMs: number;
 }
 
-const KEY = /^((?:group|alone|again|reader|missed-group|missed-reader)\/([^/]*))(?:\/(?:0|[1-9]\d*))?$/;
+const KEY = /^((?:group|alone|again|rewound|reader|missed-group|missed-reader)\/([^/]*))(?:\/(?:0|[1-9]\d*))?$/;
 
 /**
  * Returns the key of the record that the event changes. Returns undefined if the event holds neither a whole record nor
@@ -219,11 +220,11 @@ export class GroupRecords {
   }
 
   /**
-   * Decodes the record that stores the progress of a group or reader. Only a group's record may contain separate
+   * Decodes the record that stores the progress of a group or reader. Only a group's records may contain separate
    * positions for single event keys.
    */
   #decode(key: string, event: ReadEvent): RecordContent | undefined {
-    return recordFromJson(jsonIn(event), event.changedAtMs, this.#gate, key.startsWith("group/"));
+    return recordFromJson(jsonIn(event), event.changedAtMs, this.#gate, /^(group|rewound)\//.test(key));
   }
 
   #keepIncrement(key: string, slot: number, event: ReadEvent): void {

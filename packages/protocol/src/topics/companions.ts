@@ -74,7 +74,7 @@ export function classifyName(topic: string): TopicClass {
   return ofGroup === null ? ORDINARY_TOPIC : { kind: "dead-letters", owner: ofGroup[1], group: ofGroup[2] };
 }
 
-export type RecordKind = "group" | "alone" | "again" | "reader" | "missed-group" | "missed-reader";
+export type RecordKind = "group" | "alone" | "again" | "rewound" | "reader" | "missed-group" | "missed-reader";
 
 /**
  * Returns the event key, such as `group/fraud`, under which the companion topic `mesh.groups.<topic>` stores data about
