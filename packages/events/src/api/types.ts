@@ -439,8 +439,8 @@ export interface GroupWork {
   /** The number of events that this program is running now. */
   readonly running: number;
   /**
-   * Stops taking events, and waits for the running handlers. The other programs of the group go on. A handler may call
-   * `close`, but must not await it, because the call waits for that handler too.
+   * Stops taking events, and waits for the running handlers. The other programs of the group go on. A handler may await
+   * `close`. The call then waits for the other handlers, and the program leaves the group when that handler has ended.
    */
   close(): Promise<void>;
 }

@@ -10,16 +10,19 @@ import { type Backoff, backoffOf, type GroupJob, type GroupResult, WORK_LIMITS }
 import type { GroupWork, WorkHandler, WorkOptions } from "../api/types.js";
 import type { Groups } from "../groups/groups.js";
 import type { EventsHost } from "../host.js";
-import { unlessAborted } from "../timers.js";
+import { unlessAborted, within } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
 import { badOption, checkedFilter, checkGroupName, reportUnknown } from "../values/arguments.js";
 import { describe, textOf } from "../values/user-values.js";
+import { markCalls } from "./call-marker.js";
 
 const DEFAULT_PARALLEL = 16;
 const DEFAULT_RETRIES = 10;
 const MAX_RETRIES = 1_000;
 const MAX_TIMEOUT_MS = 86_400_000;
 const MAX_ERROR_CHARS = 1_000;
+/** A handler that has called `close` gets this long to end by itself. After that, it is assumed to await `close`. */
+const OWN_CLOSE_MS = 250;
 const OPTIONS = ["group", "key", "parallel", "retries", "backoff", "from", "timeoutMs", "graceMs", "mesh"];
 
 /** A handler throws this error to decide what happens to its job. */
@@ -82,13 +85,25 @@ export async function work<T>(
     onLeft: () => abandoned.abort(new MeshError("MESH_E_CLOSED", "the program has left its group")),
   });
   await membership.joined;
+  const isInHandler = markCalls(run);
+  let closingHandlers = 0;
+  /** Lets a handler wait for the other handlers only, because it would wait for itself for ever. */
+  const closeInHandler = async (leaving: Promise<void>) => {
+    closingHandlers++;
+    do await within(host.clock, OWN_CLOSE_MS, leaving);
+    while (membership.worker.running > closingHandlers && !abandoned.signal.aborted);
+    if (membership.worker.running === 0) await leaving;
+  };
   return {
     topic: name,
     group,
     get running() {
       return membership.worker.running;
     },
-    close: () => membership.leave(Number.POSITIVE_INFINITY),
+    close: () => {
+      const leaving = membership.leave(Number.POSITIVE_INFINITY);
+      return isInHandler() ? closeInHandler(leaving) : leaving;
+    },
   };
 }
 
