@@ -89,7 +89,7 @@ export type Notice =
   /** The keepers have deleted `count` delayed jobs of a group before the jobs have run. */
   | { kind: "delayed-jobs-lost"; topic: string; group: string; count: number }
   /** A part of a group's record is full, so the group holds events back. With `isOmitted`, the record lacks data. */
-  | { kind: "group-record-full"; topic: string; group: string; part: "pauses" | "lanes"; isOmitted: boolean }
+  | { kind: "group-record-full"; topic: string; group: string; part: "pauses" | "lanes" | "parked"; isOmitted: boolean }
   /** The handler of a group has failed for the event with this id. */
   | { kind: "job-failed"; topic: string; group: string; id: string; attempt: number; error: unknown }
   /** A keeper of an earlier version leads the group, and lacks something that this node's worker needs. */

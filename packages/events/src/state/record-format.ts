@@ -9,16 +9,15 @@ import { DelayProgress, MAX_STEPS } from "./delay-progress.js";
 import { MAX_PERIODS } from "./due-counts.js";
 import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-position.js";
 
-/**
- * If the jobs of one key fall far behind, the group tracks a separate position for that key (`GroupPosition.parked`).
- * If these positions together exceed this many characters, the group's state record omits them. The next leader then
- * runs some jobs again, but loses none.
- */
-const MAX_PARKED_CHARS = 512 * 1024;
 /** Tests lower these limits. */
 export const RECORD_LIMITS = {
   /** A record must fit into one event. If it would exceed this size, it omits its pauses, and then its lanes. */
   chars: 900 * 1024,
+  /**
+   * If the positions of the parked keys (`GroupPosition.parked`) together exceed this size, the record omits them. The
+   * next leader then runs some jobs again, but loses none.
+   */
+  parkedChars: 512 * 1024,
   /** Beyond this size of its pauses, a group holds new events back. */
   usualPausesChars: 256 * 1024,
   /** This size leaves room for the jobs that the group has already read. Further pauses are omitted. */
@@ -140,7 +139,7 @@ export interface RecordDraft extends Partial<RecordContent> {
   readonly onOmitted?: (part: RecordPart) => void;
 }
 
-export type RecordPart = "pauses" | "lanes";
+export type RecordPart = "pauses" | "lanes" | "parked";
 
 export function recordToJson(content: RecordDraft): object {
   const {
@@ -159,7 +158,7 @@ export function recordToJson(content: RecordDraft): object {
   const { lanes, pauses, letters } = content;
   const json = {
     begun: begunMs,
-    ...positionToJson(position),
+    ...positionToJson(position, content),
     ...(deletedMs > 0 && { deleted: deletedMs }),
     ...(rewinds > 0 && { rewinds }),
     ...(skipped !== undefined && skipped.writerCount > 0 && { skipped: positionToText(skipped) }),
@@ -172,7 +171,7 @@ export function recordToJson(content: RecordDraft): object {
     ...(about !== undefined && { about }),
   };
   if (lanes === undefined && pauses === undefined) return json;
-  const rows = [...(lanes?.positions ?? [])].map(([filter, own]) => [filter, positionToJson(own)]);
+  const rows = [...(lanes?.positions ?? [])].map(([filter, own]) => [filter, positionToJson(own, content)]);
   const withLanes = { ...json, ...(lanes !== undefined && { lanes: rows, doneAhead: lanes.doneAhead }) };
   const fits = (fields: object) => JSON.stringify(fields).length <= RECORD_LIMITS.chars;
   if (pauses !== undefined && fits({ ...withLanes, pauses })) return { ...withLanes, pauses };
@@ -183,9 +182,10 @@ export function recordToJson(content: RecordDraft): object {
 }
 
 /** Returns the fields of a record that hold a group's position. */
-function positionToJson(position: GroupPosition): object {
+function positionToJson(position: GroupPosition, { onOmitted }: RecordDraft): object {
   const parked = [...position.parked].map(([key, { done, behind }]) => [key, positionToText(done), behind] as const);
-  const fits = parked.reduce((sum, [key, text]) => sum + key.length + text.length, 0) <= MAX_PARKED_CHARS;
+  const fits = parked.reduce((sum, [key, text]) => sum + key.length + text.length, 0) <= RECORD_LIMITS.parkedChars;
+  if (!fits) onOmitted?.("parked");
   const ofKeys = parked.length > 0 && fits && { ahead: positionToText(position.rest), parked };
   const done = positionToText(position.common);
   if (position.delays === undefined) return { done, ...ofKeys };

@@ -195,20 +195,26 @@ export function showNotice(node: Reporter, notice: Notice): void {
     }
     case "group-record-full": {
       const { topic, group, part, isOmitted } = notice;
-      const [what, held, omitted, hint] =
-        part === "pauses"
-          ? [
-              "pausing jobs",
-              "new events wait until some of them have ended",
-              "run some of them early",
-              "repair the cause of the failures",
-            ]
-          : [
-              "key filters and writers",
-              "some workers wait until the jobs of other keys have run",
-              "repeat the jobs that have run ahead of other keys",
-              "start workers for the other keys",
-            ];
+      const [what, held, omitted, hint] = {
+        pauses: [
+          "pausing jobs",
+          "new events wait until some of them have ended",
+          "run some of them early",
+          "repair the cause of the failures",
+        ],
+        lanes: [
+          "key filters and writers",
+          "some workers wait until the jobs of other keys have run",
+          "repeat the jobs that have run ahead of other keys",
+          "start workers for the other keys",
+        ],
+        parked: [
+          "writers and keys with a backlog",
+          "",
+          "repeat the jobs that have run ahead of these keys",
+          "keep the leader running until these keys have caught up",
+        ],
+      }[part];
       const effect = isOmitted ? `the next leader would ${omitted}` : held;
       const why = `the group ${group} of ${topic} has too many ${what} for its record, so ${effect}`;
       const key = `full record ${name} ${topic} ${group} ${part} ${isOmitted}`;
