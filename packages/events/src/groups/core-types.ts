@@ -82,7 +82,7 @@ export type GroupEvent<J extends CoreJob> =
   | { readonly kind: "due"; readonly id: string }
   /** A broken worker has waited long enough, so it can try another job. */
   | { readonly kind: "rested"; readonly worker: string }
-  /** The leader passes this in twice a second. */
+  /** The leader passes this in twice a second, and when its search for retried letters has ended. */
   | { readonly kind: "tick" }
   /** The failed job's event has been stored in the dead-letter topic. */
   | { readonly kind: "stored"; readonly id: string };

@@ -217,7 +217,7 @@ export class GroupCore<J extends CoreJob> {
     this.#entries.set(job.id, entry);
     this.#bytes += job.bytes;
     this.#keyQueues.append(entry);
-    if (earlier !== undefined && job.notBeforeMs !== undefined) this.#ready.delete(this.#keyQueues.promote(entry));
+    if (earlier !== undefined) this.#ready.delete(this.#keyQueues.restorePlace(entry));
     const worker = this.#unread.delete(job.id);
     const error = this.#givenUp.get(attemptsId);
     this.#givenUp.delete(attemptsId);
@@ -260,6 +260,7 @@ export class GroupCore<J extends CoreJob> {
     if (entry === undefined || entry.heldFor === "dead-letter" || (entry.worker ?? previous) !== previous) return;
     if (isLast && entry.worker === undefined) return;
     this.#unassign(entry);
+    if (leftMs > 0) this.#ready.delete(this.#keyQueues.restorePlace(entry));
     entry.deferrals += Math.max(0, attempt - attemptsOf(entry));
     this.#pause(entry, leftMs, false);
   }

@@ -141,7 +141,9 @@ export class GroupLeader {
     const awaited = workers.map(({ name }) => name);
     // The wait for failed jobs is limited, because the search for delayed jobs does not end while their archive fails.
     const lacksFailed = () => this.#pauses.hasUnclaimed && this.#tickAtMs - this.#begunAtMs <= INHERITED_MS;
-    const isSearching = (lacksRunning: boolean) => (lacksRunning || lacksFailed()) && this.#lanes?.isLoading === true;
+    const isSearching = (lacksRunning: boolean) =>
+      (lacksRunning && this.#lanes!.isLoading) ||
+      (lacksFailed() && (this.#lanes!.isLoading || this.#retried!.isLoading));
     const core = new GroupCore<LeaderJob>({ awaited, attempts, probation, isSearching }, this.#options.isUnordered);
     this.#core = core;
     if (pauses !== undefined) this.#pauses.inherit(pauses);
@@ -163,6 +165,7 @@ export class GroupLeader {
       has: (id) => core.get(id) !== undefined,
       onDone: (job) => this.#done(job),
       onDiscarded: () => this.#handle({ kind: "done-elsewhere", isDone: (job) => job.isAgain && job.isIn(again) }),
+      onLoaded: () => this.#handle({ kind: "tick" }),
       later: (run) => this.#after(0, run),
     });
     this.checkAbsent();

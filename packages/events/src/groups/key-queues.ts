@@ -32,6 +32,16 @@ export class KeyQueues<J extends CoreJob> {
     return first;
   }
 
+  /**
+   * Like `promote`, for a job that has failed under an earlier leader. A leader reads ordinary jobs in their order, so
+   * the job moves only if it or the first job is delayed, or retries a dead letter.
+   */
+  restorePlace(entry: Entry<J>): Entry<J> {
+    const first = entry.key === undefined ? entry : this.byKey.get(entry.key)![0]!;
+    const isOrdinary = ({ job }: Entry<J>) => (job.notBeforeMs ?? job.letterId) === undefined;
+    return isOrdinary(entry) && isOrdinary(first) ? entry : this.promote(entry);
+  }
+
   /** Removes the job. If the job was first, returns the key's next job. */
   remove(entry: Entry<J>): Entry<J> | undefined {
     if (entry.key === undefined) return undefined;

@@ -26,11 +26,15 @@ export interface RetriedLettersOptions {
   readonly onDone: (job: LeaderJob) => void;
   /** Called when an operator may have discarded letters. */
   readonly onDiscarded: () => void;
+  /** Called when `isLoading` has become false. */
+  readonly onLoaded: () => void;
   /** Calls `run` after the scheduler's current decisions have been carried out. */
   readonly later: (run: () => void) => void;
 }
 
 export class RetriedLetters {
+  /** True until the letters of the stored requests are offered, as far as they fit into memory. */
+  isLoading = true;
   readonly #options: RetriedLettersOptions;
   /** The ids of failed events that have succeeded in a retry. Their other copies must not run. */
   readonly #rerun = new Map<string, true>();
@@ -50,14 +54,21 @@ export class RetriedLetters {
   /** Offers the letters of all requests, and ends only with the leader. */
   async run(): Promise<void> {
     const { source, again, signal, hasRoom, onDiscarded } = this.#options;
-    for await (const job of source.readAgain(again, signal, onDiscarded)) {
+    for await (const job of source.readAgain(again, signal, { onDiscarded, onLoaded: () => this.#loaded() })) {
       this.#offer(job);
       while (!signal.aborted && this.#offered.size >= LEAST_JOBS && !hasRoom())
         await new Promise<void>((resolve) => {
           this.#wake = resolve;
+          this.#loaded();
         });
       if (signal.aborted) return;
     }
+  }
+
+  #loaded(): void {
+    if (!this.isLoading) return;
+    this.isLoading = false;
+    this.#options.onLoaded();
   }
 
   /** Call this when there may be room for more jobs. */

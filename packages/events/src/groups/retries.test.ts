@@ -395,3 +395,67 @@ test("a giveUp that is lost with its connection counts, also in a --retry, but e
     }
     await mesh.until(() => runs === 3);
   }));
+
+test.each(["retried", "later"])("under a new leader, the %s job keeps its place in its key while it pauses", (first) =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, printer] = [mesh.start("office", KEEP), mesh.start("printer")];
+    const done: string[] = [];
+    let isRepaired = false;
+    await printer.work("jobs", PRINT, ({ text, attempt, giveUp, retryAfter }) => {
+      if (!isRepaired) throw giveUp("no paper");
+      if (text() === first && attempt === 1) throw retryAfter(8_000);
+      done.push(text());
+    });
+    await office.append("jobs", "retried", { key: "ada" });
+    await mesh.sleep(2_000);
+    isRepaired = true;
+    const order = first === "retried" ? ["retried", "later"] : ["later", "retried"];
+    for (const job of order) {
+      if (job === "later") await office.append("jobs", "later", { key: "ada" });
+      else await settleFailed(office, "retry", { topic: "jobs", ...PRINT, copies: 0 });
+      await mesh.sleep(500);
+    }
+    await office.close();
+    mesh.start("office");
+    await mesh.until(() => done.length === 2);
+    expect(done).toEqual(order);
+  }),
+);
+
+test.each([undefined, 60_000])("a handler can await the close of its work (timeoutMs: %s)", (timeoutMs) =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const steps: string[] = [];
+    const work = await office.work("jobs", { ...PRINT, timeoutMs }, async ({ text }) => {
+      await mesh.sleep(text() === "slow" ? 5_000 : 100);
+      if (text() === "last") await work.close();
+      steps.push(text());
+    });
+    await office.appendAll("jobs", ["slow", "last"]);
+    await mesh.sleep(1_000);
+    const closing = work.close().then(() => steps.push("closed"));
+    await mesh.sleep(6_000);
+    expect(steps).toEqual(["slow", "last", "closed"]);
+    await closing;
+    expect(await figuresAt(office)).toMatchObject({ done: 2, failed: 0 });
+  }),
+);
+
+test("a leader warns if its record omits a parked key, and the next leader loses no job of that key", () =>
+  VirtualMesh.test(async (mesh) => {
+    restore = limitGroupMemory(6);
+    RECORD_LIMITS.parkedChars = 1;
+    const [office, printer] = [mesh.start("office", KEEP), mesh.start("printer")];
+    const done: number[] = [];
+    await office.appendAll("jobs", numbers(13), { labels: (n) => ({ key: n < 12 ? "slow" : "other" }) });
+    await printer.work<number>("jobs", PRINT, async ({ json }) => {
+      if (json() === 0) await mesh.sleep(4_000);
+      done.push(json());
+    });
+    await mesh.sleep(2_000);
+    expect([done, fullPartsAt(office)]).toEqual([[12], ["parked omitted"]]);
+    office.crash();
+    mesh.start("office");
+    await mesh.until(() => done.includes(11));
+    expect(done).toEqual([12, ...numbers(12)]);
+  }));

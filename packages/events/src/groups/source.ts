@@ -80,6 +80,11 @@ export interface DoneElsewhere {
   readonly lanes?: readonly (readonly [filter: string, done: Position])[];
 }
 
+export interface AgainListeners {
+  readonly onDiscarded: () => void;
+  readonly onLoaded: () => void;
+}
+
 export interface GroupSource {
   readonly delays: DelaySource;
   /** Resolves with the group's state, including the progress that other keepers have stored. */
@@ -102,9 +107,9 @@ export interface GroupSource {
   /**
    * Yields failed events whenever an operator asks to retry them. `again` lists the failed events that are already
    * dealt with, and these are skipped. When the operator discards failed events, this method adds them to `again`, and
-   * calls `onDiscarded`.
+   * calls `onDiscarded`. It calls `onLoaded` when it has yielded the events of the requests that it found at its start.
    */
-  readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncIterable<LeaderJob>;
+  readAgain(again: Position, signal: AbortSignal, listeners: AgainListeners): AsyncIterable<LeaderJob>;
   /**
    * Yields the progress that other leaders of the group have stored, for example during a network split. Rejects if
    * this leader has to reload the group's whole state.

@@ -15,7 +15,16 @@ import type { Topics } from "../topics/topics.js";
 import { fateOf } from "./election.js";
 import { encodeFailed, failedJobOf, isFailedEvent, jobOf } from "./jobs.js";
 import { rangeOfId } from "./shelf.js";
-import type { DelaySource, DoneElsewhere, GroupSource, GroupState, HoldBack, LeaderJob, Letter } from "./source.js";
+import type {
+  AgainListeners,
+  DelaySource,
+  DoneElsewhere,
+  GroupSource,
+  GroupState,
+  HoldBack,
+  LeaderJob,
+  Letter,
+} from "./source.js";
 
 /**
  * A new leader waits this long for answers from the other keepers, which may have stored newer progress of the group.
@@ -191,20 +200,32 @@ export class TopicSource implements GroupSource {
       if (event.notBefore === undefined) yield jobOf(event);
   }
 
-  async *readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncGenerator<LeaderJob> {
+  async *readAgain(
+    again: Position,
+    signal: AbortSignal,
+    { onDiscarded, onLoaded }: AgainListeners,
+  ): AsyncGenerator<LeaderJob> {
     const { topics, key, group, share } = this.#options;
     const requests = new GroupRecords(await topics.at(failedTopicOf(key, group)).gateOfRecords());
     // Requests to retry failed events are stored in the companion topic that holds the progress of all the topic's
     // groups. This read has to scan that whole companion topic, which can take much memory. The read therefore waits
     // until memory is free, unlike the reads that fetch jobs.
-    const query = { key: recordKey("again", group), live: true, includeExpired: true, isFrugal: true, signal, share };
-    for await (const event of topics.readings.events(groupsTopicOf(key), query)) {
-      requests.add(event);
-      const request = event.more ? undefined : requests.get(query.key);
-      if (request === undefined) continue;
-      again.merge(request.again);
-      onDiscarded();
-      if (!again.contains(request.done)) yield* this.#failedJobs(request.done, again, signal);
+    const query = { key: recordKey("again", group), includeExpired: true, isFrugal: true, signal, share };
+    let after: Position | undefined;
+    // A live read does not tell when it has passed the stored requests. They matter only if letters are left.
+    const hasLetters = !again.contains(await topics.at(failedTopicOf(key, group)).position());
+    for (const live of hasLetters ? [false, true] : [true]) {
+      if (live) onLoaded();
+      const from = live ? undefined : "disk";
+      for await (const event of topics.readings.events(groupsTopicOf(key), { ...query, live, from, after })) {
+        requests.add(event);
+        const request = event.more ? undefined : requests.get(query.key);
+        if (request === undefined) continue;
+        after = event.reached;
+        again.merge(request.again);
+        onDiscarded();
+        if (!again.contains(request.done)) yield* this.#failedJobs(request.done, again, signal);
+      }
     }
     signal.throwIfAborted();
     throw new MeshError("MESH_E_CLOSED", key);
