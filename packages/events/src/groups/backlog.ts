@@ -13,6 +13,7 @@
  */
 import type { Position, ReadOffset } from "@meshwork/log";
 import type { GroupPosition } from "../state/group-position.js";
+import type { Skim } from "../topics/reading/event-cursor.js";
 import { DelayedJobs } from "./delayed-jobs.js";
 import { jobBytes } from "./jobs.js";
 import type { GroupSource, HoldBack, LeaderJob } from "./source.js";
@@ -185,7 +186,12 @@ export class Backlog {
       if (!event.isIn(position.rest)) this.#holdBack().add(event);
       return hasRoom();
     };
-    for await (const job of source.read(after, main.end.signal, holdBack)) {
+    const skim: Skim = (cursor) => {
+      const bytes = this.#delayed?.addFar(cursor) ?? 0;
+      main.bytes += bytes;
+      return bytes > 0;
+    };
+    for await (const job of source.read(after, main.end.signal, holdBack, skim)) {
       if (signal.aborted) break;
       last = job;
       main.bytes += job.bytes;

@@ -15,10 +15,12 @@ import { Incarnations, Position } from "@meshwork/log";
 import { compareDue, DelayProgress, type DuePoint, isIn, MAX_STEPS } from "../state/delay-progress.js";
 import { DueCounts, unfinishedIn } from "../state/due-counts.js";
 import type { GroupPosition } from "../state/group-position.js";
+import type { EventCursor, Skim } from "../topics/reading/event-cursor.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { DELAY_LIMITS as LIMITS } from "./delay-limits.js";
 import { DelayedJob, duePointOf } from "./delayed-job.js";
 import { DueIndex, type ReadRanges } from "./due-index.js";
+import { type FarJobs, heldUntil, isAtDelayedJob, lackedUntil, skimFarJobs } from "./far-jobs.js";
 import type { DelaySource, LeaderJob } from "./source.js";
 import { joined, rangeOf, withinRanges, withoutRanges } from "./writer-ranges.js";
 
@@ -48,6 +50,8 @@ export class DelayedJobs {
   /** The events of the released jobs. */
   readonly #releasedEvents: Position;
   #releasedBytes = 0;
+  /** The latest due time of the jobs that this leader has released. */
+  #releasedUntilMs = 0;
   /** Another leader has read these events. This leader has not searched them for delayed jobs yet. */
   readonly #unscanned: Position;
   readonly #seen: Position;
@@ -89,6 +93,19 @@ export class DelayedJobs {
     this.#noteChange();
     // Release a job that is due at once, so that it keeps its place before the later events of its key.
     if (event.notBefore! <= this.#options.source.clock.wallMs()) this.#release();
+  }
+
+  /** Like `add`, for the jobs at the cursor that are not due soon. Moves the cursor past them, and returns their size. */
+  addFar(cursor: EventCursor): number {
+    const { rest } = this.#options.position;
+    const jobs = this.#skim(cursor, lackedUntil, rest, this.#counts);
+    if (jobs === undefined) return 0;
+    const { writer, incarnation, origin } = cursor.batch;
+    this.#index.addFar(jobs);
+    rest.incarnations.learnIfUnknown(writer, incarnation, origin);
+    rest.add(writer, incarnation, jobs.range.first, jobs.range.last);
+    this.#noteChange();
+    return jobs.bytes;
   }
 
   /** Call this before another leader's progress is added to the group's position. */
@@ -134,6 +151,22 @@ export class DelayedJobs {
     }
     this.#counts.add(point.dueMs, 1);
     this.#index.add(event, point, nowMs);
+  }
+
+  /**
+   * Skims the jobs at the cursor that the index would leave on the disk, as far as `until` allows for `events`. They are
+   * due after all jobs that any leader has released, so each of them is held unless it is settled.
+   */
+  #skim(cursor: EventCursor, until: typeof heldUntil, events: Position, counts?: DueCounts): FarJobs | undefined {
+    if (!isAtDelayedJob(cursor)) return undefined;
+    const { clock, wants } = this.#options.source;
+    const { steps, settled } = this.#progress;
+    const nowMs = clock.wallMs();
+    let passedMs = Math.max(nowMs, this.#releasedUntilMs, this.#through?.dueMs ?? 0);
+    for (const { through } of steps) passedMs = Math.max(passedMs, through.dueMs);
+    const fromMs = Math.max(this.#index.farFromMs(nowMs), passedMs + 1);
+    const last = Math.min(until(events, cursor), lackedUntil(settled, cursor));
+    return skimFarJobs(cursor, { fromMs, last, wants, counts });
   }
 
   #isAhead(point: DuePoint): boolean {
@@ -221,6 +254,7 @@ export class DelayedJobs {
     this.#released.set(job.id, job);
     job.addTo(this.#releasedEvents);
     this.#releasedBytes += job.bytes;
+    this.#releasedUntilMs = Math.max(this.#releasedUntilMs, job.point.dueMs);
     this.#options.offer(job);
   }
 
@@ -254,8 +288,9 @@ export class DelayedJobs {
     if (mayHaveLost && withinRanges(deleted.without(this.#unscanned), this.#index.rangesOnDisk).count > 0)
       throw vanished();
     const wanted = this.#unscanned.sharedWith(stored).without(gone);
+    const skim = this.#skimOf(wanted, (jobs) => this.#index.addFar(jobs), this.#counts);
     for await (const last of this.#read(wanted, stored)) {
-      for (const event of last.withEarlier()) if (this.#isOwn(event, wanted)) this.#take(event);
+      for (const event of last.withEarlier(skim)) if (this.#isOwn(event, wanted)) this.#take(event);
       this.#unscanned.removeAll(wanted.sharedWith(last.reached));
       this.#noteChange();
     }
@@ -277,14 +312,22 @@ export class DelayedJobs {
     return event.notBefore !== undefined && event.isIn(wanted) && this.#options.source.wants?.(event.key) !== false;
   }
 
-  readonly #readRanges: ReadRanges = async (ranges, onJob) => {
+  #skimOf(wanted: Position, onFar: (jobs: FarJobs) => void, counts?: DueCounts): Skim {
+    return (cursor) => {
+      const jobs = this.#skim(cursor, heldUntil, wanted, counts);
+      if (jobs !== undefined) onFar(jobs);
+      return jobs !== undefined;
+    };
+  }
+
+  readonly #readRanges: ReadRanges = async (ranges, onJob, onFar) => {
     const { source, position } = this.#options;
     const { stored, gone, isCompacted } = await source.holdings();
     const wanted = withinRanges(position.rest, ranges).without(this.#unscanned).without(this.#progress.settled);
     if (isCompacted) wanted.removeAll(gone);
     let last: ReadEvent | undefined;
     for await (last of this.#read(wanted, stored)) {
-      for (const event of last.withEarlier()) {
+      for (const event of last.withEarlier(this.#skimOf(wanted, onFar))) {
         const point = this.#isOwn(event, wanted) ? duePointOf(event) : undefined;
         if (point !== undefined && this.#isAhead(point) && this.#isHeld(event, point)) onJob(event, point);
       }

@@ -12,6 +12,7 @@ import { compareDue, type DuePoint } from "../state/delay-progress.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { DELAY_LIMITS as LIMITS } from "./delay-limits.js";
 import { DelayedJob } from "./delayed-job.js";
+import type { FarJobs } from "./far-jobs.js";
 import { rangeOf, type WriterRange } from "./writer-ranges.js";
 
 /** The estimated size of an event in the log, without its body. */
@@ -39,10 +40,11 @@ class Section {
   }
 }
 
-/** Reads the events in these ranges, and passes each job that is still held back to `onJob`. */
+/** Reads the events in these ranges, and passes each job that is still held back to `onJob` or to `onFar`. */
 export type ReadRanges = (
   ranges: readonly WriterRange[],
   onJob: (event: ReadEvent, point: DuePoint) => void,
+  onFar: (jobs: FarJobs) => void,
 ) => Promise<void>;
 
 export class DueIndex {
@@ -83,17 +85,30 @@ export class DueIndex {
     return this.#loaded.map(({ job }) => job);
   }
 
+  /** The jobs that are due from this time on stay on the disk for now. */
+  farFromMs(nowMs: number): number {
+    return Math.min(nowMs + 2 * LIMITS.aheadMs, (this.#limit?.from.dueMs ?? Number.POSITIVE_INFINITY) + 1);
+  }
+
   add(event: ReadEvent, point: DuePoint, nowMs: number): void {
-    const { writer, n } = point;
-    const skippedBytes = EVENT_BYTES * Math.abs(n - (this.#filling.numbers.get(writer) ?? n - 1));
-    this.#filling.bytes += skippedBytes;
+    this.#place(event, point, this.#sectionFor(point.writer, point.n, event.body.length), nowMs);
+  }
+
+  /** Adds jobs that are not due before `farFromMs`. */
+  addFar({ range, earliest, bytes }: FarJobs): void {
+    this.#leaveOnDisk(this.#sectionFor(range.writer, range.last, bytes), earliest, [range]);
+  }
+
+  /** Returns the section for new jobs of this size, the last of which has the number `n`. */
+  #sectionFor(writer: string, n: number, bytes: number): Section {
+    this.#filling.bytes += EVENT_BYTES * Math.abs(n - (this.#filling.numbers.get(writer) ?? n - 1));
     if (this.#filling.bytes > this.#sectionBytes) {
       this.#filling = { section: new Section(), bytes: 0, numbers: new Map() };
       this.#limitSections();
     }
-    this.#filling.bytes += event.body.length;
+    this.#filling.bytes += bytes;
     this.#filling.numbers.set(writer, n);
-    this.#place(event, point, this.#filling.section, nowMs);
+    return this.#filling.section;
   }
 
   /** Removes and returns the earliest job, if it is due and loaded. */
@@ -125,7 +140,11 @@ export class DueIndex {
     [section.next, section.ranges] = [undefined, new Map()];
     this.#findEarliest();
     try {
-      await read(reading.ranges, (event, point) => this.#place(event, point, section, nowMs));
+      await read(
+        reading.ranges,
+        (event, point) => this.#place(event, point, section, nowMs),
+        ({ earliest, range }) => this.#leaveOnDisk(section, earliest, [range]),
+      );
     } catch (error) {
       this.#leaveOnDisk(section, reading.next, reading.ranges);
       throw error;

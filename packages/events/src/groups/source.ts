@@ -9,6 +9,7 @@ import type { HostClock } from "../host.js";
 import type { DuePoint } from "../state/delay-progress.js";
 import type { GroupPosition } from "../state/group-position.js";
 import type { RecordContent, RecordPart, WorkerRef } from "../state/record-format.js";
+import type { Skim } from "../topics/reading/event-cursor.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { CoreJob } from "./core-types.js";
 import type { Fate } from "./election.js";
@@ -95,8 +96,8 @@ export interface GroupSource {
   onFull?(part: RecordPart, isOmitted: boolean): void;
   /** The leader calls this on a clean stop, after its last `save`. It never rejects. */
   finish?(): Promise<void>;
-  /** Returns the events that the position lacks, and then new events as they arrive. */
-  read(after: Position, signal: AbortSignal, holdBack: HoldBack): AsyncIterable<LeaderJob>;
+  /** Returns the events that the position lacks, and then new events as they arrive, except those that `skim` passes. */
+  read(after: Position, signal: AbortSignal, holdBack: HoldBack, skim: Skim): AsyncIterable<LeaderJob>;
   /**
    * Yields the locally stored events of one key that have no delay, and ends. Pass the same `offset` object to a later
    * call to resume where this call stopped.

@@ -8,6 +8,7 @@ import { othersReadIncrements } from "../state/increments.js";
 import type { RecordPart, WorkerRef } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
 import { type GroupRecord, GroupRecords, recordKey } from "../state/records.js";
+import type { Skim } from "../topics/reading/event-cursor.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { appendTo } from "../topics/topic.js";
@@ -181,11 +182,11 @@ export class TopicSource implements GroupSource {
   }
 
   /** The read can pass a million delayed events in seconds. It is lazy, so that their objects die young. */
-  async *read(after: Position, signal: AbortSignal, holdBack?: HoldBack): AsyncGenerator<LeaderJob> {
+  async *read(after: Position, signal: AbortSignal, holdBack?: HoldBack, skim?: Skim): AsyncGenerator<LeaderJob> {
     const { topics, key, share, group } = this.#options;
     const query = { after, live: true, isLazy: true, signal, share, what: `the group ${group}` };
     for await (const [last] of topics.readings.batches(key, { ...query, pool: "groupJobs" })) {
-      for (const event of last?.withEarlier() ?? []) {
+      for (const event of last?.withEarlier(skim) ?? []) {
         if (signal.aborted) return;
         if (event.notBefore !== undefined && holdBack?.(event)) continue;
         if (event.headers.traceparent !== undefined) topics.host.tracing.begin(event)();

@@ -146,6 +146,17 @@ export function labelledEventIn(
   return quickDecode(bytes, from + MARKER.length, end, views) ?? decodeByTable(views.subarray(from, end));
 }
 
+const NO_BYTES = new Uint8Array(0);
+const NO_VIEWS: ViewSource = { subarray: () => NO_BYTES };
+
+/**
+ * Like `labelledEventIn`, for a caller that needs no body. It also returns undefined if the labels are unusual, so that
+ * only the general decoder can read them.
+ */
+export function quickLabelsIn(bytes: Uint8Array, from: number, end: number): Omit<EventLabels, "kafka"> | undefined {
+  return isLabelled(bytes, from, end) ? quickDecode(bytes, from + MARKER.length, end, NO_VIEWS) : undefined;
+}
+
 /**
  * The general decoder, which handles every event. It is exported so that tests can compare it with `quickDecode`, a
  * faster decoder that handles only common events.

@@ -23,6 +23,7 @@ import type { LostRange, Reading } from "@meshwork/replicator";
 import type { TopicEvent } from "../../api/types.js";
 import type { EventsHost, HostClock } from "../../host.js";
 import { BODY_READERS } from "../../values/user-values.js";
+import { EventCursor, type Skim } from "./event-cursor.js";
 import type { ReadQuery } from "./query.js";
 
 /** A run is a sequence of consecutive events that belong to one batch and are new to the reader. */
@@ -37,13 +38,6 @@ interface Run {
 }
 
 export interface EventReading extends Reading, Pick<ReadQuery, "isLazy"> {}
-
-/**
- * A read with the option `isLazy` decodes events on demand. It decodes at least this many at a time, because each
- * decoding step scans the batch from its beginning.
- */
-const MIN_LAZY_EVENTS = 32;
-const MAX_LAZY_STEPS = 32;
 
 const NO_HEADERS = Object.freeze({});
 const EMPTY = new Uint8Array(0);
@@ -85,7 +79,7 @@ export function newEvents(
     }
   }
   const lastRun = isLazy ? runs.at(-1) : undefined;
-  if (lastRun !== undefined) events.push(...eventsBetween(lastRun, lastRun.last, lastRun.last));
+  if (lastRun !== undefined) addEvents(events, lastRun, 0, undefined, undefined, lastRun.last);
   const lost = isLazy || events.length === 0 ? undefined : losses?.lastEventsReached();
   if (lost?.length) events.at(-1)!.addLastEvents(lost, position);
   // `more` tells a program that the next event has already arrived. Some programs store their results only when `more`
@@ -110,10 +104,10 @@ function addEvents(
   isKeyWanted: ((key: string | undefined) => boolean) | undefined,
   clock: HostClock | undefined,
   first = run.first,
-  last = run.last,
 ): void {
   const { bytes, skipped = 0 } = run.batch;
   const views = new Views(bytes);
+  const { last } = run;
   let missed = lacking;
   let end = HEAD_BYTES;
   for (let n = run.batch.first - skipped; n <= last; n++) {
@@ -130,12 +124,6 @@ function addEvents(
     events.push(new ReadEvent(run, n, body, labels, missed));
     missed = 0;
   }
-}
-
-function eventsBetween(run: Run, first: number, last: number): ReadEvent[] {
-  const events: ReadEvent[] = [];
-  addEvents(events, run, 0, undefined, undefined, first, last);
-  return events;
 }
 
 export const isExpired = ({ expiresAtMs }: Pick<LabelledEvent, "expiresAtMs">, clock: HostClock): boolean =>
@@ -217,13 +205,25 @@ export class ReadEvent implements TopicEvent {
   /**
    * When several events arrive together, a read with the option `isLazy` returns only the last one. This method decodes
    * and yields all the events that arrived together with this event, and then this event. The field `missed` is 0 in
-   * each yielded event.
+   * each yielded event. The events that `skim` passes are left out, but never the last event of a run.
    */
-  *withEarlier(): Generator<ReadEvent> {
+  *withEarlier(skim?: Skim): Generator<ReadEvent> {
     for (const run of this.#run.positions.runs) {
-      const step = Math.max(MIN_LAZY_EVENTS, Math.ceil((run.last - run.first) / MAX_LAZY_STEPS));
-      for (let first = run.first; first <= run.last; first += step)
-        yield* eventsBetween(run, first, Math.min(run.last, first + step - 1));
+      const { bytes } = run.batch;
+      const views = new Views(bytes);
+      for (const cursor = new EventCursor(run.batch, run.first, run.last - 1); ; cursor.next()) {
+        while (cursor.n < run.last && skim?.(cursor));
+        const { n, from, end } = cursor;
+        const labels = labelledEventIn(bytes, from, end, views);
+        yield new ReadEvent(
+          run,
+          n,
+          labels === undefined ? views.subarray(from, end) : (labels.body ?? EMPTY),
+          labels,
+          0,
+        );
+        if (n === run.last) break;
+      }
     }
   }
 
