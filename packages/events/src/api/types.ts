@@ -292,7 +292,7 @@ export interface TopicTable<T = unknown> extends Iterable<readonly [key: string,
    * that removes the listener.
    */
   onChange(listener: (key: string, value: T | undefined) => void): () => void;
-  /** Stops following the topic. The stored values are not deleted. */
+  /** Waits until earlier changes are on the disk, and stops following the topic. The stored values are not deleted. */
   close(): Promise<void>;
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { VirtualMesh } from "../testing/index.js";
+import { textsOf, VirtualMesh } from "../testing/index.js";
 
 test("of concurrent changes with the same ifId, exactly one is made", () =>
   VirtualMesh.test(async (mesh) => {
@@ -46,4 +46,20 @@ test("a condition sees the appends that its node has just stored, and keeps its 
       await mesh.sleep(100);
       expect(stock.get(key)).toBe(6);
     }
+  }));
+
+test("close finishes the changes that were called before it, but does not wait for their copies", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["stock"] });
+    const stock = await office.table<number>("stock");
+    const changes = [
+      stock.set("tea", 1, { ifId: null }),
+      stock.set("tea", 2, { ifId: null }),
+      stock.set("milk", 3, { ifId: null, copies: 1, timeoutMs: 60_000 }),
+    ].map((change) => change.catch(({ code }) => code));
+    const calledAtMs = office.host.clock.nowMs();
+    await stock.close();
+    expect(office.host.clock.nowMs() - calledAtMs).toBeLessThan(1_000);
+    expect(await textsOf(office, "stock")).toEqual(["1", "3"]);
+    expect(await Promise.all(changes)).toEqual([undefined, "MESH_E_CHANGED", "MESH_E_TIMEOUT"]);
   }));

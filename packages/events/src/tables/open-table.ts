@@ -38,6 +38,8 @@ export class OpenTable {
   readonly #stop = new AbortController();
   readonly #catchUp: CatchUp;
   readonly #changes = new KeyChanges();
+  /** Each change has an entry until it is on the disk or has failed. */
+  readonly #unstored = new Set<Promise<void>>();
   /** Applies the events on this node's disk. Appends wait for this read, so a client's share must not slow it down. */
   readonly #diskRead = new SharedWrite(() => this.#read({ from: "disk", share: undefined }));
   /** The table's in-memory values include all changes up to this position. */
@@ -223,6 +225,13 @@ export class OpenTable {
     // readers. Values from the node's own programs are not checked. Such a program chooses its own limits when it opens
     // the table, so they say nothing about the limits at other nodes.
     if (body !== undefined && this.#share !== undefined) this.view.checkRoom(key, body.length);
+    let onEnd = () => {};
+    const unstored = new Promise<void>((resolve) => {
+      onEnd = () => {
+        this.#unstored.delete(unstored);
+        resolve();
+      };
+    });
     const store = (whenStored: () => void) =>
       this.view.change(key, (changedAtMs) => {
         const onStored = ({ incarnation, n }: EventName) => {
@@ -232,6 +241,7 @@ export class OpenTable {
           if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
           else this.view.apply(change, body?.length ?? 0);
           whenStored();
+          onEnd();
         };
         const topic = AS_OPERATOR in options ? this.#topic : this.#programs.viewOf(this.#topic);
         return appendTo(topic, encodeEvent({ ...labels, changedAtMs, body }), { ...copies, hooks: { onStored } });
@@ -239,7 +249,13 @@ export class OpenTable {
     const change = () => this.#changes.run(key, check && (() => check(this.view.values.get(key)?.id)), store);
     // The live read may not have applied an append that this node has already acknowledged. A check must see that append.
     const changing = this.#inOrder(check && this.#diskRead.request(), change);
-    await this.#unfinished.track(this.#topic.key, copies.copies, changing);
+    this.#unstored.add(unstored);
+    await this.#unfinished.track(this.#topic.key, copies.copies, changing).finally(onEnd);
+  }
+
+  /** Resolves when the changes so far are on the disk or have failed. Returns undefined if no change waits. */
+  changesStored(): Promise<unknown> | undefined {
+    return this.#unstored.size === 0 ? undefined : Promise.all(this.#unstored);
   }
 
   /** Calls `change` when `ready` has resolved. The node's later appends and changes do not overtake the change. */

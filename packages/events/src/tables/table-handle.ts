@@ -124,7 +124,8 @@ export class TableHandle<T> implements TopicTable<T> {
 
   close(): Promise<void> {
     for (const remove of this.#removeListeners) remove();
-    this.#closing ??= this.#release();
+    // A change with a condition needs the open table for its check.
+    this.#closing ??= this.#table.changesStored()?.then(this.#release) ?? this.#release();
     return this.#closing;
   }
 }
