@@ -14,3 +14,9 @@ test.each([
   for (const _ of [1, 2]) await expect(budget.admit(pack)).rejects.toMatchObject({ code: ErrorCode.REQUEST_TIMED_OUT });
   expect([pack.mock.calls.length, release.mock.calls.length]).toEqual([stored + 1, 1]);
 });
+
+test("the refusal says that a batch with acks=0 is lost", async () => {
+  const budget = new RequestBudget({ acks: 0, topicData: [] } as never);
+  const pack = async () => ({ byteCount: 40e6, release() {} }) as never;
+  await expect(budget.admit(pack)).rejects.toThrow("with acks=0 this batch is lost");
+});

@@ -12,9 +12,14 @@ const LEAST_BYTES = 32 * 2 ** 20;
 const GROWTH = 16;
 
 export class RequestBudget {
+  readonly #advice: string;
   #leftBytes = LEAST_BYTES;
 
-  constructor({ topicData }: RequestOf<"Produce">) {
+  constructor({ acks, topicData }: RequestOf<"Produce">) {
+    this.#advice =
+      acks === 0
+        ? "with acks=0 this batch is lost, and the port closes the connection; use acks=1, or smaller requests"
+        : "send this batch again";
     for (const { partitionData } of topicData)
       for (const { records } of partitionData) this.#leftBytes += GROWTH * (records?.length ?? 0);
   }
@@ -27,9 +32,6 @@ export class RequestBudget {
       if (this.#leftBytes >= 0) return events;
       events.release();
     }
-    throw new Refusal(
-      ErrorCode.REQUEST_TIMED_OUT,
-      "the request is too large after decompression; send this batch again",
-    );
+    throw new Refusal(ErrorCode.REQUEST_TIMED_OUT, `the request is too large after decompression; ${this.#advice}`);
   }
 }
