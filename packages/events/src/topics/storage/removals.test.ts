@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { eventually, listEachOther, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
+import type { VirtualNode } from "../../testing/virtual-node.js";
 
 const DELETED = [{ topic: "trial", isDeleted: true }];
 const REFUSED = { code: "MESH_E_REFUSED", message: expect.stringContaining("mesh rules trial --clear") };
@@ -76,5 +77,38 @@ test.each([0, 3, 8, 15, 30])("a removal is finished after a crash %i ms into it,
     const office = mesh.start("office");
     await eventually(mesh, async () => expect(await textsOf(office, "trial")).toEqual([]));
     expect(office.notices).toEqual([]);
+  }),
+);
+
+test.each([0, 3_000])("a named reader confirms at once in a topic that was cleared after %i ms", (pauseMs) =>
+  VirtualMesh.test(async (mesh) => {
+    const nodes = [mesh.start("office", { keep: ["trial"] }), mesh.start("till")];
+    await listEachOther(mesh, nodes[0]!, nodes[1]!);
+    const sign = async (rules: typeof DELETED) => {
+      mesh.signRules(rules, "office");
+      await mesh.until(() => mesh.machine("till").rules === mesh.machine("office").rules, 1_000);
+    };
+    const read = async (node: VirtualNode, confirmed: number) => {
+      const events = [];
+      for await (const event of node.read("trial", { reader: node.name, live: false })) {
+        if (events.push(event) <= confirmed) await event.done();
+      }
+      return events;
+    };
+    await nodes[1]!.appendAll("trial", ["a", "b", "c"], { copies: 1 });
+    const earlier = await Promise.all(nodes.map((node) => read(node, 2)));
+    await sign(DELETED);
+    await mesh.sleep(pauseMs);
+    await sign([]);
+    await nodes[1]!.appendAll("trial", ["d", "e", "f"], { copies: 1 });
+    for (const [at, node] of nodes.entries()) {
+      const textsAfter = async (confirmed: number) => (await read(node, confirmed)).map(({ text }) => text()).join("");
+      // The confirmation of a deleted event neither skips nor repeats a new event.
+      const { done } = earlier[at]!.at(-1)!;
+      if (pauseMs === 0) await done();
+      expect(await textsAfter(1)).toBe("def");
+      await done();
+      expect([await textsAfter(2), await textsAfter(0)]).toEqual(["ef", ""]);
+    }
   }),
 );
