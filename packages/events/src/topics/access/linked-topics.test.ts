@@ -30,3 +30,31 @@ test("a name means an offered topic even while its keepers are away, but never a
   expect(await ask(away, old)).toBe("chain/toys");
   expect(await ask(old, old)).toBe("MESH_E_UNREACHABLE");
 });
+
+test("appends to a linked mesh keep their order, however long the disk takes for each check", async () => {
+  const clock = new VirtualClock();
+  const delaysMs = [20, 10];
+  const linked = new LinkedTopics({
+    host: { clock } as object as EventsHost,
+    realms: { offeredKeyOf: () => "chain/@chain/toys" },
+    folders: { has: () => new Promise((resolve) => clock.after(delaysMs.shift()!, () => resolve(true))) },
+  });
+  const order: number[] = [];
+  const appends = [1, 2].map((n) => linked.checkWritable("chain/toys")!.then(() => order.push(n)));
+  await clock.runUntil(Promise.all(appends), 1_000);
+  expect(order).toEqual([1, 2]);
+});
+
+test("a node that has appended under a name gets the refusal of a mesh that offers nothing for that name", async () => {
+  const refusal = new MeshError("MESH_E_NOT_ADMITTED", "mesh link shop --offer topic:toys");
+  const refusalIf = (own: MeshError) => {
+    const findKeepers = (_: string, topic: string) => Promise.reject(topic === "toys" ? own : refusal);
+    return new LinkedTopics({
+      host: { members: { findKeepers } } as object as EventsHost,
+      realms: { offeredKeyOf: () => "chain/@chain/toys" },
+      folders: { has: async () => true },
+    }).refusalOf("chain/toys");
+  };
+  expect(await refusalIf(new MeshError("MESH_E_NOT_ADMITTED", ""))).toBe(refusal);
+  expect(await refusalIf(new MeshError("MESH_E_NO_CANDIDATE", ""))).toBeUndefined();
+});

@@ -6,9 +6,9 @@
  *    the meaning of a name that is in use.
  * 2. Otherwise the name means the offered topic.
  * 3. Without an offer, the name means a new topic of this mesh, if a node of the linked mesh is willing to keep it.
- *    Otherwise reading is refused.
+ *    Otherwise reading is refused. That also holds for a node that has appended under the name, which always succeeds.
  *
- * `Topics` owns this class. It caches at most `MAX_OWN` names, and holds no other state except for the waiting reads.
+ * `Topics` owns this class. It caches at most `MAX_OWN` names, and holds no other state except for the waiting calls.
  */
 
 import { dropOldest, MeshError } from "@meshwork/base";
@@ -64,6 +64,8 @@ export class LinkedTopics {
    * mesh>/<topic>`.
    */
   readonly #own = new Set<string>();
+  /** The running check of each topic. The topic's appends share it, so that no append overtakes an earlier append. */
+  readonly #checks = new Map<string, Promise<void>>();
 
   constructor(options: LinkedTopicsOptions) {
     this.#options = options;
@@ -96,13 +98,27 @@ export class LinkedTopics {
   }
 
   /**
+   * Call this if a read has found no keeper. Resolves with the linked mesh's refusal if the link allows neither meaning
+   * of the name. `keyToRead` does not ask the linked mesh once this node has an event under the name.
+   */
+  async refusalOf(key: string): Promise<MeshError | undefined> {
+    const offered = this.#options.realms.offeredKeyOf(key);
+    if (offered === undefined) return undefined;
+    const [own, theirs] = await Promise.all([this.#ask(key), this.#ask(offered)]);
+    return isNotOffered(own, theirs) ? theirs : undefined;
+  }
+
+  /**
    * Rejects if the name refers to a topic that a linked mesh offers only for reading. If that mesh does not answer in
    * time, the append proceeds, and the event waits locally for a keeper. Returns undefined if there is nothing to
    * check.
    */
   checkWritable(key: string): Promise<void> | undefined {
     const offered = this.#options.realms.offeredKeyOf(key);
-    return offered === undefined ? undefined : this.#checkNotOffered(key, offered);
+    if (offered === undefined) return undefined;
+    const check = this.#checks.get(key) ?? this.#checkNotOffered(key, offered).finally(() => this.#checks.delete(key));
+    this.#checks.set(key, check);
+    return check;
   }
 
   async #checkNotOffered(key: string, offered: string): Promise<void> {
@@ -140,13 +156,8 @@ export class LinkedTopics {
     }
     if (Array.isArray(theirs) || theirs === "none") return offered;
     if (isKept) return key;
-    if (theirs instanceof MeshError) {
-      // A refusal can be temporary, because a starting node refuses everybody for a while. But a starting node never
-      // gives the reason that the topic is not in the link's offer. So if the refusal gives that reason, stop retrying
-      // sooner.
-      const isSure = own instanceof MeshError && theirs.detail.includes(OFFER);
-      return { error: theirs, limitMs: isSure ? OFFER_KNOWN_MS : REFUSED_MS };
-    }
+    if (theirs instanceof MeshError)
+      return { error: theirs, limitMs: isNotOffered(own, theirs) ? OFFER_KNOWN_MS : REFUSED_MS };
     return own === "none" ? key : undefined;
   }
 
@@ -178,6 +189,13 @@ export class LinkedTopics {
     return false;
   }
 }
+
+/**
+ * A refusal can be temporary, because a starting node refuses everybody for a while. But a starting node never gives the
+ * reason that the topic is not in the link's offer.
+ */
+const isNotOffered = (own: Answer, theirs: Answer): theirs is MeshError =>
+  own instanceof MeshError && theirs instanceof MeshError && theirs.detail.includes(OFFER);
 
 function unanswered(key: string, timeoutMs: number): MeshError {
   const why = `no node of ${meshOf(key)} has answered for ${timeoutMs} ms, so nobody knows the events of ${nameOf(key)}`;

@@ -208,6 +208,8 @@ export class Readings {
       if (isFailure(signal.reason) || (!live && signal.reason !== LOOP_LEFT)) signal.throwIfAborted();
     } catch (error) {
       if (isRefusal(signal.reason)) throw signal.reason;
+      if (!signal.aborted && (error as MeshError).code === "MESH_E_NO_CANDIDATE")
+        throw (await this.#options.linked.refusalOf(running.key)) ?? error;
       if (!signal.aborted || isFailure(signal.reason) || !live) throw error;
     } finally {
       given?.removeEventListener("abort", stop);
