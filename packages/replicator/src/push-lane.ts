@@ -139,6 +139,7 @@ export class PushLane extends Lane {
       // If the keeper refused events in the last push, the cause may be a signature that was corrupted on the local
       // disk. So sign the batches again.
       const toPush = wasRefused ? offers.map((batch) => log.own.signedAgain(batch)) : offers;
+      this.replicator.options.onPush?.(keeper, toPush);
       const isFull = this.policy.send(push, toPush);
       if (isFull === undefined) continue;
       await isFull;

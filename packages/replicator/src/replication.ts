@@ -72,6 +72,8 @@ export interface ReplicatorOptions {
    * copied together with its memory.
    */
   readonly onCopied: () => void;
+  /** Called with the batches that this node pushes to a keeper. */
+  readonly onPush?: ((keeper: string, batches: readonly Batch[]) => void) | undefined;
   /**
    * These two options are for simulation tests. `omit` switches off the code that enforces the given invariant. `trace`
    * receives each decision of the replicator's state machine (`TopicCore`).

@@ -101,6 +101,8 @@ export interface ReaderHooks {
   readonly onStart?: (position: Position) => void;
   readonly onFile?: (name: string) => void;
   readonly onSent?: (batches: readonly Batch[]) => void;
+  /** Called instead of the other hooks if the reader is a keeper that copies the topic. */
+  readonly onPulled?: (batches: readonly Batch[]) => void;
   /**
    * Called with the number of sent events that the reader's program has consumed. Readers that run an earlier version
    * of meshwork do not report this number.
@@ -427,7 +429,7 @@ export class TopicServer {
       ...(skipped !== undefined && { skipped: encodeSkipped(skipped, log.seen) }),
       ...reportsWantedOf(request),
     });
-    const { onStart, onFile = () => {}, onSent } = isKeeper || looks ? {} : hooks;
+    const { onStart, onFile = () => {}, onSent } = isKeeper ? { onSent: hooks.onPulled } : looks ? {} : hooks;
     onStart?.(position);
     const leftOut = new LeftOut(key === undefined ? new Position() : position);
     const { deflater } = this.#replicator.options.network;

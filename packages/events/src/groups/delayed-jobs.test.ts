@@ -296,3 +296,19 @@ test.each([Number.POSITIVE_INFINITY, 0])(
       expect(texts).toEqual(["unfinished"]);
     }),
 );
+
+test.each(["till", "office"])("%s warns when it sends a delayed job to a keeper of an earlier version", (sender) =>
+  VirtualMesh.test(async (mesh) => {
+    const till = mesh.start("till");
+    await till.append("mails", "later", { delayMs: DAY_MS });
+    await till.close();
+    const nodes = [mesh.start("till")];
+    if (sender === "office") {
+      nodes.push(mesh.start("office", KEEP));
+      await mesh.sleep(5_000);
+      await nodes.shift()!.close();
+    }
+    Object.assign(mesh.start("old", KEEP).entry.record, { holdsDelays: undefined });
+    await mesh.until(() => noticesOf(nodes[0]!, "keeper-ignores-delays").length > 0, MINUTE_MS);
+  }),
+);

@@ -1,10 +1,13 @@
 /**
  * Refuses a delayed event that the mesh would not hold back: a keeper of an earlier version would run it at once, and a
- * rule may delete it before it is due. If such a keeper appears later, the node warns.
+ * rule may delete it before it is due. If such a keeper appears later, or gets a delayed event from this node, the
+ * node warns.
  *
  * `Topics` owns this class. It remembers the last `MAX_TOPICS` topics in which this node has seen delayed events.
  */
 import { MeshError, setNewest } from "@meshwork/base";
+import { type Batch, labelledEventsOf } from "@meshwork/log";
+import { decodeEvent } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
 import type { TopicRules } from "./access/topic-rules.js";
 import type { Keepers } from "./keepers.js";
@@ -57,6 +60,22 @@ export class DelayChecks {
     const names = this.#update(key);
     if (names !== "" && names !== known)
       this.#options.host.report({ kind: "keeper-ignores-delays", error: ignoredBy(names, key) });
+  }
+
+  /**
+   * Warns if these batches bring an event that is not due yet to a keeper of an earlier version. The event's writer may
+   * not have seen that keeper, and may have restarted since.
+   */
+  onSend(key: string, keeper: string, batches: readonly Batch[]): void {
+    const { members, clock } = this.#options.host;
+    // A keeper can copy a topic before this node knows that it leads groups. `watch` then warns later.
+    if (members.byId(keeper)?.record.holdsDelays) return;
+    const nowMs = clock.wallMs();
+    const isDelayed = (event: Uint8Array) => (decodeEvent(event).notBeforeMs ?? 0) > nowMs;
+    if (!batches.some((batch) => labelledEventsOf(batch).some(isDelayed))) return;
+    // The entry may stem from a refused append, which has caused no warning.
+    this.#earlierKeepers.delete(key);
+    this.watch(key);
   }
 
   keepersChanged(): void {

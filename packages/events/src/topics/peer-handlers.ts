@@ -6,7 +6,7 @@
  */
 
 import { MeshError, NotOffered, type Share } from "@meshwork/base";
-import { encodePosition, memoryOf, Position, writerOf } from "@meshwork/log";
+import { type Batch, encodePosition, memoryOf, Position, writerOf } from "@meshwork/log";
 import {
   decodeEvent,
   decodeTopicActivityRequest,
@@ -171,7 +171,11 @@ export class TopicPeerHandlers {
       try {
         // Check the right again, because a new rule may have arrived while the read was waiting for CPU time.
         rights.check(key, from, "readers");
-        await replica.server.read(channel, body, signal, tracker, share, agreesToFrames(host.network, from.id, frames));
+        const hooks = {
+          ...tracker,
+          onPulled: (sent: readonly Batch[]) => this.#topics.delays.onSend(key, from.id, sent),
+        };
+        await replica.server.read(channel, body, signal, hooks, share, agreesToFrames(host.network, from.id, frames));
       } finally {
         stopWatching();
         stopCheckingOffer?.();

@@ -179,6 +179,7 @@ export class Topics {
       onShort: (space) => void reserve.makeRoom(space),
       receiverOf: (key, keeper) => receivers.forKeeper(key, keeper),
       onOwnEventsRestored: (key) => replicas.ownEventsRestored(key),
+      onPush: (key, keeper, batches) => this.delays.onSend(key, keeper, batches),
     };
     const bucket = [...keep.values()].some(({ archive }) => archive) ? host.bucket : undefined;
     this.groupCopies =

@@ -6,7 +6,7 @@
 
 import { join } from "node:path";
 import { MeshError } from "@meshwork/base";
-import { INCARNATION_BYTES, type IndexCache, type Log, Position, writerOf } from "@meshwork/log";
+import { type Batch, INCARNATION_BYTES, type IndexCache, type Log, Position, writerOf } from "@meshwork/log";
 import { type KeeperTrouble, parseTopicKey } from "@meshwork/protocol";
 import { type Keeper, type Receiver, Replicator, TopicReader, TopicServer } from "@meshwork/replicator";
 import type { KeepLimits } from "../../api/types.js";
@@ -56,6 +56,7 @@ export interface ReplicaContext {
   /** Called when a topic finds that its disk is low on space. */
   readonly onShort: (space: TopicSpace) => void;
   readonly onOwnEventsRestored: (key: string) => void;
+  readonly onPush: (key: string, keeper: string, batches: readonly Batch[]) => void;
 }
 
 interface Opened {
@@ -325,6 +326,7 @@ export class Replica {
         return writers.flatMap((writer) => ids.get(writer) ?? []);
       },
       onCopied: () => host.report({ kind: "copied-machine", topic: key, writer: self.id }),
+      onPush: isRemote ? undefined : (keeper, batches) => this.#context.onPush(key, keeper, batches),
     });
   }
 
