@@ -51,6 +51,15 @@ export function columnsOf(events: readonly ReadEvent[]): ColumnSource[] {
   ];
 }
 
+export type Row = Readonly<Record<string, unknown>>;
+
+/** Like `columnsOf`, for rows that were read from a file. */
+export const columnsOfRows = (rows: readonly Row[]): ColumnSource[] =>
+  SCHEMA.slice(1).map(({ name, type }) => ({
+    ...{ name, data: rows.map((row) => row[name] ?? null) },
+    ...(type === "BYTE_ARRAY" && UNIQUE),
+  }));
+
 /** For values that rarely repeat, and by whose range nobody filters. */
 const UNIQUE = { encoding: "PLAIN", statistics: false } as const;
 

@@ -4,50 +4,28 @@
  *
  * A `ParquetTarget` owns these objects, and drops one when its day is no longer guarded.
  */
-import { createHash } from "node:crypto";
 import { MAX_OBJECT_BYTES } from "@meshwork/buckets";
-import type { Bucket, ListedObject, ReadEvent } from "@meshwork/events";
+import type { ReadEvent } from "@meshwork/events";
 import { SetupError } from "@meshwork/events/sink";
+import { removeDuplicates } from "./duplicates.js";
+import {
+  digestOfFiles,
+  fileNameOf,
+  folderOf,
+  type NewFile,
+  numberOf,
+  type Place,
+  type StoredFile,
+} from "./file-names.js";
 import { IdSet, idsOf, parseId, rangesOf } from "./id-set.js";
 import { encodeFile, type Footer, ParquetFile } from "./parquet-file.js";
 
-const OWN_NAME = /^part-(\d{6,})-[\da-f]{12}\.parquet$/;
 /** Readers skip names that begin with a dot or an underscore. */
 const READ_NAME = /^[^._].*\.parquet$/;
 /** A listing is reused once for each so many files that it has. A large folder is then no dearer than a small one. */
 const FILES_PER_REUSE = 200;
 /** At least every 16th file has a summary, so a start reads at most 16 files of a folder. */
 const SUMMARY_EVERY = 16;
-
-/** The sink warns with these words when it begins to write events again, and when it finds duplicates. */
-export const HOW_TO_RESTORE =
-  "To restore a backup, stop the sink, empty the folder, and then copy the backup, or events end up in two files";
-
-export type StoredFile = Pick<ListedObject, "name" | "bytes"> & Partial<ListedObject>;
-
-export interface NewFile {
-  readonly day: string;
-  readonly name: string;
-  readonly content: Uint8Array;
-}
-
-/** What the folders of one connection share. */
-export interface Place {
-  readonly bucket: Bucket;
-  readonly topic: string;
-  readonly signal: AbortSignal;
-  readonly warn: (message: string) => void;
-  /** Lets the node do other work. Rejects if the connection has closed. */
-  readonly pause: () => Promise<void>;
-}
-
-export const folderOf = (day: string): string => `day=${day}`;
-/** Returns 0 for a file that another program has written. */
-export const numberOf = ({ name }: Pick<StoredFile, "name">): number => Number(OWN_NAME.exec(name)?.[1] ?? 0);
-
-const digestOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 12);
-const digestOfFiles = (files: readonly StoredFile[]): string =>
-  digestOf(files.map(({ name, bytes }) => `${name}/${bytes}`).join("/"));
 
 export class DayFolder {
   readonly day: string;
@@ -60,6 +38,8 @@ export class DayFolder {
   #counted = new Map<string, number>();
   /** The files of other programs that are in `#counted`, although their events are unknown. */
   #unreadable: { readonly why: string; readonly storedAtMs: number }[] = [];
+  /** The path of a file whose events other files have too. */
+  #repeating: string | undefined;
 
   constructor(day: string) {
     this.day = day;
@@ -77,14 +57,38 @@ export class DayFolder {
     this.#reusesLeft = Math.floor(this.files.length / FILES_PER_REUSE);
   }
 
-  /** Returns the events that the listed files have. It reads only the files that it does not know. */
+  /**
+   * Returns the events that the listed files have. It reads only the files that it does not know. If two files have the
+   * same event, it removes the duplicate.
+   */
   async ids(place: Place): Promise<IdSet> {
+    await this.#countAll(place);
+    if (this.#repeating === undefined) return this.#ids;
+    const removed = await removeDuplicates(place, this.day, this.files);
+    if (removed > 0) {
+      const folder = `${place.bucket.url}/${folderOf(this.day)}`;
+      place.warn(
+        `${folder} had events twice, probably after a restore; the sink has removed the repeated rows (${removed})`,
+      );
+      place.onDuplicates();
+      this.expire();
+      await this.list(place);
+      await this.#countAll(place);
+    }
+    if (this.#repeating !== undefined)
+      place.warn(
+        `${this.#repeating} has events that other files in its folder have too; if you have merged files, delete their originals`,
+      );
+    this.#repeating = undefined;
+    return this.#ids;
+  }
+
+  async #countAll(place: Place): Promise<void> {
     const { files } = this;
     if (files.filter(({ name, bytes }) => this.#counted.get(name) === bytes).length < this.#counted.size)
-      [this.#ids, this.#counted, this.#unreadable] = [new IdSet(), new Map(), []];
+      [this.#ids, this.#counted, this.#unreadable, this.#repeating] = [new IdSet(), new Map(), [], undefined];
     for (let at = files.length - 1; at >= 0; at--)
       if (!this.#counted.has(files[at]!.name)) await this.#count(place, files[at]!, files.slice(0, at));
-    return this.#ids;
   }
 
   /**
@@ -112,7 +116,7 @@ export class DayFolder {
     const hasSummary = isSummaryDue && this.#unreadable.length === 0;
     const summary = hasSummary && { summary: { earlier: digestOfFiles(this.files), ids: all.toRanges() } };
     const content = await encodeFile(lacking, { topic: place.topic, ...summary }, place.pause);
-    const name = `part-${String(number).padStart(6, "0")}-${digestOf(JSON.stringify(ids))}.parquet`;
+    const name = fileNameOf(number, ids);
     const onStored = (): void => {
       this.files = [...this.files, { name, bytes: content.length }];
       this.#counted.set(name, content.length);
@@ -131,12 +135,15 @@ export class DayFolder {
     const found = new IdSet();
     let footer: Footer | undefined;
     let covered = [file];
+    // If `#ids` has both earlier and later files, a summary cannot tell whether this file repeats a later one.
+    const known = earlier.filter(({ name }) => this.#counted.has(name)).length;
+    const hidesOverlap = known > 0 && known < this.#counted.size;
     try {
       if (bytes === undefined) throw new Error(`it has more than ${MAX_OBJECT_BYTES >> 20} MiB`);
       const parquet = new ParquetFile(bytes);
       footer = parquet.footer;
       // Another program may have copied the footer into a file with other rows.
-      if (numberOf(file) > 0 && footer?.summary?.earlier === digestOfFiles(earlier)) {
+      if (numberOf(file) > 0 && !hidesOverlap && footer?.summary?.earlier === digestOfFiles(earlier)) {
         found.add(footer.summary.ids);
         covered = [...earlier, file];
       } else
@@ -150,16 +157,12 @@ export class DayFolder {
       if (numberOf(file) > 0) throw new SetupError(why, "restore the file, or delete it");
       this.#unreadable.push({ why, storedAtMs: file.storedAtMs ?? 0 });
       place.warn(
-        `${why}. The sink cannot tell which events this file has, and would write them again if its position were replaced by an older copy.`,
+        `${why}. The sink cannot tell which events this file has, and would have to wait for you if it lost its position.`,
       );
     }
     if (footer !== undefined && footer.topic !== topic) throw otherTopic(path, footer.topic, topic);
     signal.throwIfAborted();
-    // This happens if a backup is copied into the folder after the sink has written the same events again.
-    if (!covered.some(({ name }) => this.#counted.has(name)) && this.#ids.overlaps(found))
-      place.warn(
-        `${path} has events that other files in its folder have too; look for repeated ids in all days, and delete the files that are duplicates. ${HOW_TO_RESTORE}`,
-      );
+    if (!covered.some(({ name }) => this.#counted.has(name)) && this.#ids.overlaps(found)) this.#repeating = path;
     this.#ids.add(found.toRanges());
     for (const { name, bytes } of covered) this.#counted.set(name, bytes);
   }

@@ -11,17 +11,22 @@
  * So of two sinks, either the earlier one sees the later claim and gives up its file, or the later one sees the file.
  * A late upload of a Parquet file only repeats what the next term has stored under the same name.
  *
+ * Before each Parquet file, the sink also stores the name of that file's record outside the journal. If the journal is
+ * replaced by an older copy, this mark shows that the files have more events than the position.
+ *
  * One connection owns a journal. Each confirmed record deletes all earlier objects, so the folder stays small.
  */
 import { crc32 } from "node:zlib";
 import { attempt } from "@meshwork/base";
 import { SetupError } from "@meshwork/events/sink";
 import { decodeChecked, withChecksum } from "@meshwork/log";
-import { type NewFile, otherTopic, type Place } from "./day-folder.js";
+import { otherTopic } from "./day-folder.js";
+import type { NewFile, Place } from "./file-names.js";
 import { EMPTY_STATE, type State } from "./state.js";
 
 /** Spark and pyarrow skip folders that begin with an underscore. */
 const FOLDER = "_meshwork";
+const MARK = ["_written", "last"] as const;
 const FORMAT = 1;
 /** A name has the term's number, a random id of the sink that claimed it, and a step. Step 0 is the claim. */
 const NAME = /^\d{12}-[\da-f]{12}-\d{12}$/;
@@ -30,6 +35,8 @@ export interface JournalRecord {
   readonly state: State;
   /** A file that may still have to be uploaded. The state does not count its events yet. */
   readonly file?: NewFile | undefined;
+  /** True if a sink has written files after this record, whose successors have gone. */
+  readonly isOutdated?: boolean;
 }
 
 interface Header {
@@ -54,6 +61,8 @@ export class Journal {
   readonly #place: Place;
   readonly #newId: () => string;
   #names: readonly string[] = [];
+  /** The content of `MARK`, as it was last read. */
+  #mark = "";
   #term: string | undefined;
   #step = 0;
   /** The name of the record that the caller knows, because `read` has returned it or `write` has stored it. */
@@ -84,9 +93,15 @@ export class Journal {
       if (this.#step > 0) this.#term = undefined;
       const bytes = name === "" ? undefined : await bucket.get(FOLDER, name, signal);
       if (name !== "" && bytes === undefined) continue;
+      const mark = Buffer.from((await bucket.get(...MARK, signal)) ?? []).toString();
+      this.#mark = NAME.test(mark) ? mark : "";
+      const isOutdated = name !== "" && this.#mark > name;
+      // Another sink may have written since the listing.
+      if (isOutdated) await this.#list();
+      if (isOutdated && lastRecordIn(this.#names) !== name) continue;
       const record = bytes && this.#decode(name, bytes);
       this.#known = name;
-      return record ?? { state: EMPTY_STATE };
+      return { state: EMPTY_STATE, ...record, isOutdated };
     }
   }
 
@@ -97,7 +112,8 @@ export class Journal {
     const idle = this.#names.filter(
       (name, at, all) => name === claimOf(name) && !all[at + 1]?.startsWith(termOf(name)),
     );
-    const term = `${padded(Number(this.#names.at(-1)?.slice(0, 12) ?? 0) + 1)}-${this.#newId()}`;
+    const lastTerm = Math.max(...[this.#names.at(-1) ?? "", this.#mark].map((name) => Number(name.slice(0, 12))));
+    const term = `${padded(lastTerm + 1)}-${this.#newId()}`;
     await bucket.put(FOLDER, nameOf(term, 0), new Uint8Array(), signal);
     [this.#term, this.#step, this.#known] = [term, 0, undefined];
     const record = (await this.read())!;
@@ -123,6 +139,7 @@ export class Journal {
     }
     this.#known = name;
     await this.#delete(this.#names.filter((other) => other < name && other !== claimOf(name)));
+    if (file !== undefined) await bucket.put(...MARK, Buffer.from(name), signal);
     return true;
   }
 

@@ -3,9 +3,9 @@ import { gunzipSync } from "node:zlib";
 import type { ReadEvent } from "@meshwork/events";
 import { decodeChecked, withChecksum } from "@meshwork/log";
 import { type FileMetaData, parquetMetadata, parquetReadObjects } from "hyparquet";
-import { ByteWriter, ParquetWriter } from "hyparquet-writer";
+import { ByteWriter, type ColumnSource, ParquetWriter } from "hyparquet-writer";
 import { snappyCompressor } from "hysnappy";
-import { columnsOf, SCHEMA } from "./columns.js";
+import { columnsOf, columnsOfRows, type Row, SCHEMA } from "./columns.js";
 import type { IdRanges } from "./id-set.js";
 
 /** The key of the sink's entry in a file's key-value metadata. */
@@ -29,8 +29,17 @@ export interface Footer {
 }
 
 /** Calls `pause` after each row group, so that the node can do other work. */
-export async function encodeFile(
+export function encodeFile(
   events: readonly ReadEvent[],
+  footer: Footer,
+  pause: () => Promise<void>,
+): Promise<Uint8Array> {
+  return encode(events, columnsOf, footer, pause);
+}
+
+async function encode<T>(
+  rows: readonly T[],
+  toColumns: (rows: readonly T[]) => ColumnSource[],
   footer: Footer,
   pause: () => Promise<void>,
 ): Promise<Uint8Array> {
@@ -38,8 +47,8 @@ export async function encodeFile(
   const kvMetadata = [{ key: FOOTER_KEY, value: withChecksum(footer) }];
   snappy ??= snappyCompressor();
   const file = new ParquetWriter({ writer, schema: SCHEMA, kvMetadata, compressors: { SNAPPY: snappy } });
-  for (let at = 0; at < events.length; at += GROUP_EVENTS) {
-    await file.write({ columnData: columnsOf(events.slice(at, at + GROUP_EVENTS)), rowGroupSize: GROUP_EVENTS });
+  for (let at = 0; at < rows.length; at += GROUP_EVENTS) {
+    await file.write({ columnData: toColumns(rows.slice(at, at + GROUP_EVENTS)), rowGroupSize: GROUP_EVENTS });
     await pause();
   }
   await file.finish();
@@ -60,15 +69,35 @@ export class ParquetFile {
     this.footer = text === undefined ? undefined : (decodeChecked(text).content as Footer);
   }
 
+  get rowCount(): number {
+    return Number(this.#metadata.num_rows);
+  }
+
+  /** Returns a copy of one of the sink's own files, with only the rows whose ids pass the test. */
+  async filtered(isKept: (id: string) => boolean, pause: () => Promise<void>): Promise<Uint8Array> {
+    // Read the strings as bytes, because decoding them would drop a byte order mark.
+    const parsers = { stringFromBytes: (bytes: Uint8Array) => bytes, timestampFromMilliseconds: (ms: bigint) => ms };
+    const kept: Row[][] = [];
+    for await (const rows of this.#groups({ utf8: false, parsers })) {
+      kept.push(rows.filter(({ id }) => isKept(Buffer.from(id as Uint8Array).toString())));
+      await pause();
+    }
+    return encode(kept.flat(), columnsOfRows, { topic: this.footer!.topic }, pause);
+  }
+
   /** Yields the column `id` of each row group. */
   async *ids(): AsyncGenerator<string[]> {
-    const source = { file: this.#file, metadata: this.#metadata, columns: ["id"], compressors: { GZIP: gunzip } };
+    for await (const rows of this.#groups({ columns: ["id"], compressors: { GZIP: gunzip } })) {
+      if (rows.some(({ id }) => typeof id !== "string")) throw new Error("it has no ids of events");
+      yield rows.map(({ id }) => id as string);
+    }
+  }
+
+  async *#groups(options: Omit<Parameters<typeof parquetReadObjects>[0], "file">): AsyncGenerator<Row[]> {
     let rowStart = 0;
     for (const group of this.#metadata.row_groups) {
       const rowEnd = rowStart + Number(group.num_rows);
-      const rows = await parquetReadObjects({ ...source, rowStart, rowEnd });
-      if (rows.some(({ id }) => typeof id !== "string")) throw new Error("it has no ids of events");
-      yield rows.map(({ id }) => id as string);
+      yield await parquetReadObjects({ ...options, file: this.#file, metadata: this.#metadata, rowStart, rowEnd });
       rowStart = rowEnd;
     }
   }

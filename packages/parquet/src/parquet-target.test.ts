@@ -309,20 +309,72 @@ test("a merged file that the sink cannot read lets late events in, but stops a s
     await shop.expectAll();
   }));
 
-test.for([0, 1])("the sink warns before and after a backup brings back file %i, which it has replaced", (at) =>
+test("an older position beside a merged file that the sink cannot read stops the sink", () =>
   inShop(async (shop) => {
-    await shop.append(0, 0);
-    const running = shop.connect();
-    await shop.copy(1, running);
-    const [path, object] = [shop.files[at]!, shop.objects.get(shop.files[at]!)!];
-    shop.objects.clear();
-    await shop.copy(2, running);
-    expect(shop.warnings).toEqual([expect.stringContaining("To restore a backup, stop the sink")]);
-    shop.objects.set(path, object);
-    await shop.copy(2, running);
-    expect(shop.warnings.at(-1)).toContain("has events that other files in its folder have too");
-  }),
+    await shop.append(0);
+    await shop.copy();
+    const old = [...shop.objects].filter(([path]) => path.startsWith("_meshwork"));
+    await shop.append(0);
+    await shop.copy();
+    const merged = shop.files[0]!.replace(/part.*/, "merged.parquet");
+    shop.objects.set(merged, { body: Buffer.of(1), storedAtMs: [...shop.objects.values()].at(-1)!.storedAtMs });
+    shop.remove((path) => /^_meshwork|part-/.test(path));
+    for (const [path, object] of old) shop.objects.set(path, object);
+    for (const _ of numbers(2)) await expect(shop.copy()).rejects.toThrow("lost its position");
+    expect(shop.files).toEqual([merged]);
+  }));
+
+test.for([
+  [2, 3],
+  [3, 2],
+  [1, 9],
+] as const)(
+  "a backup with batches of %i that arrives after a new copy with batches of %i duplicates nothing",
+  ([before, after]) =>
+    inShop(async (shop) => {
+      await shop.office.append("sales", Buffer.of(0xff), { key: "007", headers: { a: "b" }, expiresMs: DAY_MS });
+      for (const body of ["\ufeffmark", "", "text"]) await shop.office.append("sales", Buffer.from(body), { key: "é" });
+      await shop.office.append("sales", Buffer.of(0xfe), { headers: { a: "b" }, expiresMs: DAY_MS });
+      await shop.append(...(after === 9 ? [0, 0, 0, 0, ...numbers(9)] : []));
+      const rows = async () => {
+        const parsers = { stringFromBytes: (bytes: Uint8Array) => bytes && Buffer.from(bytes).toString() };
+        const files = shop.files.map((path) => bufferOf(shop.objects.get(path)!.body));
+        const all = await Promise.all(files.map((file) => parquetReadObjects({ file, utf8: false, parsers })));
+        return all.flat().sort((one, other) => one.id.localeCompare(other.id));
+      };
+      const running = shop.connect();
+      await shop.copy(before, running);
+      const [backup, expected] = [new Map(shop.objects), await rows()];
+      shop.objects.clear();
+      await shop.copy(after, running);
+      for (const [path, object] of backup) shop.objects.set(path, object);
+      for (const _ of numbers(10)) await shop.copy(after, running);
+      expect(await rows()).toEqual(expected);
+      expect(shop.warnings).toContainEqual(expect.stringContaining("has removed the repeated rows"));
+    }),
 );
+
+test("a sink that dies at any step of removing duplicates loses nothing, even if the topic has deleted the events", () =>
+  inShop(async (shop) => {
+    await shop.append(0, 0, 0);
+    await shop.copy(2);
+    const backup = [...shop.objects].filter(([path]) => !path.startsWith("_"));
+    shop.objects.clear();
+    await shop.copy(3);
+    const mixed = [...shop.objects, ...backup];
+    for (const step of numbers(3)) {
+      shop.objects.clear();
+      for (const [path, object] of mixed) shop.objects.set(path, object);
+      let left = step;
+      const dying = intercepted(async (request, method) => {
+        if (["put", "delete"].includes(method) && left-- === 0) throw new Error("stopped");
+        return request();
+      });
+      await expect(shop.connect(dying).checkpoint(0)).rejects.toThrow("stopped");
+      await shop.connect().checkpoint(0);
+      await shop.expectAll();
+    }
+  }));
 
 test("a cut file and the folder of another topic are refused", () =>
   inShop(async (shop) => {

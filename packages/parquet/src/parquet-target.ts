@@ -6,27 +6,24 @@
  * 2. No file appears that another sink does not know of when it applies rule 1 (`Journal`).
  * 3. A position is stored only after all its events are in files, and is given up if such files disappear (`State`).
  * 4. A file appears whole, and never changes.
+ * 5. If a backup brings back events that the sink has written again, the sink removes the duplicates (`duplicates.ts`).
  */
 import type { Bucket, ReadEvent } from "@meshwork/events";
 import type { BatchLimits, Checkpoint, SinkBatch, SinkConnection, TargetHost } from "@meshwork/events/sink";
 import { positionFromText } from "@meshwork/log";
-import {
-  DayFolder,
-  folderOf,
-  HOW_TO_RESTORE,
-  type NewFile,
-  numberOf,
-  type Place,
-  type StoredFile,
-} from "./day-folder.js";
+import { DayFolder } from "./day-folder.js";
+import { folderOf, type NewFile, numberOf, type Place, type StoredFile } from "./file-names.js";
 import { parseId } from "./id-set.js";
 import { Journal, type JournalRecord } from "./journal.js";
 import { Pace } from "./pace.js";
 import { ParquetFile } from "./parquet-file.js";
-import { afterAudit, afterBatch, dayNumberOf, dayOf, EMPTY_STATE, isIntact } from "./state.js";
+import { RecentDays } from "./recent-days.js";
+import { afterAudit, afterBatch, dayNumberOf, dayOf, EMPTY_STATE, type Guard, isIntact } from "./state.js";
 
 /** A batch becomes one file for each of its days. The sink holds two batches in memory. */
 export const FILE_LIMITS = { events: 50_000, bytes: 16 << 20 } satisfies Partial<BatchLimits>;
+
+const WHAT_NEXT = "the sink reads the topic again, and adds what the files lack";
 
 export interface ParquetHost extends Pick<TargetHost, "clock" | "notify"> {
   /** The topic with its realm, as in `shop/sales`. */
@@ -41,9 +38,11 @@ export class ParquetTarget {
   readonly #pace = new Pace();
   /** If reading a large folder takes longer than a call may last, the next connection goes on from here. */
   readonly #folders = new Map<string, DayFolder>();
+  readonly #recent: RecentDays;
 
   constructor(host: ParquetHost) {
     this.#host = host;
+    this.#recent = new RecentDays(host.clock);
   }
 
   /** How long a batch that is not full should wait for more events. */
@@ -57,9 +56,10 @@ export class ParquetTarget {
       await new Promise<void>((resolve) => clock.after(0, resolve));
       signal.throwIfAborted();
     };
-    const place = { bucket, topic, signal, pause, warn: (message: string) => notify("warn", message) };
+    const warn = (message: string) => notify("warn", message);
+    const place = { bucket, topic, signal, pause, warn, onDuplicates: () => this.#recent.hurry() };
     const onSmallFile = () => this.#pace.addSmallFile(clock.nowMs());
-    return new Connection(place, new Journal(place, newId), this.#folders, onSmallFile);
+    return new Connection(place, new Journal(place, newId), this.#folders, this.#recent, onSmallFile);
   }
 }
 
@@ -67,20 +67,29 @@ class Connection implements SinkConnection {
   readonly #place: Place;
   readonly #journal: Journal;
   readonly #folders: Map<string, DayFolder>;
+  readonly #recent: RecentDays;
   readonly #onSmallFile: () => void;
   #state = EMPTY_STATE;
   #audits = 0;
 
-  constructor(place: Place, journal: Journal, folders: Map<string, DayFolder>, onSmallFile: () => void) {
+  constructor(
+    place: Place,
+    journal: Journal,
+    folders: Map<string, DayFolder>,
+    recent: RecentDays,
+    onSmallFile: () => void,
+  ) {
     this.#place = place;
     this.#journal = journal;
     this.#folders = folders;
+    this.#recent = recent;
     this.#onSmallFile = onSmallFile;
   }
 
   async checkpoint(): Promise<Checkpoint> {
     const before = this.#state.events;
     await this.#adopt(await this.#journal.read());
+    await this.#recent.check(this.#place, this.#state.guards);
     const { position, events, beginning } = this.#state;
     // A standby counts the files of the active sink, so that it expects the same wait.
     if (before > 0 && events > before) {
@@ -96,6 +105,7 @@ class Connection implements SinkConnection {
       this.#state.position === from.position && (from.position !== "" || this.#state.beginning === from.beginning);
     await this.#adopt(await this.#journal.read(), [...days.keys()]);
     if (!isCurrent()) return false;
+    await this.#recent.check(this.#place, this.#state.guards);
     if (!this.#journal.hasTerm && !((await this.#beginTerm()) && isCurrent())) return false;
     this.#state = { ...this.#state, beginning: this.#state.beginning ?? beginning };
     const { beganAtMs = this.#journal.listedAtMs } = this.#state;
@@ -157,8 +167,8 @@ class Connection implements SinkConnection {
     if (record !== undefined) {
       // Another sink that repairs files also goes back, but it keeps what the position had.
       const hasGoneBack = record.state.events < this.#state.events && record.state.repair === undefined;
-      if (hasGoneBack) this.#place.warn(`the position in ${this.#place.bucket.url} has gone back. ${HOW_TO_RESTORE}`);
-      this.#state = hasGoneBack ? { ...record.state, beganAtMs: undefined } : record.state;
+      if (hasGoneBack) this.#place.warn(`the position in ${this.#place.bucket.url} has gone back; ${WHAT_NEXT}`);
+      this.#state = hasGoneBack || record.isOutdated ? { ...record.state, beganAtMs: undefined } : record.state;
       for (const folder of this.#folders.values()) folder.expire();
     }
     const guarded = this.#state.guards.map(({ day }) => day);
@@ -167,24 +177,26 @@ class Connection implements SinkConnection {
   }
 
   async #audit(days: readonly string[]): Promise<void> {
-    for (const day of days) await this.#folder(day).list(this.#place);
     const { guards } = this.#state;
-    // A file that the state does not count may come from a backup. Reading its ids warns of duplicates.
-    for (const { day, last } of guards)
-      if (days.includes(day) && this.#filesOf(day).some((file) => numberOf(file) > last))
-        await this.#folder(day).ids(this.#place);
+    for (const guard of guards) if (days.includes(guard.day)) await this.#inspect(guard);
     if (guards.every((guard) => isIntact(guard, this.#filesOf(guard.day)))) return;
-    for (const { day } of guards) {
-      this.#folder(day).expire();
-      await this.#folder(day).list(this.#place);
+    for (const guard of guards) {
+      this.#folder(guard.day).expire();
+      await this.#inspect(guard);
     }
     const { state, damaged } = afterAudit(this.#state, this.#filesOf);
     this.#state = state;
     if (damaged.length === 0) return;
     const folders = damaged.map(folderOf).join(", ");
-    this.#place.warn(
-      `files have gone or changed in ${folders}; the sink reads the topic again, and adds what the files lack. ${HOW_TO_RESTORE}`,
-    );
+    this.#place.warn(`files have gone or changed in ${folders}; ${WHAT_NEXT}`);
+  }
+
+  /** Lists a guarded day. A file that the guard does not count may come from a backup, and may repeat events. */
+  async #inspect(guard: Guard): Promise<void> {
+    const folder = this.#folder(guard.day);
+    await folder.list(this.#place);
+    const { files } = folder;
+    if (!isIntact(guard, files) || files.some((file) => numberOf(file) > guard.last)) await folder.ids(this.#place);
   }
 
   readonly #filesOf = (day: string): readonly StoredFile[] => this.#folder(day).files;
@@ -196,8 +208,11 @@ class Connection implements SinkConnection {
   }
 
   #forgetUnguarded(): void {
-    for (const day of this.#folders.keys())
-      if (!this.#state.guards.some((guard) => guard.day === day)) this.#folders.delete(day);
+    for (const [day, folder] of this.#folders) {
+      if (this.#state.guards.some((guard) => guard.day === day)) continue;
+      this.#folders.delete(day);
+      this.#recent.add(folder);
+    }
   }
 }
 

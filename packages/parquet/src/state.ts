@@ -6,7 +6,7 @@
  */
 import type { Checkpoint } from "@meshwork/events/sink";
 import { type Position, positionFromText, positionToText } from "@meshwork/log";
-import { numberOf, type StoredFile } from "./day-folder.js";
+import { numberOf, type StoredFile } from "./file-names.js";
 
 /** A start lists this many folders, however old the directory is. Common retention periods are longer. */
 const GUARDED_DAYS = 7;
@@ -15,7 +15,7 @@ const DAY_MS = 86_400_000;
 const LAST_DAY = Date.UTC(9999, 11, 31) / DAY_MS;
 
 /** The sink's files of one day up to the number `last`: how many they are, and their total size. */
-interface Guard {
+export interface Guard {
   readonly day: string;
   readonly last: number;
   readonly files: number;
