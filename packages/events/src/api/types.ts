@@ -345,7 +345,8 @@ export type DeriveFunction<T = unknown> = (event: TopicEvent<T>) => unknown;
 export interface DerivedTopic {
   /**
    * Stops the derivation, and resolves when all results so far are stored. It waits at most ten seconds for a running
-   * call of your function, and two seconds for a keeper that does not answer.
+   * call of your function, and two seconds for a keeper that does not answer. If your function itself awaits `close`,
+   * these ten seconds pass, and the next derivation calls the function for that event again.
    */
   close(): Promise<void>;
 }
