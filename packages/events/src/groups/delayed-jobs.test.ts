@@ -312,3 +312,20 @@ test.each(["till", "office"])("%s warns when it sends a delayed job to a keeper 
     await mesh.until(() => noticesOf(nodes[0]!, "keeper-ignores-delays").length > 0, MINUTE_MS);
   }),
 );
+
+test("the jobs of one batch run once and in order, if near, far and plain jobs alternate and the keeper restarts", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, worker] = [mesh.start("office", KEEP), mesh.start("worker")];
+    const texts = await sent(worker);
+    const delaysS = [1, 135, 130, 140, 0, 2, 0, 134, 131, 3, 133, 132];
+    const labels = (delayS: number) => (delayS > 0 ? { delayMs: 1_000 * delayS } : {});
+    await worker.appendAll("mails", delaysS, { labels, copies: 1 });
+    await mesh.sleep(5_000);
+    expect(await figuresOf(office)).toMatchObject({ done: 5, delayed: 7 });
+    await office.close();
+    const restarted = mesh.start("office", KEEP);
+    await mesh.sleep(20_000);
+    expect(await figuresOf(restarted)).toMatchObject({ done: 5, delayed: 7 });
+    await mesh.sleep(2 * MINUTE_MS);
+    expect(texts.map(Number)).toEqual(delaysS.toSorted((one, other) => one - other));
+  }));

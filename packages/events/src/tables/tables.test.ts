@@ -166,12 +166,13 @@ test("a program that changes a value which it got does not change the table", ()
     expect(JSON.stringify(table.get("tea"))).toBe(text);
   }));
 
-test("a change that is stored after its table has closed leaves the file alone, and is in the next table", () =>
+test("a change right before close leaves the file alone after the table has closed, and is in the next table", () =>
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", { keep });
     const table = await office.table("prices");
-    await Promise.all([table.set("tea", 350), table.close()]);
+    const file = () => mesh.machine("office").drive.textsAt("tables/shop").get("prices.table");
+    const [, atClose] = await Promise.all([table.set("tea", 350), table.close().then(file)]);
     await mesh.sleep(1_000);
-    expect(mesh.machine("office").drive.textsAt("tables/shop").get("prices.table")).not.toContain("tea");
+    expect(file()).toBe(atClose);
     expect((await office.table("prices")).get("tea")).toBe(350);
   }));
