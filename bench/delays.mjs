@@ -22,14 +22,18 @@ export async function run({ log, options: { jobs, spreadS, others, rounds, watch
   const hosts = new Hosts();
   try {
     const [plain, delayed] = [await startMesh(hosts), await startMesh(hosts)];
+    const megabytes = (kind) =>
+      Promise.all([plain, delayed].map(async ({ keeper }) => round((await keeper.ask(kind)) / 1e6, 0)));
+    const [emptyMB] = await megabytes("peakBytes");
     await plain.worker.ask("fill", { count: jobs });
     for (const { worker } of [plain, delayed]) await worker.ask("join", { options: WORK });
     await delayed.worker.ask("fill", { count: jobs, delayMs: 1, spreadMs: spreadS * 1_000 });
     await delayed.worker.ask("fill", { count: 1 });
     while ((await delayed.worker.ask("plainCount")) === 0) await sleep(POLL_MS);
-    const megabytes = (kind) =>
-      Promise.all([plain, delayed].map(async ({ keeper }) => round((await keeper.ask(kind)) / 1e6, 0)));
-    log(`the peaks after storing the events are ${(await megabytes("peakBytes")).join(" MB and ")} MB`);
+    const [plainStoredMB, storedMB] = await megabytes("peakBytes");
+    log(
+      `storing the events has raised the peak from ${emptyMB} MB to ${plainStoredMB} MB, and with delays to ${storedMB} MB`,
+    );
     const fromMs = Date.now();
     await sleep(watchMs + 1_000);
     // Round 0 is not counted, because the code is still being compiled then.
@@ -47,6 +51,8 @@ export async function run({ log, options: { jobs, spreadS, others, rounds, watch
     const { delayed: heldBack } = await delayed.keeper.ask("group");
     const figures = {
       heldBack,
+      plainGrowthMB: plainStoredMB - emptyMB,
+      moreStoredMB: storedMB - plainStoredMB,
       peakMB,
       moreMB: peakMB - plainMB,
       moreLiveMB: liveMB - plainLiveMB,
@@ -54,12 +60,13 @@ export async function run({ log, options: { jobs, spreadS, others, rounds, watch
       plainPerSecond: percentile(plain.rates, 0.5),
       medianLateMs: percentile(starts, 0.5),
       mostLateMs: Math.max(...starts),
-      restartMs: await restartMsOf(hosts, delayed),
+      ...(await restartOf(hosts, delayed)),
     };
     const goals = [
-      { id: "the keeper needs ≤ 50 MB more", ok: figures.moreMB <= 50 },
+      { id: "the keeper needs ≤ 50 MB more", ok: Math.max(figures.moreStoredMB, figures.moreMB) <= 50 },
       { id: "other jobs keep ≥ 90 % of their rate", ok: figures.perSecond >= 0.9 * figures.plainPerSecond },
       { id: "a due job starts within 1 s", ok: figures.mostLateMs <= 1_000 },
+      { id: "a due job starts within 1 s of a restart", ok: figures.restartMs <= 1_000 },
     ];
     const checks = [
       { id: "jobs became due, and none started early", ok: starts.length > 0 && Math.min(...starts) >= 0 },
@@ -92,12 +99,12 @@ async function rateOf(worker, count) {
   return Math.round((count * 1_000) / (performance.now() - startMs));
 }
 
-/** Restarts the keeper, and returns the time from its start until the next delayed job starts. */
-async function restartMsOf(hosts, { keeper, worker }) {
+/** Restarts the keeper, and returns the time and its processor time from its start until a delayed job starts. */
+async function restartOf(hosts, { keeper, worker }) {
   await keeper.ask("close");
-  await startProcess(hosts, { ...keeper.options, seeds: [worker.seed] });
+  const { ask } = await startProcess(hosts, { ...keeper.options, seeds: [worker.seed] });
   await worker.ask("takeStarts");
-  const startMs = performance.now();
+  const [startMs, cpuMs] = [performance.now(), await ask("cpuMs")];
   while ((await worker.ask("takeStarts")).length === 0) await sleep(POLL_MS);
-  return Math.round(performance.now() - startMs);
+  return { restartMs: Math.round(performance.now() - startMs), restartCpuMs: Math.round((await ask("cpuMs")) - cpuMs) };
 }

@@ -55,6 +55,10 @@ answerCalls({
     return texts;
   },
   warnings: () => warnings,
+  cpuMs() {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1_000;
+  },
   peakBytes: () => process.resourceUsage().maxRSS * 1024,
   /** Returns the memory that is still in use after a garbage collection. */
   liveBytes() {

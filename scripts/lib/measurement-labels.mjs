@@ -86,13 +86,15 @@ export const SECTIONS = {
     },
     delays: {
       title: "A million delayed jobs",
-      setup: "The jobs have 100 bytes, and random due times within a day. The comparison is a keeper with as many ordinary events, which its group has skipped. The peaks are taken after both groups have run 120,000 other jobs. Directly after the million was stored, the peak was 91 MB above the comparison, whose group had read nothing yet.",
+      setup: "The jobs have 100 bytes, and random due times within a day. The comparison is a keeper with as many ordinary events, which its group has skipped. Unless a row says otherwise, the peaks are taken after both groups have run 120,000 other jobs.",
       rows: [
+        ["growth of the peak resident memory from storing ordinary events; what the delays add to that", "% MB; %2 MB", "plainGrowthMB", "moreStoredMB"],
         ["peak resident memory of the keeper; more than in the comparison", "% MB; %2 MB", "peakMB", "moreMB"],
         ["memory in use after a garbage collection, more than in the comparison", "% MB", "moreLiveMB"],
         ["throughput of the group's other jobs; the same in the comparison", "% events/s; %2 events/s", "perSecond", "plainPerSecond"],
         ["from a job's due time to its start, median and worst", "% ms; %2 ms", "medianLateMs", "mostLateMs"],
         ["from a restart of the only keeper to the next delayed job", "% ms", "restartMs"],
+        ["processor time of the keeper until then", "% ms", "restartCpuMs"],
       ],
     },
     "idle-groups": {
