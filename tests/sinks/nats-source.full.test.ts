@@ -31,15 +31,21 @@ test(`${KILLS} kills of sources that have no disk`, async () => {
     await source.says("connected");
     return source;
   };
+  const lastText = async () => {
+    for await (const { text } of rig.office.read("kills", { last: 1, live: false })) return text();
+    return undefined;
+  };
   for (let kill = 0; kill < KILLS; kill++) {
     const source = await start();
     await rig.publish("kills", numbers(3_000, kill * 3_000));
-    await sleep(((kill * 0.37) % 1) * 300);
+    // On a slow machine, a fixed delay would kill each source before it has stored anything.
+    await eventually("the source stores these messages", async () => Number(await lastText()) >= kill * 3_000);
+    await sleep(((kill * 0.37) % 1) * 50);
     await source.stop("SIGKILL");
   }
   const source = await start();
   await rig.publish("kills", ["last"]);
-  await eventually("the last event", async () => (await textsOf("kills", KILLS * 3_000)).includes("last"));
+  await eventually("the last event", async () => (await lastText()) === "last");
   expect(await textsOf("kills", 0)).toEqual([...numbers(KILLS * 3_000), "last"]);
   expect((await source.stop()).code).toBe(0);
 });
