@@ -21,6 +21,7 @@ export * from "./shares/pools.js";
 export { Share } from "./shares/share.js";
 export * from "./shares/shares.js";
 export * from "./shares/time-slices.js";
+export { siteTitle } from "./site-title.js";
 export * from "./socket-address.js";
 export { inThreadPool } from "./thread-pool.js";
 export { TokenBuckets } from "./token-buckets.js";

@@ -3,7 +3,7 @@
  * and says how long the site may be offline.
  */
 
-import { readQuantity } from "@meshwork/base";
+import { readQuantity, siteTitle } from "@meshwork/base";
 import type { Expectation, ExpectationChange, MeshNode, Site } from "@meshwork/node";
 import { untilHome } from "@meshwork/node/parts";
 import type { Command } from "commander";
@@ -51,7 +51,7 @@ export function addSites(program: Command, context: CommandContext): void {
         const added = await node.sites.add(id.trim().toLowerCase(), flags.type.toLowerCase(), { mesh });
         const site = flags.label === undefined ? added : await node.sites.label(added.id, flags.label, { mesh });
         if (flags.json) printJson(context, site);
-        else context.io.out(`${titleOf(site)} is listed\n`);
+        else context.io.out(`${siteTitle(site)} is listed\n`);
       }),
     );
 
@@ -106,8 +106,6 @@ export function addSites(program: Command, context: CommandContext): void {
     );
 }
 
-const titleOf = ({ name, label }: Site): string => (label === undefined ? name : `${label} (${name})`);
-
 /**
  * Returns the message that confirms a site's retirement. The user may also retire an id that is not in the roster, such
  * as a writer that disappeared before the roster existed. In that case, `site.type` is empty.
@@ -115,7 +113,7 @@ const titleOf = ({ name, label }: Site): string => (label === undefined ? name :
 const retirementOf = (site: Site): string =>
   site.type === ""
     ? `${site.id} was not among the sites; if a writer has this id, no topic waits for it any more`
-    : `${titleOf(site)} is retired`;
+    : `${siteTitle(site)} is retired`;
 
 function withinIn(time: string | undefined): ExpectationChange["withinMs"] {
   const word = time?.trim().toLowerCase();
@@ -138,7 +136,7 @@ async function expectOf(
   if (type === undefined) {
     const site = await node.sites.expect(whom, change, { mesh });
     const expectation = { withinMs: site.expectMs ?? ("never" as const), writes: site.writes };
-    return json ? printJson(context, site) : context.io.out(`${titleOf(site)} ${inWords(expectation)}\n`);
+    return json ? printJson(context, site) : context.io.out(`${siteTitle(site)} ${inWords(expectation)}\n`);
   }
   const expectation = await node.sites.expectType(whom, change, { mesh });
   if (json) return printJson(context, { type: whom, ...expectation });
