@@ -80,10 +80,9 @@ export function inUrl(host: string): string {
 }
 
 /**
- * Returns the URL of the console's web page, including the token. If the command's output goes to a file, other users
- * may be able to read that file. The result then leaves out the token, and names `consoleFile`, which contains the
- * token.
+ * Returns the URL of the console's web page, which includes the token only on a terminal. Files and pipes end in logs
+ * that other people can read, so the result then names `consoleFile`, which contains the token.
  */
-export function pageAddress({ goesToFile }: Io, url: string, token: string, consoleFile: string): string {
-  return goesToFile === true ? `${url}/ (token in ${consoleFile})` : `${url}/#token=${encodeURIComponent(token)}`;
+export function pageAddress({ columns }: Io, url: string, token: string, consoleFile: string): string {
+  return columns === undefined ? `${url}/ (token in ${consoleFile})` : `${url}/#token=${encodeURIComponent(token)}`;
 }

@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
+import type { Io } from "../terminal/io.js";
+import { pageAddress } from "./listen-address.js";
 import { type ConsoleFlags, resolveOpenOptions } from "./open-options.js";
 import { readAccess, saveAccess, tokensFor } from "./saved-access.js";
 
@@ -101,4 +103,11 @@ test("the file of an authority in the current directory admits the console to it
   expect(authoritiesOf({})).toBe(join(cwd, "mesh1.authority"));
   expect(authoritiesOf({ MESH_AUTHORITY: "other" })).toBe("other");
   expect(resolveOpenOptions({ ...flags, mesh: ["mesh2"] }, { env: {}, cwd }).authorities).toBe("");
+});
+
+test("only a terminal gets the token in the page's address", () => {
+  const addressFor = (io: Partial<Io>) => pageAddress(io as Io, "http://127.0.0.1:1", "secret", "console.json");
+  expect(addressFor({ columns: 80 })).toBe("http://127.0.0.1:1/#token=secret");
+  for (const goesToFile of [true, false])
+    expect(addressFor({ goesToFile })).toBe("http://127.0.0.1:1/ (token in console.json)");
 });
