@@ -6,8 +6,16 @@ import { join } from "node:path";
 import { addClient, type Permissions, serveClients } from "@meshwork/clients";
 import { serveKafka } from "@meshwork/kafka";
 import { serveMqtt } from "@meshwork/mqtt";
-import { Authority, LinksFile, type MeshNode, type NodeOptions, RulesFile, startNode } from "@meshwork/node";
-import { parseSeedList } from "@meshwork/protocol";
+import {
+  Authority,
+  createSecretKeyFile,
+  LinksFile,
+  type MeshNode,
+  type NodeOptions,
+  RulesFile,
+  startNode,
+} from "@meshwork/node";
+import { decodePass, formatTicket, parseSeedList, signPass } from "@meshwork/protocol";
 import { connectAsync } from "mqtt";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
 import { eventually } from "../kit/wait.mjs";
@@ -29,7 +37,11 @@ export const COMPANIONS = [FAILED, RECORDS, "devices.retained", "devices.session
 export const SLEEPER = { clientId: "sleeper", clean: false, properties: { sessionExpiryInterval: 600 } };
 
 const MEMBERS = ["office", "till", "billing", "clerk", "kiosk", "untyped"] as const;
-export type NodeName = (typeof MEMBERS)[number] | "lima" | "oslo";
+/** These nodes are leaves, have been offline, or have a pass that the authority itself has signed. */
+const SITES = ["admitted", "teller", "older", "operator", "console", "van", "truck", "returned"] as const;
+export type NodeName = (typeof MEMBERS | typeof SITES)[number] | "lima" | "oslo";
+/** The text of the event that the node `returned` has appended while it was offline, and did not know the rules. */
+export const OFFLINE_SALE = "appended-before-the-rules-arrived";
 
 const RIGHTS = { writers: ["till", "clerk"], readers: ["billing", "clerk"], keepers: ["office"] };
 const RULES = ["sales", "devices", "vault.*"].map((topic) => ({ topic, ...RIGHTS }));
@@ -76,6 +88,10 @@ export async function startShop(nodes: MeshNode[]) {
     return { node, authority: Authority.open(path) };
   };
   const [shop, lima, oslo] = await Promise.all([found("shop"), found("lima"), found("oslo")]);
+  const offline = { dataDir: temporaryDirectory(), type: "kiosk" };
+  const early = await start({ ...offline, ticket: shop.node.admission.invite({ type: "kiosk" }) });
+  await early.append("sales", OFFLINE_SALE, { copies: 0 });
+  await early.close({ drainMs: 0 });
   shop.node.admission.publish(new RulesFile(shop.authority).change(RULES).bytes);
 
   /**
@@ -91,7 +107,7 @@ export async function startShop(nodes: MeshNode[]) {
     });
   const compact = { compact: true };
   // Each node gets its own source and target topic for `derive`. No rule restricts these topics.
-  const unruled = MEMBERS.flatMap((name) => [`own.${name}`, `copy.${name}`]);
+  const unruled = [...MEMBERS, ...SITES].flatMap((name) => [`own.${name}`, `copy.${name}`]);
   const kept = Object.fromEntries(["sales", "devices", "notes", ...unruled].map((topic) => [topic, {}]));
   const [office, till, billing, clerk, kiosk, untyped] = await Promise.all([
     member("office", {}, { ...kept, "devices.retained": compact, "devices.sessions": compact }),
@@ -102,7 +118,34 @@ export async function startShop(nodes: MeshNode[]) {
     // This node calls itself an office, but its pass does not prove that.
     member("untyped", { type: "office" }),
   ]);
-  const members = [shop.node, office, till, billing, clerk, kiosk, untyped];
+  /** Starts a node with a pass as from `mesh admit`. Without `isOperator`, the pass has the format of 0.5.0. */
+  const admit = (type: string, isOperator?: boolean) => {
+    const { authority, node } = shop;
+    const { mesh, root } = authority;
+    const secretKeyFile = join(temporaryDirectory(), "node.key");
+    const id = createSecretKeyFile(secretKeyFile);
+    const fields = { ...decodePass(authority.issuePass(id, "member", [type])), isOperator };
+    const grant = {
+      kind: "pass",
+      pass: signPass(fields, { mesh, id }, (bytes) => authority.sign(bytes)).bytes,
+    } as const;
+    const ticket = formatTicket({ mesh, root, role: "member", type, seeds: parseSeedList(node.seed), grant });
+    return start({ type, ticket, secretKeyFile });
+  };
+  const leaf = (type: string) => start({ type, ticket: shop.node.admission.invite({ type }), leaf: true });
+  const [admitted, teller, older, operator, console, returned, van, truck] = await Promise.all([
+    admit("kiosk", false),
+    admit("till", false),
+    admit("kiosk"),
+    admit("kiosk", true),
+    admit("console"),
+    start(offline),
+    leaf("clerk"),
+    leaf("kiosk"),
+  ]);
+  const sites = { admitted, teller, older, operator, console, returned };
+  const members = [shop.node, office, till, billing, clerk, kiosk, untyped, ...Object.values(sites)];
+  await Promise.all([van.joined(), truck.joined()]);
   await eventually("all members have the rules, and list each other", () =>
     members.every((node) => node.admission.rulesOf() !== undefined && node.directory.size >= members.length),
   );
@@ -151,7 +194,21 @@ export async function startShop(nodes: MeshNode[]) {
 
   const guests = { lima: lima.node, oslo: oslo.node };
   const ports = { officeUrl, kioskUrl, mqttUrl, officeKafka, kioskKafka };
-  return { office, till, billing, clerk, kiosk, untyped, ...guests, tokens, kioskToken, ...ports };
+  return {
+    office,
+    till,
+    billing,
+    clerk,
+    kiosk,
+    untyped,
+    ...sites,
+    van,
+    truck,
+    ...guests,
+    tokens,
+    kioskToken,
+    ...ports,
+  };
 }
 
 export type Shop = Awaited<ReturnType<typeof startShop>>;

@@ -6,14 +6,20 @@
  * - `YES`: a read returns the secret text that the test has stored, or a written event arrives at the keeper.
  * - `no`: meshwork refuses the attempt, and the keeper stores nothing of it.
  * - `-`: this way of access does not exist for this kind of user.
+ *
+ * The users `admitted-…` and `operator` have passes as from `mesh admit`, and `older-…` have such passes of 0.5.0.
+ * `was-off` was offline when the rules were signed. A leaf can neither join a group nor derive a topic.
  */
 import { setTimeout } from "node:timers/promises";
 import type { MeshNode } from "@meshwork/node";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { encodeTopicChange, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
+import { connectAsync } from "mqtt";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import {
   type ClientName,
   GROUP,
   type NodeName,
+  OFFLINE_SALE,
   SECRET,
   type Shop,
   startShop,
@@ -36,6 +42,13 @@ const READING = `
   keeper            YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       YES     YES      YES
   other-type        no    no    no     no     no     no      no       no       no        no        no      no       no
   no-type           no    no    no     no     no     no      no       no       no        no        no      no       no
+  admitted-other    no    no    no     no     no     no      no       no       no        no        no      -        -
+  admitted-writer   no    no    no     no     no     no      no       no       no        no        no      -        -
+  operator          no    no    no     no     no     no      no       no       no        no        no      -        -
+  older-pass        no    no    no     no     no     no      no       no       no        no        no      -        -
+  leaf-allowed      YES   YES   YES    -      YES    YES     YES      YES      YES       YES       -       -        -
+  leaf-other        no    no    no     -      no     no      no       no       no        no        -       -        -
+  was-off           no    no    no     no     no     no      no       no       no        no        no      -        -
   guest-offer       YES   YES   YES    no     no     no      no       YES      no        no        YES     -        -
   guest-no-offer    no    no    no     no     no     no      no       no       no        no        no      -        -
   http-exact        YES   YES   YES    YES    YES    no      no       YES      no        no        -       -        -
@@ -76,6 +89,14 @@ const WRITING = `
   keeper            YES     YES  YES     -    YES      no        no            -          no         no          no
   other-type        no      no   no      no   no       no        no            no         no         no          no
   no-type           no      no   no      no   no       no        no            no         no         no          no
+  admitted-other    no      no   no      no   no       no        no            no         no         no          no
+  admitted-writer   YES     no   no      YES  YES      no        no            no         no         no          no
+  operator          no      no   no      YES  no       no        no            no         no         no          no
+  older-pass        no      no   no      no   no       no        no            no         no         no          no
+  older-console     no      no   no      YES  no       no        no            no         no         no          no
+  leaf-allowed      YES     YES  -       YES  YES      no        -             no         no         no          no
+  leaf-other        no      no   -       no   no       no        -             no         no         no          no
+  was-off           no      no   no      no   no       no        no            no         no         no          no
   guest-offer       no      no   -       no   no       no        -             no         no         no          no
   guest-no-offer    no      no   -       no   no       no        -             no         no         no          no
   http-exact        YES     YES  -       -    YES      no        -             -          no         no          no
@@ -115,6 +136,14 @@ function usersOf(shop: Shop): Record<string, Ways> {
     keeper: node("office"),
     "other-type": node("kiosk"),
     "no-type": node("untyped"),
+    "admitted-other": node("admitted"),
+    "admitted-writer": node("teller"),
+    operator: node("operator"),
+    "older-pass": node("older"),
+    "older-console": node("console"),
+    "leaf-allowed": node("van"),
+    "leaf-other": node("truck"),
+    "was-off": node("returned"),
     "guest-offer": node("lima"),
     "guest-no-offer": node("oslo"),
     "http-exact": client("exact"),
@@ -213,4 +242,32 @@ test("each kind of user reaches a topic only in the ways that the table allows",
   for (const { user, way, mark } of cellsOf(WRITING).filter(({ expected }) => expected === "no"))
     if ((await textsOf(shop.office, TARGETS[way]!)).includes(mark)) wrong.push(`${user}, ${way}: the event is stored`);
   expect(wrong.sort()).toEqual([]);
+  expect(await textsOf(shop.office, "sales")).not.toContain(OFFLINE_SALE);
+});
+
+test("only readers find an MQTT topic and a device's address in the statistics", async () => {
+  const device = await connectAsync(shop.mqttUrl, { username: "owner", password: shop.tokens.owner });
+  onTestFinished(() => device.endAsync());
+  await device.publishAsync("home/opened-by/anna", "1", { qos: 1 });
+  const seen: string[] = [];
+  for (const name of ["office", "till", "billing", "untyped", "admitted", "operator", "van", "truck"] as const) {
+    const figures = (await shop[name].request(shop.office.name, TOPIC_OPERATIONS.figures, "")).json<TopicFigures[]>();
+    const ofRuled = JSON.stringify(figures.filter(({ topic }) => /^(devices|sales)/.test(topic)));
+    expect(ofRuled).toContain('"published":1');
+    if (JSON.stringify(figures).includes("opened-by") || ofRuled.includes("127.0.0.1")) seen.push(name);
+  }
+  expect(seen).toEqual(["office", "billing", "van"]);
+});
+
+test("only operators and keepers change the groups of a topic with a rule", async () => {
+  const allowed: string[] = [];
+  for (const name of ["office", "billing", "admitted", "older", "operator", "console", "van"] as const) {
+    const change = Buffer.from(JSON.stringify({ action: "discard", kind: "group", group: GROUP }));
+    const body = encodeTopicChange({ topic: "sales", change });
+    await shop[name].request(shop.office.name, TOPIC_OPERATIONS.change, body).then(
+      () => allowed.push(name),
+      (error) => expect(error.code).toBe("MESH_E_NOT_ADMITTED"),
+    );
+  }
+  expect(allowed).toEqual(["office", "operator", "console"]);
 });

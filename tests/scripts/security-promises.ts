@@ -119,6 +119,10 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
       "without a rule, what a program appends to a companion is stored, but is not a record",
     ],
   ],
+  "Statistics hide keys and addresses.": [
+    ["tests/integration/rights-table.test.ts", "only readers find an MQTT topic and a device's address"],
+    ["packages/events/src/topics/figures/topic-figures.test.ts", "sees its numbers, but no key and no address"],
+  ],
   "A writer": [
     [
       "packages/node/src/events/signatures.test.ts",

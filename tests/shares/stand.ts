@@ -219,7 +219,7 @@ export class Stand {
     const { id } = endpoint;
     const authority = isGuest ? this.linked : Authority.open(this.authority.path);
     const { mesh, charter } = authority;
-    const pass = authority.issuePass(id, "member", ["greedy"]);
+    const pass = authority.issuePass(id, "member", ["greedy"], { isOperator: true });
     let link: LinkConnection;
     // Wrap `connect` to get hold of the raw connection to the node under test. The transport performs the handshake,
     // and the test then writes directly to the connection's streams.

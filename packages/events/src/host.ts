@@ -138,11 +138,8 @@ export interface TopicAccess {
   awaitsRules?(mesh: string): boolean;
   /** Calls back whenever the rules of any mesh change. Returns a function that removes the listener. */
   onRulesChange(listener: () => void): () => void;
-  /**
-   * Whether a connected node's pass was signed directly by the authority, as for commands that are run with the
-   * authority's key.
-   */
-  isFromAuthority(mesh: string, id: string): boolean;
+  /** Whether a connected node's pass makes it an operator, like a command that runs with the authority's file. */
+  isOperator(mesh: string, id: string): boolean;
   /** Returns the pass that a node currently presents for the mesh. */
   credentialOf(mesh: string, id: string): Uint8Array | undefined;
   /** Returns the topics that this mesh lets the guest read. */

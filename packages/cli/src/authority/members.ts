@@ -3,7 +3,7 @@
  * `ask`, which lets every node join and only marks the nodes that have none.
  */
 import { type Authority, type MeshNode, Verifier } from "@meshwork/node";
-import { Admission, formatSeed } from "@meshwork/protocol";
+import { Admission, formatSeed, operates } from "@meshwork/protocol";
 
 export type Member = ReturnType<typeof membersOf>[number];
 
@@ -22,9 +22,14 @@ export function membersOf(node: MeshNode, authority: Authority) {
         types: shown.types,
         /** The id of the node that issued the pass. Undefined if the authority itself issued it. */
         issuer: charter.issuers.find((issuer) => issuer.id.startsWith(shown.issuer))?.id,
+        isOperator: operates(
+          shown,
+          charter.issuers.some((issuer) => issuer.id === id),
+        ),
         issuedAtMs: shown.issuedAtS * 1_000,
       };
-      return { id, name, type, pass, seeds: record.addresses.map((address) => formatSeed({ id, address })) };
+      const seeds = record.addresses.map((address) => formatSeed({ id, address }));
+      return { id, name, type, pass, seeds, keeps: record.keeps ?? [] };
     })
     .sort((a, b) => a.name.localeCompare(b.name));
 }

@@ -111,7 +111,7 @@ function followedBy({ mesh, authority, guest }: Entry, own: string, id: string):
     return new Map([[mesh, { root, pass, charter: charter.bytes, links: guest.links, seeds: [] }]]);
   }
   const rules = authority.revocations.pages.map(({ bytes }) => bytes);
-  const pass = authority.issuePass(id, "observer", ["operator"]);
+  const pass = authority.issuePass(id, "observer", ["operator"], { isOperator: true });
   return new Map<string, StoredMesh>([
     [own, { root, seeds: [] }],
     [mesh, { root, pass, charter: charter.bytes, rules, seeds: [] }],

@@ -3,7 +3,14 @@
  * running node.
  */
 import { isNodeId, MeshError } from "@meshwork/base";
-import { formatLinkLine, formatTicket, isNodeType, parseLinkLine, parseSeedList } from "@meshwork/protocol";
+import {
+  formatLinkLine,
+  formatTicket,
+  isNodeType,
+  OPERATOR_TYPES,
+  parseLinkLine,
+  parseSeedList,
+} from "@meshwork/protocol";
 import type { Command } from "commander";
 import { openAuthority } from "../authority/find-authority.js";
 import { findSeeds } from "../authority/find-seeds.js";
@@ -14,6 +21,7 @@ import type { NodeFlags } from "./support/node-access.js";
 interface AdmitFlags extends Omit<NodeFlags, "ticket"> {
   readonly type?: string;
   readonly observer?: boolean;
+  readonly operator?: boolean;
 }
 
 export function addAdmit(program: Command, context: CommandContext): void {
@@ -27,6 +35,11 @@ export function addAdmit(program: Command, context: CommandContext): void {
     .option("--mesh <mesh>", "mesh to join (default: the mesh whose authority file is found)")
     .option("--type <type>", "type of the node, e.g. broker (required for a node)")
     .option("--observer", "the node belongs to another mesh, and only observes this mesh and calls its nodes")
+    .option(
+      "--operator",
+      "despite the rules, the node may repair groups, change the roster, and append to any topic through a keeper (default: only for the types console and operator)",
+    )
+    .option("--no-operator", "the node has only the rights of its type")
     .option(
       "--seed <seed>",
       "member to join through: <node id>@<host:port>; repeat it for several (default: the nodes that run here)",
@@ -64,13 +77,17 @@ ${examples([
       if (authority.isRevoked(id)) throw new MeshError("MESH_E_PASS_REVOKED", `${id} in ${mesh}`);
       const seeds = parseSeedList((await findSeeds(io, mesh, flags.seed)).join(","));
       const role = flags.observer ? "observer" : "member";
-      const pass = authority.issuePass(id, role, [type]);
+      const isOperator = flags.operator ?? OPERATOR_TYPES.includes(type);
+      const pass = authority.issuePass(id, role, [type], { isOperator });
       const ticket = formatTicket({ mesh, root, role, type, seeds, grant: { kind: "pass", pass } });
       if (flags.json) {
-        printJson(context, { ticket, mesh, id, type, role, seeds: seeds.map((seed) => `${seed.id}@${seed.address}`) });
+        const listed = seeds.map((seed) => `${seed.id}@${seed.address}`);
+        printJson(context, { ticket, mesh, id, type, role, isOperator, seeds: listed });
         return;
       }
       io.out(`${ticket}\n`);
+      if (flags.operator === undefined && isOperator)
+        io.err("the node is an operator, so rules do not limit its repairs and appends; --no-operator prevents that\n");
       if (seeds.length === 0) io.err("it names no member to join through: start the node with --seed, too\n");
       if (role === "member")
         io.err(`to list it as a site before its first contact: mesh sites add ${id} --type ${type}\n`);
@@ -83,6 +100,7 @@ async function admitMesh(context: CommandContext, text: string, flags: AdmitFlag
   const other = parseLinkLine(text);
   if (flags.observer === true || (flags.type !== undefined && flags.type.toLowerCase() !== other.mesh))
     throw usage(`a mesh is always admitted under its own name, ${other.mesh}`);
+  if (flags.operator) throw usage("only a node can be an operator, and this is the link code of a mesh");
   const authority = openAuthority(io, flags);
   const { mesh, root } = authority;
   if (other.root === root) throw new MeshError("MESH_E_BAD_LINK", `it is the line of ${mesh} itself`);

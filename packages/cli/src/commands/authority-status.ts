@@ -67,6 +67,7 @@ async function showStatus(context: CommandContext, name: string | undefined, fla
     { title: "PASS", cell: ({ pass }) => (pass === undefined ? colours.yellow("none") : typesOf(pass.types)) },
     { title: "ISSUED BY", cell: ({ pass }) => (pass === undefined ? UNKNOWN : issuerOf(pass.issuer)) },
     { title: "SINCE", cell: ({ pass }) => (pass === undefined ? UNKNOWN : minuteOf(pass.issuedAtMs)) },
+    { title: "OPERATOR", cell: ({ pass }) => (pass?.isOperator ? "yes" : "no") },
   ];
   const issuerOf = (id: string | undefined) => (id === undefined ? "the authority" : (nameOf(id) ?? id));
   io.out(`\n${table(columns, members, io.columns)}`);
@@ -79,5 +80,6 @@ const typesOf = (types: readonly string[]) => (types.length === 0 ? "any type" :
 function jsonOf({ id, name, type, pass }: Member): object {
   if (pass === undefined) return { id, name, type, pass: null };
   const issuedAt = new Date(pass.issuedAtMs).toISOString();
-  return { id, name, type, pass: { types: pass.types, issuer: pass.issuer ?? "authority", issuedAt } };
+  const { types, issuer = "authority", isOperator } = pass;
+  return { id, name, type, pass: { types, issuer, issuedAt, isOperator } };
 }

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, wri
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Authority, secretKeyFileId } from "@meshwork/node";
-import { parseTicket } from "@meshwork/protocol";
+import { decodePass, parseTicket } from "@meshwork/protocol";
 import { ownMark } from "@meshwork/telemetry/process";
 import { afterEach, expect, test, vi } from "vitest";
 import { mesh } from "../testing/command.js";
@@ -157,6 +157,18 @@ test("admit prints a ticket with a pass for this id", async () => {
   expect(ticket).toMatchObject({ mesh: "mesh1", root, role: "member", type: "broker", grant: { kind: "pass" } });
   expect(ticket.seeds).toEqual([{ id: "cd".repeat(32), address: "192.0.2.7:4711" }]);
   expect((await mesh(["admit", "broker", "--type", "broker"], { cwd })).exitCode).toBe(2);
+});
+
+test.each([
+  ["till", [], false],
+  ["till", ["--operator"], true],
+  ["console", [], true],
+  ["console", ["--no-operator"], false],
+])("admit --type %s %j signs whether the node is an operator", async (type, flags, isOperator) => {
+  const cwd = directory();
+  Authority.create(join(cwd, "mesh1.authority"), "mesh1", "closed");
+  const { grant } = parseTicket((await mesh(["admit", "ab".repeat(32), "--type", type, ...flags], { cwd })).out);
+  expect(grant.kind === "pass" && decodePass(grant.pass)).toMatchObject({ isOperator });
 });
 
 test("invite prints only the ticket on standard output, and writes the invitation to the issuer's directory", async () => {

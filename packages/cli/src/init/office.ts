@@ -122,14 +122,14 @@ function signRules(authority: Authority, type: string): WrittenFile {
 const admittedId = (dataDir: string, mesh: string): string | undefined =>
   readMembership(dataDir)?.meshes.get(mesh)?.pass === undefined ? undefined : storedNodeId(dataDir);
 
-/** Admits the console's node with an ordinary pass, so the console can neither invite nor revoke nodes. */
+/** Admits the console's node as an operator. It gets no authority's file, so it can neither invite nor revoke nodes. */
 async function admitConsole(authority: Authority, office: Seed, dataDir: string): Promise<void> {
   const { mesh, root } = authority;
   const type = CONSOLE_TYPE;
   if (readMembership(dataDir)?.meshes.get(mesh)?.root === root) return;
   // A pass contains its node's id, so start the node once to create its identity.
   const id = storedNodeId(dataDir) ?? (await admitNode({ mesh, type, dataDir }));
-  const grant = { kind: "pass", pass: authority.issuePass(id, "member", [type]) } as const;
+  const grant = { kind: "pass", pass: authority.issuePass(id, "member", [type], { isOperator: true }) } as const;
   await admitNode({ dataDir, ticket: formatTicket({ mesh, root, role: "member", type, seeds: [office], grant }) });
 }
 

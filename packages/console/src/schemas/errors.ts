@@ -151,7 +151,7 @@ export const CONSOLE_ERRORS = {
   MESH_E_NO_RIGHT: {
     status: 409,
     what: "the console's node may not do this",
-    hint: "run the console in a keeper of the topic (`mesh console --node DIR`). A console with its own node needs the type `console` in the topic's rule. To change groups, it also needs `MESH_AUTHORITY` or a pass from `mesh admit`",
+    hint: "run the console in a keeper of the topic (`mesh console --node DIR`). A console with its own node needs the type `console` in the topic's rule. To change groups, it also needs `MESH_AUTHORITY` or a pass from `mesh admit --operator`",
   },
   MESH_E_GROUP_RUNS: {
     status: 409,

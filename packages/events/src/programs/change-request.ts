@@ -104,7 +104,7 @@ export async function serveChange(topics: Topics, events: Program & Accepting, c
   if (rule === undefined || !rights.isKeeper(key)) return Buffer.from("null");
   const keepers = rule.keepers ?? [host.self.type];
   const isKeeper = from.id === host.self.id || (from.type !== undefined && keepers.includes(from.type));
-  if (!isKeeper && !host.access.isFromAuthority(meshOf(key), from.id))
+  if (!isKeeper && !host.access.isOperator(meshOf(key), from.id))
     throw new NotOffered(
       `${key} has a rule, so only its keepers and the authority change its groups and readers; run the command with the --data-dir of a keeper, or with --mesh, --authority and --seed`,
     );

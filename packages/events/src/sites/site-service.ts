@@ -122,7 +122,7 @@ export class SiteService {
     const key = request.ask === "complete" ? realms.keyOf(request.topic) : this.#key;
     const isQuestion = request.ask === "complete" || request.ask === "list";
     const refusal = rights.refusalOf(key, from, isQuestion ? "readers" : "writers");
-    if (refusal === undefined || host.access.isFromAuthority(host.self.mesh, from.id)) return;
+    if (refusal === undefined || host.access.isOperator(host.self.mesh, from.id)) return;
     const hint = "run the command with the --data-dir of a keeper, or with --mesh, --authority and --seed";
     throw new MeshError("MESH_E_NOT_ADMITTED", `${refusal}; or ${hint}`);
   }

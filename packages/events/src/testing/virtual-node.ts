@@ -273,7 +273,7 @@ const OPEN_MESH: Omit<EventsHost["access"], "rulesOf" | "onRulesChange"> = {
   meshes: [MESH],
   admissionOf: () => undefined,
   linksOf: () => undefined,
-  isFromAuthority: () => false,
+  isOperator: () => false,
   credentialOf: () => undefined,
   topicsFor: () => [],
   mayKeepFor: () => false,

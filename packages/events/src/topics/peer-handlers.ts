@@ -29,6 +29,7 @@ import type { Peer } from "../host.js";
 import { every } from "../timers.js";
 import { meshOf, realmOf, tenantOf } from "../topic-keys.js";
 import { TopicRefusal } from "./access/refusal.js";
+import { figuresFor, historyFor } from "./figures/private-figures.js";
 import { pacedPush } from "./paced-push.js";
 import { inSlot, type SharedCall } from "./peer-share.js";
 import { ownLogEnd, type Status } from "./status.js";
@@ -55,12 +56,11 @@ export class TopicPeerHandlers {
     [TOPIC_OPERATIONS.compare]: (call) => this.#compare(call),
     [TOPIC_OPERATIONS.starts]: (call) => this.#incarnations(call),
     [TOPIC_OPERATIONS.append]: (call) => this.#appendFor(call),
-    [TOPIC_OPERATIONS.status]: (call) => inTurn(call, () => this.#statusOrEnd(call.body)),
-    [TOPIC_OPERATIONS.figures]: (call) => inTurn(call, () => this.#status.figures()),
+    [TOPIC_OPERATIONS.status]: (call) => inTurn(call, () => this.#statusOrEnd(call)),
+    [TOPIC_OPERATIONS.figures]: (call) => inTurn(call, () => this.#figures(call)),
     [TOPIC_OPERATIONS.writers]: (call) =>
       inTurn(call, () => this.#status.writerTypes(Buffer.from(call.body.subarray(0, 100)).toString(), call.share)),
-    [TOPIC_OPERATIONS.history]: (call) =>
-      inTurn(call, () => storedHistory(this.#topics, Buffer.from(call.body.subarray(0, 200)).toString(), call.share)),
+    [TOPIC_OPERATIONS.history]: (call) => inTurn(call, () => this.#history(call)),
     [TOPIC_OPERATIONS.activity]: (call) => this.#activity(call),
     [TOPIC_OPERATIONS.pass]: (call) => this.#passOfWriter(call),
   };
@@ -75,10 +75,22 @@ export class TopicPeerHandlers {
     return this.#serve(key, share, ({ activity }) => asJson(activity?.figures));
   }
 
-  #statusOrEnd(body: Uint8Array): Promise<unknown> {
+  async #statusOrEnd({ body, from }: SharedCall): Promise<unknown> {
     const { topic, logEnd } = decodeTopicStatusRequest(body);
     const key = this.#topics.realms.keyOf(topic);
-    return logEnd === undefined ? this.#status.of(key) : ownLogEnd(this.#topics, key, logEnd);
+    if (logEnd !== undefined) return ownLogEnd(this.#topics, key, logEnd);
+    return figuresFor(this.#topics, key, from, await this.#status.of(key));
+  }
+
+  async #figures({ from }: SharedCall): Promise<unknown> {
+    const { mesh } = this.#topics.host.self;
+    return (await this.#status.figures()).map((all) => figuresFor(this.#topics, `${mesh}/${all.topic}`, from, all));
+  }
+
+  async #history({ body, from, share }: SharedCall): Promise<unknown> {
+    const { mesh } = this.#topics.host.self;
+    const stored = await storedHistory(this.#topics, Buffer.from(body.subarray(0, 200)).toString(), share);
+    return stored.map((history) => historyFor(this.#topics, `${mesh}/${history.topic}`, from, history));
   }
 
   /**
@@ -271,7 +283,7 @@ export class TopicPeerHandlers {
     const key = realms.keyOf(name);
     if (from.guest !== undefined || !rights.isKeeper(key))
       throw new MeshError("MESH_E_REFUSED", `this node does not keep ${key} for you`);
-    const isOperator = rights.ruleOf(key) !== undefined && this.#isFromAuthority(key, from);
+    const isOperator = rights.ruleOf(key) !== undefined && this.#isOperator(key, from);
     const refusal =
       isOperator || from.id === this.#topics.host.self.id ? undefined : rights.refusalOf(key, from, "writers");
     if (refusal !== undefined) throw new NotOffered(refusal);
@@ -300,8 +312,8 @@ export class TopicPeerHandlers {
     }
   }
 
-  #isFromAuthority(key: string, { id }: Peer): boolean {
-    return this.#topics.host.access.isFromAuthority(meshOf(key), id);
+  #isOperator(key: string, { id }: Peer): boolean {
+    return this.#topics.host.access.isOperator(meshOf(key), id);
   }
 
   /**
@@ -313,7 +325,7 @@ export class TopicPeerHandlers {
     const { body, key: name, headers, expiresAtMs, notBeforeMs, changedAtMs } = decodeEvent(given);
     const event = { body, key: name, headers, expiresAtMs, notBeforeMs, changedAtMs };
     this.#topics.delays.check(key, notBeforeMs);
-    if (!this.#topics.realms.isClosed(realmOf(key)) || this.#isFromAuthority(key, from))
+    if (!this.#topics.realms.isClosed(realmOf(key)) || this.#isOperator(key, from))
       return isLabelled(given) ? encodeEvent({ ...event, ...labelsForHeaders(headers) }) : new Uint8Array(given);
     // The event must have one header fewer than the limit allows. This keeper appends the event on behalf of a peer,
     // and readers receive that peer's id (`appendedFor`) as an additional header.

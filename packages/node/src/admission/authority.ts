@@ -85,8 +85,8 @@ export class Authority {
   }
 
   /** Signs a pass for one node. */
-  issuePass(id: string, role: PassRole, types: readonly string[]): Uint8Array {
-    return this.#issue({ mesh: this.mesh, id }, role, types);
+  issuePass(id: string, role: PassRole, types: readonly string[], { isOperator = false } = {}): Uint8Array {
+    return this.#issue({ mesh: this.mesh, id }, role, types, isOperator);
   }
 
   /** Signs a pass for another mesh. This mesh is then a backbone, which vouches for the other mesh's key and name. */
@@ -94,9 +94,9 @@ export class Authority {
     return this.#issue({ mesh: this.mesh, id: root, isMesh: true }, "member", [mesh]);
   }
 
-  #issue(holder: PassHolder, role: PassRole, types: readonly string[]): Uint8Array {
+  #issue(holder: PassHolder, role: PassRole, types: readonly string[], isOperator?: boolean): Uint8Array {
     const root = this.root.slice(0, KEY_PREFIX_DIGITS);
-    const pass = { role, types, season: 0, issuer: root, root, issuedAtS: Math.floor(Date.now() / 1_000) };
+    const pass = { role, types, season: 0, issuer: root, root, issuedAtS: Math.floor(Date.now() / 1_000), isOperator };
     return signPass(pass, holder, (message) => this.sign(message)).bytes;
   }
 

@@ -98,7 +98,7 @@ function enrol(
   const links = [new LinksFile(file).signed?.bytes ?? [], known?.links ?? []].flat();
   const rules = [...new RulesFile(file).documents.map(({ bytes }) => bytes), ...(known?.rules ?? [])];
   const { seeds = [], rulesSeen, hasLostRules } = known ?? {};
-  const pass = file.issuePass(id, role, [type]);
+  const pass = file.issuePass(id, role, [type], { isOperator: true });
   return { root: file.root, pass, charter, links, rules, rulesSeen, hasLostRules, seeds };
 }
 

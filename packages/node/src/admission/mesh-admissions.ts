@@ -20,9 +20,9 @@ import {
   type Hello,
   type HelloCredential,
   isRevocationPage,
-  KEY_PREFIX_DIGITS,
   LINKS_LEAD,
   type MeshLinks,
+  operates,
   parseName,
   type Refusal,
   RULES_LEAD,
@@ -164,11 +164,12 @@ export class MeshAdmissions implements Gatekeeper {
     return this.of(mesh)?.charter?.issuers.some(({ id }) => id === this.#options.self) === true;
   }
 
-  /** Whether the peer's pass was signed by the authority itself rather than by an issuer. */
-  isFromAuthority(mesh: string, peerId: string, hello: Hello | undefined): boolean {
+  /** Whether the pass in the peer's hello makes the peer an operator of the mesh. */
+  isOperator(mesh: string, peerId: string, hello: Hello | undefined): boolean {
     const admission = this.of(mesh);
     const standing = admission && standingOf(admission, peerId, hello);
-    return standing?.admitted === true && standing.pass?.issuer === admission?.root?.slice(0, KEY_PREFIX_DIGITS);
+    const isIssuer = admission?.charter?.issuers.some(({ id }) => id === peerId) === true;
+    return standing?.admitted === true && standing.pass !== undefined && operates(standing.pass, isIssuer);
   }
 
   /** Returns the credentials that this node presents in its hello, the first frame of each connection. */

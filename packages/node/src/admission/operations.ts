@@ -6,8 +6,8 @@
  * - `mesh.documents`: a member returns the mesh's links, and the charters of other meshes (`DocumentExchange`).
  * - `mesh.charter`: a guest sends the newest charter of its mesh. It is signed, so it does not matter who brings it.
  * - `mesh.admitted-with`: an issuer lists the nodes that used the same ticket as a given node. The operator who removes
- *   that node needs this list, because the same person may have started the other nodes. Only nodes with a pass that
- *   the authority itself signed get an answer. To answer, the issuer reads all its invitations.
+ *   that node needs this list, because the same person may have started the other nodes. Only operators get an
+ *   answer. To answer, the issuer reads all its invitations.
  */
 import { isNodeId, MeshError } from "@meshwork/base";
 import type { Handler, MeshNode } from "../api/types.js";
@@ -31,8 +31,8 @@ export function admissionHandlers(parts: AdmissionParts): Readonly<Record<string
     [CHARTER_OPERATION]: ({ body }) => admissions.learnCharter(body),
     [ADMITTED_WITH_OPERATION]: ({ from, text }) => {
       const hello = transport.peer(from.id)?.hello;
-      const meshes = swarms.map(({ mesh }) => mesh).filter((mesh) => admissions.isFromAuthority(mesh, from.id, hello));
-      if (meshes.length === 0) throw new MeshError("MESH_E_REFUSED", "only the mesh's authority may ask for this");
+      const meshes = swarms.map(({ mesh }) => mesh).filter((mesh) => admissions.isOperator(mesh, from.id, hello));
+      if (meshes.length === 0) throw new MeshError("MESH_E_REFUSED", "only the mesh's operators may ask for this");
       return {
         body: JSON.stringify(admittedWith(options.dataDir, text()).filter(({ mesh }) => meshes.includes(mesh))),
       };

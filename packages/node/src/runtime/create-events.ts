@@ -164,7 +164,7 @@ function accessOf(
     rulesOf: (mesh) => admissions.of(mesh)?.rules,
     awaitsRules: (mesh) => admissions.awaitsRules(mesh),
     onRulesChange: (listener) => admissions.onRulesChange(listener),
-    isFromAuthority: (mesh, id) => admissions.isFromAuthority(mesh, id, transport.peer(id)?.hello),
+    isOperator: (mesh, id) => admissions.isOperator(mesh, id, transport.peer(id)?.hello),
     credentialOf: (mesh, id) => {
       if (id === identity.id) return admissions.passOf(mesh);
       // Look for the peer's pass in the hello message that the peer sent when it connected, and only then in the peer's

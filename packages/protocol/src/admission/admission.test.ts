@@ -3,6 +3,7 @@ import { testId, testRecord } from "../membership/testing/records.js";
 import { testVerify } from "../membership/testing/signatures.js";
 import { Admission, type Applicant } from "./admission.js";
 import { REVOKED_DIGITS } from "./charter.js";
+import { decodePass, operates } from "./pass.js";
 import { HOLDER, ROOT, testCharter, testPass } from "./testing/papers.js";
 
 const ISSUER = testId(20);
@@ -148,4 +149,15 @@ test("a signature is verified once for each pass, and a wrong one replaces no en
   expect(mesh.standingOf(broker(pass.with(pass.length - 1, 0))).admitted).toBe(false);
   expect(mesh.standingOf(broker(pass)).admitted).toBe(true);
   expect([checks, mesh.provenPasses]).toEqual([2, 1]);
+});
+
+test.each([
+  ["a pass that says so", { isOperator: true }, false, true],
+  ["a pass from an issuer that says so", { isOperator: true, issuer: "0".repeat(16) }, true, false],
+  ["a console whose pass says no", { isOperator: false, types: ["console"] }, false, false],
+  ["a till of 0.5.0", { types: ["till"] }, false, false],
+  ["an office of 0.5.0 that has had the authority's file", { types: ["office"] }, true, true],
+  ["a command of 0.5.0", { types: ["operator"] }, false, true],
+])("whether %s operates", (_, changes, isIssuer, expected) => {
+  expect(operates(decodePass(testPass(changes).bytes), isIssuer)).toBe(expected);
 });

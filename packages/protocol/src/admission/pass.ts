@@ -5,7 +5,7 @@
  */
 import { nodeIdToBytes } from "@meshwork/base";
 import { isNodeType } from "../names.js";
-import { choice, hex, list, Message, nodeType, orElse, uint } from "../wire/fields.js";
+import { choice, flag, hex, list, Message, nodeType, optional, orElse, uint } from "../wire/fields.js";
 import { MAX_PASS_BYTES } from "../wire/hello.js";
 import {
   hasSigned,
@@ -43,6 +43,22 @@ export interface Pass {
   readonly root: string;
   /** The time of issue, in Unix seconds by the issuer's clock. It is only displayed, and no check depends on it. */
   readonly issuedAtS: number;
+  /** Whether the holder is an operator. Passes of 0.5.0 and earlier lack this field, so read it through `operates`. */
+  readonly isOperator?: boolean | undefined;
+}
+
+/** The types of a console's node, and of the node that a command starts. */
+export const OPERATOR_TYPES: readonly string[] = ["console", "operator"];
+
+/**
+ * Whether a valid pass makes its holder an operator, who may repair and append through a keeper despite the rules. Only
+ * the authority can give this right, so the field counts for nothing in a pass that an issuer has signed.
+ *
+ * If the authority has signed a pass without the field, the holder operates if it is a console, a command or an issuer.
+ * An issuer with such a pass has had the authority's file.
+ */
+export function operates({ issuer, root, isOperator, types }: Pass, isIssuer: boolean): boolean {
+  return issuer === root && (isOperator ?? (isIssuer || types.some((type) => OPERATOR_TYPES.includes(type))));
 }
 
 /**
@@ -81,6 +97,7 @@ const PASS = new Message({
   issuer: hex(4, KEY_PREFIX_DIGITS / 2, "issuer"),
   root: hex(5, KEY_PREFIX_DIGITS / 2, "root"),
   issuedAtS: orElse(uint(6), 0),
+  isOperator: optional(flag(7)),
 });
 
 /** Signs a pass for its holder. `sign` must use the key of the issuer. */

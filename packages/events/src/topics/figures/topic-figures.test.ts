@@ -1,6 +1,7 @@
 /** Tests the topic statistics that nodes report to the console. */
 import type { Log } from "@meshwork/log";
 import {
+  encodeTopicStatusRequest,
   type GroupFigures,
   isTopicTroubled,
   mayHideTrouble,
@@ -132,4 +133,33 @@ test("a log that cannot be opened counts as damaged, also that of the roster", (
     open.mockRestore();
     // The name must be parseable, because the console drops a topic's statistics if it cannot parse the topic's name.
     expect(parseKeptName("mesh.sites")).toBeDefined();
+  }));
+
+test("a member that may not read a topic sees its numbers, but no key and no address", () =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.isClosed = mesh.provesTypes = true;
+    const office = mesh.start("office", { keep: { sales: { archive: true } } });
+    const [till, desk] = [mesh.start("till"), mesh.start("desk")];
+    await listEachOther(mesh, office, till, desk);
+    mesh.signRules([{ topic: "sales", readers: ["desk"], keepers: ["office"] }], "office");
+    await till.append("sales", "tea", { copies: 1 });
+    const numbers = { kind: "reader", done: 0, running: 0, waiting: 1, failed: 1, members: 1, idleMs: 0 } as const;
+    office.events.addStatus(() => ({
+      groups: [{ name: "a", ...numbers, filter: "secret/key", sink: { target: "secret.example", node: desk.name } }],
+      kafka: [{ id: "k", address: "secret:9092", produced: 1, idleMs: 0 }],
+    }));
+    for (const [operation, body] of [
+      [TOPIC_OPERATIONS.figures, new Uint8Array(0)],
+      [TOPIC_OPERATIONS.status, encodeTopicStatusRequest({ topic: "sales" })],
+      [TOPIC_OPERATIONS.history, Buffer.from("sales 30")],
+    ] as const) {
+      const answerTo = async (node: VirtualNode) => (await node.request(office.id, operation, body)).text();
+      const [ofReader, ofWriter] = [await answerTo(desk), await answerTo(till)];
+      expect(ofReader).toContain(office.host.bucket!.url);
+      expect(ofWriter).not.toContain(office.host.bucket!.url);
+      expect(ofWriter).not.toContain("secret");
+      if (operation === TOPIC_OPERATIONS.history) continue;
+      expect(ofReader).toContain("secret/key");
+      expect(ofWriter).toContain('"failed":1');
+    }
   }));

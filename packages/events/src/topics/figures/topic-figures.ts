@@ -27,7 +27,7 @@ const LATE_SHARE = 0.8;
 /** A Kafka group can commit without members, as Flink does. It counts as connected for this long after a commit. */
 const KAFKA_PRESENT_MS = 60_000;
 /** A keeper that runs without the archive that it had reports these figures, so that its archive counts as failing. */
-const NO_ARCHIVE = { url: "none", objects: 0, bytes: 0, waiting: 0, damagedObjects: 0 };
+export const NO_ARCHIVE = { url: "none", objects: 0, bytes: 0, waiting: 0, damagedObjects: 0 };
 
 /** The groups and clients that use a topic. */
 export type TopicUsers = {

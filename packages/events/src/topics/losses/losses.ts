@@ -212,7 +212,7 @@ export class Losses {
     if (ask === "report") return void rights.check(key, from, "writers");
     if (ask === "adopt" && !keepers.of(key).some(({ id }) => id === from.id))
       throw new NotOffered(`only the keepers of ${key} pass on its accepted losses`);
-    if (ask === "adopt" || host.access.isFromAuthority(meshOf(key), from.id)) return;
+    if (ask === "adopt" || host.access.isOperator(meshOf(key), from.id)) return;
     const rule = rights.ruleOf(key);
     const types = rule?.keepers ?? (rights.isKeeper(key) ? [host.self.type] : []);
     if (rule === undefined) rights.check(key, from, "writers");
