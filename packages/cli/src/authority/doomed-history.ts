@@ -16,6 +16,7 @@ import {
 import { bytes } from "../terminal/format.js";
 import { ownLines, plainText } from "../terminal/plain-text.js";
 import { type Column, table } from "../terminal/table.js";
+import type { Fleet } from "./fleet.js";
 
 /** A keeper may have to open a thousand logs before it can answer. */
 const ANSWER_MS = 20_000;
@@ -59,18 +60,20 @@ function daysUnder(rules: readonly Rule[], topic: string): number {
 export const shortens = ({ before, after }: RulesChange, topic: string, days = Number.POSITIVE_INFINITY): boolean =>
   daysUnder(after, topic) < Math.min(days, daysUnder(before, topic));
 
-export async function doomedHistory(node: MeshNode, mesh: string, change: RulesChange): Promise<DoomedHistory> {
+export async function doomedHistory(
+  node: MeshNode,
+  mesh: string,
+  fleet: Fleet,
+  change: RulesChange,
+): Promise<DoomedHistory> {
   const { pattern, after } = change;
   if (!shortens(change, pattern)) return { places: [], silent: [] };
   const mayKeep = (keeps: readonly string[] = []) =>
     keepsTopic(keeps, pattern) || keeps.some((name) => name !== SITES_TOPIC && shortens(change, name));
   const keepers = node.directory.entries({ mesh }).filter(({ record }) => mayKeep(record.keeps));
   // A stopped keeper applies the rules when it returns, also to its archive. A mesh without a roster knows of none.
-  const { sites } = await node.sites
-    .list({ mesh, signal: AbortSignal.timeout(ANSWER_MS) })
-    .catch(() => ({ sites: [] }));
-  const silent = sites
-    .filter(({ state, mayArchive }) => state !== "retired" && mayKeep(mayArchive))
+  const silent = fleet.nodes
+    .filter(({ mayArchive }) => mayKeep(mayArchive))
     .filter(({ id }) => !keepers.some((keeper) => keeper.id === id))
     .map(({ name }) => name);
   const places: Doomed[] = [];

@@ -1,6 +1,6 @@
-/** Applies a change from `mesh rules` to the current rules, and finds the members that would lose a right. */
+/** Applies a change from `mesh rules` to the current rules, and finds the nodes that would lose or gain a right. */
 import { type Rule, rightsRuleFor, ruleFor } from "@meshwork/protocol";
-import type { Member } from "./members.js";
+import type { Fleet, FleetNode } from "./fleet.js";
 import type { TopicUse } from "./topic-use.js";
 
 /**
@@ -69,8 +69,11 @@ function withHistory(rule: Rule, before: Rule | undefined, use: TopicUse): Rule 
 /** Returns the types sorted and without duplicates, or undefined for an empty list. */
 const sorted = (types: readonly string[]) => (types.length === 0 ? undefined : [...new Set(types)].sort());
 
-export interface LockedOut {
-  readonly name: string;
+export interface LetIn extends Pick<FleetNode, "name" | "label"> {
+  readonly gains: readonly Right[];
+}
+
+export interface LockedOut extends Pick<FleetNode, "name" | "label"> {
   readonly loses: readonly Right[];
   /**
    * False if the member's pass names no node type. The member then loses every right that a rule restricts to certain
@@ -82,24 +85,29 @@ export interface LockedOut {
 export const RIGHTS = ["write", "read", "keep"] as const;
 type Right = (typeof RIGHTS)[number];
 
-/**
- * Returns the members that lose a right when the topic's rule changes from `before` to `after`. Losing the right to
- * keep the topic is reported only for its current keepers.
- */
-export function lockedOut(
-  members: readonly Member[],
-  before: Rule | undefined,
-  after: Rule | undefined,
-  use: TopicUse,
-): LockedOut[] {
-  return members.flatMap(({ id, name, type, pass }) => {
-    const hasProvenType = (pass?.types.length ?? 0) > 0;
-    const proven = hasProvenType ? type : undefined;
-    const loses = RIGHTS.filter((right) => right !== "keep" || use.keepers.some((keeper) => keeper.id === id)).filter(
-      (right) => allows(before, right, proven) && !allows(after, right, proven),
-    );
-    return loses.length === 0 ? [] : { name, loses, hasProvenType };
+/** Returns the nodes that lose a right when the topic's rule changes from `before` to `after`. */
+export function lockedOut(fleet: Fleet, before: Rule | undefined, after: Rule | undefined, use: TopicUse): LockedOut[] {
+  return fleet.nodes.flatMap((node) => {
+    const { name, label, hasProvenType } = node;
+    const loses = rightsOnlyUnder(before, after, node, use);
+    return loses.length === 0 ? [] : { name, label, loses, hasProvenType };
   });
+}
+
+/** Returns the nodes that gain a right when the topic's rule changes from `before` to `after`. */
+export function letIn(fleet: Fleet, before: Rule | undefined, after: Rule | undefined, use: TopicUse): LetIn[] {
+  return fleet.nodes.flatMap((node) => {
+    const gains = rightsOnlyUnder(after, before, node, use);
+    return gains.length === 0 ? [] : { name: node.name, label: node.label, gains };
+  });
+}
+
+/** Returns the node's rights under `rule` that `other` denies. Keeping counts only if the node is set to keep the topic. */
+function rightsOnlyUnder(rule: Rule | undefined, other: Rule | undefined, node: FleetNode, use: TopicUse): Right[] {
+  const type = node.hasProvenType ? node.type : undefined;
+  return RIGHTS.filter((right) => right !== "keep" || use.candidates.has(node.id)).filter(
+    (right) => allows(rule, right, type) && !allows(other, right, type),
+  );
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   ruleFor,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
+import type { Fleet } from "./fleet.js";
 
 const ANSWER_MS = 5_000;
 /**
@@ -26,23 +27,28 @@ const WRITERS_MS = 20_000;
 const PARALLEL = 16;
 
 export interface TopicUse {
-  /**
-   * The live members that keep a topic to which the changed rule applies. A member is listed only if the current rules
-   * allow it to keep that topic.
-   */
+  /** The ids of the nodes that are set to keep a topic to which the changed rule applies, even against the rules. */
+  readonly candidates: ReadonlySet<string>;
+  /** The candidates that the current rules allow as keepers, including those that are offline. */
   readonly keepers: readonly { readonly id: string; readonly type: string }[];
   /** The node types of the writers whose events the keepers store. */
   readonly writerTypes: readonly string[];
   /**
-   * False if `writerTypes` may be incomplete, because a keeper did not report the types or because no keeper is
-   * running.
+   * False if `writerTypes` may be incomplete, because a keeper is offline or did not report the types, or because the
+   * topic has no keeper.
    */
   readonly knowsWriters: boolean;
   /** The topics that have an MQTT hub or retained messages. */
   readonly mqttTopics: readonly string[];
 }
 
-export const UNKNOWN_USE: TopicUse = { keepers: [], writerTypes: [], knowsWriters: false, mqttTopics: [] };
+export const UNKNOWN_USE: TopicUse = {
+  candidates: new Set(),
+  keepers: [],
+  writerTypes: [],
+  knowsWriters: false,
+  mqttTopics: [],
+};
 
 /**
  * Asks the keepers how the topics under a rule are used. `pattern` is the topic or pattern of the rule that is being
@@ -51,6 +57,7 @@ export const UNKNOWN_USE: TopicUse = { keepers: [], writerTypes: [], knowsWriter
 export async function topicUseOf(
   node: MeshNode,
   mesh: string,
+  fleet: Fleet,
   pattern: string,
   rules: readonly Rule[],
 ): Promise<TopicUse> {
@@ -59,33 +66,37 @@ export async function topicUseOf(
   const present = ruleFor(rules, pattern);
   // Ignore members that keep the topic in violation of its current rule. The new rule will list the topic's former
   // keepers and writers, based on this function's result. An unauthorised keeper must not influence those lists.
-  const allowed = node.directory
-    .entries({ mesh })
-    .filter(({ type, record }) => record.keeps !== undefined && (present?.keepers?.includes(type) ?? true));
-  const found = await topicsAt(node, allowed);
+  const isAllowed = ({ type }: { readonly type: string }) => present?.keepers?.includes(type) ?? true;
+  const running = node.directory.entries({ mesh }).filter(({ record }) => record.keeps !== undefined);
+  const found = await topicsAt(node, running.filter(isAllowed));
   const names = pattern.endsWith("*") ? [...found.names].filter((name) => keptWith(name) === undefined) : [pattern];
   const topics = names.filter((name) => isOperationName(name) && isCovered(name));
   const writerTypes = new Set<string>();
-  const keepers: DirectoryEntry[] = [];
-  let knowsWriters = true;
-  await forEachLimited(PARALLEL, allowed, async (entry) => {
-    const { keeps = [] } = entry.record;
-    if (!keeps.some(isCovered) && ![pattern, ...topics].some((name) => keepsTopic(keeps, name))) return;
-    keepers.push(entry);
-    const types = await writerTypesAt(node, entry, pattern);
+  const candidates = fleet.nodes.filter(
+    ({ keeps }) => keeps.some(isCovered) || [pattern, ...topics].some((name) => keepsTopic(keeps, name)),
+  );
+  const keepers = candidates.filter(isAllowed);
+  let knowsWriters = keepers.length > 0;
+  await forEachLimited(PARALLEL, keepers, async ({ id, isOffline }) => {
+    const types = isOffline ? undefined : await writerTypesAt(node, id, pattern);
     if (types === undefined) knowsWriters = false;
     for (const type of types ?? []) writerTypes.add(type);
   });
-  knowsWriters &&= keepers.length > 0;
   const mqttTopics = [...found.ofHubs].filter(isCovered).sort();
-  return { keepers, writerTypes: [...writerTypes], knowsWriters, mqttTopics };
+  return {
+    candidates: new Set(candidates.map(({ id }) => id)),
+    keepers,
+    writerTypes: [...writerTypes],
+    knowsWriters,
+    mqttTopics,
+  };
 }
 
 /**
  * Asks a keeper which node types have written to the matching topics. Resolves with undefined if the keeper does not
  * answer, or if its version does not support the request.
  */
-async function writerTypesAt(node: MeshNode, { id }: DirectoryEntry, pattern: string): Promise<string[] | undefined> {
+async function writerTypesAt(node: MeshNode, id: string, pattern: string): Promise<string[] | undefined> {
   try {
     const reply = await node.request(id, TOPIC_OPERATIONS.writers, pattern, { timeoutMs: WRITERS_MS });
     return reply.json<unknown[]>().filter((type): type is string => typeof type === "string" && isNodeType(type));

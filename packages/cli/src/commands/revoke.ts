@@ -4,6 +4,7 @@ import { isSiteLabel, parseLinkLine, parseName } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { openAuthority } from "../authority/find-authority.js";
 import { findSeeds } from "../authority/find-seeds.js";
+import { type Fleet, type FleetNode, fleetOf, titleOf, UNKNOWN_FLEET } from "../authority/fleet.js";
 import type { Member } from "../authority/members.js";
 import { type Drop, findNode, sameTicket, tellLinkedMeshes, watchDrop } from "../authority/removal.js";
 import { bringRules } from "../authority/rules-delivery.js";
@@ -34,7 +35,8 @@ export function addRevoke(program: Command, context: CommandContext): void {
       "after",
       `
 The members close their connections to the node and drop it from their directories. Its pass is void. To come back, it needs a new identity
-and a new ticket. Other nodes that used its ticket stay in the mesh, and the command names them. Linked meshes learn of the removal, too. If no member can be reached, the full id is needed; the change is then saved in the authority's file (exit code 3).
+and a new ticket. Other nodes that used its ticket stay in the mesh, and the command names them. Revoking an issuer also voids the passes that it has issued. The command then first
+names their holders, including leaves and sites that are offline, and needs --yes in a script. Linked meshes learn of the removal, too. If no member can be reached, the full id is needed; the change is then saved in the authority's file (exit code 3).
 ${examples(["mesh revoke mesh1.broker.239dc9", "mesh revoke Berlin", "mesh revoke mesh1.broker.239dc9 --yes --json"])}`,
     )
     .action((name: string, flags: RevokeFlags) => revoke(context, name.trim().toLowerCase(), flags));
@@ -48,11 +50,13 @@ async function revoke(context: CommandContext, given: string, flags: RevokeFlags
   const text = line?.root ?? given;
   const authority = openAuthority(io, { mesh: flags.mesh ?? parseName(text)?.mesh, authority: flags.authority });
   const { mesh } = authority;
+  const isIssuer = (id: string) => authority.charter.issuers.some((issuer) => issuer.id === id);
   const seen = await survey(authority, await findSeeds(io, mesh, flags.seed), async (node) => {
     const found = await findNode(node, authority, text);
     const speakers = line === undefined ? [] : node.directory.entries({ mesh, type: line.mesh });
     const companions = await sameTicket(node, authority, found.id);
-    return { ...found, ...companions, speakers: speakers.map((speaker) => speaker.name) };
+    const fleet = isIssuer(found.id) ? await fleetOf(node, authority) : undefined;
+    return { ...found, ...companions, fleet, speakers: speakers.map((speaker) => speaker.name) };
   });
   if (seen === undefined && !isNodeId(text)) {
     const why = `no member of ${mesh} can be reached to look up ${JSON.stringify(text)}; name one with --seed, or give the full node id`;
@@ -69,7 +73,9 @@ async function revoke(context: CommandContext, given: string, flags: RevokeFlags
   };
   const others = seen?.members.filter((member) => member.id !== id) ?? [];
   const isNew = !authority.isRevoked(id);
-  if (isNew && !flags.yes && !(await mayRevoke(context, name, mesh, others.filter(admittedBy(id))))) return;
+  const voided = isIssuer(id) ? voidedBy(id, seen?.found.fleet ?? UNKNOWN_FLEET) : { nodes: [], sentences: [] };
+  if (isNew && !flags.yes && !(await mayRevoke(context, name, mesh, voided.sentences))) return;
+  if (flags.yes) for (const sentence of voided.sentences) io.err(`${sentence}\n`);
   authority.refresh();
   const startedAtMs = performance.now();
   const { serial } = authority.revoke(id);
@@ -99,6 +105,7 @@ async function revoke(context: CommandContext, given: string, flags: RevokeFlags
       ...drop,
       elapsedMs,
       sameTicket: companions,
+      voided: voided.nodes.map(({ id, name, label }) => ({ id, name, label })),
       untoldMeshes,
       ...(line !== undefined && { speakers }),
     });
@@ -129,19 +136,33 @@ async function revoke(context: CommandContext, given: string, flags: RevokeFlags
 const admittedBy = (id: string) => (member: Member) => member.pass?.issuer === id;
 const countOf = (count: number, noun: string) => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
+/** Returns the nodes whose passes the issuer has signed, and the sentences that warn of all passes that may become void. */
+function voidedBy(issuerId: string, fleet: Fleet): { nodes: FleetNode[]; sentences: string[] } {
+  const others = fleet.nodes.filter(({ id }) => id !== issuerId);
+  const nodes = others.filter(({ issuer }) => issuer !== undefined && issuerId.startsWith(issuer));
+  const unsure = others.filter(({ isIssuerUnknown }) => isIssuerUnknown);
+  const namesOf = (named: readonly FleetNode[]) => named.map(titleOf).join(", ");
+  const sentences = [
+    nodes.length === 0 ? [] : `It issued the passes of ${namesOf(nodes)}, which become void, too.`,
+    unsure.length === 0
+      ? []
+      : `It may have issued the passes of ${namesOf(unsure)}, whose issuer the roster does not know.`,
+    fleet.gap === undefined ? [] : `All passes that it has issued become void. ${fleet.gap}`,
+  ];
+  return { nodes, sentences: sentences.flat() };
+}
+
 /**
- * Asks for confirmation on a terminal. Without a terminal, --yes is needed only if the removal invalidates the passes
- * of other nodes.
+ * Asks for confirmation on a terminal. Without a terminal, --yes is needed only if the removal may invalidate the
+ * passes of other nodes.
  */
 async function mayRevoke(
   context: CommandContext,
   name: string,
   mesh: string,
-  guests: readonly Member[],
+  warnings: readonly string[],
 ): Promise<boolean> {
-  if (guests.length === 0 && context.io.confirm === undefined) return true;
-  const names = guests.map((guest) => guest.name).join(", ");
-  const loss = guests.length === 0 ? "" : ` It issued the passes of ${names}, which become void, too.`;
-  const consequence = `${name} will be removed from ${mesh} for good.${loss}`;
+  if (warnings.length === 0 && context.io.confirm === undefined) return true;
+  const consequence = [`${name} will be removed from ${mesh} for good.`, ...warnings].join(" ");
   return agreed(context, consequence, `Revoke ${name}?`, "add --yes to revoke it");
 }

@@ -99,6 +99,40 @@ test("days need --yes while the roster lists a keeper with an archive that is st
   expect((await rules("logs")).exitCode).toBe(0);
 });
 
+test("mesh rules and mesh revoke name leaves, and sites that are offline or have not joined", async () => {
+  const { path } = create("shop");
+  const office = await start({ mesh: "shop", type: "office", authority: path, keep: ["sales"] });
+  const truck = await start({ ticket: office.admission.invite({ type: "truck", label: "Truck 1" }), leaf: true });
+  const depot = await invited(office, "depot", { keep: ["sales"] });
+  const untyped = await start({ type: "office", ticket: office.admission.invite() });
+  const presentCount = async () => (await office.sites.list()).sites.filter(({ state }) => state === "present").length;
+  await expect.poll(presentCount).toBe(4);
+  await Promise.all([depot.close(), untyped.close()]);
+  await expect.poll(presentCount).toBe(2);
+  const run = (...args: string[]) => mesh([...args, "--seed", office.seed], { cwd });
+  const title = `Truck 1 (${truck.name})`;
+
+  const closing = (await run("rules", "sales", "--writers", "office", "--keepers", "office")).err;
+  expect(closing).toContain(`may no longer write sales: ${depot.name}, ${untyped.name}, ${title}\n`);
+  expect(closing).toContain(`may no longer keep sales: ${depot.name}\n`);
+  expect(closing).toContain(`are offline, and get the rules when they return: ${depot.name}, ${untyped.name}\n`);
+  expect(office.admission.rulesOf()?.rules).toMatchObject([{ formerKeepers: ["depot"] }]);
+  const opening = await run("rules", "sales", "--writers", "truck", "--keepers", "office,depot", "--json");
+  expect(opening.err).toContain(`may then write sales: ${depot.name}, ${title}\n`);
+  expect(opening.err).not.toContain("No running member");
+  expect(JSON.parse(opening.out).letIn).toEqual([
+    { name: depot.name, gains: ["write", "keep"] },
+    { name: truck.name, label: "Truck 1", gains: ["write"] },
+  ]);
+
+  const unseen = await office.sites.add(randomId(), "till");
+  const { err } = await run("revoke", office.name);
+  expect(err).toContain(`It issued the passes of ${depot.name}, ${untyped.name}, ${title}, which`);
+  expect(err).toContain(`It may have issued the passes of ${unseen.name},`);
+  expect((await mesh(["revoke", office.id], { cwd })).err).toContain("All passes that it has issued become void");
+  expect(Authority.open(path).isRevoked(office.id)).toBe(false);
+});
+
 test("the 181st mesh revoke reaches the members, and a linked mesh that offers nothing", async () => {
   const [shop, bank] = [withFullCharter("shop"), create("bank")];
   const office = await start({ mesh: "shop", type: "office", authority: shop.path });

@@ -6,7 +6,6 @@
 import { listItems, MeshError } from "@meshwork/base";
 import { type Authority, RulesFile } from "@meshwork/node";
 import {
-  classifyName,
   DEFAULT_MQTT_TOPIC,
   isNodeType,
   isReservedOperation,
@@ -27,17 +26,19 @@ import {
 } from "../authority/doomed-history.js";
 import { openAuthority } from "../authority/find-authority.js";
 import { findSeeds } from "../authority/find-seeds.js";
+import { type Fleet, fleetOf, titleOf, UNKNOWN_FLEET } from "../authority/fleet.js";
 import type { Member } from "../authority/members.js";
 import {
-  addedTypes,
   changedRules,
+  type LetIn,
   type LockedOut,
+  letIn,
   lockedOut,
   openedRights,
-  RIGHTS,
   type RuleChange,
   ruleBefore,
 } from "../authority/rule-change.js";
+import { consequencesOf, daysOf, gainsOf, lackingLines, namesOf, openingsOf } from "../authority/rule-sentences.js";
 import { type Lacking, membersLackingRules } from "../authority/rules-delivery.js";
 import { deliver, survey } from "../authority/survey.js";
 import { type TopicUse, topicUseOf, UNKNOWN_USE } from "../authority/topic-use.js";
@@ -62,8 +63,6 @@ interface RulesFlags extends AuthorityFlags {
 
 /** Parses `--days`. A rule stores its retention in whole seconds, so the minimum is about one second. */
 const readDays = quantity("number", 0.000_01, 36_500);
-/** When the command prints a list of members, it names at most this many. With `--json`, it names all of them. */
-const MAX_NAMED = 10;
 
 export function addRules(program: Command, context: CommandContext): void {
   withAuthority(
@@ -95,7 +94,7 @@ export function addRules(program: Command, context: CommandContext): void {
 The mesh's authority signs the rules, and every node enforces them, even offline. The longest match applies: logs.web, then logs.*, then *.
 A flag changes only its own part of a rule. A new rule begins as a copy of the rule that applied to its topic before, such as the rule of *.
 Only a closed mesh can restrict a topic to certain node types.
-Before it signs, the command names the members that lose a right and the rights that it opens to all members, and lists the history that the keepers will delete. On a terminal it asks for confirmation. Afterwards it names the members that have not received the new rules yet.
+Before it signs, the command names the members that lose or gain a right, including leaves and sites that are offline, and lists the history that the keepers will delete. On a terminal it asks for confirmation. Afterwards it names the members that have not received the new rules yet.
 Without a terminal, days that apply to an archive need --yes.
 Exit code 3: no member could be reached, and a change is only saved beside the authority's file.
 ${examples([
@@ -153,11 +152,22 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
   // and stores newer rules from the mesh in that file.
   const seen = await survey(authority, await findSeeds(io, mesh, flags.seed), async (node) => {
     if (topic === undefined || change === undefined)
-      return { lacking: await membersLackingRules(node, authority), use: UNKNOWN_USE, doomed: NOTHING_KNOWN };
+      return {
+        lacking: await membersLackingRules(node, authority),
+        fleet: UNKNOWN_FLEET,
+        use: UNKNOWN_USE,
+        doomed: NOTHING_KNOWN,
+      };
     const { rules: before } = new RulesFile(authority);
-    const use = await topicUseOf(node, mesh, topic, before);
+    const fleet = await fleetOf(node, authority);
+    const use = await topicUseOf(node, mesh, fleet, topic, before);
     const after = changedRules(before, topic, change, use);
-    return { lacking: [], use, doomed: await doomedHistory(node, mesh, { pattern: topic, before, after }) };
+    return {
+      lacking: [],
+      fleet,
+      use,
+      doomed: await doomedHistory(node, mesh, fleet, { pattern: topic, before, after }),
+    };
   });
   const { signed } = new RulesFile(authority);
   if (own !== undefined && own.serial === signed?.serial && !Buffer.from(own.bytes).equals(signed.bytes))
@@ -167,10 +177,16 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
   else if (own !== undefined && signed !== undefined && textOf(own.rules) !== textOf(signed.rules))
     io.err("The mesh has newer rules than this file had. They replace each change that this file has not delivered.\n");
   let lacking: readonly Lacking[] | undefined = seen?.found.lacking;
-  let signing: Signing | undefined = { losers: [], opened: [], deletes: [] };
+  let signing: Signing | undefined = { losers: [], gainers: [], opened: [], deletes: [] };
+  const { fleet = UNKNOWN_FLEET, use = UNKNOWN_USE, doomed = NOTHING_KNOWN } = seen?.found ?? {};
+  const offline = fleet.nodes.filter(({ isOffline }) => isOffline);
   if (topic !== undefined && change !== undefined) {
-    const { use = UNKNOWN_USE, doomed = NOTHING_KNOWN } = seen?.found ?? {};
-    signing = await sign(context, authority, { topic, change, use, doomed, members: seen?.members ?? [] }, flags);
+    signing = await sign(
+      context,
+      authority,
+      { topic, change, fleet, use, doomed, members: seen?.members ?? [] },
+      flags,
+    );
     if (signing === undefined) return;
     lacking = undefined;
     await deliver(authority, { members: seen?.members ?? [] }, async (node) => {
@@ -190,6 +206,8 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
       rules: shown,
       lacking: lacking ?? null,
       lockedOut: signing.losers,
+      letIn: signing.gainers,
+      offline: offline.map(({ name, label }) => ({ name, label })),
       opened: signing.opened,
       deletes: signing.deletes,
     });
@@ -199,6 +217,8 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
   else io.out(topic === undefined || change !== undefined ? `${mesh} has no rules\n` : `no rule applies to ${topic}\n`);
   if (authority.charter.admission !== "closed" && shown.some(hasLists))
     io.err(`${mesh} is not closed, so its nodes prove no types, and the lists protect nothing.\n`);
+  if (offline.length > 0)
+    io.err(`These sites are offline, and get the rules when they return: ${namesOf(offline.map(titleOf))}\n`);
   if (lacking !== undefined) for (const line of lackingLines(lacking)) io.err(`${line}\n`);
   else if (change !== undefined) io.err(undelivered(mesh));
   else
@@ -210,6 +230,7 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
 interface Order {
   readonly topic: string;
   readonly change: RuleChange;
+  readonly fleet: Fleet;
   readonly use: TopicUse;
   readonly doomed: DoomedHistory;
   readonly members: readonly Member[];
@@ -220,6 +241,7 @@ const NOTHING_KNOWN: DoomedHistory = { places: [], silent: [] };
 interface Signing {
   /** The members that lose a right. */
   readonly losers: readonly LockedOut[];
+  readonly gainers: readonly LetIn[];
   /** The rights that every member gains. */
   readonly opened: readonly string[];
   readonly deletes: readonly Doomed[];
@@ -231,7 +253,7 @@ interface Signing {
  */
 async function sign(context: CommandContext, authority: Authority, order: Order, flags: RulesFlags) {
   const { io } = context;
-  const { topic, change, use, members } = order;
+  const { topic, change, fleet, use, members } = order;
   const file = new RulesFile(authority);
   const before = ruleBefore(file.rules, topic);
   checkChange(authority, order, before);
@@ -248,16 +270,22 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
   if (change.isCleared && before?.isDeleted)
     io.err(`A node that has missed the deletion, or runs an earlier version, can now bring events of ${topic} back.\n`);
   const named = new Set([change.writers, change.readers, change.keepers].flatMap((types) => types ?? []));
-  const absent = [...named].filter((name) => !members.some(({ type }) => type === name));
+  const absent = [...named].filter((name) => !fleet.nodes.some(({ type }) => type === name));
   if (members.length > 0 && absent.length > 0) io.err(`No running member has the type ${absent.join(" or ")}.\n`);
   const hubs = use.mqttTopics.filter((name) => name !== DEFAULT_MQTT_TOPIC);
   if (hubs.length > 0 && !change.isCleared && !after?.isMqtt)
     io.err(
       `MQTT hubs use ${namesOf(hubs)}. Without --mqtt, the rule does not cover their retained messages and sessions on every node.\n`,
     );
-  const losers = change.isDeleted ? [] : lockedOut(members, before, after, use);
+  const losers = change.isDeleted ? [] : lockedOut(fleet, before, after, use);
+  const gainers = change.isDeleted ? [] : letIn(fleet, before, after, use);
+  if (fleet.gap !== undefined && members.length > 0 && listsOf(before) !== listsOf(after)) io.err(`${fleet.gap}\n`);
   const opened = openedRights(before, after);
-  const sentences = [...openingsOf(order, before, after), ...consequencesOf(topic, before, after, losers)];
+  const sentences = [
+    ...gainsOf(topic, gainers),
+    ...openingsOf(topic, change, before, after),
+    ...consequencesOf(topic, before, after, losers),
+  ];
   const rulesChange = { pattern: topic, before: file.rules, after: next };
   const deletes = shortens(rulesChange, topic);
   const { silent } = order.doomed;
@@ -279,7 +307,7 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
   if (newest.signed?.serial !== file.signed?.serial)
     throw undecided("another command has changed the rules in the meantime", "run this command again");
   if (textOf(next) !== textOf(file.rules)) newest.change(next);
-  return { losers, opened, deletes: places };
+  return { losers, gainers, opened, deletes: places };
 }
 
 /** Adds the archives of the keepers on this machine, which cannot report them while they are stopped or unreachable. */
@@ -312,52 +340,10 @@ function checkChange({ mesh, charter }: Authority, { topic, change }: Order, bef
     throw undecided(`${topic} is deleted`, `to use the name again, first run: mesh rules ${topic} --clear`);
 }
 
-/** Says who gains a right that the old rule has restricted, apart from the types that the command itself names. */
-function openingsOf({ topic, change }: Order, before: Rule | undefined, after: Rule | undefined): string[] {
-  const opened = openedRights(before, after);
-  const sentences = RIGHTS.filter((right) => change.isCleared && !opened.includes(right)).flatMap((right) => {
-    const types = addedTypes(before, after, right);
-    return types.length === 0
-      ? []
-      : `By the rule of ${after!.topic}, these types may then ${right} ${topic} too: ${namesOf(types)}`;
-  });
-  if (opened.length === 0) return sentences;
-  const lists = (["writers", "readers", "keepers"] as const).flatMap((list) =>
-    before?.[list] === undefined ? [] : `--${list} ${before[list].join()}`,
-  );
-  const name = topic.endsWith("*") ? `'${topic}'` : topic;
-  const undo = change.isCleared ? ` To restrict it again, run: mesh rules ${name} ${lists.join(" ")}` : "";
-  return [...sentences, `Every member may then ${new Intl.ListFormat("en-GB").format(opened)} ${topic}.${undo}`];
-}
-
-function consequencesOf(
-  topic: string,
-  before: Rule | undefined,
-  after: Rule | undefined,
-  losers: readonly LockedOut[],
-) {
-  const sentences = RIGHTS.flatMap((right) => {
-    const names = losers.filter(({ loses }) => loses.includes(right)).map(({ name }) => name);
-    return names.length === 0 ? [] : `These members may no longer ${right} ${topic}: ${namesOf(names)}`;
-  });
-  const untyped = losers.filter(({ hasProvenType }) => !hasProvenType).map(({ name }) => name);
-  if (untyped.length > 0)
-    sentences.push(
-      `No list allows ${namesOf(untyped)}, whose passes name no type. Give them new tickets: mesh invite --type TYPE`,
-    );
-  if (after?.isDeleted && classifyName(topic).kind === "dead-letters")
-    sentences.push(`A group that sets its failed events aside in ${topic} will stand still until you run --clear.`);
-  if (after?.isDeleted && !before?.isDeleted)
-    sentences.push(`Every node will delete the events of ${topic} for good, including those that it has not sent yet.`);
-  if (after?.days !== undefined && after.days < (before?.days ?? Number.POSITIVE_INFINITY))
-    sentences.push(
-      `Every node will delete the events of ${topic} that are ${daysOf(after)} days older than the newest one.`,
-    );
-  return sentences;
-}
-
 const hasLists = ({ writers, readers, keepers }: RuleChange) =>
   [writers, readers, keepers].some((list) => list !== undefined && list.length > 0);
+
+const listsOf = (rule: Rule | undefined) => JSON.stringify([rule?.writers, rule?.readers, rule?.keepers]);
 
 /** Serialises rules for comparison. Equal rules give the same string, whatever the order of their fields. */
 const textOf = (rules: readonly Rule[]) =>
@@ -369,25 +355,6 @@ const textOf = (rules: readonly Rule[]) =>
     ),
   );
 
-function namesOf(names: readonly string[]): string {
-  const rest = names.length - MAX_NAMED;
-  return names.slice(0, MAX_NAMED).join(", ") + (rest > 0 ? ` and ${rest} more` : "");
-}
-
-const LACKING_TEXT: Readonly<Record<Lacking["why"], string>> = {
-  "earlier-version": "These members run an earlier version, which enforces no rules",
-  "other-rules": "These members lack the rules, because they do not follow the authority or have other rules",
-  "no-answer": "These members did not say whether they have the rules",
-};
-
-function lackingLines(lacking: readonly Lacking[]): string[] {
-  return Object.entries(LACKING_TEXT).flatMap(([reason, text]) => {
-    const names = lacking.filter(({ why }) => why === reason).map(({ name }) => name);
-    return names.length === 0 ? [] : `${text}: ${namesOf(names)}`;
-  });
-}
-
-const daysOf = ({ days }: Rule) => (days === undefined ? "forever" : `${Number(days.toPrecision(5))}`);
 const unlessDeleted = (cell: (rule: Rule) => string) => (rule: Rule) => (rule.isDeleted ? "-" : cell(rule));
 
 const COLUMNS: readonly Column<Rule>[] = [

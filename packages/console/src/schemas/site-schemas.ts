@@ -37,6 +37,8 @@ export const SiteView = z
      * metrics.
      */
     isLeaf: z.boolean().optional(),
+    /** The first 16 digits of the key that has signed the site's pass. Absent if the roster does not know it. */
+    issuer: z.string().optional(),
     /** The name of a leaf's home. Absent unless the leaf is present. */
     home: z.string().optional(),
     /** True for a leaf whose disk was nearly full or read-only at its last contact. */

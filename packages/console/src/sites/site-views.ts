@@ -33,6 +33,7 @@ export function siteViewOf(
     ...{ firstContactMs, lastContactMs, lastContactAgeMs },
     ...{ expectMs, writes: [...site.writes], waiting },
     ...(site.isLeaf && { isLeaf: true }),
+    ...(site.issuer !== undefined && { issuer: site.issuer }),
     ...(site.isDiskLow && { isDiskLow: true }),
     ...(site.isDiskReadOnly && { isDiskReadOnly: true }),
     ...(site.home !== undefined && stateOf(site, copy) === "present" && { home: site.home }),

@@ -39,8 +39,8 @@ function ActionDialog({ action, data, onClose }: { action: ActionRequest; data: 
   if (action.kind === "delete") return <DeleteDialog name={action.name} onClose={onClose} />;
   const { kind, name } = action;
   const node = nodes.find((candidate) => candidate.name === name) ?? null;
-  const guests = nodes.filter(({ pass }) => pass?.issuer === name).length;
-  return <NodeActionDialog kind={kind} name={name} node={node} guests={guests} onClose={onClose} />;
+  const guestIds = nodes.flatMap(({ id, pass }) => (id !== null && pass?.issuer === name ? [id] : []));
+  return <NodeActionDialog kind={kind} name={name} node={node} guestIds={guestIds} onClose={onClose} />;
 }
 
 /**

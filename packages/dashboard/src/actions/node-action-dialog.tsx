@@ -4,9 +4,10 @@
  */
 
 import type { NodeView } from "@meshwork/console/api-types";
+import { targetOf } from "@meshwork/console/client";
 import { useState } from "react";
 import { ageText, capitalized, durationText } from "../format/texts.js";
-import { useCall } from "../hooks/use-api.js";
+import { useApi, useCall } from "../hooks/use-api.js";
 import { Report } from "../parts/dialogs.js";
 import { FailureNote } from "../parts/section.js";
 import { NodeText } from "../parts/site-labels.js";
@@ -21,16 +22,20 @@ export interface NodeActionDialogProps {
   readonly kind: NodeActionKind;
   readonly name: string;
   readonly node: NodeView | null;
-  /** How many live nodes got their pass from the node that this dialog acts on. */
-  readonly guests: number;
+  /** The ids of the live nodes that got their pass from the node that this dialog acts on. */
+  readonly guestIds: readonly string[];
   readonly onClose: () => void;
 }
 
-export function NodeActionDialog({ kind, name, node, guests, onClose }: NodeActionDialogProps) {
+export function NodeActionDialog({ kind, name, node, guestIds, onClose }: NodeActionDialogProps) {
   const [progress, setProgress] = useState<ActionProgress | null>(null);
   const [state, run] = useCall<void>();
   const verb = capitalized(kind);
   const pid = node?.process?.pid;
+  // Only the roster has the leaves and the sites that are offline.
+  const sites = useApi(kind === "remove" ? targetOf("GET /api/sites") : null).data?.sites ?? [];
+  const issued = sites.filter(({ issuer, state }) => state !== "retired" && issuer && node?.id?.startsWith(issuer));
+  const guests = new Set([...guestIds, ...issued.map(({ id }) => id)]).size;
 
   const hasSucceeded = progress?.done === true && progress.soFar !== null && isSeenByAll(progress.soFar);
   const act = () => run((api, signal) => runNodeAction(api, kind, name, signal, setProgress));

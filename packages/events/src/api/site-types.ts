@@ -45,6 +45,15 @@ export interface Site {
   readonly expectMs?: number;
   /** The topics for which the site or its type is declared as a writer. */
   readonly writes: readonly string[];
+  /** The topics and patterns that the site was set to keep at its last contact, even if a rule forbids that. */
+  readonly keeps?: readonly string[];
+  /**
+   * The first 16 digits of the issuer's id, or of the authority's key, that has signed the site's pass. It is absent if
+   * no keeper of 0.6.0 or later has seen that pass.
+   */
+  readonly issuer?: string;
+  /** True if the site's pass names no type, so that no list of a rule allows the site. Absent otherwise. */
+  readonly isTypeUnproven?: boolean;
   /** Present only if the site had an archive at its last contact. It lists the topics and patterns that the site kept. */
   readonly mayArchive?: readonly string[];
   /** The site has been out of contact for longer than `expectMs`. */

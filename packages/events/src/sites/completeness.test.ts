@@ -522,3 +522,19 @@ test.each([9_000, 15_000])("a keeper that was frozen for %i ms misses a keeper t
     expect(await ask(nowOf(office) - 1)).toMatchObject({ isComplete: false, missingKeepers: [{ id: backup.id }] });
   }),
 );
+
+test("a node that keeps a topic against its rule does not hold up the check while it is off", () =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.isClosed = mesh.provesTypes = true;
+    const { office, ask, moment } = await shop(mesh);
+    const kiosk = mesh.start("kiosk", { keep: ["*"] });
+    await listEachOther(mesh, office, kiosk);
+    await kiosk.close();
+    await office.close();
+    const again = mesh.start("office", { keep: ["*"] });
+    await mesh.sleep(2 * MINUTE);
+    const until = await moment();
+    expect(await ask(until, false, again)).toMatchObject({ isComplete: false, missingKeepers: [{ id: kiosk.id }] });
+    mesh.signRules([{ topic: "*", keepers: ["office"] }], "office");
+    expect(await ask(until, false, again)).toMatchObject({ isComplete: true, missingKeepers: [], absentKeepers: [] });
+  }));

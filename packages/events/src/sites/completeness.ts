@@ -12,7 +12,7 @@ import { askForLosses, type KnownLosses, lossesOf } from "./lost-events.js";
 import type { RosterStore } from "./roster-store.js";
 import { type Asked, type RoutineAnswer, standingOf, type WriterFacts, whyLost, whyMissing } from "./verdict.js";
 import type { Watermarks } from "./watermarks.js";
-import { isTemporary, type Witness } from "./witness.js";
+import { type AllowsKeeper, isTemporary, type Witness } from "./witness.js";
 
 /**
  * How long a completeness check waits for the writers' watermarks. Writers that have not answered by then are asked in
@@ -147,13 +147,14 @@ async function judge(
   if (known !== undefined) accounted.merge(known.events);
   await watermarks.settle(topic, accounted);
   for (const writer of accounted.writers) withEvents.add(writer);
-  const offKeepers = known === undefined ? [] : keepersThatAreOff(witness, topic);
+  const allows: AllowsKeeper = (name, type) => topics.rights.allowsKeeper(`${self.mesh}/${name}`, type);
+  const offKeepers = known === undefined ? [] : keepersThatAreOff(witness, topic, allows);
   const losses: EventLoss[] = (known?.inArchive ?? [])
     .filter(({ events, fromMs }) => events === 0 && fromMs <= untilMs)
     .map((loss) => ({ ...loss, state: "lost", mayHave: [] }));
   const missing: MissingWriter[] = [];
   const [keepers, absentKeepers]: [MissingKeeper[], MissingKeeper[]] = [[], []];
-  const possibleKeepers = witness.possibleKeepers(topic);
+  const possibleKeepers = witness.possibleKeepers(topic, allows);
   let [writers, complete, judged] = [0, 0, 0];
   let reachedMs = untilMs;
   for (const site of new Set([...witness.keys(), ...withEvents])) {
@@ -204,9 +205,9 @@ async function judge(
   };
 }
 
-function keepersThatAreOff(witness: Witness, topic: string): MissingKeeper[] {
+function keepersThatAreOff(witness: Witness, topic: string, allows: AllowsKeeper): MissingKeeper[] {
   return witness.keys().flatMap((site) => {
-    const view = witness.hasKept(site, topic) ? witness.viewOf(site) : undefined;
+    const view = witness.hasKept(site, topic, allows) ? witness.viewOf(site) : undefined;
     if (view === undefined || view.site.state === "present" || view.site.state === "retired") return [];
     const { id, name, label, lastContactMs } = view.site;
     return { id, name, ...(label !== undefined && { label }), lastContactMs };

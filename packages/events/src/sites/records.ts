@@ -30,6 +30,10 @@ export interface Contact {
   readonly keeps?: readonly string[] | undefined;
   readonly hasArchive?: true | undefined;
   readonly isLeaf?: true | undefined;
+  /** The first 16 digits of the key that has signed the site's pass. Witnesses of 0.5.0 do not record it. */
+  readonly issuer?: string | undefined;
+  /** True if the site's pass names no type. */
+  readonly isTypeUnproven?: true | undefined;
   /**
    * The site's state, as a witness has recorded it. `present` means only that the site was there at the time of the
    * witness's last `Heartbeat` record.
@@ -162,7 +166,7 @@ function recordOf(kind: string | undefined, first: string, second: string, field
 }
 
 function contactIn(fields: Fields, site: string): Contact | undefined {
-  const { id, type, version, label, keeps, hasArchive, isLeaf, state, firstMs, cameMs, lastMs } = fields;
+  const { id, type, version, label, keeps, hasArchive, isLeaf, issuer, state, firstMs, cameMs, lastMs } = fields;
   if (!isIdOf(site, id) || typeof type !== "string" || !isNodeType(type) || !STATES.includes(state)) return undefined;
   if (!isTime(firstMs) || !isTime(cameMs) || !isTime(lastMs)) return undefined;
   return {
@@ -173,6 +177,8 @@ function contactIn(fields: Fields, site: string): Contact | undefined {
     keeps: Array.isArray(keeps) && keeps.every((name) => isText(name, RECORD_LIMITS.stringBytes)) ? keeps : undefined,
     hasArchive: hasArchive === true || undefined,
     isLeaf: isLeaf === true || undefined,
+    issuer: typeof issuer === "string" && isSiteKey(issuer) ? issuer : undefined,
+    isTypeUnproven: fields.isTypeUnproven === true || undefined,
   };
 }
 

@@ -58,7 +58,7 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
     (one, other) => other.lastMs - one.lastMs,
   )[0];
   if (latest === undefined) return undefined;
-  const { id, type, version, keeps, hasArchive } = latest;
+  const { id, type, version, keeps, hasArchive, issuer, isTypeUnproven } = latest;
   const { nowMs, mesh } = viewpoint;
   const records = roster.sites.get(key);
   const cameMs = Math.max(...contacts.map((contact) => contact.cameMs));
@@ -82,6 +82,9 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
     ...{ state, firstContactMs: Math.min(...contacts.map(({ firstMs }) => firstMs)), lastContactMs },
     ...(withinMs !== "never" && { expectMs: withinMs }),
     writes: [...new Set([...(own?.writes ?? []), ...(ofType?.writes ?? [])])],
+    ...(keeps && { keeps }),
+    ...(issuer !== undefined && { issuer }),
+    ...(isTypeUnproven && { isTypeUnproven }),
     ...(hasArchive && keeps && { mayArchive: keeps }),
     isOverdue,
     isSilent: isOverdue && viewpoint.hasHadTime(key),

@@ -1,9 +1,9 @@
 /**
  * Records in the roster which members this keeper sees.
  *
- * 1. Only changes are stored: the first contact, a departure, a return, and a new version or label.
- * 2. A first contact, and the return of a keeper or of a retired site, are stored at once. Other changes of one site
- *    are stored at most every 15 minutes.
+ * 1. Only changes are stored: the first contact, a departure, a return, and a new version, label or pass.
+ * 2. A first contact, a new issuer, and the return of a keeper or of a retired site, are stored at once. Other changes
+ *    of one site are stored at most every 15 minutes.
  * 3. A heartbeat certifies that all sites stored as present were still connected at the heartbeat's time. A heartbeat
  *    is therefore never dated after a departure that has not been stored yet.
  *
@@ -14,6 +14,7 @@ import {
   type DirectoryChange,
   type DirectoryEntry,
   keepsTopic,
+  type Pass,
   SITE_LIMITS,
   SITE_TAG,
   SITES_TOPIC,
@@ -53,7 +54,19 @@ export interface Admitted {
   readonly id: string;
   readonly type: string;
   readonly label?: string | undefined;
+  /** The pass that this node has just issued to the site. */
+  readonly pass?: Pick<Pass, "issuer" | "types"> | undefined;
 }
+
+const factsOf = (pass: Admitted["pass"]): Pick<Contact, "issuer" | "isTypeUnproven"> => ({
+  issuer: pass?.issuer,
+  isTypeUnproven: pass?.types.length === 0 || undefined,
+});
+
+/** Whether the rules let a node of this type keep the topic. The type is undefined if the node's pass names none. */
+export type AllowsKeeper = (topic: string, type: string | undefined) => boolean;
+
+const provenTypeOf = ({ type, isTypeUnproven }: Contact) => (isTypeUnproven ? undefined : type);
 
 export const isTemporary = ({ record }: DirectoryEntry): boolean => record.tags?.[SITE_TAG.temporary] !== undefined;
 
@@ -178,12 +191,12 @@ export class Witness {
   }
 
   /** Adds a site that has not joined yet to the roster. Returns false if the roster is full. */
-  admit({ id, type }: Admitted): boolean {
+  admit({ id, type, pass }: Admitted): boolean {
     const site = writerOf(id);
     if (this.viewOf(site) !== undefined) return true;
     const nowMs = this.#nowMs();
     const times = { firstMs: nowMs, cameMs: nowMs, lastMs: nowMs };
-    return this.#note(site, { id, type, state: "invited", ...times });
+    return this.#note(site, { id, type, ...factsOf(pass), state: "invited", ...times });
   }
 
   #see(entry: DirectoryEntry): void {
@@ -191,10 +204,12 @@ export class Witness {
     const { id, type, record } = entry;
     const [site, nowMs] = [writerOf(id), this.#nowMs()];
     const known = this.#contactOf(site);
-    const { version, hasArchive } = record;
+    const { version, hasArchive, credential } = record;
     const label = suggestedLabel(record.tags?.[SITE_TAG.label]);
     const keeps = record.keeps?.length ? record.keeps : undefined;
     const isLeaf = this.#host.members.homeOf?.(id) !== undefined || undefined;
+    const standing = this.#host.access.admissionOf(entry.mesh)?.standingOf({ id, role: "member", type, credential });
+    const pass = factsOf(standing?.admitted ? standing.pass : undefined);
     const retiredMs = this.#retiredMsOf(site);
     // A site can leave and be retired while this keeper is offline. This keeper's roster entry for the site then still
     // says "present". If such a site appears again, record a new time of arrival, because an arrival after the
@@ -206,14 +221,16 @@ export class Witness {
       known.version === version &&
       known.label === label &&
       known.isLeaf === isLeaf &&
+      known.issuer === pass.issuer &&
+      known.isTypeUnproven === pass.isTypeUnproven &&
       known.hasArchive === hasArchive &&
       `${known.keeps}` === `${keeps}`;
     // If the site was retired, the recorded time of its return must be later than its retirement. `nowMs` may be too
     // early, because the keeper that retired the site may have a fast clock.
     const cameMs = stays ? known.cameMs : Math.max(nowMs, retiredMs + 1);
     const times = { firstMs: known?.firstMs ?? nowMs, cameMs, lastMs: nowMs };
-    if (isSame || this.#note(site, { id, type, version, label, keeps, hasArchive, isLeaf, state: "present", ...times }))
-      this.#seen.add(site);
+    const facts = { id, type, version, label, keeps, hasArchive, isLeaf, ...pass };
+    if (isSame || this.#note(site, { ...facts, state: "present", ...times })) this.#seen.add(site);
   }
 
   #depart(id: string, state: Contact["state"], silentMs: number): void {
@@ -261,30 +278,36 @@ export class Witness {
   /**
    * Whether this witness must store its latest observation of the site immediately. That is the case for a new site, a
    * returning keeper, and a retired site that has returned. If a crash lost such an observation, a topic could look
-   * complete although that site's events are missing.
+   * complete although that site's events are missing. A new issuer is urgent too, because `mesh revoke` relies on it.
    */
   #isUrgent(site: string): boolean {
     const [stored, retiredMs] = [this.#storedOf(site), this.#retiredMsOf(site)];
     if (stored === undefined || stored.state === "invited") return true;
-    const { state, keeps, cameMs } = this.#contactOf(site)!;
+    const { state, keeps, cameMs, issuer } = this.#contactOf(site)!;
+    if (issuer !== stored.issuer) return true;
     if (keeps !== undefined && state === "present" && stored.state !== "present") return true;
     return stored.cameMs <= retiredMs && cameMs > retiredMs;
   }
 
   /** Returns the sites that might be keepers of the topic or of the roster, including sites that are offline. */
-  possibleKeepers(topic: string): Set<string> {
-    const isKeeper = ({ keeps = [] }: Contact) => keepsTopic(keeps, topic) || keepsTopic(keeps, SITES_TOPIC);
+  possibleKeepers(topic: string, allows: AllowsKeeper): Set<string> {
     const contacts = this.keys().flatMap((site) => this.#bestContactOf(site) ?? []);
-    const types = new Set(contacts.filter(isKeeper).map(({ type }) => type));
-    // No witness has seen a site in the state `invited` yet, so the roster does not say which topics it keeps. Assume
-    // that it is a keeper if another site of the same type is a keeper.
-    const mayKeep = (contact: Contact) => (contact.state === "invited" ? types.has(contact.type) : isKeeper(contact));
-    return new Set(contacts.filter(mayKeep).map(({ id }) => writerOf(id)));
+    const keepers = [topic, SITES_TOPIC].flatMap((name) => {
+      const allowed = contacts.filter((contact) => allows(name, provenTypeOf(contact)));
+      const types = new Set(allowed.filter(({ keeps }) => keepsTopic(keeps, name)).map(({ type }) => type));
+      // No witness has seen a site in the state `invited` yet, so the roster does not say which topics it keeps. Assume
+      // that it is a keeper if another site of the same type is a keeper.
+      return allowed.filter(({ state, type, keeps }) =>
+        state === "invited" ? types.has(type) : keepsTopic(keeps, name),
+      );
+    });
+    return new Set(keepers.map(({ id }) => writerOf(id)));
   }
 
-  /** Whether the site kept the topic at its last contact. */
-  hasKept(site: string, topic: string): boolean {
-    return keepsTopic(this.#bestContactOf(site)?.keeps, topic);
+  /** Whether the site kept the topic at its last contact, and the rules allow that. */
+  hasKept(site: string, topic: string, allows: AllowsKeeper): boolean {
+    const contact = this.#bestContactOf(site);
+    return contact !== undefined && keepsTopic(contact.keeps, topic) && allows(topic, provenTypeOf(contact));
   }
 
   /**

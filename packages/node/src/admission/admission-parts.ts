@@ -1,4 +1,4 @@
-import type { Hello, Seed } from "@meshwork/protocol";
+import type { Hello, Pass, Seed } from "@meshwork/protocol";
 import type { Transport } from "@meshwork/transport";
 import type { Swarm } from "../config/meshes.js";
 import type { ResolvedOptions } from "../config/options.js";
@@ -28,7 +28,7 @@ export interface AdmissionParts {
    * Called when this node has issued a pass to a new member of this node's own mesh. The callback adds the member to
    * the roster.
    */
-  readonly onAdmitted: (site: { id: string; type: string; label: string | undefined }) => void;
+  readonly onAdmitted: (site: { id: string; type: string; label: string | undefined; pass: Pass }) => void;
   /**
    * Tells the membership protocol that the charter has changed, so that it removes members that are no longer admitted.
    */

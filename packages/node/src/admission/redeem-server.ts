@@ -77,7 +77,7 @@ function answer(
     issuedAtS: Math.floor(Date.now() / 1_000),
   };
   log("info", issuerName, () => `${name} was admitted`);
-  if (role === "member" && mesh === options.mesh && type !== OPERATOR_TYPE) onAdmitted({ id, type, label });
+  if (role === "member" && mesh === options.mesh && type !== OPERATOR_TYPE) onAdmitted({ id, type, label, pass });
   return {
     kind: "admitted",
     pass: signPass(pass, { mesh, id }, (message) => identity.sign(message)).bytes,

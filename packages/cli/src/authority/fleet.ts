@@ -1,0 +1,70 @@
+/**
+ * Lists the nodes that a revocation or a change of the rules can affect. The directory has only the running members, so
+ * leaves and sites that are offline come from the roster.
+ */
+import { MeshError } from "@meshwork/base";
+import type { Authority, MeshNode, Site } from "@meshwork/node";
+import { membersOf } from "./members.js";
+
+const ANSWER_MS = 20_000;
+
+export interface FleetNode {
+  readonly id: string;
+  readonly name: string;
+  readonly label?: string | undefined;
+  readonly type: string;
+  /** False if the node has no pass, or a pass that names no type. */
+  readonly hasProvenType: boolean;
+  /** The beginning of the id of the issuer that has signed the node's pass. For a site, it can be the authority's key. */
+  readonly issuer: string | undefined;
+  /** True if the roster does not say who has signed the site's pass. */
+  readonly isIssuerUnknown: boolean;
+  readonly isOffline: boolean;
+  /** The topics and patterns that the node is set to keep. */
+  readonly keeps: readonly string[];
+  /** Like `keeps`, if the roster says that the node has an archive. */
+  readonly mayArchive?: readonly string[] | undefined;
+}
+
+export interface Fleet {
+  readonly nodes: readonly FleetNode[];
+  /** A sentence that says why nodes may be missing. Undefined if the roster has answered in full. */
+  readonly gap: string | undefined;
+}
+
+export const UNKNOWN_FLEET: Fleet = {
+  nodes: [],
+  gap: "No member can be reached, so the affected nodes are not known.",
+};
+const MAY_LACK = "so leaves and sites that are offline may be affected without being named.";
+
+/** Returns the running members, and the sites that are neither retired nor revoked. */
+export async function fleetOf(node: MeshNode, authority: Authority): Promise<Fleet> {
+  const { sites, gap } = await rosterOf(node, authority.mesh);
+  const nodes = new Map<string, FleetNode>();
+  for (const { id, name, label, type, state, issuer, isTypeUnproven, mayArchive, keeps = mayArchive ?? [] } of sites) {
+    if (state === "retired" || authority.isRevoked(id)) continue;
+    const pass = { hasProvenType: !isTypeUnproven, issuer, isIssuerUnknown: issuer === undefined };
+    nodes.set(id, { id, name, label, type, ...pass, isOffline: state !== "present", keeps, mayArchive });
+  }
+  for (const { id, name, type, pass, keeps } of membersOf(node, authority)) {
+    const shown = { hasProvenType: (pass?.types.length ?? 0) > 0, issuer: pass?.issuer, isIssuerUnknown: false };
+    nodes.set(id, { ...nodes.get(id), id, name, type, ...shown, isOffline: false, keeps });
+  }
+  return { nodes: [...nodes.values()].sort((one, other) => one.name.localeCompare(other.name)), gap };
+}
+
+async function rosterOf(node: MeshNode, mesh: string): Promise<{ sites: readonly Site[]; gap: string | undefined }> {
+  try {
+    const { sites, isCurrent, isFull } = await node.sites.list({ mesh, signal: AbortSignal.timeout(ANSWER_MS) });
+    if (isFull) return { sites, gap: `The roster is full, ${MAY_LACK}` };
+    return { sites, gap: isCurrent ? undefined : `A keeper of the roster has not answered, ${MAY_LACK}` };
+  } catch (error) {
+    const why = error instanceof MeshError ? error.detail || error.message : String(error);
+    return { sites: [], gap: `The roster cannot be read (${why}), ${MAY_LACK}` };
+  }
+}
+
+/** Returns the node's label and name. Two sites can have the same label, so the name is always included. */
+export const titleOf = ({ name, label }: Pick<FleetNode, "name" | "label">): string =>
+  label === undefined ? name : `${label} (${name})`;
