@@ -91,6 +91,11 @@ export class Share {
     return this.#isClosed;
   }
 
+  /** Whether work of this share waits for this node, for example for CPU time. */
+  get isWaiting(): boolean {
+    return (this.#waits?.size ?? 0) > 0;
+  }
+
   /**
    * Throws if the share has closed. Call this before further work, because a closed share no longer counts resources.
    */

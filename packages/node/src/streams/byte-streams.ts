@@ -41,6 +41,7 @@ const SMALL_BUFFER_BYTES = 32 * 1024;
  * share.
  */
 const SHORT_BODY_BYTES = 1024;
+/** A stream is ended if its opening request has not arrived after this time. */
 const OPENING_MS = 10_000;
 /**
  * When a new connection to a peer replaces an old one, an endless stream may keep using the old connection for this
@@ -48,6 +49,8 @@ const OPENING_MS = 10_000;
  * aborts the stream, so that the caller reopens it on the new connection.
  */
 const MOVE_MS = 10_000;
+/** All streams that are skipped share this error, because creating errors is slow. */
+const GIVEN_UP = new MeshError("MESH_E_TIMEOUT", "the caller has given up");
 
 export class ByteStreams {
   readonly #options: HandlerRunnerOptions;
@@ -154,19 +157,25 @@ export class ByteStreams {
     const share = this.#options.transport.shares.open(stream.share.user);
     this.#accept(stream, share).catch(() => {
       share.close();
-      // Close both directions, because the stream was lost or its opening request was malformed.
+      // Close both directions, because the stream was lost or given up, or its opening request was malformed.
       stream.recv.stop(0);
       stream.send?.reset(0);
     });
   }
 
   async #accept(stream: InboundStream, share: Share): Promise<void> {
+    const arrivedAtMs = performance.now();
     const opened = await this.#opened(stream);
     // If this node has refused the stream, stop its receiving side. A refused stream counts towards none of the peer's
     // limits, so the peer must not be able to keep it open.
     if (opened === undefined) return stream.recv.stop(0);
     const { handler, request, send } = opened;
     const { operation, body } = request;
+    // A keeper that is behind with its streams catches up sooner if it skips those whose callers have given up.
+    const checkDeadline = () => {
+      if (isReservedOperation(operation) && performance.now() - arrivedAtMs > request.deadlineMs) throw GIVEN_UP;
+    };
+    checkDeadline();
     try {
       // The streams of meshwork's built-in operations have their own pool, so that they do not count towards the limit
       // on programs' streams.
@@ -179,6 +188,7 @@ export class ByteStreams {
       return stream.recv.stop(0);
     }
     await share.turn();
+    checkDeadline();
     // Check that the caller is still connected. Without the connection, a handler could not learn the caller's type, or
     // whether the caller is a guest.
     const { transport } = this.#options;
@@ -200,9 +210,13 @@ export class ByteStreams {
    * Reads the stream's opening request and finds its handler. If the stream must not be served, refuses it and returns
    * undefined.
    */
-  async #opened({ peerId, recv, send }: InboundStream) {
+  async #opened({ peerId, recv, send, share }: InboundStream) {
     if (send === undefined) return void recv.stop(0);
-    const giveUp = setTimeout(() => recv.stop(0), OPENING_MS).unref();
+    // A request that waits for this node's CPU time has arrived. Ending its stream would only make the caller repeat it.
+    const giveUp: NodeJS.Timeout = setTimeout(
+      () => (share.isWaiting ? giveUp.refresh() : recv.stop(0)),
+      OPENING_MS,
+    ).unref();
     const first = await recv.next().finally(() => clearTimeout(giveUp));
     const incoming = first === null ? undefined : decodeRequestOrCancel(first);
     if (incoming?.kind !== "request") return this.#refuse(send);
