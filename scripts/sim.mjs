@@ -28,6 +28,7 @@
  *   disks        backups of a busy keeper, read-only cards, and small files between power cuts (--seeds N, 1,000 by default;
  *                --omit RULE as for events)
  *   webhooks     two sinks that send to one webhook while nodes and the receiver fail (--seeds N, 1,000 by default)
+ *   uplinks      large events on an uplink that keeps failing, and a keeper with little processor time (--seeds N, 1,000 by default)
  *   swarm        random faults with seeds 1 to N (--first S starts at S); --safety checks only the invariants,
  *                --observers N adds N observers
  *   replay       one seed of a swarm run, with details (--observers N as in that run)
@@ -89,6 +90,7 @@ const COMMANDS = [
   "archive",
   "disks",
   "webhooks",
+  "uplinks",
   "swarm",
   "replay",
 ];
@@ -176,8 +178,8 @@ else if (command === "topics") {
 } else if (command === "disks") {
   const omit = choice("omit", Object.keys(DISK_FAULTS));
   finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "disks", omit }));
-} else if (command === "webhooks") {
-  finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "webhooks" }));
+} else if (command === "webhooks" || command === "uplinks") {
+  finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: command }));
 } else if (command === "backbone") await plan(backbonePlan({ meshes: number("meshes"), ...range(1) }));
 else if (command === "boot") await plan(bootPlan({ nodes: number("nodes") }));
 else if (command === "scale") await plan(scalePlan({ nodes: number("nodes") }));
@@ -193,7 +195,7 @@ else
 
 function list() {
   report.log(
-    "gates, boot, membership, scale, admission, backbone, topics, events, hubs, kafka, archive, disks, webhooks, swarm --seeds N, replay SEED",
+    "gates, boot, membership, scale, admission, backbone, topics, events, hubs, kafka, archive, disks, webhooks, uplinks, swarm --seeds N, replay SEED",
   );
   report.log(`faults: ${FAULT_KINDS.join(", ")}`);
   report.pass("list");

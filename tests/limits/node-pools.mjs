@@ -1,6 +1,6 @@
 /** The pools that limit other nodes, each with a test that fails without it (see scripts/test-limits.mjs). */
 const testIn = (pkg) => (name, test) => ({ file: `packages/${pkg}/src/${name}.test.ts`, test });
-const [events, log, node, transport] = ["events", "log", "node", "transport"].map(testIn);
+const [events, log, node, replicator, transport] = ["events", "log", "node", "replicator", "transport"].map(testIn);
 const waiting = (pool) => ({ pool, ...events("peer-limits", `without room in ${pool},`) });
 const refusing = (pool) => ({ pool, ...events("peer-limits", `share of ${pool}`) });
 
@@ -11,6 +11,7 @@ export const NODE_POOLS = [
   { pool: "readAhead", part: "slow readers", ...node("events/channels.integration", "a reader that takes nothing") },
   { pool: "readEvents", ...events("peer-limits", "a client's read waits to decode events") },
   { pool: "pushedBatches", ...node("events/channels.integration", "a peer has 48 MiB for unfinished events") },
+  { pool: "partialBatches", ...replicator("partial-batches", "a full pool takes a further beginning") },
   { pool: "diskQueue", part: "pushes", ...events("peer-limits", "diskQueue, a peer's push waits") },
   { pool: "diskQueue", part: "appends", ...events("peer-limits", "diskQueue, a peer's append waits") },
   { pool: "overhead", ...transport("streams/stream-pools", "no room for the stream's overhead") },

@@ -94,7 +94,8 @@ export const HTTP_ROWS: readonly Row[] = [
     entrance: "GET /topics/{topic}",
     right: "read",
     needs: ["history", "elsewhere"],
-    lasts: either(READERS, TOPICS),
+    // A read from another keeper that ends within a batch leaves that batch's beginning for the next read.
+    lasts: either(READERS, TOPICS, /^pool\.partialBatches$/),
     inputs: (client, stand) => [
       ...inputsOf(client, stand, { "requests behind a stream": ["GET /topics/greedy.quiet"] }),
       ...inputsOf(

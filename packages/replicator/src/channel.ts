@@ -23,6 +23,7 @@ import { encodeTopicSeen, type TopicSeen, takeTopicSeen } from "@meshwork/protoc
 import type { KeeperHas } from "./core-types.js";
 import { Expansion, type ExpansionOptions } from "./expansion.js";
 import type { Deflater } from "./frames.js";
+import { type Reception, wholeBytesOf } from "./resumption.js";
 
 export interface Channel {
   /** Returns a promise if the caller should wait for a slow receiver. The promise rejects if the stream has failed. */
@@ -51,13 +52,19 @@ export interface Channel {
 
 /** How a replicator reaches other nodes. */
 export interface Network {
-  open(to: string, operation: string, body: Uint8Array): Promise<Channel>;
+  /**
+   * Resolves when the node has accepted the stream. This waits longer for a node that has been slow, unless the caller
+   * could use another node instead (`hasAlternative`).
+   */
+  open(to: string, operation: string, body: Uint8Array, hasAlternative?: boolean): Promise<Channel>;
   /** Sends a request, and resolves with the reply's body. `timeoutMs` defaults to five seconds. */
   request(to: string, operation: string, body: Uint8Array, timeoutMs?: number): Promise<Uint8Array>;
   /** With "auto", events are compressed if the other node is far away or asks for compression. Default "off". */
   readonly compression?: "auto" | "on" | "off" | undefined;
   /** Whether a connected node is far enough away to make compression worthwhile. */
   isFar?(peer: string): boolean;
+  /** The number of nodes for which `open` waits longer, for metrics. */
+  readonly slowPeers?: number;
   /** Without a deflater, all frames are compressed on the calling thread. */
   readonly deflater?: Deflater;
 }
@@ -178,12 +185,16 @@ export interface AnswerSink {
    * frames.
    */
   readonly frames?: ExpansionOptions;
+  /** Set this if the read request has offered to resume batches. */
+  readonly reception?: Reception | undefined;
+  /** Called before each chunk that follows the keeper's first message. */
+  readonly onChunk?: (() => void) | undefined;
 }
 
 /** Reads a keeper's answer to a read request. The keeper first reports what it has, and then sends its batches. */
 export async function readAnswer(channel: Channel, sink: AnswerSink): Promise<void> {
-  const { seen, take, leftOut, unfinished, frames } = sink;
-  const splitter = new BatchSplitter();
+  const { seen, take, leftOut, unfinished, frames, reception, onChunk } = sink;
+  const splitter = reception ?? new BatchSplitter();
   let head: Uint8Array | undefined = new Uint8Array(0);
   const takeAll = (bytes: Uint8Array) => {
     const batches = splitter.push(bytes);
@@ -197,7 +208,10 @@ export async function readAnswer(channel: Channel, sink: AnswerSink): Promise<vo
   let expansion: Expansion | undefined;
   const takeRest = (bytes: Uint8Array) => (expansion === undefined ? takeAll(bytes) : expansion.push(bytes));
   const reading = channel.read((chunk) => {
-    if (head === undefined) return takeRest(chunk);
+    if (head === undefined) {
+      onChunk?.();
+      return takeRest(chunk);
+    }
     head = Buffer.concat([head, chunk]);
     const taken = takeTopicSeen(head);
     if (taken === undefined) return undefined;
@@ -209,6 +223,7 @@ export async function readAnswer(channel: Channel, sink: AnswerSink): Promise<vo
   try {
     await reading;
   } finally {
+    splitter.discard();
     expansion?.decoder.discard();
   }
   if (head !== undefined) throw new Error("the keeper did not answer");
@@ -299,6 +314,8 @@ interface OutboxOptions {
  * Each push stream owns one outbox. The outbox is flushed to the stream when it reaches `MAX_BYTES`.
  */
 export class Outbox {
+  /** Returns the bytes to send for a batch. They are fewer if the keeper already has the batch's beginning. */
+  bytesOf = wholeBytesOf;
   readonly #options: OutboxOptions;
   #parts: Uint8Array[] = [];
   #bytes = 0;
@@ -312,7 +329,8 @@ export class Outbox {
 
   /** Adds batches to the outbox. Returns a promise if the caller has to wait because the keeper is slow. */
   add(batches: readonly Batch[]): Promise<void> | undefined {
-    for (const { bytes } of batches) {
+    for (const batch of batches) {
+      const bytes = this.bytesOf(batch);
       this.#parts.push(bytes);
       this.#bytes += bytes.length;
     }

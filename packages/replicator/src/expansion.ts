@@ -13,6 +13,11 @@ import { FRAME_BYTES, type FrameCounts, FrameDecoder } from "./frames.js";
 /** One step of decompression ends as soon as its output reaches this many bytes, or `PORTION_FRAMES` frames. */
 const PORTION_BYTES = 4 * FRAME_BYTES;
 const PORTION_FRAMES = 64;
+/**
+ * A slow connection may fail before a whole frame has arrived. So a frame that takes longer than this is passed on in
+ * parts, at this interval. Each part expands the frame again from its start.
+ */
+const SLOW_FRAME_MS = 1_000;
 
 export interface ExpansionOptions {
   readonly counts: FrameCounts;
@@ -32,6 +37,8 @@ export class Expansion {
   readonly decoder: FrameDecoder;
   readonly #options: ExpansionOptions;
   readonly #take: Take;
+  /** Since when the bytes of an incomplete frame have been waiting. */
+  #waitingSinceMs: number | undefined;
 
   constructor(options: ExpansionOptions, take: Take) {
     this.decoder = new FrameDecoder(options.counts);
@@ -58,14 +65,28 @@ export class Expansion {
     onHeld?.(decoder.unfinishedBytes);
   }
 
+  #isFrameSlow(): boolean {
+    if (this.decoder.unfinishedBytes === 0) return false;
+    const nowMs = this.#options.clock.nowMs();
+    this.#waitingSinceMs ??= nowMs;
+    if (nowMs - this.#waitingSinceMs < SLOW_FRAME_MS) return false;
+    this.#waitingSinceMs = nowMs;
+    return true;
+  }
+
   #takePortion(): Promise<void> | undefined {
     const parts: Uint8Array[] = [];
     let bytes = 0;
     while (bytes < PORTION_BYTES && parts.length < PORTION_FRAMES) {
       const plain = this.decoder.next();
       if (plain === undefined) break;
+      this.#waitingSinceMs = undefined;
       parts.push(plain);
       bytes += plain.length;
+    }
+    if (this.#isFrameSlow()) {
+      parts.push(this.decoder.early());
+      bytes += parts.at(-1)!.length;
     }
     // Copy the output even if it has only one part. That part can be a view of a much larger buffer, which would stay
     // in memory without counting towards any limit.

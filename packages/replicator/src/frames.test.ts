@@ -80,3 +80,22 @@ test("a chunk of many tiny frames expands only as fast as its portions are taken
   await clock.runUntil(expansion.push(new FrameEncoder(newCounts()).encode(Buffer.alloc(100 * FRAME_BYTES))), 60_000);
   expect(taken).toBe(100 * FRAME_BYTES);
 });
+
+test("a slow frame is passed on in parts, whether it is deflated or not", async () => {
+  const noise = Buffer.from(new Random(1, "bytes").bytes(6_000));
+  for (const bytes of [noise, Buffer.from(noise.toString("hex"))]) {
+    const clock = new VirtualClock();
+    const parts: Buffer[] = [];
+    const expansion = new Expansion({ counts: newCounts(), clock }, (part) => void parts.push(part));
+    const encoder = new FrameEncoder(newCounts());
+    const frames = Buffer.concat([encoder.encode(bytes), encoder.encode(bytes)]);
+    for (let at = 0; at < frames.length; at += 1_000) {
+      await clock.runUntil(
+        expansion.push(frames.subarray(at, at + 1_000)).then(() => clock.sleep(1_000)),
+        60_000,
+      );
+      if (at === 3_000) expect(Buffer.concat(parts).length).toBeGreaterThan(bytes.length / 2);
+    }
+    expect(Buffer.concat(parts).equals(Buffer.concat([bytes, bytes]))).toBe(true);
+  }
+});

@@ -4,7 +4,7 @@
  * Each frame is deflated separately, with the preceding bytes of the stream as its dictionary. A zlib stream is not
  * used, because it would hold about 256 KiB between frames, and a keeper has thousands of streams.
  */
-import { deflateRawSync, inflateRawSync, type ZlibOptions } from "node:zlib";
+import { constants, deflateRawSync, inflateRawSync, type ZlibOptions } from "node:zlib";
 import { DecodeError } from "@meshwork/base";
 import { QUESTION } from "@meshwork/log";
 
@@ -133,6 +133,8 @@ export class FrameDecoder {
   #filled = 0;
   /** The head of the frame whose body comes next. */
   #head: number | undefined;
+  /** The expanded bytes of that frame that `early` has returned. */
+  #earlyBytes = 0;
 
   constructor(counts: FrameCounts) {
     this.#counts = counts;
@@ -166,7 +168,22 @@ export class FrameDecoder {
     this.#dictionary.add(plain);
     this.#counts.plainBytes += plain.length;
     this.#counts.framedBytes += HEAD_BYTES + length;
-    return plain;
+    const earlyBytes = this.#earlyBytes;
+    this.#earlyBytes = 0;
+    return earlyBytes === 0 ? plain : plain.subarray(earlyBytes);
+  }
+
+  /**
+   * Expands the incomplete frame as far as it has arrived, and returns the bytes that no earlier call has returned.
+   * `next` later returns only the rest of the frame. Throws only `DecodeError`.
+   */
+  early(): Uint8Array {
+    if (this.#head === undefined || this.#partial.length === 0) return NOTHING;
+    const body = this.#partial.subarray(0, this.#filled);
+    const plain = this.#head >= DEFLATED ? this.#inflate(body, constants.Z_SYNC_FLUSH) : body;
+    const added = plain.subarray(this.#earlyBytes);
+    this.#earlyBytes = plain.length;
+    return added;
   }
 
   /** Call this at the end of the stream. It throws if the last frame is incomplete. */
@@ -195,11 +212,12 @@ export class FrameDecoder {
     return this.#filled === 0 ? whole : undefined;
   }
 
-  #inflate(body: Uint8Array): Uint8Array {
+  #inflate(body: Uint8Array, finishFlush: number = constants.Z_FINISH): Uint8Array {
     const dictionary = this.#dictionary.bytes;
     try {
       return inflateRawSync(body, {
         dictionary,
+        finishFlush,
         maxOutputLength: FRAME_BYTES,
         chunkSize: chunkSizeFor(8 * body.length),
       });

@@ -10,6 +10,7 @@ export * from "./invariants.js";
 export type { KeeperArchive } from "./keeper-archive.js";
 export { askForLosses, type KeeperLoss } from "./losses.js";
 export { OwnLosses } from "./own-losses.js";
+export { PartialBatches } from "./partial-batches.js";
 export { eventsLost, type LostRange, ReadLosses } from "./read-losses.js";
 export type { Reading } from "./reading.js";
 export { refusalIn } from "./refusals.js";

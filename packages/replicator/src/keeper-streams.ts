@@ -32,6 +32,7 @@ import {
   type TopicReaderOptions,
 } from "./reading.js";
 import type { Replicator } from "./replicator.js";
+import { BeginningGone, type Reception } from "./resumption.js";
 
 /**
  * The assumed travel time of a read request to the keeper.
@@ -44,6 +45,8 @@ import type { Replicator } from "./replicator.js";
  */
 const TRAVEL_MS = 10;
 const MAX_TRAVEL_MS = 5_000;
+/** While a batch arrives slowly, a read that is not live reports progress at this interval. */
+const PROGRESS_MS = 1_000;
 
 export class KeeperStreams<T> {
   readonly #options: TopicReaderOptions<T>;
@@ -99,6 +102,7 @@ export class KeeperStreams<T> {
     const { position, live, signal, looks, key, client } = reading;
     const { topic, network, clock, leaf } = this.#replicator.options;
     const openedAtMs = clock.nowMs();
+    const reception = this.#replicator.options.newReception?.();
     const request = {
       topic,
       after: encodePosition(position),
@@ -108,6 +112,7 @@ export class KeeperStreams<T> {
       key,
       client,
       frames: offerOf(network),
+      partial: reception?.offer(),
     };
     // A keeper may normally send batches without checking their hashes, because the reader checks them and repeats the
     // read if a batch is damaged. If the read asks for the `last` few events, the keeper must check the hashes, because
@@ -119,7 +124,8 @@ export class KeeperStreams<T> {
       isLeaf: leaf && true,
       ...beginningNow(clock, reading, travelMs),
     });
-    const channel = await openedUnlessAborted(network.open(keeper, TOPIC_OPERATIONS.read, body), signal);
+    const opening = network.open(keeper, TOPIC_OPERATIONS.read, body, reading.hasOtherKeepers);
+    const channel = await openedUnlessAborted(opening, signal);
     let stop = () => channel.destroy();
     const onAbort = () => stop();
     signal.addEventListener("abort", onAbort);
@@ -132,7 +138,7 @@ export class KeeperStreams<T> {
       if (live && !this.#replicator.keepers.some(({ id }) => id === keeper)) return;
       if (!live) channel.end();
       const { last } = reading.beginning ?? {};
-      const answer = await answerOf(channel, reading, this.#replicator);
+      const answer = await answerOf(channel, reading, this.#replicator, reception);
       const { seen, skipped, takenEveryMs, losses, chunks } = answer;
       if (reading.refusesDeletions && answer.dropped) throw new KeeperHasDeleted();
       const tookMs = clock.nowMs() - openedAtMs;
@@ -176,11 +182,12 @@ export class KeeperStreams<T> {
     } catch (error) {
       // A keeper ends the stream with this code if its losses have changed. Its next answer describes them.
       const hasNewLosses = (error as MeshError | undefined)?.handlerCode === "MESH_E_EVENTS_LOST";
-      if (!hasNewLosses && !(unchecked && error instanceof DecodeError)) throw error;
-      this.#hasSeenDamage ||= !hasNewLosses;
+      const goesOn = hasNewLosses || error instanceof BeginningGone;
+      if (!goesOn && !(unchecked && error instanceof DecodeError)) throw error;
+      this.#hasSeenDamage ||= !goesOn;
       stop();
       channel.destroy();
-      yield* this.read(keeper, hasNewLosses ? rest : reading, onAnswer, travelMs);
+      yield* this.read(keeper, goesOn ? rest : reading, onAnswer, travelMs);
     } finally {
       this.#streams.delete(channel);
       signal.removeEventListener("abort", onAbort);
@@ -232,7 +239,12 @@ interface KeeperAnswer {
  * Returns the keeper's first message, and a queue that delivers its batches one chunk at a time. Events that the keeper
  * leaves out because of a key filter count as read.
  */
-async function answerOf(channel: Channel, { position, key, share }: Reading, { options, frameCounts }: Replicator) {
+async function answerOf(
+  channel: Channel,
+  { position, key, share, live, timeoutMs }: Reading,
+  { options, frameCounts }: Replicator,
+  reception: Reception | undefined,
+) {
   const { clock } = options;
   const chunks = new Chunks(clock, share);
   const unfinished = share?.count("memory");
@@ -241,7 +253,16 @@ async function answerOf(channel: Channel, { position, key, share }: Reading, { o
   const answered = new Promise<KeeperAnswer>((resolve) => {
     onSeen = resolve;
   });
+  // A large batch can take longer than the read's timeout. An empty list tells the read that bytes are still arriving.
+  let progressAtMs = clock.nowMs();
+  const reportProgress = () => {
+    if (clock.nowMs() - progressAtMs < Math.min(PROGRESS_MS, timeoutMs / 2)) return;
+    progressAtMs = clock.nowMs();
+    void chunks.put([]);
+  };
   const ended = readAnswer(channel, {
+    reception,
+    onChunk: live ? undefined : reportProgress,
     seen: ({ position, skipped, dropped, takenEveryMs, losses: encoded = new Uint8Array(0) }) => {
       const losses = decodeLosses(encoded);
       onSeen({

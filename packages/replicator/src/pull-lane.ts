@@ -83,7 +83,14 @@ export class PullLane extends Lane {
         return steps.onEnd();
       }
     }
-    const request = { topic, after: encodePosition(log.seen), live: false, isKeeper: true };
+    const reception = replicator.options.newReception?.();
+    const request = {
+      topic,
+      after: encodePosition(log.seen),
+      live: false,
+      isKeeper: true,
+      partial: reception?.offer(),
+    };
     const channel = await this.open(TOPIC_OPERATIONS.read, encodeTopicRead({ ...request, frames: offerOf(network) }));
     channel.end();
     const receive = receiverOf(keeper);
@@ -94,6 +101,7 @@ export class PullLane extends Lane {
     let losses: Uint8Array | undefined;
     let refusal: MeshError | undefined;
     await readAnswer(channel, {
+      reception,
       frames: { counts: replicator.frameCounts, clock },
       seen: (seen) => {
         const has = decodeHas(seen, log.seen.incarnations);

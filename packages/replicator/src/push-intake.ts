@@ -39,6 +39,8 @@ export interface PushIntakeOptions {
   /** Makes the log write the batches that it already has without delay. */
   readonly hurry: () => void;
   readonly share?: Share | undefined;
+  /** By default, the stream cannot resume a batch. */
+  readonly splitter?: BatchSplitter | undefined;
 }
 
 interface Group {
@@ -58,7 +60,7 @@ export class PushIntake {
   readonly failed: Promise<never>;
   #fail: (error: unknown) => void = () => {};
   readonly #options: PushIntakeOptions;
-  readonly #splitter = new BatchSplitter({ isFromKeeper: false });
+  readonly #splitter: BatchSplitter;
   readonly #memory: Hold | undefined;
   /** The group that waits for the current write, and takes the batches that arrive. */
   #next: Group | undefined;
@@ -74,6 +76,7 @@ export class PushIntake {
 
   constructor(options: PushIntakeOptions) {
     this.#options = options;
+    this.#splitter = options.splitter ?? new BatchSplitter({ isFromKeeper: false });
     this.#memory = options.share?.count("pushedBatches");
     this.failed = new Promise((_, reject) => {
       this.#fail = reject;
@@ -85,15 +88,20 @@ export class PushIntake {
    * or if the writer exceeds its share.
    */
   push(chunk: Uint8Array): Promise<void> | undefined {
-    this.#heldBytes += chunk.length;
-    this.#looseBytes += chunk.length;
-    this.#memory?.resize(this.#heldBytes);
+    this.#charge(chunk.length);
     const batches = this.#splitter.push(chunk);
+    if (this.#splitter.resumedBytes > 0) this.#charge(this.#splitter.resumedBytes);
     const isAsked = this.#splitter.isAsked || this.#options.confirmsAll();
     if (batches.length > 0 || isAsked) this.#add(batches, isAsked);
     const pause = this.#pause();
     if (isAsked || pause !== undefined || chunk.length >= BULK_BYTES || this.#options.hasLiveReaders()) this.hurry();
     return pause;
+  }
+
+  #charge(bytes: number): void {
+    this.#heldBytes += bytes;
+    this.#looseBytes += bytes;
+    this.#memory?.resize(this.#heldBytes);
   }
 
   /** Has all batches that have arrived so far written without delay. */

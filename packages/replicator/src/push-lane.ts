@@ -15,6 +15,7 @@ import { FrameWriter } from "./frame-writer.js";
 import { Lane } from "./lane.js";
 import type { OpenPush, PushPolicy } from "./push-policy.js";
 import type { Replication } from "./replication.js";
+import { bytesToSend } from "./resumption.js";
 import type { TopicCore } from "./topic-core.js";
 
 /**
@@ -105,7 +106,7 @@ export class PushLane extends Lane {
     // List only the incarnations that the keeper may lack. The keeper has learned the older incarnations from the
     // events that it already has.
     const position = told ? encodeForRequest(offered, told) : encodeForRequest(offered, undefined, FIRST_NAMED);
-    return encodeTopicGive({ topic, position, frames, isLeaf: this.policy.isLeaf });
+    return encodeTopicGive({ topic, position, frames, isLeaf: this.policy.isLeaf, resumes: true });
   }
 
   #onAnswer(answer: TopicSeen, outbox: Outbox): void {
@@ -115,6 +116,7 @@ export class PushLane extends Lane {
       // Learn this node's incarnations from the keeper's first answer, because later answers do not list them. A node
       // that was restored from a backup has forgotten the incarnations that it had after the backup.
       adoptIncarnations(log, seen);
+      outbox.bytesOf = bytesToSend(answer.partial);
     }
     this.#confirmed = seen;
     this.#mayWaitMs = this.policy.bufferMs(answer.mayWaitMs ?? 0);

@@ -51,6 +51,8 @@ export interface Reading extends Pacing {
   readonly offset?: ReadOffset | undefined;
   /** If true, the read returns expired events instead of skipping them. */
   readonly includeExpired?: boolean | undefined;
+  /** True if a live read has keepers left that it has not tried, so that it need not wait long for a slow keeper. */
+  readonly hasOtherKeepers?: boolean;
   /** Collects the events that keepers could not prove authentic. `read` sets this field if the read is not live. */
   readonly unproven?: Unproven;
   /** Is told about the lost events that the read lacks. */

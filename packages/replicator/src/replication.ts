@@ -13,6 +13,7 @@ import type { KeeperArchive } from "./keeper-archive.js";
 import type { LeafKeepers } from "./leaf-keepers.js";
 import type { OwnLosses } from "./own-losses.js";
 import type { Refusals } from "./refusals.js";
+import type { Reception } from "./resumption.js";
 import type { UnprovenOptions } from "./unproven.js";
 
 /**
@@ -47,6 +48,8 @@ export interface ReplicatorOptions {
   readonly random: () => number;
   /** Returns the function that checks the events that this node pulls from the given keeper. */
   readonly receiverOf: (keeper: string) => Receiver;
+  /** Returns the splitter for a read or a pull. Without this option, a new stream resumes no batch. */
+  readonly newReception?: () => Reception;
   readonly lackingProofOf?: UnprovenOptions["lackingProofOf"];
   /** Called when this node, as a keeper, has stored new events. */
   readonly onStored: () => void;

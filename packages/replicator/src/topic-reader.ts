@@ -188,8 +188,13 @@ export class TopicReader<T> {
         continue;
       }
       not.add(keeper);
+      const hasOtherKeepers = this.#replicator.keepers.some(({ id }) => !not.has(id));
       try {
-        for await (const events of this.#streams.read(keeper, rest, () => (rest = afterAnswer(reading)))) {
+        for await (const events of this.#streams.read(
+          keeper,
+          { ...rest, hasOtherKeepers },
+          () => (rest = afterAnswer(reading)),
+        )) {
           not.clear();
           refusing.delete(keeper);
           failures = 0;

@@ -52,6 +52,7 @@ import { encodeLimits } from "./limits.js";
 import { PushIntake } from "./push-intake.js";
 import type { Receiver } from "./replication.js";
 import type { Replicator } from "./replicator.js";
+import { bytesToSend, type Reception } from "./resumption.js";
 
 /** While this keeper has no live reader, it allows writers to buffer their events for this long. */
 const MAY_WAIT_MS = 250;
@@ -138,6 +139,8 @@ interface PushOptions {
   readonly isGuest?: boolean;
   /** The share to which the batches are charged, from the arrival of their first byte until they are on disk. */
   readonly share?: Share | undefined;
+  /** Set if the writer can resume a batch that an earlier stream has left incomplete. */
+  readonly reception?: Reception | undefined;
 }
 
 interface PushStream {
@@ -246,7 +249,7 @@ export class TopicServer {
     theirs: Position,
     from: string,
     receive: Receiver,
-    { isFramed, isLeaf, isGuest, share }: PushOptions = {},
+    { isFramed, isLeaf, isGuest, share, reception }: PushOptions = {},
   ): Promise<void> {
     const { log, omit } = this.#replicator.options;
     const { catchUp, archive } = this.#replicator;
@@ -271,9 +274,10 @@ export class TopicServer {
       if (mayWaitMs !== before) channel.wakeOnlyFor?.(mayWaitMs === 0 ? undefined : QUESTION.readUInt32BE());
       const { position, deleted } = encodeHas(log, writer, writerHas);
       const seen = deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs };
-      // Only the keeper's first answer tells the writer that compression is allowed. `writerHas` is set only for that
-      // answer.
-      if (isFramed && writerHas !== undefined) Object.assign(seen, { isFramed });
+      // Only the keeper's first answer allows compression, and offers to resume batches. `writerHas` is set only for
+      // that answer.
+      if (writerHas !== undefined)
+        Object.assign(seen, { isFramed: isFramed || undefined, partial: reception?.offer() });
       return sendSeen(channel, isCatchingUp ? { ...seen, isCatchingUp } : seen);
     };
     const hurry = () => void confirm()?.catch(() => {});
@@ -304,6 +308,7 @@ export class TopicServer {
         if (answersEarly) hurry();
       },
       share,
+      splitter: reception,
     });
     const finish = () => {
       intake.hurry();
@@ -434,6 +439,7 @@ export class TopicServer {
     const leftOut = new LeftOut(key === undefined ? new Position() : position);
     const { deflater } = this.#replicator.options.network;
     const writer = isFramed ? new FrameWriter(channel, this.#replicator.frameCounts, deflater) : channel;
+    const bytesOf = bytesToSend(request.partial);
     const send = async (parts: readonly Uint8Array[]) => {
       const isFull = writer.write(joined(parts));
       if (isFull !== undefined) await isFull;
@@ -441,7 +447,7 @@ export class TopicServer {
     const sendWanted = async (found: readonly Batch[], isWanted: (event: Uint8Array) => boolean) => {
       for (let at = 0; at === 0 || at < found.length; at += SLICE_BATCHES) {
         const batches = leftOut.without(found.slice(at, at + SLICE_BATCHES), isWanted);
-        const parts = batches.map(({ bytes }) => bytes);
+        const parts = batches.map(bytesOf);
         if (leftOut.isDue) parts.unshift(leftOut.take());
         if (parts.length > 0) await send(parts);
         if (batches.length > 0) onSent?.(batches);
@@ -459,7 +465,7 @@ export class TopicServer {
     for await (const found of isKeeper ? log.read(position, options) : log.readHistory(position, options)) {
       if (isWanted !== undefined) await sendWanted(found, isWanted);
       else if (found.length > 0) {
-        await send(found.map(({ bytes }) => bytes));
+        await send(found.map(bytesOf));
         onSent?.(found);
       }
     }

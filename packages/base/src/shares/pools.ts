@@ -59,6 +59,7 @@ const TABLE = {
   archiveObjects: { what: "memory of objects on their way to or from an archive (further ones wait)", isBytes: true, perUser: 64 * MIB, total: 256 * MIB, partOfMemory: 1 / 8 },
   readEvents: { what: "memory of events that were decoded for readers", perUser: 16 * MIB, total: 128 * MIB, partOfMemory: 1 / 32, ...IN_MEMORY },
   pushedBatches: { what: "bytes of events that are arriving from other nodes", perUser: 48 * MIB, total: 512 * MIB, ...IN_MEMORY },
+  partialBatches: { what: "bytes of batches that broken streams have left incomplete (further ones are sent again from their start)", isBytes: true, isOptional: true, perUser: 16 * MIB, total: 256 * MIB, partOfMemory: 1 / 32 },
   diskQueue: { what: "bytes of events that wait for the disk", isBytes: true, perUser: 8 * MIB, total: 48 * MIB, partOfMemory: 1 / 32 },
   overhead: { what: "memory of connections, streams and subscriptions", isBytes: true, total: GIB, partOfMemory: 1 / 8, least: MIB },
   stored: { what: "memory of topics, tables, sessions, retained messages, readers and idempotency keys", isBytes: true, total: 4 * GIB, partOfMemory: 1 / 4, least: MIB },

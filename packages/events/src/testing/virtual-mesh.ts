@@ -307,7 +307,11 @@ export class VirtualMesh {
 
   /** Sets the one-way latency between two nodes. */
   setLatency(one: VirtualNode, other: VirtualNode, latencyMs: number): void {
-    Object.assign(this.#linkBetween(this.machine(one.name), this.machine(other.name)), { latencyMs });
+    Object.assign(this.linkOf(one, other), { latencyMs });
+  }
+
+  linkOf(one: VirtualNode, other: VirtualNode): Link {
+    return this.#linkBetween(this.machine(one.name), this.machine(other.name));
   }
 
   #linkBetween(one: VirtualMachine, other: VirtualMachine): Link {

@@ -8,6 +8,7 @@ import type { VirtualClock } from "@meshwork/log/testing";
 import type { Channel, Deflater, Network } from "@meshwork/replicator";
 import { ChannelEnd, type Link } from "@meshwork/replicator/testing";
 import type { Peer, PeerHandlers } from "../host.js";
+import { OpeningTimeouts } from "../opening-timeouts.js";
 import { unlessAborted } from "../timers.js";
 import { codeOf, textOf } from "../values/user-values.js";
 import { VirtualDeflater } from "./virtual-deflater.js";
@@ -36,6 +37,12 @@ export class VirtualNetwork implements Network {
   /** A closing node refuses new calls. */
   refusesCalls = false;
   readonly deflater: Deflater;
+  /**
+   * If `openingMs` is above 0, this node needs that long to accept a stream, and accepts one stream after the other. A
+   * stream takes that time even if its caller has given up. `openings` counts the streams that have waited in this way.
+   */
+  readonly processor = { openingMs: 0, openings: 0, busyUntilMs: 0 };
+  readonly #timeouts: OpeningTimeouts;
   readonly #options: VirtualNetworkOptions;
   readonly #streams = new Map<ChannelEnd, { readonly peer: VirtualNetwork; readonly isOutgoing: boolean }>();
   readonly #closed = new AbortController();
@@ -43,6 +50,7 @@ export class VirtualNetwork implements Network {
   constructor(options: VirtualNetworkOptions) {
     this.#options = options;
     this.deflater = new VirtualDeflater(options.life);
+    this.#timeouts = new OpeningTimeouts(options.clock, (peer) => !options.routeTo(peer).link.isCut);
     setMaxListeners(0, this.#closed.signal);
   }
 
@@ -64,17 +72,19 @@ export class VirtualNetwork implements Network {
     return [...this.#streams].filter(([end, { isOutgoing }]) => isOutgoing && !end.isFinished).length;
   }
 
-  open(to: string, operation: string, body: Uint8Array): Promise<Channel> {
-    return unlessAborted(this.#open(to, operation, body), this.#closed.signal);
+  open(to: string, operation: string, body: Uint8Array, hasAlternative = false): Promise<Channel> {
+    return unlessAborted(this.#open(to, operation, body, hasAlternative), this.#closed.signal);
   }
 
   request(to: string, operation: string, body: Uint8Array, timeoutMs = TIMEOUT_MS): Promise<Uint8Array> {
     return unlessAborted(this.#request(to, operation, body, timeoutMs), this.#closed.signal);
   }
 
-  async #open(to: string, operation: string, body: Uint8Array): Promise<Channel> {
+  async #open(to: string, operation: string, body: Uint8Array, hasAlternative: boolean): Promise<Channel> {
     const { clock, life, self } = this.#options;
     const { link, target } = await this.#reach(to);
+    if (target.processor.openingMs > 0)
+      await this.#timeouts.run(to, hasAlternative, (timeoutMs) => this.#awaitProcessor(target, timeoutMs));
     const [near, far] = ChannelEnd.pair(clock, link, [life, target.#options.life], () => {});
     this.#track(near, target, true);
     target.#track(far, this, false);
@@ -86,6 +96,15 @@ export class VirtualNetwork implements Network {
       (error) => far.reset(error),
     );
     return near;
+  }
+
+  async #awaitProcessor({ processor }: VirtualNetwork, timeoutMs: number): Promise<void> {
+    const { clock, life } = this.#options;
+    processor.openings++;
+    processor.busyUntilMs = Math.max(processor.busyUntilMs, clock.nowMs()) + processor.openingMs;
+    const waitMs = processor.busyUntilMs - clock.nowMs();
+    await life.sleep(Math.min(waitMs, timeoutMs));
+    if (waitMs > timeoutMs) throw new MeshError("MESH_E_TIMEOUT", "no answer");
   }
 
   async #request(to: string, operation: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {

@@ -116,7 +116,7 @@ export class TopicPeerHandlers {
   async #acceptPush(stream: Channel, call: SharedCall): Promise<void> {
     const { host, realms, rights, passes, receivers, claims, intake } = this.#topics;
     const { body, from, signal, share } = call;
-    const { topic: name, position: offered, source, frames, isLeaf } = decodeTopicGive(body);
+    const { topic: name, position: offered, source, frames, isLeaf, resumes } = decodeTopicGive(body);
     const key = realms.keyFor(from, name, "write");
     await this.#serve(key, share, async (replica) => {
       await share.turn();
@@ -133,6 +133,7 @@ export class TopicPeerHandlers {
       const guarded = intake.guarded(key, from, replica.log, receivers.forWriter(key, call));
       const isFramed = agreesToFrames(host.network, from.id, frames);
       const counts = replica.replicator.frameCounts;
+      const reception = resumes ? this.#topics.partialBatches.fromWriter(key, share) : undefined;
       const channel = isFramed ? expandedPush(stream, { counts, clock: host.clock, share }) : stream;
       const receive = pacedPush(guarded, share, replica.log);
       const [reset, destroy] = [(error: Error) => channel.reset(error), () => channel.destroy()];
@@ -145,7 +146,7 @@ export class TopicPeerHandlers {
         if (claim !== undefined) await claim.ready();
         await share.turn();
         share.checkOpen();
-        const options = { isFramed, isLeaf, isGuest: from.guest !== undefined, share };
+        const options = { isFramed, isLeaf, isGuest: from.guest !== undefined, share, reception };
         await replica.server.acceptPush(channel, theirs, from.id, receiveClaimed ?? receive, options);
       } finally {
         stopWatching();

@@ -10,6 +10,7 @@
 import { type MeshError, type Share, setNewest } from "@meshwork/base";
 import { IndexCache, isDiskFault } from "@meshwork/log";
 import { isLocalTopic } from "@meshwork/protocol";
+import { PartialBatches } from "@meshwork/replicator";
 import type { KeepLimits } from "../api/types.js";
 import { hasArchived } from "../archive/state-file.js";
 import type { EventsHost } from "../host.js";
@@ -110,6 +111,7 @@ export class Topics {
    */
   readonly groupCopies: GroupCopies | undefined;
   readonly retentionClock: RetentionClock;
+  readonly partialBatches: PartialBatches;
   readonly #linked: LinkedTopics;
   readonly #searches: ArchiveSearches;
   readonly #indexCache = new IndexCache();
@@ -170,7 +172,9 @@ export class Topics {
       void this.#keepersChanged(name);
     });
     this.retentionClock = new RetentionClock(host);
+    this.partialBatches = new PartialBatches(host.clock, host.shares.own);
     const context: ReplicaContext = {
+      partialBatches: this.partialBatches,
       retentionClock: this.retentionClock,
       ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes, archiveEveryMs },
       keepOpen: (key) => replicas.open(key),
@@ -392,6 +396,7 @@ export class Topics {
       void this.#openStored();
     }
     this.retentionClock.tick();
+    this.partialBatches.tick();
     for (const replica of this.replicas.opened) {
       const { activity, archive, log, unconfirmed } = replica;
       replica.applyLimits();
@@ -415,6 +420,7 @@ export class Topics {
         0,
       ),
       topicDeflatingBytes: this.host.network.deflater?.waitingBytes ?? 0,
+      topicSlowKeepers: this.host.network.slowPeers ?? 0,
       topicGroupCopies: this.groupCopies?.size ?? 0,
       topicClaims: this.claims.size,
       topicHeldBytes: this.host.shares.pool("memory").taken,
@@ -445,6 +451,7 @@ export class Topics {
   async close(): Promise<void> {
     this.readings.close();
     this.#searches.close();
+    this.partialBatches.close();
     this.#stopTicking();
     this.#cancelReport();
     this.rules.stop();

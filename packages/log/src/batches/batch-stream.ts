@@ -2,7 +2,7 @@
 import { DecodeError } from "@meshwork/base";
 import { Position } from "../positions/position.js";
 import { decodePosition, encodePosition, POSITION_LIMITS } from "../positions/position-text.js";
-import { type Batch, batchLength, decodeBatch, joined, Views } from "./batch.js";
+import { BATCH_MARKER, type Batch, batchLength, decodeBatch, joined, Views } from "./batch.js";
 
 /** The sender may put this marker after any batch on a stream, to ask which events the receiver has on disk. */
 export const QUESTION = Buffer.from([0xb7, 0x6d, 0x6c, 0x3f]);
@@ -11,6 +11,11 @@ export const QUESTION = Buffer.from([0xb7, 0x6d, 0x6c, 0x3f]);
  * come a length (4 bytes) and a position of that length, which names these events.
  */
 const LEFT_OUT = Buffer.from([0xb7, 0x6d, 0x6c, 0x73]);
+/**
+ * This marker stands for the beginning of a batch, which the receiver has from an earlier stream. After the marker come
+ * the index of that beginning among those that the receiver has offered (4 bytes), and the rest of the batch.
+ */
+const RESUMED_CODE = 0xb76d6c72;
 const QUESTION_CODE = QUESTION.readUInt32BE();
 const LEFT_OUT_CODE = LEFT_OUT.readUInt32BE();
 /**
@@ -38,6 +43,12 @@ export function encodeLeftOut(events: Position, readerHas?: Position): Buffer {
   return Buffer.concat([LEFT_OUT, length, position]);
 }
 
+export function encodeResumed(index: number): Buffer {
+  const bytes = Buffer.alloc(CODE_AND_LENGTH_BYTES);
+  bytes.writeUInt32BE(index, bytes.writeUInt32BE(RESUMED_CODE));
+  return bytes;
+}
+
 /**
  * Splits a stream of bytes into batches. Each stream has its own splitter, which buffers at most one incomplete batch.
  */
@@ -52,6 +63,8 @@ export class BatchSplitter {
    * is set only if the last chunk contained a notice of such events.
    */
   leftOut: Position | undefined;
+  /** The size of the beginnings that the last chunk has resumed. */
+  resumedBytes = 0;
   /** The bytes received so far of a batch that is not complete yet. */
   #parts: Uint8Array[] = [];
   #size = 0;
@@ -77,6 +90,7 @@ export class BatchSplitter {
   push(chunk: Uint8Array): Batch[] {
     this.isAsked = false;
     this.leftOut = undefined;
+    this.resumedBytes = 0;
     const batches: Batch[] = [];
     let rest = chunk;
     // Only a batch that spans several chunks is copied. The rest of the chunk is split without a copy.
@@ -98,11 +112,27 @@ export class BatchSplitter {
     for (; at < bytes.length; at += length) {
       length = this.#lengthAt(bytes, at);
       if (at + length > bytes.length) break;
+      if (length === CODE_AND_LENGTH_BYTES && codeAt(bytes, at) === RESUMED_CODE) {
+        this.#split(this.#resumed(bytes.subarray(at)), batches);
+        return;
+      }
       this.#take(views.subarray(at, at + length), batches);
     }
     this.#parts = at < bytes.length ? [bytes.subarray(at)] : [];
     this.#size = bytes.length - at;
     this.#wantedSize = length;
+  }
+
+  /** Replaces the marker at the start of `bytes` with the beginning that it stands for. */
+  #resumed(bytes: Buffer): Buffer {
+    const beginning = this.beginningOf(bytes.readUInt32BE(QUESTION.length));
+    this.resumedBytes += beginning.length - CODE_AND_LENGTH_BYTES;
+    return Buffer.concat([beginning, bytes.subarray(CODE_AND_LENGTH_BYTES)]);
+  }
+
+  /** A splitter whose owner offers beginnings to the sender overrides this method. */
+  protected beginningOf(_index: number): Buffer {
+    throw new DecodeError("no batch begins here", 0);
   }
 
   /**
@@ -112,6 +142,7 @@ export class BatchSplitter {
   #lengthAt(bytes: Buffer, at: number): number {
     const code = codeAt(bytes, at);
     if (code === QUESTION_CODE) return QUESTION.length;
+    if (code === RESUMED_CODE) return CODE_AND_LENGTH_BYTES;
     const isLeftOut = code === LEFT_OUT_CODE && this.#isFromKeeper;
     const length = isLeftOut ? leftOutLength(bytes.subarray(at)) : batchLength(bytes, at);
     return length ?? (code === undefined ? QUESTION.length : CODE_AND_LENGTH_BYTES);
@@ -129,6 +160,12 @@ export class BatchSplitter {
   /** The number of bytes received so far of an incomplete batch. */
   get unfinishedBytes(): number {
     return this.#size;
+  }
+
+  /** Returns a copy of what has arrived of the incomplete batch, or undefined if no batch has begun. */
+  protected unfinishedBatch(): Buffer | undefined {
+    const bytes = Buffer.concat(this.#parts);
+    return BATCH_MARKER.equals(bytes.subarray(0, BATCH_MARKER.length)) ? bytes : undefined;
   }
 
   /**

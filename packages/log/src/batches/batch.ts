@@ -159,6 +159,9 @@ export function checked(batch: Batch): Batch {
 /** Returns the time of the batch that begins at this offset, without decoding the batch. */
 export const timeOfBatchAt = (bytes: Buffer, at: number): number => bytes.readUIntBE(at + AT.first + 10, 6);
 
+/** Returns the hash that a batch's header states. `bytes` need not hold the events. */
+export const hashInHead = (bytes: Buffer): string => hexAt(bytes, AT.hash, HASH_BYTES);
+
 export const isDamaged = ({ bytes, hash }: Batch): boolean => hashOf(bytes) !== hash;
 
 /**

@@ -4,7 +4,7 @@
 
 import { randomBytes } from "node:crypto";
 import { isLoopback } from "@meshwork/base";
-import { Events, type EventsHost, type EventsOptions } from "@meshwork/events";
+import { Events, type EventsHost, type EventsOptions, OpeningTimeouts } from "@meshwork/events";
 import { excessOf, keepsTopic, rightsRuleFor, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { SpanKind } from "@opentelemetry/api";
@@ -111,16 +111,21 @@ function networkOf(
   { finder, streams, requests, leaves }: EventsLinks,
   members: EventsHost["members"],
 ): EventsHost["network"] {
-  const open: EventsHost["network"]["open"] = async (id, operation, body) => {
-    const limits = { signal: undefined, timeoutMs: OPENING_MS };
-    const entry = await finder.find(id, { operation, ...limits });
-    const stream = await streams.open(entry, operation, { body, isEndless: true, ...limits });
+  const timeouts = new OpeningTimeouts(HOST_CLOCK, (id) => transport.isConnected(id));
+  const open: EventsHost["network"]["open"] = async (id, operation, body, hasAlternative = false) => {
+    const entry = await finder.find(id, { operation, signal: undefined, timeoutMs: OPENING_MS });
+    const stream = await timeouts.run(id, hasAlternative, (timeoutMs) =>
+      streams.open(entry, operation, { body, isEndless: true, signal: undefined, timeoutMs }),
+    );
     // Add an empty error listener, because an unhandled `error` event would end the process. Code that uses the
     // returned channel still receives the error.
     return channelOf(stream.on("error", () => {}));
   };
   return {
-    open: (id, operation, body) => outsideTraces(() => open(id, operation, body)),
+    open: (...call) => outsideTraces(() => open(...call)),
+    get slowPeers() {
+      return timeouts.size;
+    },
     request: async (id, operation, body, timeoutMs) => {
       const home = operation === TOPIC_OPERATIONS.status ? members.homeOf?.(id) : undefined;
       if (home !== undefined && home !== transport.id)

@@ -15,6 +15,7 @@ const { root } = protobuf.parse(proto);
 test.each([
   ["TopicGive", { position }, "1203010203"],
   ["TopicGive", { position, source: "shop/raw", frames: 2, isLeaf: true }, "12030102035a0873686f702f72617768027001"],
+  ["TopicGive", { position, resumes: true }, "12030102037801"],
   ["TopicCompare", { digest: position }, "1203010203"],
   ["TopicStarts", { position }, "1203010203"],
   ["TopicAppend", { event: utf8("tea") }, "1203746561"],

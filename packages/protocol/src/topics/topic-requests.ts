@@ -58,6 +58,10 @@ export const TOPIC_OPERATIONS = {
  */
 export const FRAMES = { offered: 1, wanted: 2 } as const;
 
+/** A receiver offers to resume at most this many batches on one stream. Each offer has 36 bytes. */
+export const MAX_PARTIAL_BATCHES = 4;
+export const MAX_PARTIAL_BYTES = 36 * MAX_PARTIAL_BATCHES;
+
 const MAX_CLIENT_BYTES = 128;
 
 export interface TopicGive {
@@ -76,6 +80,8 @@ export interface TopicGive {
    * their buffered events. It does not tell a leaf, to save traffic on the leaf's uplink.
    */
   readonly isLeaf?: boolean | undefined;
+  /** The writer can resume the batches that the keeper offers in `TopicSeen.partial`. Earlier versions ignore it. */
+  readonly resumes?: boolean | undefined;
 }
 
 export interface TopicRead {
@@ -121,6 +127,8 @@ export interface TopicRead {
    * because the leaf asks no other keeper.
    */
   readonly isLeaf?: boolean | undefined;
+  /** The batches of which the reader already has a beginning. Earlier versions ignore it, and send them whole. */
+  readonly partial?: Uint8Array | undefined;
 }
 
 export interface TopicCompare {
@@ -185,15 +193,17 @@ const REQUEST = new Message({
   unchecked: optional(flag(12)),
   frames: optional(uint(13)),
   isLeaf: optional(flag(14)),
+  resumes: optional(flag(15)),
+  partial: optional(bytes(16, MAX_PARTIAL_BYTES, "partial batches")),
 });
 
-export function encodeTopicGive({ topic, position, source, frames, isLeaf }: TopicGive): Uint8Array {
-  return REQUEST.encode({ topic, payload: position, source, frames, isLeaf });
+export function encodeTopicGive({ topic, position, source, frames, isLeaf, resumes }: TopicGive): Uint8Array {
+  return REQUEST.encode({ topic, payload: position, source, frames, isLeaf, resumes });
 }
 
 export function decodeTopicGive(content: Uint8Array): TopicGive {
-  const { topic, payload, source, frames, isLeaf } = decodeRequest(content);
-  return { topic, position: payload, source, frames, isLeaf };
+  const { topic, payload, source, frames, isLeaf, resumes } = decodeRequest(content);
+  return { topic, position: payload, source, frames, isLeaf, resumes };
 }
 
 export function encodeTopicRead({ after, ...read }: TopicRead): Uint8Array {

@@ -9,6 +9,7 @@ import { MAX_CHARTER_BYTES } from "../admission/charter.js";
 import { bytes, flag, Message, optional, uint } from "../wire/fields.js";
 import { MAX_PASS_BYTES } from "../wire/hello.js";
 import { MAX_BODY_BYTES } from "../wire/message.js";
+import { MAX_PARTIAL_BYTES } from "./topic-requests.js";
 
 const LENGTH_BYTES = 4;
 /** The maximum size of a position that a keeper sends. It is enough for 10,000 writers with 100 incarnations each. */
@@ -415,6 +416,8 @@ export interface TopicSeen {
    * include these events. Earlier versions omit `losses`, and ignore it.
    */
   readonly losses?: Uint8Array;
+  /** In the first answer to a writer that can resume batches: the batches of which the keeper has a beginning. */
+  readonly partial?: Uint8Array;
 }
 
 const PASS = new Message({
@@ -434,6 +437,7 @@ const SEEN = new Message({
   compacts: optional(flag(10)),
   isFramed: optional(flag(11)),
   losses: optional(bytes(12)),
+  partial: optional(bytes(13, MAX_PARTIAL_BYTES, "partial batches")),
 });
 
 /** Returns no bytes if there is no pass. */

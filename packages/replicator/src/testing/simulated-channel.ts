@@ -11,12 +11,19 @@ import type { Channel } from "../channel.js";
 export const SILENCE_MS = 27_000;
 const WINDOW_BYTES = 4_096;
 const RETRY_MS = 200;
+/** A link with a limited speed delivers a long message in pieces of this size. */
+const PIECE_BYTES = 4_096;
 
 export interface Link {
   readonly latencyMs: number;
   isCut: boolean;
   /** Returns the extra delay that retransmitting lost packets adds to a message of this size. */
   readonly lossDelayMs?: (bytes: number) => number;
+  /** The speed that all streams of the link share. By default, it is unlimited. */
+  bytesPerMs?: number;
+  /** A link with a limited speed counts its bytes, and is busy with them until `busyUntilMs`. */
+  carriedBytes?: number;
+  busyUntilMs?: number;
   ends: ChannelEnd[];
 }
 
@@ -75,7 +82,10 @@ export class ChannelEnd implements Channel {
     if (!this.life.isAlive) return forever();
     if (this.#error !== undefined) return Promise.reject(this.#error);
     this.#bytesOnTheWay += bytes.length;
-    this.#send(Buffer.from(bytes));
+    if (this.#link.bytesPerMs === undefined) this.#send(Buffer.from(bytes));
+    else
+      for (let at = 0; at < bytes.length; at += PIECE_BYTES)
+        this.#send(Buffer.from(bytes.subarray(at, at + PIECE_BYTES)));
     if (this.#bytesOnTheWay <= WINDOW_BYTES) return undefined;
     return new Promise((resolve, reject) => {
       const recheck = () => {
@@ -117,8 +127,21 @@ export class ChannelEnd implements Channel {
     if (this.#outbox.length === 1) this.#deliver(delayMs);
   }
 
+  /** Reserves the link for the next message, and returns the time until the link has carried it. */
+  #occupyLink(): number {
+    const link = this.#link;
+    if (link.bytesPerMs === undefined || link.isCut || !this.isOpen || !this.#other.isOpen) return 0;
+    const [nowMs, bytes] = [this.#clock.nowMs(), this.#outbox[0]!.message?.length ?? 0];
+    link.carriedBytes = (link.carriedBytes ?? 0) + bytes;
+    link.busyUntilMs = Math.max(link.busyUntilMs ?? 0, nowMs) + bytes / link.bytesPerMs;
+    return link.busyUntilMs - nowMs;
+  }
+
   #deliver(afterMs: number): void {
-    this.#clock.after(afterMs, () => {
+    const busyMs = this.#occupyLink();
+    this.#clock.after(busyMs > 0 ? Math.max(afterMs, busyMs) : afterMs, () => {
+      // A slow link drops the backlog of a failed stream.
+      if (this.#link.bytesPerMs !== undefined && !this.isOpen) return;
       // While the network is cut, a live sender retries. The messages of a dead sender are lost.
       if (this.#link.isCut) return this.life.isAlive ? this.#deliver(RETRY_MS) : undefined;
       this.#other.#take(this.#outbox.shift()!.message);

@@ -9,6 +9,7 @@ import { runHubs } from "../hubs/run-hubs.js";
 import { runJobs } from "../jobs/run-jobs.js";
 import { runKafka } from "../kafka/run-kafka.js";
 import { runTopics } from "../topics/run-topics.js";
+import { runUplinks } from "../uplinks/run-uplinks.js";
 import { runWebhooks } from "../webhooks/run-webhooks.js";
 import { runAdmission } from "./admission.js";
 import { runBackbone } from "./backbone/backbone.js";
@@ -37,6 +38,7 @@ const SCENARIOS = {
   scale: runScale,
   swarm: runSwarm,
   topics: runTopics,
+  uplinks: runUplinks,
 };
 
 type Scenarios = typeof SCENARIOS;

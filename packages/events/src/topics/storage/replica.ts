@@ -8,7 +8,14 @@ import { join } from "node:path";
 import { MeshError } from "@meshwork/base";
 import { type Batch, INCARNATION_BYTES, type IndexCache, type Log, Position, writerOf } from "@meshwork/log";
 import { type KeeperTrouble, parseTopicKey } from "@meshwork/protocol";
-import { type Keeper, type Receiver, Replicator, TopicReader, TopicServer } from "@meshwork/replicator";
+import {
+  type Keeper,
+  type PartialBatches,
+  type Receiver,
+  Replicator,
+  TopicReader,
+  TopicServer,
+} from "@meshwork/replicator";
 import type { KeepLimits } from "../../api/types.js";
 import type { Archive } from "../../archive/archive.js";
 import type { EventsHost, KeeperRef } from "../../host.js";
@@ -51,6 +58,7 @@ export interface ReplicaContext {
   /** Creates a topic's folder, and keeps this node's copy of the topic open until the node closes. */
   readonly keepOpen: (key: string) => Promise<unknown>;
   readonly indexCache: IndexCache;
+  readonly partialBatches: PartialBatches;
   readonly hasManyTopics: () => boolean;
   readonly receiverOf: (key: string, keeper: KeeperRef) => Receiver;
   /** Called when a topic finds that its disk is low on space. */
@@ -309,6 +317,7 @@ export class Replica {
       clock: host.clock,
       random: host.random.next,
       receiverOf: (keeper) => receiverOf(key, this.#keeperRef(keeper)),
+      newReception: () => this.#context.partialBatches.fromKeeper(key),
       lackingProofOf: (batch) => this.#context.passes.lackingProofOf(key, batch),
       onStored: () => {
         this.#peakBytes = Math.max(this.#peakBytes, log.bytes);
