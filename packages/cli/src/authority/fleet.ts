@@ -64,7 +64,3 @@ async function rosterOf(node: MeshNode, mesh: string): Promise<{ sites: readonly
     return { sites: [], gap: `The roster cannot be read (${why}), ${MAY_LACK}` };
   }
 }
-
-/** Returns the node's label and name. Two sites can have the same label, so the name is always included. */
-export const titleOf = ({ name, label }: Pick<FleetNode, "name" | "label">): string =>
-  label === undefined ? name : `${label} (${name})`;

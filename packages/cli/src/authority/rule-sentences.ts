@@ -1,6 +1,6 @@
 /** Puts into words what a change of the rules does, and which members lack the rules. */
+import { siteTitle } from "@meshwork/base";
 import { classifyName, type Rule } from "@meshwork/protocol";
-import { titleOf } from "./fleet.js";
 import { addedTypes, type LetIn, type LockedOut, openedRights, RIGHTS, type RuleChange } from "./rule-change.js";
 import type { Lacking } from "./rules-delivery.js";
 
@@ -38,7 +38,7 @@ export function openingsOf(
 /** Names the nodes that gain each right. */
 export const gainsOf = (topic: string, gainers: readonly LetIn[]): string[] =>
   RIGHTS.flatMap((right) => {
-    const names = gainers.filter(({ gains }) => gains.includes(right)).map(titleOf);
+    const names = gainers.filter(({ gains }) => gains.includes(right)).map(siteTitle);
     return names.length === 0 ? [] : `These members may then ${right} ${topic}: ${namesOf(names)}`;
   });
 
@@ -49,10 +49,10 @@ export function consequencesOf(
   losers: readonly LockedOut[],
 ): string[] {
   const sentences = RIGHTS.flatMap((right) => {
-    const names = losers.filter(({ loses }) => loses.includes(right)).map(titleOf);
+    const names = losers.filter(({ loses }) => loses.includes(right)).map(siteTitle);
     return names.length === 0 ? [] : `These members may no longer ${right} ${topic}: ${namesOf(names)}`;
   });
-  const untyped = losers.filter(({ hasProvenType }) => !hasProvenType).map(titleOf);
+  const untyped = losers.filter(({ hasProvenType }) => !hasProvenType).map(siteTitle);
   if (untyped.length > 0)
     sentences.push(
       `No list allows ${namesOf(untyped)}, whose passes name no type. Give them new tickets: mesh invite --type TYPE`,

@@ -1,10 +1,10 @@
 /** `mesh revoke`: removes a node from its mesh for good. */
-import { isNodeId, MeshError } from "@meshwork/base";
+import { isNodeId, MeshError, siteTitle } from "@meshwork/base";
 import { isSiteLabel, parseLinkLine, parseName } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { openAuthority } from "../authority/find-authority.js";
 import { findSeeds } from "../authority/find-seeds.js";
-import { type Fleet, type FleetNode, fleetOf, titleOf, UNKNOWN_FLEET } from "../authority/fleet.js";
+import { type Fleet, type FleetNode, fleetOf, UNKNOWN_FLEET } from "../authority/fleet.js";
 import type { Member } from "../authority/members.js";
 import { type Drop, findNode, sameTicket, tellLinkedMeshes, watchDrop } from "../authority/removal.js";
 import { bringRules } from "../authority/rules-delivery.js";
@@ -141,7 +141,7 @@ function voidedBy(issuerId: string, fleet: Fleet): { nodes: FleetNode[]; sentenc
   const others = fleet.nodes.filter(({ id }) => id !== issuerId);
   const nodes = others.filter(({ issuer }) => issuer !== undefined && issuerId.startsWith(issuer));
   const unsure = others.filter(({ isIssuerUnknown }) => isIssuerUnknown);
-  const namesOf = (named: readonly FleetNode[]) => named.map(titleOf).join(", ");
+  const namesOf = (named: readonly FleetNode[]) => named.map(siteTitle).join(", ");
   const sentences = [
     nodes.length === 0 ? [] : `It issued the passes of ${namesOf(nodes)}, which become void, too.`,
     unsure.length === 0

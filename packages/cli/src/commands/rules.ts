@@ -3,7 +3,7 @@
  * long its events are retained.
  */
 
-import { listItems, MeshError } from "@meshwork/base";
+import { listItems, MeshError, siteTitle } from "@meshwork/base";
 import { type Authority, RulesFile } from "@meshwork/node";
 import {
   DEFAULT_MQTT_TOPIC,
@@ -26,7 +26,7 @@ import {
 } from "../authority/doomed-history.js";
 import { openAuthority } from "../authority/find-authority.js";
 import { findSeeds } from "../authority/find-seeds.js";
-import { type Fleet, fleetOf, titleOf, UNKNOWN_FLEET } from "../authority/fleet.js";
+import { type Fleet, fleetOf, UNKNOWN_FLEET } from "../authority/fleet.js";
 import type { Member } from "../authority/members.js";
 import {
   changedRules,
@@ -218,7 +218,7 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
   if (authority.charter.admission !== "closed" && shown.some(hasLists))
     io.err(`${mesh} is not closed, so its nodes prove no types, and the lists protect nothing.\n`);
   if (offline.length > 0)
-    io.err(`These sites are offline, and get the rules when they return: ${namesOf(offline.map(titleOf))}\n`);
+    io.err(`These sites are offline, and get the rules when they return: ${namesOf(offline.map(siteTitle))}\n`);
   if (lacking !== undefined) for (const line of lackingLines(lacking)) io.err(`${line}\n`);
   else if (change !== undefined) io.err(undelivered(mesh));
   else
