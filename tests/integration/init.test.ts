@@ -39,6 +39,11 @@ test("the office keeps what a till appends, and no other type may keep it", asyn
   const keeping = await till.start("node", "--keep", "sales");
   onTestFinished(() => keeping.stop());
   await eventually("the till learns of the rule", () => keeping.output().includes("names only office as keepers"));
+  expect(
+    JSON.parse(await till.run("node", "--check", "--json", "--keep", "sales", "--follow", "prices")),
+  ).toMatchObject({
+    forbidden: [expect.stringContaining("sales names only office as keepers")],
+  });
 });
 
 test("a run that has died after any step can be repeated, and keeps what it has written", async () => {

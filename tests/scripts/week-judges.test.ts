@@ -9,6 +9,7 @@ import {
   idOfBody,
   neverGreen,
   newestWins,
+  noOldPrices,
   oftenGreen,
   passes,
   type Write,
@@ -88,4 +89,14 @@ test("a process leaks if its memory or its handles grow beyond the margin", () =
     false,
     false,
   ]);
+});
+
+test.each([
+  [{ tea: "new" }, 20_000, true],
+  [{ tea: "unconfirmed" }, 20_000, true],
+  [{ tea: "old" }, 10_020, true],
+  [{ tea: "old" }, 10_040, false],
+  [{}, 10_020, false],
+])("a shop that has %o, and is offline since %i ms, passes: %s", (values, offlineMs, expected) => {
+  expect(passes(noOldPrices(WRITES, [{ site: "paris", offlineMs, values }]))).toBe(expected);
 });

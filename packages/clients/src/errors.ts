@@ -57,6 +57,11 @@ export const CLIENT_ERRORS = {
     hint: "GET /openapi.json describes all requests",
   },
   MESH_E_NO_SUCH_KEY: { status: 404, what: "the table has no such key", hint: "GET /tables/{topic} shows all keys" },
+  MESH_E_NO_COPY: {
+    status: 503,
+    what: "this node has never had the table, and cannot get it now",
+    hint: "repeat the request when a keeper of the topic is reachable; with `--follow TABLE`, the node fetches a table before anybody asks",
+  },
   MESH_E_CHANGED: {
     status: 412,
     what: "the value has changed since the client read it",

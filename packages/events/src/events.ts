@@ -60,7 +60,10 @@ import { ruleDaysOf } from "./topics/storage/rule-days.js";
 import type { Topic } from "./topics/topic.js";
 import { Topics, type TopicsOptions } from "./topics/topics.js";
 
-export type EventsOptions = TopicsOptions;
+export interface EventsOptions extends TopicsOptions {
+  /** If false, the node follows only the tables in `follow`, as a leaf always does. Default: true. */
+  readonly followsStored?: boolean | undefined;
+}
 
 const mapValues = <T, U>(record: Readonly<Record<string, T>>, map: (value: T) => U): Record<string, U> =>
   Object.fromEntries(Object.entries(record).map(([name, value]) => [name, map(value)]));
@@ -101,7 +104,7 @@ export class Events {
     this.repeats = new Repeats({ clock, shares, removals: topics.removals, report: (notice) => host.report(notice) });
     this.missed = new MissedEvents(topics);
     this.#once = new AppendOnce(topics, this.repeats);
-    this.#tables = new Tables(topics);
+    this.#tables = new Tables(topics, options.followsStored ?? true);
     this.#derived = new DerivedTopics(topics, groups);
     this.#status = new Status(topics);
     this.#status.add(async (key) => (topics.kept.has(key) ? { groups: await groups.progress.of(key) } : {}));
@@ -282,6 +285,7 @@ export class Events {
   start(): Promise<void> {
     const starting = this.#topics.start();
     this.#siteService.start();
+    void this.#tables.followAll();
     return starting;
   }
 

@@ -55,6 +55,7 @@ export { MAX_IDEMPOTENCY_KEY_CHARS, Repeats, type RequestName, requestHeaderOf, 
 export { Progress } from "./programs/request-progress.js";
 export { firstUndeliveredMs, type StoredConsumer, storedConsumers } from "./programs/undelivered.js";
 export type { Moment } from "./retention-clock.js";
+export { whyForbidden } from "./rule-rights.js";
 export { checkedLine, parseCheckedLine } from "./state/checked-line.js";
 export { CursorFiles, type CursorName, MAX_POSITION_CHARS } from "./state/cursor-files.js";
 export { backOff, follow } from "./state/follow.js";

@@ -15,6 +15,8 @@ export type Notice =
   | { kind: "listener-threw"; error: unknown }
   /** A table lacks events, because the keeper's retention limit deleted them before the table read them. */
   | { kind: "table-missed-events"; topic: string; keeper: string }
+  /** The node no longer follows a table, so its copy gets old while no program has the table open. */
+  | { kind: "table-not-followed"; topic: string; why: string }
   /** A reader goes on without events that are lost. `reader` describes it, and `error` describes the events. */
   | { kind: "events-lost"; topic: string; reader: string; error: MeshError }
   /** This node cannot keep a topic as configured, for example because its disk or its bucket has failed. */
@@ -52,8 +54,8 @@ export type Notice =
    * the type of this node.
    */
   | { kind: "unsigned-lists"; topic: string; writers: Types | undefined; readers: Types | undefined; keeper: string }
-  /** This node keeps a topic whose rule names only other types as its keepers. */
-  | { kind: "unlisted-keeper"; topic: string; keepers: Types }
+  /** The option `keep` or `follow` names a topic that a rule forbids this node to keep or to read. */
+  | { kind: "forbidden-topic"; topic: string; why: string }
   /**
    * A node that is not a keeper has pushed records of a group's progress, which only keepers may write. The records are
    * dropped.

@@ -28,6 +28,22 @@ export function typesWith(rule: Rule, right: Right, kind: TopicKind, keeperType?
 }
 
 /**
+ * Explains why the rule forbids a node what its option `keep` or `follow` says. Returns undefined if the rule allows
+ * it. `type` is undefined if the node's pass names no type.
+ */
+export function whyForbidden(
+  rule: Rule | undefined,
+  { topic, option, type }: { topic: string; option: "keep" | "follow"; type: string | undefined },
+): string | undefined {
+  const types = rule && (option === "keep" ? rule.keepers : typesWith(rule, "readers", "ordinary"));
+  if (types === undefined || (type !== undefined && types.includes(type))) return undefined;
+  const allowed = `${option}: the rule for ${topic} names only ${types.join(", ")}`;
+  return option === "keep"
+    ? `${allowed} as keepers, so no other node uses this one, and its copy is never current; a table needs only --follow`
+    : `${allowed} as readers, so this node cannot follow the table`;
+}
+
+/**
  * Returns the node types that may be the author of an event that is already stored in the topic: the current and former
  * writers and keepers. For `mesh.groups.<topic>` (the kind "progress"), any type may be the author, because a keeper has
  * already checked the author's right when the event was pushed.

@@ -14,6 +14,7 @@ import {
   NO_KEEPER_MS,
   PAUSE_MS,
   type Reading,
+  readsAsKeeper,
   type TopicReaderOptions,
 } from "./reading.js";
 import { readerRefusalIn } from "./refusals.js";
@@ -67,7 +68,7 @@ export class ReadAttempts<T> {
       const keeper = left.find((each) => rankOf(each) === least && !failed.has(each.id))?.id;
       if (keeper === undefined) {
         const { isKnown, isAlone } = this.#options.mesh();
-        const isOnlyKeeper = this.#replicator.options.keeps && asked.size === 0;
+        const isOnlyKeeper = readsAsKeeper(this.#options) && asked.size === 0;
         if (failed.size === 0 && (asked.size > 0 || isOnlyKeeper) && isKnown) return;
         const isHopeless = asked.size === 0 && isAlone && idleTimeout.silentMs > NO_KEEPER_MS;
         if (isHopeless || idleTimeout.isOver(progress)) throw unanswered();

@@ -86,7 +86,15 @@ export interface TopicReaderOptions<T> {
   readonly onNoKeeper: () => void;
   /** Returns an error if the topic is in a linked mesh and this node is no longer allowed to read it. */
   readonly refusal?: () => MeshError | undefined;
+  /**
+   * Whether other nodes use this node as a keeper. If a rule forbids that, nobody sends the node events, so it has to
+   * read as any other node does. Default: the replicator's option `keeps`.
+   */
+  readonly isKeeper?: () => boolean;
 }
+
+export const readsAsKeeper = <T>({ isKeeper, replicator }: TopicReaderOptions<T>): boolean =>
+  isKeeper?.() ?? replicator.options.keeps;
 
 /** Like the option `eventsOf`, but a live read also checks whether these are lost events that have come back. */
 export function eventsOf<T>(options: TopicReaderOptions<T>, batches: readonly Batch[], reading: Reading): readonly T[] {

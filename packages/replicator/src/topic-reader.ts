@@ -34,6 +34,7 @@ import {
   NO_KEEPER_MS,
   PAUSE_MS,
   type Reading,
+  readsAsKeeper,
   type TopicReaderOptions,
 } from "./reading.js";
 import { readerRefusalIn } from "./refusals.js";
@@ -103,7 +104,7 @@ export class TopicReader<T> {
 
   #read(reading: Reading): AsyncGenerator<readonly T[]> {
     const last = reading.beginning?.last;
-    if (this.#replicator.options.keeps && (reading.live || this.#hasEnough(last))) return this.#readKept(reading);
+    if (readsAsKeeper(this.#options) && (reading.live || this.#hasEnough(last))) return this.#readKept(reading);
     return reading.live ? this.#follow(reading) : this.#readFromKeepers(reading);
   }
 

@@ -101,7 +101,7 @@ export class Chain {
     if (site === this.depot) site.configure(this.#keeperSettings);
     // By default, a hub with a full disk deletes messages that offline subscribers still need. An explicit retention
     // prevents this deletion.
-    if (this.hubs.includes(site)) site.configure({ MESH_KEEP: "devices=30d" });
+    if (this.hubs.includes(site)) site.configure({ MESH_KEEP: "devices=30d", MESH_FOLLOW: "prices" });
     await site.node.stop("SIGTERM");
     await site.start();
   }

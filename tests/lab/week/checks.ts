@@ -11,6 +11,7 @@ import {
   hasNotGrown,
   neverGreen,
   newestWins,
+  noOldPrices,
   oftenGreen,
   passes,
   together,
@@ -112,7 +113,7 @@ function meshRows({ chain, traffic, watch }: Running): Row[] {
     [
       "The table has the newest confirmed value of each key.",
       "changes",
-      async () => newestWins(prices, await pricesAt(chain.office)),
+      async () => newestWins([...prices, ...traffic.prices.writes], await pricesAt(chain.office)),
     ],
     [
       "All sites have the same table.",
@@ -229,6 +230,12 @@ function historyRows({ chain, traffic, watch, journal }: Running, { outages }: S
       "revoked till",
     ],
     ["A sale that was confirmed with copies was in the files of that many keepers.", "events", () => traffic.copies],
+    [
+      "No shop answered with a price that was replaced more than ten seconds before it went offline.",
+      "answers",
+      async () => noOldPrices(traffic.prices.writes, await traffic.prices.answers()),
+      "cut uplink",
+    ],
     [
       '"Complete" was never wrong.',
       "answers",

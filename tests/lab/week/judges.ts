@@ -29,6 +29,14 @@ export interface ConsoleSample {
   readonly isGreen: boolean;
 }
 
+/** What a shop has answered when it was asked for its prices, just after its uplink was cut. */
+export interface OfflineAnswer {
+  readonly site: string;
+  readonly offlineMs: number;
+  values?: Values;
+  error?: string;
+}
+
 /** A period in which the console has to know that something is wrong. */
 export interface Outage {
   readonly what: string;
@@ -44,6 +52,8 @@ export interface Usage {
 
 /** A process may use this much more than at its first measurement. */
 const MARGIN: Usage = { memoryBytes: 30e6, handles: 30 };
+/** A shop must have each price that was confirmed this long before it went offline. */
+const PRICE_DELAY_MS = 10_000;
 
 type Values = Readonly<Record<string, string>>;
 type Confirmation = Pick<Write, "id" | "confirmedMs">;
@@ -124,6 +134,22 @@ export function newestWins(writes: readonly Write[], table: Values): Verdict {
     return later === undefined ? [] : `${key} is ${winner.id}, although ${later.id} came later`;
   });
   return { judged: confirmed.length, problems };
+}
+
+/** Checks each answer of an offline shop against the office's `writes` that had time to reach the shop. */
+export function noOldPrices(writes: readonly Write[], answers: readonly OfflineAnswer[]): Verdict {
+  const problems = answers.flatMap(({ site, offlineMs, values, error }) => {
+    const due = writes.filter(({ confirmedMs = Infinity }) => confirmedMs < offlineMs - PRICE_DELAY_MS);
+    const isMissed = ({ key, sentMs }: Write): boolean => {
+      const given = writes.find((write) => write.key === key && write.id === values?.[key]);
+      return given === undefined || (given.confirmedMs ?? Infinity) < sentMs;
+    };
+    const missed = values && due.find(isMissed);
+    const problem =
+      error ?? (missed && `${missed.key} is ${values[missed.key]}, although ${missed.id} has replaced it`);
+    return problem === undefined ? [] : [`${site}, offline since ${timeOf(offlineMs)}: ${problem}`];
+  });
+  return { judged: answers.filter(({ values }) => values !== undefined).length, problems };
 }
 
 export function neverGreen(outages: readonly Outage[], samples: readonly ConsoleSample[]): Verdict {

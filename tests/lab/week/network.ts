@@ -10,6 +10,8 @@ export class Network {
   readonly servers: readonly [LabHost, LabHost];
   readonly shops: readonly Nat[];
   readonly trucks: readonly Nat[];
+  /** Called when an uplink was cut or restored. */
+  onCut: ((host: LabHost, isCut: boolean) => void) | undefined;
   readonly #lab: Lab;
 
   constructor(lab: Lab, trucks: number) {
@@ -35,5 +37,6 @@ export class Network {
       { cut },
     );
     await this.#lab.links.uplink(end, thin, { ...THIN, cut });
+    this.onCut?.(host, cut);
   }
 }

@@ -181,6 +181,7 @@ export class Schedule {
       this.outages.push({ what, fromMs, untilMs: Date.now() });
     });
     await journal.step(`  repair ${fault.target}`, async () => fault.repair());
+    traffic.prices.repaired(fault.target);
     if (fault.changesDisk) traffic.disksChangedAtMs = Date.now();
     await sleep(PAUSE_MS * this.#scale);
   }

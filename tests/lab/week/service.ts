@@ -12,6 +12,8 @@ export class Service {
   readonly log: string;
   /** One line for each time that the program has ended by itself. */
   readonly crashes: string[] = [];
+  /** When the program was last started. Infinite while it is stopped. */
+  runsSinceMs = Infinity;
   readonly #spawn: (output: number) => ChildProcess;
   #child: ChildProcess | undefined;
 
@@ -24,6 +26,7 @@ export class Service {
   start(): void {
     if (this.#child !== undefined) return;
     this.#note("start");
+    this.runsSinceMs = Date.now();
     const output = openSync(this.log, "a");
     const child = this.#spawn(output);
     closeSync(output);
@@ -55,6 +58,7 @@ export class Service {
   async stop(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     const child = this.#child;
     this.#child = undefined;
+    this.runsSinceMs = Infinity;
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
     const timer = setTimeout(() => child.kill("SIGKILL"), STOP_MS);
     child.kill(signal);

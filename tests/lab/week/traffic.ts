@@ -12,6 +12,7 @@ import type { Chain } from "./chain.js";
 import { Devices } from "./devices.js";
 import type { Journal } from "./journal.js";
 import { bodyOf, type Write } from "./judges.js";
+import { Prices } from "./prices.js";
 import type { Service } from "./service.js";
 import type { Site } from "./site.js";
 import { idsOnDisk } from "./topic-files.js";
@@ -33,6 +34,7 @@ type Ledger = Topic | "prices" | "stolen";
 export class Traffic {
   readonly ledgers: Record<Ledger, Write[]> = { sales: [], readings: [], prices: [], stolen: [] };
   readonly devices: readonly Devices[];
+  readonly prices: Prices;
   readonly workers: readonly Service[];
   /** Counts the sales that were confirmed with copies, and lists those that too few keepers had in their files. */
   readonly copies = { judged: 0, problems: [] as string[] };
@@ -48,6 +50,7 @@ export class Traffic {
     this.#chain = chain;
     this.#journal = journal;
     this.#seed = seed;
+    this.prices = new Prices(chain, journal);
     this.devices = chain.hubs.map((hub) => new Devices(hub));
     this.workers = chain.hubs.map((hub) =>
       hub.service("worker", (output) =>
@@ -63,12 +66,17 @@ export class Traffic {
     await this.askDevices("subscribe");
     await this.askDevices("publish");
     for (const worker of this.workers) worker.start();
+    this.prices.start();
     for (const till of this.#chain.tills) this.resume(till, "sales");
     for (const truck of this.#chain.trucks) this.resume(truck, "readings");
   }
 
   async stop(): Promise<void> {
-    await Promise.all([...[...this.#stops.values()].map((stop) => stop()), this.askDevices("stop")]);
+    await Promise.all([
+      ...[...this.#stops.values()].map((stop) => stop()),
+      this.askDevices("stop"),
+      this.prices.stop(),
+    ]);
   }
 
   askDevices<T>(action: string, argument?: unknown): Promise<T[]> {

@@ -17,10 +17,12 @@ export async function showLeaf(
   const topics = (await node.request(node.id, TOPIC_OPERATIONS.figures)).json() as TopicFigures[];
   const waiting = topics.reduce((sum, topic) => sum + topic.waiting, 0);
   const missing = topics.reduce((sum, topic) => sum + (topic.missing ?? 0), 0);
+  const forbidden = topics.filter(({ isForbidden }) => isForbidden).map(({ topic }) => topic);
   const isDiskFull = disk?.freeBytes === 0;
   const { home, trouble, isRelayed, sentBytes, receivedBytes, bytesPerMonth } = leaf;
-  if (home === undefined || isDiskFull) context.setExitCode(1);
-  if (isJson) return void printJson(context, { name, uptimeMs, leaf, waiting, disk, ...(missing > 0 && { missing }) });
+  if (home === undefined || isDiskFull || forbidden.length > 0) context.setExitCode(1);
+  const troubles = { ...(missing > 0 && { missing }), ...(forbidden.length > 0 && { forbidden }) };
+  if (isJson) return void printJson(context, { name, uptimeMs, leaf, waiting, disk, ...troubles });
   const path = isRelayed ? "through a relay, whose own bytes are not counted" : "direct";
   const month =
     bytesPerMonth === undefined ? "known two minutes after the start" : `${metered(bytesPerMonth)} at the rate so far`;
@@ -30,6 +32,7 @@ export async function showLeaf(
       ["home", home === undefined ? `none: ${trouble}` : `${home} (${path})`],
       ["waiting", `${waiting} unconfirmed ${waiting === 1 ? "event" : "events"}`],
       ...(missing > 0 ? [["missing", `${missing} damaged ${missing === 1 ? "event" : "events"}`] as const] : []),
+      ...forbidden.map((topic) => ["forbidden", `--follow names ${topic}, but a rule forbids reading it`] as const),
       [
         "disk",
         isDiskFull

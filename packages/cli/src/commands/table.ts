@@ -4,7 +4,7 @@ import { textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { hasKeeper, untilKept } from "@meshwork/node/parts";
 import type { Command } from "commander";
-import { type CommandContext, examples } from "../terminal/command.js";
+import { type CommandContext, examples, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
 import { type Column, table } from "../terminal/table.js";
 import { checkKnows, type NodeFlags, useNode, withNode } from "./support/node-access.js";
@@ -15,6 +15,7 @@ type Row = readonly [key: string, text: string, id?: string | undefined];
 interface TableFlags extends NodeFlags {
   readonly set?: string;
   readonly delete?: boolean;
+  readonly forget?: boolean;
   readonly ids?: boolean;
   readonly ifId?: string;
 }
@@ -27,18 +28,20 @@ export function addTable(program: Command, context: CommandContext): void {
     .option("--delete", "delete the key")
     .option("--ids", "also print the id of each value")
     .option("--if-id <id>", "change the key only if its value still has this id; none if the key must have no value")
+    .option("--forget", "stop following the table on this node, and remove the node's copy; the topic does not change")
     .addHelpText(
       "after",
       examples(["mesh table prices", "mesh table prices tea --set 3.2", "mesh table prices tea --delete"]),
     )
     .action(async (topic: string, key: string | undefined, flags: TableFlags) => {
       const change = changeIn(key, flags);
+      if (flags.forget) return forget(context, topic, key, flags);
       const rows = await useNode(context, flags, async (node, mesh) => {
         if (flags.ifId !== undefined) checkKnows(node, "--if-id");
         const values = await openTable(node, mesh, topic);
         try {
           if (change !== undefined) await change(values);
-          if (!values.isCurrent) context.io.err(`${topic} may have old values: ${NOT_CURRENT}\n`);
+          if (!values.isCurrent) context.io.err(`${topic} may have old values: ${notCurrent(values)}\n`);
           if (values.hasMissedEvents) context.io.err(`${topic} may lack keys or have old values: ${missed(topic)}\n`);
           const found = [...textsOf(values).entries()]
             .filter(([each]) => key === undefined || each === key)
@@ -75,7 +78,26 @@ async function openTable(node: MeshNode, mesh: string, topic: string): Promise<V
   return node.table(topic, { mesh });
 }
 
-const NOT_CURRENT = "this node has not caught up with a keeper, and answers from its disk";
+async function forget(context: CommandContext, topic: string, key: string | undefined, flags: TableFlags) {
+  if (key !== undefined) throw usage("--forget takes a whole table; to remove a key, use --delete");
+  await useNode(context, flags, async (node, mesh) => {
+    const values = await node.table(topic, { mesh, from: "disk", maxKeys: Infinity, maxBytes: Infinity });
+    try {
+      // The command may run inside a node of an earlier version.
+      if (values.forget === undefined) throw usage("this node runs an earlier version, which follows no tables");
+      await values.forget();
+    } finally {
+      await values.close();
+    }
+    if (flags.json) printJson(context, { topic, isForgotten: true });
+    else context.io.err(`${node.name} stops following ${topic}, and removes its copy once no program has it open\n`);
+  });
+}
+
+function notCurrent({ staleSinceMs }: Values): string {
+  const since = staleSinceMs ? `, which may lack the changes since ${new Date(staleSinceMs).toISOString()}` : "";
+  return `this node has not caught up with a keeper, and answers from its disk${since}`;
+}
 
 const missed = (topic: string): string =>
   `a keeper has lost events, or a keeper's limit has deleted events that this node never got; use \`--keep ${topic}=compact\`, and set the lost keys again`;

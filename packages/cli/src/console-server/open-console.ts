@@ -110,6 +110,8 @@ function variablesOf(
     MESH_ID: mesh,
     MESH_OBSERVE: observed.join(","),
     MESH_NODE_TYPE: CONSOLE_TYPE,
+    // The console shows a table only while a keeper runs, so it needs no copy of the tables that it has shown.
+    MESH_FOLLOW: "off",
     MESH_SEED_NODES: seeds,
     ...(authorities !== "" && { MESH_AUTHORITY: authorities }),
     MESH_DATA_DIR: nodeDir,

@@ -13,6 +13,7 @@ import { isSecret } from "../settings/secrets.js";
 import { readerOf, systemdMistakes } from "../settings/systemd-lines.js";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { type Column, table } from "../terminal/table.js";
+import { forbiddenByRules } from "./check-rules.js";
 import type { Plan } from "./plan.js";
 import { processSettings } from "./process-settings.js";
 
@@ -34,7 +35,8 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
   const { env } = plan.io;
   warnOfUnknownVariables(env);
   const { options } = processSettings(plan);
-  const { mesh, type, dataDir, authorities, isLeaf, archive } = resolveOptions(options, env);
+  const resolved = resolveOptions(options, env);
+  const { mesh, type, dataDir, authorities, isLeaf, archive } = resolved;
   if (archive !== undefined) openBucket(archive).close();
   const parts = await planParts(options, env, plan.io).catch((error: Error) => {
     // If a part cannot read one of its files, prefer the error that names the file's variable.
@@ -53,6 +55,9 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
   if (env.MESH_HEALTH !== undefined) checkAddress("MESH_HEALTH", env.MESH_HEALTH);
   checkFiles(env);
   for (const path of authorities.filter((one) => !/^[0-9a-f]{64}$/.test(one))) checkFile("MESH_AUTHORITY", path);
+  // The node starts nevertheless, so that a new rule cannot keep a site from restarting.
+  const forbidden = forbiddenByRules(resolved);
+  for (const why of forbidden) context.io.err(`warning: ${why}\n`);
 
   const suitsSystemd = checkForSystemd(plan);
 
@@ -66,11 +71,12 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
   ].filter(({ variable, value }) => value !== "" && !given.some((one) => one.variable === variable));
   const rows: Row[] = [...given, ...chosen.map((one) => ({ ...one, origin: one.source }))];
   rows.sort((a, b) => (a.variable < b.variable ? -1 : 1));
-  if (isJson) printJson(context, { settings: rows });
+  if (isJson) printJson(context, { settings: rows, ...(forbidden.length > 0 && { forbidden }) });
   else {
     context.io.out(table(COLUMNS, rows));
     const limit = suitsSystemd ? "" : " for `mesh node --config`, but not for a systemd unit";
-    context.io.err(`The settings are valid${limit}. Those that are not listed have their defaults.\n`);
+    const rules = forbidden.length === 0 ? "" : ", although a rule forbids a part of them";
+    context.io.err(`The settings are valid${limit}${rules}. Those that are not listed have their defaults.\n`);
   }
 }
 

@@ -54,7 +54,8 @@ export class Guard {
     if (origin === undefined || this.#origins.has(origin)) return {};
     return {
       "access-control-allow-origin": origin,
-      "access-control-expose-headers": "ETag, Retry-After, Mesh-From, Mesh-Current, Mesh-Missed-Events, Mesh-Warning",
+      "access-control-expose-headers":
+        "ETag, Retry-After, Mesh-From, Mesh-Current, Mesh-Stale-Since, Mesh-Missed-Events, Mesh-Warning",
       vary: "Origin",
     };
   }

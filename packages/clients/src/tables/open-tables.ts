@@ -9,8 +9,11 @@
 import type { MeshError, Share, User } from "@meshwork/base";
 import { type Events, every } from "@meshwork/events";
 import type { TopicTable } from "@meshwork/node";
+import { ClientError } from "../errors.js";
 
 const IDLE_MS = 600_000;
+/** A table fails to open with one of these codes if the node has no copy of it, and no keeper answers. */
+const WITHOUT_KEEPER = ["MESH_E_NO_CANDIDATE", "MESH_E_UNREACHABLE", "MESH_E_TIMEOUT"];
 
 interface OpenTable {
   readonly key: string;
@@ -66,8 +69,10 @@ export class OpenTables {
       // Close the failed table, so that the next attempt opens it again. That attempt may succeed if a keeper has
       // become reachable or the table has shrunk.
       await this.#close(open);
+      const { code, message } = error as MeshError;
+      if (WITHOUT_KEEPER.includes(code)) throw new ClientError("MESH_E_NO_COPY", message);
       const isOwn = open.share.user.name === user.name;
-      if ((error as MeshError).code !== "MESH_E_OVERLOADED" || (isOwn && !this.#closeOldestOf(user))) throw error;
+      if (code !== "MESH_E_OVERLOADED" || (isOwn && !this.#closeOldestOf(user))) throw error;
       return this.use(request, topic, mesh, work);
     }
     await work(table).finally(() => open.users--);

@@ -35,8 +35,9 @@ const MAX_VALUE_BYTES = 1024 * 1024;
 const MESH: Parameter = { about: "The mesh of the table. Default: the node's own one." };
 const VALUE = { description: "Any JSON value." };
 const WITHOUT_COPIES = "The change is stored, but too few keepers have answered in time. It still arrives.";
+const NO_COPY = "The node has never had the table, and reaches no keeper.";
 const STATE =
-  "The header Mesh-Current is false if the node has not caught up with a keeper. Mesh-Missed-Events is true if the keepers have lost or deleted events that the table never got.";
+  "The header Mesh-Current is false if the node has not caught up with a keeper, and Mesh-Stale-Since then says since when changes may be missing. Mesh-Missed-Events is true if the keepers have lost or deleted events that the table never got.";
 
 export class ClientTables {
   readonly #host: HttpHost;
@@ -61,7 +62,7 @@ export class ClientTables {
     name: "table",
     about: `All values by their keys, as one JSON object. ${STATE}`,
     query: { key: { about: "Only these keys, such as berlin/#." }, mesh: MESH },
-    answers: { 200: ["The values.", JSON_TYPE, { type: "object", additionalProperties: VALUE }] },
+    answers: { 200: ["The values.", JSON_TYPE, { type: "object", additionalProperties: VALUE }], 503: [NO_COPY] },
     run: (exchange) => this.#with(exchange, "read", (table) => sendAll(this.#host.clock, table, exchange)),
   };
 
@@ -75,12 +76,14 @@ export class ClientTables {
     answers: {
       200: ["The value. Its ETag changes with each change.", JSON_TYPE, VALUE],
       304: ["The program has the current value."],
+      503: [NO_COPY],
     },
     run: (exchange) =>
       this.#with(exchange, "read", async (table) => {
         const { response, request, params } = exchange;
         const key = params.key!;
         const tag = tagOf(table, key);
+        if (tag === undefined) checkCaughtUp(table);
         if (tag === undefined) throw new ClientError("MESH_E_NO_SUCH_KEY", key.slice(0, 200));
         checkIfMatch(request.headers, key, tag);
         if (isNamed(request.headers, tag)) answer(response, 304, "", { etag: tag });
@@ -187,6 +190,8 @@ export class ClientTables {
       // Set these headers first, so that error responses have them too. If a key is not found, they tell the client
       // whether this node's copy of the table may be outdated.
       response.setHeader("mesh-current", String(table.isCurrent));
+      // biome-ignore lint/style/noRestrictedGlobals: formatting a time reads no clock
+      if (table.staleSinceMs) response.setHeader("mesh-stale-since", new Date(table.staleSinceMs).toISOString());
       response.setHeader("mesh-missed-events", String(table.hasMissedEvents));
       await work(table);
     });
@@ -206,6 +211,7 @@ async function sendAll(
   const filter = textIn(query, "key");
   if (filter !== undefined && !isKeyFilter(filter))
     throw new ClientError("MESH_E_INVALID_INPUT", `${JSON.stringify(filter.slice(0, 200))} is not a valid key filter`);
+  checkCaughtUp(table);
   const isWanted = filter === undefined ? () => true : keyMatcher(filter);
   const entries = textsOf(table).entries(share);
   if (!share.makeRoom()) throw noRoom(share);
@@ -243,6 +249,11 @@ function untilTaken(clock: HostClock, response: ServerResponse): Promise<void> {
     if (response.destroyed) end();
     else response.on("drain", end).on("close", end);
   });
+}
+
+/** A program of the node may have opened the table with `from: "disk"`, before the node has ever had its values. */
+function checkCaughtUp(table: TopicTable): void {
+  if (textsOf(table).hasCaughtUp === false) throw new ClientError("MESH_E_NO_COPY");
 }
 
 /** Returns the key's ETag, or undefined if the key has no value. */

@@ -80,6 +80,7 @@ export class TopicReports {
       lateReaders: figures.lateReaders ?? 0,
       damagedFiles: figures.damagedFiles ?? 0,
       missing: figures.missing,
+      isForbidden: figures.forbidden === 1,
       archive: archiveOf(entry, keepers),
       readers: readersOf(entry, keepers),
       groups: groupsOf(entry, keepers),

@@ -30,7 +30,7 @@ const MAX_OPEN = 256;
  */
 const MAX_INVENTED = 32;
 const INVENTED: ReadonlySet<string> = new Set(
-  "M013 M014 M019 M020 M021 M022 M024 M025 M026 M028 M030 M031 M032".split(" "),
+  "M013 M014 M019 M020 M021 M022 M024 M025 M026 M028 M030 M031 M032 M034".split(" "),
 );
 /**
  * If a user dismisses an alert with one of these codes, the alert is raised again as soon as its measured value is

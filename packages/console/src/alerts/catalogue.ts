@@ -371,6 +371,17 @@ export const ALERT_RULES = {
     raiseAfterMs: 0,
     clearAfterMs: 0,
   },
+  M034: {
+    title: "A rule forbids a node's copy",
+    severity: "warn",
+    meaning:
+      "The node's `--keep` names a topic whose rule does not list the node's type among the keepers, or its `--follow` names a table that it may not read. The node's copy is never current.",
+    advice:
+      "If the node only needs a table while it is offline, replace `--keep TOPIC` with `--follow TOPIC`, which needs only the right to read. Otherwise add the node's type with `mesh rules TOPIC`.",
+    unit: "nodes",
+    raiseAfterMs: 0,
+    clearAfterMs: 0,
+  },
 } as const satisfies Record<string, AlertRule>;
 
 export type AlertCode = keyof typeof ALERT_RULES;

@@ -78,6 +78,8 @@ export interface TopicFacts {
   readonly damagedFiles: number;
   /** How many events the node has lost and not received again. */
   readonly missing?: number | undefined;
+  /** Whether the node is told to keep or follow the topic, although a rule forbids that. */
+  readonly isForbidden?: boolean;
   /**
    * The state of the topic's archive, as this node reports it. Undefined if no keeper archives the topic, or if this
    * node is not a keeper.

@@ -326,6 +326,7 @@ test.each<[AlertCode, string, Partial<TopicFacts>, Judgement]>([
   ["M020", "a keeper that has all", {}, "good"],
   ["M021", "a late reader", { lateReaders: 1 }, "bad"],
   ["M022", "a damaged file", { damagedFiles: 1 }, "bad"],
+  ["M034", "a copy that a rule forbids", { isForbidden: true }, "bad"],
 ])("%s: %s", (code, _, changes, expected) => {
   const topic = { node: "m.t.a1", mesh: "m", topic: "sales", ageMs: 0, waiting: 0, waitingMs: 0, ownShare: 0 };
   const topics = [{ ...topic, lacks: 0, lateReaders: 0, damagedFiles: 0, readers: [], groups: [], ...changes }];

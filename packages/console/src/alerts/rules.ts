@@ -102,6 +102,13 @@ function judgeTopic(facts: TopicFacts): Verdict[] {
         ? `${facts.missing} event(s) of ${topic} are missing on this node`
         : `${damagedFiles} file(s) of ${topic} are damaged`,
     ),
+    of(
+      "M034",
+      Number(facts.isForbidden === true),
+      facts.isForbidden === true,
+      `A rule forbids a copy of ${topic}`,
+      `the node is told to keep or follow ${topic}, but a rule forbids that`,
+    ),
     ...judgeArchive(facts),
     ...facts.readers.map((reader) => judgeReader(facts, reader)),
     ...facts.groups.flatMap((group) => judgeGroup(facts, group)),

@@ -47,6 +47,7 @@ const Topic = z.object({
     .optional(),
   scrub: z.object({ found: size, logs: ScrubRound.optional(), objects: ScrubRound.optional() }).optional(),
   isTroubled: z.boolean().optional(),
+  isForbidden: z.boolean().optional(),
   maxBytes: size.optional(),
   compacts: z.boolean().optional(),
   waitingMs: size.optional(),

@@ -247,7 +247,7 @@ export interface TableOptions {
   readonly maxBytes?: number | undefined;
 }
 
-/** The newest value of each key of a topic. The table follows the topic until it is closed. */
+/** The newest value of each key of a topic. The table gets each change while its node reaches a keeper. */
 export interface TopicTable<T = unknown> extends Iterable<readonly [key: string, value: T]> {
   /** The number of keys in the table. */
   readonly size: number;
@@ -256,6 +256,11 @@ export interface TopicTable<T = unknown> extends Iterable<readonly [key: string,
    * and while no keeper runs. The table then catches up in the background as soon as it can.
    */
   readonly isCurrent: boolean;
+  /**
+   * While `isCurrent` is false, the table may lack the changes since this Unix time in ms, by this node's clock. The
+   * time is 0 if the node does not know it. Undefined while the table is current.
+   */
+  readonly staleSinceMs: number | undefined;
   /**
    * Whether the keepers have lost events that the table never got, or a retention limit (`bytes` or `days`) has deleted
    * such events. The table may then lack keys or have old values. Configure the keepers with `compact` instead of a
@@ -292,8 +297,16 @@ export interface TopicTable<T = unknown> extends Iterable<readonly [key: string,
    * that removes the listener.
    */
   onChange(listener: (key: string, value: T | undefined) => void): () => void;
-  /** Waits until earlier changes are on the disk, and stops following the topic. The stored values are not deleted. */
+  /**
+   * Waits until earlier changes are on the disk, and ends this program's use of the table. The values stay on the disk,
+   * and the node goes on following the table. A leaf does so only if its option `follow` names the table.
+   */
   close(): Promise<void>;
+  /**
+   * Like `close`, but the node stops following the table and removes its copy, as soon as no other program has the
+   * table open. The topic does not change. Rejects with MESH_E_REFUSED if the option `follow` names the table.
+   */
+  forget(): Promise<void>;
 }
 
 /** These options mean the same as in `AppendOptions`. */

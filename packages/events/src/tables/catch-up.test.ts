@@ -20,9 +20,12 @@ async function churn(mesh: VirtualMesh, node: VirtualNode): Promise<void> {
   }
 }
 
-/** Sets up a till whose stored table has the price 1 for tea, while the office has since changed the price to 2. */
+/**
+ * Sets up a till whose stored table has the price 1 for tea, while the office has since changed the price to 2. The
+ * till follows no tables, so only opening the table brings the new price.
+ */
 async function startWithOldPrice(mesh: VirtualMesh) {
-  const [office, till] = [mesh.start("office", keeping()), mesh.start("till")];
+  const [office, till] = [mesh.start("office", keeping()), mesh.start("till", { followsStored: false })];
   await set(till, "tea", 1, 1);
   await set(office, "tea", 2);
   return { office, till };

@@ -8,15 +8,18 @@
  * 3. Retention deletes events only when new events arrive. If a keeper has a retention limit, new events therefore
  *    cause another attempt.
  * 4. Without a keeper, the table is not current.
+ *    A node counts as its own keeper only if the rules allow that.
  * 5. When a loss ends, its events have either come back or been given up. Another attempt finds out which.
+ * 6. `currentAtMs` advances with each successful read, and while the table is current and its keepers are heard.
  *
- * An `OpenTable` owns this class and ends it through the abort signal. At most one attempt and one timer are active.
+ * An `OpenTable` owns this class and ends it through the abort signal. At most one attempt is active.
  */
 import type { Position } from "@meshwork/log";
 import type { KeeperLoss } from "@meshwork/replicator";
-import { unlessAborted } from "../timers.js";
+import { every, unlessAborted } from "../timers.js";
 import { meshOf } from "../topic-keys.js";
 import type { Topics } from "../topics/topics.js";
+import { KeeperContact } from "./keeper-contact.js";
 
 /**
  * Opening a table waits until the table has caught up with the keepers. The wait ends early if there is no progress for
@@ -33,6 +36,8 @@ const MAX_LEAF_RETRY_MS = 300_000;
  * table never read. Each check opens one stream to every keeper.
  */
 const CHECK_MS = 30_000;
+/** The table checks this often whether its keepers are still heard. */
+const CONTACT_MS = 5_000;
 
 export interface CatchUpOptions {
   readonly topics: Topics;
@@ -48,10 +53,14 @@ export interface CatchUpOptions {
    * events which the table lacks.
    */
   readonly onMissed: () => void;
+  /** Called after each read and every few seconds, when `CatchUp.currentAtMs` may have advanced. */
+  readonly onSample: () => void;
 }
 
 export class CatchUp {
   isCurrent = false;
+  /** The table had all changes that its keepers had at this Unix time. The time is 0 if it is not known. */
+  currentAtMs = 0;
   /**
    * The id of a keeper whose retention limit has deleted events that the table lacks. The field is cleared only when
    * the same keeper later reports that the table lacks none of the deleted events.
@@ -69,6 +78,8 @@ export class CatchUp {
    * changed.
    */
   #mustRepeat = false;
+  /** True if the next attempt must read from the keepers, even if an earlier read has ended meanwhile. */
+  #mustRead = false;
   #mayHaveLimits = true;
   #retryMs = FIRST_RETRY_MS;
   #cancelTimer: (() => void) | undefined;
@@ -79,10 +90,20 @@ export class CatchUp {
 
   /** Reads from all keepers. Rejects if a keeper stays silent for `timeoutMs`. */
   async read(timeoutMs?: number): Promise<void> {
+    const startedAtMs = this.#options.topics.host.clock.wallMs();
     await this.#options.read(timeoutMs, () => {
       for (const restartTimer of this.#waiting) restartTimer();
     });
     this.isCurrent = this.#mayHaveKeeper;
+    if (this.isCurrent) this.currentAtMs = startedAtMs;
+    this.#options.onSample();
+  }
+
+  /** Makes the next `wait` read from the keepers again, because the live read can be slightly behind them. */
+  doubt(): void {
+    this.isCurrent = false;
+    this.#mustRead = true;
+    this.#mustRepeat = true;
   }
 
   /** Starts catching up with the keepers in the background. */
@@ -93,7 +114,7 @@ export class CatchUp {
     const isLeaf = topics.host.leaf !== undefined;
     const listKeepers = () => topics.keepers.of(topic).map(({ id, boot }) => `${id} ${boot}`);
     let known = listKeepers();
-    const stopWatching = topics.host.members.onChange(() => {
+    const onChange = () => {
       const keepers = listKeepers();
       // A leaf reads only from the first keeper in the list. It therefore ignores changes in the rest of the list,
       // unless its last attempt to catch up has failed.
@@ -104,9 +125,21 @@ export class CatchUp {
       this.isCurrent &&= isLeaf ? keepers.length > 0 : this.#mayHaveKeeper;
       this.#mustRepeat = true;
       this.#begin();
+    };
+    const stopWatching = topics.host.members.onChange(onChange);
+    const stopWatchingRules = topics.rules.onChange(onChange);
+    const contact = new KeeperContact(topics, topic);
+    const stopSampling = every(topics.host.clock, CONTACT_MS, () => {
+      const heardAtMs = contact.sample();
+      // The minimum corrects a time from before the clock was set back.
+      const latestMs = Math.min(Math.max(this.currentAtMs, heardAtMs), topics.host.clock.wallMs());
+      if (this.isCurrent) this.currentAtMs = latestMs;
+      this.#options.onSample();
     });
     signal.addEventListener("abort", () => {
       stopWatching();
+      stopWatchingRules();
+      stopSampling();
       this.#clearTimer();
     });
     this.#begin();
@@ -127,8 +160,10 @@ export class CatchUp {
     });
     restartTimer();
     this.#waiting.add(restartTimer);
+    // The running attempt may have begun before `doubt` was called. The attempt that reads again then follows it.
+    const attempts = this.#mustRead ? this.#attempt.then(() => this.#attempt) : this.#attempt;
     try {
-      await unlessAborted(Promise.race([this.#attempt, stalled]), signal);
+      await unlessAborted(Promise.race([attempts, stalled]), signal);
     } finally {
       this.#waiting.delete(restartTimer);
       cancel();
@@ -150,8 +185,8 @@ export class CatchUp {
   /** False only if this node knows all members of the mesh, and none of them keeps the topic. */
   get #mayHaveKeeper(): boolean {
     const { topics, topic } = this.#options;
-    const { kept, realms, keepers, host } = topics;
-    if (kept.has(topic) || realms.isRemote(topic)) return true;
+    const { rights, realms, keepers, host } = topics;
+    if (rights.isKeeper(topic) || realms.isRemote(topic)) return true;
     return !host.members.knows(meshOf(topic)) || keepers.of(topic).length > 0;
   }
 
@@ -182,7 +217,9 @@ export class CatchUp {
 
   async #run(): Promise<void> {
     try {
-      if (!this.isCurrent) await this.read();
+      const mustRead = this.#mustRead || !this.isCurrent;
+      this.#mustRead = false;
+      if (mustRead) await this.read();
       await this.#checkLosses();
       this.#retryMs = FIRST_RETRY_MS;
     } catch {

@@ -2,7 +2,7 @@
  * Keeps a table's in-memory values (`TableView`) in sync with its topic. It loads the table's cache file, catches up
  * with the keepers, and then follows the topic. It also stores the changes made by this node's programs.
  *
- * `Tables` owns this object, and calls `close` when the table's last handle closes.
+ * `Tables` owns this object, and calls `close` when the table has no handle and is not followed.
  */
 
 import { MeshError, type Share } from "@meshwork/base";
@@ -24,7 +24,10 @@ import { jsonTextOf } from "./json-text.js";
 import { checkOf, type IdCheck, KeyChanges } from "./key-changes.js";
 import { type TableLimits, TableView } from "./table-view.js";
 
-type Opening = Pick<TableOptions, "from" | "timeoutMs">;
+export type Opening = Pick<TableOptions, "from" | "timeoutMs">;
+
+/** While a table is current and nothing changes, its file records that only this often, to spare the disk. */
+const RECORD_CURRENT_MS = 600_000;
 
 export class OpenTable {
   readonly view: TableView;
@@ -34,6 +37,8 @@ export class OpenTable {
   readonly #topic: Topic;
   readonly #unfinished: Topics["unfinished"];
   readonly #programs: Topics["programs"];
+  readonly #rights: Topics["rights"];
+  /** The reads are charged to the client that has opened the table. They can outlast that client's own share. */
   readonly #share: Share | undefined;
   readonly #stop = new AbortController();
   readonly #catchUp: CatchUp;
@@ -48,6 +53,12 @@ export class OpenTable {
   #isComplete = false;
   /** Whether the table lacks events that its keepers have lost. */
   #hasLoss = false;
+  /** Whether the table's file has values of a table that had caught up, even if that file is damaged. */
+  #hasStoredValues = false;
+  #isOpen = false;
+  #isLive = false;
+  /** The value of `CatchUp.currentAtMs` that was last passed to the file. */
+  #recordedAtMs = 0;
 
   /** The table does not read its cache file until `fileIsFree` has resolved. */
   constructor(topics: Topics, topic: Topic, limits: TableLimits, opening: Opening, fileIsFree?: Promise<void>) {
@@ -55,7 +66,8 @@ export class OpenTable {
     this.#topic = topic;
     this.#programs = topics.programs;
     this.#unfinished = topics.unfinished;
-    this.#share = limits.share;
+    this.#rights = topics.rights;
+    this.#share = limits.isUnused ? undefined : limits.share && topics.host.shares.open(limits.share.user);
     this.view = new TableView(topics.host, topic.key, limits);
     this.#catchUp = new CatchUp({
       ...{ topics, topic: topic.key, signal: this.#stop.signal },
@@ -64,18 +76,44 @@ export class OpenTable {
         this.#stop.signal.throwIfAborted();
         this.#isComplete = true;
         this.#recordProgress();
+        if (this.#isOpen) void this.#follow();
       },
       position: () => this.#position,
       onMissed: () => {
         this.#recordProgress();
         this.#reportMissed();
       },
+      onSample: () => {
+        const { currentAtMs, isCurrent } = this.#catchUp;
+        const isDue = !isCurrent || this.#recordedAtMs === 0 || currentAtMs - this.#recordedAtMs > RECORD_CURRENT_MS;
+        if (isDue) this.#recordCurrent();
+      },
     });
     this.ready = unlessAborted(this.#open(opening, fileIsFree), this.#stop.signal);
   }
 
   get isCurrent(): boolean {
-    return this.#catchUp.isCurrent && !this.view.hasFailed;
+    return this.#catchUp.isCurrent && !this.view.hasFailed && !this.#rights.keepsAgainstRule(this.#topic.key);
+  }
+
+  /** The table had all changes that its keepers had at this Unix time. The time is 0 if it is not known. */
+  get currentAtMs(): number {
+    return this.#catchUp.currentAtMs;
+  }
+
+  /** Whether this node has ever got the whole table. Until then, a missing key may well exist. */
+  get hasCaughtUp(): boolean {
+    return this.#isComplete || this.#hasStoredValues;
+  }
+
+  /** Whether the table has opened, and has neither failed nor closed since. */
+  get isWorking(): boolean {
+    return this.#isOpen && !this.view.hasFailed && !this.#stop.signal.aborted;
+  }
+
+  /** Aborts when the table fails or closes. */
+  get ended(): AbortSignal {
+    return this.#stop.signal;
   }
 
   get hasMissedEvents(): boolean {
@@ -90,6 +128,21 @@ export class OpenTable {
     this.#catchUp.start();
     await this.waitForKeepers(opening);
     if (missedAt === this.#catchUp.missedAt) this.#reportMissed();
+    this.#isOpen = true;
+    // A leaf that only follows the table catches up first, because the live read would fetch the same events again.
+    if (!this.view.limits.isUnused || this.#host.leaf === undefined) void this.#follow();
+  }
+
+  /** Prepares a table that the node follows for a program. It resolves and rejects as `ready` would for that program. */
+  async takeOver(limits: TableLimits, opening: Opening): Promise<void> {
+    const refusal = this.view.setLimits(limits);
+    if (refusal !== undefined) throw refusal;
+    await this.ready;
+    // The live read brings this node's own appends only after a keeper has got them.
+    await this.#diskRead.request();
+    if (this.#isComplete && opening.from !== "disk") this.#catchUp.doubt();
+    await unlessAborted(this.#complete(opening), this.#stop.signal);
+    await this.waitForKeepers(opening);
     void this.#follow();
   }
 
@@ -97,13 +150,14 @@ export class OpenTable {
    * Loads the table's values. If the table has caught up with the keepers in an earlier run, the local disk is enough.
    * Otherwise the keepers are read too.
    */
-  async #fill({ from, timeoutMs }: Opening): Promise<void> {
+  async #fill(opening: Opening): Promise<void> {
     let hasChanges = false;
     const {
       position,
       wasComplete,
       missedAt,
       hasLoss = false,
+      currentAtMs = 0,
     } = await this.view.file.read((change) => {
       hasChanges = true;
       this.view.restore(change, change.text?.length ?? 0);
@@ -111,10 +165,19 @@ export class OpenTable {
     this.#position = positionFromText(position ?? "");
     this.#isComplete = wasComplete && position !== undefined;
     this.#catchUp.missedAt = missedAt;
+    this.#catchUp.currentAtMs = currentAtMs;
+    this.#recordedAtMs = currentAtMs;
     this.#hasLoss = hasLoss;
+    this.#hasStoredValues = wasComplete && hasChanges;
+    this.view.check();
     // After the table's cache file, read the local log. The log may have changes that did not reach the cache file
     // before a crash.
     await this.#read({ from: "disk", ...(this.#topic.isKept && this.#watchingLoss) });
+    await this.#complete(opening);
+  }
+
+  /** Reads from the keepers if the table has never caught up. */
+  async #complete({ from, timeoutMs }: Opening): Promise<void> {
     if (this.#isComplete || from === "disk") return;
     try {
       await this.#catchUp.read(checkedTimeout(timeoutMs));
@@ -122,7 +185,7 @@ export class OpenTable {
       // Normally the table cannot open if it fails to catch up with the keepers. But the table may have caught up in an
       // earlier run, and need the keepers now only because its cache file is damaged. If that file still holds some
       // values, open the table anyway, because outdated values are better than none.
-      if (!wasComplete || !hasChanges || this.#stop.signal.aborted) throw error;
+      if (!this.#hasStoredValues || this.#stop.signal.aborted) throw error;
     }
   }
 
@@ -164,6 +227,8 @@ export class OpenTable {
   }
 
   async #follow(): Promise<void> {
+    if (this.#isLive) return;
+    this.#isLive = true;
     // Pass no `onError` callback to `follow` below, because `Topic.read` already reports the errors that an operator
     // can fix.
     const take = (events: readonly ReadEvent[]) => {
@@ -198,11 +263,16 @@ export class OpenTable {
     this.#recordProgress();
   }
 
+  #recordCurrent(): void {
+    if (this.#catchUp.currentAtMs !== this.#recordedAtMs) this.#recordProgress();
+  }
+
   #recordProgress(): void {
     const position = positionToText(this.#position);
-    const { missedAt, isInDoubt } = this.#catchUp;
+    const { missedAt, isInDoubt, currentAtMs } = this.#catchUp;
+    this.#recordedAtMs = currentAtMs;
     const missed = { missedAt, hasLoss: this.#hasLoss || isInDoubt || undefined };
-    this.view.file.setProgress({ position, isComplete: this.#isComplete, ...missed });
+    this.view.file.setProgress({ position, isComplete: this.#isComplete, ...missed, currentAtMs });
   }
 
   /**
@@ -224,7 +294,7 @@ export class OpenTable {
     // Refuse a client's value if it would push the table over its limits, because the table would then fail for all its
     // readers. Values from the node's own programs are not checked. Such a program chooses its own limits when it opens
     // the table, so they say nothing about the limits at other nodes.
-    if (body !== undefined && this.#share !== undefined) this.view.checkRoom(key, body.length);
+    if (body !== undefined && this.view.limits.share !== undefined) this.view.checkRoom(key, body.length);
     let onEnd = () => {};
     const unstored = new Promise<void>((resolve) => {
       onEnd = () => {
@@ -276,7 +346,9 @@ export class OpenTable {
    * dial fails.
    */
   async close(): Promise<void> {
+    this.#recordCurrent();
     this.#stop.abort(new MeshError("MESH_E_CLOSED", "the table is closed"));
-    await this.view.file.close();
+    this.#share?.close();
+    await this.view.close();
   }
 }

@@ -44,6 +44,8 @@ interface Progress {
   readonly missedAt?: string | undefined;
   /** True if the table lacks events that its keepers have lost. */
   readonly hasLoss?: boolean | undefined;
+  /** The table had all changes that its keepers had at this Unix time. Earlier versions omit this field. */
+  readonly currentAtMs?: number | undefined;
 }
 
 export interface StoredTable {
@@ -59,6 +61,8 @@ export interface StoredTable {
   readonly wasComplete: boolean;
   readonly missedAt: string | undefined;
   readonly hasLoss: boolean | undefined;
+  /** Undefined if the time is not known, or if a line of the table's file is damaged. */
+  readonly currentAtMs: number | undefined;
 }
 
 export interface TableFileOptions {
@@ -78,11 +82,15 @@ export class TableFile {
   #bytes = 0;
   /** Whether the file is incomplete or damaged. It is then rewritten the next time that the position is saved. */
   #isStale = true;
-  #isDiscarded = false;
+  #isAbandoned = false;
+  #isClosed = false;
   #waiting = new ChangeList();
   #progress: Progress | undefined;
+  /** Whether the file lacks `#progress`. */
+  #isProgressNew = false;
   #progressAtMs = Number.NEGATIVE_INFINITY;
   #cancelFlush: (() => void) | undefined;
+  #cancelProgress: (() => void) | undefined;
   #writing: Promise<void> = Promise.resolve();
 
   constructor(options: TableFileOptions) {
@@ -115,8 +123,9 @@ export class TableFile {
       isDamaged = true;
     }
     this.#isStale = isDamaged || this.#bytes === 0;
-    const { position, missedAt, hasLoss } = progress ?? {};
-    return { position: isDamaged ? undefined : position, wasComplete, missedAt, hasLoss };
+    const { missedAt, hasLoss } = progress ?? {};
+    const { position, currentAtMs } = (isDamaged ? undefined : progress) ?? {};
+    return { position, wasComplete, missedAt, hasLoss, currentAtMs };
   }
 
   addChange(change: Change): void {
@@ -130,6 +139,7 @@ export class TableFile {
    */
   setProgress(progress: Progress): void {
     this.#progress = progress;
+    this.#isProgressNew = true;
     this.#scheduleFlush();
   }
 
@@ -137,40 +147,64 @@ export class TableFile {
     this.#cancelFlush ??= this.#options.clock.inBackground(FLUSH_MS, () => this.#flush(false));
   }
 
-  /** Removes the table's file. Called when an error has made the table permanently unusable. */
+  /** Writes the position within `POSITION_MS`, even if no further change arrives. */
+  #scheduleProgress(): void {
+    if (this.#isClosed || this.#isAbandoned || !this.#isProgressNew) return;
+    this.#cancelProgress ??= this.#options.clock.inBackground(POSITION_MS, () => this.#flush(true));
+  }
+
+  /** Leaves the file as it is, and writes nothing more. */
+  abandon(): void {
+    this.#isAbandoned = true;
+  }
+
+  /** Removes the table's file, and writes nothing more. */
   discard(): void {
     const { folder, name } = this.#options;
-    this.#isDiscarded = true;
+    this.abandon();
     this.#writing = this.#writing.then(() => folder.remove(name)).catch(() => {});
   }
 
-  #flush(isLast: boolean): void {
+  #flush(withProgress: boolean): void {
     this.#cancelFlush?.();
     this.#cancelFlush = undefined;
     const nowMs = this.#options.clock.nowMs();
     const changes = this.#waiting;
     this.#waiting = new ChangeList();
-    const isDue = isLast || nowMs - this.#progressAtMs >= POSITION_MS;
-    const progress = isDue ? this.#progress : undefined;
-    if (isDue) this.#progress = undefined;
+    const isDue = withProgress || nowMs - this.#progressAtMs >= POSITION_MS;
+    const progress = isDue && this.#isProgressNew ? this.#progress : undefined;
+    if (isDue) {
+      this.#isProgressNew = false;
+      this.#cancelProgress?.();
+      this.#cancelProgress = undefined;
+    }
     if (progress !== undefined) this.#progressAtMs = nowMs;
+    this.#scheduleProgress();
     this.#writing = this.#writing
       .then(() => this.#write(changes, progress))
       .catch(() => {
         // The write has failed, for example on a full disk. The file now lacks these changes, so mark it for a complete
         // rewrite.
-        this.#isStale = true;
+        this.#rewriteLater();
       });
+  }
+
+  #rewriteLater(): void {
+    this.#isStale = true;
+    this.#isProgressNew = this.#progress !== undefined;
+    this.#scheduleProgress();
   }
 
   async #write(changes: ChangeList, progress: Progress | undefined): Promise<void> {
     const { folder, name, ...table } = this.#options;
-    if (this.#isDiscarded || (changes.length === 0 && progress === undefined)) return;
+    if (this.#isAbandoned || (changes.length === 0 && progress === undefined)) return;
     if (this.#isStale || this.#bytes > 1.5 * table.bytes() + SPARE_BYTES) {
       // A rewritten file must contain the table's position, which `progress` holds. If this call has no `progress`,
       // leave the rewrite to a later call.
-      if (progress === undefined) return;
+      if (progress === undefined) return this.#rewriteLater();
       await checkFloor(folder, table.bytes());
+      // A table that has failed meanwhile has dropped its values.
+      if (this.#isAbandoned) return;
       this.#bytes = 0;
       await folder.replaceText(name, this.#partsOf(table.changes(), progress));
       this.#isStale = false;
@@ -197,9 +231,15 @@ export class TableFile {
     yield part;
   }
 
-  async close(): Promise<void> {
+  /** Resolves when the buffered changes and the position are written, or the write has failed. */
+  save(): Promise<void> {
     this.#flush(true);
-    await this.#writing;
+    return this.#writing;
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true;
+    return this.save();
   }
 }
 

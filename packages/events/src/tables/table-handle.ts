@@ -22,6 +22,8 @@ const REFERENCE_BYTES = 16;
 
 /** A table's values as JSON texts, for programs that are not written in JavaScript. */
 export interface TableTexts {
+  /** False if the node has never got the whole table, so that a missing key may well exist. */
+  readonly hasCaughtUp?: boolean;
   get(key: string): string | undefined;
   /** Returns a snapshot of the table's entries. The snapshot's memory counts towards `share`. */
   entries(share?: Share): Iterable<[key: string, text: string]>;
@@ -36,18 +38,21 @@ export class TableHandle<T> implements TopicTable<T> {
   readonly #view: TableView;
   readonly #table: OpenTable;
   readonly #release: () => Promise<void>;
+  readonly #forget: () => void;
   readonly #removeListeners: (() => void)[] = [];
   #closing: Promise<void> | undefined;
 
-  constructor(table: OpenTable, release: () => Promise<void>) {
+  constructor(table: OpenTable, release: () => Promise<void>, forget: () => void) {
     this.#view = table.view;
     this.#table = table;
     this.#release = release;
+    this.#forget = forget;
   }
 
   get [TEXTS](): TableTexts {
     const view = this.#view;
     return {
+      hasCaughtUp: this.#table.hasCaughtUp,
       get: (key) => view.values.get(key)?.text,
       entries: (share) => {
         const list = view.list();
@@ -67,6 +72,10 @@ export class TableHandle<T> implements TopicTable<T> {
 
   get isCurrent(): boolean {
     return this.#closing === undefined && this.#table.isCurrent;
+  }
+
+  get staleSinceMs(): number | undefined {
+    return this.isCurrent ? undefined : this.#table.currentAtMs;
   }
 
   get hasMissedEvents(): boolean {
@@ -120,6 +129,12 @@ export class TableHandle<T> implements TopicTable<T> {
 
   #checkOpen(): void {
     if (this.#closing !== undefined) throw new MeshError("MESH_E_CLOSED", "the table is closed");
+  }
+
+  async forget(): Promise<void> {
+    this.#checkOpen();
+    this.#forget();
+    await this.close();
   }
 
   close(): Promise<void> {

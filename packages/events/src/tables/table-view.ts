@@ -15,12 +15,15 @@ import { memoryOfText } from "./json-text.js";
 import { ChangeList, type HeldChange, heldChange } from "./packed-changes.js";
 import { PackedValues } from "./packed-values.js";
 import { TableFile } from "./table-file.js";
+import { tableFileOf, tablesFolderOf } from "./table-names.js";
 
 export interface TableLimits {
   readonly maxKeys: number;
   readonly maxBytes: number;
-  /** If a client has opened the table, the table's memory and CPU time are charged to this share. */
+  /** The table's memory and CPU time are charged to this share, unless one of the node's own programs has opened it. */
   readonly share?: Share | undefined;
+  /** True if the node only follows the table. Such a table keeps its file when it fails. */
+  readonly isUnused?: boolean;
 }
 
 /** A line in the table's cache file has about this many bytes in addition to the value that it stores. */
@@ -35,13 +38,14 @@ export class TableView {
   readonly file: TableFile;
   readonly #host: Pick<EventsHost, "clock" | "report">;
   readonly #topic: string;
-  readonly #limits: TableLimits;
+  #limits: TableLimits;
   readonly #latest: LatestValues<HeldChange>;
   /** For each key with a write in progress, the timestamp of the latest such write. */
   readonly #pending = new Map<string, number>();
   readonly #listeners = new Set<Listener>();
-  readonly #memory: Hold | undefined;
-  #memoryBytes = 0;
+  #memory: Hold | undefined;
+  /** The memory that the values take. It is counted only once the table has had a share. */
+  #memoryBytes: number | undefined;
   #list: ChangeList | undefined;
   #error: MeshError | undefined;
 
@@ -52,24 +56,54 @@ export class TableView {
     this.#topic = topic;
     this.#limits = limits;
     this.#memory = limits.share?.count("stored");
+    this.#memoryBytes = limits.share && 0;
+    const maxKeys = () => this.#limits.maxKeys;
     this.#latest = new LatestValues({
       values: new PackedValues(host.random.next() * 2 ** 32),
       isDeletion: ({ isDeletion }) => isDeletion,
       bytesOf: (_, { bytes }) => bytes,
-      maxTombstones: limits.maxKeys,
+      get maxTombstones() {
+        return maxKeys();
+      },
       onCount: (count, change) => {
         this.#list = undefined;
-        if (this.#memory !== undefined) this.#memoryBytes += count * memoryOf(change.key, change.text ?? "");
+        if (this.#memoryBytes !== undefined) this.#memoryBytes += count * memoryOf(change.key, change.text ?? "");
       },
     });
     this.file = new TableFile({
-      folder: host.diskAt(`tables/${realm}`),
-      name: `${topic.slice(realm.length + 1)}.table`,
+      folder: tablesFolderOf(host, realm),
+      name: tableFileOf(topic.slice(realm.length + 1)),
       clock: host.clock,
-      step: () => limits.share?.step(),
+      step: () => this.#limits.share?.step(),
       bytes: () => this.#latest.bytes + LINE_BYTES * this.size,
       changes: () => new ChangeList(this.#latest.winners()),
     });
+  }
+
+  get limits(): TableLimits {
+    return this.#limits;
+  }
+
+  /** Replaces the limits. If the table does not fit the new limits, it keeps the old ones, and returns the reason. */
+  setLimits(limits: TableLimits): MeshError | undefined {
+    const { share } = limits;
+    const excess = this.#excessOver(limits);
+    if (excess !== undefined) return excess;
+    if (share !== undefined && this.#memoryBytes === undefined) {
+      this.#memoryBytes = 0;
+      for (const { key, text = "" } of this.#latest.winners()) this.#memoryBytes += memoryOf(key, text);
+    }
+    const bytes = this.#memoryBytes ?? 0;
+    const memory = share?.count("stored");
+    // Both shares draw on one pool, in which the table must not count twice.
+    this.#memory?.set(0);
+    if (memory?.tryResize(bytes) === false) {
+      this.#memory?.set(bytes);
+      return share!.refusal("stored");
+    }
+    this.#memory = memory;
+    this.#limits = limits;
+    return undefined;
   }
 
   /** Throws if the table has failed. */
@@ -109,10 +143,9 @@ export class TableView {
    */
   restore(change: Change, bytes: number): boolean {
     if (this.hasFailed || this.#latest.apply(change.key, heldChange(change, bytes)) !== "applied") return false;
-    const { maxKeys, maxBytes } = this.#limits;
-    if (this.#latest.values.size > maxKeys) this.#exceeds(`${maxKeys} keys`);
-    if (this.#latest.bytes > maxBytes) this.#exceeds(`${maxBytes} bytes`);
-    if (this.#memory?.tryResize(this.#memoryBytes) === false) this.fail(this.#limits.share!.refusal("stored"));
+    const excess = this.#excessOver(this.#limits);
+    if (excess !== undefined) this.fail(excess);
+    else if (this.#memory?.tryResize(this.#memoryBytes!) === false) this.fail(this.#limits.share!.refusal("stored"));
     return !this.hasFailed;
   }
 
@@ -150,8 +183,11 @@ export class TableView {
     if (memory > 0 && share?.hasRoom("stored", memory) === false) throw share.refusal("stored");
   }
 
-  #exceeds(limit: string): void {
-    this.fail(new MeshError("MESH_E_OVERLOADED", `the table ${this.#topic} has more than ${limit}, its limit`));
+  #excessOver({ maxKeys, maxBytes }: TableLimits): MeshError | undefined {
+    const hasTooManyKeys = this.#latest.values.size > maxKeys;
+    if (!hasTooManyKeys && this.#latest.bytes <= maxBytes) return undefined;
+    const limit = hasTooManyKeys ? `${maxKeys} keys` : `${maxBytes} bytes`;
+    return new MeshError("MESH_E_OVERLOADED", `the table ${this.#topic} has more than ${limit}, its limit`);
   }
 
   /** From now on, every use of the table throws this error. */
@@ -159,8 +195,19 @@ export class TableView {
     this.#error ??= error;
     this.#latest.clear();
     this.#list = undefined;
+    this.#releaseMemory();
+    if (this.#limits.isUnused) this.file.abandon();
+    else this.file.discard();
+  }
+
+  #releaseMemory(): void {
     this.#memory?.release();
-    this.file.discard();
+    this.#memory = undefined;
+  }
+
+  close(): Promise<void> {
+    this.#releaseMemory();
+    return this.file.close();
   }
 
   /** Returns a function that removes the listener. The same listener can be added several times. */

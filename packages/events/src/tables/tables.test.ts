@@ -168,7 +168,7 @@ test("a program that changes a value which it got does not change the table", ()
 
 test("a change right before close leaves the file alone after the table has closed, and is in the next table", () =>
   VirtualMesh.test(async (mesh) => {
-    const office = mesh.start("office", { keep });
+    const office = mesh.start("office", { keep, followsStored: false });
     const table = await office.table("prices");
     const file = () => mesh.machine("office").drive.textsAt("tables/shop").get("prices.table");
     const [, atClose] = await Promise.all([table.set("tea", 350), table.close().then(file)]);

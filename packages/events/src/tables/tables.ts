@@ -1,23 +1,35 @@
 /**
- * Opens tables for programs (docs/how-to/tables.md). A table follows its topic for as long as a handle is open.
+ * Opens tables for programs (docs/how-to/tables.md). When a table's last handle closes, the node goes on following the
+ * table if `Following` wants that, and the next program takes the table over.
  *
- * `Events` owns this class and ends it with `close`. There is one entry for each open table.
+ * `Events` owns this class and ends it with `close`. There is one entry for each table that is open or followed. The
+ * node follows at most `MAX_FOLLOWED` tables besides those that the option `follow` names.
  */
 import { MeshError, type Share } from "@meshwork/base";
 import type { TableOptions, TopicTable } from "../api/types.js";
-import { checkWritable } from "../topics/topic.js";
+import { checkWritable, type Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { reportUnknown } from "../values/arguments.js";
 import { describe } from "../values/user-values.js";
-import { OpenTable } from "./open-table.js";
+import { Following } from "./following.js";
+import { type Opening, OpenTable } from "./open-table.js";
 import { TableHandle } from "./table-handle.js";
 import type { TableLimits } from "./table-view.js";
 
 const DEFAULTS: TableLimits = { maxKeys: 100_000, maxBytes: 256 * 1024 * 1024 };
+/** Each followed table holds a stream to a keeper. */
+const MAX_FOLLOWED = 128;
+/** After a failure, the node tries this much later to follow a table again. A leaf waits longer, to save data. */
+const RETRY_MS = 30_000;
+const LEAF_RETRY_MS = 300_000;
 
 interface Shared {
   readonly table: OpenTable;
+  /** Resolves when the current handles may use the table. */
+  ready: Promise<void>;
   handles: number;
+  /** If true, the table's file is removed when the table closes. */
+  isForgotten: boolean;
 }
 
 export class Tables {
@@ -28,9 +40,15 @@ export class Tables {
    * never write the same file.
    */
   readonly #closing = new Map<string, Promise<void>>();
+  readonly #following: Following;
+  #cancelRetry: (() => void) | undefined;
+  #isClosed = false;
 
-  constructor(topics: Topics) {
+  constructor(topics: Topics, followsStored: boolean) {
     this.#topics = topics;
+    this.#following = new Following(topics, followsStored);
+    // New rules may allow a table that was forbidden or deleted.
+    topics.rules.onChange(() => void this.followAll());
     topics.removals.addUser(() => this.#failDeleted());
   }
 
@@ -50,52 +68,139 @@ export class Tables {
   }
 
   sizes(): Record<string, number> {
-    const keys = [...this.#open.values()].reduce((sum, { table }) => sum + table.view.size, 0);
-    return { topicTables: this.#open.size, topicTableKeys: keys };
+    const all = [...this.#open.values()];
+    return {
+      topicTables: all.length,
+      topicTableKeys: all.reduce((sum, { table }) => sum + table.view.size, 0),
+      topicTablesFollowed: all.filter(({ handles }) => handles === 0).length,
+    };
   }
 
-  /** Returns a handle for a table. If the table is already open, it keeps the options of the call that opened it. */
+  /** Returns a handle for a table. If the table has other handles, it keeps the options of the first one. */
   async open<T>(name: string, options: TableOptions = {}, share?: Share): Promise<TopicTable<T>> {
     const { host } = this.#topics;
     reportUnknown(host, "table", options, ["mesh", "timeoutMs", "from", "maxKeys", "maxBytes"]);
     const topic = this.#topics.get(name, options.mesh);
+    const { key } = topic;
     checkWritable(topic);
-    this.#topics.removals.check(topic.key);
+    this.#topics.removals.check(key);
     // If the table has failed because this node was not allowed to read it, open it again. The rules may have changed
     // since.
-    const failed = this.#open.get(topic.key);
-    if (failed?.table.view.error?.code === "MESH_E_NOT_ADMITTED") void this.#close(topic.key, failed);
-    const known = this.#open.get(topic.key);
-    const shared = known ?? {
-      table: new OpenTable(
-        this.#topics,
-        topic,
-        { ...checkedLimits(options), share },
-        options,
-        this.#closing.get(topic.key),
-      ),
-      handles: 0,
-    };
-    this.#open.set(topic.key, shared);
+    const failed = this.#open.get(key);
+    if (failed?.table.view.error?.code === "MESH_E_NOT_ADMITTED") void this.#close(key, failed);
+    const known = this.#open.get(key);
+    const isFirst = known === undefined || known.handles === 0;
+    const shared = known ?? this.#add(topic, { ...checkedLimits(options), share }, options);
+    if (known?.handles === 0) known.ready = known.table.takeOver({ ...checkedLimits(options), share }, options);
     shared.handles++;
+    shared.isForgotten = false;
     const release = async () => {
-      if (--shared.handles === 0) await this.#close(topic.key, shared);
+      if (--shared.handles === 0) await this.#followOrClose(key, shared);
+    };
+    const forget = () => {
+      if (this.#following.isNamed(key))
+        throw new MeshError("MESH_E_REFUSED", `this node is told to follow ${name}`, {
+          hint: "remove the table from --follow, MESH_FOLLOW or the option follow, and restart the node",
+        });
+      shared.isForgotten = true;
     };
     try {
-      await shared.table.ready;
+      await shared.ready;
       // A table that was already open may still be outdated. The call that opened it may not have waited for the
       // keepers, or may have found no keeper.
-      if (known !== undefined && !shared.table.isCurrent) await shared.table.waitForKeepers(options);
+      if (!isFirst && !shared.table.isCurrent) await shared.table.waitForKeepers(options);
     } catch (error) {
       await release();
       throw error;
     }
-    return new TableHandle<T>(shared.table, release);
+    return new TableHandle<T>(shared.table, release, forget);
+  }
+
+  #add(topic: Topic, limits: TableLimits, opening: Opening): Shared {
+    const { key } = topic;
+    const table = new OpenTable(this.#topics, topic, limits, opening, this.#closing.get(key));
+    const shared: Shared = { table, ready: table.ready, handles: 0, isForgotten: false };
+    this.#open.set(key, shared);
+    table.ended.addEventListener("abort", () => {
+      if (shared.handles === 0) void this.#followOrClose(key, shared);
+    });
+    return shared;
+  }
+
+  /** Starts to follow the tables that the option `follow` names, and then the tables on the disk. */
+  async followAll(): Promise<void> {
+    this.#cancelRetry?.();
+    this.#cancelRetry = undefined;
+    for (const key of this.#topics.followed) void this.#follow(key);
+    try {
+      for (const key of await this.#following.stored()) await this.#follow(key);
+    } catch {
+      // The disk cannot list the tables. The node reports such a disk when it lists its topics.
+      this.#retryLater();
+    }
+  }
+
+  async #follow(key: string): Promise<void> {
+    if (this.#isClosed || this.#open.has(key)) return;
+    if (!this.#following.wants(key)) {
+      // The removal of a deleted topic can outlast the rule that has deleted it.
+      if (this.#topics.removals.isBusy) this.#retryLater();
+      return;
+    }
+    const shared = this.#add(this.#topics.at(key), this.#following.limitsOf(key), { from: "disk" });
+    await shared.ready.catch(() => {});
+    if (shared.handles === 0) await this.#followOrClose(key, shared);
+  }
+
+  /** Decides what becomes of a table without handles. Resolves when the table's file has all its changes. */
+  async #followOrClose(key: string, shared: Shared): Promise<void> {
+    if (this.#open.get(key) !== shared) return;
+    const { table } = shared;
+    if (shared.isForgotten || !this.#following.wants(key)) return this.#close(key, shared);
+    if (!table.isWorking) {
+      const { error, limits } = table.view;
+      if (error !== undefined && limits.isUnused) this.#reportUnfollowed(key, error.message);
+      // A table that has outgrown the memory for followed tables would only outgrow it again.
+      if (!limits.isUnused || error?.code !== "MESH_E_OVERLOADED") this.#retryLater();
+      return this.#close(key, shared);
+    }
+    const isNamed = this.#following.isNamed(key);
+    if (!isNamed && !table.hasCaughtUp && table.view.size === 0) return this.#close(key, shared);
+    const refusal = table.view.setLimits(this.#following.limitsOf(key))?.message ?? this.#makeRoom();
+    if (refusal === undefined) return table.view.file.save();
+    this.#reportUnfollowed(key, refusal);
+    return this.#close(key, shared);
+  }
+
+  /**
+   * Forgets an empty table if the node follows too many tables, because every mistyped name can leave an empty table
+   * behind. Returns a reason if there are still too many.
+   */
+  #makeRoom(): string | undefined {
+    const stored = [...this.#open].filter(([key, { handles }]) => handles === 0 && !this.#following.isNamed(key));
+    if (stored.length <= MAX_FOLLOWED) return undefined;
+    const empty = stored.findLast(([, { table }]) => table.isWorking && table.view.size === 0);
+    if (empty === undefined) return `it already follows ${MAX_FOLLOWED} tables`;
+    empty[1].isForgotten = true;
+    void this.#close(...empty);
+    return undefined;
+  }
+
+  #reportUnfollowed(topic: string, why: string): void {
+    this.#topics.host.report({ kind: "table-not-followed", topic, why });
+  }
+
+  #retryLater(): void {
+    const { clock, leaf } = this.#topics.host;
+    if (this.#isClosed) return;
+    const delayMs = leaf === undefined ? RETRY_MS : LEAF_RETRY_MS;
+    this.#cancelRetry ??= clock.inBackground(delayMs, () => void this.followAll());
   }
 
   #close(key: string, shared: Shared): Promise<void> {
     if (this.#open.get(key) !== shared) return Promise.resolve();
     this.#open.delete(key);
+    if (shared.isForgotten) shared.table.view.file.discard();
     const closing: Promise<void> = Promise.all([this.#closing.get(key), shared.table.close()]).then(() => {
       if (this.#closing.get(key) === closing) this.#closing.delete(key);
     });
@@ -104,6 +209,8 @@ export class Tables {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#cancelRetry?.();
     for (const [key, shared] of [...this.#open]) void this.#close(key, shared);
     await Promise.all(this.#closing.values());
   }

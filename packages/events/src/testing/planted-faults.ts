@@ -18,6 +18,8 @@ import { Watermarks } from "../sites/watermarks.js";
 import { Cursor } from "../state/cursor.js";
 import { IncrementBudget } from "../state/increments.js";
 import { LatestValues } from "../state/latest-values.js";
+import { Following } from "../tables/following.js";
+import { KeeperContact } from "../tables/keeper-contact.js";
 import { Losses } from "../topics/losses/losses.js";
 import { PassCheck } from "../topics/scrub/pass-check.js";
 import { Scrub } from "../topics/scrub/scrub.js";
@@ -107,6 +109,8 @@ export const PLANTED_FAULTS = {
     };
   },
   "spare-waiting-jobs": () => replace(PrefetchWindow, "waiting", () => () => []),
+  "follow-tables": () => replace(Following, "wants", () => () => false),
+  "hear-keepers": () => replace(KeeperContact, "sample", () => () => Number.POSITIVE_INFINITY),
   "later-time-wins": () =>
     replace(LatestValues, "apply", (apply, values) => (key, change) => {
       values.drop(key);

@@ -29,6 +29,8 @@ const NEIGHBOUR_IDS = 100;
 const MAX_TEST_MS = 30 * 86_400_000;
 
 export interface MachineOptions {
+  readonly follow?: readonly string[];
+  readonly followsStored?: boolean;
   readonly keep?: readonly string[] | Readonly<Record<string, KeepLimits>>;
   /**
    * The size limit of one log file. Unlike a real node, a virtual node accepts tiny file sizes and tiny retention
@@ -164,6 +166,8 @@ export class VirtualMesh {
       bucket: this.bucket,
       archiveEveryMs: machine.options.archiveEveryMs,
       scrubEveryMs: machine.options.scrubEveryMs,
+      follow: machine.options.follow,
+      followsStored: machine.options.followsStored,
       mqttTopic: machine.options.mqttTopic,
       generation: (machine.node?.entry.record.generation ?? 0) + 1,
       random: this.random.fork(),

@@ -62,6 +62,12 @@ export class VirtualNetwork implements Network {
     return this.#options.routeTo(peer).link.latencyMs > NEAR_MS;
   }
 
+  /** Acts as if a reachable node sent one packet each ms. */
+  packetsFrom(peer: string): number | undefined {
+    const { link, target } = this.#options.routeTo(peer);
+    return link.isCut || target === undefined ? undefined : this.#options.clock.nowMs();
+  }
+
   /** Resolves after a round trip to the node. Rejects if the node does not answer, or does not admit this node. */
   async connect(to: string): Promise<void> {
     await this.#options.life.sleep((await this.#reach(to)).link.latencyMs);

@@ -18,6 +18,7 @@ import { meshOf, nameOf } from "../topic-keys.js";
 import { StoredKinds } from "./access/stored-kinds.js";
 import {
   archiveFiguresOf,
+  emptyFigures,
   figuresOf,
   mostImportant,
   type TopicUsers,
@@ -112,7 +113,7 @@ export class Status {
    * problem (`isTroubled`).
    */
   async figures(): Promise<readonly TopicFigures[]> {
-    const { host, folders, replicas, kept, removals } = this.#topics;
+    const { host, folders, replicas, kept, removals, rights } = this.#topics;
     const keys = (await folders.keys()).filter(
       (key) => meshOf(key) === host.self.mesh && classifyName(key).kind !== "progress",
     );
@@ -133,6 +134,11 @@ export class Status {
       const users = isRoster ? {} : await this.#usersOf(replica.key);
       const figures = await figuresOf(replica, { ...users, scrub: this.#topics.scrub.figuresOf(replica) }, host.clock);
       if (!isRoster || figures.isTroubled) all.push({ ...figures, ...(kind && { kind }) });
+    }
+    for (const key of rights.forbidden().keys()) {
+      const at = all.findIndex(({ topic }) => topic === nameOf(key));
+      const [figures = emptyFigures(key, kept.has(key))] = at < 0 ? [] : all.splice(at, 1);
+      all.push({ ...figures, isForbidden: true, isTroubled: true });
     }
     return mostImportant(all);
   }

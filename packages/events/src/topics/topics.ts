@@ -51,6 +51,8 @@ import { UnfinishedWork } from "./unfinished-work.js";
 export interface TopicsOptions {
   /** The topics of the node's own mesh that it keeps. */
   readonly keep: ReadonlyMap<string, KeepLimits>;
+  /** The tables of the node's own mesh that it follows, even if no program has ever opened them. */
+  readonly follow?: readonly string[] | undefined;
   /** This node uses only keepers of these types. An empty list allows all types. */
   readonly keeperTypes: readonly string[];
   /** The topic of this node's MQTT hub. */
@@ -84,6 +86,8 @@ const CHECK_FILES_EVERY = 6;
 export class Topics {
   readonly host: EventsHost;
   readonly kept: KeptSet;
+  /** The tables that the option `follow` names, each as `<mesh>/<topic>`. */
+  readonly followed: readonly string[];
   readonly local: LocalTopics;
   readonly realms: TopicRealms;
   readonly rules: TopicRules;
@@ -135,7 +139,7 @@ export class Topics {
    */
   constructor(
     host: EventsHost,
-    { keep, keeperTypes, mqttTopic, fileBytes, archiveEveryMs, scrubEveryMs = 0 }: TopicsOptions,
+    { keep, follow = [], keeperTypes, mqttTopic, fileBytes, archiveEveryMs, scrubEveryMs = 0 }: TopicsOptions,
   ) {
     const rules = new TopicRules(host, mqttTopic, (key) => this.local.find(key)?.target);
     this.local = new LocalTopics(host, this);
@@ -147,7 +151,8 @@ export class Topics {
     );
     const family = new FamilyBytes(kept, rules);
     const realms = new TopicRealms(host);
-    const rights = new TopicRights({ host, kept, realms, rules, keeperTypes });
+    this.followed = follow.map((name) => `${host.self.mesh}/${name}`);
+    const rights = new TopicRights({ host, kept, followed: this.followed, realms, rules, keeperTypes });
     const passes = new WriterPasses({ host, realms, rights });
     const folders = new TopicFolders(host, realms);
     const tenants = new Tenants({ host, realms, folders });
@@ -177,6 +182,7 @@ export class Topics {
       partialBatches: this.partialBatches,
       retentionClock: this.retentionClock,
       ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes, archiveEveryMs },
+      isKeeper: (key) => rights.isKeeper(key),
       keepOpen: (key) => replicas.open(key),
       indexCache: this.#indexCache,
       hasManyTopics: () => replicas.size > FEW_TOPICS,
@@ -261,7 +267,7 @@ export class Topics {
   async start(): Promise<void> {
     const mistake = this.rights.mistakeIn(this.host.self.mesh);
     if (mistake !== undefined) this.#cannotKeep(mistake);
-    if (this.kept.names.length > 0)
+    if (this.kept.names.length + this.followed.length > 0)
       this.#cancelReport = this.host.clock.inBackground(RULES_MS, () => this.rights.reportGaps());
     await this.#openStored();
     this.groupCopies?.start();

@@ -99,6 +99,11 @@ export interface NodeOptions {
    */
   readonly keep?: readonly string[] | Readonly<Record<string, KeepLimits>>;
   /**
+   * Up to 64 tables that the node fetches at its start and keeps up to date, so that it has them when it is offline. A node also follows every other
+   * table on its disk, unless it is a leaf or the list contains `off`. See docs/how-to/tables.md. Default: MESH_FOLLOW, if that variable is set.
+   */
+  readonly follow?: readonly string[];
+  /**
    * Where the node copies the topics that it keeps with `archive: true`: an S3-compatible bucket as `{ url, keyFile }`, or the path of an existing
    * directory. The variable for `keyFile` is MESH_ARCHIVE_KEY_FILE. Default: MESH_ARCHIVE, if that variable is set.
    */

@@ -7,7 +7,7 @@
 import { listItems, MeshError, readQuantity } from "@meshwork/base";
 import type { KeepLimits } from "@meshwork/events/types";
 import { describe } from "@meshwork/events/values";
-import { isKeepName, isNodeType, typedTopicOf } from "@meshwork/protocol";
+import { isKeepName, isNodeType, isTopicName, typedTopicOf } from "@meshwork/protocol";
 import type { NodeOptions } from "../api/types.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 
@@ -16,6 +16,7 @@ import { warnOfUnknown } from "../values/unknown-names.js";
  * cannot enforce a very small limit.
  */
 const MIN_BYTES = 8 * 1024 * 1024;
+const MAX_FOLLOWED = 64;
 const LIMITS = [
   "bytes",
   "days",
@@ -85,6 +86,16 @@ export function checkArchived(keep: ReadonlyMap<string, KeepLimits>, hasBucket: 
     throw bad(
       `${name} needs an archive; name a bucket or a directory with the option archive, --archive or MESH_ARCHIVE`,
     );
+}
+
+/** Checks the option `follow`. The item `off` makes the node follow no table but those in the list. */
+export function followedTables(items: readonly string[]): { follow: readonly string[]; followsStored: boolean } {
+  const refuse = (why: string) => new MeshError("MESH_E_BAD_OPTION", `follow (or MESH_FOLLOW): ${why}`);
+  const follow = [...new Set(items)].filter((item) => item !== "off").map(typedTopicOf);
+  for (const name of follow)
+    if (!isTopicName(name)) throw refuse(`${describe(name)} is not the name of a table, such as prices`);
+  if (follow.length > MAX_FOLLOWED) throw refuse(`it lists ${follow.length} tables, at most ${MAX_FOLLOWED}`);
+  return { follow, followsStored: !items.includes("off") };
 }
 
 export function keeperTypes(types: readonly string[]): readonly string[] {

@@ -20,7 +20,7 @@ import { BOUND } from "../addresses/own-addresses.js";
 import type { Logger, NodeOptions } from "../api/types.js";
 import { archiveOptions } from "./archive-options.js";
 import { contactsOf } from "./contacts.js";
-import { checkArchived, keeperTypes, keptTopics } from "./kept-topics.js";
+import { checkArchived, followedTables, keeperTypes, keptTopics } from "./kept-topics.js";
 import { bindOfTicket, networkOptions } from "./network-options.js";
 import { otelOptions, warnOfUnsupported } from "./otel-variables.js";
 import { availableResources } from "./resource-limits.js";
@@ -100,6 +100,7 @@ export function resolveOptions(options: NodeOptions, env: Environment) {
     tags: tagsOf(options, settings),
     /** Topics whose events this node keeps. */
     keep,
+    ...followedTables(settings.follow ?? []),
     archive,
     // The name of the topic that stores MQTT messages. It is not validated here, because the MQTT hub does that.
     mqttTopic: settings.mqttTopic || undefined,

@@ -116,10 +116,14 @@ export function showNotice(node: Reporter, notice: Notice): void {
       const why = `keep: the lists of ${topic} protect little, because any member can become a keeper; sign them where the authority is: ${command}`;
       return void warnOnce(`unsigned ${name} ${topic}`, new MeshError("MESH_E_BAD_OPTION", why));
     }
-    case "unlisted-keeper": {
-      const { topic, keepers } = notice;
-      const why = `keep: the rule for ${topic} names only ${keepers.join(", ")} as keepers, so no other node uses this one`;
-      return void warnOnce(`unlisted ${name} ${topic}`, new MeshError("MESH_E_NOT_ADMITTED", why));
+    case "forbidden-topic":
+      return void warnOnce(`forbidden ${name} ${notice.topic}`, new MeshError("MESH_E_NOT_ADMITTED", notice.why));
+    case "table-not-followed": {
+      const { topic, why } = notice;
+      const summary = "a table is not followed";
+      const hint = `its copy gets old while no program has it open; \`mesh table NAME --forget\` removes a copy that you do not need`;
+      const error = new MeshError("MESH_E_REFUSED", `${name} does not follow ${topic}: ${why}`, { summary, hint });
+      return void warnOnce(`unfollowed ${name} ${topic}`, error);
     }
     case "foreign-records": {
       const { topic, writer } = notice;

@@ -48,10 +48,17 @@ export interface EventsLinks {
 }
 
 export function createEvents(parts: NodeComponents, links: EventsLinks): Events {
-  const { keeperTypes, mqttTopic, scrubEveryMs } = parts.options;
+  const { follow, followsStored, keeperTypes, mqttTopic, scrubEveryMs } = parts.options;
   const keep = withRoster(parts, links.labels);
   watchHttpRequests();
-  const events = new Events(hostOf(parts, links), { keep, keeperTypes, mqttTopic, scrubEveryMs });
+  const events = new Events(hostOf(parts, links), {
+    keep,
+    follow,
+    followsStored,
+    keeperTypes,
+    mqttTopic,
+    scrubEveryMs,
+  });
   const { requests, streams } = events.peerHandlers;
   for (const [operation, answer] of Object.entries(requests)) links.handlers.register(operation, answer);
   for (const [operation, serve] of Object.entries(streams))
@@ -135,6 +142,7 @@ function networkOf(
     },
     compression: options.isLeaf && options.compress === "auto" ? "on" : options.compress,
     deflater: new ThreadDeflater(),
+    packetsFrom: (id) => transport.countersOf(id)?.receivedPackets,
     isFar: (id) => {
       const { path, rttMs = 0 } = transport.peer(id) ?? {};
       // Never compress over loopback, although on a busy machine its round trip can take longer than `NEAR_MS`.

@@ -269,6 +269,10 @@ export const METRIC = {
     help: "Events that the node has lost and not received again, until an operator accepts the loss",
     read: ({ missing = 0 }) => missing,
   }),
+  forbidden: topicGauge("mesh.topic.forbidden", "{topic}", "meshwork_topic_forbidden", {
+    help: "1 if the node is told to keep or follow the topic, although a rule forbids that",
+    read: ({ isForbidden }) => (isForbidden ? 1 : undefined),
+  }),
   scrubAgeSeconds: topicGauge("mesh.topic.scrub.age", "s", "meshwork_topic_scrub_age_seconds", {
     help: "Time since the scrub's last finished round of the logs began",
     read: ({ scrub }) => seconds(scrub?.logs?.ageMs),

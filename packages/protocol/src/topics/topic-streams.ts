@@ -201,6 +201,8 @@ export interface TopicFigures
    * and groups that may need an alert first. Earlier versions neither send this field nor sort their lists that way.
    */
   readonly isTroubled?: boolean;
+  /** True if the node's option `keep` or `follow` names the topic, although a rule forbids that. */
+  readonly isForbidden?: boolean;
   /** The readers that have read the topic in the last week, beginning with the reader that is furthest behind. */
   readonly readers: readonly TopicReaderFigures[];
   /** The client programs that have appended through this node since it started. */

@@ -104,6 +104,8 @@ test.each<Rule>([
   ["drop-waiting-jobs", "prefetch/started-late", 17, workers],
   ["spare-waiting-jobs", "prefetch/attempt-lost", 5, workers],
   ["later-time-wins", "tables/differ", 8, { programs: ["tables"], faults: ["split", "clock"], tableLimits: {} }],
+  ["follow-tables", "offline/old-price", 4, { programs: ["tables"] }],
+  ["hear-keepers", "offline/wrong-time", 4, { programs: ["tables"] }],
   ["store-confirmations", "cursors/moved-back", 1, { programs: ["readers"] }],
   ["confirm-only-what-was-read", "cursors/skipped", 1, { programs: ["readers"] }],
   ["load-progress", "derive/result-twice", 1, { programs: ["derive"] }],

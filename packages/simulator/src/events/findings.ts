@@ -31,6 +31,11 @@ export const JUDGES = {
    * keepers have a size limit, or if a fault has damaged the topic.
    */
   tables: ["stale-when-opened", "stale-for-ever", "foreign-value", "differ", "false-alarm"],
+  /**
+   * No shop answers with a price that was replaced more than ten seconds before the shop went offline. The shop says
+   * that its copy may be old, and names a time shortly before the outage.
+   */
+  offline: ["old-price", "wrong-time"],
   /** A cursor skips nothing, and never moves back. A live read loop keeps running, whatever happens to other nodes. */
   cursors: ["skipped", "moved-back", "loop-failed"],
   /** Damage that nobody reads is repaired, so that a much later loss of the other copy loses nothing. */

@@ -22,6 +22,7 @@ import { RECOVERY_MS } from "./history.js";
 import { isKnown } from "./known-failures.js";
 import { Leaves } from "./leaves.js";
 import { loseHome } from "./lost-home.js";
+import { askOfflineShops } from "./offline-shops.js";
 import type { Plan } from "./plan.js";
 import { Readers } from "./readers.js";
 import { replaceKeeper } from "./replacement.js";
@@ -90,6 +91,7 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
   );
   if (seed % 4 === 2) await replaceKeeper(world, seed).catch(onUncaught);
   if (seed % 4 === 1 && groups.length > 0) await disturbFarWorker(world, seed).catch(onUncaught);
+  if (seed % 4 === 0 && world.plan.programs.includes("tables")) await askOfflineShops(world, seed).catch(onUncaught);
   if (seed % 10 === 9) {
     const loss = await silentDamage(seed, seed % 20 === 9 ? "logs" : "passes").catch(onUncaught);
     if (loss) world.find("scrub/lost", loss);

@@ -60,7 +60,8 @@ export class Tables implements Workload {
     const calledAtMs = world.nowMs;
     // If the table is already open on this node, `node.table` returns that copy without catching up. The check below
     // therefore allows such a copy to lack the changes of the last few seconds.
-    const isShared = this.#handles.some((handle) => handle.node === node) || node.events.sizes().topicTables! > 0;
+    const { topicTables, topicTablesFollowed } = node.events.sizes();
+    const isShared = this.#handles.some((handle) => handle.node === node) || topicTables! > topicTablesFollowed!;
     world.log(`${node.name} opens the table`);
     const handle = { node, table: await world.call(node, "table", node.table<Price>(TOPICS.table)) };
     if (!world.history.isCalmSince(calledAtMs)) return handle;

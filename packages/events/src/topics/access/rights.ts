@@ -11,7 +11,7 @@
 import { MeshError } from "@meshwork/base";
 import { classifyName, type DirectoryEntry, isLocalTopic, type Rule, type TopicKind } from "@meshwork/protocol";
 import type { EventsHost, Peer } from "../../host.js";
-import { RIGHTS, type Right, typesThatKept, typesThatWrote, typesWith } from "../../rule-rights.js";
+import { RIGHTS, type Right, typesThatKept, typesThatWrote, typesWith, whyForbidden } from "../../rule-rights.js";
 import { meshOf, realmOf } from "../../topic-keys.js";
 import type { KeptSet } from "../kept-set.js";
 import type { TopicRealms } from "./realms.js";
@@ -21,6 +21,8 @@ import type { TopicRules } from "./topic-rules.js";
 export interface TopicRightsOptions {
   readonly host: EventsHost;
   readonly kept: KeptSet;
+  /** The tables that the option `follow` names. */
+  readonly followed: readonly string[];
   readonly realms: TopicRealms;
   readonly rules: TopicRules;
   /** This node uses only keepers of these types. An empty list allows all types. */
@@ -176,6 +178,29 @@ export class TopicRights {
     return kept.has(key) && (keepers === undefined || isAmong(keepers, realms.ownTypeIn(meshOf(key))));
   }
 
+  /** Whether the option `keep` names the topic, although a rule forbids this node to keep it. */
+  keepsAgainstRule(key: string): boolean {
+    const { kept } = this.#options;
+    return kept.has(key) && !this.isKeeper(key) && kept.names.includes(key) && this.#kindOf(key) === "ordinary";
+  }
+
+  /**
+   * Maps each topic that the option `keep` or `follow` names against a rule to an explanation. A wildcard in `keep` is
+   * no mistake, because it stands only for the topics that the rules allow.
+   */
+  forbidden(): Map<string, string> {
+    const { kept, followed, realms, host } = this.#options;
+    const type = realms.ownTypeIn(host.self.mesh);
+    const explain = (option: "keep" | "follow") => (topic: string) => {
+      const why = whyForbidden(this.ruleOf(topic), { topic, option, type });
+      return why === undefined ? [] : [[topic, why] as const];
+    };
+    return new Map([
+      ...followed.filter((key) => this.ownRefusal(key, "readers") !== undefined).flatMap(explain("follow")),
+      ...kept.named.filter((key) => this.keepsAgainstRule(key)).flatMap(explain("keep")),
+    ]);
+  }
+
   /**
    * Whether this node trusts the keeper enough to push events to it and read from it. The check is needed because any
    * member can claim to keep a topic.
@@ -191,7 +216,7 @@ export class TopicRights {
     return isAmong(readers, type) && (keeperTypes.length === 0 || isAmong(keeperTypes, type));
   }
 
-  /** Tells the operator where the option `keep` and the rules do not fit together. */
+  /** Tells the operator where the options `keep` and `follow` and the rules do not fit together. */
   reportGaps(): void {
     const { host, kept, realms } = this.#options;
     if (!realms.isClosed(host.self.mesh)) return;
@@ -201,11 +226,8 @@ export class TopicRights {
       const rule = this.ruleOf(topic);
       if (rule === undefined && (writers ?? readers) !== undefined)
         host.report({ kind: "unsigned-lists", topic, writers, readers, keeper: host.self.type });
-      // Do not warn about a wildcard in the option `keep`. A wildcard matches only the topics that the rules allow this
-      // node to keep.
-      if (rule?.keepers !== undefined && !topic.endsWith("*") && !this.isKeeper(topic))
-        host.report({ kind: "unlisted-keeper", topic, keepers: rule.keepers });
     }
+    for (const [topic, why] of this.forbidden()) host.report({ kind: "forbidden-topic", topic, why });
   }
 
   /**

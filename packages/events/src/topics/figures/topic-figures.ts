@@ -159,8 +159,12 @@ export function archiveFiguresOf({
  * Returns the figures of a log that cannot be opened. It counts as one damaged file, and its other figures are zero.
  */
 export function unreadableFigures(key: string, keeps: boolean): TopicFigures {
-  const unknown = { bytes: 0, events: 0, writers: 0, waiting: 0, forks: [], readers: [] };
-  return { ...unknown, topic: nameOf(key), keeps, damagedFiles: 1, isTroubled: true };
+  return { ...emptyFigures(key, keeps), damagedFiles: 1, isTroubled: true };
+}
+
+export function emptyFigures(key: string, keeps: boolean): TopicFigures {
+  const counts = { bytes: 0, events: 0, writers: 0, waiting: 0, damagedFiles: 0 };
+  return { ...counts, topic: nameOf(key), keeps, forks: [], readers: [] };
 }
 
 export function mostImportantGroups(groups: readonly GroupFigures[]): GroupFigures[] {

@@ -56,6 +56,8 @@ export interface ReplicaContext {
   readonly fileBytes: number | undefined;
   readonly archiveEveryMs: number | undefined;
   /** Creates a topic's folder, and keeps this node's copy of the topic open until the node closes. */
+  /** Whether this node keeps the topic, and the rules allow that. */
+  readonly isKeeper: (key: string) => boolean;
   readonly keepOpen: (key: string) => Promise<unknown>;
   readonly indexCache: IndexCache;
   readonly partialBatches: PartialBatches;
@@ -365,6 +367,7 @@ export class Replica {
           host.report({ kind: "no-keeper", topic: key, isRemote, ...(host.leaf && { isLeaf: true }) });
       },
       refusal: () => this.#refusal,
+      isKeeper: () => this.replicator.options.keeps && this.#context.isKeeper(key),
     });
   }
 

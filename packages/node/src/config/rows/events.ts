@@ -16,6 +16,17 @@ export const STORED_EVENTS = {
     helpOrder: 130,
     isRepeatable: true,
   },
+  follow: {
+    kind: "names",
+    variable: "MESH_FOLLOW",
+    unit: "name,…",
+    text: "Up to 64 tables that the node fetches at its start and keeps up to date, so that it has them when it is offline. A node also follows every other table on its disk, unless it is a leaf or the list contains `off`. See docs/how-to/tables.md.",
+    flag: "--follow <topic>",
+    help: "table that the node fetches and keeps up to date, even if no program has it open (default: MESH_FOLLOW); repeat it for several",
+    helpOrder: 135,
+    isRepeatable: true,
+    init: true,
+  },
   archive: {
     kind: "other",
     type: "string | { readonly url: string; readonly keyFile?: string }",

@@ -1,0 +1,89 @@
+import { expect, test } from "vitest";
+import { VirtualMesh, type VirtualNode } from "../testing/index.js";
+
+const keep = ["*"];
+const followedBy = (node: VirtualNode) => node.events.sizes().topicTablesFollowed;
+const filesOf = (mesh: VirtualMesh, name: string) => mesh.machine(name).drive.textsAt("tables/shop");
+const setTea = (office: VirtualNode, cents: number, topic = "prices") => office.append(topic, cents, { key: "tea" });
+
+async function useOnce(node: VirtualNode, topic = "prices"): Promise<unknown> {
+  const table = await node.table(topic);
+  await table.close();
+  return table.get("tea");
+}
+
+test("a member follows a table until it forgets it, and a leaf follows only the tables that it is told", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = [mesh.start("office", { keep }), mesh.start("till")];
+    const truck = mesh.start("truck", { leaf: {}, follow: ["routes"] });
+    await Promise.all([useOnce(till), useOnce(truck), useOnce(till, "mesh.groups.prices")]);
+    expect([till, truck].map(followedBy)).toEqual([1, 1]);
+    await setTea(office, 2);
+    expect(await useOnce(till)).toBe(2);
+    await (await till.table("prices")).forget();
+    expect([followedBy(till), filesOf(mesh, "till").has("prices.table")]).toEqual([0, false]);
+    await expect((await truck.table("routes")).forget()).rejects.toThrow("told to follow routes");
+  }));
+
+test("a followed table has the limits of its next program, and keeps its copy if they are too low", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = [mesh.start("office", { keep }), mesh.start("till")];
+    await (await till.table("prices", { maxKeys: 1 })).close();
+    for (const key of ["tea", "cake"]) await office.append("prices", 1, { key });
+    await mesh.sleep(1_000);
+    await office.close();
+    await expect(till.table("prices", { maxKeys: 1 })).rejects.toMatchObject({ code: "MESH_E_OVERLOADED" });
+    const stored = till.host.shares.pool("stored");
+    const followedBytes = stored.taken;
+    const table = await till.table("prices");
+    expect([table.size, stored.taken < followedBytes]).toEqual([2, true]);
+  }));
+
+test("a followed table that the node has never had does not open without a keeper", () =>
+  VirtualMesh.test(async (mesh) => {
+    const till = mesh.start("till", { follow: ["prices"] });
+    await expect(till.table("prices", { timeoutMs: 100 })).rejects.toThrow("prices");
+    expect((await till.table("prices", { from: "disk" })).staleSinceMs).toBe(0);
+  }));
+
+test("a followed table opens with what its node has appended offline", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = [mesh.start("office", { keep }), mesh.start("till")];
+    await useOnce(till);
+    await office.close();
+    await setTea(till, 3);
+    expect(await useOnce(till)).toBe(3);
+  }));
+
+test("the changes that a full disk has refused reach the file when the disk has room", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = [mesh.start("office", { keep }), mesh.start("till")];
+    await useOnce(till);
+    mesh.machine("till").drive.setFull(true);
+    await setTea(office, 2);
+    await mesh.sleep(20_000);
+    mesh.machine("till").drive.setFull(false);
+    await mesh.sleep(6_000);
+    expect(filesOf(mesh, "till").get("prices.table")).toContain("tea");
+  }));
+
+test("a node reports what a rule forbids it to keep or follow, and never calls that copy current", () =>
+  VirtualMesh.test(async (mesh) => {
+    Object.assign(mesh, { isClosed: true, provesTypes: true });
+    const office = mesh.start("office", { keep });
+    const rule = { topic: "prices", keepers: ["office"] };
+    mesh.signRules([{ ...rule, readers: ["hub"] }], "office");
+    const [hub, till] = [mesh.start("hub", { keep: ["prices"] }), mesh.start("till", { follow: ["prices"] })];
+    const forbiddenAt = async ({ events }: VirtualNode) => (await events.figures()).filter((each) => each.isForbidden);
+    await mesh.sleep(5_000);
+    for (const node of [hub, till]) expect(await forbiddenAt(node)).toMatchObject([{ topic: "prices" }]);
+    const table = await hub.table("prices");
+    mesh.signRules([rule], "office");
+    await setTea(office, 2);
+    await mesh.sleep(5_000);
+    expect([table.get("tea"), table.isCurrent, await forbiddenAt(till)]).toEqual([2, false, []]);
+    await office.close();
+    await mesh.sleep(5_000);
+    await expect(hub.read("prices", { live: false, timeoutMs: 500 }).next()).rejects.toThrow("no node keeps");
+    expect(await useOnce(till)).toBe(2);
+  }));
