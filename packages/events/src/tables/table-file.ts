@@ -17,7 +17,7 @@ import { ChangeList } from "./packed-changes.js";
 
 const FLUSH_MS = 100;
 /**
- * The table's position is written to the file only at this interval, because a position is a long string if the topic
+ * The table's position is written, and the file is synced, only at this interval, because a position is a long string if the topic
  * has many writers.
  */
 const POSITION_MS = 5_000;
@@ -208,10 +208,12 @@ export class TableFile {
       this.#bytes = 0;
       await folder.replaceText(name, this.#partsOf(table.changes(), progress));
       this.#isStale = false;
-      return;
+    } else {
+      await checkFloor(folder, changes.bytes);
+      await folder.appendText(name, this.#partsOf(changes, progress));
     }
-    await checkFloor(folder, changes.bytes);
-    await folder.appendText(name, this.#partsOf(changes, progress));
+    // A site that loses its power may come back without its uplink, and then has only this file.
+    if (progress !== undefined) await folder.flushText(name);
   }
 
   /** Yields the changes as lines of text, several lines at a time. Adds their length to the tracked file size. */
