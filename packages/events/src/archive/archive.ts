@@ -108,6 +108,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.repair = new Repair(this.context, this.catalog);
     this.readBack = new ReadBack(this.catalog, this.repair, options.log);
     this.#expiry = new Expiry(this.context, this.catalog);
+    options.bucket.watch?.(options.key);
     this.refresh();
   }
 
@@ -141,6 +142,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       waiting: uploaded.countDistinctLacking(log.held),
       damagedObjects: losses.reduce((sum, { first, last }) => sum + last - first + 1, 0),
       ...(this.catalog.ownership.refusal && { hasOtherOwner: true }),
+      ...bucket.outage,
       ...(failure && { error: failure.error, failingMs: Math.round(host.clock.nowMs() - failure.sinceMs) }),
     };
   }

@@ -33,4 +33,8 @@ export interface Bucket {
   list(folder: string, after: string, signal: AbortSignal): Promise<Listing>;
   /** Deleting an object that does not exist succeeds. */
   delete(folder: string, name: string, signal: AbortSignal): Promise<void>;
+  /** Begins to probe the store regularly, with requests for this folder. Later calls change nothing. */
+  watch?(folder: string): void;
+  /** Says why and for how long the probes have failed. Undefined while the store answers. */
+  readonly outage?: { readonly error: string; readonly failingMs: number } | undefined;
 }

@@ -47,9 +47,9 @@ const kafkaFiguresOf = ({ group, topic, node, members, isConstant }: KafkaGroup,
   kafka: { group, topic, node, isConstant, isServed },
 });
 
-const figuresAbout = ({ key, share, sink, derive, node = "" }: ConsumerAbout = {}) => ({
+const figuresAbout = ({ key, share, sink, derive, isFailing, node = "" }: ConsumerAbout = {}) => ({
   ...((key ?? share) !== undefined && { filter: (key ?? share)! }),
-  ...(sink !== undefined && { sink: { target: sink, node } }),
+  ...(sink !== undefined && { sink: { target: sink, node, ...(isFailing && { isFailing }) } }),
   ...(derive !== undefined && { derive: { to: derive, node } }),
 });
 

@@ -59,6 +59,8 @@ export class PublishedProgress {
   #loadedAtMs = 0;
   #pauseMs = 0;
   #isDue = false;
+  /** Undefined until the consumer has tried its target. */
+  #isFailing: boolean | undefined;
   #isClosing = false;
   /** Set during a write, and during the pause after it. */
   #cancelPause: (() => void) | undefined;
@@ -79,6 +81,13 @@ export class PublishedProgress {
   /** Call this when the consumer has moved. `current` is called for the next write, and may find nothing to publish. */
   changed(current: () => Promise<Progress | undefined>): void {
     this.#current = current;
+    this.#publishSoon();
+  }
+
+  /** Publishes whether the consumer's target fails. */
+  setFailing(isFailing: boolean): void {
+    if (isFailing === this.#isFailing) return;
+    this.#isFailing = isFailing;
     this.#publishSoon();
   }
 
@@ -106,7 +115,13 @@ export class PublishedProgress {
       const { done = before?.done ?? new Position(), ...more }: Partial<Progress> = progress ?? {};
       const { kind, label } = this.#publication;
       const { members, node } = this.#runner(before);
-      const about = { ...(progress ? more : before?.about), [kind]: shown(label.slice(-MAX_NAME_CHARS)), node };
+      const isFailing = (this.#isFailing ?? before?.about?.isFailing) || undefined;
+      const about = {
+        ...(progress ? more : before?.about),
+        [kind]: shown(label.slice(-MAX_NAME_CHARS)),
+        node,
+        isFailing,
+      };
       const isForward = before === undefined || done.contains(before.done);
       const isSame = textOf(before) === textOf({ members, about });
       if (this.#end.signal.aborted || (isSame && isForward && before!.done.contains(done))) return;
@@ -159,7 +174,7 @@ export class PublishedProgress {
 }
 
 const textOf = ({ members, about = {} }: Partial<Published> = {}): string =>
-  JSON.stringify([members, about], ["name", "node", "completeUntilMs"]);
+  JSON.stringify([members, about], ["name", "node", "completeUntilMs", "isFailing"]);
 
 /** Earlier versions show the record's name, so it includes the end of the label. */
 export function recordNameOf({ kind, label, place = "" }: Publication): string {

@@ -62,6 +62,10 @@ export class SinkProgress {
     this.#published?.changed(async () => ({ done, completeUntilMs }));
   }
 
+  setFailing(isFailing: boolean): void {
+    this.#published?.setFailing(isFailing);
+  }
+
   /**
    * Returns the latest time up to which a target at this position is known to be complete, and looks for a later one.
    * It warns once for each period in which the roster does not answer.

@@ -235,3 +235,22 @@ test.each(numbers(SEEDS))("under random faults, the database gets each event onc
     expect(target.content.ids.toSorted()).toEqual(ids.sort());
   }, seed),
 );
+
+test("the keeper learns within 40 s that the database of an idle sink is dead, but not of a restart", () =>
+  inShop(async (mesh, office, target) => {
+    await office.events.appendAll("sales", [1]);
+    const { node, kinds } = startSink(mesh, target, "sink", {
+      onFailing: (isFailing) => progress.setFailing(isFailing),
+    });
+    const progress = node.events.sinkProgress(node.events.topic("sales"), { label: "db/sales" });
+    const failingAfter = async (isDown: boolean, ms: number) => {
+      target.isDown = isDown;
+      await mesh.sleep(ms);
+      return (await office.events.figures()).find(({ topic }) => topic === "sales")!.failingSinks;
+    };
+    await mesh.until(() => kinds().includes("caught-up"));
+    expect([await failingAfter(true, 15_000), await failingAfter(false, 20_000)]).toEqual([undefined, undefined]);
+    expect(await failingAfter(true, 40_000)).toMatchObject([{ target: "db/sales" }]);
+    expect(await failingAfter(false, 25_000)).toBeUndefined();
+    await progress.close();
+  }));

@@ -38,6 +38,8 @@ const [FIRST_RETRY_MS, MAX_RETRY_MS] = [250, 10_000];
  * unread. That raises the alert M024, "Reader is behind".
  */
 const UNKNOWN_MS = 300_000;
+/** A target counts as failing after this time, which lets a database restart without the alert M037. */
+const FAILING_MS = 20_000;
 /**
  * If a sink is catching up but receives no events, it checks for the cause at this interval. The interval is long
  * because each check can download events a second time.
@@ -73,6 +75,8 @@ export interface SinkOptions extends BeginningOptions, Pick<ReadAheadOptions, "d
    * is the last of them, or 0.
    */
   readonly onStored?: (stored: Position, markedMs: number | undefined) => void;
+  /** Called with true after each failure once the target has failed for some time, and with false after each success. */
+  readonly onFailing?: (isFailing: boolean) => void;
   readonly clock: Clock;
   readonly random: () => number;
   readonly report: (report: SinkReport) => void;
@@ -134,6 +138,8 @@ export class Sink {
           if (stopping.aborted) break;
           if (isFatal?.(error, this.#expected !== undefined)) throw error;
           report({ kind: "failed", error });
+          if (clock.nowMs() - FAILING_MS >= (this.#link.failingSinceMs ?? clock.nowMs()))
+            this.#options.onFailing?.(true);
           if (this.#readAhead === undefined && clock.nowMs() - startedAtMs >= UNKNOWN_MS) this.#readAfter("");
           const pauseMs = backOffMs(FIRST_RETRY_MS, MAX_RETRY_MS, this.#failures++) * (0.75 + random() / 2);
           await sleep(clock, Math.max(pauseMs, error instanceof TryLater ? error.afterMs : 0), stopping);
@@ -329,6 +335,8 @@ export class Sink {
   #succeeded(): void {
     if (this.#failures > 0) this.#tell("recovered");
     this.#failures = 0;
+    this.#link.failingSinceMs = undefined;
+    this.#options.onFailing?.(false);
   }
 
   #tell(

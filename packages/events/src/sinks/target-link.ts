@@ -17,6 +17,8 @@ const MAX_ANSWER_MS = 480_000;
 type Call = Exclude<keyof SinkConnection, "maxEvents" | "hasRetries">;
 
 export class TargetLink {
+  /** The start of the first call that has failed since the sink reset this field. `TryLater` is not a failure. */
+  failingSinceMs: number | undefined;
   readonly #connect: ConnectToTarget;
   readonly #clock: Clock;
   #closed = new AbortController();
@@ -64,6 +66,7 @@ export class TargetLink {
   }
 
   async #within<T>(timeoutMs: number, work: Promise<T>): Promise<T> {
+    const startedAtMs = this.#clock.nowMs();
     const cancel = this.#clock.after(timeoutMs, () => {
       const why = `the target has not answered for ${Math.round(timeoutMs / 1_000)} s`;
       this.disconnect(
@@ -75,7 +78,9 @@ export class TargetLink {
     try {
       return await unlessAborted(work, this.#closed.signal);
     } catch (error) {
-      if (!(error instanceof TryLater)) this.disconnect();
+      if (error instanceof TryLater) throw error;
+      this.failingSinceMs ??= startedAtMs;
+      this.disconnect();
       throw error;
     } finally {
       cancel();

@@ -55,6 +55,8 @@ export interface ConsumerAbout {
   readonly sink?: string | undefined;
   /** True for the sink of a webhook. The record is then its real position, and it has dead letters like a group. */
   readonly isWebhook?: boolean | undefined;
+  /** True while a sink's target is unreachable or refuses the sink. */
+  readonly isFailing?: boolean | undefined;
   /** The topic into which a `derive` writes. */
   readonly derive?: string | undefined;
   /** The name of the node on which a sink or a `derive` has last run. */
@@ -334,7 +336,7 @@ function aboutIn(fields: Fields | null): ConsumerAbout {
   const checks: Record<keyof ConsumerAbout, (value: unknown) => boolean> = {
     ...{ key: isFilter, share: isFilter, sink: isName, derive: isName, node: isName },
     ...{ sinceMs: Number.isSafeInteger, completeUntilMs: Number.isSafeInteger, isWebhook: (value) => value === true },
-    ...{ lostJobs: Number.isSafeInteger, lostAfterRewinds: Number.isSafeInteger },
+    ...{ lostJobs: Number.isSafeInteger, lostAfterRewinds: Number.isSafeInteger, isFailing: (value) => value === true },
   };
   const valid = Object.entries(checks).filter(([name, isValid]) => isValid(fields?.[name]));
   return Object.fromEntries(valid.map(([name]) => [name, fields![name]]));

@@ -7,7 +7,7 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { MeshError } from "@meshwork/base";
-import { openBucket } from "@meshwork/buckets";
+import { openBucket, watchedBucket } from "@meshwork/buckets";
 import { COPY_SUFFIX } from "@meshwork/log";
 import { type Hello, nodeName, PROTOCOL_VERSION } from "@meshwork/protocol";
 import { ATTR, BootTrace, createTelemetry, SPAN } from "@meshwork/telemetry";
@@ -92,7 +92,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   const { isLeaf, archive } = resolved;
   // Open the archive's bucket only if this node keeps topics. A node that keeps none may have the same environment
   // variables as a keeper, but lack permission to read the file with the bucket's access key.
-  const bucket = archive && resolved.keep.size > 0 ? openBucket(archive, resolved.dataDir) : undefined;
+  const bucket = archive && resolved.keep.size > 0 ? watchedBucket(openBucket(archive, resolved.dataDir)) : undefined;
   let identify: (self?: { readonly id: string; readonly name: string }) => void = () => {};
   const identified = new Promise<Parameters<typeof identify>[0]>((resolve) => {
     identify = resolve;

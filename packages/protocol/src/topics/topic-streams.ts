@@ -129,7 +129,7 @@ export interface GroupFigures {
   /** True while the keeper is still reading a long backlog. Until it has finished, `waiting` may be too high. */
   readonly isCounting?: boolean;
   /** Set if the reader is a sink. `name` is then a digest, and `members` is 0 while the sink does not run. */
-  readonly sink?: { readonly target: string; readonly node: string };
+  readonly sink?: { readonly target: string; readonly node: string; readonly isFailing?: boolean };
   /** Set if the reader is a `derive` into the topic `to`. `name` and `members` are like those of a sink. */
   readonly derive?: { readonly to: string; readonly node: string };
   /** Set if the reader is a group of Kafka's clients. `name` is then a digest, and `members` counts its consumers. */
@@ -208,6 +208,8 @@ export interface TopicFigures
   /** The client programs that have appended through this node since it started. */
   readonly clients?: readonly TopicClientFigures[];
   readonly groups?: readonly GroupFigures[];
+  /** The running sinks whose targets fail. Only keepers report them, and omit the field if there are none. */
+  readonly failingSinks?: readonly { readonly target: string; readonly node: string }[];
   /** The figures of the MQTT clients. Undefined if the node serves no MQTT clients on the topic. */
   readonly mqtt?: MqttFigures;
   /** The Kafka clients that have used the topic through this node since it started, the most recent first. */

@@ -29,6 +29,7 @@ export function isTopicTroubled(figures: TopicFigures): boolean {
   const { damagedFiles, waitingMs = 0, readers, groups = [], archive } = figures;
   return (
     damagedFiles > 0 ||
+    figures.failingSinks !== undefined ||
     archive?.error !== undefined ||
     (archive?.damagedObjects ?? 0) > 0 ||
     waitingMs > DELAY_MS ||

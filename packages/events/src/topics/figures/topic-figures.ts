@@ -66,6 +66,9 @@ export async function figuresOf(
   const ownGroups = groups.filter(
     ({ kafka, sink, derive, failed }) => (kafka ?? sink ?? derive) === undefined || failed > 0,
   );
+  const failingSinks = groups.flatMap(({ sink, members }) =>
+    sink?.isFailing && members > 0 ? { target: sink.target, node: sink.node } : [],
+  );
   const eventsPerMinute = activity?.eventsPerMinute;
   const figures: TopicFigures = {
     topic: nameOf(key),
@@ -85,6 +88,7 @@ export async function figuresOf(
     readers: mostImportantReaders(readers),
     ...(clients.length > 0 && { clients: clients.slice(0, MAX_CLIENTS) }),
     ...(ownGroups.length > 0 && { groups: mostImportantGroups(ownGroups) }),
+    ...(failingSinks.length > 0 && { failingSinks: failingSinks.slice(0, MAX_READERS) }),
     ...(mqtt !== undefined && { mqtt }),
     ...(kafka.length > 0 && { kafka }),
     ...archiveFiguresOf({ archive, archiveFailure }),

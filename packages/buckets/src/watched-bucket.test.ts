@@ -1,0 +1,28 @@
+import { MeshError } from "@meshwork/base";
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { OpenedBucket } from "./opened-bucket.js";
+import { watchedBucket } from "./watched-bucket.js";
+
+const works = async () => undefined;
+const refuses = () => Promise.reject(new MeshError("MESH_E_ARCHIVE", "refused"));
+const hangs = () => new Promise<never>(() => {});
+
+test.each([
+  ["answers", works, refuses, undefined],
+  ["only refuses to download a missing object", refuses, works, undefined],
+  ["refuses everything", refuses, refuses, { error: "refused", failingMs: 25_000 }],
+  ["hangs", hangs, hangs, { error: "/bucket does not answer", failingMs: 25_000 }],
+])("the probes of a store that %s", async (_, get, list, outage) => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const store = { url: "/bucket", get, list, close: () => {} };
+  const bucket = watchedBucket(store as unknown as OpenedBucket);
+  for (const folder of ["shop/sales", "shop/mails"]) bucket.watch!(folder);
+  await vi.advanceTimersByTimeAsync(40_000);
+  expect(bucket.outage).toEqual(outage);
+  store.get = works;
+  await vi.advanceTimersByTimeAsync(15_000);
+  expect(bucket.outage !== undefined).toBe(get === hangs);
+  bucket.close();
+  expect(vi.getTimerCount()).toBe(0);
+});
