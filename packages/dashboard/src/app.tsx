@@ -2,7 +2,7 @@
 
 import type { ClusterSummary } from "@meshwork/console/api-types";
 import { type ComponentType, Suspense, useEffect, useMemo, useRef } from "react";
-import { ageNow, ageText, briefAgeText, capitalized, countText } from "./format/texts.js";
+import { ageNow, ageText, briefAgeText, capitalized, countText, minuteText } from "./format/texts.js";
 import { useConnection, useLive } from "./hooks/use-live.js";
 import { replaceSearch, useRoute } from "./hooks/use-query.js";
 import { Navigation } from "./navigation.js";
@@ -152,7 +152,7 @@ function HealthLine({ cluster }: { readonly cluster: Received<ClusterSummary> })
   const { lastEventAtMs, nowMs, state: connection } = useConnection();
   const isOld = connection === "stale";
   const knownAtMs = isOld && lastEventAtMs !== null ? lastEventAtMs : nowMs;
-  const { state, text, names, forMs, advice, further, call, about } = cluster.value.health;
+  const { state, text, names, forMs, advice, further, call, about, offline } = cluster.value.health;
   const hidden = names.length - MAX_NAMES;
   return (
     <p
@@ -179,6 +179,12 @@ function HealthLine({ cluster }: { readonly cluster: Received<ClusterSummary> })
         )}
       {hidden > 0 && <span>and {hidden} more</span>}
       {forMs !== null && <span>for {briefAgeText(ageNow(forMs, cluster.receivedAtMs, knownAtMs))}.</span>}
+      {state === "good" &&
+        offline?.sites.slice(0, MAX_NAMES).map(({ name, sinceMs }) => (
+          <span key={name} data-testid="health-offline">
+            <NodeName name={name} /> offline since {minuteText(sinceMs)}.
+          </span>
+        ))}
       {call !== undefined && !isOld && (
         <a href={routeHash("traces", call)} data-testid="health-call">
           Show the last one.

@@ -7,7 +7,18 @@ import { type CommandContext, collectOf, examples, printJson } from "../terminal
 import { cores, duration, memory, number, pathKind, text, UNKNOWN } from "../terminal/format.js";
 import { type Column, table } from "../terminal/table.js";
 
-const STATES = ["live", "alive", "suspected", "left", "dead", "expired", "starting", "exited"] as const;
+const STATES = [
+  "live",
+  "alive",
+  "suspected",
+  "left",
+  "dead",
+  "expired",
+  "starting",
+  "exited",
+  "offline",
+  "silent",
+] as const;
 
 interface MembersOptions extends ClientOptions {
   readonly mesh?: string;
@@ -26,6 +37,7 @@ interface Member {
   readonly mesh: string;
   readonly type: string;
   readonly state: string;
+  readonly siteState?: NodeView["siteState"];
   readonly stateAgeMs: number | null;
   readonly accusedBy: readonly string[];
   readonly location: string | null;
@@ -54,6 +66,8 @@ States:
   expired    it did not renew its record in time
   starting   its process runs, but it has not joined yet
   exited     its process ended
+
+A site that may be silent for some time (\`mesh sites expect\`) is shown as offline instead of left, dead or expired, and as silent after that time.
 
 "live" selects alive and suspected members. Column SINCE shows how long a member has been in its state.
 Column PATH shows how the console's node reaches the member: directly, or through which relay.
@@ -94,9 +108,13 @@ function print<T extends Member>(
   if (hidden > 0) context.io.err(`${hidden} more departed more than 15 minutes ago; --all shows them\n`);
 }
 
-function isChosen({ mesh, type, state }: Member, options: MembersOptions): boolean {
+function isChosen({ mesh, type, state, siteState }: Member, options: MembersOptions): boolean {
   const wanted: readonly string[] | undefined = options.state;
-  const fits = wanted === undefined || wanted.includes(state) || (isLive(state) && wanted.includes("live"));
+  const fits =
+    wanted === undefined ||
+    wanted.includes(state) ||
+    wanted.includes(siteState ?? state) ||
+    (isLive(state) && wanted.includes("live"));
   return fits && (options.mesh ?? mesh) === mesh && (options.type ?? type) === type;
 }
 
@@ -106,12 +124,12 @@ const byName = (a: Member, b: Member) => (a.name ?? "~").localeCompare(b.name ??
 function stateColumns({ colours }: CommandContext): Column<Member>[] {
   const paint = (state: string) => {
     if (state === "alive") return colours.green(state);
-    if (state === "dead" || state === "expired") return colours.red(state);
-    return state === "left" || state === "exited" ? colours.dim(state) : colours.yellow(state);
+    if (state === "dead" || state === "expired" || state === "silent") return colours.red(state);
+    return ["left", "exited", "offline", "retired"].includes(state) ? colours.dim(state) : colours.yellow(state);
   };
   return [
     { title: "NAME", cell: ({ name, mesh, type }) => name ?? `${mesh}.${type}.?` },
-    { title: "STATE", cell: ({ state }) => paint(state) },
+    { title: "STATE", cell: ({ state, siteState }) => paint(siteState ?? state) },
     { title: "SINCE", cell: ({ stateAgeMs }) => duration(stateAgeMs), align: "right" },
     { title: "BY", cell: byWhom },
     { title: "LOCATION", cell: ({ location }) => text(location) },

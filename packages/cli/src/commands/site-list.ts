@@ -14,6 +14,8 @@ export interface ListFlags {
 
 const titleOf = ({ label, name }: Site): string => label ?? name;
 
+const isOffline = ({ state }: Pick<Site, "state">): boolean => state === "away" || state === "stopped";
+
 const HOME: Column<Site> = {
   title: "leaf at",
   cell: ({ isLeaf, home, state }) => (isLeaf ? (state === "present" && home) || "no home" : text(undefined)),
@@ -44,10 +46,15 @@ export function showSites(context: CommandContext, list: SiteList, flags: ListFl
     state === "present"
       ? "now"
       : `${moments.minute(lastContactMs)} (${roughly(Math.max(0, list.atMs - lastContactMs))} ago)`;
+  const stateOf = ({ state, isOverdue, lastContactMs }: Site) => {
+    if (isOverdue) return colours.red("silent");
+    if (!isOffline({ state })) return state;
+    return `offline since ${moments.short(lastContactMs)}${state === "stopped" ? " (shut down)" : ""}`;
+  };
   const columns: Column<Site>[] = [
     { title: "label", cell: ({ label }) => text(label) },
     { title: "node", cell: ({ name }) => name },
-    { title: "state", cell: ({ state, isOverdue }) => (isOverdue ? colours.red("silent") : state) },
+    { title: "state", cell: stateOf },
     ...(sites.some(({ isLeaf }) => isLeaf) ? [HOME] : []),
     ...(sites.some(({ isDiskLow }) => isDiskLow) ? [DISK] : []),
     { title: "last contact", cell: lastContact },
@@ -66,8 +73,10 @@ function summaryOf(sites: readonly Site[], { all }: ListFlags): string {
   const listed = sites.filter(({ state }) => state !== "retired");
   const present = listed.filter(({ state }) => state === "present").length;
   const [overdue, retired] = [listed.filter(({ isOverdue }) => isOverdue).length, sites.length - listed.length];
+  const offline = listed.filter((site) => isOffline(site) && !site.isOverdue).length;
   return [
     `${present} of ${listed.length} ${listed.length === 1 ? "site" : "sites"} present`,
+    ...(offline > 0 ? [`${offline} offline`] : []),
     ...(overdue > 0 ? [`${overdue} silent for too long`] : []),
     ...(retired > 0 ? [`${retired} retired${all ? "" : " (--all lists them)"}`] : []),
   ].join("; ");

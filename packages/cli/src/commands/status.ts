@@ -1,9 +1,11 @@
 /** `mesh status`: prints a summary of the cluster. */
+import { siteTitle } from "@meshwork/base";
 import type { ClusterSummary } from "@meshwork/console/api-types";
 import type { Command } from "commander";
 import { type ClientOptions, clientOf, withConsole } from "../console-client/console-client.js";
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
 import { bytes, duration, number, UNKNOWN } from "../terminal/format.js";
+import { Moments } from "../terminal/moments.js";
 import { pairs } from "../terminal/table.js";
 import { showLeaf } from "./leaf-status.js";
 
@@ -28,7 +30,14 @@ export function addStatus(program: Command, context: CommandContext): void {
       const client = clientOf(context, options);
       const cluster = await client.call("GET /api/cluster");
       if (options.json) printJson(context, cluster);
-      else context.io.out(describeCluster(cluster, context.node === undefined ? client.url : undefined));
+      else
+        context.io.out(
+          describeCluster(
+            cluster,
+            new Moments(context.io.env, cluster.atMs),
+            context.node === undefined ? client.url : undefined,
+          ),
+        );
       if (cluster.health?.state === "bad") context.setExitCode(1);
     });
 }
@@ -37,12 +46,19 @@ export function addStatus(program: Command, context: CommandContext): void {
 function healthText(health: ClusterSummary["health"] | undefined): string {
   if (health === undefined) return UNKNOWN;
   const { text, names, labels = {}, forMs, advice, further, call } = health;
-  const named = names.map((name) => (Object.hasOwn(labels, name) ? `${labels[name]} (${name})` : name));
+  const named = names.map((name) => siteTitle({ name, label: Object.hasOwn(labels, name) ? labels[name] : undefined }));
   const about = names.length === 0 ? "" : `: ${named.join(", ")}`;
   const since = forMs === null ? "" : `, for ${duration(forMs)}`;
   const trace = call === undefined ? "" : ` See \`mesh trace ${call.split("/")[0]}\`.`;
   const rest = further === 0 ? "" : ` ${further} more: see \`mesh console\`.`;
   return `${text}${about}${since}${advice === null ? "" : `. ${advice}`}${trace}${rest}`;
+}
+
+function offlineRows(offline: ClusterSummary["health"]["offline"], moments: Moments): [string, string][] {
+  const { count = 0, sites = [] } = offline ?? {};
+  const lines = sites.map((site) => `${siteTitle(site)} is offline since ${moments.short(site.sinceMs)}`);
+  if (count > sites.length) lines.push(`${count - sites.length} more are offline: see \`mesh sites\``);
+  return lines.map((line, at) => [at === 0 ? "sites" : "", line]);
 }
 
 /**
@@ -55,7 +71,7 @@ function consolesNote({ meshes }: ClusterSummary): string {
 }
 
 /** `url` is the console's URL. It is undefined if a node answers the command. */
-function describeCluster(cluster: ClusterSummary, url: string | undefined): string {
+function describeCluster(cluster: ClusterSummary, moments: Moments, url: string | undefined): string {
   const { launcher, supervised, demo, stats, store } = cluster;
   // Older consoles do not send `bindings`.
   const bindings = Object.entries(cluster.bindings ?? {}).sort(([a], [b]) => a.localeCompare(b));
@@ -74,6 +90,7 @@ function describeCluster(cluster: ClusterSummary, url: string | undefined): stri
   const process = `pid ${pid}, up ${duration(uptimeMs)}`;
   return pairs([
     ["health", healthText(cluster.health)],
+    ...offlineRows(cluster.health?.offline, moments),
     url === undefined ? ["node", `${name} (${process})`] : ["console", `${url} (${name}, ${process})`],
     ["live", `${cluster.live} nodes, ${cluster.links} links${consolesNote(cluster)}`],
     ...meshes,

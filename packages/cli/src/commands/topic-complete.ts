@@ -132,7 +132,7 @@ function reasonOf(writer: MissingWriter, moments: Moments): string {
   const { reason, lastContactMs = 0, deliveredUntilMs = 0, events = 0, behindMs = 0 } = writer;
   switch (reason) {
     case "silent":
-      return `silent since ${moments.short(lastContactMs)}${events > 0 ? `, and may have ${eventsText(events)} that the keeper lacks` : ""}`;
+      return `offline since ${moments.short(lastContactMs)}${events > 0 ? `, and may have ${eventsText(events)} that the keeper lacks` : ""}`;
     case "stopped":
       return `stopped, delivered until ${moments.short(deliveredUntilMs)}`;
     case "sending":

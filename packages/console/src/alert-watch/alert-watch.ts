@@ -23,6 +23,7 @@ const UNWATCHED_FACTOR = 5;
 const ANSWERS_MS = 250;
 /** How often the delay of the event loop is measured. A measurement wakes the thread but runs no JavaScript. */
 const LOOP_RESOLUTION_MS = 500;
+const OUT_OF_CONTACT: ReadonlySet<DirectoryChange["kind"]> = new Set(["suspected", "dead", "expired", "left"]);
 
 export class AlertWatch {
   readonly #model: ConsoleModel;
@@ -49,6 +50,7 @@ export class AlertWatch {
     model.rosters.onChange = () => this.#judgeSoon();
     model.poller.judged = () => this.#judged();
     this.#leaveDirectory = model.node.directory.onChange((change) => {
+      if (change.kind !== "lagged" && OUT_OF_CONTACT.has(change.kind)) model.outages.note(change.entry.name);
       if (changesKeepers(change)) this.#judgeSoon();
     });
   }
@@ -92,13 +94,16 @@ export class AlertWatch {
     this.#model.rosters.askDue();
     const loopDelayMs = this.#loop.count === 0 ? lateMs : Math.max(0, this.#loop.max / 1e6 - LOOP_RESOLUTION_MS);
     this.#loop.reset();
-    const { alerts, rosters, clock } = this.#model;
+    const { alerts, rosters, outages, clock } = this.#model;
+    outages.update();
     const alerted = alerts.subjectsOf("M027");
     const ofSites = rosterFactsOf(rosters.copies, clock.nowMs()).flatMap((roster) => judgeRoster(roster, alerted));
     const judged = judge(this.#facts.collect(loopDelayMs));
-    alerts.apply([...ofSites, ...judged, ...lastingVerdicts(this.#model, judged)]);
-    // Dismiss the death alerts of retired sites, which are not expected to return.
-    for (const { id } of alerts.deaths()) if (rosters.isRetired(id)) alerts.dismissDeath(id);
+    const verdicts = [...ofSites, ...judged, ...lastingVerdicts(this.#model, judged)];
+    alerts.apply(verdicts.map((verdict) => outages.excuse(verdict)));
+    // Dismiss the death alert of a site that has since been retired, or has got an allowance.
+    for (const { id, mesh, sinceMs } of alerts.deaths())
+      if (outages.explains({ id, mesh, forMs: clock.nowMs() - sinceMs })) alerts.dismissDeath(id);
     this.#endWaits();
   }
 

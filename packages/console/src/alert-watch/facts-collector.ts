@@ -7,7 +7,7 @@
  */
 
 import { CounterWindow } from "../alerts/counter-window.js";
-import type { Facts, Figure, MeshFacts, NodeFacts } from "../alerts/facts.js";
+import type { Facts, Figure, IssuerFacts, MeshFacts, NodeFacts } from "../alerts/facts.js";
 import { groupByCause, type Neighbors, type OneSidedLink, OneSidedLinks } from "../alerts/one-sided-links.js";
 import { deathsOf, isWell } from "../live/deaths.js";
 import type { NodeRow } from "../live/node-row.js";
@@ -15,6 +15,7 @@ import type { ConsoleModel } from "../model/model.js";
 import { sumOf } from "../status/figures.js";
 import { ageOf, currentOf, REPORT_CURRENT_MS, type Readers } from "../status/node-status.js";
 import { KeptTopics } from "./kept-topics.js";
+import { LostKeepers } from "./lost-keepers.js";
 import { TopicReports } from "./topic-reports.js";
 
 const OPENED_WINDOW_MS = 60_000;
@@ -50,14 +51,16 @@ export class FactsCollector {
   #newcomers: readonly NodeRow[] = [];
   readonly #topics = new TopicReports();
   readonly #keptTopics = new KeptTopics();
+  readonly #lostKeepers: LostKeepers;
   readonly #rejected = new CounterWindow(DROPPED_WINDOW_MS);
 
   constructor(model: ConsoleModel) {
     this.#model = model;
+    this.#lostKeepers = new LostKeepers(model);
   }
 
   collect(loopDelayMs: number): Facts {
-    const { live, clock, store, node, webhook } = this.#model;
+    const { live, clock, store, node, webhook, outages } = this.#model;
     const nowMs = clock.nowMs();
     const rows = [...live.rows()].filter((row) => isWell(row) && row.id !== null);
     const ids = new Set(rows.map((row) => row.id));
@@ -66,13 +69,23 @@ export class FactsCollector {
     const sinceMs = nowMs - REPORT_CURRENT_MS - SPREAD_MS;
     this.#newcomers = rows.filter((row) => joinedAtMs(row) > sinceMs).sort((a, b) => joinedAtMs(b) - joinedAtMs(a));
     this.#rejected.add(nowMs, store.stats().rejectedSpans);
+    const deaths = deathsOf(live, node, nowMs, (death) => outages.explains(death));
+    const vanished = [...live.rows()].filter(({ state }) => state === "dead" || state === "expired");
     return {
       nodes: rows.map((row) => this.#node(row, row.id!, oneSided.get(row.id!) ?? [], nowMs)),
-      deaths: deathsOf(live, node, nowMs),
+      deaths,
+      vanished: new Set(vanished.flatMap(({ id }) => (id !== null && outages.mayBeOffline(id) ? id : []))),
       meshes: this.#meshes(rows, nowMs),
       calls: this.#model.services.recentCalls(nowMs, this.#model.lastChaos()?.endedMs),
       topics: this.#topics.collect(rows, nowMs),
-      keptTopics: this.#keptTopics.collect(rows, node.directory.departed(), nowMs),
+      keptTopics: this.#keptTopics
+        .collect(rows, node.directory.departed(), nowMs)
+        .map((kept) => ({
+          ...kept,
+          isExcused: outages.mayLeaveTopics(kept.lastKeeper) && !rows.some(({ name }) => name === kept.lastKeeper),
+        })),
+      lostKeepers: this.#lostKeepers.collect(rows, nowMs),
+      issuers: [node.mesh, ...node.observes].map((mesh) => this.#issuers(mesh, ids, nowMs)),
       console: {
         name: node.name,
         loopDelayMs,
@@ -80,6 +93,17 @@ export class FactsCollector {
         ...(webhook && { webhook: webhook.failure ?? { undelivered: 0, why: "" } }),
       },
     };
+  }
+
+  /** An open mesh needs no issuer, and neither does a mesh whose issuers are all retired. */
+  #issuers(mesh: string, liveIds: ReadonlySet<string | null>, nowMs: number): IssuerFacts {
+    const { node, live, rosters } = this.#model;
+    const issuers = node.admission.modeOf(mesh) === "open" ? [] : (node.admission.charterOf(mesh)?.issuers ?? []);
+    if (issuers.some(({ id }) => liveIds.has(id))) return { mesh, off: [], forMs: 0 };
+    const ids = issuers.map(({ id }) => id).filter((id) => !rosters.isRetired(id));
+    const agesMs = ids.map((id) => nowMs - (live.rowOf(id)?.stateSinceMs ?? nowMs));
+    const off = ids.map((id) => ({ id, name: live.nameOf(id) ?? rosters.siteOf(id)?.name }));
+    return { mesh, off, forMs: ids.length === 0 ? 0 : Math.max(0, Math.min(...agesMs)) };
   }
 
   #node(row: NodeRow, id: string, oneSided: readonly OneSidedLink[], nowMs: number): NodeFacts {
@@ -94,12 +118,16 @@ export class FactsCollector {
     });
     const queues = status.current("overflows", nowMs);
     const overflows = queues && { value: sumOf(queues.value.values()), ageMs: queues.ageMs };
-    const ownMeshListed = computed({
-      // The stats contain only the size of the node's whole directory, which includes the meshes that the node
-      // observes. So use that size as the member count of the node's own mesh only if the node observes no other mesh.
-      stats: ({ activeViews, directorySize }) => (Object.keys(activeViews).length === 1 ? directorySize : undefined),
-      report: ({ directoryEntries }) => directoryEntries?.get(mesh),
-    });
+    // The directory of a site that has just been offline is no sign of a split.
+    const ownMeshListed = this.#isInOutage(row)
+      ? undefined
+      : computed({
+          // The stats contain only the size of the node's whole directory, which includes the meshes that the node
+          // observes. So use that size as the member count of the node's own mesh only if the node observes no other mesh.
+          stats: ({ activeViews, directorySize }) =>
+            Object.keys(activeViews).length === 1 ? directorySize : undefined,
+          report: ({ directoryEntries }) => directoryEntries?.get(mesh),
+        });
     // Ignore the report's delay of the event loop if stats arrived after the report, even if those stats have expired.
     const isReportOver = stats !== undefined && report !== undefined && stats.atMs > report.atMs;
     const delay = computed<{ ms: number; because: string | undefined }>({
@@ -144,6 +172,10 @@ export class FactsCollector {
     };
   }
 
+  #isInOutage({ name, key }: NodeRow): boolean {
+    return this.#model.outages.affects(name ?? key);
+  }
+
   #joinedSince(mesh: string, sinceMs: number): number {
     let count = 0;
     for (const row of this.#newcomers) {
@@ -160,8 +192,8 @@ export class FactsCollector {
   #meshes(rows: readonly NodeRow[], nowMs: number): MeshFacts[] {
     const live = new Map<string, number>();
     for (const { mesh } of rows) live.set(mesh, (live.get(mesh) ?? 0) + 1);
-    const doubted = doubtedOf(rows, (id) => this.#model.live.doubtersOf(id));
-    const cutOff = this.#cutOff(nowMs);
+    const doubted = doubtedOf(rows, (id) => this.#model.live.doubtersOf(id)).filter((row) => !this.#isInOutage(row));
+    const cutOff = this.#cutOff(nowMs).filter((row) => !this.#isInOutage(row));
     return [...live].map(([mesh, count]) => ({
       mesh,
       live: count,

@@ -31,10 +31,11 @@ test("a topic is missed from when its last keeper leaves until a keeper is back"
   const node = new FakeNode([till, office, keeperOf(4, "sales")]);
   const { health } = watch(node);
   node.depart(office.id, "left");
-  expect(await health()).toMatchObject({ state: "good" });
+  expect(await health()).toMatchObject({ state: "warn", text: "The topic sales has fewer keepers than before" });
   node.depart(keeperOf(4).id, "left");
   expect(await health()).toMatchObject(LOST);
   node.join(keeperOf(5, "*"));
+  node.join(office);
   expect(await health()).toMatchObject({ state: "good" });
 });
 

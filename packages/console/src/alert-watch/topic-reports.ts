@@ -82,6 +82,7 @@ export class TopicReports {
       missing: figures.missing,
       isForbidden: figures.forbidden === 1,
       archive: archiveOf(entry, keepers),
+      failingSinks: figures.events === undefined ? undefined : (entry.failingSinks ?? []),
       readers: readersOf(entry, keepers),
       groups: groupsOf(entry, keepers),
     };
@@ -106,6 +107,7 @@ function archiveOf({ figures, archiveUrl }: Entry, keepers: readonly Entry[]): A
     !hasArchive || (archiveUrl !== undefined && other.archiveUrl !== undefined && other.archiveUrl !== archiveUrl);
   return {
     hasArchive,
+    url: archiveUrl,
     failingMs: 1_000 * (figures.archiveFailingSeconds ?? 0),
     hasOtherOwner: figures.archiveOtherOwner === 1,
     damagedObjects: figures.archiveDamaged ?? 0,

@@ -30,13 +30,13 @@ const MAX_OPEN = 256;
  */
 const MAX_INVENTED = 32;
 const INVENTED: ReadonlySet<string> = new Set(
-  "M013 M014 M019 M020 M021 M022 M024 M025 M026 M028 M030 M031 M032 M034".split(" "),
+  "M013 M014 M019 M020 M021 M022 M024 M025 M026 M028 M030 M031 M032 M034 M035 M037".split(" "),
 );
 /**
  * If a user dismisses an alert with one of these codes, the alert is raised again as soon as its measured value is
  * higher than at the dismissal.
  */
-const COUNTING: ReadonlySet<AlertCode> = new Set<AlertCode>(["M026", "M027", "M033"]);
+const COUNTING: ReadonlySet<AlertCode> = new Set<AlertCode>(["M026", "M027", "M033", "M037"]);
 const MAX_RESOLVED = 128;
 const RESOLVED_SHOWN_MS = 3_600_000;
 const MAX_PAST = 500;
@@ -56,6 +56,8 @@ export class AlertTracker {
    * condition became bad, by alert code and subject.
    */
   #pending = new Map<string, number>();
+  /** The verdicts of the last check that are in `#pending`. */
+  #coming: Verdict[] = [];
   /** Unresolved alerts, by code and subject. */
   readonly #active = new Map<string, Alert>();
   #resolved: Alert[] = [];
@@ -76,8 +78,8 @@ export class AlertTracker {
    */
   onChanged: (alert: PastAlert) => void = () => {};
   /**
-   * Called when an alert is raised and when it is resolved. `text` is the message that the console's event list shows
-   * for this change.
+   * Called when an alert is raised and when it is resolved. `text` describes this change, and contains no label. For
+   * the alerts of one fault, it is called when the first alert is raised, and when the last alert is resolved.
    */
   onNotice: (text: string, alert: AlertView) => void = () => {};
   readonly removals: Removals;
@@ -115,6 +117,11 @@ export class AlertTracker {
     return this.#pending.size;
   }
 
+  /** The problems that have not lasted long enough to raise their alerts. */
+  get coming(): readonly Verdict[] {
+    return this.#coming;
+  }
+
   /**
    * Updates the alerts from `verdicts`, the results of checking all alert rules. If no verdict mentions an alert's
    * subject, such as a node or a topic, that subject is assumed to exist no longer.
@@ -136,6 +143,7 @@ export class AlertTracker {
         this.#considerRaising(key, verdict, pending, nowMs);
     }
     this.#pending = pending;
+    this.#coming = verdicts.filter((verdict) => verdict.judgement === "bad" && pending.has(keyOf(verdict)));
     for (const [key, { keptUntilMs }] of this.#dismissed)
       if (!judged.has(key) && nowMs >= keptUntilMs) this.#endDismissal(key, nowMs);
     for (const [key, alert] of this.#active)
@@ -167,9 +175,13 @@ export class AlertTracker {
       return;
     }
     const alert = raisedAlert(this.#nextId++, verdict, badSinceMs, nowMs, this.#versions.next());
+    const { code, fault, cause, causeByName = cause } = verdict;
+    const sibling = fault && [...this.#active.values()].find((other) => other.verdict.fault === fault);
+    if (sibling) alert.leadId = leadIdOf(sibling);
     this.#active.set(key, alert);
     this.onChanged(pastOf(alert, nowMs));
-    this.#notify(alert, "alert.raised", ALERT_RULES[verdict.code].severity, verdict.cause);
+    this.#event(verdict, "alert.raised", ALERT_RULES[code].severity, cause);
+    if (!sibling) this.onNotice(messageOf(verdict, causeByName), viewOf(alert, nowMs));
   }
 
   #isFull(code: AlertCode): boolean {
@@ -208,19 +220,15 @@ export class AlertTracker {
     alert.version = this.#versions.next();
     this.#resolved.push(alert);
     this.onChanged(pastOf(alert, nowMs));
-    this.#notify(alert, "alert.resolved", "info", `resolved, ${REASONS[why]}`);
+    const what = `resolved, ${REASONS[why]}`;
+    this.#event(alert.verdict, "alert.resolved", "info", what);
+    if ([...this.#active.values()].some((other) => leadIdOf(other) === leadIdOf(alert))) return;
+    const lead = [...this.#resolved, ...this.#past].find(({ id }) => id === alert.leadId) ?? alert;
+    this.onNotice(messageOf(lead.verdict, what), viewOf(lead, nowMs));
   }
 
-  #notify(alert: Alert, ...event: [kind: string, severity: EventInput["severity"], what: string]): void {
-    this.onNotice(this.#event(alert.verdict, ...event), viewOf(alert, this.#clock.nowMs()));
-  }
-
-  /** Logs an event about an alert, and returns the event's message. */
-  #event({ code, node, mesh }: Verdict, kind: string, severity: EventInput["severity"], what: string): string {
-    const subject = node ?? mesh ?? "";
-    const message = `${code} ${ALERT_RULES[code].title}: ${subject}: ${what}`;
-    this.#onEvent({ kind, severity, node, mesh, message });
-    return message;
+  #event(verdict: Verdict, kind: string, severity: EventInput["severity"], what: string): void {
+    this.#onEvent({ kind, severity, node: verdict.node, mesh: verdict.mesh, message: messageOf(verdict, what) });
   }
 
   /** Returns the dead nodes that have an unresolved alert. */
@@ -255,10 +263,10 @@ export class AlertTracker {
     return this.#dismissed.has(`M012|${nodeId}`);
   }
 
-  /** Resolves all alerts about dead nodes and lost keepers. Called when the cluster is stopped on purpose. */
+  /** Resolves all alerts about dead nodes, lost keepers and issuers. Called when the cluster is stopped on purpose. */
   endDeaths(): void {
     for (const [key, alert] of this.#active)
-      if (alert.verdict.code === "M012" || alert.verdict.code === "M028")
+      if (["M012", "M028", "M035", "M036"].includes(alert.verdict.code))
         this.#resolve(key, alert, "gone", this.#clock.nowMs());
   }
 
@@ -356,6 +364,9 @@ export class AlertTracker {
 }
 
 const keyOf = ({ code, subject }: Verdict) => `${code}|${subject}`;
+const leadIdOf = ({ leadId, id }: Alert): number => leadId ?? id;
+const messageOf = ({ code, node, mesh }: Verdict, what: string): string =>
+  `${code} ${ALERT_RULES[code].title}: ${node ?? mesh ?? ""}: ${what}`;
 
 function viewOf(alert: Alert, nowMs: number): AlertView {
   const { id, verdict, resolved, acknowledgedMs, raisedMs, badSinceMs, judgedMs } = alert;

@@ -39,6 +39,8 @@ export interface Alert {
   resolved: { readonly atMs: number; readonly why: Resolution } | undefined;
   /** True once the condition of a dismissed alert has ended. The condition can then raise a new alert. */
   isOver?: boolean;
+  /** Set if the webhook has not got this alert, because the alert with this id had already reported the same fault. */
+  leadId?: number | undefined;
   version: number;
 }
 
@@ -54,6 +56,7 @@ export interface PastAlert {
   readonly acknowledgedAgeMs?: number;
   readonly resolved?: { readonly ageMs: number; readonly why: Resolution };
   readonly isOver?: boolean;
+  readonly leadId?: number;
 }
 
 export function raisedAlert(id: number, verdict: Verdict, badSinceMs: number, nowMs: number, version: number): Alert {
@@ -76,7 +79,7 @@ function keptUntil(code: AlertCode, badSinceMs: number): number {
 }
 
 export function pastOf(
-  { id, verdict, badSinceMs, raisedMs, acknowledgedMs, resolved, isOver }: Alert,
+  { id, verdict, badSinceMs, raisedMs, acknowledgedMs, resolved, isOver, leadId }: Alert,
   nowMs: number,
 ): PastAlert {
   return {
@@ -87,6 +90,7 @@ export function pastOf(
     ...(acknowledgedMs === undefined ? {} : { acknowledgedAgeMs: nowMs - acknowledgedMs }),
     ...(resolved === undefined ? {} : { resolved: { ageMs: nowMs - resolved.atMs, why: resolved.why } }),
     ...(isOver === true && { isOver }),
+    ...(leadId !== undefined && { leadId }),
   };
 }
 
@@ -100,6 +104,7 @@ export function restoredAlert(past: PastAlert, agoMs: number, nowMs: number, ver
     verdict,
     badSinceMs,
     version,
+    leadId: past.leadId,
     judgedMs: writtenMs,
     raisedMs: writtenMs - raisedAgeMs,
     keptUntilMs: Math.max(keptUntil(verdict.code, badSinceMs), nowMs + FOUND_AGAIN_MS),

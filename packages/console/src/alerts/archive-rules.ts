@@ -8,9 +8,9 @@ import { above, listOf, type Verdict, verdict } from "./verdict.js";
 
 /**
  * How long archiving may fail without an alert. Single requests to a bucket fail now and then, and the keeper retries
- * them.
+ * them. A keeper probes its bucket every 15 s, and an open console asks as often, so an outage shows within a minute.
  */
-const FAILING_MS = 60_000;
+const FAILING_MS = 20_000;
 
 export function judgeArchive({ node: name, mesh, topic, ageMs, archive }: TopicFacts): Verdict[] {
   if (archive === undefined) return [];
@@ -20,7 +20,8 @@ export function judgeArchive({ node: name, mesh, topic, ageMs, archive }: TopicF
     const judged = verdict(code, `${name} ${topic}`, { name, mesh }, figure, limit, above(figure, limit, 0), cause);
     return { ...judged, headline, about: { mesh, topic } };
   };
-  const failing = `the node's requests to the archive of ${topic} have failed for ${Math.round(failingMs / 60_000)} min`;
+  const since = failingMs < 60_000 ? `${Math.round(failingMs / 1_000)} s` : `${Math.round(failingMs / 60_000)} min`;
+  const failing = `the node's requests to the archive of ${topic} have failed for ${since}`;
   const foreign = `the archive of ${topic} belongs to another mesh of the same name; give this mesh its own --archive, or run mesh archive adopt ${topic}`;
   const damaged = `the archive of ${topic} has ${damagedObjects} damaged or missing ${damagedObjects === 1 ? "object" : "objects"}`;
   const differs = hasArchive
@@ -30,7 +31,10 @@ export function judgeArchive({ node: name, mesh, topic, ageMs, archive }: TopicF
     // Waiting does not change an archive's owner, so that alert is raised at once.
     hasOtherOwner
       ? of("M030", Math.max(1, failingMs), 0, `The archive of ${topic} has another owner`, foreign)
-      : of("M030", failingMs, FAILING_MS, `A keeper cannot use the archive of ${topic}`, failing),
+      : {
+          ...of("M030", failingMs, FAILING_MS, `A keeper cannot use the archive of ${topic}`, failing),
+          fault: archive.url,
+        },
     of("M031", damagedObjects, 0, `The archive of ${topic} is damaged`, damaged),
     of("M032", differsFrom.length, 0, `The keepers of ${topic} do not share one archive`, differs),
   ];

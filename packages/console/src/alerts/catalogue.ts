@@ -143,7 +143,7 @@ export const ALERT_RULES = {
     title: "Node died",
     severity: "error",
     meaning:
-      "The node is gone although it did not leave the mesh. Its process was killed or crashed, or it lost its network.",
+      "The node is gone although it did not leave the mesh. Its process was killed or crashed, or it lost its network. A site that may be silent for some time is only offline, and does not raise this alert.",
     advice:
       "Look at the node's log and its machine, and restart it. The alert ends when the node is back. If it will not return, stop the node or dismiss the alert.",
     unit: "nodes",
@@ -298,8 +298,7 @@ export const ALERT_RULES = {
   M027: {
     title: "Site is silent",
     severity: "error",
-    meaning:
-      "The site has been out of contact for longer than `mesh sites expect` allows. Events may be waiting on its disk.",
+    meaning: "The site has been offline for longer than `mesh sites expect` allows. Events may be waiting on its disk.",
     advice:
       "Check the site's power and network. If it is gone for good, retire it on the page Sites or with `mesh sites retire`.",
     unit: "sites",
@@ -332,7 +331,7 @@ export const ALERT_RULES = {
     title: "Archive fails",
     severity: "error",
     meaning:
-      "For over a minute, the topic's bucket has been unreachable or has refused the keeper, or the archive belongs to another mesh of the same name. The keeper's disk grows beyond its limit, and reads of old events can fail.",
+      "For over 20 seconds, the topic's bucket has been unreachable or has refused the keeper, or the archive belongs to another mesh of the same name. The keeper's disk grows beyond its limit, and reads of old events can fail.",
     advice:
       "Read the error in the Topics tab or with `mesh topics TOPIC`, and check the network, and the bucket's address and access key. If the archive has another owner, give this mesh its own `--archive`, or run `mesh archive adopt TOPIC` if the archive is this mesh's history. The keeper retries by itself.",
     unit: "ms",
@@ -379,6 +378,39 @@ export const ALERT_RULES = {
     advice:
       "If the node only needs a table while it is offline, replace `--keep TOPIC` with `--follow TOPIC`, which needs only the right to read. Otherwise add the node's type with `mesh rules TOPIC`.",
     unit: "nodes",
+    raiseAfterMs: 0,
+    clearAfterMs: 0,
+  },
+  M035: {
+    title: "Fewer keepers than before",
+    severity: "error",
+    meaning:
+      "A keeper is offline, or runs without a topic that it kept before. New events of its topics have fewer copies, and may exist on only one disk.",
+    advice:
+      "Start the keeper, or retire it with `mesh sites retire` if it is gone for good. If the topic needs fewer keepers now, dismiss the alert. A shop that keeps topics for its own use raises no alert once you have set its time with `mesh sites expect`.",
+    unit: "nodes",
+    raiseAfterMs: 30_000,
+    clearAfterMs: 0,
+  },
+  M036: {
+    title: "No issuer runs",
+    severity: "error",
+    meaning:
+      "Every node that can invite others to the closed mesh is offline. The members keep working, but no new node can join with a ticket.",
+    advice:
+      "Start the issuer. If it is gone for good, restore its backup, or start another node with the authority's file. `mesh authority status` lists the issuers.",
+    unit: "nodes",
+    raiseAfterMs: 30_000,
+    clearAfterMs: 0,
+  },
+  M037: {
+    title: "Sink fails",
+    severity: "error",
+    meaning:
+      "For over 20 seconds, a sink's database, NATS server or bucket has been unreachable or has refused the sink. The events wait at the keepers.",
+    advice:
+      "Check the sink's target, and read the error in the log of the sink's node. `mesh topics TOPIC` lists the sinks with their targets. The sink retries by itself.",
+    unit: "readers",
     raiseAfterMs: 0,
     clearAfterMs: 0,
   },

@@ -3,6 +3,7 @@
  * and no rule treats an undefined figure as healthy.
  */
 
+import type { TopicFigures } from "@meshwork/protocol";
 import type { DeathFacts } from "../live/deaths.js";
 import type { CallFacts } from "../store/service-graph.js";
 
@@ -85,6 +86,8 @@ export interface TopicFacts {
    * node is not a keeper.
    */
   readonly archive?: ArchiveFacts | undefined;
+  /** The sinks of the topic whose targets fail, as this keeper knows them. Undefined if this node is not a keeper. */
+  readonly failingSinks?: TopicFigures["failingSinks"] | undefined;
   /**
    * The topic's readers about which this keeper has the newest figures. Each reader is listed under one keeper only, so
    * the alert rules check it only once.
@@ -100,6 +103,7 @@ export interface TopicFacts {
 /** The state of a topic's archive, as one of the topic's keepers sees it. */
 export interface ArchiveFacts {
   readonly hasArchive: boolean;
+  readonly url?: string | undefined;
   readonly failingMs: number;
   readonly hasOtherOwner: boolean;
   readonly damagedObjects: number;
@@ -120,6 +124,27 @@ export interface KeptTopicFacts {
   readonly lastKeeper: string;
   /** How long the topic has had no keeper. Undefined while it has one. */
   readonly lostForMs: number | undefined;
+  /** True if the last keeper is a site whose topics may do without it for a while. */
+  readonly isExcused?: boolean;
+}
+
+/** A keeper that is offline, or that has dropped topics from its option `keep`. */
+export interface LostKeeperFacts {
+  readonly id: string;
+  readonly name: string;
+  readonly mesh: string;
+  readonly why: "offline" | "dropped";
+  /** The topics that miss the keeper, with their present and earlier numbers of keepers. Empty if all is well. */
+  readonly topics: readonly { readonly topic: string; readonly left: number; readonly before: number }[];
+  readonly forMs: number;
+}
+
+/** The nodes that can admit other nodes to a mesh. */
+export interface IssuerFacts {
+  readonly mesh: string;
+  /** The issuers, if none of them is live. An issuer has no name if the console has never heard of it. */
+  readonly off: readonly { readonly id: string; readonly name: string | undefined }[];
+  readonly forMs: number;
 }
 
 /** The figures of a group, whose workers share the events of a topic. */
@@ -175,5 +200,9 @@ export interface Facts {
   readonly calls: readonly CallFacts[];
   readonly topics: readonly TopicFacts[];
   readonly keptTopics: readonly KeptTopicFacts[];
+  readonly lostKeepers?: readonly LostKeeperFacts[];
+  readonly issuers?: readonly IssuerFacts[];
+  /** The ids of the nodes that have died, and that count as offline sites. `deaths` leaves them out. */
+  readonly vanished?: ReadonlySet<string>;
   readonly console: ConsoleFacts;
 }

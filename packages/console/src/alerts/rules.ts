@@ -12,7 +12,8 @@ import type { AlertCode } from "./catalogue.js";
 import type { ConsoleFacts, Facts, Figure, MeshFacts, NodeFacts, ReaderFacts, TopicFacts } from "./facts.js";
 import { judgeGroup } from "./group-rules.js";
 import { type Disk, fullestDisks, lateTexts, type Machine, machinesOf, waitsForMachine } from "./hosts.js";
-import { judgeKeptTopic } from "./keeper-rules.js";
+import { judgeIssuers, judgeKeptTopic, judgeLostKeeper } from "./keeper-rules.js";
+import { judgeSinks, sinkFaultOf } from "./sink-rules.js";
 import { above, type Judgement, listOf, type Place, type Verdict, verdict } from "./verdict.js";
 
 const LIMITS = {
@@ -65,8 +66,11 @@ export function judge(facts: Facts): Verdict[] {
     ...facts.deaths.map(died),
     ...facts.meshes.map((mesh) => split(mesh, facts.nodes)),
     ...facts.calls.flatMap(judgeCalls),
+    ...judgeSinks(facts.topics),
     ...facts.topics.flatMap(judgeTopic),
     ...facts.keptTopics.map(judgeKeptTopic),
+    ...(facts.lostKeepers ?? []).map((keeper) => judgeLostKeeper(keeper, facts)),
+    ...(facts.issuers ?? []).map(judgeIssuers),
     ...judgeConsole(facts.console),
   ];
 }
@@ -115,14 +119,17 @@ function judgeTopic(facts: TopicFacts): Verdict[] {
   ];
 }
 
-function judgeReader({ mesh, topic, ageMs }: TopicFacts, { name, behind, delayMs }: ReaderFacts): Verdict {
+function judgeReader(facts: TopicFacts, { name, behind, delayMs }: ReaderFacts): Verdict {
+  const { mesh, topic, ageMs } = facts;
   const delay = { value: delayMs, ageMs };
   const { readerDelayBadMs, readerDelayGoodMs } = LIMITS;
   const judgement = above(delay, readerDelayBadMs, readerDelayGoodMs);
   const events = behind === 1 ? "1 event" : `${behind} events`;
   const cause = `the node has not taken ${events} of ${topic}, the oldest for ${Math.round(delayMs / 60_000)} min`;
   const judged = verdict("M024", `${topic} ${name}`, { name, mesh }, delay, readerDelayBadMs, judgement, cause);
-  return { ...judged, badForMs: delayMs, about: { mesh, topic }, headline: `A reader of ${topic} is ${events} behind` };
+  const fault = name.startsWith("sink ") ? sinkFaultOf(facts) : undefined;
+  const headline = `A reader of ${topic} is ${events} behind`;
+  return { ...judged, badForMs: delayMs, about: { mesh, topic }, headline, fault };
 }
 
 function judgeNode(node: NodeFacts, meshLive: number): Verdict[] {

@@ -12,6 +12,10 @@ import { above, listOf, type Verdict, verdict } from "./verdict.js";
 
 const MAX_OWN = 10;
 
+type Naming = (site: Pick<OverdueSite, "name" | "label">) => string;
+const labelOf: Naming = ({ label, name }) => label ?? name;
+const nameOf: Naming = ({ name }) => name;
+
 /**
  * Evaluates the alert rules for the sites of a roster. `alerted` names the sites and meshes that already have an open
  * or dismissed alert M027, which reports silent sites.
@@ -32,8 +36,8 @@ export function judgeRoster(roster: RosterFacts, alerted: ReadonlySet<string>): 
       return verdict("M027", subject, { name: null, mesh }, figure, 0, "good", "");
     }
     const place = { name: subject === mesh ? null : oldest.name, mesh };
-    const judged = verdict("M027", subject, place, { value: sites.length, ageMs }, 0, "bad", causeOf(sites));
-    return { ...judged, badForMs: oldest.forMs };
+    const judged = verdict("M027", subject, place, { value: sites.length, ageMs }, 0, "bad", causeOf(sites, labelOf));
+    return { ...judged, badForMs: oldest.forMs, causeByName: causeOf(sites, nameOf) };
   };
   const size = isKnown ? { value: listed, ageMs } : undefined;
   const full = `the roster of ${mesh} lists ${listed} sites, and takes no further ones`;
@@ -47,17 +51,21 @@ export function judgeRoster(roster: RosterFacts, alerted: ReadonlySet<string>): 
 
 function judgeLeafDisks({ mesh, ageMs, lowDisks, readOnlyDisks, unknownForMs }: RosterFacts): Verdict {
   const figure = unknownForMs === undefined ? { value: lowDisks.length, ageMs } : undefined;
-  const full = lowDisks.filter((name) => !readOnlyDisks.includes(name));
-  const cause = Object.entries({ "read-only": readOnlyDisks, "nearly full": full })
-    .flatMap(([state, names]) => (names.length > 0 ? `the disk is ${state} on ${listOf(names)}` : []))
-    .join(", and ");
-  const judged = verdict("M033", mesh, { name: null, mesh }, figure, 0, above(figure, 0, 0), cause);
+  const full = lowDisks.filter((site) => !readOnlyDisks.includes(site));
+  const causeBy = (naming: Naming) =>
+    Object.entries({ "read-only": readOnlyDisks, "nearly full": full })
+      .flatMap(([state, sites]) => (sites.length > 0 ? `the disk is ${state} on ${listOf(sites.map(naming))}` : []))
+      .join(", and ");
+  const judged = {
+    ...verdict("M033", mesh, { name: null, mesh }, figure, 0, above(figure, 0, 0), causeBy(labelOf)),
+    causeByName: causeBy(nameOf),
+  };
   return readOnlyDisks.length > 0 ? { ...judged, headline: "Disk of a leaf is read-only" } : judged;
 }
 
 /** Describes the silent sites. Times are in UTC, because the text also goes to chats and logs in any time zone. */
-function causeOf(sites: readonly OverdueSite[]): string {
-  const names = listOf(sites.map(({ label, name }) => label ?? name));
+function causeOf(sites: readonly OverdueSite[], naming: Naming): string {
+  const names = listOf(sites.map(naming));
   const time = new Date(sites[0]!.lastContactMs).toJSON()?.slice(0, 16).replace("T", " ");
   return sites.length === 1
     ? `the last contact with ${names} was at ${time} UTC`

@@ -1,6 +1,6 @@
 /** A verdict is the result of evaluating one alert rule for one subject, such as a node or a topic. */
 import type { AlertCode } from "./catalogue.js";
-import type { Figure } from "./facts.js";
+import type { Figure, LostKeeperFacts } from "./facts.js";
 
 /**
  * An alert has two thresholds: one raises it, and the other clears it. A measured value is `bad` if it crosses the
@@ -34,6 +34,12 @@ export interface Verdict {
   readonly by?: readonly string[];
   /** How long the problem has already lasted, if that is known. */
   readonly badForMs?: number;
+  /** Alerts with the same `fault` have one cause, such as a dead server. The webhook gets only the first of them. */
+  readonly fault?: string | undefined;
+  /** If `cause` contains labels, this is the same sentence with the names of the nodes. */
+  readonly causeByName?: string;
+  /** The keeper and the topics of an alert M035, which the console needs again after a restart. */
+  readonly lost?: Pick<LostKeeperFacts, "id" | "topics">;
 }
 
 export interface Place {

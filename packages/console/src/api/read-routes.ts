@@ -29,7 +29,7 @@ export function readRoutes(routes: OpenAPIHono, context: ApiContext): void {
 
   routes.openapi(endpoints.nodes, async (c) => {
     const { mesh, type, state } = c.req.valid("query");
-    await look();
+    await Promise.all([look(), model.rosters.firstAnswers()]);
     const views = live
       .nodes()
       .filter(

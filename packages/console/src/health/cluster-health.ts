@@ -9,8 +9,11 @@
  *    back or somebody dismisses the alerts.
  * 3. An acknowledged finding stays in the sentence, but no longer makes the state `warn` or `bad`. The same holds for
  *    findings that a chaos run causes.
+ * 4. A site that is offline within its allowance is no finding. The summary only lists it.
  */
+import type { Site } from "@meshwork/node";
 import { ALERT_RULES, type AlertCode } from "../alerts/catalogue.js";
+import type { Verdict } from "../alerts/verdict.js";
 import type { DeathFacts } from "../live/deaths.js";
 import type { AlertView, ClusterHealth } from "../schemas/api-types.js";
 import type { RosterFacts } from "../sites/roster-facts.js";
@@ -30,6 +33,10 @@ export interface HealthFacts {
   /** The dead nodes, except those whose alerts were dismissed. */
   readonly deaths: readonly Pick<DeathFacts, "name" | "forMs" | "process">[];
   readonly alerts: readonly AlertView[];
+  /** The problems that have not lasted long enough to raise their alerts. */
+  readonly coming?: readonly Verdict[];
+  /** The sites that are offline within their allowance. */
+  readonly offline?: readonly Site[];
   /** The time since the start of a chaos run that is in progress or has just ended. It is 0 if there is no such run. */
   readonly chaosMs: number;
 }
@@ -63,7 +70,11 @@ const ALONE_ADVICE = "This node reaches no other node, so check its own connecti
  * The alerts about unreachable keepers. They do not prove that the keepers are down, because a node that is cut off
  * from the network raises them too.
  */
-const OF_LOST_KEEPERS: ReadonlySet<string> = new Set<AlertCode>(["M019", "M028"]);
+const OF_LOST_KEEPERS: ReadonlySet<string> = new Set<AlertCode>(["M019", "M028", "M035", "M036"]);
+/** These alerts wait, so that a restart sends no message. Meanwhile the summary already warns of their problems. */
+const SHOWN_AT_ONCE: ReadonlySet<string> = new Set<AlertCode>(["M035", "M036"]);
+/** The summary names at most this many offline sites. The page Sites lists all of them. */
+const MAX_OFFLINE = 5;
 const CHAOS_ADVICE = "A chaos run causes this.";
 /** The alerts about events and messages that are lost, refused or at risk. */
 const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>([
@@ -76,6 +87,8 @@ const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>([
   "M030",
   "M031",
   "M033",
+  "M035",
+  "M037",
 ]);
 /** The alerts that the faults of a chaos run can cause, besides deaths and suspicions. */
 const OF_CHAOS: ReadonlySet<string> = new Set<AlertCode>([
@@ -88,16 +101,27 @@ const OF_CHAOS: ReadonlySet<string> = new Set<AlertCode>([
   "M014",
   "M015",
   "M028",
+  "M035",
+  "M036",
 ] as const);
 
 export function healthOf(facts: HealthFacts): ClusterHealth {
-  const { live, suspected, unchecked = [], alerts, chaosMs } = facts;
+  const { offline = [] } = facts;
+  const sites = offline
+    .slice(0, MAX_OFFLINE)
+    .map(({ name, label = null, lastContactMs }) => ({ name, label, sinceMs: lastContactMs }));
+  return { ...sentenceOf(facts), ...(sites.length > 0 && { offline: { count: offline.length, sites } }) };
+}
+
+function sentenceOf(facts: HealthFacts): ClusterHealth {
+  const { live, suspected, unchecked = [], coming = [], offline = [], alerts, chaosMs } = facts;
   const unresolved = alerts.filter(({ state }) => state !== "resolved");
   const deaths = deathsIn(facts, unresolved);
   const findings = [
     ...deaths,
     ...nodesThat(`${suspected.length === 1 ? "is" : "are"} suspected`, "warn", suspected, live.size, SUSPECTED_ADVICE),
     ...unresolved.filter(({ code }) => code !== "M012" && code !== "M027").map(findingOf),
+    ...coming.flatMap(earlyFindingOf),
     ...siteFindings(
       facts.rosters ?? [],
       unresolved.filter(({ code }) => code === "M027"),
@@ -112,12 +136,14 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
   if (worst === undefined && live.size === 0)
     return { state: "bad", text: "No nodes are running", names: [], forMs: null, advice: "Start one.", further: 0 };
   if (worst === undefined) {
-    const text = live.size === 1 ? "The only node is well" : `All ${live.size} nodes are well`;
+    const text = allWell(live.size, offline.length);
     return { state: "good", text, names: [], forMs: null, advice: null, further: 0 };
   }
   const { isAcknowledged, state, text, names, forMs, call, about, view } = worst;
   const mayBeCutOff =
-    facts.isAlone === true && deaths.length > 0 && (deaths.includes(worst) || OF_LOST_KEEPERS.has(worst.code ?? ""));
+    facts.isAlone === true &&
+    deaths.length + offline.length > 0 &&
+    (deaths.includes(worst) || OF_LOST_KEEPERS.has(worst.code ?? ""));
   const labelled = names.filter((name) => facts.labels?.has(name)).map((name) => [name, facts.labels!.get(name)!]);
   return {
     text,
@@ -132,6 +158,20 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
     ...(view !== undefined && { view }),
     ...(labelled.length > 0 && { labels: Object.fromEntries(labelled) }),
   };
+}
+
+function allWell(nodes: number, offline: number): string {
+  if (offline === 0) return nodes === 1 ? "The only node is well" : `All ${nodes} nodes are well`;
+  return `${nodes} ${nodes === 1 ? "node is" : "nodes are"} well, and ${offline} ${offline === 1 ? "site is" : "sites are"} offline`;
+}
+
+/** A console that has just started may not have seen a running issuer yet, so the verdict must name a node. */
+function earlyFindingOf({ code, node, headline, badForMs = 0 }: Verdict): Finding[] {
+  if (!SHOWN_AT_ONCE.has(code) || node === null) return [];
+  const { title, advice } = ALERT_RULES[code];
+  return [
+    { code, advice, text: headline ?? title, names: [node], forMs: badForMs, state: "warn", isAcknowledged: false },
+  ];
 }
 
 /**

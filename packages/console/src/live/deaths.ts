@@ -26,8 +26,13 @@ export interface DeathFacts {
   readonly by: readonly string[];
 }
 
-/** Describes the nodes that are currently dead. The most recent death comes first. */
-export function deathsOf(live: LiveState, node: MeshNode, nowMs: number): DeathFacts[] {
+/** Describes the nodes that are currently dead, except the explained ones. The most recent death comes first. */
+export function deathsOf(
+  live: LiveState,
+  node: MeshNode,
+  nowMs: number,
+  isExplained: (death: Pick<DeathFacts, "id" | "mesh" | "forMs">) => boolean = () => false,
+): DeathFacts[] {
   // A member that was evicted from a full directory also has the state `expired`, although it may be alive. The
   // directory records no departure for an evicted member, so this set tells the two cases apart.
   const departed = new Set(node.directory.departed().map(({ entry }) => entry.id));
@@ -38,6 +43,7 @@ export function deathsOf(live: LiveState, node: MeshNode, nowMs: number): DeathF
   return [...live.rows()]
     .filter(isDead)
     .map((row) => ({ row, sinceMs: row.failedAtMs ?? row.stateSinceMs }))
+    .filter(({ row: { id, mesh }, sinceMs }) => !isExplained({ id: id!, mesh, forMs: nowMs - sinceMs }))
     .sort((a, b) => b.sinceMs - a.sinceMs)
     .slice(0, MAX_DEATHS)
     .map(({ row: { id, name, key, mesh, state, accusedBy, process }, sinceMs }) => ({

@@ -307,6 +307,9 @@ export class LiveState {
     return detailOf(row, this.#viewContext());
   }
 
+  /** Returns the state of a site whose node is not live. `Rosters` sets this function. */
+  siteStateOf: ViewContext["siteStateOf"] = () => undefined;
+
   /** Name of a listed or recently departed member, or null. */
   readonly nameOf = (id: string): string | null => this.table.nameOf(id);
 
@@ -317,7 +320,7 @@ export class LiveState {
     const isRevoked = (mesh: string, id: string) => isRevokedIn(node, mesh, id);
     const pathTo = (id: string) => node.pathTo(id) ?? null;
     const observationsOf = (id: string) => this.observers.of(id);
-    const views = { pathTo, passOf, isRevoked, observationsOf };
+    const views = { pathTo, passOf, isRevoked, observationsOf, siteStateOf: this.siteStateOf };
     return { nowMs: clock.nowMs(), nameOf, selfId: node.id, watched: node, ...views };
   }
 

@@ -75,6 +75,7 @@ export interface ViewContext {
   readonly passOf: (id: string) => PassView | null;
   readonly isRevoked: (mesh: string, id: string) => boolean;
   readonly observationsOf: (id: string) => readonly Observation[];
+  readonly siteStateOf: (id: string) => NodeView["siteState"];
 }
 
 /** The meshes that the console watches: the mesh of the console's own node, and the meshes that this node observes. */
@@ -154,6 +155,8 @@ export function viewOf(row: NodeRow, context: ViewContext): NodeView {
   const record = status.record?.value;
   const refs = (ids: readonly string[]): PeerRef[] => ids.map((id) => ({ id, name: nameOf(id) }));
   const addresses = record?.addresses ?? null;
+  const siteState =
+    row.id === null || isLive(row.state) || row.state === "starting" ? undefined : context.siteStateOf(row.id);
   return {
     key: row.key,
     id: row.id,
@@ -167,6 +170,7 @@ export function viewOf(row: NodeRow, context: ViewContext): NodeView {
     ...observersOf(row, context),
     pass: row.id !== null && isLive(row.state) ? context.passOf(row.id) : null,
     revoked: row.id !== null && context.isRevoked(row.mesh, row.id),
+    ...(siteState !== undefined && { siteState }),
     knownForMs: entry === undefined ? null : since(nowMs, entry.firstSeenAtMs),
     recordAgeMs: ageOf(status.record, nowMs) ?? null,
     statsAgeMs: ageOf(status.stats, nowMs) ?? null,

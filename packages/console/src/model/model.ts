@@ -36,6 +36,7 @@ import type {
   SyntheticView,
 } from "../schemas/api-types.js";
 import { isEnded, isLive } from "../schemas/node-states.js";
+import { Outages } from "../sites/outages.js";
 import { rosterFactsOf } from "../sites/roster-facts.js";
 import { Rosters } from "../sites/rosters.js";
 import { NodeStatuses } from "../status/node-statuses.js";
@@ -48,6 +49,7 @@ import { nodeOf, pidOf, SPAN_READY } from "../store/vocabulary.js";
 import { OpenTables } from "../topics/open-tables.js";
 import { TopicOverview } from "../topics/topic-overview.js";
 import { AlertWebhook, type AlertWebhookOptions } from "../webhook/alert-webhook.js";
+import { withLabels } from "../webhook/chat-labels.js";
 
 const STREAM_MESSAGES = 100;
 const STREAM_EVENTS = 100;
@@ -142,6 +144,7 @@ export class ConsoleModel {
   readonly alerts: AlertTracker;
   readonly poller: NodePoller;
   readonly rosters: Rosters;
+  readonly outages: Outages;
   readonly topics: TopicOverview = new TopicOverview(this);
   readonly tables: OpenTables;
   readonly webhook: AlertWebhook | undefined;
@@ -182,7 +185,7 @@ export class ConsoleModel {
     this.webhook = options.alertWebhook && new AlertWebhook(options.alertWebhook);
     this.alerts.onNotice = (text, alert) => {
       // The alert M018 says that the webhook fails, so do not send that alert to the webhook.
-      if (alert.code !== "M018") this.webhook?.send(text, alert);
+      if (alert.code !== "M018") this.webhook?.send(withLabels(text, this.rosters.labels), alert);
     };
     const pastRosters = this.#restoreHistory(journal);
     this.store = new TraceStore({
@@ -205,6 +208,7 @@ export class ConsoleModel {
     this.live.replay(options.past ?? []);
     this.poller = pollerOf(node, this.live, clock);
     this.rosters = new Rosters(node, this.live, clock);
+    this.outages = new Outages(this.rosters, this.live, clock);
     // Remember which meshes had a roster during the console's previous run, unless a launcher runs this console. A
     // launcher starts its meshes anew, perhaps without a roster.
     if (supervisor === undefined) for (const [mesh, agoMs] of pastRosters) this.rosters.remember(mesh, agoMs);
@@ -339,7 +343,7 @@ export class ConsoleModel {
     const reached = [...this.live.rows()].filter(isWell);
     const nodes = reached.filter(({ type }) => type !== CONSOLE_TYPE);
     const suspected = nodes
-      .filter(({ state }) => state === "suspected")
+      .filter(({ state, key }) => state === "suspected" && !this.outages.mayBeOffline(key))
       .map(({ name, key, stateSinceMs }) => ({ name: name ?? key, forMs: Math.max(0, nowMs - stateSinceMs) }));
     const chaos = this.lastChaos();
     return healthOf({
@@ -349,7 +353,11 @@ export class ConsoleModel {
       unchecked: this.poller.unchecked,
       rosters: rosterFactsOf(this.rosters.copies, nowMs),
       labels: this.rosters.labels,
-      deaths: deathsOf(this.live, this.node, nowMs).filter(({ id }) => !this.alerts.hasDismissedDeath(id)),
+      offline: this.outages.offline,
+      deaths: deathsOf(this.live, this.node, nowMs, (death) => this.outages.explains(death)).filter(
+        ({ id }) => !this.alerts.hasDismissedDeath(id),
+      ),
+      coming: this.alerts.coming,
       alerts: this.alerts.views(),
       chaosMs: chaos === undefined || nowMs - (chaos.endedMs ?? nowMs) > CHAOS_ECHO_MS ? 0 : nowMs - chaos.beganMs,
     });
@@ -471,6 +479,7 @@ export class ConsoleModel {
       alerts: this.alerts.size,
       alertsPending: this.alerts.pending,
       sites: this.rosters.size,
+      outages: this.outages.size,
       topicChecks: this.poller.size,
       openTables: this.tables.size,
       ...(this.webhook && { webhookMessages: this.webhook.waiting }),

@@ -46,6 +46,10 @@ const Topic = z.object({
     })
     .optional(),
   scrub: z.object({ found: size, logs: ScrubRound.optional(), objects: ScrubRound.optional() }).optional(),
+  failingSinks: z
+    .array(z.object({ target: z.string().max(200), node: z.string().max(200) }))
+    .max(MAX_LISTED)
+    .optional(),
   isTroubled: z.boolean().optional(),
   isForbidden: z.boolean().optional(),
   maxBytes: size.optional(),

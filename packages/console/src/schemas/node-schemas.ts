@@ -139,6 +139,11 @@ export const NodeView = z
     pass: unknownOr(PassView),
     /** True if the authority has revoked the node. The node's process may still run. */
     revoked: z.boolean(),
+    /**
+     * The word that people see in place of `state`. It is set only if the node is not live, and is a site that may be
+     * offline for some time. The site is `silent` once that time is over.
+     */
+    siteState: z.enum(["offline", "silent", "retired"]).optional(),
     /** The time since the console first saw this node after the node's latest start. */
     knownForMs: unknownOr(ageMs),
     /** Age of the newest record, which carries addresses, load class, version, generation and sequence. */

@@ -367,6 +367,16 @@ export const ClusterHealth = z
     call: z.string().optional(),
     /** The topic and group that `text` is about, if any. */
     about: About.optional(),
+    /**
+     * The sites that are offline within their allowed silence, which is not a problem. Absent if there are none. `sites`
+     * lists the five longest outages, each with the Unix time of the last contact.
+     */
+    offline: z
+      .object({
+        count,
+        sites: z.array(z.object({ name: z.string(), label: unknownOr(z.string()), sinceMs: z.number() })),
+      })
+      .optional(),
   })
   .openapi("ClusterHealth");
 

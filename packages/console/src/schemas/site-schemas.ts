@@ -15,6 +15,7 @@ export const SiteView = z
     /** The version of meshwork that the site ran last. Null until the site has joined. */
     version: unknownOr(z.string()),
     /**
+     * People see `away` and `stopped` as "offline".
      * `silent` means that the site has been out of contact for longer than `expectMs`. `unknown` means that no keeper
      * of the roster answers. If the answering keeper has only just started, a site is also shown as `unknown` instead
      * of `silent`, because the site may not have found that keeper yet.

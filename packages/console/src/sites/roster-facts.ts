@@ -1,10 +1,11 @@
 /** Pure functions that extract from a roster the figures for the alert rules and the health summary. */
+import type { Site } from "@meshwork/node";
 import type { RosterCopy } from "./roster-copy.js";
 
 export interface OverdueSite {
   readonly id: string;
   readonly name: string;
-  readonly label: string | undefined;
+  readonly label?: string | undefined;
   /** The time of the last contact with the site, as Unix time. */
   readonly lastContactMs: number;
   /** The time since the last contact. */
@@ -29,10 +30,10 @@ export interface RosterFacts {
    * has only just started.
    */
   readonly unchecked: readonly OverdueSite[];
-  /** The labels or names of the leaves whose disks are nearly full. */
-  readonly lowDisks: readonly string[];
+  /** The leaves whose disks are nearly full. */
+  readonly lowDisks: readonly Site[];
   /** The leaves among `lowDisks` whose disks are read-only. */
-  readonly readOnlyDisks: readonly string[];
+  readonly readOnlyDisks: readonly Site[];
 }
 
 /** Returns a summary of each mesh's roster. Meshes without a roster are left out. */
@@ -58,7 +59,7 @@ function factsOf(copy: RosterCopy, nowMs: number): RosterFacts {
     isFull: answer?.list.isFull ?? false,
     silent: those(true),
     unchecked: those(false),
-    lowDisks: sites.filter(({ isDiskLow }) => isDiskLow).map(({ label, name }) => label ?? name),
-    readOnlyDisks: sites.filter(({ isDiskReadOnly }) => isDiskReadOnly).map(({ label, name }) => label ?? name),
+    lowDisks: sites.filter(({ isDiskLow }) => isDiskLow),
+    readOnlyDisks: sites.filter(({ isDiskReadOnly }) => isDiskReadOnly),
   };
 }

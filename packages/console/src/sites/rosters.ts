@@ -13,7 +13,7 @@ import type { LiveState } from "../live/live-state.js";
 import type { ConsoleClock } from "../ports/clock.js";
 import type { SiteTotals } from "../schemas/api-types.js";
 import { RosterCopy } from "./roster-copy.js";
-import { stateOf } from "./site-views.js";
+import { absenceOf, stateOf } from "./site-views.js";
 
 /** If the console has no copy of a roster yet, an API request waits up to this long for a keeper to send it. */
 const FIRST_ANSWER_MS = 3_000;
@@ -25,12 +25,15 @@ const RECORD_MS = 3_600_000;
  */
 const OLD_KEEPER = /its version has no roster$/;
 const MAX_WHY = 500;
+const NEVER = Number.NEGATIVE_INFINITY;
 
 interface Watched {
   readonly copy: RosterCopy;
   asking: Promise<void> | undefined;
   hasKeeper: boolean;
   recordedAtMs: number;
+  /** The time at which the last query has ended, with or without an answer. */
+  settledAtMs: number;
 }
 
 export class Rosters {
@@ -49,6 +52,9 @@ export class Rosters {
   #labels: ReadonlyMap<string, string> = new Map();
   /** Maps each leaf's writer id, which is a prefix of its node id, to the leaf's name. */
   #leaves: ReadonlyMap<string, string> = new Map();
+  /** Holds each site under its id and under its name. */
+  #sites: ReadonlyMap<string, Site> = new Map();
+  #keeperTypes: ReadonlySet<string> = new Set();
   #revision = 0;
   #labelsRevision = 0;
 
@@ -56,6 +62,7 @@ export class Rosters {
     this.#node = node;
     this.#live = live;
     this.#clock = clock;
+    live.siteStateOf = (id) => absenceOf(this.siteOf(id));
     this.#leaveDirectory = node.directory.onChange((change) => this.#note(change));
   }
 
@@ -84,8 +91,24 @@ export class Rosters {
     return this.copies.reduce((sum, { sites }) => sum + sites.length, 0);
   }
 
+  /** Returns the site with this id or name, as of the roster's last answer. */
+  siteOf(idOrName: string): Site | undefined {
+    return this.#sites.get(idOrName);
+  }
+
   isRetired(id: string): boolean {
-    return this.copies.some(({ sites }) => sites.some((site) => site.state === "retired" && site.id === id));
+    return this.siteOf(id)?.state === "retired";
+  }
+
+  /** Whether a site of this type keeps a roster. */
+  isKeeperType(type: string): boolean {
+    return this.#keeperTypes.has(type);
+  }
+
+  /** Whether the mesh's copy is older than `sinceMs`, and a query that will refresh it is running. */
+  awaitsAnswer(mesh: string, sinceMs: number): boolean {
+    const watched = this.#watched.get(mesh);
+    return watched?.asking !== undefined && watched.settledAtMs < sinceMs;
   }
 
   /**
@@ -98,7 +121,7 @@ export class Rosters {
     for (const mesh of meshes) {
       if (this.#watched.has(mesh)) continue;
       const copy = new RosterCopy(mesh, this.#clock.nowMs());
-      this.#watched.set(mesh, { copy, asking: undefined, hasKeeper: false, recordedAtMs: Number.NEGATIVE_INFINITY });
+      this.#watched.set(mesh, { copy, asking: undefined, hasKeeper: false, recordedAtMs: NEVER, settledAtMs: NEVER });
     }
     return [...this.#watched.values()];
   }
@@ -130,6 +153,7 @@ export class Rosters {
       else if (watched.asking === undefined && (!hadKeeper || copy.isDue(nowMs, this.#live.attention.on)))
         watched.asking = this.#ask(watched).finally(() => {
           watched.asking = undefined;
+          watched.settledAtMs = this.#clock.nowMs();
         });
     }
   }
@@ -197,6 +221,11 @@ export class Rosters {
     if (differ(labels, this.#labels) || differ(leaves, this.#leaves)) this.#labelsRevision = this.#revision;
     this.#labels = labels;
     this.#leaves = leaves;
+    this.#sites = new Map(sites.flatMap((site) => [site.id, site.name].map((key) => [key, site] as const)));
+    const keepers = sites.filter(({ state, keeps }) => state !== "retired" && keepsTopic(keeps, SITES_TOPIC));
+    this.#keeperTypes = new Set(keepers.map(({ type }) => type));
+    // The view of a node that is not live includes the state of its site.
+    for (const row of this.#live.rows()) if (row.id !== null && !isWell(row)) this.#live.table.touch(row.id);
     this.onChange();
   }
 

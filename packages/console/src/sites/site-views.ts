@@ -2,7 +2,7 @@
  * Pure functions that turn the console's copy of each mesh's roster into the objects that the console's API returns.
  */
 import type { Site } from "@meshwork/node";
-import type { RosterView, SiteView } from "../schemas/api-types.js";
+import type { NodeView, RosterView, SiteView } from "../schemas/api-types.js";
 import { SiteView as SiteSchema } from "../schemas/site-schemas.js";
 import type { RosterCopy } from "./roster-copy.js";
 
@@ -19,6 +19,16 @@ export function stateOf({ state, isOverdue, isSilent }: Site, { why }: Pick<Rost
   if (why !== undefined) return "unknown";
   if (isOverdue) return isSilent ? "silent" : "unknown";
   return state;
+}
+
+/** Whether the site may be offline for some time, or for any time. */
+export const hasAllowance = ({ expectMs, isExpectSet }: Site): boolean =>
+  expectMs !== undefined || isExpectSet === true;
+
+/** Returns the word for a site whose node is not live. A site without an allowance has only the state of its node. */
+export function absenceOf(site: Site | undefined): NodeView["siteState"] {
+  if (site === undefined || !hasAllowance(site)) return undefined;
+  return site.state === "retired" ? "retired" : site.isOverdue ? "silent" : "offline";
 }
 
 export function siteViewOf(

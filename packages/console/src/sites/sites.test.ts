@@ -72,7 +72,8 @@ test("a silent site is red, by its label, and a dismissed alert does not make th
 
 test("retiring a site that has died also ends the alert about its death", async () => {
   const till = entryOf("mesh1", "till", 1);
-  const shop = await start([siteOf(1, { state: "away" })]);
+  const { expectMs: _, ...withoutAllowance } = siteOf(1, { state: "away" });
+  const shop = await start([withoutAllowance]);
   shop.node.join(till);
   shop.node.depart(till.id, "dead", [shop.node.id], performance.now() - 10_000);
   await expect.poll(shop.alerts, POLL).toMatchObject([{ code: "M012", state: "open" }]);

@@ -52,6 +52,8 @@ export interface TopicStatus {
   readonly atMs: number;
   /** The address of the topic's archive. Answers include it, but reports do not. */
   readonly archiveUrl?: string | undefined;
+  /** Only answers list the sinks whose targets fail. */
+  readonly failingSinks?: TopicFigures["failingSinks"] | undefined;
 }
 
 export function currentOf<T>(source: Arrived<T> | undefined, nowMs: number): T | undefined {
@@ -168,7 +170,10 @@ export class NodeStatus {
     if (this.answer === undefined || currentOf(this.answer, nowMs) === undefined) return NO_TOPICS;
     const { value, atMs } = this.answer;
     this.#answered ??= new Map(
-      value.map((one) => [one.topic, { figures: topicReportOf(one), atMs, archiveUrl: one.archive?.url }]),
+      value.map((one) => [
+        one.topic,
+        { figures: topicReportOf(one), atMs, archiveUrl: one.archive?.url, failingSinks: one.failingSinks },
+      ]),
     );
     return this.#answered;
   }

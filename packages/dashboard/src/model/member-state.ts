@@ -26,6 +26,8 @@ export type Ring = NodeState | "doubted" | "unknown";
 
 export function ringOf(node: NodeView | null): Ring {
   if (node === null) return "unknown";
+  // An offline site is normal, so it is drawn like a node that has left on purpose.
+  if (node.siteState === "offline") return "left";
   return node.state === "alive" && node.observers.some(({ state }) => isDoubt(state)) ? "doubted" : node.state;
 }
 

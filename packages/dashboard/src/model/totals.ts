@@ -20,7 +20,7 @@ export interface Totals {
   readonly all: number;
   /** Live nodes that the console suspects. */
   readonly suspected: number;
-  /** The number of nodes that left, died, expired or exited. */
+  /** The number of nodes that left, died, expired or exited. Offline sites have a figure of their own. */
   readonly departed: number;
   readonly meshes: readonly string[];
   readonly cpuCores: Sum;
@@ -34,7 +34,7 @@ export function totalsOf(nodes: Iterable<NodeView>): Totals {
     live: live.length,
     all: all.length,
     suspected: live.filter(({ state }) => state === "suspected").length,
-    departed: all.filter(isGone).length,
+    departed: all.filter((node) => isGone(node) && node.siteState === undefined).length,
     meshes: [...new Set(live.map((node) => node.mesh))].sort(),
     cpuCores: sum(live, (node) => [node.cpuUsedCores, node.process?.cpuUsedCores]),
     ramBytes: sum(live, (node) => [node.ramUsedBytes, node.process?.rssBytes]),

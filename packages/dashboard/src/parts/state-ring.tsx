@@ -44,6 +44,7 @@ export function StateRing({ node, type }: { readonly node: NodeView | null; read
 
 function sharesOf(node: NodeView | null): readonly { readonly state: string; readonly share: number }[] {
   if (node === null) return [{ state: "unknown", share: 1 }];
+  if (node.siteState === "offline") return [{ state: ringOf(node), share: 1 }];
   const counts = new Map<string, number>([[node.state, 1 + node.agreeing]]);
   for (const { state } of node.observers) counts.set(state, (counts.get(state) ?? 0) + 1);
   const total = [...counts.values()].reduce((sum, count) => sum + count, 0);

@@ -178,9 +178,17 @@ export function Pair({ label, value }: { readonly label: string; readonly value:
 
 /** The state of a node in the console's directory. */
 export function NodeState({ row, brief }: { readonly row: Received<NodeView>; readonly brief?: boolean }) {
-  const { state, stateAgeMs } = row.value;
-  const by = ownAccusers(row.value);
-  return <StateLine state={state} stateAgeMs={stateAgeMs} receivedAtMs={row.receivedAtMs} by={by} brief={brief} />;
+  const { state, siteState, stateAgeMs } = row.value;
+  const by = siteState === undefined ? ownAccusers(row.value) : [];
+  return (
+    <StateLine
+      state={siteState ?? state}
+      stateAgeMs={stateAgeMs}
+      receivedAtMs={row.receivedAtMs}
+      by={by}
+      brief={brief}
+    />
+  );
 }
 
 interface StateLineProps {
@@ -222,6 +230,8 @@ export const STATE_MEANING: Readonly<Record<string, string>> = {
   dead: "Stopped responding and was declared dead by other nodes",
   expired: "Its record was not refreshed in time",
   exited: "The process has ended",
+  offline: "A site that is out of contact, but not for longer than allowed",
+  silent: "A site that has been offline for longer than allowed",
 };
 
 /** `state` can be any string, because nodes of later versions may report new states. */

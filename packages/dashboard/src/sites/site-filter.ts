@@ -11,7 +11,7 @@ export interface SiteGroup {
 /** The categories by which the user can filter the sites. The first category is the default. */
 export const SITE_GROUPS: readonly SiteGroup[] = [
   { show: "", text: "All", includes: ({ state }) => state !== "retired" },
-  { show: "missing", text: "Missing", includes: ({ state }) => state !== "retired" && state !== "present" },
+  { show: "missing", text: "Offline", includes: ({ state }) => state !== "retired" && state !== "present" },
   { show: "silent", text: "Silent", includes: ({ state }) => state === "silent" },
   { show: "retired", text: "Retired", includes: ({ state }) => state === "retired" },
 ];

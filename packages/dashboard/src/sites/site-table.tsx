@@ -26,9 +26,9 @@ const HEADS = [
 ];
 
 const STATES: Readonly<Record<SiteView["state"], readonly [tone: string, meaning: string]>> = {
-  silent: ["tone-bad", "The site has been out of contact for longer than allowed"],
+  silent: ["tone-bad", "The site has been offline for longer than allowed"],
   unknown: ["tone-warn", "No keeper of the roster answers, or the keeper has just started"],
-  away: ["tone-warn", "The site has died, or is cut off"],
+  away: ["", "The site has lost its power or its network, or its node has crashed"],
   stopped: ["", "The site has shut down cleanly"],
   invited: ["", "The site was admitted, and has not joined since"],
   present: ["tone-good", "The site is a member now"],
@@ -95,7 +95,7 @@ function SiteRow({ site, receivedAtMs, isOnMap, onEdit }: SiteRowProps) {
       </th>
       <td>
         <span className={`badge ${tone}`} title={meaning}>
-          {state}
+          {state === "away" || state === "stopped" ? "offline" : state}
         </span>
         {site.isLeaf && (
           <span className="muted small" data-testid="site-leaf">

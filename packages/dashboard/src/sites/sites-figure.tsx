@@ -12,7 +12,7 @@ export function SitesFigure({ totals }: { readonly totals: SiteTotals | null | u
   const { listed, missing, silent } = totals;
   const tone = silent > 0 ? "bad" : missing === null ? "warn" : "name";
   return (
-    <Figure label="sites missing" title="Sites of the roster that are not present now, without the retired ones">
+    <Figure label="sites offline" title="Sites of the roster that are not present now, without the retired ones">
       <a className={tone} href={routeHash("sites")} data-testid="sites-missing">
         {missing === null ? "unknown" : countText(missing)}
       </a>

@@ -5,8 +5,8 @@
 
 /**
  * - `present`: the site is a member now.
- * - `away`: the site's node has died or is cut off.
- * - `stopped`: the site's node has shut down cleanly.
+ * - `away`: the site is offline, because its node has died or is cut off.
+ * - `stopped`: the site is offline, because its node has shut down cleanly.
  * - `invited`: the site was admitted to the mesh, but has not joined yet.
  * - `unknown`: the keeper has just started, and does not know the members yet.
  * - `retired`: an operator has retired the site or revoked its node.
@@ -43,6 +43,8 @@ export interface Site {
   readonly lastContactMs: number;
   /** The site may be out of contact for this long. Absent if there is no limit. */
   readonly expectMs?: number;
+  /** True if `expect` or `expectType` has set the site's time, which may be `never`. Absent if the default applies. */
+  readonly isExpectSet?: boolean;
   /** The topics for which the site or its type is declared as a writer. */
   readonly writes: readonly string[];
   /** The topics and patterns that the site was set to keep at its last contact, even if a rule forbids that. */

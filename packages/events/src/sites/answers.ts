@@ -33,6 +33,7 @@ export const isSite = shaped<Site>({
   ...{ id: isText, name: isText, label: optional(isText), type: isText, version: optional(isText), state: isText },
   ...{ firstContactMs: isTime, lastContactMs: isTime, expectMs: optional(isTime), writes: listOf(isText) },
   ...{ isOverdue: isFlag, isSilent: isFlag, isLeaf: optional(isFlag), home: optional(isText) },
+  isExpectSet: optional(isFlag),
   ...{ isDiskLow: optional(isFlag), isDiskReadOnly: optional(isFlag), mayArchive: optional(listOf(isText)) },
   ...{ keeps: optional(listOf(isText)), issuer: optional(isText), isTypeUnproven: optional(isFlag) },
 });

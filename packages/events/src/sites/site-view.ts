@@ -69,7 +69,8 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
   const lastContactMs = state === "present" ? nowMs : latest.lastMs;
   const label = records?.label || suggestedLabel(latest.label);
   const [own, ofType] = [records?.expectation, roster.types.get(type)];
-  const withinMs = own?.withinMs ?? ofType?.withinMs ?? (label === undefined ? "never" : DEFAULT_EXPECT_MS);
+  const setMs = own?.withinMs ?? ofType?.withinMs;
+  const withinMs = setMs ?? (label === undefined ? "never" : DEFAULT_EXPECT_MS);
   const isOverdue = state !== "retired" && withinMs !== "never" && nowMs - lastContactMs > withinMs;
   const home = viewpoint.homeOf(id);
   const isLeaf = state === "present" ? home !== undefined : latest.isLeaf;
@@ -81,6 +82,7 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
     ...viewpoint.diskOf(id),
     ...{ state, firstContactMs: Math.min(...contacts.map(({ firstMs }) => firstMs)), lastContactMs },
     ...(withinMs !== "never" && { expectMs: withinMs }),
+    ...(setMs !== undefined && { isExpectSet: true }),
     writes: [...new Set([...(own?.writes ?? []), ...(ofType?.writes ?? [])])],
     ...(keeps && { keeps }),
     ...(issuer !== undefined && { issuer }),

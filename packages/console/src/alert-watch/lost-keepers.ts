@@ -1,0 +1,131 @@
+/**
+ * Finds the keepers that their topics miss. A keeper is lost if it is not live, or if it runs without a topic that it
+ * has kept before.
+ *
+ * 1. A keeper that the roster lists is missed until it is back or retired.
+ * 2. In the other cases, a topic misses a keeper until it has as many keepers as it had at most.
+ *
+ * `FactsCollector` owns this object, which holds at most `MAX_KEEPERS` keepers. It forgets a departed keeper when no
+ * topic misses that keeper any more.
+ */
+import { keepsTopic, patternOf } from "@meshwork/protocol";
+import type { LostKeeperFacts } from "../alerts/facts.js";
+import { CONSOLE_TYPE, type NodeRow } from "../live/node-row.js";
+import type { ConsoleModel } from "../model/model.js";
+
+const MAX_KEEPERS = 4_000;
+/** A node's record lists at most this many topics. */
+const MAX_DROPPED = 64;
+
+interface Keeper {
+  readonly id: string;
+  readonly name: string;
+  readonly mesh: string;
+  /** The topics and patterns that the keeper has last announced. */
+  keeps: readonly string[];
+  /** The keeper has announced these topics earlier, and other keepers have not made up for them. */
+  dropped: readonly string[];
+  /** The time since which the keeper is not live. */
+  goneAtMs: number | undefined;
+}
+
+export class LostKeepers {
+  readonly #model: ConsoleModel;
+  readonly #keepers = new Map<string, Keeper>();
+  /** The highest number of keepers that each topic has had, by `mesh/topic`. */
+  #most = new Map<string, number>();
+
+  constructor(model: ConsoleModel) {
+    this.#model = model;
+    // Only the open alerts remember the keepers that were lost before the console restarted.
+    for (const { lost, node, mesh } of model.alerts.unresolvedOf("M035")) {
+      if (lost === undefined) continue;
+      const keeps = [...(this.#keepers.get(lost.id)?.keeps ?? []), ...lost.topics.map(({ topic }) => topic)];
+      this.#add({ id: lost.id, name: node!, mesh: mesh! }, keeps, model.clock.nowMs());
+      for (const { topic, before } of lost.topics) this.#raise(`${mesh}/${topic}`, before);
+    }
+  }
+
+  /** `rows` are the live nodes. The result has two entries for each keeper: one for its absence, and one for its topics. */
+  collect(rows: readonly NodeRow[], nowMs: number): LostKeeperFacts[] {
+    const live = new Map(rows.map((row) => [row.id!, row]));
+    const keepers = rows.filter(({ entry, type }) => entry?.record.keeps?.length && type !== CONSOLE_TYPE);
+    for (const { id, name, mesh } of keepers)
+      if (!this.#keepers.has(id!)) this.#add({ id: id!, name: name!, mesh }, []);
+    this.#addAbsent(live, keepers, nowMs);
+    const countOf = counterOf(keepers);
+    const earlier = this.#most;
+    this.#most = new Map();
+    return [...this.#keepers.values()].flatMap((keeper) => {
+      const { id, name, mesh } = keeper;
+      this.#follow(keeper, live.get(id), nowMs);
+      for (const key of [...keeper.keeps, ...keeper.dropped].map((topic) => `${mesh}/${topic}`))
+        this.#raise(key, Math.max(earlier.get(key) ?? 0, countOf(key)));
+      const missing = (topics: readonly string[], isListed: boolean) =>
+        topics.flatMap((topic) => {
+          const [left, most] = [countOf(`${mesh}/${topic}`), this.#most.get(`${mesh}/${topic}`)!];
+          return isListed || left < most ? { topic, left, before: Math.max(most, left + 1) } : [];
+        });
+      const site = this.#model.rosters.siteOf(id);
+      const isGone = keeper.goneAtMs !== undefined;
+      const isExcused = site?.state === "retired" || this.#model.outages.mayLeaveTopics(id);
+      const ofAbsence = isGone && !isExcused ? missing(keeper.keeps, site !== undefined) : [];
+      const ofDrop = isGone && isExcused ? [] : missing(keeper.dropped, false);
+      keeper.dropped = ofDrop.map(({ topic }) => topic);
+      if (isGone && ofAbsence.length + ofDrop.length === 0) this.#keepers.delete(id);
+      return [
+        { id, name, mesh, why: "offline" as const, topics: ofAbsence, forMs: nowMs - (keeper.goneAtMs ?? nowMs) },
+        { id, name, mesh, why: "dropped" as const, topics: ofDrop, forMs: 0 },
+      ];
+    });
+  }
+
+  #follow(keeper: Keeper, row: NodeRow | undefined, nowMs: number): void {
+    if (row === undefined) {
+      keeper.goneAtMs ??= this.#model.live.rowOf(keeper.id)?.stateSinceMs ?? nowMs;
+      return;
+    }
+    const keeps = row.entry?.record.keeps ?? [];
+    const earlier = [...new Set([...keeper.keeps, ...keeper.dropped])];
+    keeper.dropped = earlier.filter((topic) => !keepsTopic(keeps, topic)).slice(0, MAX_DROPPED);
+    [keeper.keeps, keeper.goneAtMs] = [keeps, undefined];
+  }
+
+  /** Adds the keepers that departed before the console saw them, from the directory and from the rosters. */
+  #addAbsent(live: ReadonlyMap<string, NodeRow>, keepers: readonly NodeRow[], nowMs: number): void {
+    const { node, rosters, outages } = this.#model;
+    const isNew = ({ id, type }: { id: string; type: string }) =>
+      !this.#keepers.has(id) && !live.has(id) && type !== CONSOLE_TYPE && !outages.mayLeaveTopics(id);
+    for (const { entry, sinceMs } of node.directory.departed()) {
+      const { keeps = [] } = entry.record;
+      if (keeps.length === 0 || !isNew(entry) || rosters.isRetired(entry.id)) continue;
+      this.#add(entry, keeps, sinceMs);
+      const countOf = counterOf(keepers.filter((row) => row.entry!.firstSeenAtMs <= sinceMs));
+      for (const key of keeps.map((topic) => `${entry.mesh}/${topic}`)) this.#raise(key, countOf(key) + 1);
+    }
+    for (const copy of rosters.copies)
+      for (const site of copy.sites)
+        if ((site.state === "away" || site.state === "stopped") && site.keeps?.length && !site.isLeaf && isNew(site))
+          this.#add({ ...site, mesh: copy.mesh }, site.keeps, nowMs - copy.contactAgeMs(site, nowMs));
+  }
+
+  #add({ id, name, mesh }: Pick<Keeper, "id" | "name" | "mesh">, keeps: readonly string[], goneAtMs?: number): void {
+    if (this.#keepers.size < MAX_KEEPERS) this.#keepers.set(id, { id, name, mesh, keeps, dropped: [], goneAtMs });
+  }
+
+  #raise(key: string, count: number): void {
+    this.#most.set(key, Math.max(this.#most.get(key) ?? 0, count));
+  }
+}
+
+/** Returns a function that counts the keepers of `mesh/topic` among the rows. */
+function counterOf(keepers: readonly NodeRow[]): (key: string) => number {
+  const counts = new Map<string, number>();
+  for (const { mesh, entry } of keepers) {
+    const keys = new Set(entry!.record.keeps!.map((topic) => `${mesh}/${topic}`));
+    // A keeper that names both a topic and its pattern counts only once.
+    for (const key of keys)
+      if (key === patternOf(key) || !keys.has(patternOf(key))) counts.set(key, 1 + (counts.get(key) ?? 0));
+  }
+  return (key) => (counts.get(key) ?? 0) + (key === patternOf(key) ? 0 : (counts.get(patternOf(key)) ?? 0));
+}
