@@ -9,6 +9,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { packageOfCommit } from "../kit/earlier-version.mjs";
 import { MESH_BIN } from "../kit/mesh-command.mjs";
 import { Chain } from "./week/chain.js";
+import { Chat } from "./week/chat.js";
 import { finalChecks } from "./week/checks.js";
 import { Journal } from "./week/journal.js";
 import { passes } from "./week/judges.js";
@@ -47,7 +48,9 @@ test("a chain of shops survives a week's faults", { timeout: (MINUTES + 60) * 60
   const network = new Network(lab, LEAVES);
   await network.thinOutLines();
   const stores = await startStores(lab, network.servers);
-  const chain = new Chain({ lab, network, stores, directory, earlierBin });
+  const chat = new Chat(lab, journal);
+  onTestFinished(() => chat.close());
+  const chain = new Chain({ lab, network, stores, chat, directory, earlierBin });
   onTestFinished(async () => {
     await Promise.all(chain.machines.flatMap(({ services }) => services.map((service) => service.stop())));
     for (const { disk } of chain.machines) disk.keep();

@@ -4,13 +4,16 @@ import {
   agree,
   atLeastOnce,
   bodyOf,
+  type ChatMessage,
   exactlyOnce,
   hasNotGrown,
   idOfBody,
   neverGreen,
   newestWins,
+  noMessage,
   noOldPrices,
   oftenGreen,
+  oneMessage,
   passes,
   type Write,
 } from "../lab/week/judges.js";
@@ -99,4 +102,25 @@ test.each([
   [{}, 10_020, false],
 ])("a shop that has %o, and is offline since %i ms, passes: %s", (values, offlineMs, expected) => {
   expect(passes(noOldPrices(WRITES, [{ site: "paris", offlineMs, values }]))).toBe(expected);
+});
+
+test("the chat is judged by the messages that are raised during an outage or an emergency", () => {
+  const raised = (atMs: number, code: string, label = "paris") => ({
+    atMs,
+    id: atMs,
+    code,
+    isRaised: true,
+    text: `${code}: ${label} (shop.hub.1)`,
+  });
+  const period = { what: "cut", fromMs: 10, untilMs: 20 };
+  const ofOutage = (...messages: ChatMessage[]) =>
+    noMessage([{ ...period, labels: ["paris"] }], messages).problems.length;
+  expect(ofOutage(raised(9, "M012"), raised(15, "M012", "new-paris"), raised(15, "M023"))).toBe(0);
+  expect(ofOutage(raised(15, "M012"), raised(16, "M008", "rome"))).toBe(2);
+  const ofEmergency = (...messages: ChatMessage[]) =>
+    oneMessage([{ ...period, code: "M035" }], messages).problems.length;
+  const earlier = raised(5, "M035");
+  expect([ofEmergency(raised(15, "M035")), ofEmergency(earlier)]).toEqual([0, 0]);
+  expect(ofEmergency(raised(15, "M035"), raised(16, "M035"))).toBe(1);
+  expect(ofEmergency(earlier, { ...earlier, atMs: 6, isRaised: false }, raised(15, "M017"))).toBe(1);
 });

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Lab, LabHost } from "meshwork/chaos";
 import { MESH_BIN } from "../../kit/mesh-command.mjs";
+import type { Chat } from "./chat.js";
 import type { HttpPort } from "./http-port.js";
 import type { Network } from "./network.js";
 import { retry } from "./retry.js";
@@ -17,7 +18,7 @@ const RULES = [
   "devices --keepers office,hub --writers hub --readers console",
   "prices --writers till --readers console,hub,till,truck",
 ];
-const EXPECTATIONS = ["hub 14h", "till 14h --writes sales", "truck 1m --writes readings"];
+const EXPECTATIONS = ["hub 14h", "till 14h --writes sales", "truck 3d --writes readings"];
 const TRUCKS_AT_ONCE = 7;
 
 type Settings = Readonly<Record<string, string>>;
@@ -27,6 +28,7 @@ export interface Ground {
   readonly lab: Lab;
   readonly network: Network;
   readonly stores: Stores;
+  readonly chat: Chat;
   readonly directory: string;
   /**
    * The path of the `mesh` command of an earlier meshwork version. The keeper `depot` and the shops' nodes run that
@@ -63,7 +65,7 @@ export class Chain {
 
   async build(): Promise<void> {
     const { office, depot } = this;
-    const { lab, network } = this.ground;
+    const { lab, network, chat } = this.ground;
     await office.mesh("init", "shop", ...AS_SERVICE, "--label", "office", "--advertise", `${office.host.address}:4711`);
     await this.#start(office, this.#keeperSettings);
     for (const rule of RULES) await office.mesh("rules", ...rule.split(" "));
@@ -90,6 +92,10 @@ export class Chain {
     };
     await Promise.all(Array.from({ length: TRUCKS_AT_ONCE }, joinTrucks));
     for (const words of EXPECTATIONS) await office.ask("sites", "expect", "--type", ...words.split(" "));
+    // The first truck may be silent for only a minute, so that a fault can outlast its allowance.
+    await office.ask("sites", "expect", this.trucks[0]!.name, "1m");
+    chat.serveAt(office);
+    office.configure({ MESH_ALERT_WEBHOOK: chat.url }, "shop.console");
     const dataDir = `${office.dataDir}.console`;
     office.unit("shop.console", ["console", "--data-dir", dataDir]).start();
     this.console.token = await retry(async () => JSON.parse(readFileSync(join(dataDir, "console.json"), "utf8")).token);

@@ -11,8 +11,10 @@ import {
   hasNotGrown,
   neverGreen,
   newestWins,
+  noMessage,
   noOldPrices,
   oftenGreen,
+  oneMessage,
   passes,
   together,
   type Verdict,
@@ -206,8 +208,9 @@ function deviceRows({ chain, traffic }: Running): Row[] {
   ];
 }
 
-function historyRows({ chain, traffic, watch, journal }: Running, { outages }: Schedule, minutes: number): Row[] {
-  const { stores } = chain.ground;
+function historyRows({ chain, traffic, watch, journal }: Running, schedule: Schedule, minutes: number): Row[] {
+  const { outages, ordinaryOutages, emergencies } = schedule;
+  const { stores, chat } = chain.ground;
   const { answers } = watch;
   const services = chain.machines.flatMap((machine) => machine.services);
   return [
@@ -261,6 +264,18 @@ function historyRows({ chain, traffic, watch, journal }: Running, { outages }: S
       "The console was green just before at least three quarters of those faults.",
       "faults",
       () => oftenGreen(watch.beforeFaults, 3 / 4),
+      "cut uplink",
+    ],
+    [
+      "The chat got no message for an outage within its allowance.",
+      "outages",
+      () => noMessage(ordinaryOutages, chat.messages),
+      "cut uplink",
+    ],
+    [
+      "The chat got one message for each fault that needs a person.",
+      "faults",
+      () => oneMessage(emergencies, chat.messages),
       "cut uplink",
     ],
     ["The console was green in at least a tenth of its answers.", "answers", () => oftenGreen(watch.samples, 1 / 10)],

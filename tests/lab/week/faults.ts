@@ -20,6 +20,10 @@ export interface Fault {
    * the fault.
    */
   readonly noticeMs?: number | undefined;
+  /** Set if the fault needs a person. The chat must get one message with this code within this time. */
+  readonly message?: { readonly code: string; readonly withinMs: number } | undefined;
+  /** The sites that the fault takes offline within their allowance. The chat must get no message about them. */
+  readonly offline?: readonly Site[];
   /** True if the fault takes events from a disk. */
   readonly changesDisk?: true;
   strike(): unknown;
@@ -27,7 +31,12 @@ export interface Fault {
 }
 
 /** The console may take this long to notice each kind of fault. docs/soak.md gives the reasons. */
-const NOTICE_MS = { member: 30_000, disk: 75_000, leafDisk: 90_000, archive: 135_000, leaf: 210_000, sink: 375_000 };
+const NOTICE_MS = { keeper: 30_000, disk: 75_000, leafDisk: 90_000, archive: 60_000, leaf: 210_000, sink: 60_000 };
+/** The alert about a keeper waits for this long, so that a restart sends no message. */
+const RESTART_MS = 30_000;
+
+const emergency = (code: string, noticeMs: number, withinMs = noticeMs) => ({ noticeMs, message: { code, withinMs } });
+const LOST_KEEPER = emergency("M035", NOTICE_MS.keeper, NOTICE_MS.keeper + RESTART_MS);
 /**
  * One fault simulates a stolen till, which is revoked and then started again. This time is added to that fault's
  * duration, so that the till can start and try to connect even in a short test run.
@@ -69,8 +78,12 @@ export class Faults {
     this.#traffic = traffic;
   }
 
-  #absence(kind: string, site: Site): Pick<Fault, "kind" | "target" | "noticeMs"> {
-    return { kind, target: site.name, noticeMs: this.#chain.trucks.includes(site) ? NOTICE_MS.leaf : NOTICE_MS.member };
+  /** `offline` are all sites that the fault takes offline. Only a keeper and the first truck are missed. */
+  #absence(kind: string, site: Site, offline = [site]): Omit<Fault, "strike" | "repair"> {
+    const { keepers, trucks } = this.#chain;
+    const fault = { kind, target: site.name };
+    if (keepers.includes(site)) return { ...fault, ...LOST_KEEPER };
+    return { ...fault, ...(site === trucks[0] ? emergency("M027", NOTICE_MS.leaf) : { offline }) };
   }
 
   kill(site: Site): Fault {
@@ -79,7 +92,7 @@ export class Faults {
 
   /** Stops a node gracefully. */
   stop(site: Site): Fault {
-    return { kind: "stop", target: site.name, strike: () => site.node.stop("SIGTERM"), repair: () => site.start() };
+    return { ...this.#absence("stop", site), strike: () => site.node.stop("SIGTERM"), repair: () => site.start() };
   }
 
   freeze(site: Site): Fault {
@@ -92,19 +105,21 @@ export class Faults {
 
   cut(site: Site): Fault {
     const { network } = this.#chain.ground;
+    const { router } = site.host;
+    const behindRouter = this.#chain.sites.filter(({ host }) => router !== undefined && host.router === router);
     return {
-      ...this.#absence("cut uplink", site),
+      ...this.#absence("cut uplink", site, behindRouter),
       strike: () => network.setCut(site.host, true),
       repair: () => network.setCut(site.host, false),
     };
   }
 
   fillDisk(site: Site): Fault {
-    const noticeMs = this.#chain.trucks.includes(site) ? NOTICE_MS.leafDisk : NOTICE_MS.disk;
+    const isLeaf = this.#chain.trucks.includes(site);
     return {
       kind: "full disk",
       target: site.name,
-      noticeMs,
+      ...(isLeaf ? emergency("M033", NOTICE_MS.leafDisk) : emergency("M017", NOTICE_MS.disk)),
       strike: () => site.disk.fill(),
       repair: () => site.disk.free(),
     };
@@ -137,29 +152,26 @@ export class Faults {
     return {
       kind: "kill",
       target: "PostgreSQL",
-      noticeMs: NOTICE_MS.sink,
+      ...emergency("M037", NOTICE_MS.sink),
       strike: database.stop,
       repair: database.start,
     };
   }
 
-  /**
-   * Kills the S3 server that holds the archive, and restarts the depot's node. The restart makes the depot notice the
-   * outage at once. Otherwise the depot would notice it only at its next upload.
-   */
+  /** Kills the S3 server that holds the archive. Before the server is back, the depot's node has to restart without it. */
   crashBucket(): Fault {
     const { depot } = this.#chain;
     const { bucket } = this.#chain.ground.stores;
     return {
       kind: "kill",
       target: "S3 server",
-      noticeMs: NOTICE_MS.archive,
-      strike: async () => {
-        await bucket.kill();
+      ...emergency("M030", NOTICE_MS.archive),
+      strike: () => bucket.kill(),
+      repair: async () => {
         await depot.node.stop("SIGTERM");
         await depot.start();
+        await bucket.start();
       },
-      repair: () => bucket.start(),
     };
   }
 
@@ -178,7 +190,7 @@ export class Faults {
       kind: how === "command" ? "restored backup" : "restored copy",
       changesDisk: true,
       target: site.name,
-      noticeMs: isTill ? undefined : NOTICE_MS.member,
+      ...(!isTill && LOST_KEEPER),
       strike: async () => {
         await (isTill ? this.#closeTill(site) : site.node.stop());
         renameSync(site.dataDir, `${site.dataDir}.until-${Date.now()}`);

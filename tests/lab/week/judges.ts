@@ -44,6 +44,25 @@ export interface Outage {
   readonly untilMs: number;
 }
 
+/** A message that the console has posted. The message that resolves an alert has the same `id`. */
+export interface ChatMessage {
+  readonly atMs: number;
+  readonly id: number;
+  readonly code: string;
+  readonly isRaised: boolean;
+  readonly text: string;
+}
+
+/** A period in which the sites with these labels were offline within their allowance, or caught up afterwards. */
+export interface OrdinaryOutage extends Outage {
+  readonly labels: readonly string[];
+}
+
+/** A fault that has lasted long enough for the alert `code`. */
+export interface Emergency extends Outage {
+  readonly code: string;
+}
+
 /** What a node's process uses after a garbage collection. */
 export interface Usage {
   readonly memoryBytes: number;
@@ -175,4 +194,36 @@ export function oftenGreen(samples: readonly Pick<ConsoleSample, "isGreen">[], s
     judged: samples.length,
     problems: length >= share * samples.length ? [] : [`green only ${length} of ${samples.length} times`],
   };
+}
+
+/** These alerts say that the trial's own machine is too busy, whichever node they name. */
+const OF_LOAD = ["M001", "M002", "M011", "M023"];
+
+const raisedIn = ({ fromMs, untilMs }: Outage, messages: readonly ChatMessage[]): ChatMessage[] =>
+  messages.filter(({ atMs, isRaised }) => isRaised && atMs >= fromMs && atMs <= untilMs);
+
+/** Checks that no message names a site during its ordinary outage, or takes the outage for a split (M008). */
+export function noMessage(outages: readonly OrdinaryOutage[], messages: readonly ChatMessage[]): Verdict {
+  const problems = outages.flatMap((outage) =>
+    raisedIn(outage, messages)
+      .filter(({ code }) => !OF_LOAD.includes(code))
+      .filter(({ code, text }) => code === "M008" || outage.labels.some((label) => text.includes(` ${label} (`)))
+      .map(({ text }) => `during "${outage.what}": ${text}`),
+  );
+  return { judged: outages.length, problems };
+}
+
+/** Checks that each emergency gets one message. It needs none if an earlier fault has left that alert open. */
+export function oneMessage(emergencies: readonly Emergency[], messages: readonly ChatMessage[]): Verdict {
+  const problems = emergencies.flatMap((emergency) => {
+    const ofCode = messages.filter(({ code }) => code === emergency.code);
+    const { length } = raisedIn(emergency, ofCode);
+    const isResolved = (id: number) =>
+      ofCode.some((it) => it.id === id && !it.isRaised && it.atMs <= emergency.untilMs);
+    const wasOpen = ofCode.some(({ id, atMs }) => atMs < emergency.fromMs && !isResolved(id));
+    return length === 1 || (length === 0 && wasOpen)
+      ? []
+      : `${length} messages ${emergency.code} during "${emergency.what}"`;
+  });
+  return { judged: emergencies.length, problems };
 }

@@ -9,7 +9,7 @@ import type { Chain } from "./chain.js";
 import { DAMAGES, type Damage, damage } from "./damage.js";
 import { type Backup, type Fault, Faults, overlapping } from "./faults.js";
 import type { Journal } from "./journal.js";
-import type { Outage } from "./judges.js";
+import type { Emergency, OrdinaryOutage, Outage } from "./judges.js";
 import type { Site } from "./site.js";
 import type { Traffic } from "./traffic.js";
 import type { Watch } from "./watch.js";
@@ -18,9 +18,13 @@ const FAULT_MS = 45_000;
 const SHORTEST_FAULT_MS = 4_000;
 /**
  * A fault's `noticeMs` is the time within which the console must notice it. The faults that every run injects last this
- * much longer than their `noticeMs`. During that extra time, the console must not show the mesh as healthy.
+ * much longer than their message may take. During that extra time, the console must not show the mesh as healthy.
  */
 const JUDGED_MS = 15_000;
+/** A shop's night without an uplink. It outlasts the ten minutes after which waiting events raise an alert. */
+const NIGHT_MS = 660_000;
+/** After an ordinary outage, no fault strikes for this long, so that the sites' return is judged too. */
+const RETURN_MS = 60_000;
 const PAUSE_MS = 15_000;
 const GREEN_WAIT_MS = 90_000;
 const RESTART_EVERY_MS = 25_000;
@@ -36,6 +40,8 @@ export class Schedule {
   /** For each kind of fault, the names of the targets that it has struck so far. */
   readonly struck: Record<string, string[]> = {};
   readonly outages: Outage[] = [];
+  readonly ordinaryOutages: OrdinaryOutage[] = [];
+  readonly emergencies: Emergency[] = [];
   readonly #running: Running;
   readonly #faults: Faults;
   readonly #random: Random;
@@ -122,9 +128,10 @@ export class Schedule {
     for (const [site, how] of backups)
       if (this.includes(faults.restore(site, how).kind))
         await journal.step(`backup: ${site.name}, ${how}`, () => faults.backUp(site, how));
-    // Even a short run keeps this fault at its full length, so that every run checks whether the console notices a
-    // fault.
-    await this.#inflict(faults.cut(random.pick(hubs)), FAULT_MS);
+    // Even a short run keeps these two faults long enough, so that every run checks what the console tells apart.
+    await this.#inflict(faults.cut(random.pick(hubs)), Math.max(FAULT_MS, this.#scale * NIGHT_MS));
+    const lostKeeper = faults.cut(chain.depot);
+    await this.#inflict(lostKeeper, lostKeeper.message!.withinMs + JUDGED_MS);
     const list: (() => Fault)[] = [
       () => faults.kill(office),
       () => faults.freeze(random.pick(chain.keepers)),
@@ -136,7 +143,9 @@ export class Schedule {
       () => faults.fillDisk(trucks[0]!),
       () => faults.crashDatabase(),
       () => faults.crashBucket(),
-      () => faults.stop(random.pick([...chain.keepers, ...chain.tills])),
+      () => faults.stop(random.pick(chain.keepers)),
+      () => faults.stop(random.pick([...hubs, ...chain.tills])),
+      () => faults.cut(trucks[1]!),
       () => faults.restartOnFullDisk(random.pick([...chain.keepers, ...chain.tills])),
       // Each of the four kinds of damage strikes once. They are spread over keepers and tills that run or are dead.
       ...random
@@ -166,7 +175,7 @@ export class Schedule {
     if (!this.includes(fault.kind)) return;
     const { journal, traffic, watch } = this.#running;
     const what = this.#count(fault.kind, fault.target);
-    const { noticeMs = Infinity } = fault;
+    const { noticeMs = Infinity, message, offline } = fault;
     const isJudged = lastsMs > noticeMs;
     // First wait until the console shows the mesh as healthy. Otherwise an alert from the previous fault could look as
     // if the console had noticed this fault.
@@ -174,20 +183,25 @@ export class Schedule {
     while (!watch.isGreen && Date.now() < limitMs) await sleep(500);
     if (isJudged) watch.beforeFaults.push({ isGreen: watch.isGreen });
     if (fault.changesDisk) traffic.disksChangedAtMs = Infinity;
+    const beganMs = Date.now();
     await journal.step(`${what}, for ${Math.round(lastsMs / 1_000)} s`, async () => {
       await fault.strike();
       const fromMs = Date.now() + noticeMs;
       await sleep(lastsMs);
       this.outages.push({ what, fromMs, untilMs: Date.now() });
+      if (message !== undefined && lastsMs > message.withinMs)
+        this.emergencies.push({ what, code: message.code, fromMs: beganMs, untilMs: Date.now() });
     });
     await journal.step(`  repair ${fault.target}`, async () => fault.repair());
     traffic.prices.repaired(fault.target);
     if (fault.changesDisk) traffic.disksChangedAtMs = Date.now();
-    await sleep(PAUSE_MS * this.#scale);
+    await sleep(Math.max(offline && lastsMs >= FAULT_MS ? RETURN_MS : 0, PAUSE_MS * this.#scale));
+    const labels = offline?.map(({ name }) => name);
+    if (labels !== undefined) this.ordinaryOutages.push({ what, labels, fromMs: beganMs, untilMs: Date.now() });
   }
 
-  #lengthOf({ noticeMs }: Fault): number {
-    return Math.max(SHORTEST_FAULT_MS, this.#scale * (noticeMs === undefined ? FAULT_MS : noticeMs + JUDGED_MS));
+  #lengthOf({ message }: Fault): number {
+    return Math.max(SHORTEST_FAULT_MS, this.#scale * (message === undefined ? FAULT_MS : message.withinMs + JUDGED_MS));
   }
 
   /**
