@@ -54,7 +54,7 @@ async function showStatus(context: CommandContext, name: string | undefined, fla
       ["mode", `${admission}: ${MODE_TEXT[admission]}`],
       ["charter", `${serial}`],
       ["public key", root],
-      ["can invite", issuers.map(({ id }) => nameOf(id) ?? `${id} (away)`).join(", ") || "no node yet"],
+      ["can invite", issuers.map(({ id }) => nameOf(id) ?? `${id} (offline)`).join(", ") || "no node yet"],
       ["revoked", inCharter.map((id) => `${id}…`).join(", ") + more || "no node"],
     ]),
   );
