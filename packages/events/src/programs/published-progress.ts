@@ -115,7 +115,7 @@ export class PublishedProgress {
       const { done = before?.done ?? new Position(), ...more }: Partial<Progress> = progress ?? {};
       const { kind, label } = this.#publication;
       const { members, node } = this.#runner(before);
-      const isFailing = (this.#isFailing ?? before?.about?.isFailing) || undefined;
+      const isFailing = (!this.#isClosing && (this.#isFailing ?? before?.about?.isFailing)) || undefined;
       const about = {
         ...(progress ? more : before?.about),
         [kind]: shown(label.slice(-MAX_NAME_CHARS)),
