@@ -78,12 +78,13 @@ export class FactsCollector {
       meshes: this.#meshes(rows, nowMs),
       calls: this.#model.services.recentCalls(nowMs, this.#model.lastChaos()?.endedMs),
       topics: this.#topics.collect(rows, nowMs),
-      keptTopics: this.#keptTopics
-        .collect(rows, node.directory.departed(), nowMs)
-        .map((kept) => ({
-          ...kept,
-          isExcused: outages.mayLeaveTopics(kept.lastKeeper) && !rows.some(({ name }) => name === kept.lastKeeper),
-        })),
+      keptTopics: this.#keptTopics.collect(rows, node.directory.departed(), nowMs).map((kept) => ({
+        ...kept,
+        isExcused:
+          kept.lostForMs !== undefined &&
+          outages.mayLeaveTopics(kept.lastKeeper) &&
+          !rows.some(({ name }) => name === kept.lastKeeper),
+      })),
       lostKeepers: this.#lostKeepers.collect(rows, nowMs),
       issuers: [node.mesh, ...node.observes].map((mesh) => this.#issuers(mesh, ids, nowMs)),
       console: {
