@@ -22,6 +22,7 @@ const AT_KEEPER: TopicFigures = {
   bytes: 102,
   damagedFiles: 103,
   missing: 104,
+  isForbidden: true,
   readers: [{ id: "ab", name: "page", behind: 105, behindMs: 106_000, isConstant: true, isLate: true }],
   groups: [
     {
@@ -116,7 +117,7 @@ function shownOf({ topics: [topic] }: TopicList, node: NodeDetail): Partial<Reco
 
 /** The values of the fields that the console's API does not show. */
 const NOT_SHOWN = {
-  ...{ lateReaders: 1, archiveOtherOwner: 1, archiveFailingSeconds: 118 },
+  ...{ lateReaders: 1, forbidden: 1, archiveOtherOwner: 1, archiveFailingSeconds: 118 },
   ...{ scrubFindings: 119, scrubAgeSeconds: 120, archiveScrubAgeSeconds: 121 },
   ...{ relayClients: 205, relayBytes: 206, relayDropped: 207, relayRefused: 208 },
   ...{ diskFreeBytes: 212, diskSizeBytes: 213, overflows: 214, kafkaRequests: 218, kafkaRefusals: 219 },

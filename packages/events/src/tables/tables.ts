@@ -100,6 +100,7 @@ export class Tables {
     const forget = () => {
       if (this.#following.isNamed(key))
         throw new MeshError("MESH_E_REFUSED", `this node is told to follow ${name}`, {
+          summary: "the table cannot be forgotten",
           hint: "remove the table from --follow, MESH_FOLLOW or the option follow, and restart the node",
         });
       shared.isForgotten = true;

@@ -271,7 +271,7 @@ export const METRIC = {
   }),
   forbidden: topicGauge("mesh.topic.forbidden", "{topic}", "meshwork_topic_forbidden", {
     help: "1 if the node is told to keep or follow the topic, although a rule forbids that",
-    read: ({ isForbidden }) => (isForbidden ? 1 : undefined),
+    read: ({ isForbidden }) => (isForbidden ? 1 : 0),
   }),
   scrubAgeSeconds: topicGauge("mesh.topic.scrub.age", "s", "meshwork_topic_scrub_age_seconds", {
     help: "Time since the scrub's last finished round of the logs began",
