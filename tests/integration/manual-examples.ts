@@ -142,6 +142,8 @@ export const EXAMPLES: readonly Scenario[] = [
       "mesh read sales --since 1h --json",
       "mesh read sales --key 'berlin/#'",
       "mesh table prices tea --set 3.2",
+      "mesh table prices --export prices.csv",
+      "mesh table prices --import prices.csv",
       `TZ=${eveningZone()}`,
       "mesh topics sales --until 18:00",
       "mesh topics --mesh shop --json",

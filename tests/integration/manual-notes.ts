@@ -240,6 +240,10 @@ export const NOTES: Readonly<Record<string, Notes>> = {
       ],
     ],
   },
+  "docs/how-to/table-files.md": {
+    before: ["mesh node --mesh shop --type archive --keep prices"],
+    after: ["grep coffee prices.json"],
+  },
   "docs/how-to/tables.md": {
     before: ["mesh node --mesh shop --type archive --keep prices"],
     given: "setTimeout(() => process.exit(), 10_000);",

@@ -45,6 +45,7 @@ import { addTrace } from "./commands/trace.js";
 import { AnsweredByNode, leaveToNode, prepareBeside } from "./control/route.js";
 import { type CommandReference, referenceOf } from "./reference.js";
 import { withConfiguredNode } from "./settings/configured-node.js";
+import type { FileFlags } from "./table-files/user-files.js";
 import { cleanIo, ownColours } from "./terminal/clean-output.js";
 import { type Beside, type CommandContext, examples } from "./terminal/command.js";
 import { asksForJson, describeFailure, EXIT, printFailure, usage } from "./terminal/failure.js";
@@ -169,9 +170,14 @@ export async function runCommand(
     const program = await createProgram(context, moreCommands, args[0], (line) => notes.push(line));
     program.hook("preAction", async (_, command) => {
       const { positionFile, resume } = command.opts<{ positionFile?: string; resume?: unknown }>();
+      const run = (all: readonly string[], own: Io) => runCommand(all, own, { bundleUrl, beside, moreCommands });
+      const files = command.opts<FileFlags>();
+      if (command.name() === "table" && (files.import ?? files.export) !== undefined && !files.relayed) {
+        const { withUserFile } = await import("./table-files/user-files.js");
+        throw new AnsweredByNode(await withUserFile(files, args, terminal, run));
+      }
       if (positionFile !== undefined && resume === undefined) {
         const { withPositionFile } = await import("./commands/support/position-file.js");
-        const run = (all: readonly string[], own: Io) => runCommand(all, own, { bundleUrl, beside, moreCommands });
         throw new AnsweredByNode(await withPositionFile(positionFile, args, terminal, run));
       }
       if (beside === undefined) await leaveToNode(context, command, args);

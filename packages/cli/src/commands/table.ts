@@ -1,4 +1,4 @@
-/** `mesh table TOPIC`: prints the newest value of each key, or sets or deletes a key. */
+/** `mesh table TOPIC`: prints the newest value of each key, sets or deletes a key, or imports or exports a file. */
 
 import { textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
@@ -6,13 +6,15 @@ import { hasKeeper, untilKept } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
+import { plainJson } from "../terminal/plain-text.js";
 import { type Column, table } from "../terminal/table.js";
 import { checkKnows, type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { addFileOptions, checkFileFlags, type ImportFlags, importFile } from "./table-import.js";
 
 /** A key, its value as JSON, and with `--ids` the value's id. */
 type Row = readonly [key: string, text: string, id?: string | undefined];
 
-interface TableFlags extends NodeFlags {
+interface TableFlags extends NodeFlags, ImportFlags {
   readonly set?: string;
   readonly delete?: boolean;
   readonly forget?: boolean;
@@ -21,19 +23,29 @@ interface TableFlags extends NodeFlags {
 }
 
 export function addTable(program: Command, context: CommandContext): void {
-  withNode(program.command("table").description("print the newest value of each key of a topic, or change one"))
+  const command = withNode(
+    program.command("table").description("print the newest value of each key of a topic, or change one"),
+  )
     .argument("<topic>", "name of the topic")
     .argument("[key]", "only the value of this key")
     .option("--set <json>", "give the key this value")
     .option("--delete", "delete the key")
     .option("--ids", "also print the id of each value")
     .option("--if-id <id>", "change the key only if its value still has this id; none if the key must have no value")
-    .option("--forget", "stop following the table on this node, and remove the node's copy; the topic does not change")
+    .option("--forget", "stop following the table on this node, and remove the node's copy; the topic does not change");
+  addFileOptions(command)
     .addHelpText(
       "after",
-      examples(["mesh table prices", "mesh table prices tea --set 3.2", "mesh table prices tea --delete"]),
+      examples([
+        "mesh table prices",
+        "mesh table prices tea --set 3.2",
+        "mesh table prices --export prices.csv",
+        "mesh table prices --import prices.csv",
+        "mesh table prices tea --delete",
+      ]),
     )
     .action(async (topic: string, key: string | undefined, flags: TableFlags) => {
+      checkFileFlags(key, flags);
       const change = changeIn(key, flags);
       if (flags.forget) return forget(context, topic, key, flags);
       const rows = await useNode(context, flags, async (node, mesh) => {
@@ -43,6 +55,7 @@ export function addTable(program: Command, context: CommandContext): void {
           if (change !== undefined) await change(values);
           if (!values.isCurrent) context.io.err(`${topic} may have old values: ${notCurrent(values)}\n`);
           if (values.hasMissedEvents) context.io.err(`${topic} may lack keys or have old values: ${missed(topic)}\n`);
+          if (flags.import !== undefined) return void (await importFile(context, values, topic, flags));
           const found = [...textsOf(values).entries()]
             .filter(([each]) => key === undefined || each === key)
             .sort(byKey);
@@ -51,7 +64,9 @@ export function addTable(program: Command, context: CommandContext): void {
           await values.close();
         }
       });
-      if (flags.json) context.io.out(`{${rows.map(memberOf).join()}}\n`);
+      if (rows === undefined) return;
+      // For --export, the user's process turns this JSON into the file (../table-files/user-files.ts).
+      if (flags.json || flags.export !== undefined) context.io.out(plainJson(`{${rows.map(memberOf).join()}}\n`));
       else if (rows.length === 0) context.io.err(`${topic} has no value${key === undefined ? "s" : ` of ${key}`}\n`);
       else
         context.io.out(

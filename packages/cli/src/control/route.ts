@@ -32,7 +32,7 @@ const CONNECT_MS = 2_000;
 const ONLY_READS = ["members", "meshes", "events", "describe", "status", "seed", "trace", "topics", "read"];
 const CHANGING = ["append", "publish", "source"];
 /** Flags with which `mesh table` and `mesh topics` change data. */
-const CHANGING_FLAGS = ["set", "delete", "retry", "discard", "rewind", "forget"];
+const CHANGING_FLAGS = ["set", "delete", "import", "retry", "discard", "rewind", "forget"];
 /** The commands that accept a topic of a linked mesh, in addition to the topics of the node's own mesh. */
 const OF_TOPICS = ["read", "append", "table", "sink"];
 

@@ -16,7 +16,7 @@ import { type Opening, OpenTable } from "./open-table.js";
 import { TableHandle } from "./table-handle.js";
 import type { TableLimits } from "./table-view.js";
 
-const DEFAULTS: TableLimits = { maxKeys: 100_000, maxBytes: 256 * 1024 * 1024 };
+export const TABLE_LIMITS: TableLimits = { maxKeys: 100_000, maxBytes: 256 * 1024 * 1024 };
 /** Each followed table holds a stream to a keeper. */
 const MAX_FOLLOWED = 128;
 /** After a failure, the node tries this much later to follow a table again. A leaf waits longer, to save data. */
@@ -217,7 +217,10 @@ export class Tables {
   }
 }
 
-function checkedLimits({ maxKeys = DEFAULTS.maxKeys, maxBytes = DEFAULTS.maxBytes }: TableOptions): TableLimits {
+function checkedLimits({
+  maxKeys = TABLE_LIMITS.maxKeys,
+  maxBytes = TABLE_LIMITS.maxBytes,
+}: TableOptions): TableLimits {
   for (const [name, limit] of Object.entries({ maxKeys, maxBytes }))
     if (!(limit >= 1)) throw new MeshError("MESH_E_BAD_OPTION", `${name} is ${describe(limit)}; it must be from 1`);
   return { maxKeys, maxBytes };

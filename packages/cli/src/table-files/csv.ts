@@ -1,0 +1,67 @@
+/** Splits CSV into cells, and joins cells into CSV (RFC 4180, and the dialects of spreadsheets). */
+
+export interface CsvRow {
+  /** The line on which the row begins, counted from 1. */
+  readonly line: number;
+  /** The cells, without the spaces around them, and without the empty cells at the row's end. */
+  readonly cells: readonly string[];
+}
+
+/** If two separators fit equally well, the earlier one wins, because a comma can also be part of a number. */
+const SEPARATORS = ["\t", ";", ",", "|"];
+/** The separator is chosen by this many rows. */
+const SAMPLE_ROWS = 50;
+
+/** Returns the rows that are not empty. Throws if a quote is not closed. */
+export function parseCsv(given: string): { readonly separator: string; readonly rows: CsvRow[] } {
+  // Excel reads the separator from a first line such as `sep=;`.
+  const [hint = "", hinted] = /^"?sep=([\t;,|])[^\r\n]*/i.exec(given) ?? [];
+  const text = given.slice(hint.length).replace(/\r\n?/g, "\n");
+  const separator = hinted ?? /^key([\t;,|])/.exec(text)?.[1] ?? likeliestSeparator(text);
+  return { separator, rows: [...rowsOf(text, separator)] };
+}
+
+/** Returns the separator that gives the most rows with the same number of cells. */
+function likeliestSeparator(text: string): string {
+  const scores = SEPARATORS.map((separator) => {
+    const widths: number[] = [];
+    try {
+      for (const { cells } of rowsOf(text, separator)) if (widths.push(cells.length) === SAMPLE_ROWS) break;
+    } catch {
+      // A wrong separator makes quotes look broken. The rows before that place still count.
+    }
+    return commonest(widths.filter((width) => width > 1)).count;
+  });
+  return SEPARATORS[scores.indexOf(Math.max(...scores))]!;
+}
+
+/** Returns the most frequent number. Of equally frequent numbers, the largest wins. */
+export function commonest(numbers: readonly number[]): { readonly value: number; readonly count: number } {
+  const counts = new Map<number, number>();
+  for (const value of numbers) counts.set(value, (counts.get(value) ?? 0) + 1);
+  const [value, count] = [...counts].sort((one, other) => other[1] - one[1] || other[0] - one[0])[0] ?? [0, 0];
+  return { value, count };
+}
+
+function* rowsOf(text: string, separator: string): Generator<CsvRow> {
+  const cell = new RegExp(`(?: *"([^"]*(?:""[^"]*)*)" *|(?! *")([^${separator}\\n]*))([${separator}\\n]|$)`, "y");
+  for (let line = 1; cell.lastIndex < text.length; line++) {
+    const row = { line, cells: [] as string[] };
+    for (let end: string | undefined = separator; end === separator; ) {
+      const match = cell.exec(text);
+      if (match === null)
+        throw new Error(`line ${line}: a cell begins with a quote, but does not end with one; the file may be cut off`);
+      const [, quoted, plain] = match;
+      if (quoted?.includes("\n")) line += quoted.split("\n").length - 1;
+      row.cells.push((quoted?.replaceAll('""', '"') ?? plain!).trim());
+      end = match[3];
+    }
+    while (row.cells.at(-1) === "") row.cells.pop();
+    if (row.cells.length > 0) yield row;
+  }
+}
+
+export function csvLine(cells: readonly string[], separator: string): string {
+  const quoted = (cell: string) => `"${cell.replaceAll('"', '""')}"`;
+  return cells.map((cell) => (cell.includes('"') || cell.includes(separator) ? quoted(cell) : cell)).join(separator);
+}

@@ -1,0 +1,50 @@
+/** Writes a table as CSV or JSON. `readTableFile` reads each form back as the same keys and values. */
+import { plainJson } from "../terminal/plain-text.js";
+import { cellOfText, looksTyped } from "./cells.js";
+import { csvLine } from "./csv.js";
+import { isNumber, isObject, type Member, membersOf } from "./json-texts.js";
+import type { DecimalMark } from "./numbers.js";
+import { FIELD_PREFIX, ROUNDED_KEY, TOTAL_KEY } from "./read-csv.js";
+
+/** If the objects have more different fields than this, each object is written as JSON in one cell. */
+const MAX_COLUMNS = 200;
+
+export function jsonLines(entries: readonly Member[]): string[] {
+  const lineOf = ([key, json]: Member, at: number) =>
+    plainJson(`  ${JSON.stringify(key)}: ${json}${at < entries.length - 1 ? "," : ""}`);
+  return ["{", ...entries.map(lineOf), "}"];
+}
+
+/** Where the decimal mark is a comma, spreadsheets expect semicolons between the cells. */
+export function csvLines(entries: readonly Member[], decimal: DecimalMark = "point"): string[] {
+  const columns = columnsOf(entries.map(([, json]) => json));
+  const cells = columns.map(({ values }) => cellsOf(values, decimal));
+  const rows = entries.map(([key], row) => [
+    cellOfText(key, TOTAL_KEY.test(key) || ROUNDED_KEY.test(key)),
+    ...cells.map((column) => column[row]!),
+  ]);
+  const header = ["key", ...columns.map(({ name }) => cellOfText(name))];
+  return [header, ...rows].map((row) => csvLine(row, decimal === "comma" ? ";" : ","));
+}
+
+function columnsOf(values: readonly string[]): { name: string; values: readonly (string | undefined)[] }[] {
+  const whole = [{ name: "value", values }];
+  if (values.length === 0 || !values.every((json) => isObject(json) && json !== "{}")) return whole;
+  const objects = values.map((json) => new Map(membersOf(json)));
+  const fields = [...new Set(objects.flatMap((object) => [...object.keys()]))];
+  if (fields.length > MAX_COLUMNS) return whole;
+  return fields.map((field) => {
+    const isUnclear = fields.length === 1 || /^(key$|value\.|$)/i.test(field) || looksTyped(field);
+    return { name: isUnclear ? FIELD_PREFIX + field : field, values: objects.map((object) => object.get(field)) };
+  });
+}
+
+function cellsOf(values: readonly (string | undefined)[], decimal: DecimalMark): string[] {
+  const hasNumbers = values.some((json) => json !== undefined && isNumber(json));
+  return values.map((json = "") => {
+    if (isNumber(json)) return decimal === "comma" ? json.replace(".", ",") : json;
+    if (!json.startsWith('"')) return plainJson(json);
+    const text: string = JSON.parse(json);
+    return cellOfText(text, hasNumbers || looksTyped(text));
+  });
+}
