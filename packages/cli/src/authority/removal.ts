@@ -20,6 +20,7 @@ import {
   NAME_ID_DIGITS,
   parseName,
   type Seed,
+  sitesNamed,
 } from "@meshwork/protocol";
 import { isLive } from "./members.js";
 import { askRules } from "./rules-delivery.js";
@@ -79,16 +80,9 @@ export async function findNode(
 async function matchingSites(node: MeshNode, authority: Authority, text: string) {
   const { mesh } = authority;
   const { sites } = await node.sites.list({ mesh });
-  const matching = sites.filter(
-    ({ id, type, label }) =>
-      isNodeId(id) && (isMatch({ id, mesh, type }, text) || (label !== undefined && fold(label) === fold(text))),
-  );
-  const admitted = matching.filter(({ id }) => !authority.isRevoked(id));
-  return admitted.length > 0 ? admitted : matching;
+  const nodes = sites.filter(({ id }) => isNodeId(id));
+  return sitesNamed(nodes, text, ({ id }) => authority.isRevoked(id));
 }
-
-/** Normalises a label for comparison. macOS file names and some keyboards write "ü" as two characters. */
-const fold = (text: string): string => text.normalize("NFC").toLowerCase();
 
 export interface Drop {
   /** The number of members that answered. */

@@ -10,15 +10,15 @@ import { type CommandContext, examples, printJson } from "../terminal/command.js
 import { usage } from "../terminal/failure.js";
 import { bytes, duration } from "../terminal/format.js";
 import { Progress } from "../terminal/progress.js";
-import { targetOf } from "./send.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { rosterAt, targetOf, withNodeNamed } from "./support/site-names.js";
 
 const SHOW_EVERY_MS = 200;
 
 export function addCp(program: Command, context: CommandContext): void {
   withNode(program.command("cp").description("send a file to a node that has an inbox"))
     .argument("<file>", "path of the file")
-    .argument("<node:name>", "name or id of the node, a colon, and optionally another name for the file")
+    .argument("<node:name>", "label, name or id of the node, a colon, and optionally another name for the file")
     .addHelpText(
       "after",
       `
@@ -26,14 +26,17 @@ The node must run with \`mesh node --inbox DIR\`, or have a handler for byte str
 ${examples(["mesh cp video.mp4 239dc9:", "mesh cp notes.txt home.drop.239dc9:monday.txt"])}`,
     )
     .action(async (path: string, target: string, flags: NodeFlags) => {
-      const at = target.indexOf(":");
+      // A label can contain a colon, and a file name does not end with one.
+      const at = target.endsWith(":") ? target.length - 1 : target.indexOf(":");
       if (at < 1) throw usage(`"${target}" is not a valid target; write the node and a colon, such as 239dc9:`);
       const file = resolve(context.io.cwd, path);
       const size = sizeOf(file);
       const name = target.slice(at + 1) || basename(file);
       const result = await useNode(context, flags, async (node) => {
         const body = { name, bytes: size };
-        const stream = await node.openStream(targetOf(target.slice(0, at)), FILE_OPERATION, { body });
+        const stream = await withNodeNamed(rosterAt(node, flags.mesh), target.slice(0, at), (to) =>
+          node.openStream(targetOf(to), FILE_OPERATION, { body }),
+        );
         const startMs = performance.now();
         const progress = new Progress(context.io);
         const answer = text(stream);

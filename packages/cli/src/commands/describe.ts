@@ -7,32 +7,36 @@ import { type CommandContext, examples, printJson } from "../terminal/command.js
 import { cores, duration, memory, number, pathLine, relayName, text, UNKNOWN } from "../terminal/format.js";
 import { ownLines } from "../terminal/plain-text.js";
 import { pairs, table } from "../terminal/table.js";
+import { rosterFor, type Titles, titlesIn, withNodeNamed } from "./support/site-names.js";
 
 export function addDescribe(program: Command, context: CommandContext): void {
   withConsole(program.command("describe").description("show everything known about one node"))
-    .argument("<name>", "full name, node id, or a unique prefix of either")
+    .argument("<name>", "label, full name, node id or a unique prefix of a name or id")
     .addHelpText("after", examples(["mesh describe mesh1.broker.239dc9", "mesh describe 239dc9 --json"]))
-    .action(async (name: string, options: ClientOptions) => {
+    .action(async (typed: string, options: ClientOptions) => {
       const client = clientOf(context, options);
-      const node = await client.call("GET /api/nodes/{name}", { path: { name } });
+      const roster = rosterFor(context, options);
+      const node = await withNodeNamed(roster, typed, (name) =>
+        client.call("GET /api/nodes/{name}", { path: { name } }),
+      );
       // The console may have dropped the boot trace to make room for newer traces. In that case, describe the node
       // without it.
       const boot = await client
-        .call("GET /api/boot/{name}", { path: { name: node.name ?? name } })
+        .call("GET /api/boot/{name}", { path: { name: node.name ?? typed } })
         .catch(() => undefined);
       if (options.json) printJson(context, { ...node, bootTrace: boot ?? null });
-      else context.io.out(ownLines(describe(node, boot)));
+      else context.io.out(ownLines(describe(node, boot, await titlesIn(roster))));
     });
 }
 
-function describe(node: NodeDetail, boot: BootTrace | undefined): string {
+function describe(node: NodeDetail, boot: BootTrace | undefined, title: Titles): string {
   const parts = [
     pairs([
-      ["name", text(node.name)],
+      ["name", text(node.name && title(node.name))],
       ["id", text(node.id)],
       ["state", stateLine(node)],
       ...node.observers.map(({ observer, state, stateAgeMs, toldAgeMs }): [string, string] => [
-        `seen by ${observer}`,
+        `seen by ${title(observer)}`,
         `${state} for ${duration(stateAgeMs)} (reported ${duration(toldAgeMs)} ago)`,
       ]),
       ["mesh", node.mesh],
@@ -59,7 +63,7 @@ function describe(node: NodeDetail, boot: BootTrace | undefined): string {
     ]),
   ];
   for (const [mesh, peers] of Object.entries(node.activeViews ?? {})) {
-    parts.push(`\nlinks in ${mesh}\n${peers.map(({ id, name }) => `  ${name ?? id}\n`).join("") || "  none\n"}`);
+    parts.push(`\nlinks in ${mesh}\n${peers.map(({ id, name }) => `  ${title(name ?? id)}\n`).join("") || "  none\n"}`);
   }
   const frames = Object.entries(node.frames ?? {}).filter(([, { sent, received }]) => sent + received > 0);
   if (frames.length > 0) {

@@ -10,6 +10,7 @@ import { type CommandContext, examples, printJson, quantity } from "../terminal/
 import { describeFailure, ReportedError } from "../terminal/failure.js";
 import { text, timeOf } from "../terminal/format.js";
 import { EventFollower, type EventQuery, fetchEvents } from "./support/event-follower.js";
+import { rosterFor, withNodeNamed } from "./support/site-names.js";
 
 interface EventsOptions extends ClientOptions {
   readonly follow?: boolean;
@@ -40,7 +41,7 @@ export function addEvents(program: Command, context: CommandContext): void {
       quantity("time"),
     )
     .option("--mesh <mesh>", "only events of this mesh")
-    .option("--node <name>", "only events about this node or reported by it")
+    .option("--node <name>", "only events about the node with this label or name, or reported by it")
     .addHelpText(
       "after",
       `
@@ -68,18 +69,19 @@ ${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --me
 }
 
 /**
- * Resolves the prefix or id in `--node` to a full name, because events contain only full names. An unknown name is
+ * Resolves the label, prefix or id in `--node` to a full name, because events contain only full names. An unknown name is
  * returned unchanged, because the console may have events of a node that it no longer lists.
  */
 async function nameOf(context: CommandContext, options: EventsOptions): Promise<string | undefined> {
   if (options.node === undefined) return undefined;
-  try {
-    const { name } = await clientOf(context, options).call("GET /api/nodes/{name}", { path: { name: options.node } });
-    return name ?? options.node;
-  } catch (error) {
-    if (error instanceof ReportedError && error.code === "MESH_E_UNKNOWN_NAME") return options.node;
+  let tried = options.node;
+  return withNodeNamed(rosterFor(context, options), options.node, async (name) => {
+    tried = name;
+    return (await clientOf(context, options).call("GET /api/nodes/{name}", { path: { name } })).name ?? name;
+  }).catch((error: unknown) => {
+    if (error instanceof ReportedError && error.code === "MESH_E_UNKNOWN_NAME") return tried;
     throw error;
-  }
+  });
 }
 
 async function follow(

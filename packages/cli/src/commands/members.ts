@@ -6,6 +6,7 @@ import { type ClientOptions, clientOf, withConsole } from "../console-client/con
 import { type CommandContext, collectOf, examples, printJson } from "../terminal/command.js";
 import { cores, duration, memory, number, pathKind, text, UNKNOWN } from "../terminal/format.js";
 import { type Column, table } from "../terminal/table.js";
+import { rosterFor, titlesIn, withNodeNamed } from "./support/site-names.js";
 
 const STATES = [
   "live",
@@ -77,26 +78,28 @@ ${examples(["mesh members", "mesh members --mesh mesh2 --type broker", "mesh mem
       const client = clientOf(context, options);
       if (options.as === undefined) {
         const { nodes } = await client.call("GET /api/nodes");
-        print(context, options, nodes, [...stateColumns(context), ...figureColumns()]);
+        await print(context, options, nodes, [...stateColumns(context), ...figureColumns()]);
         return;
       }
-      const { as, entries, departed } = await client.call("GET /api/directory", { query: { as: options.as } });
+      const { as, entries, departed } = await withNodeNamed(rosterFor(context, options), options.as, (name) =>
+        client.call("GET /api/directory", { query: { as: name } }),
+      );
       const recordAge = {
         title: "RECORD AGE",
         cell: (line: (typeof entries)[number]) => duration(line.ageMs),
         align: "right" as const,
       };
-      print(context, options, [...entries, ...departed], [...stateColumns(context), recordAge], as);
+      await print(context, options, [...entries, ...departed], [...stateColumns(context), recordAge], as);
     });
 }
 
-function print<T extends Member>(
+async function print<T extends Member>(
   context: CommandContext,
   options: MembersOptions,
   members: readonly T[],
   columns: readonly Column<T>[],
   as?: string,
-): void {
+): Promise<void> {
   const chosen = members.filter((member) => isChosen(member, options)).sort(byName);
   const shown = options.all ? chosen : chosen.filter(isShown);
   const hidden = chosen.length - shown.length;
@@ -104,7 +107,13 @@ function print<T extends Member>(
     printJson(context, { ...(as !== undefined && { as }), nodes: shown, hidden });
     return;
   }
-  context.io.out(shown.length === 0 ? "no nodes\n" : table(columns, shown, context.io.columns));
+  const title = await titlesIn(rosterFor(context, options));
+  const rows = shown.map((member) => ({
+    ...member,
+    name: member.name && title(member.name),
+    accusedBy: member.accusedBy.map((name) => title(name)),
+  }));
+  context.io.out(shown.length === 0 ? "no nodes\n" : table(columns, rows, context.io.columns));
   if (hidden > 0) context.io.err(`${hidden} more departed more than 15 minutes ago; --all shows them\n`);
 }
 

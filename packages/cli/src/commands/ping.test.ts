@@ -68,5 +68,5 @@ test("a silent node fails the command after all pings, an unknown name at once",
     "nobody",
   );
   expect([exitCode, out, err]).toEqual([1, "", expect.stringContaining("MESH_E_UNKNOWN_NAME")]);
-  expect(console.requests).toHaveLength(1);
+  expect(console.requests.filter(({ path }) => path === "/api/send")).toHaveLength(1);
 });

@@ -6,7 +6,6 @@ import { type ClientOptions, withConsole } from "../console-client/console-clien
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
 import { EXIT } from "../terminal/failure.js";
 import { duration, pathLine } from "../terminal/format.js";
-import { targetOf } from "./send.js";
 import { senderOf } from "./support/sender.js";
 
 /** Every node answers this operation, whatever its type. */
@@ -17,7 +16,10 @@ export function addPing(program: Command, context: CommandContext): void {
   withConsole(
     program.command("ping").description("measure round trips to a node and show whether its path is direct or relayed"),
   )
-    .argument("<name>", "full name, node id or a unique prefix of either; <mesh>.<type> for any node of that type")
+    .argument(
+      "<name>",
+      "label, full name, node id or a unique prefix of a name or id; <mesh>.<type> for any node of that type",
+    )
     .option("-c, --count <times>", "number of pings", quantity("whole", 1, 10_000), 5)
     .option(
       "-i, --interval <ms>",
@@ -29,12 +31,12 @@ export function addPing(program: Command, context: CommandContext): void {
     .action(async (name: string, options: ClientOptions & { readonly count: number; readonly interval: number }) => {
       const send = senderOf(context, options);
       const times: number[] = [];
-      let to = targetOf(name);
+      let to = name;
       let lastPath = "";
       for (let number = 1; number <= options.count; number++) {
         if (number > 1) await sleep(options.interval);
-        const body = { to, operation: OPERATION, timeoutMs: TIMEOUT_MS, oneWay: false };
-        const result = await send(body).catch((error: Error) => error);
+        const body = { operation: OPERATION, timeoutMs: TIMEOUT_MS, oneWay: false };
+        const result = await send(to, body).catch((error: Error) => error);
         if (result instanceof Error) {
           // Do not count a cancelled request as a lost ping. A request is cancelled if this command runs inside a leaf
           // node and the user interrupts the command.

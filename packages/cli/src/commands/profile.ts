@@ -15,6 +15,7 @@ import { duration } from "../terminal/format.js";
 import { ownLines } from "../terminal/plain-text.js";
 import { Progress } from "../terminal/progress.js";
 import { describeProfile } from "./support/profile-report.js";
+import { rosterFor, withNodeNamed } from "./support/site-names.js";
 
 interface ProfileCommandOptions extends ClientOptions {
   readonly seconds: number;
@@ -30,7 +31,7 @@ const MARGIN_MS = 15_000;
 
 export function addProfile(program: Command, context: CommandContext): void {
   withConsole(program.command("profile").description("take a CPU profile of a node: functions, threads, connections"))
-    .argument("<name>", "full name, node id or a unique prefix of either")
+    .argument("<name>", "label, full name, node id or a unique prefix of a name or id")
     .option("--seconds <n>", "sampling time in seconds", quantity("number", 0.1, 60), 10)
     .option("--folded", "print folded stacks for flame-graph tools; with --out, write them to the file instead")
     .option("--out <file>", "also write the profile to this file (.cpuprofile, for Chrome DevTools)")
@@ -48,7 +49,9 @@ export function addProfile(program: Command, context: CommandContext): void {
       // Check that the output is writable first, so that a finished profile is not lost.
       if (out !== undefined)
         orUsageError(`--out ${out}`, () => accessSync(dirname(resolve(context.io.cwd, out)), constants.W_OK));
-      const result = await takeProfile(context, name, options);
+      const result = await withNodeNamed(rosterFor(context, options), name, (found) =>
+        takeProfile(context, found, options),
+      );
       if (out !== undefined) {
         const path = resolve(context.io.cwd, out);
         const text = options.folded ? foldStacks(result.profile) : `${JSON.stringify(result.profile)}\n`;

@@ -10,11 +10,14 @@ import { EventPrinter } from "./support/event-printer.js";
 import { GapNotices, nameOf } from "./support/gap-notices.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
 import { PrintedProgress, type Resume } from "./support/printed-progress.js";
+import { rosterAt, type Titles, titlesIn } from "./support/site-names.js";
 
 /**
  * The command prints a hint if no event has arrived after this time. A keeper normally sends its first events sooner.
  */
 const QUIET_MS = 6_000;
+/** While events arrive, the command fetches the labels of their writers this often. */
+const LABELS_MS = 60_000;
 
 interface ReadFlags extends NodeFlags {
   readonly last?: number;
@@ -84,18 +87,25 @@ export function addRead(program: Command, context: CommandContext): void {
             ),
           QUIET_MS,
         );
-        const gaps = new GapNotices((line) => io.err(line));
+        let title: Titles = (name) => name;
+        let labelsDueMs = flags.json ? Number.POSITIVE_INFINITY : 0;
+        const writerOf = (event: Pick<TopicEvent, "from">) => title(nameOf(event), event.from.id);
+        const gaps = new GapNotices((line) => io.err(line), writerOf);
         const print = (event: TopicEvent) => {
           gaps.add(event);
           if (flags.json) printer.add(event);
           else
             io.out(
-              `${new Date(event.time).toISOString()}  ${nameOf(event)}  ${keyOf(event)}${event.text()}${errorOf(event)}\n`,
+              `${new Date(event.time).toISOString()}  ${plainColumn(writerOf(event))}  ${keyOf(event)}${event.text()}${errorOf(event)}\n`,
             );
         };
         try {
           for await (const event of events) {
             clearTimeout(quiet);
+            if (performance.now() >= labelsDueMs) {
+              title = await titlesIn(rosterAt(node, mesh));
+              labelsDueMs = performance.now() + LABELS_MS;
+            }
             print(event);
             progress?.add(event);
             await io.flushed();

@@ -118,3 +118,35 @@ test("mesh append refuses a delay inside a node that would ignore it", async () 
     expect((await run(line)).exitCode).toBe(0);
   }
 });
+
+test("mesh table imports a file, shows what changes, and exports what it can import", async () => {
+  const values = async () => (await run("table menu --json")).out;
+  writeFileSync(join(cwd, "menu.csv"), "article;price\r\ntea;3,50\r\nmilk;1\r\n");
+  await run("table menu tea --set 3");
+  await run('table menu note --set "a\\n\\u202e"');
+  const before = await values();
+  expect((await run("table menu --import menu.csv --dry-run")).out).toMatch(/set +tea +3 +3.50\nadd +milk +- +1\n/);
+  expect((await run("table menu --import menu.csv", { confirm: async () => false })).exitCode).toBe(1);
+  expect((await run("table menu --import menu.csv --delete-missing")).err).toContain("--yes");
+  expect(await values()).toBe(before);
+  expect((await run("table menu --import menu.csv")).out).toContain("1 added, 1 changed, 0 deleted");
+  for (const file of ["out.csv", "out.json", "out.csv"]) {
+    await run(`table menu --export ${file}`);
+    const { out } = await run(`table menu --import ${file} --delete-missing --json`);
+    expect(JSON.parse(out)).toMatchObject({ unchanged: 3, changes: [] });
+  }
+  await run("table menu --import menu.csv --delete-missing --yes");
+  expect((await run("table menu --export")).out).toBe("key,value\nmilk,1\ntea,3.50\n");
+  const broken = Buffer.from("key,value\na,1\nb,n/a");
+  expect((await run("table menu --import -", { readInput: async () => broken })).exitCode).toBe(2);
+  expect(await values()).toBe('{"milk":1,"tea":3.50}\n');
+});
+
+test("commands that run in a node print labels, except in JSON", async () => {
+  await node.append("labelled", "tea");
+  await node.sites.label(node.id, "Head office");
+  for (const line of ["read labelled", "topics", "topics labelled"]) {
+    expect((await run(line)).out).toContain(`Head office (${node.name})`);
+    expect((await run(`${line} --json`)).out).not.toContain("Head office");
+  }
+});

@@ -4,10 +4,11 @@ import type { Command } from "commander";
 import { type ClientOptions, clientOf, withConsole } from "../console-client/console-client.js";
 import { pickSeeds, seedOf } from "../console-client/pick-seeds.js";
 import { type CommandContext, collect, examples, printJson, quantity } from "../terminal/command.js";
+import { rosterFor, withNodeNamed } from "./support/site-names.js";
 
 export function addSeed(program: Command, context: CommandContext): void {
   withConsole(program.command("seed").description("print a seed: the address that `mesh node --seed` needs to join"))
-    .argument("[name]", "node to join through (default: chosen from the mesh)")
+    .argument("[name]", "label or name of the node to join through (default: chosen from the mesh)")
     .option(
       "--mesh <mesh>",
       "mesh to join; repeat it for a node that observes several (default: the console's mesh)",
@@ -30,7 +31,8 @@ export function addSeed(program: Command, context: CommandContext): void {
         const client = clientOf(context, options);
         let chosen: NodeView[];
         if (name !== undefined) {
-          chosen = [await client.call("GET /api/nodes/{name}", { path: { name } })];
+          const viewOf = (found: string) => client.call("GET /api/nodes/{name}", { path: { name: found } });
+          chosen = [await withNodeNamed(rosterFor(context, options), name, viewOf)];
         } else {
           const meshes = options.mesh ?? [(await client.call("GET /api/cluster")).console.mesh];
           const { nodes } = await client.call("GET /api/nodes");

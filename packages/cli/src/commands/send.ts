@@ -14,7 +14,10 @@ export function addSend(program: Command, context: CommandContext): void {
       .command("send")
       .description("send a request to a node and print the reply, network path and round-trip time"),
   )
-    .argument("<name>", "full name, node id or a unique prefix of either; <mesh>.<type> for any node of that type")
+    .argument(
+      "<name>",
+      "label, full name, node id or a unique prefix of a name or id; <mesh>.<type> for any node of that type",
+    )
     .argument("<operation>", "operation to call, e.g. ping")
     .option("--data <text>", "request body as text")
     .option("--file <path>", "file with the request body; - for standard input")
@@ -41,24 +44,17 @@ export function addSend(program: Command, context: CommandContext): void {
       ) => {
         const body = await bodyOf(context.io, options);
         const request = {
-          to: targetOf(name),
           operation,
           timeoutMs: options.timeout,
           oneWay: options.oneWay ?? false,
           ...(typeof body === "string" && { data: body }),
           ...(typeof body === "object" && { dataBase64: Buffer.from(body).toString("base64") }),
         };
-        const result = await senderOf(context, options)(request);
+        const result = await senderOf(context, options)(name, request);
         if (options.json) printJson(context, result);
         else context.io.out(describeReply(result));
       },
     );
-}
-
-/** `mesh2.broker` means any broker of mesh2; everything else names one node. */
-export function targetOf(name: string): string | { mesh: string; type: string } {
-  const [mesh, type, ...rest] = name.split(".");
-  return mesh && type && rest.length === 0 ? { mesh, type } : name;
 }
 
 function describeReply(result: SendResult): string {

@@ -8,6 +8,7 @@ import { surveyOf } from "@meshwork/node/parts";
 import type { KeeperTrouble } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { type Column, table } from "../terminal/table.js";
+import { rosterAt, titlesIn } from "./support/site-names.js";
 import { showArchives } from "./topic-archives.js";
 import { showGroups, showSessions, withFilters } from "./topic-groups.js";
 import { showScrubs } from "./topic-scrubs.js";
@@ -28,33 +29,37 @@ export async function showTopic(
   // If the topic has keepers but none of them answers, it is unknown which events they store.
   const isUnknown = isKept && keepers.length === 0 && silent.length > 0;
   const { io } = context;
+  const title = await titlesIn(rosterAt(node, mesh));
+  const titled = <T extends { readonly name: string }>(nodes: readonly T[]): T[] =>
+    nodes.map((each) => ({ ...each, name: title(each.name) }));
   const number = (value: number) => value.toLocaleString("en");
   const columns: Column<(typeof keepers)[number]>[] = [
     { title: "kept by", cell: ({ name }) => name },
     { title: "bytes", cell: ({ bytes }) => number(bytes), align: "right" },
     { title: "events to fetch", cell: ({ lacks }) => number(lacks), align: "right" },
   ];
-  if (keepers.length > 0) io.out(table(columns, keepers, io.columns));
+  if (keepers.length > 0) io.out(table(columns, titled(keepers), io.columns));
   else if (node.stats().leaf?.trouble !== undefined) io.out("this leaf has no home, so it knows only its own events\n");
   else io.out(isUnknown ? `no keeper of ${topic} has answered\n` : `no node keeps ${topic}\n`);
   if (!isUnknown) io.out(`${number(writers)} ${writers === 1 ? "node has" : "nodes have"} written to ${topic}\n`);
   if (compressionFactor !== undefined)
     io.out(`events that travel compressed shrink by a factor of ${compressionFactor.toFixed(1)}\n`);
-  showArchives(io, topic, keepers);
-  showScrubs(io, answers);
+  showArchives(io, topic, titled(keepers));
+  showScrubs(io, titled(answers));
   showGroups(context, groups);
   showSessions(context, sessions);
-  for (const { name, events } of waiting) io.out(`events of ${name} that no keeper has: ${number(events)}\n`);
-  for (const { name, events } of missing) io.out(`events that are missing at ${name}: ${number(events)}\n`);
+  for (const { name, events } of titled(waiting)) io.out(`events of ${name} that no keeper has: ${number(events)}\n`);
+  for (const { name, events } of titled(missing)) io.out(`events that are missing at ${name}: ${number(events)}\n`);
   if (missing.length > 0) io.err(`mesh topics ${topic} --until now says whether the missing events are lost\n`);
-  for (const trouble of troubles.slice(0, MAX_TROUBLES)) io.out(`${inWords(trouble)}\n`);
+  for (const trouble of troubles.slice(0, MAX_TROUBLES))
+    io.out(`${inWords({ ...trouble, node: title(trouble.node), keeper: title(trouble.keeper) })}\n`);
   if (troubles.length > MAX_TROUBLES)
     io.out(`and ${number(troubles.length - MAX_TROUBLES)} more failures like these\n`);
   for (const { writer, branches } of forks)
     io.out(
-      `${writer} has ${branches} branches: an old backup was restored, its disk was copied, or a write failed${missing.length > 0 ? "" : ". No event is lost"}\n`,
+      `${title(writer)} has ${branches} branches: an old backup was restored, its disk was copied, or a write failed${missing.length > 0 ? "" : ". No event is lost"}\n`,
     );
-  if (silent.length > 0) io.err(`no answer from ${silent.join(", ")}\n`);
+  if (silent.length > 0) io.err(`no answer from ${silent.map((name) => title(name)).join(", ")}\n`);
 }
 
 function inWords({ node, keeper, lacks = 0, error, retryMs }: KeeperTrouble & { readonly node: string }): string {

@@ -9,6 +9,7 @@ import { type CommandContext, collect, examples, printJson } from "../terminal/c
 import { usage } from "../terminal/failure.js";
 import { type Column, table } from "../terminal/table.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { rosterAt, titlesIn } from "./support/site-names.js";
 import { type CompleteFlags, completeCommandIn, showComplete } from "./topic-complete.js";
 import { type GroupFlags, groupCommandIn, runGroupCommand } from "./topic-group-changes.js";
 import { acceptLoss } from "./topic-losses.js";
@@ -92,7 +93,9 @@ export function addTopics(program: Command, context: CommandContext): void {
           return useNode(context, flags, (node, mesh) => showTopic(context, node, mesh, topic, flags));
         const rows = await useNode(context, flags, async (node, mesh) => {
           await untilHome(node);
-          return rowsOf(node, mesh);
+          if (flags.json) return rowsOf(node, mesh);
+          const [found, title] = await Promise.all([rowsOf(node, mesh), titlesIn(rosterAt(node, mesh))]);
+          return found.map((row) => ({ ...row, keepers: row.keepers.map((name) => title(name)) }));
         });
         if (flags.json) printJson(context, rows);
         else if (rows.length === 0) context.io.err("no node keeps a topic or subscribes to one\n");

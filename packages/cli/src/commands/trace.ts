@@ -12,6 +12,7 @@ import { type CommandContext, examples, printJson, quantity } from "../terminal/
 import { duration, text } from "../terminal/format.js";
 import { ownLines } from "../terminal/plain-text.js";
 import { table } from "../terminal/table.js";
+import { rosterFor, withNodeNamed } from "./support/site-names.js";
 import { type WaterfallRow, waterfall } from "./support/waterfall.js";
 
 const DEFAULT_COLUMNS = 120;
@@ -22,7 +23,7 @@ export function addTrace(program: Command, context: CommandContext): void {
       .command("trace")
       .description("show a trace or a node's boot as a waterfall; without an argument, list the newest traces"),
   )
-    .argument("[name-or-id]", "trace id (32 hex digits), or a node's name for its boot trace")
+    .argument("[name-or-id]", "trace id (32 hex digits), or a node's label or name for its boot trace")
     .option("--limit <n>", "number of traces to list", quantity("whole", 1, 500), 20)
     .option("--operation <text>", "list only traces whose operation contains this text, in upper or lower case")
     .addHelpText(
@@ -50,7 +51,9 @@ export function addTrace(program: Command, context: CommandContext): void {
           if (options.json) printJson(context, trace);
           else context.io.out(ownLines(drawTrace(trace, context)));
         } else {
-          const boot = await client.call("GET /api/boot/{name}", { path: { name: what } });
+          const boot = await withNodeNamed(rosterFor(context, options), what, (name) =>
+            client.call("GET /api/boot/{name}", { path: { name } }),
+          );
           if (options.json) printJson(context, boot);
           else context.io.out(ownLines(drawBoot(boot, context)));
         }

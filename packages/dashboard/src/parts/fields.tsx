@@ -1,5 +1,8 @@
 /** The basic buttons and form fields that all views use. */
+
+import { siteTitle } from "@meshwork/base";
 import { type ComponentProps, type ReactNode, useId } from "react";
+import { useLabels } from "./site-labels.js";
 
 /** A button that submits no form. */
 export function Button(props: ComponentProps<"button">) {
@@ -42,16 +45,18 @@ export interface SelectProps extends Omit<ComponentProps<"select">, "value" | "o
 
 /**
  * A drop-down list. If the current value is not among the options, it is added, because the URL may contain any value.
+ * If an option's value is the name of a site, its text shows the site's label too.
  */
 export function Select({ label, value, options, onChoose, ...props }: SelectProps) {
   const offered = new Map(options.map((option) => (typeof option === "string" ? [option, option] : option)));
   if (!offered.has(value)) offered.set(value, value);
+  const labels = useLabels();
   return (
     <Labelled label={label}>
       <select {...props} value={value} onChange={(event) => onChoose(event.target.value)}>
         {[...offered].map(([each, text]) => (
           <option key={each} value={each}>
-            {text}
+            {text.replace(each, (name) => siteTitle({ name, label: labels.get(name) }))}
           </option>
         ))}
       </select>

@@ -3,9 +3,9 @@
  * time and the topics that it writes.
  */
 
-import { MeshError } from "@meshwork/base";
+import { MeshError, siteTitle } from "@meshwork/base";
 import { writerOf } from "@meshwork/log";
-import { SITE_LIMITS } from "@meshwork/protocol";
+import { foldLabel, SITE_LIMITS, sitesNamed } from "@meshwork/protocol";
 import type { Expectation, ExpectationChange, Site } from "../api/site-types.js";
 import type { RosterParts } from "./completeness.js";
 import { EXPECTATION_FIELDS, isSiteKey } from "./records.js";
@@ -75,22 +75,12 @@ const fieldsOf = (change: ExpectationChange) =>
     return { field, value: { [field]: change[field] ?? undefined } as Expectation };
   });
 
-/**
- * Finds a site by its name, label or id prefix. Retired sites count only if no other site matches, because the site
- * that replaces a retired site often gets the same label.
- */
+/** Finds the one site that a person means. Retired sites count only if no other site matches. */
 function findSite(sites: readonly Site[], given: string): Site {
-  const folded = fold(given);
-  const isId = folded.length >= MIN_ID_DIGITS;
-  const matching = sites.filter(
-    ({ id, name, label }) =>
-      name === folded || (label !== undefined && fold(label) === folded) || (isId && id.startsWith(folded)),
-  );
-  const listed = matching.filter(({ state }) => state !== "retired");
-  const found = listed.length > 0 ? listed : matching;
+  const found = sitesNamed(sites, given, ({ state }) => state === "retired", MIN_ID_DIGITS);
   if (found.length === 1) return found[0]!;
-  const near = found.length > 0 ? found : sites.filter(({ label = "" }) => fold(label).includes(folded));
-  const names = near.slice(0, NAMED_MATCHES).map(({ name, label }) => (label ? `${label} (${name})` : name));
+  const near = found.length > 0 ? found : sites.filter(({ label = "" }) => foldLabel(label).includes(foldLabel(given)));
+  const names = near.slice(0, NAMED_MATCHES).map(siteTitle);
   const list = `${names.join("; ")}${near.length > names.length ? "; …" : ""}`;
   const why =
     found.length > 0
@@ -98,8 +88,3 @@ function findSite(sites: readonly Site[], given: string): Site {
       : `no site has the label, name or id ${JSON.stringify(given)}${near.length > 0 ? `; similar: ${list}` : ""}`;
   throw new MeshError("MESH_E_UNKNOWN_SITE", why);
 }
-
-/**
- * Normalises case and Unicode form for comparisons. A Mac's file names and some keyboards write "ü" as two characters.
- */
-const fold = (text: string): string => text.normalize("NFC").toLowerCase();

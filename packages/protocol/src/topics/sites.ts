@@ -1,5 +1,8 @@
 /** The names and limits of a mesh's roster, which lists its sites (docs/how-to/sites.md). */
 
+import { siteTitle } from "@meshwork/base";
+import { NAME_ID_DIGITS, parseName } from "../names.js";
+
 /** The compacted topic that holds the roster. */
 export const SITES_TOPIC = "mesh.sites";
 
@@ -32,3 +35,32 @@ export const isSiteLabel = (text: string): boolean =>
   !/[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069]/u.test(text);
 
 export const SITE_LABEL_RULE = `a label has 1 to ${SITE_LIMITS.labelBytes} bytes, and no control characters`;
+
+/** Normalises case, Unicode form and spaces. A Mac's file names and some keyboards write "ü" as two characters. */
+export const foldLabel = (text: string): string => text.normalize("NFC").toLowerCase().replace(/\s+/g, " ").trim();
+
+/**
+ * Returns the sites that a person can mean by `text`: a name, a label, both as `siteTitle` prints them, or the first
+ * digits of an id. A name wins over a label, because a node can choose its own label. A site for which `isFormer` is
+ * true counts only if no other site matches, because its replacement often gets the same label.
+ */
+export function sitesNamed<T extends { readonly id: string; readonly name: string; readonly label?: string | null }>(
+  sites: readonly T[],
+  text: string,
+  isFormer: (site: T) => boolean,
+  minIdDigits = NAME_ID_DIGITS,
+): T[] {
+  const wanted = foldLabel(text);
+  const parsed = parseName(wanted);
+  const byName = sites.filter(
+    (site) =>
+      foldLabel(siteTitle(site)) === wanted ||
+      site.name === wanted ||
+      (parsed && site.name.startsWith(`${parsed.mesh}.${parsed.type}.`) && site.id.startsWith(parsed.idPrefix)),
+  );
+  const byLabelOrId = ({ id, label }: T) =>
+    (label && foldLabel(label) === wanted) || (wanted.length >= minIdDigits && id.startsWith(wanted));
+  const matching = byName.length > 0 ? byName : sites.filter(byLabelOrId);
+  const current = matching.filter((site) => !isFormer(site));
+  return current.length > 0 ? current : matching;
+}

@@ -22,8 +22,10 @@ export const nameOf = ({ from }: Pick<TopicEvent, "from">): string => from.name 
 export class GapNotices {
   readonly #gaps: Gap[] = [];
   readonly #print: (line: string) => void;
+  readonly #writerOf: typeof nameOf;
 
-  constructor(print: (line: string) => void) {
+  constructor(print: (line: string) => void, writerOf = nameOf) {
+    this.#writerOf = writerOf;
     this.#print = print;
   }
 
@@ -32,7 +34,7 @@ export class GapNotices {
     const missed = event.missed - missedLast;
     if (this.#gaps.length > 0) this.#countIfLate(event);
     if (missed > 0) {
-      this.#print(`${missed} events of ${nameOf(event)} are missing here\n`);
+      this.#print(`${missed} events of ${this.#writerOf(event)} are missing here\n`);
       this.#gaps.push({ writer: event.from.id, first: n - missed, last: n - 1, arrived: 0 });
       if (this.#gaps.length > MAX_GAPS) this.#gaps.shift();
     }
@@ -44,6 +46,6 @@ export class GapNotices {
     const gap = this.#gaps.find(({ writer, first, last }) => first <= n && n <= last && writer === event.from.id);
     if (gap === undefined || ++gap.arrived <= gap.last - gap.first) return;
     this.#gaps.splice(this.#gaps.indexOf(gap), 1);
-    this.#print(`the ${gap.arrived} events of ${nameOf(event)} that were missing above have all arrived\n`);
+    this.#print(`the ${gap.arrived} events of ${this.#writerOf(event)} that were missing above have all arrived\n`);
   }
 }

@@ -3,6 +3,7 @@ import type { SendRequest, SendResult } from "@meshwork/console/api-types";
 import { isLeaf } from "@meshwork/node/parts";
 import { type ClientOptions, clientOf } from "../../console-client/console-client.js";
 import type { CommandContext } from "../../terminal/command.js";
+import { rosterFor, targetOf, withNodeNamed } from "./site-names.js";
 
 /**
  * A command waits for the console's answer this much longer than the console waits for the target node. If the node
@@ -10,9 +11,17 @@ import type { CommandContext } from "../../terminal/command.js";
  */
 const MARGIN_MS = 5_000;
 
-type Sender = (request: SendRequest & { timeoutMs: number; oneWay: boolean }) => Promise<SendResult>;
+type Message = Omit<SendRequest, "to"> & { timeoutMs: number; oneWay: boolean };
+type Transport = (request: Message & Pick<SendRequest, "to">) => Promise<SendResult>;
 
-export function senderOf(context: CommandContext, options: ClientOptions): Sender {
+/** Returns a function that sends a message to the node that the user means by `to`. */
+export function senderOf(context: CommandContext, options: ClientOptions) {
+  const [roster, send] = [rosterFor(context, options), transportOf(context, options)];
+  return (to: string, message: Message): Promise<SendResult> =>
+    withNodeNamed(roster, to, (name) => send({ to: targetOf(name), ...message }));
+}
+
+function transportOf(context: CommandContext, options: ClientOptions): Transport {
   const { node } = context;
   if (node !== undefined && isLeaf(node)) {
     const signal = context.io.untilInterrupted();
