@@ -263,7 +263,7 @@ export class Faults {
     const { office, keepers } = this.#chain;
     await retry(async () => {
       const output = await office.ask("topics", "sales");
-      const caughtUp = output.match(/^shop\.office\.\w+ .* 0$/gm) ?? [];
+      const caughtUp = output.match(/^(.+ \()?shop\.office\.\w+\)? .* 0$/gm) ?? [];
       if (caughtUp.length < keepers.length) throw new Error(output);
     });
   }

@@ -21,7 +21,7 @@ export interface Column {
   readonly expected: "text" | "numbers" | undefined;
 }
 
-export interface ColumnRules {
+interface ColumnRules {
   readonly decimal: DecimalMark | undefined;
   readonly separator: string;
   readonly lineOf: (row: number) => number;
