@@ -3,12 +3,15 @@
  * after a position, so a deleted or late event can never pass for one that was too old.
  */
 import { positionToText } from "@meshwork/log";
+import type { HostClock } from "../host.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
+import { TryLater } from "./target.js";
 
 export interface BeginningOptions {
   readonly topic: Topic;
+  readonly clock: HostClock;
   /** If the target has no position, the sink begins with the events from this Unix time. */
   readonly sinceMs?: number | undefined;
   /**
@@ -18,12 +21,18 @@ export interface BeginningOptions {
   readonly mayBeDeleted?: (sinceMs: number, signal: AbortSignal) => Promise<boolean> | undefined;
 }
 
-/** Resolves with an empty string if the sink leaves out nothing. Rejects if a keeper does not answer. */
+/**
+ * Resolves with an empty string if the sink leaves out nothing. Rejects if a keeper does not answer. It also rejects
+ * until the start time has come, because a position can cover only events that exist.
+ */
 export async function findBeginning(
-  { topic, sinceMs, mayBeDeleted }: BeginningOptions,
+  { topic, clock, sinceMs, mayBeDeleted }: BeginningOptions,
   signal: AbortSignal,
 ): Promise<string> {
-  if (sinceMs === undefined || (await mayBeDeleted?.(sinceMs, signal))) return "";
+  if (sinceMs === undefined) return "";
+  if (sinceMs > clock.wallMs())
+    throw new TryLater("the sink's start time is in the future", "wait until then, or check --since and the clock");
+  if (await mayBeDeleted?.(sinceMs, signal)) return "";
   const firstOf = async (query: ReadQuery): Promise<ReadEvent | undefined> => {
     for await (const [event] of topic.read({ ...query, includeExpired: true, signal })) if (event) return event;
     return undefined;

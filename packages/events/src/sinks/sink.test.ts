@@ -85,6 +85,17 @@ test("only a target without a position begins at the given time", () =>
     expect(target.content.ids.map((id) => id.split("/")[2])).toEqual(["2", "3", "4"]);
   }));
 
+test("a sink waits for a start time in the future", () =>
+  inShop(async (mesh, office, target) => {
+    startSink(mesh, target, "sink", { sinceMs: office.events.clock.wallMs() + 20_000 });
+    await mesh.sleep(10_000);
+    await office.append("sales", "before");
+    await mesh.sleep(11_000);
+    await office.append("sales", "after");
+    await mesh.sleep(15_000);
+    expect(target.content.ids.map((id) => id.split("/")[2])).toEqual(["2"]);
+  }));
+
 test("an idle sink notices a restored database", () =>
   inShop(async (mesh, office, target) => {
     const backup = target.content;

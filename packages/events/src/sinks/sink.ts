@@ -17,7 +17,7 @@
 
 import type { MeshError } from "@meshwork/base";
 import { backOffMs } from "@meshwork/base";
-import { type Clock, type Position, positionToText } from "@meshwork/log";
+import { type Position, positionToText } from "@meshwork/log";
 import { sleep } from "../timers.js";
 import { type BeginningOptions, findBeginning } from "./beginning.js";
 import { BATCH_BYTES, BATCH_EVENTS, ReadAhead, type ReadAheadOptions } from "./read-ahead.js";
@@ -77,7 +77,6 @@ export interface SinkOptions extends BeginningOptions, Pick<ReadAheadOptions, "d
   readonly onStored?: (stored: Position, markedMs: number | undefined) => void;
   /** Called with true after each failure once the target has failed for some time, and with false after each success. */
   readonly onFailing?: (isFailing: boolean) => void;
-  readonly clock: Clock;
   readonly random: () => number;
   readonly report: (report: SinkReport) => void;
   /**
