@@ -12,9 +12,9 @@ const WASTE_BYTES = 10_000;
 
 /** What the shop does over its uplink. */
 export const TRANSFERS = ["push", "live read", "read", "read of a key", "table", "pull"] as const;
-export type Transfer = (typeof TRANSFERS)[number];
+type Transfer = (typeof TRANSFERS)[number];
 
-export interface LargeEvents {
+interface LargeEvents {
   readonly transfer: Transfer;
   readonly isLeaf: boolean;
 }
