@@ -2,8 +2,9 @@
  * Tests that a node's relay admits the members of the node's own mesh, and that being a member of an observed mesh is
  * not enough. The node belongs to the closed mesh `m`, and also observes an open mesh.
  */
+import { once } from "node:events";
+import { createServer } from "node:net";
 import { afterEach, expect, test } from "vitest";
-import { freePort } from "../../../../tests/kit/free-port.mjs";
 import { ClosedMesh, connect, OPEN_TOPIC, TOPIC } from "../admission/testing/closed-mesh.js";
 import type { MeshNode } from "../api/types.js";
 import { FRAME } from "../relay/relay-protocol.js";
@@ -13,6 +14,15 @@ const closing: (() => unknown)[] = [];
 afterEach(async () => {
   for (const close of closing.splice(0)) await close();
 });
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as { port: number };
+  server.close();
+  await once(server, "close");
+  return port;
+}
 
 async function nodeWithRelay() {
   const mesh = new ClosedMesh();
