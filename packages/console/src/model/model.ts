@@ -36,7 +36,6 @@ import type {
   SyntheticView,
 } from "../schemas/api-types.js";
 import { isEnded, isLive } from "../schemas/node-states.js";
-import { Outages } from "../sites/outages.js";
 import { rosterFactsOf } from "../sites/roster-facts.js";
 import { Rosters } from "../sites/rosters.js";
 import { NodeStatuses } from "../status/node-statuses.js";
@@ -50,6 +49,7 @@ import { OpenTables } from "../topics/open-tables.js";
 import { TopicOverview } from "../topics/topic-overview.js";
 import { AlertWebhook, type AlertWebhookOptions } from "../webhook/alert-webhook.js";
 import { withLabels } from "../webhook/chat-labels.js";
+import { Outages } from "./outages.js";
 
 const STREAM_MESSAGES = 100;
 const STREAM_EVENTS = 100;

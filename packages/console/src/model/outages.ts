@@ -14,8 +14,8 @@ import type { Verdict } from "../alerts/verdict.js";
 import { type DeathFacts, isWell } from "../live/deaths.js";
 import type { LiveState } from "../live/live-state.js";
 import type { ConsoleClock } from "../ports/clock.js";
-import type { Rosters } from "./rosters.js";
-import { hasAllowance } from "./site-views.js";
+import type { Rosters } from "../sites/rosters.js";
+import { hasAllowance } from "../sites/site-views.js";
 
 /**
  * A site gets this long to catch up after an outage. Its events may wait as long at any other time, and the counters

@@ -4,8 +4,8 @@ import type { TopicFigures } from "@meshwork/protocol";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { entryOf, FakeNode } from "../../test/fake-node.js";
 import { AlertWatch } from "../alert-watch/alert-watch.js";
-import { ConsoleModel } from "../model/model.js";
 import { withLabels } from "../webhook/chat-labels.js";
+import { ConsoleModel } from "./model.js";
 
 const HOUR_MS = 3_600_000;
 const SHOP = { expectMs: 14 * HOUR_MS, isExpectSet: true };
