@@ -13,7 +13,8 @@ import { overTcp } from "./wires.js";
 const MIB = 2 ** 20;
 const tinyChunks = () => [`${"1\r\nx\r\n".repeat(100_000)}0\r\n\r\n`, { "transfer-encoding": "chunked" }] as const;
 const LINES = { "content-type": "application/x-ndjson" };
-const TABLES = /^(httpTables|topicTables|topicTablesFollowed|topicTableKeys|topicReadings|topicReaders|pool\.(httpTables|stored))$/;
+const TABLES =
+  /^(httpTables|topicTables|topicTablesFollowed|topicTableKeys|topicReadings|topicReaders|pool\.(httpTables|stored))$/;
 const READERS = /^(httpReaders|topicReaders|pool\.(httpReaders|stored))$/;
 const NAMES = /^(repeatedTopics|pool\.stored)$/;
 const OWN_GROUPS = /^(httpGroupsOfClients|pool\.httpGroups)$/;

@@ -5,7 +5,7 @@
 import { HEADER } from "./event-headers.js";
 
 /** The list is saved with each batch, so it has to stay small. */
-export const MAX_LEFT_OUT = 100;
+const MAX_LEFT_OUT = 100;
 /** The whole message may be this much larger than it was, for its mark and because its writer's name may be known now. */
 const SLACK_BYTES = 512;
 /** One warning names at most this many events. */
