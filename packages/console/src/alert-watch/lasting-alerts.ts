@@ -1,9 +1,10 @@
 /**
- * Keeps two kinds of alerts open when the console no longer has data about them. Normally, an alert resolves as soon as
- * its alert rule returns no result for it, neither good nor bad. In two cases, the rule returns no result although the
+ * Keeps three kinds of alerts open when the console no longer has data about them. Normally, an alert resolves as soon as
+ * its alert rule returns no result for it, neither good nor bad. In three cases, the rule returns no result although the
  * problem persists:
  * - A node does not answer, and has events on its disk that have not reached a keeper.
  * - A topic lost its keeper before the console restarted.
+ * - A site is offline within its allowance. Its alerts would otherwise end and return with each outage.
  */
 import { keepsTopic } from "@meshwork/protocol";
 import type { AlertCode } from "../alerts/catalogue.js";
@@ -13,9 +14,12 @@ import { CONSOLE_TYPE } from "../live/node-row.js";
 import type { ConsoleModel } from "../model/model.js";
 import { currentOf } from "../status/node-status.js";
 
+/** Other code decides how long these alerts about an absent site last. */
+const HELD_ELSEWHERE: readonly AlertCode[] = ["M012", "M019", "M027", "M035"];
+
 /**
  * A verdict is the result of evaluating an alert rule. This function supplies verdicts for open alerts that have none
- * in `judged`. It covers only the alerts about waiting events (M019) and lost keepers (M028).
+ * in `judged`.
  */
 export function lastingVerdicts(model: ConsoleModel, judged: readonly Verdict[]): Verdict[] {
   const unjudged = (code: AlertCode) => {
@@ -25,7 +29,23 @@ export function lastingVerdicts(model: ConsoleModel, judged: readonly Verdict[])
   return [
     ...unjudged("M019").flatMap((last) => stillWaiting(model, last)),
     ...unjudged("M028").flatMap((last) => stillWithoutKeeper(model, last)),
+    ...ofOfflineSites(model, judged),
   ];
+}
+
+/** A site that is back counts as offline here until it has answered the console's query about its topics. */
+function ofOfflineSites(
+  { alerts, outages, rosters, live, clock }: ConsoleModel,
+  judged: readonly Verdict[],
+): Verdict[] {
+  const isUnheard = (name: string) =>
+    outages.affects(name) &&
+    !rosters.isRetired(name) &&
+    currentOf(live.rowOf(rosters.siteOf(name)!.id)?.status.answer, clock.nowMs()) === undefined;
+  return alerts.standing
+    .filter(({ code, node }) => !HELD_ELSEWHERE.includes(code) && node !== null && isUnheard(node))
+    .filter((last) => !judged.some(({ code, subject }) => code === last.code && subject === last.subject))
+    .map((last) => ({ ...last, judgement: "unknown", value: null, figureAgeMs: null }));
 }
 
 function stillWaiting({ live, clock, rosters }: ConsoleModel, last: Verdict): Verdict[] {

@@ -254,8 +254,12 @@ export class AlertTracker {
    * alert was dismissed is included as long as its problem persists.
    */
   subjectsOf(code: AlertCode): Set<string> {
-    const verdicts = [...this.#active.values(), ...this.#dismissed.values()].map(({ verdict }) => verdict);
-    return new Set(verdicts.filter((verdict) => verdict.code === code).map(({ subject }) => subject));
+    return new Set(this.standing.filter((verdict) => verdict.code === code).map(({ subject }) => subject));
+  }
+
+  /** The last verdicts of the unresolved alerts, and of the dismissed alerts whose problems persist. */
+  get standing(): Verdict[] {
+    return [...this.#active.values(), ...this.#dismissed.values()].map(({ verdict }) => verdict);
   }
 
   /** Whether a user has dismissed the death alert of this node, and the node has not returned yet. */

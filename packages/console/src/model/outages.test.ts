@@ -121,6 +121,18 @@ test.each([
   expect(await pass(10_000)).toEqual(messages);
 });
 
+test("an outage neither ends nor repeats an alert that a shop already has", async () => {
+  const { figures, pass, leave, rejoin } = start();
+  figures.set(hub.id, [{ damagedFiles: 1 }]);
+  expect(await pass(0)).toEqual([expect.stringContaining("M022")]);
+  leave(hub, "dead");
+  expect([...(await pass(5_000)), ...(await pass(HOUR_MS))]).toEqual([]);
+  rejoin(hub);
+  expect(await pass(60_000)).toEqual([]);
+  figures.set(hub.id, [{}]);
+  expect(await pass(60_000)).toEqual([expect.stringContaining("back to normal")]);
+});
+
 test("a shop that is back gets ten minutes to deliver its events", async () => {
   const { figures, pass, leave, rejoin } = start();
   await pass(0);
