@@ -394,7 +394,7 @@ export const ALERT_RULES = {
   },
   M036: {
     title: "No issuer runs",
-    severity: "error",
+    severity: "warn",
     meaning:
       "Every node that can invite others to the closed mesh is offline. The members keep working, but no new node can join with a ticket.",
     advice:

@@ -84,6 +84,7 @@ const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>([
   "M021",
   "M022",
   "M027",
+  "M028",
   "M030",
   "M031",
   "M033",
