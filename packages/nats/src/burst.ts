@@ -1,7 +1,7 @@
 /** Turns the next events of a sink's batch into the messages of one burst. It does no I/O. */
 import type { ReadEvent } from "@meshwork/events";
 import type { Checkpoint, SinkBatch } from "@meshwork/events/sink";
-import { cameFrom, fieldLines, HEADER, ownLines } from "./event-headers.js";
+import { cameFrom, fieldLines, HEADER, OUTDATED, ownLines } from "./event-headers.js";
 import { FRAME_BYTES, line } from "./header-block.js";
 import type { LeftOut } from "./left-out.js";
 import type { Outgoing } from "./publish.js";
@@ -93,8 +93,9 @@ export function burstOf({ from, events }: SinkBatch, start: number, options: Bur
 }
 
 /** Returns the whole message for an event that was left out, or undefined if it still does not fit. */
-export function resentOf(event: ReadEvent, options: MessageOptions): Outgoing | undefined {
-  const lines = fieldLines(event, options.topic) + line(HEADER.resent, "true") + ownLines(event);
+export function resentOf(event: ReadEvent, isOutdated: boolean, options: MessageOptions): Outgoing | undefined {
+  const resent = line(HEADER.resent, isOutdated ? OUTDATED : "true");
+  const lines = fieldLines(event, options.topic) + resent + ownLines(event);
   const [linesBytes, { body }] = [Buffer.byteLength(lines), event];
   return roomIn(linesBytes, body, options) < 0 ? undefined : { lines, linesBytes, body };
 }

@@ -28,6 +28,9 @@ export const HEADER = {
   resent: "Mesh-Resent",
 } as const;
 
+/** The value of `HEADER.resent` if the topic has a later event with the same key. */
+export const OUTDATED = "outdated";
+
 /** The headers that an event gets from the message that it was made of. */
 const OF_MESSAGE = { subject: "nats-subject", sequence: "nats-sequence", time: "nats-time", via: "mesh-via" } as const;
 
@@ -38,7 +41,7 @@ const FIELDS = EVENT_FIELDS.filter(({ type }) => type !== "headers").map(({ name
 }));
 const PLAIN_NAME = /^(?!nats-|mesh-)[!-9;-~]+$/i;
 /** Matches the headers of a sink's message that the event on the way back does not need. */
-const ADDED_BY_SINK = /Nats-|Mesh-(?!Key:|Header:|Is-Deletion:|Too-Large:)/y;
+const ADDED_BY_SINK = /Nats-|Mesh-(?!Key:|Header:|Is-Deletion:|Too-Large:|Resent:)/y;
 const PLAIN_VALUE = /^[^\s\p{Cc}](?:\P{Cc}*[^\s\p{Cc}])?$/u;
 const NEEDS_ESCAPE = /[^!-$&-<>-~]/u;
 const TO_ESCAPE = new RegExp(NEEDS_ESCAPE, "gu");
@@ -76,8 +79,11 @@ export const topicsOf = ({ headers }: Pick<Message, "headers">): readonly string
 /**
  * Returns the event for a message. A message of a sink gets back the key and the headers of its event. Returns
  * undefined if that event has been in the topic already, so that a sink and a source make no loop.
+ *
+ * An event with a key replaces that key's value in a table. So if a message has no body because the event was too
+ * large, or if it is outdated, its key stays in a header.
  */
-export function eventOf(message: Message, topic: string): ImportedEvent | undefined {
+export function eventOf(message: Message, topic: string, warn: (message: string) => void): ImportedEvent | undefined {
   const { subject, sequence, timeNs, body } = message;
   const via = message.headers.get(HEADER.via);
   if (via?.includes(topic) && via.split(" ").includes(topic)) return undefined;
@@ -87,7 +93,8 @@ export function eventOf(message: Message, topic: string): ImportedEvent | undefi
   message.headers.each(
     (name, value) => {
       if (name === HEADER.key) given = unescaped(value);
-      if (via === undefined || !name.startsWith("Mesh-") || name === HEADER.tooLarge) addHeader(headers, name, value);
+      if (via === undefined || !name.startsWith("Mesh-") || name === HEADER.tooLarge || name === HEADER.resent)
+        addHeader(headers, name, value);
       else if (name === HEADER.isDeletion) isDeletion = body.length === 0;
       else if (name === HEADER.encoded) {
         const [ownName = "", ownValue = ""] = value.split("=").map(unescaped);
@@ -100,6 +107,12 @@ export function eventOf(message: Message, topic: string): ImportedEvent | undefi
   headers[OF_MESSAGE.sequence] = `${sequence}`;
   headers[OF_MESSAGE.time] = isoTime(timeNs);
   if (via !== undefined) headers[OF_MESSAGE.via] = via;
+  const lacksBody = headers[HEADER.tooLarge] !== undefined && body.length === 0 && !isDeletion;
+  if (via !== undefined && given !== undefined && (lacksBody || headers[HEADER.resent] === OUTDATED)) {
+    if (lacksBody)
+      warn(`message ${sequence} stands for an event that was too large for NATS, so its key keeps its earlier value`);
+    [headers[HEADER.key], given] = [given, undefined];
+  }
   const wanted = given ?? (via === undefined ? subject.replaceAll(".", "/") : "");
   const key = isKey(wanted) && !isReservedKey(wanted) ? wanted : undefined;
   return { key, headers, body: isDeletion && key !== undefined ? undefined : body };

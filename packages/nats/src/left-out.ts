@@ -1,7 +1,8 @@
 /**
  * The events that were too large for the stream, and got an empty message. The sink lists them in its progress, and
- * sends each of them whole when the stream's limit has been raised. This file does no I/O.
+ * sends each of them whole when the stream's limit has been raised.
  */
+import type { ReadEvent, Topic } from "@meshwork/events";
 import { HEADER } from "./event-headers.js";
 
 /** The list is saved with each batch, so it has to stay small. */
@@ -25,6 +26,15 @@ export const withoutLeftOut = (list: readonly LeftOut[], id: string): readonly L
 
 export const firstThatFits = (list: readonly LeftOut[], maxBytes: number): LeftOut | undefined =>
   list.find(({ bytes }) => bytes + SLACK_BYTES <= maxBytes);
+
+/** Whether the topic has a later event with the same key. */
+export async function isOutdated(topic: Topic, { id, key }: ReadEvent, signal: AbortSignal): Promise<boolean> {
+  if (key === undefined) return false;
+  let lastId = id;
+  for await (const events of topic.read({ key, last: 1, includeExpired: true, signal }))
+    lastId = events.at(-1)?.id ?? lastId;
+  return lastId !== id;
+}
 
 /** `listed` is the number of events that were left out before. */
 export function describeLeftOut(events: readonly LeftOut[], maxBytes: number, listed: number): string {

@@ -71,7 +71,7 @@ async function* itemsOf(
       const gap = message.sequence - (last?.sequence ?? message.sequence - 1) - 1;
       if (gap > 0) [missed, before] = [missed + gap, message.sequence];
       last = message;
-      const event = eventOf(message, topic.key);
+      const event = eventOf(message, topic.key, warn);
       items.push({ cursor: cursorText(origin, message), number: message.sequence, event });
     }
     if (messages.length === 0 && last !== undefined) {

@@ -24,7 +24,7 @@ import { isSubject, parseAddress } from "./address.js";
 import { type Burst, burstOf, type MessageOptions, resentOf } from "./burst.js";
 import { connectTo, explained } from "./connection.js";
 import { streamIdOf } from "./event-headers.js";
-import { describeLeftOut, firstThatFits, type LeftOut, withLeftOut, withoutLeftOut } from "./left-out.js";
+import { describeLeftOut, firstThatFits, isOutdated, type LeftOut, withLeftOut, withoutLeftOut } from "./left-out.js";
 import { ProgressStore } from "./progress-store.js";
 import {
   CONTROL_BYTES,
@@ -228,13 +228,14 @@ class Connection implements SinkConnection {
     const event = await findEvent(topic, id, positionFromText(store.progress.position), { signal });
     // The empty message has already reported the gap before this event.
     if (event !== undefined) event.missed = 0;
-    const message = event && resentOf(event, this.#messageOptions);
-    if (message === undefined) {
-      const why = event ? "its headers exceed 64 KiB" : "its topic has deleted it";
-      notify("warn", `the stream keeps its empty message for the event ${id}, because ${why}`);
-    }
     for (let attempts = 0; this.due?.id === id; attempts++) {
       if (attempts === MAX_ATTEMPTS) throw this.#noTurn();
+      // Ask before each attempt, because another sink may have sent a later event with this key meanwhile.
+      const message = event && resentOf(event, await isOutdated(topic, event, signal), this.#messageOptions);
+      if (message === undefined) {
+        const why = event ? "its headers exceed 64 KiB" : "its topic has deleted it";
+        notify("warn", `the stream keeps its empty message for the event ${id}, because ${why}`);
+      }
       if (message === undefined || ((await store.save(true)) && (await this.#sendAlone(message, id, bytes)))) {
         store.progress = { ...store.progress, leftOut: withoutLeftOut(store.progress.leftOut, id) };
         if (await store.save(false)) return;

@@ -18,7 +18,7 @@ import { blockOf, line } from "./header-block.js";
 import { EXPECTED_HEADER, isConflict, publishAndWait } from "./publish.js";
 import { fromSequence, pull } from "./pull.js";
 import { type Message, Stream, type StreamInfo, unexplainedGaps } from "./stream.js";
-import { NO_PROGRESS, type Progress, Tally } from "./tally.js";
+import { afterRestore, NO_PROGRESS, type Progress, Tally } from "./tally.js";
 
 const BUCKET = "mesh_sinks";
 /** The settings with which NATS's tools create a key-value bucket. */
@@ -96,6 +96,7 @@ export class ProgressStore {
     else if (before.scanned > state.last_seq) this.progress = { ...before, scanned: before.sequence };
     const { scanned, sequence } = this.progress;
     if (last !== undefined && last.sequence > scanned) await this.#scanUpTo(last);
+    if (isRewound) this.progress = afterRestore(this.progress, before.leftOut);
     const hasFound = this.progress.sequence !== sequence;
     const isInDoubt = this.#isInterrupted && !isRewound && !hasFound && state.first_seq > scanned + 1;
     if (isInDoubt) {

@@ -31,6 +31,17 @@ export const NO_PROGRESS: Progress = { position: "", events: 0, scanned: 0, sequ
 const decoded = (text: string | undefined): Position | undefined =>
   text ? attempt(() => positionFromText(text)) : undefined;
 
+/** Keeps those events of the `earlier` list for which a restored stream still has its empty message. */
+export function afterRestore(progress: Progress, earlier: readonly LeftOut[]): Progress {
+  const position = decoded(progress.position);
+  const kept = earlier.filter(({ id }) => {
+    const [writer = "", incarnation = "", n] = id.split("/");
+    const isSent = position?.missing(writerOf(writer), incarnation, Number(n), Number(n)).length === 0;
+    return isSent && !progress.leftOut.some((each) => each.id === id);
+  });
+  return { ...progress, leftOut: withLeftOut(kept, progress.leftOut) };
+}
+
 export class Tally {
   /** Whether the result is right, even if messages before the first added message were left out. */
   isAnchored = false;
