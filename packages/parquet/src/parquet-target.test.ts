@@ -1,7 +1,8 @@
 /** Runs the Parquet target on the virtual mesh. Real readers and real stores are tested in tests/sinks. */
 import type { Bucket, ReadEvent } from "@meshwork/events";
-import { type Checkpoint, SetupError, Sink, type SinkConnection } from "@meshwork/events/sink";
+import { type Checkpoint, SetupError, Sink, type SinkConnection, type SinkReport } from "@meshwork/events/sink";
 import { VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
+import { Position, positionFromText, positionToText } from "@meshwork/log";
 import { parquetMetadata, parquetReadObjects } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { expect, test } from "vitest";
@@ -63,9 +64,11 @@ class Shop {
   async copy(size = 100, target = this.connect()): Promise<Checkpoint> {
     for (;;) {
       const from = await target.checkpoint(0);
-      const events = this.events.slice(from.events, from.events + size);
+      const stored = from.position === "" ? new Position() : positionFromText(from.position);
+      const events = this.events.filter((event) => !event.isIn(stored)).slice(0, size);
       if (events.length === 0) return from;
-      const to = { position: events.at(-1)!.position, events: from.events + events.length };
+      stored.merge(events.at(-1)!.reached);
+      const to = { position: positionToText(stored), events: from.events + events.length };
       await target.store({ from, to, events }, 0);
     }
   }
@@ -227,6 +230,39 @@ test("any file that disappears is replaced, and a lost or old position duplicate
     await shop.copy();
     await shop.expectAll();
   }));
+
+test.for([
+  { lost: "newest", at: -1, missed: [] },
+  { lost: "second", at: 1, missed: [1] },
+])("a repair misses only what neither the files nor the topic have ($lost file)", ({ at, missed }) =>
+  inShop(async (shop) => {
+    const { mesh } = shop;
+    const keeper = mesh.start("keeper", { keep: { orders: { bytes: 4_000 } }, fileBytes: 1_000 });
+    const [topic, target, reports] = [keeper.events.topic("orders"), shop.target(keeper), [] as SinkReport[]];
+    const progress = keeper.events.sinkProgress(topic, { label: "files" });
+    void new Sink({
+      ...{ topic, name: "files", clock: keeper.events.clock, random: mesh.random.fork().next },
+      connect: async (signal) => target.connect(mesh.bucket.clientOf(keeper.life), signal),
+      countMissed: (stored) => progress.countMissed(stored),
+      report: (report) => reports.push(report),
+    }).run(new AbortController().signal);
+    // The first day is no longer guarded at the end, and the position no longer names the writer's first incarnations.
+    for (const day of [0, 2, 2, 3, 3, 4, 4, 5, 5, 6, 7, 8]) {
+      mesh.machine("till").clockErrorMs = (day - 100) * DAY_MS;
+      const till = mesh.start("till");
+      await till.append("orders", Buffer.alloc(600), { copies: 1 });
+      await till.close();
+      await mesh.sleep(1_000);
+    }
+    await mesh.sleep(20_000);
+    shop.objects.delete(shop.files.at(at)!);
+    await mesh.sleep(60_000);
+    expect(reports.flatMap((report) => (report.kind === "missed" ? report.missed : []))).toEqual(missed);
+    expect(await shop.ids()).toHaveLength(12 - missed.length);
+    const { events, isRepairing } = await shop.connect().checkpoint(0);
+    expect([events, isRepairing]).toEqual([12 - missed.length, missed.length > 0]);
+  }),
+);
 
 test("old days that the user deletes or merges stay as they are, also during a repair", () =>
   inShop(async (shop) => {

@@ -9,19 +9,29 @@
  * 5. If a backup brings back events that the sink has written again, the sink removes the duplicates (`duplicates.ts`).
  */
 import type { Bucket, ReadEvent } from "@meshwork/events";
-import type { BatchLimits, Checkpoint, SinkBatch, SinkConnection, TargetHost } from "@meshwork/events/sink";
+import {
+  type BatchLimits,
+  type Checkpoint,
+  SetupError,
+  type SinkBatch,
+  type SinkConnection,
+  type TargetHost,
+} from "@meshwork/events/sink";
 import { positionFromText } from "@meshwork/log";
 import { DayFolder } from "./day-folder.js";
 import { folderOf, type NewFile, numberOf, type Place, type StoredFile } from "./file-names.js";
-import { parseId } from "./id-set.js";
+import { type IdRanges, IdSet, parseId } from "./id-set.js";
 import { Journal, type JournalRecord } from "./journal.js";
 import { Pace } from "./pace.js";
 import { ParquetFile } from "./parquet-file.js";
 import { RecentDays } from "./recent-days.js";
-import { afterAudit, afterBatch, dayNumberOf, dayOf, EMPTY_STATE, type Guard, isIntact } from "./state.js";
+import { afterAudit, afterBatch, dayNumberOf, dayOf, EMPTY_STATE, type Guard, isIntact, withHeld } from "./state.js";
 
 /** A batch becomes one file for each of its days. The sink holds two batches in memory. */
 export const FILE_LIMITS = { events: 50_000, bytes: 16 << 20 } satisfies Partial<BatchLimits>;
+
+/** The search for older files ends after this many days in a row without a file. */
+const MAX_EMPTY_DAYS = 31;
 
 const WHAT_NEXT = "the sink reads the topic again, and adds what the files lack";
 
@@ -90,13 +100,13 @@ class Connection implements SinkConnection {
     const before = this.#state.events;
     await this.#adopt(await this.#journal.read());
     await this.#recent.check(this.#place, this.#state.guards);
-    const { position, events, beginning } = this.#state;
+    const { position, events, beginning, repair } = this.#state;
     // A standby counts the files of the active sink, so that it expects the same wait.
     if (before > 0 && events > before) {
       this.#onSmallFile();
       this.#forgetUnguarded();
     }
-    return { position, events, beginning };
+    return { position, events, beginning, isRepairing: repair !== undefined };
   }
 
   async store({ from, to, events, beginning = "" }: SinkBatch): Promise<boolean> {
@@ -185,10 +195,32 @@ class Connection implements SinkConnection {
       await this.#inspect(guard);
     }
     const { state, damaged } = afterAudit(this.#state, this.#filesOf);
-    this.#state = state;
+    this.#state = damaged.length > 0 && state.repair ? withHeld(state, await this.#heldIds()) : state;
     if (damaged.length === 0) return;
     const folders = damaged.map(folderOf).join(", ");
     this.#place.warn(`files have gone or changed in ${folders}; ${WHAT_NEXT}`);
+  }
+
+  /** Returns the events that the files have. A bucket lists no folders, so this tries the days before each guard. */
+  async #heldIds(): Promise<IdRanges> {
+    const [held, tried] = [new IdSet(), new Set<number>()];
+    for (const guard of this.#state.guards) {
+      let day = dayNumberOf(Date.parse(guard.day));
+      for (let empty = 0; empty < MAX_EMPTY_DAYS && !tried.has(day); day--) {
+        tried.add(day);
+        const folder = this.#folders.get(dayOf(day)) ?? new DayFolder(dayOf(day));
+        // `#audit` has just listed the guarded days. Another listing could hide a deletion from the next audit.
+        if (!this.#state.guards.some((each) => each.day === folder.day)) await folder.list(this.#place);
+        empty = folder.files.length > 0 ? 0 : empty + 1;
+        try {
+          held.add((await folder.ids(this.#place)).toRanges());
+        } catch (error) {
+          // A damaged file of an old day must not stop the repair of another day.
+          if (!(error instanceof SetupError)) throw error;
+        }
+      }
+    }
+    return held.toRanges();
   }
 
   /** Lists a guarded day. A file that the guard does not count may come from a backup, and may repeat events. */

@@ -5,8 +5,9 @@
  * adds what that day lacks. All other folders belong to the user, and what the user deletes there stays deleted.
  */
 import type { Checkpoint } from "@meshwork/events/sink";
-import { type Position, positionFromText, positionToText } from "@meshwork/log";
+import { type Position, positionFromText, positionToText, writerOf } from "@meshwork/log";
 import { numberOf, type StoredFile } from "./file-names.js";
+import type { IdRanges } from "./id-set.js";
 
 /** A start lists this many folders, however old the directory is. Common retention periods are longer. */
 const GUARDED_DAYS = 7;
@@ -83,6 +84,30 @@ export function afterAudit(state: State, filesOf: FilesOf): { state: State; dama
   const repair = { before, days: [...new Set([...(state.repair?.days ?? []), ...damaged])] };
   const guards = kept.map(({ day }) => guardOf(day, filesOf(day)));
   return { state: { ...state, ...EMPTY_STATE, guards, repair }, damaged };
+}
+
+/**
+ * Lets a repair begin with the events that the files still have, which are `held`. Otherwise these events would count
+ * as missed if the topic has deleted them.
+ */
+export function withHeld(state: State, held: IdRanges): State {
+  const before = positionFromText(state.repair!.before);
+  const lacking = before.copy();
+  if (state.beginning) lacking.removeAll(positionFromText(state.beginning));
+  const wanted = lacking.distinctCount;
+  for (const [prefix, ranges] of Object.entries(held)) {
+    const [id = "", incarnation = ""] = prefix.split("/");
+    const writer = writerOf(id);
+    const [end, fork] = before.endsOf(writer);
+    for (const [first, last] of end === undefined ? [] : ranges) {
+      // A position names only a writer's last incarnations. Before these, the number alone identifies an event.
+      const isOld = !fork && last <= end!.n && !before.incarnations.incarnationAt(writer, end!.incarnation, last);
+      lacking.remove(writer, isOld ? end!.incarnation : incarnation, first, last);
+    }
+  }
+  const position = positionToText(before.without(lacking));
+  const events = wanted - lacking.distinctCount;
+  return { ...state, position, events, repair: lacking.count > 0 ? state.repair : undefined };
 }
 
 function unionOf(...texts: readonly string[]): Position {

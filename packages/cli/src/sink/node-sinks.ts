@@ -70,6 +70,7 @@ export class NodeSinks implements AttachedPart {
       mayBeDeleted: (sinceMs, signal) => this.#events.missed?.mayReach(topic, sinceMs, signal),
       deletionsAfter: (position, signal) => this.#events.missed?.deletionsAfter(topic, position, signal),
       onStored: (stored, markedMs) => progress?.moved(stored, markedMs),
+      countMissed: (stored) => progress?.countMissed?.(stored),
       onFailing: (isFailing) => progress?.setFailing?.(isFailing),
       completeUntilMs: (stored) =>
         progress?.completeUntilMs(stored, (message) => options.report({ kind: "notice", level: "warn", message })),

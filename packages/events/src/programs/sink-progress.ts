@@ -108,7 +108,7 @@ export class SinkProgress {
     const hasAll = stored.contains(position);
     if (!hasAll && (await this.#lacksEvent(stored, untilMs))) return pauseMs;
     // If the target has events that the keepers do not list, the topic may have been deleted.
-    if (!(hasAll && position.contains(stored)) && (await this.#hasMissed(stored))) return pauseMs;
+    if (!(hasAll && position.contains(stored)) && (await this.countMissed(stored)) !== 0) return pauseMs;
     [this.#reached, this.#awaited] = [{ untilMs, position: stored }, undefined];
     return pauseMs;
   }
@@ -120,10 +120,11 @@ export class SinkProgress {
     return false;
   }
 
-  async #hasMissed(done: Position): Promise<boolean> {
+  /** Counts the deleted events that a target at this position lacks, unless their loss is accepted. */
+  countMissed(done: Position): Promise<number | "unknown"> {
     const about = { sink: this.#recordName };
     const place = { kind: "reader", name: this.#recordName, position: new GroupPosition(done), about } as const;
-    return (await new MissedEvents(this.#topics).count(this.#topic, place, this.#end.signal)) !== 0;
+    return new MissedEvents(this.#topics).count(this.#topic, place, this.#end.signal);
   }
 
   async close(): Promise<void> {

@@ -77,6 +77,8 @@ export interface SinkOptions extends BeginningOptions, Pick<ReadAheadOptions, "d
   readonly onStored?: (stored: Position, markedMs: number | undefined) => void;
   /** Called with true after each failure once the target has failed for some time, and with false after each success. */
   readonly onFailing?: (isFailing: boolean) => void;
+  /** Counts the events outside the position `stored` that the keepers have deleted, unless their loss is accepted. */
+  readonly countMissed?: (stored: Position) => Promise<number | "unknown"> | undefined;
   readonly random: () => number;
   readonly report: (report: SinkReport) => void;
   /**
@@ -188,9 +190,10 @@ export class Sink {
     const found = await this.#ask();
     let readAhead = this.#readAhead!;
     if (!this.#readsAfter(found)) {
-      const after = found.position || (found.beginning ?? (await findBeginning(this.#options, signal)));
+      const after = found.position || (found.beginning ?? (await findBeginning(this.#options, signal, this.#onWait)));
       if (signal.aborted) return;
       readAhead = this.#readAfter(after);
+      if (found.isRepairing) void this.#reportMissed(readAhead);
     }
     this.#adopt(found, readAhead);
     if (!this.#isSpare) await this.#copy(readAhead, cutOff);
@@ -198,6 +201,20 @@ export class Sink {
     if (readAhead.ended?.error !== undefined) throw readAhead.ended.error;
     if (readAhead.ended === undefined) this.#succeeded();
     else await sleep(this.#options.clock, CHECK_MS, signal);
+  }
+
+  /** Asks again until the keepers answer or the read ends. */
+  async #reportMissed(readAhead: ReadAhead): Promise<void> {
+    const { clock, countMissed, report } = this.#options;
+    while (readAhead.ended === undefined) {
+      try {
+        const missed = await countMissed?.(readAhead.stored);
+        if (typeof missed === "number" && missed > 0) report({ kind: "missed", missed });
+        return;
+      } catch {
+        await sleep(clock, EXPLAIN_MS, this.#stopping.signal);
+      }
+    }
   }
 
   /** Whether the current read delivers the events that follow this checkpoint. */

@@ -26,6 +26,11 @@ export interface Checkpoint {
    * begins there again, and ignores its start time, which may have changed since.
    */
   readonly beginning?: string | undefined;
+  /**
+   * True if the target has lost events, and has taken them out of its position. A read does not count the gaps that its
+   * position has already, so the sink asks the keepers whether they have deleted these events.
+   */
+  readonly isRepairing?: boolean;
 }
 
 export interface SinkBatch {
