@@ -418,3 +418,32 @@ test("a sink into a local target keeps its record when the host name changes", (
       await office.close();
     }
   }));
+
+test("a start time holds although the oldest event that is left comes from the future", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", SMALL);
+    mesh.machine("till").clockErrorMs = 86_400_000;
+    const till = mesh.start("till");
+    await overflow(mesh, till);
+    await office.append("sales", "too old");
+    await mesh.sleep(1_000);
+    const [target, sinceMs] = [new VirtualTarget(mesh), office.host.clock.wallMs()];
+    await office.append("sales", "new");
+    const stop = startSink(mesh, office, target, [], sinceMs);
+    await mesh.sleep(5_000);
+    expect(target.content.ids.filter((each) => each.startsWith(office.host.self.id))).toEqual([
+      expect.stringMatching(/\/2$/),
+    ]);
+    await stop();
+  }));
+
+test("a sink that waits for its start time has no backlog", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["*"] });
+    await office.appendAll("sales", [1, 2, 3]);
+    const stop = startSink(mesh, office, new VirtualTarget(mesh), [], office.host.clock.wallMs() + 3_600_000);
+    await mesh.sleep(340_000);
+    const { readers } = (await office.events.figures()).find(({ topic }) => topic === "sales")!;
+    expect([readers.filter(({ behind }) => behind > 0), await waitingAt(office)]).toEqual([[], { db: 0 }]);
+    await stop();
+  }));

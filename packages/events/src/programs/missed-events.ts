@@ -23,6 +23,8 @@ import type { Topics } from "../topics/topics.js";
 export type ConsumerPlace = Pick<RecordDraft, "position" | "about" | "rewinds">;
 type ConsumerKind = "group" | "reader";
 
+/** The search for the oldest event with a credible time gives up after this many events. */
+const MAX_FUTURE_EVENTS = 100_000;
 const NO_SIGNAL = new AbortController().signal;
 
 export class MissedEvents {
@@ -67,10 +69,20 @@ export class MissedEvents {
     return answers.map(({ keeper, dropped }) => `${keeper} ${dropped}`).join();
   }
 
-  /** Whether the keepers may have deleted events from this Unix time on. They delete their oldest events first. */
+  /**
+   * Whether the keepers may have deleted events from this Unix time on. They delete their oldest events first, so the
+   * oldest event that is left decides. An event from the future has a wrong time, and the next event decides instead.
+   */
   async mayReach(topic: Topic, sinceMs: number, signal: AbortSignal): Promise<boolean> {
     if ((await this.#ask(topic, new Position(), signal)).count === 0) return false;
-    for await (const [first] of topic.read({ includeExpired: true, signal })) return first!.time >= sinceMs;
+    let passed = 0;
+    for await (const events of topic.read({ includeExpired: true, signal })) {
+      const nowMs = this.#topics.host.clock.wallMs();
+      const first = events.find(({ time }) => time <= nowMs);
+      if (first !== undefined) return first.time >= sinceMs;
+      passed += events.length;
+      if (passed >= MAX_FUTURE_EVENTS) break;
+    }
     return true;
   }
 

@@ -2,7 +2,7 @@
  * Turns a sink's start time into a position, which covers the events that the sink leaves out. All later reads begin
  * after a position, so a deleted or late event can never pass for one that was too old.
  */
-import { positionToText } from "@meshwork/log";
+import { Position, positionToText } from "@meshwork/log";
 import type { HostClock } from "../host.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
@@ -23,20 +23,24 @@ export interface BeginningOptions {
 
 /**
  * Resolves with an empty string if the sink leaves out nothing. Rejects if a keeper does not answer. It also rejects
- * until the start time has come, because a position can cover only events that exist.
+ * until the start time has come, because a position can cover only events that exist. Until then, `onWait` gets
+ * the position of the topic's events so far.
  */
 export async function findBeginning(
   { topic, clock, sinceMs, mayBeDeleted }: BeginningOptions,
   signal: AbortSignal,
+  onWait: (leftOut: Position) => void,
 ): Promise<string> {
   if (sinceMs === undefined) return "";
-  if (sinceMs > clock.wallMs())
-    throw new TryLater("the sink's start time is in the future", "wait until then, or check --since and the clock");
-  if (await mayBeDeleted?.(sinceMs, signal)) return "";
   const firstOf = async (query: ReadQuery): Promise<ReadEvent | undefined> => {
     for await (const [event] of topic.read({ ...query, includeExpired: true, signal })) if (event) return event;
     return undefined;
   };
+  if (sinceMs > clock.wallMs()) {
+    onWait((await firstOf({ last: 1 }))?.reached ?? new Position());
+    throw new TryLater("the sink's start time is in the future", "wait until then, or check --since and the clock");
+  }
+  if (await mayBeDeleted?.(sinceMs, signal)) return "";
   const last = await firstOf({ last: 1 });
   const first = await firstOf({ sinceMs });
   const position = (first ?? last)?.reached;

@@ -108,6 +108,8 @@ export class Sink {
   /** The number of lost events that the sink has last reported. */
   #lost = 0;
   #explainAtMs = Number.NEGATIVE_INFINITY;
+  /** `UNKNOWN_MS` counts from this time. */
+  #unknownSinceMs = 0;
 
   constructor(options: SinkOptions) {
     this.#options = options;
@@ -123,7 +125,7 @@ export class Sink {
   /** Copies events until the signal aborts or `stop` is called, and then resolves. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, random, report, isFatal } = this.#options;
-    const startedAtMs = clock.nowMs();
+    this.#unknownSinceMs = clock.nowMs();
     const stopping = this.#stopping.signal;
     const close = () => {
       this.#link.disconnect();
@@ -141,7 +143,7 @@ export class Sink {
           report({ kind: "failed", error });
           if (clock.nowMs() - FAILING_MS >= (this.#link.failingSinceMs ?? clock.nowMs()))
             this.#options.onFailing?.(true);
-          if (this.#readAhead === undefined && clock.nowMs() - startedAtMs >= UNKNOWN_MS) this.#readAfter("");
+          if (this.#readAhead === undefined && clock.nowMs() - this.#unknownSinceMs >= UNKNOWN_MS) this.#readAfter("");
           const pauseMs = backOffMs(FIRST_RETRY_MS, MAX_RETRY_MS, this.#failures++) * (0.75 + random() / 2);
           await sleep(clock, Math.max(pauseMs, error instanceof TryLater ? error.afterMs : 0), stopping);
         }
@@ -162,6 +164,13 @@ export class Sink {
     this.#stopping.abort();
     this.#readAhead?.close();
   }
+
+  /** A sink that waits for its start time has no backlog, because it will leave out the events so far. */
+  readonly #onWait = (leftOut: Position): void => {
+    this.#unknownSinceMs = this.#options.clock.nowMs();
+    this.#readAhead?.close();
+    this.#options.onStored?.(leftOut, undefined);
+  };
 
   /** Asks the target for its position. A stop does not wait for the answer. */
   async #ask(): Promise<Checkpoint> {
