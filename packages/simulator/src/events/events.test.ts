@@ -96,10 +96,10 @@ const WITH_FLOOD: Rule = [
 test.each<Rule>([
   ["hand-out-every-job", "handled/never-ended", 1, workers],
   ["one-job-per-key", "order/overlapped", 1, workers],
-  ["await-previous-members", "repeats/ran-twice", 23, { ...workers, ...slowJobs, faults: ["crash"], keepers: 2 }],
+  ["await-previous-members", "repeats/ran-twice", 47, { ...workers, ...slowJobs, faults: ["crash"], keepers: 2 }],
   ["report-finished-jobs", "repeats/ran-twice", 25, { ...workers, faults: ["crash", "disconnect"] }],
   ["wait-for-lost-member", "repeats/ran-twice", 25, { ...workers, faults: ["disconnect"] }],
-  ["read-ahead", "blocking/free-key-waits", 3, { ...workers, hotShare: 0.5, keyShare: 1, slowShare: 0.3 }],
+  ["read-ahead", "blocking/free-key-waits", 10, { ...workers, hotShare: 0.5, keyShare: 1, slowShare: 0.3 }],
   ["give-back-waiting-jobs", "prefetch/hoarded", 1, workers],
   ["drop-waiting-jobs", "prefetch/started-late", 17, workers],
   ["spare-waiting-jobs", "prefetch/attempt-lost", 5, workers],
