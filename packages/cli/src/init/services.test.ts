@@ -35,6 +35,15 @@ describe.skipIf(process.platform === "win32")("with programs in a directory of t
     expect(() => servicePath({ PATH: root }, [join(realpathSync(root), "home")])).toThrow("a service cannot read");
   });
 
+  test("a service needs no `node` if `mesh` has its own Node.js", () => {
+    for (const name of ["bin", "runtime"]) mkdirSync(join(root, name));
+    writeFileSync(join(root, "bin/mesh"), "");
+    symlinkSync(join(root, "bin/mesh"), join(root, "mesh"));
+    expect(() => servicePath({ PATH: root }, [])).toThrow("needs the command node");
+    writeFileSync(join(root, "runtime/node"), "");
+    expect(servicePath({ PATH: root }, [])).toContain(`${root}:/usr/local/sbin:`);
+  });
+
   test("systemctl reloads and then starts the units, and its failure is reported", () => {
     const fake = (end: string) =>
       writeFileSync(join(root, "systemctl"), `#!/bin/sh\necho "$@" >> "${root}/calls"\n${end}\n`, { mode: 0o755 });

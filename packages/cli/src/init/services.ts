@@ -23,20 +23,23 @@ export function checkSystemd(): void {
 }
 
 /**
- * Returns a PATH in which a service finds `node` and `mesh`, or undefined if systemd's default PATH is sufficient.
- * Throws MESH_E_USAGE if either program is missing, or is in a directory that the service cannot read, such as /home.
+ * Returns a PATH in which a service finds `mesh` and `node`, or undefined if systemd's default PATH is sufficient. The
+ * `mesh` of the `.deb` and of the archive runs its own Node.js, and needs no `node` in the PATH. Throws MESH_E_USAGE if
+ * a program is missing, or is in a directory that the service cannot read, such as /home.
  */
 export function servicePath(env: Place["env"], hidden: readonly string[] = HIDDEN): string | undefined {
-  const directories = ["node", "mesh"].map((program) => {
+  const find = (program: string): string => {
     const paths = (env.PATH ?? "").split(delimiter).map((directory) => join(directory, program));
     const path = paths.find((one) => one.startsWith("/") && existsSync(one));
-    const hint =
-      "install Node.js and meshwork for all users, for example in /usr/local (docs/how-to/deploy.md#systemd)";
+    const hint = "install meshwork for all users (docs/how-to/install.md#install-on-a-server)";
     if (path === undefined) throw undecided(`a service needs the command ${program}, which is not in PATH`, hint);
     const unseen = [path, realpathSync(path)].find((one) => hidden.some((prefix) => one.startsWith(prefix)));
     if (unseen !== undefined) throw undecided(`a service cannot read ${unseen}`, hint);
-    return dirname(path);
-  });
+    return path;
+  };
+  const mesh = find("mesh");
+  const hasOwnNode = existsSync(join(dirname(realpathSync(mesh)), "../runtime/node"));
+  const directories = (hasOwnNode ? [mesh] : [find("node"), mesh]).map(dirname);
   if (directories.every((directory) => SYSTEM_PATH.includes(directory))) return undefined;
   return [...new Set([...directories, ...SYSTEM_PATH])].join(":");
 }
