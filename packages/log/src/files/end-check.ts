@@ -29,7 +29,18 @@ export type EndState =
   | { readonly kind: "damaged"; readonly tail: Damage; readonly hidden: number };
 
 /** The smallest event is empty, and takes only the bytes of its length. */
-export const mostEventsIn = (bytes: number): number => Math.max(0, Math.floor((bytes - HEAD_BYTES) / LENGTH_BYTES));
+const mostEventsIn = (bytes: number): number => Math.max(0, Math.floor((bytes - HEAD_BYTES) / LENGTH_BYTES));
+
+/** Returns the highest possible number of events in those parts of `places` that the bound knows nothing about. */
+export function mostEventsBeyond(bound: EndBound | undefined, places: readonly Damage[]): number {
+  const { sequence = 0, size = 0 } = bound ?? {};
+  let count = 0;
+  for (const { file, at, bytes } of places) {
+    const ahead = Number.parseInt(file, 10) - sequence;
+    if (ahead >= 0) count += mostEventsIn(at + bytes - Math.max(at, ahead === 0 ? size : 0));
+  }
+  return count;
+}
 
 /**
  * `last` is the log's newest file, whose last whole batch ends at the offset `end`. `isUnreadable` means that the disk

@@ -14,7 +14,7 @@ import type { DamageScans } from "./damage-scans.js";
 import { deleteEvents } from "./deletion-gate.js";
 import type { Deletions } from "./deletions.js";
 import { type BoundOptions, type EndBound, isForeign, readBound } from "./end-bound.js";
-import { boundWithLastBatch, type EndState, endBeyondFiles, endStateOf, mostEventsIn } from "./end-check.js";
+import { boundWithLastBatch, type EndState, endBeyondFiles, endStateOf, mostEventsBeyond } from "./end-check.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
 import { FOLLOWED, type Following } from "./following.js";
 import type { Indexes } from "./indexes.js";
@@ -137,13 +137,10 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
     else options.onDamage({ file: name, at: 0, bytes: 0 }, new Position());
   }
   sectors.onFound = (name, at) => name.endsWith(".log") && log.onBadSector(name, at);
-  if (last !== undefined && sectors.has(last.name)) {
-    const known = bound?.sequence === Number(sequenceOf(last.name)) ? bound.size : 0;
-    const inMiddle = found.afterOwn.map(({ at, bytes }) => mostEventsIn(at + bytes - Math.max(at, known)));
-    rescue.add(
-      last.name,
-      inMiddle.reduce((sum, count) => sum + count, state.kind === "damaged" ? state.hidden : 0),
-    );
+  for (const { name } of files.filter((file) => sectors.has(file.name))) {
+    const places = found.afterOwn.filter(({ file }) => file === name);
+    const atEnd = name === last!.name && state.kind === "damaged" ? state.hidden : 0;
+    rescue.add(name, atEnd + mostEventsBeyond(bound, places));
   }
   await recordEnd(options, log, absences, state, endBound);
   const skipped = found.skipped.without(seen).without(absences.lost);

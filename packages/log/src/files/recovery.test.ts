@@ -193,6 +193,18 @@ test.each(["heals", "stays", "stays over a restart"])("an unreadable end beyond 
   expect(log.isEndKnown).toBe(true);
 });
 
+test("unreadable events beyond the bound keep their numbers if the next file is unreadable too", async () => {
+  const machine = await new Machine().fill(5);
+  const lagging = await machine.open({ bound: undefined });
+  await append(lagging, 15);
+  await lagging.retention.beginFile();
+  await lagging.close();
+  machine.disk.failsReads = (name) => name.endsWith(".log");
+  const log = await machine.open();
+  expect(log.isEndKnown).toBe(false);
+  expect(await nextNumber(log)).toBeGreaterThan(20);
+});
+
 test("damage in the middle of the last file counts as a loss even beyond the bound", async () => {
   const machine = await new Machine().fill(5, { bound: undefined });
   machine.disk.damage(FIRST, 2_000);

@@ -30,7 +30,10 @@ export interface Recovered {
   readonly damage: readonly Damage[];
   /** The events that a writer's next intact batch skips after `damage`. */
   readonly skipped: Position;
-  /** The entries of `damage` in the last file that no batch of this node follows. They may hide its last events. */
+  /**
+   * The damaged places that no batch of this node and no intact header follows, except for the end of the last file.
+   * They may hide the node's last events.
+   */
   readonly afterOwn: readonly Damage[];
   /**
    * The names of the log files, other than the newest, that are missing or do not end with a whole batch. Their events
@@ -66,7 +69,8 @@ export async function recover(
     if (timeMs <= nowMs) newestMs = Math.max(newestMs, timeMs);
   };
   const skipped = new Position(seen.incarnations);
-  let [nextAt, ownAt, damagedBytes] = [0, 0, 0];
+  let [nextAt, ownAt, damagedBytes] = [0, -1, 0];
+  let afterOwn: Damage[] = [];
   const take = (batch: Batch, at: number) => {
     damagedBytes += at - nextAt;
     nextAt = at + batch.bytes.length;
@@ -113,19 +117,23 @@ export async function recover(
     const file = await OpenLogFile.open(disk, name, index === newest.index ? newest.head?.firstBatchAt : undefined);
     try {
       const size = await file.size();
-      ownAt = 0;
+      ownAt = -1;
       nextAt = (canContinue ? await resume(name, size) : undefined) ?? file.firstBatchAt;
       const found = await file.readAll(size, take, nextAt);
       damagedBytes += size - found.end;
-      damage.push(...found.damage.map((each) => ({ ...each, file: name })));
+      const inFile = found.damage.map((each) => ({ ...each, file: name }));
+      damage.push(...inFile);
+      afterOwn = [...(ownAt < 0 ? afterOwn : []), ...inFile.filter(({ at }) => at >= ownAt)];
       files.push({ name, size });
       end = found.end;
-      if (index < names.length - 1 && end < size) incomplete.push(name);
+      if (index < names.length - 1 && end < size) {
+        incomplete.push(name);
+        afterOwn.push({ file: name, at: end, bytes: size - end });
+      }
     } finally {
       await file.close();
     }
   }
-  const afterOwn = damage.filter(({ file, at }) => file === names.at(-1) && at >= ownAt);
   return {
     files,
     skipped,
