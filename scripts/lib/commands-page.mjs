@@ -25,12 +25,21 @@ export function commandsPage([, ...commands]) {
     "This page lists every command of `mesh` with its arguments and flags. `mesh help COMMAND` prints the same text in a terminal, and `mesh --version` prints the version. The [tour](tour.md) shows the main commands with their output, and [Concepts](concepts.md) defines the terms.",
     "",
     ...table(["Task", "Commands"], overview),
-    "Most commands work through a node or a console that already runs on the same machine. If several nodes run there, choose one by passing its data directory to `--node`.",
-    "",
     "In a usage line, `<name>` is required and `[name]` is optional. Times and sizes can have a unit, such as `90s` or `64MB`. In the examples, replace names, addresses and files with your own.",
     "",
-    "A command exits with 0 on success, 1 on failure, 2 for wrong usage, 3 if it reaches no console or node, and 4 after a timeout. [Errors](errors.md) explains the error codes.",
+    "A command exits with 0 on success, 1 on failure, 2 for wrong usage, 3 if it reaches no console or node, 4 after a timeout, and 5 if events are lost. [Errors](errors.md) explains the error codes.",
     "",
+    "## Finding the mesh",
+    "",
+    "A command [finds the node or console](operations.md#which-node-answers) on its machine without any flag. To choose another one, every command that uses a mesh takes these flags. A command that works on one node of this machine, such as `mesh invite` or `mesh backup`, takes only the first three.",
+    "",
+    ...table(
+      ["Flag", "Meaning"],
+      byName
+        .get("mesh read")
+        .parameters.filter(({ findsMesh }) => findsMesh)
+        .map(({ term, text }) => [code(term), prose(text)]),
+    ),
     ...sections.flatMap(([heading, names]) => [
       `## ${heading}`,
       "",
@@ -40,7 +49,11 @@ export function commandsPage([, ...commands]) {
 }
 
 function entryOf({ name, usage, text, parameters, epilogue }) {
-  const rows = parameters.map((each) => [code(each.term), prose(required(each.text, `${name} ${each.term}`))]);
+  const shared = parameters.filter(({ findsMesh }) => findsMesh).map(({ term }) => code(term.split(" ")[0]));
+  const rows = parameters
+    .filter(({ findsMesh }) => !findsMesh)
+    .map((each) => [code(each.term), prose(required(each.text, `${name} ${each.term}`))]);
+  if (shared.length > 0) rows.push([shared.join(", "), "See [Finding the mesh](#finding-the-mesh)."]);
   const examples = [...epilogue.matchAll(/^ {2}\$ (.*)$/gm)].map(([, line]) => `  ${line}`);
   const remarks = epilogue.replaceAll(/^(Examples:| {2}\$ .*)$/gm, "").trim();
   return [

@@ -5,4 +5,7 @@
 import { afterAll } from "vitest";
 import { removeLeftovers } from "./leftovers.mjs";
 
+// The commands of a test must not find the services of the machine on which the test runs.
+process.env.MESH_SERVICES_DIR = "/nonexistent";
+
 afterAll(removeLeftovers);

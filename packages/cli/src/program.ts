@@ -7,10 +7,12 @@ import { MeshError } from "@meshwork/base";
 import { readEnvironment, VERSION } from "@meshwork/node";
 import { Command, CommanderError } from "commander";
 import { addAdmit } from "./commands/admit.js";
+import { addAlerts } from "./commands/alerts.js";
 import { addAppend } from "./commands/append.js";
 import { addArchive } from "./commands/archive.js";
 import { addAuthority } from "./commands/authority.js";
 import { addBackup } from "./commands/backup.js";
+import { addCheck } from "./commands/check.js";
 import { addClient } from "./commands/client.js";
 import { addCompletion } from "./commands/completion.js";
 import { addConsole } from "./commands/console.js";
@@ -42,7 +44,7 @@ import { addSubscribe } from "./commands/subscribe.js";
 import { addTable } from "./commands/table.js";
 import { addTopics } from "./commands/topics.js";
 import { addTrace } from "./commands/trace.js";
-import { AnsweredByNode, leaveToNode, prepareBeside } from "./control/route.js";
+import { AnsweredByNode, checkConsoleMesh, leaveToNode, prepareBeside, settleMeshFlags } from "./control/route.js";
 import { type CommandReference, referenceOf } from "./reference.js";
 import { withConfiguredNode } from "./settings/configured-node.js";
 import type { FileFlags } from "./table-files/user-files.js";
@@ -50,6 +52,7 @@ import { cleanIo, ownColours } from "./terminal/clean-output.js";
 import { type Beside, type CommandContext, examples } from "./terminal/command.js";
 import { asksForJson, describeFailure, EXIT, printFailure, usage } from "./terminal/failure.js";
 import type { Io } from "./terminal/io.js";
+import { addMeshFlags } from "./terminal/mesh-flags.js";
 import { ownLines } from "./terminal/plain-text.js";
 import { readAsTyped } from "./terminal/typed-values.js";
 
@@ -63,8 +66,8 @@ type CommandGroups = Readonly<Record<string, readonly ((program: Command, contex
 export type MoreCommands = () => Promise<CommandGroups>;
 
 const OWN_COMMANDS: CommandGroups = {
-  "Set up and run:": [addInit, addInvite, addStatus, addNode, addConsole, addSites, addBackup],
-  "Events and tables:": [addAppend, addRead, addTable, addTopics, addSink, addSource, addArchive],
+  "Set up and run:": [addInit, addInvite, addStatus, addAlerts, addNode, addConsole, addSites, addBackup],
+  "Events and tables:": [addAppend, addRead, addTable, addTopics, addSink, addSource, addArchive, addCheck],
   "Messages and files:": [addSend, addPublish, addSubscribe, addCp],
   "Access:": [addAuthority, addAdmit, addRevoke, addRules, addClient, addLink, addUnlink, addKey],
   "Inspect a mesh:": [
@@ -118,6 +121,7 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
   if (!isOwn) addCommands(program, context, await moreCommands());
   // Subcommands have inherited the first `help` command, which has no heading. Only the program's own gets one.
   program.commandsGroup("Help:").helpCommand(...HELP_COMMAND);
+  addMeshFlags(program);
   readAsTyped(program, note);
   return program;
 }
@@ -166,6 +170,10 @@ export async function runCommand(
   };
   let release = () => {};
   try {
+    if (args.length === 0) {
+      await (await import("./commands/overview.js")).showOverview(context.io);
+      return EXIT.ok;
+    }
     const notes: string[] = [];
     const program = await createProgram(context, moreCommands, args[0], (line) => notes.push(line));
     program.hook("preAction", async (_, command) => {
@@ -180,8 +188,12 @@ export async function runCommand(
         const { withPositionFile } = await import("./commands/support/position-file.js");
         throw new AnsweredByNode(await withPositionFile(positionFile, args, terminal, run));
       }
-      if (beside === undefined) await leaveToNode(context, command, args);
+      settleMeshFlags(io, command);
+      const runBeside = (all: readonly string[], node: Beside) =>
+        runCommand(all, terminal, { bundleUrl, beside: node, moreCommands });
+      if (beside === undefined) await leaveToNode(context, command, args, runBeside);
       else release = await prepareBeside(context, command, beside);
+      await checkConsoleMesh(context, command);
       // A command that the node runs is parsed twice, so only the process that runs it prints the notes.
       for (const line of notes) io.err(line);
     });

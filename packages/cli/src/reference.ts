@@ -1,6 +1,8 @@
 /** Describes the command tree as plain data, from which scripts/generate-docs.mjs writes docs/commands.md. */
+
 import type { EventEmitter } from "node:events";
 import type { Command } from "commander";
+import { MESH_FLAGS_HEADING } from "./terminal/mesh-flags.js";
 
 /** An argument or a flag. */
 export interface ParameterReference {
@@ -11,6 +13,8 @@ export interface ParameterReference {
    * text.
    */
   readonly text: string;
+  /** True for a flag that all commands share to find their mesh. */
+  readonly findsMesh?: boolean;
 }
 
 export interface CommandReference {
@@ -37,6 +41,7 @@ export function referenceOf(command: Command, name: string = command.name()): Co
     .map((option) => ({
       term: option.flags,
       text: option.description && help.optionDescription(option),
+      ...(option.helpGroupHeading === MESH_FLAGS_HEADING && { findsMesh: true }),
     }));
   return [
     {
@@ -47,7 +52,9 @@ export function referenceOf(command: Command, name: string = command.name()): Co
       parameters: [...args, ...flags],
       epilogue: epilogueOf(command),
     },
-    ...command.commands.flatMap((child) => referenceOf(child, `${name} ${child.name()}`)),
+    ...command.commands
+      .filter((child) => help.visibleCommands(command).includes(child))
+      .flatMap((child) => referenceOf(child, `${name} ${child.name()}`)),
   ];
 }
 

@@ -32,7 +32,7 @@ test("bash completes commands and the options of each", async () => {
     "status",
     "subscribe",
   ]);
-  expect(complete(["mesh", "send", "--t"]).sort()).toEqual(["--timeout", "--token"]);
+  expect(complete(["mesh", "send", "--t"]).sort()).toEqual(["--ticket", "--timeout", "--token"]);
   expect(complete(["mesh", "up", "--exit"])).toEqual(["--exit-when-converged"]);
 });
 

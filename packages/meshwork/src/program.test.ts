@@ -70,10 +70,10 @@ test("mesh help shows the help of a command's parts", async () => {
   expect((await mesh(["help", "client"])).out).toContain("remove");
 });
 
-test("mesh without a command prints help and exits 2; --version exits 0", async () => {
+test("mesh without a command says that nothing runs, and how to begin; --version exits 0", async () => {
   const alone = await mesh([]);
-  expect(alone.exitCode).toBe(2);
-  expect(alone.err).toContain("Usage: mesh");
+  expect(alone.exitCode).toBe(0);
+  expect(alone.out).toMatch(/^No node runs on this machine\.\n\nNext:\n {2}mesh init shop .*mesh help/s);
   const version = await mesh(["--version"]);
   expect(version.exitCode).toBe(0);
   expect(version.out).toMatch(/^\d+\.\d+\.\d+/);
@@ -361,12 +361,4 @@ test("trace draws a trace that spans two nodes, and lists the newest traces", as
   expect(listed).toContain("mesh1.gateway.eeeeee → mesh2.broker.bbbbbb");
   await mesh(["trace", "--operation", "prod", ...console.flags]);
   expect(console.requests.at(-1)?.path).toBe("/api/traces?limit=20&operation=prod");
-});
-
-test.each(
-  ["append", "read", "table", "topics", "client add", "client list", "console", "cp", "publish", "subscribe", "send"]
-    .concat(["members", "meshes", "netcheck", "seed", "status", "describe", "ping", "invite"])
-    .map((command) => command.split(" ")),
-)("mesh %s takes both --node and --data-dir", async (...command) => {
-  expect((await mesh([...command, "--help"])).out).toMatch(/^(?=.*--node <)(?=.*--data-dir <)/s);
 });

@@ -48,6 +48,7 @@ function dataDirsHere({ cwd, env }: Io): string[] {
 }
 
 export interface ForgetFlags {
+  readonly mesh?: string;
   readonly dataDir?: string;
   readonly yes?: boolean;
   readonly json?: boolean;
@@ -58,7 +59,9 @@ export async function runForget(context: CommandContext, topic: string, flags: F
   const { io } = context;
   const isMeant = (name: string | undefined): boolean =>
     name !== undefined && (name === topic || isMeant(keptWith(name)));
-  const found = localArchives(io, flags.dataDir).filter((each) => isMeant(each.topic));
+  const found = localArchives(io, flags.dataDir).filter(
+    (each) => isMeant(each.topic) && each.mesh === (flags.mesh ?? each.mesh),
+  );
   const [dataDir, other] = new Set(found.map((each) => each.dataDir));
   if (dataDir === undefined)
     throw undecided(`no node here has archived ${topic}`, "add --data-dir with the directory of the keeper");

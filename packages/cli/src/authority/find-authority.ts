@@ -10,6 +10,7 @@
  * behind. With that file, `mesh node` would become an issuer. A command that calls an open mesh of the same name would
  * treat that mesh as closed, and refuse its members.
  */
+
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { isNodeId, MeshError } from "@meshwork/base";
@@ -17,12 +18,13 @@ import { AUTHORITY_SUFFIX, Authority, authorityList } from "@meshwork/node";
 import { isMeshName, toName } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { entriesOf } from "../control/node-directories.js";
+import { configuredMesh } from "../settings/configured-node.js";
 import { undecided } from "../terminal/failure.js";
 import type { Place } from "../terminal/io.js";
 
 /**
  * Opens the file of a mesh's authority. If `choice` names neither a mesh nor a file, the search must find the authority
- * file of exactly one mesh. Throws MESH_E_AUTHORITY or MESH_E_USAGE.
+ * file of exactly one mesh, or that of the mesh in MESH_ID or `mesh.env`. Throws MESH_E_AUTHORITY or MESH_E_USAGE.
  */
 export function openAuthority(
   place: Place,
@@ -34,9 +36,11 @@ export function openAuthority(
     if (mesh === undefined || file.mesh === mesh) return file;
     throw new MeshError("MESH_E_AUTHORITY", `${file.path} is for mesh "${file.mesh}", not "${mesh}"`);
   }
-  const meshes = mesh === undefined ? meshesWithAuthority(place) : [mesh];
+  const candidates = mesh === undefined ? meshesWithAuthority(place) : [mesh];
+  const configured = place.env.MESH_ID?.trim() || configuredMesh(place);
+  const meshes = configured !== undefined && candidates.includes(configured) ? [configured] : candidates;
   if (meshes.length > 1)
-    throw undecided(`there are authorities for several meshes: ${meshes.join(", ")}`, "name the mesh");
+    throw undecided(`there are authorities for several meshes: ${meshes.join(", ")}`, "name the mesh with --mesh");
   const found = meshes[0] === undefined ? undefined : findAuthority(place, meshes[0]);
   if (found !== undefined) return found;
   const searched = directoriesOf(place).join(" or ");

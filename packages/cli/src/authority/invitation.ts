@@ -3,6 +3,7 @@
  * machine. The issuer needs no notification, because it reads the invitations from disk whenever a new node redeems a
  * ticket.
  */
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { createInvitation } from "@meshwork/node";
 import { decodeCharter, formatTicket, MAX_ISSUERS, type PassRole } from "@meshwork/protocol";
@@ -49,6 +50,12 @@ export function inviteNode(io: Io, request: InvitationRequest, nowMs: number) {
 
 function nodesToSearch(io: Io, dataDir: string | undefined): LocalNode[] {
   const root = resolve(io.cwd, dataDir ?? DEFAULT_DATA_DIR);
+  if (dataDir !== undefined && !existsSync(root))
+    throw new ReportedError(
+      "MESH_E_AUTHORITY",
+      `${root} does not exist`,
+      "name the issuer's data directory with --node DIR",
+    );
   const named = dataDir === undefined ? undefined : readLocalNode(root);
   if (named !== undefined) return [named];
   return nodesNear(root, io, (error) => io.err(`warning: ${(error as Error).message}\n`));

@@ -11,6 +11,7 @@ import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
 import { directoriesOfNodes, isInUse } from "../control/node-directories.js";
 import { listedDirectories } from "../control/running-list.js";
+import { serviceDirectories } from "../control/services.js";
 import { CONSOLE_TYPE } from "../process/node-types.js";
 import { configuredMesh } from "../settings/configured-node.js";
 import { wasLeaf } from "../settings/last-start.js";
@@ -38,10 +39,11 @@ export function intactNodes(directories: readonly string[], onDamaged: (error: u
 
 /**
  * Returns the nodes whose data directories are below `root`. If there are none, returns the user's running nodes in
- * other directories. In the default directory `./.mesh`, nodes of other users are ignored. This prevents another user
+ * other directories, or else the services. In the default directory `./.mesh`, nodes of other users are ignored. This prevents another user
  * from placing a node there to make a command connect to that user's mesh.
  */
-export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error: unknown): void => {}): LocalNode[] {
+export function nodesNear(root: string, place: Place, onDamaged = (_error: unknown): void => {}): LocalNode[] {
+  const { env, cwd } = place;
   const isNamed = root !== join(cwd, DEFAULT_DATA_DIR);
   const below = directoriesOfNodes(root).filter((dataDir) => isNamed || !isOfOtherUser(dataDir, root));
   const nodes = intactNodes(below, onDamaged);
@@ -49,7 +51,8 @@ export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error
   const listed = listedDirectories(env).filter((dataDir) => !isOfOtherUser(dataDir, dataDir));
   // If the user has named `root`, also check whether `root` itself is a node's data directory. For example, it may
   // belong to a service that runs under another account.
-  return intactNodes([...new Set([...(isNamed ? [root] : []), ...listed])], onDamaged);
+  const others = intactNodes([...new Set([...(isNamed ? [root] : []), ...listed])], onDamaged);
+  return others.length > 0 || isNamed ? others : intactNodes(serviceDirectories(place), onDamaged);
 }
 
 /**

@@ -28,7 +28,8 @@ const OLD_OFFSETS =
   "If Spark, Flink or another program that stores only offsets reads at this node's Kafka port, restore again with --new-offsets. Otherwise it would not notice that the offsets after the backup now name other events.";
 
 export interface BackupFlags {
-  readonly node?: string | undefined;
+  readonly dataDir?: string;
+  readonly mesh?: string;
   readonly config?: string;
   readonly authority?: boolean;
   readonly newOffsets?: boolean;
@@ -43,7 +44,7 @@ export async function makeBackup(context: CommandContext, file: string, flags: B
   const isPiped = file === "-" || file === "/dev/stdout";
   if (isPiped && (io.columns !== undefined || writeBytes === undefined))
     throw undecided("a backup cannot be written to a terminal", "name a file, or redirect the output");
-  const dataDir = findDataDir(io, flags.node);
+  const dataDir = findDataDir(io, flags);
   const target = isPiped ? undefined : new BackupFile(resolve(io.cwd, file), dataDir);
   await target?.check();
   const withAuthority = flags.authority !== false;

@@ -12,27 +12,24 @@ import {
   parseSeedList,
 } from "@meshwork/protocol";
 import type { Command } from "commander";
-import { openAuthority } from "../authority/find-authority.js";
-import { findSeeds } from "../authority/find-seeds.js";
-import { type CommandContext, collect, examples, jsonOption, printJson } from "../terminal/command.js";
+import { reachAuthority } from "../authority/reach-authority.js";
+import { type CommandContext, examples, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
-import type { NodeFlags } from "./support/node-access.js";
+import { type AuthorityFlags, withAuthority } from "./support/authority-options.js";
 
-interface AdmitFlags extends Omit<NodeFlags, "ticket"> {
+interface AdmitFlags extends AuthorityFlags {
   readonly type?: string;
   readonly observer?: boolean;
   readonly operator?: boolean;
 }
 
 export function addAdmit(program: Command, context: CommandContext): void {
-  program
-    .command("admit")
+  withAuthority(program.command("admit"))
     .description("print a ticket for one node whose id you know; needs the authority's file, but no running node")
     .argument(
       "<node id>",
       "64 hex digits, as `mesh key new` prints them; or the link code that `mesh link` prints in another mesh",
     )
-    .option("--mesh <mesh>", "mesh to join (default: the mesh whose authority file is found)")
     .option("--type <type>", "type of the node, e.g. broker (required for a node)")
     .option("--observer", "the node belongs to another mesh, and only observes this mesh and calls its nodes")
     .option(
@@ -40,16 +37,6 @@ export function addAdmit(program: Command, context: CommandContext): void {
       "despite the rules, the node may repair groups, change the roster, and append to any topic through a keeper (default: only for the types console and operator)",
     )
     .option("--no-operator", "the node has only the rights of its type")
-    .option(
-      "--seed <seed>",
-      "member to join through: <node id>@<host:port>; repeat it for several (default: the nodes that run here)",
-      collect,
-    )
-    .option(
-      "--authority <file>",
-      "file of the authority (default: MESH_AUTHORITY, then <mesh>.authority here or in ./.mesh)",
-    )
-    .addOption(jsonOption())
     .addHelpText(
       "after",
       `
@@ -72,10 +59,10 @@ ${examples([
       if (flags.type === undefined) throw usage("a node needs --type");
       const type = flags.type.toLowerCase();
       if (!isNodeType(type)) throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(flags.type));
-      const authority = openAuthority(io, flags);
+      const { authority, seeds: members } = await reachAuthority(io, flags);
       const { mesh, root } = authority;
       if (authority.isRevoked(id)) throw new MeshError("MESH_E_PASS_REVOKED", `${id} in ${mesh}`);
-      const seeds = parseSeedList((await findSeeds(io, mesh, flags.seed)).join(","));
+      const seeds = parseSeedList(members.join(","));
       const role = flags.observer ? "observer" : "member";
       const isOperator = flags.operator ?? OPERATOR_TYPES.includes(type);
       const pass = authority.issuePass(id, role, [type], { isOperator });
@@ -101,12 +88,12 @@ async function admitMesh(context: CommandContext, text: string, flags: AdmitFlag
   if (flags.observer === true || (flags.type !== undefined && flags.type.toLowerCase() !== other.mesh))
     throw usage(`a mesh is always admitted under its own name, ${other.mesh}`);
   if (flags.operator) throw usage("only a node can be an operator, and this is the link code of a mesh");
-  const authority = openAuthority(io, flags);
+  const { authority, seeds: members } = await reachAuthority(io, flags);
   const { mesh, root } = authority;
   if (other.root === root) throw new MeshError("MESH_E_BAD_LINK", `it is the line of ${mesh} itself`);
   if (!isNodeType(other.mesh)) throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(other.mesh));
   if (authority.isRevoked(other.root)) throw new MeshError("MESH_E_PASS_REVOKED", `${other.mesh} in ${mesh}`);
-  const seeds = parseSeedList((await findSeeds(io, mesh, flags.seed)).join(","));
+  const seeds = parseSeedList(members.join(","));
   const line = formatLinkLine({ mesh, root, seeds, pass: authority.vouchFor(other.mesh, other.root) });
   if (flags.json) printJson(context, { line, mesh, admitted: { mesh: other.mesh, publicKey: other.root } });
   else io.out(`${line}\n`);

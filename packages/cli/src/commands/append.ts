@@ -11,7 +11,8 @@ import type { Io } from "../terminal/io.js";
 import { dateOf } from "../terminal/past-time.js";
 import { type BodyFlags, bodyOf, bodyPartsOf, checkBodyFlags } from "./support/body-flags.js";
 import { InputLines } from "./support/input-lines.js";
-import { checkKnows, type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { checkKnows, type NodeFlags, withNode } from "./support/node-access.js";
+import { useTopic } from "./support/topic-hints.js";
 import { appendAtKeeper, delayOf, type EventFlags, whyNoKeeper } from "./support/topic-keepers.js";
 
 interface AppendFlags extends NodeFlags, BodyFlags, EventFlags {
@@ -57,7 +58,7 @@ export function addAppend(program: Command, context: CommandContext): void {
       if (flags.idempotencyKey !== undefined) checkRemembersKeys(context.node);
       if (context.node !== undefined && (flags.delay ?? flags.notBefore) !== undefined)
         checkKnows(context.node, flags.delay === undefined ? "--not-before" : "--delay");
-      await useNode(context, flags, async (node, mesh) => {
+      await useTopic(context, flags, topic, async (node, mesh) => {
         const target = { node, mesh, topic, flags, isTemporary: context.node === undefined };
         const outcome =
           body === undefined ? await storeLines(context.io, target) : { count: await store(target, [body]) };

@@ -2,14 +2,16 @@
  * Defines `mesh archive check`, `restore`, `adopt` and `forget`, which need no running node. They are implemented in
  * ../../archive.
  */
+
 import type { Command } from "commander";
 import type { ForgetFlags } from "../archive/local-archives.js";
 import { flagsOf } from "../settings/flags.js";
 import { type CommandContext, examples, jsonOption } from "../terminal/command.js";
+import { withMeshFlags } from "../terminal/mesh-flags.js";
 import { givenFlags, withFlags } from "./support/node-flags.js";
 
 const NOTES = `
-Settings without a flag come from the variables, from mesh.env, or from the last start of the node in this directory.
+Settings without a flag come from the variables, from mesh.env, or from the last start of the keeper in --node or in this directory.
 Exit codes: 0 intact, 1 faults or no objects, 2 wrong usage, 3 the archive is unreachable or refuses
 `;
 
@@ -29,11 +31,9 @@ export function addArchive(program: Command, context: CommandContext): void {
     .description("check the history of a topic in its bucket, restore it to a disk, or change its owner")
     .addHelpText("after", examples([check, restore]));
   const add = (name: string, example: string, notes = NOTES): Command =>
-    withFlags(archive.command(name), flagsOf("MESH_ARCHIVE", "MESH_ARCHIVE_KEY_FILE"))
+    withFlags(withMeshFlags(archive.command(name), "local"), flagsOf("MESH_ARCHIVE", "MESH_ARCHIVE_KEY_FILE"))
       .argument("<topic>", "name of the topic")
-      .option("--mesh <mesh>", "mesh of the topic (default: MESH_ID)")
       .option("--config <file>", "file with a keeper's settings, or off (default: MESH_CONFIG, then ./mesh.env)")
-      .option("--data-dir <path>", "data directory of a keeper; use the archive with which that keeper last started")
       .option(
         "--authority <file>",
         "the mesh's authority, as its public key or its file (default: from the data directory, then MESH_AUTHORITY, then ./<mesh>.authority)",
@@ -62,11 +62,9 @@ export function addArchive(program: Command, context: CommandContext): void {
       const { runAdopt } = await import("../archive/adopt.js");
       await runAdopt(context, { topic, flags: givenFlags(command), isJson: json, isAgreed: yes });
     });
-  archive
-    .command("forget")
+  withMeshFlags(archive.command("forget"), "local")
     .description("let a keeper that no longer archives a topic delete the topic's events again")
     .argument("<topic>", "name of the topic")
-    .option("--data-dir <path>", "data directory of the keeper (default: that of the node in this directory)")
     .option("--yes", "do not ask for confirmation")
     .addOption(jsonOption())
     .addHelpText("after", FORGET_NOTES + examples(["mesh archive forget sales --yes"]))

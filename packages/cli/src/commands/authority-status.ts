@@ -1,8 +1,7 @@
 /** `mesh authority status`: shows the charter of a mesh, and which of its live nodes have a pass. */
 import type { Command } from "commander";
-import { openAuthority } from "../authority/find-authority.js";
-import { findSeeds } from "../authority/find-seeds.js";
 import type { Member } from "../authority/members.js";
+import { reachAuthority } from "../authority/reach-authority.js";
 import { survey } from "../authority/survey.js";
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
 import { EXIT } from "../terminal/failure.js";
@@ -25,9 +24,9 @@ ${examples(["mesh authority status", "mesh authority status mesh1 --json"])}`,
 
 async function showStatus(context: CommandContext, name: string | undefined, flags: AuthorityFlags): Promise<void> {
   const { io, colours } = context;
-  const authority = openAuthority(io, { mesh: name, authority: flags.authority });
+  const { authority, seeds } = await reachAuthority(io, flags, name);
   const { mesh, root } = authority;
-  const members = (await survey(authority, await findSeeds(io, mesh, flags.seed), () => {}))?.members;
+  const members = (await survey(authority, seeds, () => {}))?.members;
   if (members === undefined) context.setExitCode(EXIT.unreachable);
   // Read the charter only now, because the query for the members above (`survey`) may have fetched a newer charter from
   // the mesh.

@@ -7,9 +7,9 @@ import { basename, join } from "node:path";
 import { AUTHORITY_SUFFIX, Authority } from "@meshwork/node";
 import type { AdmissionMode } from "@meshwork/protocol";
 import type { Command } from "commander";
-import { checkedMesh, openAuthority } from "../authority/find-authority.js";
-import { findSeeds } from "../authority/find-seeds.js";
+import { checkedMesh } from "../authority/find-authority.js";
 import type { Member } from "../authority/members.js";
+import { reachAuthority } from "../authority/reach-authority.js";
 import { deliver, survey } from "../authority/survey.js";
 import { agreed } from "../terminal/agreement.js";
 import { type CommandContext, examples, jsonOption, printJson } from "../terminal/command.js";
@@ -109,9 +109,9 @@ async function changeMode(
   flags: ModeFlags,
 ): Promise<void> {
   const { io } = context;
-  const authority = openAuthority(io, { mesh: name, authority: flags.authority });
+  const { authority, seeds } = await reachAuthority(io, flags, name);
   const { mesh } = authority;
-  const seen = await survey(authority, await findSeeds(io, mesh, flags.seed), () => {});
+  const seen = await survey(authority, seeds, () => {});
   const mustAsk = mode === "closed" && authority.charter.admission !== "closed" && !flags.force;
   if (mustAsk && !(await mayClose(context, mesh, seen?.members))) return;
   authority.refresh();

@@ -1,18 +1,17 @@
 /** `mesh backup` and `mesh restore`: save a node's data and settings in one file, and bring them back. */
+
 import type { Command } from "commander";
 import type { BackupFlags } from "../backup/run.js";
-import { type CommandContext, chosenNode, examples, jsonOption } from "../terminal/command.js";
+import { type CommandContext, examples, jsonOption } from "../terminal/command.js";
+import { withMeshFlags } from "../terminal/mesh-flags.js";
 
 const load = () => import("../backup/run.js");
 
 export function addBackup(program: Command, context: CommandContext): void {
-  program
-    .command("backup")
+  withMeshFlags(program.command("backup"), "local")
     .description("save a node's events, keys and settings in one file; the node can keep running")
     .argument("<file>", "tar file to write, compressed if it ends in .gz or .tgz; - writes to standard output")
     .option("--check", "verify the file instead of writing it; - reads standard input")
-    .option("--node <dir>", "data directory of the node (default: the node of mesh.env, or the only node here)")
-    .option("--data-dir <dir>", "the same as --node")
     .option("--config <file>", "the node's settings file (default: its mesh.env)")
     .option("--no-authority", "leave out the authority's files, which control the mesh")
     .addOption(jsonOption())
@@ -24,9 +23,9 @@ export function addBackup(program: Command, context: CommandContext): void {
         "mesh backup - --node .mesh/shop.office | gzip > office.tgz",
       ]),
     )
-    .action(async (file: string, flags: BackupFlags & { readonly check?: boolean }, command: Command) => {
+    .action(async (file: string, flags: BackupFlags & { readonly check?: boolean }) => {
       const { checkBackup, makeBackup } = await load();
-      await (flags.check ? checkBackup : makeBackup)(context, file, { ...flags, node: chosenNode(command) });
+      await (flags.check ? checkBackup : makeBackup)(context, file, flags);
     });
   program
     .command("restore")

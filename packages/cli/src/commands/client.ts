@@ -8,18 +8,10 @@ import type { Permissions } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
 import type { Command } from "commander";
 import { secretIn } from "../authority/ticket-source.js";
-import {
-  answeredBy,
-  type CommandContext,
-  collect,
-  examples,
-  jsonOption,
-  printJson,
-  quantity,
-  withNodeOptions,
-} from "../terminal/command.js";
+import { type CommandContext, collect, examples, jsonOption, printJson, quantity } from "../terminal/command.js";
 import { undecided, usage } from "../terminal/failure.js";
 import { minuteOf } from "../terminal/format.js";
+import { withMeshFlags } from "../terminal/mesh-flags.js";
 import { table } from "../terminal/table.js";
 
 const MAX_LIFE_MS = 100 * 365 * 86_400_000;
@@ -46,7 +38,7 @@ export function addClient(program: Command, context: CommandContext): void {
     .command("client")
     .description("manage the programs and devices that use this node over HTTP, MQTT or Kafka's protocol");
   const addPart = (name: string, description: string) =>
-    withNodeOptions(answeredBy(client.command(name), "node").description(description)).addOption(jsonOption());
+    withMeshFlags(client.command(name), "this node").description(description).addOption(jsonOption());
 
   const withRights = (command: Command) =>
     command

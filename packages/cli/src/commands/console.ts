@@ -2,6 +2,7 @@
  * `mesh console`: starts a console for meshes that already run, for example on other hosts. The console is implemented
  * in ../console-server.
  */
+
 import { once } from "node:events";
 import { join } from "node:path";
 import type { Command } from "commander";
@@ -9,14 +10,8 @@ import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { jsonEvents } from "../console-server/json-events.js";
 import { pageAddress } from "../console-server/listen-address.js";
 import { type ConsoleFlags, resolveOpenOptions } from "../console-server/open-options.js";
-import {
-  answeredBy,
-  type CommandContext,
-  collect,
-  examples,
-  jsonOption,
-  withNodeOptions,
-} from "../terminal/command.js";
+import { type CommandContext, collect, examples, jsonOption } from "../terminal/command.js";
+import { withMeshFlags } from "../terminal/mesh-flags.js";
 import { pairs } from "../terminal/table.js";
 import { withServer } from "./support/server-options.js";
 
@@ -25,7 +20,7 @@ const LONELY_AFTER_MS = 10_000;
 
 export function addConsole(program: Command, context: CommandContext): void {
   const command = withServer(
-    answeredBy(program.command("console"), "node")
+    withMeshFlags(program.command("console"), "this node")
       .description("start a console (page and API) for meshes that already run; Ctrl+C stops only the console")
       .option(
         "--mesh <mesh>",
@@ -44,7 +39,7 @@ export function addConsole(program: Command, context: CommandContext): void {
     "directory for console.json, and for the console's identity, port and token",
     DEFAULT_DATA_DIR,
   );
-  withNodeOptions(command)
+  command
     .option(
       "--token <token>",
       "token that clients need (default: MESH_CONSOLE_TOKEN, then the token of the last start)",

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { EventView } from "@meshwork/console/api-types";
 import type { Command } from "commander";
-import { type ClientOptions, clientOf, withConsoleFlags } from "../console-client/console-client.js";
+import { type ClientOptions, clientOf, withConsole } from "../console-client/console-client.js";
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
 import { describeFailure, ReportedError } from "../terminal/failure.js";
 import { text, timeOf } from "../terminal/format.js";
@@ -16,7 +16,7 @@ interface EventsOptions extends ClientOptions {
   readonly follow?: boolean;
   readonly since?: number;
   readonly mesh?: string;
-  readonly node?: string;
+  readonly about?: string;
 }
 
 /**
@@ -31,8 +31,9 @@ const RETRY_MS = [500, 1_000, 2_000, 4_000, 5_000] as const;
 const TRANSIENT_CODES = new Set(["MESH_E_NO_CONSOLE", "MESH_E_TIMEOUT", "MESH_E_TOO_MANY_STREAMS"]);
 
 export function addEvents(program: Command, context: CommandContext): void {
-  withConsoleFlags(
+  withConsole(
     program.command("events").description("show events of members and processes: joined, suspected, dead…"),
+    "history",
   )
     .option("--follow", "keep printing new events until Ctrl+C; reconnect if the console restarts")
     .option(
@@ -41,7 +42,7 @@ export function addEvents(program: Command, context: CommandContext): void {
       quantity("time"),
     )
     .option("--mesh <mesh>", "only events of this mesh")
-    .option("--node <name>", "only events about the node with this label or name, or reported by it")
+    .option("--about <name>", "only events about the node with this label or name, or reported by it")
     .addHelpText(
       "after",
       `
@@ -53,7 +54,7 @@ ${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --me
       const { since, mesh } = options;
       const node = await nameOf(context, options);
       const limit = since === undefined ? DEFAULT_COUNT : MAX_COUNT;
-      // The console includes events from before its last restart only if the query has a maximum age. With `--node`,
+      // The console includes events from before its last restart only if the query has a maximum age. With `--about`,
       // those events are wanted too, so the maximum age defaults to a day.
       const maxAgeMs = since ?? (node === undefined ? undefined : DAY_MS);
       const past: EventQuery = { limit, maxAgeMs, mesh, node };
@@ -69,13 +70,13 @@ ${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --me
 }
 
 /**
- * Resolves the label, prefix or id in `--node` to a full name, because events contain only full names. An unknown name is
+ * Resolves the label, prefix or id in `--about` to a full name, because events contain only full names. An unknown name is
  * returned unchanged, because the console may have events of a node that it no longer lists.
  */
 async function nameOf(context: CommandContext, options: EventsOptions): Promise<string | undefined> {
-  if (options.node === undefined) return undefined;
-  let tried = options.node;
-  return withNodeNamed(rosterFor(context, options), options.node, async (name) => {
+  if (options.about === undefined) return undefined;
+  let tried = options.about;
+  return withNodeNamed(rosterFor(context, options), options.about, async (name) => {
     tried = name;
     return (await clientOf(context, options).call("GET /api/nodes/{name}", { path: { name } })).name ?? name;
   }).catch((error: unknown) => {

@@ -9,6 +9,7 @@ import { inviteNode } from "../authority/invitation.js";
 import { isConsole, isLocalAddress } from "../authority/local-nodes.js";
 import { type CommandContext, examples, jsonOption, printJson, quantity } from "../terminal/command.js";
 import { minuteOf } from "../terminal/format.js";
+import { withMeshFlags } from "../terminal/mesh-flags.js";
 
 const DAY_MS = 86_400_000;
 const MAX_DAYS = 366;
@@ -21,15 +22,12 @@ interface InviteFlags {
   readonly for: number;
   readonly observer?: boolean;
   readonly dataDir?: string;
-  readonly node?: string;
   readonly json?: boolean;
 }
 
 export function addInvite(program: Command, context: CommandContext): void {
-  program
-    .command("invite")
+  withMeshFlags(program.command("invite"), "local")
     .description("print a ticket: one line with which another node can join the mesh")
-    .option("--mesh <mesh>", "mesh to join (default: the mesh for which a local node has the authority's file)")
     .option("--type <type>", "the only node type that the ticket admits, e.g. broker (default: the new node chooses)")
     .option("--label <text>", 'label under which `mesh sites` and the console show the new node, e.g. "Berlin, till 2"')
     .option("--uses <n>", "how many nodes may use the ticket", quantity("whole", 1, MAX_USES), 1)
@@ -39,8 +37,6 @@ export function addInvite(program: Command, context: CommandContext): void {
         .default(DAY_MS, "24h"),
     )
     .option("--observer", "admit members of other meshes, which only observe this mesh and call its nodes")
-    .option("--data-dir <path>", "data directory of the node that invites (default: search below ./.mesh)")
-    .option("--node <dir>", "the same as --data-dir")
     .addOption(jsonOption())
     .addHelpText(
       "after",
@@ -55,7 +51,7 @@ ${examples(['mesh invite --type till --label "Berlin, till 2"', "mesh invite --m
       const type = flags.type?.toLowerCase();
       if (type !== undefined && !isNodeType(type)) throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(flags.type));
       const mesh = flags.mesh === undefined ? undefined : checkedMesh(flags.mesh);
-      const dataDir = flags.node ?? flags.dataDir ?? io.env.MESH_DATA_DIR;
+      const dataDir = flags.dataDir ?? io.env.MESH_DATA_DIR;
       const role = flags.observer ? "observer" : "member";
       const request = {
         mesh,

@@ -17,9 +17,9 @@ import {
   VouchedMeshes,
 } from "@meshwork/protocol";
 import type { Command } from "commander";
-import { checkedMesh, openAuthority } from "../authority/find-authority.js";
-import { findSeeds } from "../authority/find-seeds.js";
+import { checkedMesh } from "../authority/find-authority.js";
 import { linkSeeds } from "../authority/link-seeds.js";
+import { reachAuthority } from "../authority/reach-authority.js";
 import { bringLinks, deliver, survey } from "../authority/survey.js";
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
 import { EXIT, undecided, usage } from "../terminal/failure.js";
@@ -27,7 +27,6 @@ import { ownLines } from "../terminal/plain-text.js";
 import { type AuthorityFlags, undelivered, withAuthority } from "./support/authority-options.js";
 
 interface LinkFlags extends AuthorityFlags {
-  readonly mesh?: string;
   readonly offer?: string;
   readonly as?: string;
 }
@@ -35,7 +34,6 @@ interface LinkFlags extends AuthorityFlags {
 export function addLink(program: Command, context: CommandContext): void {
   withAuthority(program.command("link").description("let the nodes of two closed meshes call each other"))
     .argument("[line]", "the link code that `mesh link` prints in the other mesh, or the name of an existing link")
-    .option("--mesh <mesh>", "your mesh (default: the mesh whose authority file is found)")
     .option(
       "--offer <type,...>",
       "what the other mesh may use: types of your nodes, single handlers of them, such as broker:produce, or topics to read, such as topic:toys (default: nothing)",
@@ -56,7 +54,6 @@ ${examples(["mesh link", "mesh link 'lima:…' --offer registry", "mesh link lim
 export function addUnlink(program: Command, context: CommandContext): void {
   withAuthority(program.command("unlink").description("end the link with another mesh, in both directions"))
     .argument("<name>", "name under which your mesh knows the other mesh")
-    .option("--mesh <mesh>", "your mesh (default: the mesh whose authority file is found)")
     .addHelpText("after", examples(["mesh unlink lima"]))
     .action((name: string, flags: LinkFlags) => {
       return change(context, flags, (links) => {
@@ -143,9 +140,9 @@ async function change(
   next?: (links: readonly Link[], own: Authority) => readonly Link[],
 ): Promise<void> {
   const { io } = context;
-  const authority = openAuthority(io, flags);
+  const { authority, seeds: members } = await reachAuthority(io, flags);
   const { mesh, root } = authority;
-  const seen = await survey(authority, await findSeeds(io, mesh, flags.seed), (node) => linkSeeds(node, mesh));
+  const seen = await survey(authority, members, (node) => linkSeeds(node, mesh));
   const file = new LinksFile(authority);
   let isDelivered = seen !== undefined;
   if (next !== undefined) {

@@ -2,18 +2,13 @@
  * `mesh meshes`: lists the meshes that a node can call. For each linked mesh, it also shows the opposite direction:
  * which operations the linked mesh may call, and when its last call arrived.
  */
+
 import type { CallableMesh } from "@meshwork/node";
 import type { Command } from "commander";
-import {
-  answeredBy,
-  type CommandContext,
-  examples,
-  jsonOption,
-  printJson,
-  withNodeOptions,
-} from "../terminal/command.js";
+import { type CommandContext, examples, jsonOption, printJson } from "../terminal/command.js";
 import { undecided } from "../terminal/failure.js";
 import { duration, text } from "../terminal/format.js";
+import { withMeshFlags } from "../terminal/mesh-flags.js";
 import { type Column, table } from "../terminal/table.js";
 
 const COLUMNS: readonly Column<CallableMesh>[] = [
@@ -29,14 +24,8 @@ const COLUMNS: readonly Column<CallableMesh>[] = [
 ];
 
 export function addMeshes(program: Command, context: CommandContext): void {
-  withNodeOptions(
-    answeredBy(
-      program
-        .command("meshes")
-        .description("list the meshes that a node can call, and when it last called each of them"),
-      "node",
-    ),
-  )
+  withMeshFlags(program.command("meshes"), "this node")
+    .description("list the meshes that a node can call, and when it last called each of them")
     .addOption(jsonOption())
     .addHelpText(
       "after",

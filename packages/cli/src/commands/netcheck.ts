@@ -10,19 +10,11 @@ import type { Command } from "commander";
 import { isMeant, nodesNear } from "../authority/local-nodes.js";
 import { ticketOf } from "../authority/ticket-source.js";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
-import {
-  answeredBy,
-  type CommandContext,
-  collect,
-  examples,
-  jsonOption,
-  printJson,
-  withNodeOptions,
-} from "../terminal/command.js";
+import { type CommandContext, collect, examples, printJson } from "../terminal/command.js";
 import { undecided, usage } from "../terminal/failure.js";
 import { ownLines } from "../terminal/plain-text.js";
 import { describeNetwork } from "./support/network-report.js";
-import type { NodeFlags } from "./support/node-access.js";
+import { entryOf, type NodeFlags, withNode } from "./support/node-access.js";
 
 /**
  * `mesh netcheck` tests the network by contacting members. By default, it takes them from the members that a node on
@@ -30,12 +22,12 @@ import type { NodeFlags } from "./support/node-access.js";
  */
 const MAX_ASKED = 8;
 
-interface NetcheckOptions extends Pick<NodeFlags, "seed" | "ticket" | "json"> {
+interface NetcheckOptions extends NodeFlags {
   readonly relay?: string[];
 }
 
 export function addNetcheck(program: Command, context: CommandContext): void {
-  withNodeOptions(answeredBy(program.command("netcheck"), "node"))
+  withNode(program.command("netcheck"))
     .description("show what this machine's network allows: UDP, its public address, and the relays")
     .option(
       "--seed <seed>",
@@ -51,7 +43,6 @@ export function addNetcheck(program: Command, context: CommandContext): void {
       "relay to test, besides the relays that the members announce; repeat it for several",
       collect,
     )
-    .addOption(jsonOption())
     .addHelpText("after", examples(["mesh netcheck", "mesh netcheck --ticket - < ticket.txt"]))
     .action(async (options: NetcheckOptions) => {
       const seeds = await membersToAsk(context, options);
@@ -63,22 +54,22 @@ export function addNetcheck(program: Command, context: CommandContext): void {
     });
 }
 
-async function membersToAsk(
-  { io, node }: CommandContext,
-  { seed, ticket, relay }: NetcheckOptions,
-): Promise<readonly Seed[]> {
+async function membersToAsk({ io, node }: CommandContext, options: NetcheckOptions): Promise<readonly Seed[]> {
+  const { seed, ticket, relay, mesh } = options;
   const given = [
     ...parseSeedList((seed ?? []).join(",")),
     ...(ticket === undefined ? [] : parseTicket(ticketOf(io, ticket)).seeds),
   ];
   if (given.length > 0) return given;
-  const known = node === undefined ? [] : (await knownMembers(node)).filter(({ id }) => id !== node.id);
+  if (node === undefined && (options.url ?? options.authority) !== undefined)
+    return parseSeedList((await entryOf(io, options)).seeds.join(","));
+  const known = node === undefined ? [] : (await knownMembers(node, mesh)).filter(({ id }) => id !== node.id);
   if (known.length > 0)
     return known
       .slice(0, MAX_ASKED)
       .flatMap(({ id, record }) => record.addresses.map((address) => ({ id, address, relay: record.relayUrl })));
   const stored = nodesNear(join(io.cwd, DEFAULT_DATA_DIR), io)
-    .filter(isMeant(io))
+    .filter(mesh === undefined ? isMeant(io) : ({ membership }) => membership.mesh === mesh)
     .flatMap(({ membership }) => [...membership.meshes.values()].flatMap(({ seeds }) => seeds));
   if (stored.length > 0 || relay !== undefined) return parseSeedList(stored.join(","));
   throw undecided(

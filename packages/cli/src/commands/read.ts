@@ -8,9 +8,10 @@ import { type CommandContext, examples, quantity } from "../terminal/command.js"
 import { plainColumn } from "../terminal/plain-text.js";
 import { EventPrinter } from "./support/event-printer.js";
 import { GapNotices, nameOf } from "./support/gap-notices.js";
-import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { type NodeFlags, withNode } from "./support/node-access.js";
 import { PrintedProgress, type Resume } from "./support/printed-progress.js";
 import { rosterAt, type Titles, titlesIn } from "./support/site-names.js";
+import { useTopic } from "./support/topic-hints.js";
 
 /**
  * The command prints a hint if no event has arrived after this time. A keeper normally sends its first events sooner.
@@ -63,7 +64,7 @@ export function addRead(program: Command, context: CommandContext): void {
     .action(async (topic: string, flags: ReadFlags) => {
       const { io } = context;
       const signal = io.untilInterrupted();
-      await useNode(context, flags, async (node, mesh) => {
+      await useTopic(context, flags, topic, async (node, mesh) => {
         await untilKept(node, mesh, topic);
         const { last, since, after, follow = false, key, resume } = flags;
         const wanted = {

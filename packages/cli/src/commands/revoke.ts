@@ -2,10 +2,9 @@
 import { isNodeId, MeshError, siteTitle } from "@meshwork/base";
 import { isSiteLabel, parseLinkLine, parseName } from "@meshwork/protocol";
 import type { Command } from "commander";
-import { openAuthority } from "../authority/find-authority.js";
-import { findSeeds } from "../authority/find-seeds.js";
 import { type Fleet, type FleetNode, fleetOf, UNKNOWN_FLEET } from "../authority/fleet.js";
 import type { Member } from "../authority/members.js";
+import { reachAuthority } from "../authority/reach-authority.js";
 import { type Drop, findNode, sameTicket, tellLinkedMeshes, watchDrop } from "../authority/removal.js";
 import { bringRules } from "../authority/rules-delivery.js";
 import { deliver, survey } from "../authority/survey.js";
@@ -16,7 +15,6 @@ import { duration } from "../terminal/format.js";
 import { type AuthorityFlags, undelivered, withAuthority } from "./support/authority-options.js";
 
 interface RevokeFlags extends AuthorityFlags {
-  readonly mesh?: string;
   readonly yes?: boolean;
 }
 
@@ -25,10 +23,6 @@ export function addRevoke(program: Command, context: CommandContext): void {
     .argument(
       "<name>",
       "node to remove: its name, its label, or its id; in a backbone, also the link code of an admitted mesh",
-    )
-    .option(
-      "--mesh <mesh>",
-      "the node's mesh (default: the mesh in its name, or the mesh whose authority file is found)",
     )
     .option("-y, --yes", "do not ask for confirmation")
     .addHelpText(
@@ -48,10 +42,10 @@ async function revoke(context: CommandContext, given: string, flags: RevokeFlags
   // a link code is too long to be a label.
   const line = given.includes(":") && !isSiteLabel(given) ? parseLinkLine(given) : undefined;
   const text = line?.root ?? given;
-  const authority = openAuthority(io, { mesh: flags.mesh ?? parseName(text)?.mesh, authority: flags.authority });
+  const { authority, seeds } = await reachAuthority(io, flags, flags.mesh ?? parseName(text)?.mesh);
   const { mesh } = authority;
   const isIssuer = (id: string) => authority.charter.issuers.some((issuer) => issuer.id === id);
-  const seen = await survey(authority, await findSeeds(io, mesh, flags.seed), async (node) => {
+  const seen = await survey(authority, seeds, async (node) => {
     const found = await findNode(node, authority, text);
     const speakers = line === undefined ? [] : node.directory.entries({ mesh, type: line.mesh });
     const companions = await sameTicket(node, authority, found.id);

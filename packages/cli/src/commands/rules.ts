@@ -24,10 +24,9 @@ import {
   type RulesChange,
   shortens,
 } from "../authority/doomed-history.js";
-import { openAuthority } from "../authority/find-authority.js";
-import { findSeeds } from "../authority/find-seeds.js";
 import { type Fleet, fleetOf, UNKNOWN_FLEET } from "../authority/fleet.js";
 import type { Member } from "../authority/members.js";
+import { reachAuthority } from "../authority/reach-authority.js";
 import {
   changedRules,
   type LetIn,
@@ -50,7 +49,6 @@ import { type Column, table } from "../terminal/table.js";
 import { type AuthorityFlags, undelivered, withAuthority } from "./support/authority-options.js";
 
 interface RulesFlags extends AuthorityFlags {
-  readonly mesh?: string;
   readonly writers?: string;
   readonly readers?: string;
   readonly keepers?: string;
@@ -71,7 +69,6 @@ export function addRules(program: Command, context: CommandContext): void {
       .description("show or change the rules of a topic: who may write, read and keep it, and its retention"),
   )
     .argument("[topic]", "a topic, a pattern such as 'logs.*', or '*' (default: show all rules)")
-    .option("--mesh <mesh>", "the mesh (default: the mesh whose authority file is found)")
     .option("--writers <type,...>", "only nodes of these types may append; '' allows all types")
     .option("--readers <type,...>", "only nodes of these types may read; '' allows all types")
     .option(
@@ -145,12 +142,12 @@ function typesOf(text: string | undefined): string[] | undefined {
 async function rules(context: CommandContext, topic: string | undefined, flags: RulesFlags): Promise<void> {
   const { io } = context;
   const change = changeOf(topic, flags);
-  const authority = openAuthority(io, flags);
+  const { authority, seeds } = await reachAuthority(io, flags);
   const { mesh } = authority;
   const own = new RulesFile(authority).signed;
   // Besides querying the mesh, `survey` synchronises the rules. It sends the rules in the operator's file to the mesh,
   // and stores newer rules from the mesh in that file.
-  const seen = await survey(authority, await findSeeds(io, mesh, flags.seed), async (node) => {
+  const seen = await survey(authority, seeds, async (node) => {
     if (topic === undefined || change === undefined)
       return {
         lacking: await membersLackingRules(node, authority),

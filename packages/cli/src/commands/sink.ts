@@ -5,7 +5,8 @@ import { untilKept } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type CommandContext, examples } from "../terminal/command.js";
 import { pastTimeIn } from "../terminal/past-time.js";
-import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { type NodeFlags, withNode } from "./support/node-access.js";
+import { useTopic } from "./support/topic-hints.js";
 
 interface SinkFlags extends NodeFlags, TargetOptions {
   readonly since?: string;
@@ -49,7 +50,7 @@ ${examples([
       const sinceMs = flags.since === undefined ? undefined : pastTimeIn("--since", flags.since);
       const sink = await planSink("mesh sink", { ...flags, topic, address: url, cwd, env, nameOf }, sinceMs);
       const signal = context.io.untilInterrupted();
-      await useNode(context, flags, async (node, mesh) => {
+      await useTopic(context, flags, topic, async (node, mesh) => {
         await untilKept(node, mesh, topic);
         await sinkInForeground(context, node, sink, { mesh, signal, isJson: flags.json === true });
       });

@@ -1,9 +1,11 @@
 /** `mesh source TOPIC URL`: copies a stream of NATS JetStream into a topic. The copying is in ../sink/source.ts. */
+
 import type { MeshNode } from "@meshwork/node";
 import { untilKept } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type CommandContext, examples } from "../terminal/command.js";
-import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { type NodeFlags, withNode } from "./support/node-access.js";
+import { useTopic } from "./support/topic-hints.js";
 
 interface SourceFlags extends NodeFlags {
   readonly name?: string;
@@ -40,6 +42,6 @@ ${examples([
         await sourceInForeground(context, node, source, { topic, mesh, signal, isJson: flags.json === true });
       };
       // A temporary node joins as a member, so that the mesh soon notices its death and lets a standby take over.
-      await useNode(context, flags, copy, "source");
+      await useTopic(context, flags, topic, copy, "source");
     });
 }

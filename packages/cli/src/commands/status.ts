@@ -1,6 +1,6 @@
-/** `mesh status`: prints a summary of the cluster. */
+/** `mesh status`: says whether all is well, and sums up the alerts, sites, topics and nodes. */
 import { siteTitle } from "@meshwork/base";
-import type { ClusterSummary } from "@meshwork/console/api-types";
+import type { ClusterSummary, TopicList, TopicView } from "@meshwork/console/api-types";
 import type { Command } from "commander";
 import { type ClientOptions, clientOf, withConsole } from "../console-client/console-client.js";
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
@@ -8,13 +8,22 @@ import { bytes, duration, number, UNKNOWN } from "../terminal/format.js";
 import { Moments } from "../terminal/moments.js";
 import { pairs } from "../terminal/table.js";
 import { showLeaf } from "./leaf-status.js";
+import { rosterFor } from "./support/site-names.js";
+
+type Row = readonly [label: string, value: string];
+
+/** The summary lists this many topics. */
+const MAX_TOPICS = 5;
+
+interface StatusFlags extends ClientOptions {
+  readonly mesh?: string;
+  readonly all?: boolean;
+}
 
 export function addStatus(program: Command, context: CommandContext): void {
-  withConsole(
-    program
-      .command("status")
-      .description("show a summary of the cluster, or on a leaf its home keeper and its data usage"),
-  )
+  withConsole(program.command("status"), "history")
+    .description("say whether all is well, and sum up the alerts, sites and topics; on a leaf, show its data usage")
+    .option("--all", "also show the figures of the network and of the console itself")
     .addHelpText(
       "after",
       examples([
@@ -24,23 +33,43 @@ export function addStatus(program: Command, context: CommandContext): void {
         "mesh status --data-dir /srv/shop/.mesh",
       ]),
     )
-    .action(async (options: ClientOptions) => {
-      const leaf = context.node?.stats().leaf;
-      if (context.node && leaf) return showLeaf(context, context.node, leaf, options.json);
-      const client = clientOf(context, options);
+    .action(async (flags: StatusFlags) => {
+      const { io, node } = context;
+      const leaf = node?.stats().leaf;
+      if (node && leaf) return showLeaf(context, node, leaf, flags.json);
+      const client = clientOf(context, flags);
       const cluster = await client.call("GET /api/cluster");
-      if (options.json) printJson(context, cluster);
-      else
-        context.io.out(
-          describeCluster(
-            cluster,
-            new Moments(context.io.env, cluster.atMs),
-            context.node === undefined ? client.url : undefined,
-          ),
-        );
       if (cluster.health?.state === "bad") context.setExitCode(1);
+      if (flags.json) return printJson(context, cluster);
+      // The summary is still useful without the topics, which older consoles do not list.
+      const topics = client.call("GET /api/topics").catch(() => undefined);
+      const { sites, problem } = await rosterFor(context, flags)("print");
+      const isShown = ({ mesh }: { readonly mesh: string }) => mesh === (flags.mesh ?? mesh);
+      const states = sites.filter(({ name }) => isShown({ mesh: name.split(".")[0]! })).map(({ state }) => state);
+      const { name, pid, uptimeMs } = cluster.console;
+      const process = `pid ${pid}, up ${duration(uptimeMs)}`;
+      io.out(
+        pairs([
+          ["health", healthText(cluster.health)],
+          ["alerts", node === undefined ? alertsText(cluster.alerts) : "unknown, because no console was found here"],
+          ...under("sites", [
+            problem === undefined ? sitesText(states) : `unknown: ${problem}`,
+            ...offlineLines(cluster.health?.offline, new Moments(io.env, cluster.atMs)),
+          ]),
+          ...under("topics", topicLines(await topics, isShown)),
+          ...cluster.meshes.filter(isShown).map(meshRow),
+          node === undefined ? ["console", `${client.url} (${name}, ${process})`] : ["node", `${name} (${process})`],
+          ...(flags.all ? detailRows(cluster) : []),
+        ]),
+      );
     });
 }
+
+const under = (label: string, lines: readonly string[]): Row[] =>
+  lines.map((line, at) => [at === 0 ? label : "", line]);
+
+const counted = (count: number, noun: string): string =>
+  `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
 
 /** Formats the health summary. Older consoles do not send one. */
 function healthText(health: ClusterSummary["health"] | undefined): string {
@@ -50,28 +79,62 @@ function healthText(health: ClusterSummary["health"] | undefined): string {
   const about = names.length === 0 ? "" : `: ${named.join(", ")}`;
   const since = forMs === null ? "" : `, for ${duration(forMs)}`;
   const trace = call === undefined ? "" : ` See \`mesh trace ${call.split("/")[0]}\`.`;
-  const rest = further === 0 ? "" : ` ${further} more: see \`mesh console\`.`;
+  const rest = further === 0 ? "" : ` ${further} more: see \`mesh alerts\`.`;
   return `${text}${about}${since}${advice === null ? "" : `. ${advice}`}${trace}${rest}`;
 }
 
-function offlineRows(offline: ClusterSummary["health"]["offline"], moments: Moments): [string, string][] {
+function alertsText(counts: ClusterSummary["alerts"] | undefined): string {
+  if (counts === undefined) return UNKNOWN;
+  const { open, acknowledged } = counts;
+  if (open + acknowledged === 0) return "none open";
+  return `${open} open${acknowledged === 0 ? "" : `, ${acknowledged} acknowledged`}: see \`mesh alerts\``;
+}
+
+function sitesText(states: readonly string[]): string {
+  const listed = states.filter((state) => state !== "retired").length;
+  const present = states.filter((state) => state === "present").length;
+  if (listed === 0) return "none listed";
+  return `${present} of ${listed} present${present < listed ? ": see `mesh sites --missing`" : ""}`;
+}
+
+function offlineLines(offline: ClusterSummary["health"]["offline"], moments: Moments): string[] {
   const { count = 0, sites = [] } = offline ?? {};
   const lines = sites.map((site) => `${siteTitle(site)} is offline since ${moments.short(site.sinceMs)}`);
-  if (count > sites.length) lines.push(`${count - sites.length} more are offline: see \`mesh sites\``);
-  return lines.map((line, at) => [at === 0 ? "sites" : "", line]);
+  return count > sites.length ? [...lines, `${count - sites.length} more are offline`] : lines;
 }
 
-/**
- * Returns a remark that says how many of the nodes are consoles. The `health` row of the output does not count
- * consoles, so without the remark the two node counts would seem to disagree.
- */
-function consolesNote({ meshes }: ClusterSummary): string {
-  const count = meshes.reduce((sum, { byType }) => sum + (byType.console ?? 0), 0);
-  return count === 0 ? "" : ` (${count === 1 ? "1 node is a console" : `${count} nodes are consoles`})`;
+const waitingOf = ({ waiting }: TopicView): number => waiting.reduce((sum, { events }) => sum + events, 0);
+
+/** Lists the topics of programs. Topics with events that no keeper has come first, and then the busiest topics. */
+function topicLines(list: TopicList | undefined, isShown: (topic: TopicView) => boolean): string[] {
+  if (list === undefined) return [UNKNOWN];
+  const topics = list.topics
+    .filter((topic) => isShown(topic) && (topic.kind ?? "ordinary") === "ordinary")
+    .sort((a, b) => waitingOf(b) - waitingOf(a) || (b.eventsPerMinute ?? 0) - (a.eventsPerMinute ?? 0));
+  const namesMesh = new Set(topics.map(({ mesh }) => mesh)).size > 1;
+  const lines = topics.slice(0, MAX_TOPICS).map((view) => {
+    const { mesh, topic, events, keepers, groups } = view;
+    const failed = groups.reduce((sum, group) => sum + group.failed, 0);
+    const parts = [
+      counted(events, "event"),
+      keepers.length === 0 ? "no keeper" : counted(keepers.length, "keeper"),
+      ...(waitingOf(view) > 0 ? [`${counted(waitingOf(view), "event")} not at a keeper yet`] : []),
+      ...(failed > 0 ? [counted(failed, "failed job")] : []),
+    ];
+    return `${namesMesh ? `${mesh}/` : ""}${topic}: ${parts.join(", ")}`;
+  });
+  if (topics.length > MAX_TOPICS) lines.push(`${topics.length - MAX_TOPICS} more: see \`mesh topics\``);
+  if (list.silent.length > 0) lines.push(`${counted(list.silent.length, "node")} did not answer`);
+  return lines.length > 0 ? lines : ["none"];
 }
 
-/** `url` is the console's URL. It is undefined if a node answers the command. */
-function describeCluster(cluster: ClusterSummary, moments: Moments, url: string | undefined): string {
+function meshRow({ mesh, live, suspected, byType }: ClusterSummary["meshes"][number]): Row {
+  const types = Object.entries(byType).sort(([a], [b]) => a.localeCompare(b));
+  const doubt = suspected === 0 ? "" : ` (${suspected} suspected)`;
+  return [mesh, `${live} live${doubt}: ${types.map(([type, count]) => `${count} ${type}`).join(", ")}`];
+}
+
+function detailRows(cluster: ClusterSummary): Row[] {
   const { launcher, supervised, demo, stats, store } = cluster;
   // Older consoles do not send `bindings`.
   const bindings = Object.entries(cluster.bindings ?? {}).sort(([a], [b]) => a.localeCompare(b));
@@ -81,19 +144,8 @@ function describeCluster(cluster: ClusterSummary, moments: Moments, url: string 
       : launcher === false
         ? "none of its own; it joined a running mesh"
         : "the supervisor does not answer";
-  const meshes = cluster.meshes.map(({ mesh, live, suspected, byType }): [string, string] => {
-    const types = Object.entries(byType).sort(([a], [b]) => a.localeCompare(b));
-    const doubt = suspected === 0 ? "" : ` (${suspected} suspected)`;
-    return [mesh, `${live} live${doubt}: ${types.map(([type, count]) => `${count} ${type}`).join(", ")}`];
-  });
-  const { name, pid, uptimeMs } = cluster.console;
-  const process = `pid ${pid}, up ${duration(uptimeMs)}`;
-  return pairs([
-    ["health", healthText(cluster.health)],
-    ...offlineRows(cluster.health?.offline, moments),
-    url === undefined ? ["node", `${name} (${process})`] : ["console", `${url} (${name}, ${process})`],
-    ["live", `${cluster.live} nodes, ${cluster.links} links${consolesNote(cluster)}`],
-    ...meshes,
+  return [
+    ["live", `${cluster.live} nodes, ${cluster.links} links`],
     ["processes", processes],
     [
       "frames",
@@ -107,5 +159,5 @@ function describeCluster(cluster: ClusterSummary, moments: Moments, url: string 
     ["demo traffic", demo === null ? UNKNOWN : demo.running ? "running" : "stopped"],
     ["traces", `${store.traces} traces, ${store.spans} spans, ${bytes(store.bytes)} of ${bytes(store.maxBytes)}`],
     ["spans dropped", number(cluster.telemetryDropped)],
-  ]);
+  ];
 }

@@ -5,6 +5,7 @@ import type { MeshNode, TopicMessage } from "@meshwork/node";
 import type { Command } from "commander";
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { isStored } from "./support/topic-hints.js";
 
 export function addSubscribe(program: Command, context: CommandContext): void {
   withNode(program.command("subscribe").description("print the messages of a topic as they come, until Ctrl+C"))
@@ -14,6 +15,8 @@ export function addSubscribe(program: Command, context: CommandContext): void {
     .action(async (topic: string, flags: NodeFlags & { readonly count?: number }) => {
       const { io } = context;
       const listen = async (node: MeshNode, mesh: string) => {
+        if (!flags.json && (await isStored(node, mesh, topic)))
+          io.err(`hint: this command prints no stored events; to see those, use \`mesh read ${topic} --follow\`\n`);
         const signal = io.untilInterrupted();
         let left = flags.count ?? Number.POSITIVE_INFINITY;
         await new Promise<void>((resolve) => {

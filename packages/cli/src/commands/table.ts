@@ -9,6 +9,7 @@ import { usage } from "../terminal/failure.js";
 import { plainJson } from "../terminal/plain-text.js";
 import { type Column, table } from "../terminal/table.js";
 import { checkKnows, type NodeFlags, useNode, withNode } from "./support/node-access.js";
+import { useTopic } from "./support/topic-hints.js";
 import { addFileOptions, checkFileFlags, type ImportFlags, importFile } from "./table-import.js";
 
 /** A key, its value as JSON, and with `--ids` the value's id. */
@@ -48,7 +49,7 @@ export function addTable(program: Command, context: CommandContext): void {
       checkFileFlags(key, flags);
       const change = changeIn(key, flags);
       if (flags.forget) return forget(context, topic, key, flags);
-      const rows = await useNode(context, flags, async (node, mesh) => {
+      const rows = await useTopic(context, flags, topic, async (node, mesh) => {
         if (flags.ifId !== undefined) checkKnows(node, "--if-id");
         const values = await openTable(node, mesh, topic);
         try {

@@ -8,13 +8,13 @@ import { topicsAt } from "../authority/topic-use.js";
 import { type CommandContext, collect, examples, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
 import { type Column, table } from "../terminal/table.js";
+import { checkDirectory } from "./check.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
 import { rosterAt, titlesIn } from "./support/site-names.js";
 import { type CompleteFlags, completeCommandIn, showComplete } from "./topic-complete.js";
 import { type GroupFlags, groupCommandIn, runGroupCommand } from "./topic-group-changes.js";
 import { acceptLoss } from "./topic-losses.js";
 import { showTopic } from "./topic-status.js";
-import { addTopicsCheck } from "./topics-check.js";
 
 interface TopicRow {
   readonly topic: string;
@@ -28,8 +28,13 @@ export function addTopics(program: Command, context: CommandContext): void {
   const topics = program
     .command("topics")
     .description("list the topics of a mesh, and which nodes keep or subscribe to them");
-  addTopicsCheck(topics, context);
+  // `mesh topics check` is the earlier spelling of `mesh check`. Its parent takes the flag `--json`.
+  topics
+    .command("check", { hidden: true })
+    .argument("<dir>", "data directory of the node, or a copy of it")
+    .action((directory: string) => checkDirectory(context, directory, topics.opts()));
   withNode(topics)
+    .usage("[options] [topic]")
     .argument(
       "[topic]",
       "show the progress of this topic's keepers and consumers, and the events that have not reached a keeper",

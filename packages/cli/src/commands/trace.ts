@@ -22,6 +22,7 @@ export function addTrace(program: Command, context: CommandContext): void {
     program
       .command("trace")
       .description("show a trace or a node's boot as a waterfall; without an argument, list the newest traces"),
+    "history",
   )
     .argument("[name-or-id]", "trace id (32 hex digits), or a node's label or name for its boot trace")
     .option("--limit <n>", "number of traces to list", quantity("whole", 1, 500), 20)

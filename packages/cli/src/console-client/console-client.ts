@@ -20,15 +20,10 @@ import {
 } from "@meshwork/console/client";
 import { readVariable } from "@meshwork/node/parts";
 import type { Command } from "commander";
-import {
-  answeredBy,
-  type CommandContext,
-  type ConsoleAddress,
-  jsonOption,
-  withNodeOptions,
-} from "../terminal/command.js";
+import { type CommandContext, type ConsoleAddress, jsonOption } from "../terminal/command.js";
 import { ReportedError, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
+import { withMeshFlags } from "../terminal/mesh-flags.js";
 import { withPlainTexts } from "../terminal/plain-text.js";
 import { readConsoleFile } from "./console-file.js";
 import { isOfOtherUser } from "./file-owner.js";
@@ -150,24 +145,9 @@ export function connectConsole(io: Io, options: ClientOptions, address = findCon
   });
 }
 
-/** Adds `--url`, `--token`, `--data-dir`, `--node` and `--json`, which every command that calls the console accepts. */
-export function withConsole(command: Command): Command {
-  return withNodeOptions(withConsoleFlags(command));
-}
-
-/**
- * Adds the options of a command that calls the console. Unlike `withConsole`, it leaves out `--node`, so that the
- * command can give that option another meaning. `--data-dir` can still select a node.
- */
-export function withConsoleFlags(command: Command): Command {
-  return answeredBy(command, "console")
-    .option("--url <url>", "URL of the console (default: MESH_CONSOLE_URL, then <data-dir>/console.json)")
-    .option("--token <token>", "token of the console (default: MESH_CONSOLE_TOKEN, then <data-dir>/console.json)")
-    .option(
-      "--data-dir <path>",
-      `data directory of \`mesh up\`, which contains console.json (default: ./${DEFAULT_DATA_DIR})`,
-    )
-    .addOption(jsonOption());
+/** Adds `--json` and the flags that find the mesh to a command that calls the console. */
+export function withConsole(command: Command, use: "console" | "history" = "console"): Command {
+  return withMeshFlags(command, use).addOption(jsonOption());
 }
 
 export function clientOf(context: CommandContext, options: ClientOptions): ConsoleClient {

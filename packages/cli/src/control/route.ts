@@ -5,34 +5,46 @@
  * in a node.
  */
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
-import { outgoingSocket } from "@meshwork/base/system";
+import { join, resolve } from "node:path";
 import type { MeshNode } from "@meshwork/node";
 import { isLeaf, readVariable } from "@meshwork/node/parts";
 import type { Command } from "commander";
-import { type ClientOptions, DEFAULT_DATA_DIR, findConsoleIfAny } from "../console-client/console-client.js";
+import { useNode } from "../commands/support/node-access.js";
+import { clientOf, DEFAULT_DATA_DIR, findConsoleIfAny } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
-import { answererOf, type Beside, type CommandContext, chosenNode, type StartConsole } from "../terminal/command.js";
-import { usage } from "../terminal/failure.js";
+import type { Beside, CommandContext, StartConsole } from "../terminal/command.js";
+import { undecided, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
+import { callsConsole, hasMeshFlag, type MeshFlags, meshUseOf, wordsOf } from "../terminal/mesh-flags.js";
 import { askNode, NodeEnded } from "./ask-node.js";
+import { installedConsole, meshesOf, serves } from "./choose-console.js";
 import { checkLeafCommand } from "./leaf-commands.js";
+import { LocalConsole } from "./local-console.js";
 import { findNode, type NodeChoice } from "./running-nodes.js";
 import { socketOf } from "./socket.js";
-
-/** The timeout for checking whether a console listens. It is short, because that console is on this machine. */
-const CONNECT_MS = 2_000;
 
 /**
  * The read-only commands. If a node stops while it runs one of them, for example during an upgrade, another node can
  * repeat the command.
  */
-const ONLY_READS = ["members", "meshes", "events", "describe", "status", "seed", "trace", "topics", "read"];
-const CHANGING = ["append", "publish", "source"];
+const ONLY_READS = [
+  "members",
+  "meshes",
+  "events",
+  "describe",
+  "status",
+  "seed",
+  "trace",
+  "topics",
+  "read",
+  "groups",
+  "alerts",
+  "complete",
+];
+const CHANGING = ["append", "publish", "source", "accept-loss", "retry", "discard", "rewind", "forget"];
 /** Flags with which `mesh table` and `mesh topics` change data. */
-const CHANGING_FLAGS = ["set", "delete", "import", "retry", "discard", "rewind", "forget"];
+const CHANGING_FLAGS = ["set", "delete", "import", "retry", "discard", "rewind", "forget", "acceptLoss"];
 /** The commands that accept a topic of a linked mesh, in addition to the topics of the node's own mesh. */
 const OF_TOPICS = ["read", "append", "table", "sink"];
 
@@ -60,40 +72,98 @@ export class AnsweredByNode extends Error {
   }
 }
 
-interface Flags extends ClientOptions {
-  readonly mesh?: string | readonly string[];
-  readonly seed?: readonly string[];
-  readonly ticket?: string;
-  readonly authority?: string;
+/** Runs a command line in this process, as if the process were that of the given node. */
+type RunBeside = (args: readonly string[], beside: Beside) => Promise<number>;
+
+/** Makes `dataDir` hold the directory that the user has named, with whichever of the two flags. */
+export function settleMeshFlags({ cwd }: Io, command: Command): void {
+  const { node } = command.opts<MeshFlags>();
+  if (node === undefined || !hasMeshFlag(command, "--data-dir")) return;
+  // `mesh events --node NAME` is the earlier spelling of `--about NAME`.
+  if (command.name() === "events" && !node.includes("/") && !existsSync(socketOf(resolve(cwd, node))))
+    command.setOptionValue("about", node.toLowerCase()).setOptionValue("node", undefined);
+  else command.setOptionValueWithSource("dataDir", node, "cli");
 }
 
 /**
- * Forwards the command to a running node if one should run it, and then throws `AnsweredByNode`. Returns normally if
- * the command has to run in this process.
+ * Lets a node run the command if one should, and then throws `AnsweredByNode`. Returns normally if the command has to
+ * run in this process.
  */
-export async function leaveToNode({ io }: CommandContext, command: Command, args: readonly string[]): Promise<void> {
-  const answerer = answererOf(command);
-  if (answerer === undefined) return;
-  const flags = command.opts<Flags>();
-  const node = chosenNode(command) ?? directoryOfNode(io, flags.dataDir);
-  if (node === undefined) {
-    const console = answerer === "console" ? findConsoleIfAny(io, flags) : undefined;
-    // Always use a console that the user has specified. An automatically found console may be restarting, so use it
-    // only if it accepts connections. Otherwise try a node. If no node answers either, the command reports the
-    // console's error.
-    const isNamed = [flags.url, flags.dataDir, readVariable(io.env, "MESH_CONSOLE_URL")].some(
-      (name) => name !== undefined,
-    );
-    if (console !== undefined && (isNamed || (await isListening(console.url)))) return;
-    // The user has named a console's directory, but no console runs there. Do not fall back to a node, so that the
-    // command reports that the console is down.
-    if (answerer === "console" && (flags.dataDir ?? DEFAULT_DATA_DIR) !== DEFAULT_DATA_DIR) return;
-    // With one of these flags, the command joins the mesh by itself, and needs no running node to execute it. The same
-    // is true of `mesh console` if it is given a mesh's name.
-    if (flags.seed !== undefined || flags.ticket !== undefined || flags.authority !== undefined) return;
-    if (command.name() === "console" && (flags.mesh !== undefined || io.env.MESH_ID?.trim())) return;
-  }
+export async function leaveToNode(
+  context: CommandContext,
+  command: Command,
+  args: readonly string[],
+  run: RunBeside,
+): Promise<void> {
+  const { io } = context;
+  const use = meshUseOf(command);
+  if (use === undefined || use === "authority" || use === "local") return;
+  const flags = command.opts<MeshFlags>();
+  // In some commands, `--mesh` is a list.
   const mesh = typeof flags.mesh === "string" ? flags.mesh : undefined;
+  const node = namedNode(io, command);
+  if (node === undefined) {
+    // With one of these flags, the command joins the mesh by itself, and needs no running node to execute it.
+    const joins = (flags.seed ?? flags.ticket ?? flags.authority) !== undefined;
+    if (joins && callsConsole(command)) throw new AnsweredByNode(await inTemporaryNode(context, flags, args, run));
+    if (joins || flags.url !== undefined) return;
+    if (command.name() === "console" && (flags.mesh !== undefined || io.env.MESH_ID?.trim())) return;
+    if (callsConsole(command) && (await usesConsoleHere(io, flags, mesh))) return;
+  }
+  const useInstalled = async () => {
+    context.console = await installedConsole(io, mesh ?? firstOf(flags.mesh), node);
+  };
+  if (use === "history") await useInstalled();
+  if (context.console !== undefined) return;
+  await askRunningNode(io, command, args, node, mesh);
+  if (use === "console") await useInstalled();
+}
+
+const firstOf = (meshes: string | readonly string[] | undefined): string | undefined => [meshes].flat()[0];
+
+/** Whether the command calls the console that its variables, its `--data-dir` or `./.mesh` name. */
+async function usesConsoleHere(io: Io, flags: MeshFlags, mesh: string | undefined): Promise<boolean> {
+  // If the user has named a console's directory, no node answers in its place, even if that console is down.
+  if ((flags.dataDir ?? DEFAULT_DATA_DIR) !== DEFAULT_DATA_DIR) return true;
+  const console = findConsoleIfAny(io, flags);
+  if (console === undefined) return false;
+  // A console that was found without the user's help may be restarting, or may show other meshes.
+  return (flags.dataDir ?? readVariable(io.env, "MESH_CONSOLE_URL")) !== undefined || serves(console, mesh);
+}
+
+/** Runs a console's command in a node that joins the mesh only for this command. Resolves with the exit code. */
+function inTemporaryNode(context: CommandContext, flags: MeshFlags, args: readonly string[], run: RunBeside) {
+  const given = firstOf(flags.mesh);
+  return useNode(context, { ...flags, ...(given && { mesh: given }) }, async (node, mesh) => {
+    const local = new LocalConsole(node);
+    // The node only observes the mesh, so the command must be told which mesh the user means.
+    const end = args.includes("--") ? args.indexOf("--") : args.length;
+    const all = given === undefined ? args.toSpliced(end, 0, "--mesh", mesh) : args;
+    return run(all, { node, console: (load) => local.open(load) }).finally(() => local.close());
+  });
+}
+
+/** Throws MESH_E_USAGE if the command's console does not show the mesh that `--mesh` names. */
+export async function checkConsoleMesh(context: CommandContext, command: Command): Promise<void> {
+  const flags = command.opts<MeshFlags>();
+  if (flags.mesh === undefined || !callsConsole(command) || !hasMeshFlag(command, "--mesh")) return;
+  const { node } = context;
+  const meshes = node === undefined ? await meshesOf(clientOf(context, flags)) : [node.mesh, ...node.observes];
+  if (meshes.includes(flags.mesh)) return;
+  throw undecided(
+    `${node?.name ?? "the console"} shows ${meshes.join(" and ")}, but not ${flags.mesh}`,
+    `name a node of ${flags.mesh} with --node DIR, or its console with --url`,
+  );
+}
+
+/** Throws `AnsweredByNode` when a running node has run the command. Returns normally if no suitable node runs. */
+async function askRunningNode(
+  io: Io,
+  command: Command,
+  args: readonly string[],
+  node: string | undefined,
+  mesh: string | undefined,
+): Promise<void> {
   // Extract the target's mesh from the last argument, as in `mesh cp notes.txt home.drop.239dc9:`.
   const [, targetMesh] = /^([^.:]+)\..*:/.exec(command.args.at(-1) ?? "") ?? [];
   const choice = {
@@ -102,7 +172,7 @@ export async function leaveToNode({ io }: CommandContext, command: Command, args
     targetMesh,
     changes: changesOf(command),
   };
-  const mayRepeat = node === undefined && ONLY_READS.includes(command.name()) && choice.changes === undefined;
+  const mayRepeat = node === undefined && ONLY_READS.includes(wordsOf(command)[0]!) && choice.changes === undefined;
   const ended = new Set<string>();
   let failure: NodeEnded | undefined;
   for (;;) {
@@ -123,18 +193,13 @@ export async function leaveToNode({ io }: CommandContext, command: Command, args
   }
 }
 
-async function isListening(url: string): Promise<boolean> {
-  const { hostname, port, protocol } = new URL(url);
-  const host = hostname.replace(/^\[|\]$/g, "");
-  const socket = outgoingSocket().connect(Number(port) || (protocol === "https:" ? 443 : 80), host);
-  try {
-    await once(socket, "connect", { signal: AbortSignal.timeout(CONNECT_MS) });
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket.destroy();
-  }
+/** Returns the data directory of the node that the user has named. Returns undefined if it is a console's directory. */
+function namedNode(io: Io, command: Command): string | undefined {
+  const { node, dataDir } = command.opts<MeshFlags>();
+  if (!hasMeshFlag(command, "--data-dir")) return node ?? directoryOfNode(io, dataDir);
+  if (!callsConsole(command)) return dataDir;
+  const hasConsole = node !== undefined && existsSync(join(resolve(io.cwd, node), "console.json"));
+  return node === undefined || hasConsole ? directoryOfNode(io, dataDir) : node;
 }
 
 /**
@@ -151,13 +216,17 @@ function directoryOfNode({ cwd }: Io, dataDir: string | undefined): string | und
 
 /** Prepares a command to run inside a node. Returns a cleanup function to call when the command has ended. */
 export async function prepareBeside(context: CommandContext, command: Command, beside: Beside): Promise<() => void> {
-  const answerer = answererOf(command);
-  if (answerer === undefined) throw usage("this command does not run in a node");
+  const use = meshUseOf(command);
+  if (use === undefined || use === "authority" || use === "local") throw usage("this command does not run in a node");
   if (isLeaf(beside.node)) {
     checkLeafCommand(beside.node, command);
     return () => {};
   }
-  if (answerer === "node") return () => {};
+  const { name, mesh: own, observes } = beside.node;
+  const { mesh = own } = command.opts<MeshFlags>();
+  if (use === "this node" && hasMeshFlag(command, "--mesh") && ![own, ...observes].includes(mesh))
+    throw undecided(`${name} takes no part in ${mesh}`, "leave out --mesh or --node");
+  if (!callsConsole(command)) return () => {};
   const load = async () => (await import("@meshwork/console")).startConsole;
   const { address, release } = await beside.console(load).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "ERR_MODULE_NOT_FOUND") throw error;

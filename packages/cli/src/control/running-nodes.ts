@@ -5,6 +5,7 @@
  * 2. the node in MESH_DATA_DIR
  * 3. the nodes below `./.mesh`
  * 4. the user's other nodes on this machine
+ * 5. the nodes that run as services
  *
  * The user has not explicitly chosen locations 3 and 4, so nodes of other users are ignored there
  * (console-client/file-owner.ts). If the command specifies no mesh but the file `mesh.env` does, a node in these two
@@ -15,9 +16,11 @@
  * requested, a member of the target's mesh is preferred. Nodes whose process is suspended are reported and skipped.
  *
  * A command that changes something never guesses its node. It asks the user to specify a node or mesh in two cases: a
- * stopped node comes before the first running node in the search order, or location 4 has several candidates.
+ * stopped node comes before the first running node in the search order, or location 4 or 5 has several candidates.
  */
+
 import { setMaxListeners } from "node:events";
+import { existsSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { resolve } from "node:path";
 import { MeshError } from "@meshwork/base";
@@ -31,6 +34,7 @@ import type { Io } from "../terminal/io.js";
 import { type Greeting, read } from "./messages.js";
 import { directoriesOfNodes, hasIdentity, isInUse } from "./node-directories.js";
 import { listedDirectories } from "./running-list.js";
+import { serviceDirectories } from "./services.js";
 import { addressOf, socketOf } from "./socket.js";
 
 const GREETING_MS = 5_000;
@@ -83,7 +87,9 @@ export async function findNode(
   io: Io,
   { node, mesh, targetMesh, except, isLinked = false, changes }: NodeChoice,
 ): Promise<Conversation | undefined> {
-  if (node !== undefined) return greetNamed(io, node);
+  // The directory of `mesh up` or `mesh console` is not a node's, but has the directories of its nodes below it.
+  const below = node === undefined ? [] : nodesBelow(resolve(io.cwd, node));
+  if (node !== undefined && below.length === 0) return greetNamed(io, node);
   const wanted = mesh ?? targetMesh;
   const isMember = ({ greeting }: Conversation) => greeting.mesh === wanted;
   const ofFile = mesh === undefined ? configuredMesh(io) : undefined;
@@ -94,10 +100,14 @@ export async function findNode(
   const mustBeSure = changes === "node" || (changes === "mesh" && mesh === undefined);
   const silent: string[] = [];
   let passed: string | undefined;
-  for (const { directories, kind } of placesOf(io)) {
+  for (const { directories, kind } of node === undefined
+    ? placesOf(io)
+    : [{ directories: below, kind: "named" } as const]) {
     const isFitting = (one: Conversation) => canAnswer(one) && (kind === "named" || !isForeign(one));
     const greeted = await greetAll(directories.slice(0, MAX_ASKED), isFitting);
     if (kind === "named" && greeted.closed[0] !== undefined) throw ofOtherUser(greeted.closed[0]);
+    if (kind === "service" && greeted.closed[0] !== undefined)
+      io.err(`the service in ${greeted.closed[0]} belongs to another user; run the command with sudo to use it\n`);
     silent.push(...greeted.silent);
     const fitting = greeted.answered
       .filter(isFitting)
@@ -125,6 +135,8 @@ export async function findNode(
       io.err(`asking ${name}; --node DIR or --mesh chooses another node\n`);
     return chosen;
   }
+  if (node !== undefined && silent.length === 0)
+    throw new MeshError("MESH_E_UNREACHABLE", `no node${mesh === undefined ? "" : ` of ${mesh}`} runs below ${node}`);
   if (silent.length === 0) return undefined;
   // Only unresponsive nodes were found. That is an error if the user has named no mesh. Otherwise only warn: these
   // nodes may belong to other meshes, and the command can still join the named mesh with a temporary node.
@@ -141,17 +153,24 @@ export async function findNode(
 function doubtAbout(
   found: readonly Conversation[],
   changes: NodeChoice["changes"],
-  kind: "named" | "here" | "elsewhere",
+  kind: "named" | "here" | "elsewhere" | "service",
   passed: string | undefined,
 ): string | undefined {
   const running = listOf(found.map(describeRunning));
   if (passed !== undefined)
     return `the node in ${passed} does not answer, and this command does not change ${running} unless you name it`;
   const choices = new Set(found.map(({ greeting }) => (changes === "node" ? greeting.dataDir : greeting.mesh)));
-  return kind === "elsewhere" && choices.size > 1
+  return (kind === "elsewhere" || kind === "service") && choices.size > 1
     ? `no node runs below ${DEFAULT_DATA_DIR}, but several elsewhere: ${running}`
     : undefined;
 }
+
+const nodesBelow = (directory: string): string[] =>
+  hasIdentity(directory) || existsSync(socketOf(directory))
+    ? []
+    : directoriesOfNodes(directory).filter(
+        (each) => existsSync(socketOf(each)) && !isOfOtherUser(socketOf(each), each),
+      );
 
 async function greetNamed(io: Io, given: string): Promise<Conversation> {
   const directory = resolve(io.cwd, given);
@@ -159,7 +178,7 @@ async function greetNamed(io: Io, given: string): Promise<Conversation> {
   if (found === "closed") throw ofOtherUser(directory);
   if (found === "silent") throw new MeshError("MESH_E_UNREACHABLE", describeSilent([directory]));
   if (found !== "none") return found;
-  const running = hasIdentity(directory) ? [] : await runningNodes(io);
+  const running = hasIdentity(directory) ? [] : (await runningNodes(io)).running.map(describeRunning);
   if (running.length > 0)
     throw new MeshError("MESH_E_UNREACHABLE", `no node runs in ${directory}, but these do: ${listOf(running)}`);
   throw new MeshError(
@@ -170,12 +189,14 @@ async function greetNamed(io: Io, given: string): Promise<Conversation> {
   );
 }
 
-/** Returns the name and data directory of each running node, for use in a message. */
-async function runningNodes(io: Io): Promise<string[]> {
+/** Returns the running nodes that commands can find. `closed` lists the directories that this user may not open. */
+export async function runningNodes(io: Io) {
   const directories = new Set([...placesOf(io)].flatMap((place) => place.directories));
-  const { answered } = await greetAll([...directories].slice(0, MAX_ASKED), () => true);
+  const { answered, silent, closed } = await greetAll([...directories].slice(0, MAX_ASKED), () => true);
   for (const { socket } of answered) socket.destroy();
-  return answered.sort(byName).map(describeRunning);
+  // One node can be found under two paths.
+  const running = [...new Map(answered.sort(byName).map((each) => [each.greeting.name, each])).values()];
+  return { running, silent, closed };
 }
 
 function listOf(names: readonly string[]): string {
@@ -210,7 +231,8 @@ const leavesLast = (a: Conversation, b: Conversation) =>
 
 const byName = (a: Conversation, b: Conversation) => a.greeting.name.localeCompare(b.greeting.name);
 
-function* placesOf({ env, cwd }: Io) {
+function* placesOf(io: Io) {
+  const { env, cwd } = io;
   const named = env.MESH_DATA_DIR?.trim();
   if (named) yield { directories: [resolve(cwd, named)], kind: "named" } as const;
   const root = resolve(cwd, DEFAULT_DATA_DIR);
@@ -220,6 +242,7 @@ function* placesOf({ env, cwd }: Io) {
   if (readVariable(env, "MESH_CONSOLE_URL") !== undefined) return;
   const listed = listedDirectories(env).filter((directory) => !below.includes(directory));
   yield { directories: listed.filter((one) => !isOfOtherUser(socketOf(one), one)), kind: "elsewhere" } as const;
+  yield { directories: serviceDirectories(io), kind: "service" } as const;
 }
 
 /**

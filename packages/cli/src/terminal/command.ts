@@ -3,7 +3,7 @@
 import { listItems, type Quantity, readQuantity } from "@meshwork/base";
 import type { startConsole } from "@meshwork/console";
 import { type MeshNode, pathList } from "@meshwork/node";
-import { type Command, InvalidArgumentError, Option } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import type pc from "picocolors";
 import type { Io } from "./io.js";
 
@@ -52,41 +52,6 @@ export interface CommandContext {
   /** Sets the exit code. It applies only if the command ends without throwing. */
   setExitCode(code: number): void;
 }
-
-/**
- * Says whether a command gets its data from a console or from one of the user's nodes. Some commands need neither, and
- * have no `Answerer`.
- */
-export type Answerer = "console" | "node";
-const answerers = new WeakMap<Command, Answerer>();
-
-export function answeredBy(command: Command, answerer: Answerer): Command {
-  answerers.set(command, answerer);
-  return command;
-}
-
-const NODE_FLAG = "--node <dir>";
-
-const ALIAS_FLAG = "--data-dir <dir>";
-
-/** Adds `--node`, and `--data-dir` as its alias if the command does not already have that option. */
-export function withNodeOptions(command: Command): Command {
-  command.option(NODE_FLAG, "data directory of the running node to use (default: a node that runs here)");
-  if (command.options.some(({ long }) => long === "--data-dir")) return command;
-  return command.addOption(new Option(ALIAS_FLAG, "the same as --node").conflicts("node"));
-}
-
-/**
- * Returns the data directory that `--node` or its alias names. It ignores the `--node` of `mesh events`, which has
- * another meaning.
- */
-export function chosenNode(command: Command): string | undefined {
-  const { node, dataDir } = command.opts<{ node?: string; dataDir?: string }>();
-  const has = (wanted: string) => command.options.some(({ flags }) => flags === wanted);
-  return (has(NODE_FLAG) ? node : undefined) ?? (has(ALIAS_FLAG) ? dataDir : undefined);
-}
-
-export const answererOf = (command: Command): Answerer | undefined => answerers.get(command);
 
 export function jsonOption(): Option {
   return new Option("--json", "print JSON on standard output");

@@ -16,6 +16,8 @@ import { partsOf } from "./input-parts.js";
 export interface Place {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
+  /** The directory that holds the data directories of this machine's services. Without it, commands find none. */
+  readonly servicesDir?: string;
 }
 
 export interface Io extends Place {
@@ -105,6 +107,7 @@ export function processIo(args: readonly string[] = []): Io {
   });
   const signals = stopSignals();
   const io: Io = {
+    servicesDir: process.env.MESH_SERVICES_DIR?.trim() || "/var/lib/meshwork",
     out,
     err,
     flushed: async () => {

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
-import { MeshError, type MeshErrorCode } from "@meshwork/base";
+import { MeshError, type MeshErrorCode, nearestWord } from "@meshwork/base";
 import type { Events, LocalTopic, StoredConsumer } from "@meshwork/events";
 import { type DirectoryEntry, isLocalTopic, keepsTopic, parseKeptName } from "@meshwork/protocol";
 import type { MeshNode } from "../api/types.js";
@@ -57,8 +57,19 @@ export async function untilKept(node: MeshNode, mesh: string, topic: string): Pr
 }
 
 export function notKept(node: MeshNode, mesh: string, topic: string): MeshError {
-  const isAlone = node.directory.entries({ mesh }).every(({ id }) => id === node.id);
   const hint = `start one with \`mesh node --keep ${topic}\`, or with the option keep: ["${topic}"]`;
+  const members = node.directory.entries({ mesh });
+  const meant = nearestWord(
+    members.flatMap(({ record }) => record.keeps ?? []),
+    topic,
+  );
+  if (meant !== undefined && meant !== topic && meant !== "*")
+    return refusal(
+      "MESH_E_NO_CANDIDATE",
+      `no node of ${mesh} keeps the topic ${topic}`,
+      `did you mean ${meant}? If not, start a keeper with \`mesh node --keep ${topic}\``,
+    );
+  const isAlone = members.every(({ id }) => id === node.id);
   if (isAlone)
     return refusal(
       "MESH_E_NO_CANDIDATE",

@@ -2,29 +2,16 @@
 
 import type { AdmissionMode } from "@meshwork/protocol";
 import type { Command } from "commander";
-import { collect, jsonOption } from "../../terminal/command.js";
+import { jsonOption } from "../../terminal/command.js";
+import { type MeshFlags, withMeshFlags } from "../../terminal/mesh-flags.js";
 import { ownLines } from "../../terminal/plain-text.js";
 
-export interface AuthorityFlags {
-  readonly authority?: string;
-  readonly seed?: string[];
+export interface AuthorityFlags extends MeshFlags {
   readonly json?: boolean;
 }
 
-/** Adds the options of all commands that join the mesh with the authority's file. */
-export function withAuthority(command: Command): Command {
-  return command
-    .option(
-      "--authority <file>",
-      "file of the authority (default: MESH_AUTHORITY, then <mesh>.authority here or in ./.mesh)",
-    )
-    .option(
-      "--seed <seed>",
-      "member to reach the mesh through: <node id>@<host:port>; repeat it for several (default: the nodes that run here, then the console's node)",
-      collect,
-    )
-    .addOption(jsonOption());
-}
+/** Adds `--json` and the flags that find the mesh to a command that joins the mesh with the authority's file. */
+export const withAuthority = (command: Command): Command => withMeshFlags(command, "authority").addOption(jsonOption());
 
 export const MODE_TEXT: Readonly<Record<AdmissionMode, string>> = {
   open: "every node may join",

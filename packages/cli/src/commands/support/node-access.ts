@@ -9,31 +9,21 @@ import { parseTicket } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { authorityHere, openAuthority } from "../../authority/find-authority.js";
 import { findSeeds } from "../../authority/find-seeds.js";
-import { asTemporaryNode } from "../../authority/temporary-node.js";
+import { asTemporaryNode, type Entry } from "../../authority/temporary-node.js";
 import { ticketOf } from "../../authority/ticket-source.js";
 import { connectConsole } from "../../console-client/console-client.js";
 import { configuredMesh } from "../../settings/configured-node.js";
-import { answeredBy, type CommandContext, collect, jsonOption, withNodeOptions } from "../../terminal/command.js";
+import { type CommandContext, jsonOption } from "../../terminal/command.js";
 import { undecided } from "../../terminal/failure.js";
 import type { Io } from "../../terminal/io.js";
-import type { AuthorityFlags } from "./authority-options.js";
+import { type MeshFlags, withMeshFlags } from "../../terminal/mesh-flags.js";
 
-export interface NodeFlags extends AuthorityFlags {
-  readonly mesh?: string;
-  readonly ticket?: string;
+export interface NodeFlags extends MeshFlags {
+  readonly json?: boolean;
 }
 
-export function withNode(command: Command): Command {
-  return withNodeOptions(answeredBy(command, "node"))
-    .option("--mesh <mesh>", "mesh to use (default: MESH_ID, then the node's mesh)")
-    .option("--seed <seed>", "if no local node runs: member to reach the mesh through; repeat it for several", collect)
-    .option(
-      "--ticket <ticket>",
-      "if no local node runs and the mesh is closed: a ticket from `mesh invite --observer`; - reads standard input",
-    )
-    .option("--authority <file>", "if no local node runs and the mesh is closed: the authority's file")
-    .addOption(jsonOption());
-}
+/** Adds `--json` and the flags that find the mesh to a command that runs inside any node of the mesh. */
+export const withNode = (command: Command): Command => withMeshFlags(command, "node").addOption(jsonOption());
 
 /**
  * Throws if the node is of a version without idempotency keys, conditional changes and delays. After an upgrade, a
@@ -45,8 +35,15 @@ export function checkKnows(node: MeshNode, flag: "--idempotency-key" | "--if-id"
     throw undecided(`${node.name} runs a version that does not know ${flag}`, "restart the node");
 }
 
-const meshOfConsole = async (io: Io): Promise<string> =>
-  (await connectConsole(io, {}).call("GET /api/cluster")).console.mesh;
+/** Asks the console for its mesh. A failure is an error only if the user has named the console with `--url`. */
+async function meshOfConsole(io: Io, flags: MeshFlags): Promise<string | undefined> {
+  try {
+    return (await connectConsole(io, flags).call("GET /api/cluster")).console.mesh;
+  } catch (error) {
+    if (flags.url !== undefined) throw error;
+    return undefined;
+  }
+}
 
 /**
  * Runs `work` with a node of the mesh. If the command has to start a temporary node in an open mesh, `memberType` makes
@@ -59,17 +56,23 @@ export async function useNode<T>(
   memberType?: string,
 ): Promise<T> {
   if (beside !== undefined) return work(beside, flags.mesh ?? beside.mesh);
+  const entry = await entryOf(io, flags);
+  return asTemporaryNode({ ...entry, memberType }, (node) => work(node, entry.mesh));
+}
+
+/** Finds out how a command can join its mesh without a running node. Throws MESH_E_USAGE if it cannot. */
+export async function entryOf(io: Io, flags: MeshFlags): Promise<Entry> {
   const ticket = flags.ticket === undefined ? undefined : ticketOf(io, flags.ticket);
-  const named = flags.mesh ?? (ticket === undefined ? undefined : parseTicket(ticket).mesh);
-  const mesh =
-    named ?? (io.env.MESH_ID?.trim() || configuredMesh(io) || (await meshOfConsole(io).catch(() => undefined)));
-  const seeds = mesh === undefined ? [] : await findSeeds(io, mesh, flags.seed);
+  const file = ticket === undefined && flags.authority !== undefined ? openAuthority(io, flags) : undefined;
+  const named = flags.mesh ?? (ticket === undefined ? file?.mesh : parseTicket(ticket).mesh);
+  const configured = flags.url === undefined ? io.env.MESH_ID?.trim() || configuredMesh(io) : undefined;
+  const mesh = named ?? configured ?? (await meshOfConsole(io, flags));
+  const seeds = mesh === undefined ? [] : await findSeeds(io, mesh, flags.seed, flags);
   if (mesh === undefined || (seeds.length === 0 && ticket === undefined))
     throw undecided(
       mesh === undefined ? "no node runs here" : `no node of ${mesh} runs here`,
       "start one with `mesh node`, or name another with --node DIR. Without a node, name the --mesh and a member with --seed",
     );
-  const isClosed = ticket === undefined && (flags.authority !== undefined || authorityHere(io.cwd, mesh) !== undefined);
-  const authority = isClosed ? openAuthority(io, { mesh, authority: flags.authority }) : undefined;
-  return asTemporaryNode({ mesh, seeds, ticket, authority, memberType }, (node) => work(node, mesh));
+  const isClosed = ticket === undefined && authorityHere(io.cwd, mesh) !== undefined;
+  return { mesh, seeds, ticket, authority: file ?? (isClosed ? openAuthority(io, { mesh }) : undefined) };
 }

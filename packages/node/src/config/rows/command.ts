@@ -144,6 +144,11 @@ export const CONSOLE = {
     help: "token of the console in --url",
     helpOrder: 460,
   },
+  MESH_SERVICES_DIR: {
+    unit: "path",
+    default: "/var/lib/meshwork",
+    text: "The directory in which `mesh` commands look for the nodes and consoles that run as services. Set it in the command's environment, not in a settings file.",
+  },
   MESH_CONSOLE_READ_TOKEN: {
     unit: "text",
     default: "the token of the last start, or a random one",
