@@ -1,4 +1,6 @@
+import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
+import { csvLine, parseCsv } from "./csv.js";
 import { isSameValue, membersOf, objectOf } from "./json-texts.js";
 import { readTableFile } from "./read-file.js";
 import { csvLines, jsonLines } from "./write-file.js";
@@ -125,6 +127,46 @@ test("an export is read back unchanged, into the same table and into an empty on
       }
   }
   expect(csvLines([["=a", '"@b"']])).toEqual(["key,value", '"""=a""","""@b"""']);
+});
+
+const CSV_PIECES = ['"', '""', ",", ";", "\t", "|", " ", "\n", "a", "é", "1", "\\", "'", "😀"];
+
+test("random cells survive each dialect of CSV, with the lines on which their rows begin", () => {
+  const random = new Random(1, "csv cells");
+  const some = <T>(most: number, make: () => T) => Array.from({ length: random.intBetween(1, most) }, make);
+  for (let round = 0; round < 500; round++) {
+    const [separator, end] = [random.pick([",", ";", "\t", "|"]), random.pick(["\n", "\r\n", "\r"])];
+    const cell = () =>
+      some(5, () => random.pick(CSV_PIECES))
+        .join("")
+        .trim();
+    const written = (text: string) =>
+      text.includes("\n") || random.chance(0.3) ? ` "${text.replaceAll('"', '""')}" ` : csvLine([text], separator);
+    let text = `sep=${separator}\n`;
+    const rows = some(5, () => {
+      const row = { line: text.split("\n").length, cells: [...some(3, cell), "last"] };
+      text += row.cells.map(written).join(separator) + random.pick(["\n", "\n\n", `${separator}\n`]);
+      return row;
+    });
+    const file = (random.chance(0.5) ? text.slice(0, -1) : text).replaceAll("\n", end);
+    expect(parseCsv(file), JSON.stringify(file)).toEqual({ separator, rows });
+  }
+});
+
+test("random text is split without losing a letter, or is refused with its line", () => {
+  const random = new Random(1, "csv text");
+  const lettersOf = (text: string) => text.replace(/[",;|\s]/g, "");
+  for (let round = 0; round < 2_000; round++) {
+    const file = Array.from({ length: random.int(20) }, () => random.pick([...CSV_PIECES, "\r", "\0"])).join("");
+    let cells: string[];
+    try {
+      cells = parseCsv(file).rows.flatMap((row) => row.cells);
+    } catch (error) {
+      expect((error as Error).message, JSON.stringify(file)).toMatch(/^line \d+: a cell begins with a quote/);
+      continue;
+    }
+    expect(lettersOf(cells.join("")), JSON.stringify(file)).toBe(lettersOf(file));
+  }
 });
 
 test("values are compared by all their digits, but not by their spelling", () => {
