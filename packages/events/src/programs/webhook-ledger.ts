@@ -75,6 +75,8 @@ interface Loaded {
   readonly end: AbortController;
   readonly isHeld: boolean;
   checkpoint: Checkpoint | undefined;
+  /** Whether the stored record says that the receiver fails. Undefined after a failed write. */
+  isFailing: boolean | undefined;
 }
 
 export class WebhookLedger {
@@ -183,6 +185,16 @@ export class WebhookLedger {
     if (!this.#loaded!.end.signal.aborted) await this.#save();
   }
 
+  /** Tells the keepers whether the receiver fails. If the write fails, the next call repeats it. */
+  setFailing(isFailing: boolean): void {
+    if (!this.isCurrent) return;
+    const loaded = this.#loaded!;
+    if (loaded.isFailing === isFailing) return;
+    loaded.isFailing = isFailing;
+    loaded.store.about = { ...loaded.store.about, isFailing: isFailing || undefined };
+    this.#save().catch(() => (loaded.isFailing = undefined));
+  }
+
   /** Hands the position to a keeper before the lease ends, so that the next sink repeats nothing. */
   async finish(): Promise<void> {
     if (this.isCurrent) await this.#save([], this.#topic.isKept ? 0 : 1);
@@ -203,7 +215,9 @@ export class WebhookLedger {
     this.#signal.throwIfAborted();
     const [done, again, end] = [new Position(), new Position(), new AbortController()];
     if (known === undefined && isHeld) await this.#begin(store, again);
-    const loaded: Loaded = { store, done, again, end, isHeld, checkpoint: undefined };
+    // A restart of the sink must not end the alert about a receiver that still fails.
+    const isFailing = known?.about?.isFailing === true;
+    const loaded: Loaded = { store, done, again, end, isHeld, checkpoint: undefined, isFailing };
     const merge = (record: GroupRecord) => {
       if (!done.contains(record.done)) loaded.checkpoint = undefined;
       done.merge(record.done);
@@ -219,7 +233,13 @@ export class WebhookLedger {
     if (!isHeld) return;
     void this.#followRequests(loaded).catch(() => end.abort());
     const node = host.members.byId(host.self.id)?.name;
-    store.about = { sink: label.slice(-MAX_NAME_CHARS), isWebhook: true, node, sinceMs };
+    store.about = {
+      sink: label.slice(-MAX_NAME_CHARS),
+      isWebhook: true,
+      node,
+      sinceMs,
+      ...(isFailing && { isFailing }),
+    };
     // Write before the first request. A sink whose disk is full then sends nothing, instead of one event again and again.
     await this.#save();
   }

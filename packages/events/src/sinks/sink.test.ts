@@ -71,6 +71,22 @@ test("the history does not linger, and a graceful stop stores what does", () =>
     expect([target.content.ids.length, target.connections]).toEqual([2, 0]);
   }));
 
+test("a sink that waits for a fuller batch notices a dead target, and stores the batch when the target is back", () =>
+  inShop(async (mesh, office, target) => {
+    let isFailing = false;
+    await office.append("sales", "history");
+    const more = { limits: { lingerMs: 240_000 }, onFailing: (value: boolean) => (isFailing = value) };
+    const { kinds } = startSink(mesh, target, "sink", more);
+    await mesh.until(() => kinds().includes("caught-up"));
+    await office.append("sales", "new");
+    await mesh.sleep(12_000);
+    target.isDown = true;
+    await mesh.until(() => isFailing, 40_000);
+    target.isDown = false;
+    await mesh.until(() => !isFailing, 15_000);
+    expect(target.content.ids).toHaveLength(2);
+  }));
+
 test("only a target without a position begins at the given time", () =>
   inShop(async (mesh, office, target) => {
     for (const round of numbers(2)) {

@@ -3,7 +3,8 @@
  *
  * 1. The target stores events and their position in one transaction. It refuses the events if its stored position
  *    differs from the position that the sink expects.
- * 2. The sink asks for the target's position after each failure or refused batch, and regularly while it is idle.
+ * 2. The sink asks for the target's position after each failure or refused batch, and regularly while it is idle
+ *    or waits for a fuller batch.
  * 3. If that position is not the expected one, the sink reads the topic again from there.
  * 4. If another sink has moved the position forward, this sink goes on standby. It takes over again if the same events
  *    stay unstored from one check to the next. This rule only saves work: rule 1 alone prevents duplicates.
@@ -141,11 +142,12 @@ export class Sink {
           if (stopping.aborted) break;
           if (isFatal?.(error, this.#expected !== undefined)) throw error;
           report({ kind: "failed", error });
-          if (clock.nowMs() - FAILING_MS >= (this.#link.failingSinceMs ?? clock.nowMs()))
-            this.#options.onFailing?.(true);
+          // The pause that a target asks for counts in advance, because it may last for hours.
+          const askedMs = error instanceof TryLater ? error.afterMs : 0;
+          if (clock.nowMs() + askedMs - (this.#link.failingSinceMs ?? Infinity) >= FAILING_MS) this.#setFailing(true);
           if (this.#readAhead === undefined && clock.nowMs() - this.#unknownSinceMs >= UNKNOWN_MS) this.#readAfter("");
           const pauseMs = backOffMs(FIRST_RETRY_MS, MAX_RETRY_MS, this.#failures++) * (0.75 + random() / 2);
-          await sleep(clock, Math.max(pauseMs, error instanceof TryLater ? error.afterMs : 0), stopping);
+          await sleep(clock, Math.max(pauseMs, askedMs), stopping);
         }
       }
       if (this.#link.offers("finish"))
@@ -302,9 +304,25 @@ export class Sink {
         if (!this.#hasCaughtUp) void this.#explainStall(readAhead);
         return;
       }
-      await readAhead.until(() => readAhead.hasFullBatch || hasHistory(), this.#lingerMs);
+      if (!(await this.#linger(readAhead, () => readAhead.hasFullBatch || hasHistory()))) return;
       const isWanted = this.#stopping.signal.aborted ? !cutOff.aborted : readAhead.ended === undefined;
       if (!isWanted || !(await this.#store(readAhead))) return;
+    }
+  }
+
+  /**
+   * Waits for more events. The wait can last minutes, so the sink meanwhile checks its target as an idle sink does.
+   * After a failure, the events have waited long enough. Resolves with false if the target's position has changed.
+   */
+  async #linger(readAhead: ReadAhead, isReady: () => boolean): Promise<boolean> {
+    const { clock } = this.#options;
+    const endMs = clock.nowMs() + (this.#failures > 0 ? Math.min(LINGER_MS, this.#lingerMs) : this.#lingerMs);
+    for (;;) {
+      const leftMs = Math.max(0, endMs - clock.nowMs());
+      await readAhead.until(isReady, Math.min(leftMs, CHECK_MS));
+      if (leftMs <= CHECK_MS || isReady() || readAhead.ended !== undefined) return true;
+      const found = await this.#link.call("checkpoint", (target, timeoutMs) => target.checkpoint(timeoutMs));
+      if (found.position !== this.#expected!.position) return false;
     }
   }
 
@@ -361,7 +379,12 @@ export class Sink {
     if (this.#failures > 0) this.#tell("recovered");
     this.#failures = 0;
     this.#link.failingSinceMs = undefined;
-    this.#options.onFailing?.(false);
+    this.#setFailing(false);
+  }
+
+  #setFailing(isFailing: boolean): void {
+    this.#link.setFailing(isFailing);
+    this.#options.onFailing?.(isFailing);
   }
 
   #tell(

@@ -8,16 +8,16 @@
 import { MeshError } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
 import { unlessAborted } from "../timers.js";
-import { type ConnectToTarget, type SinkConnection, TryLater } from "./target.js";
+import { type ConnectToTarget, type SinkConnection, TargetDown, TryLater } from "./target.js";
 
 const ANSWER_MS = 30_000;
 /** The longest timeout for a call to the sink's target. This time is enough to send a full batch at 256 kbit/s. */
 const MAX_ANSWER_MS = 480_000;
 
-type Call = Exclude<keyof SinkConnection, "maxEvents" | "hasRetries">;
+type Call = Exclude<keyof SinkConnection, "maxEvents" | "hasRetries" | "setFailing">;
 
 export class TargetLink {
-  /** The start of the first call that has failed since the sink reset this field. `TryLater` is not a failure. */
+  /** The start of the first call that has failed since the sink reset this field. A mere `TryLater` is not a failure. */
   failingSinceMs: number | undefined;
   readonly #connect: ConnectToTarget;
   readonly #clock: Clock;
@@ -45,6 +45,10 @@ export class TargetLink {
 
   get maxEvents(): number | undefined {
     return this.#connection?.maxEvents;
+  }
+
+  setFailing(isFailing: boolean): void {
+    this.#connection?.setFailing?.(isFailing);
   }
 
   async call<T>(kind: Call, work: (connection: SinkConnection, timeoutMs: number) => Promise<T>): Promise<T> {
@@ -78,9 +82,8 @@ export class TargetLink {
     try {
       return await unlessAborted(work, this.#closed.signal);
     } catch (error) {
-      if (error instanceof TryLater) throw error;
-      this.failingSinceMs ??= startedAtMs;
-      this.disconnect();
+      if (error instanceof TargetDown || !(error instanceof TryLater)) this.failingSinceMs ??= startedAtMs;
+      if (!(error instanceof TryLater)) this.disconnect();
       throw error;
     } finally {
       cancel();

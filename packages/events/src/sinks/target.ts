@@ -72,6 +72,8 @@ export interface SinkConnection {
   readonly hasRetries?: boolean;
   /** Sends the next of these dead letters. */
   retry?(timeoutMs: number): Promise<void>;
+  /** A target that stores its own record in the mesh (`ownRecord`) adds to that record whether the target fails. */
+  setFailing?(isFailing: boolean): void;
   /** The last call of a sink that stops gracefully. */
   finish?(timeoutMs: number): Promise<void>;
 }
@@ -170,6 +172,9 @@ export class TryLater extends MeshError {
     this.afterMs = afterMs;
   }
 }
+
+/** Like `TryLater`, but the target is unreachable or broken. If this lasts, it raises the alert M037. */
+export class TargetDown extends TryLater {}
 
 export const badSinkSetting = (detail: string): MeshError =>
   new MeshError("MESH_E_BAD_OPTION", detail, { hint: "see docs/how-to/sinks.md" });

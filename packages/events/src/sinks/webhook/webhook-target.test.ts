@@ -46,6 +46,24 @@ test("a receiver that refuses everything gets few dead letters in ten minutes, a
     expect(textsAt(receiver).sort()).toEqual(numbers(100).sort());
   }));
 
+test.each([
+  [503, [{ target: expect.stringContaining("webhook-erp") }]],
+  [429, []],
+])("the keeper knows within 40 s whether a receiver that answers %i is down", (status, failing) =>
+  inShop(async (mesh, office, receiver) => {
+    const failingAfter = async (answer: number, ms: number) => {
+      receiver.react = () => answer;
+      await office.append("sales", "tea");
+      await mesh.sleep(ms);
+      return (await office.events.figures()).find(({ topic }) => topic === "sales")!.failingSinks ?? [];
+    };
+    receiver.startSink(mesh.start("erp"));
+    expect(await failingAfter(200, 10_000)).toEqual([]);
+    expect(await failingAfter(status, 40_000)).toMatchObject(failing);
+    expect(await failingAfter(200, 15_000)).toEqual([]);
+  }),
+);
+
 test("a batch is sent again under its id, and is halved until the refused event is alone", () =>
   inShop(async (mesh, office, receiver) => {
     await office.appendAll("sales", numbers(200));

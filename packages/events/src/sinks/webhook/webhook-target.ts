@@ -21,6 +21,7 @@ import {
   SetupError,
   type SinkBatch,
   type SinkConnection,
+  TargetDown,
   type TargetHost,
   TryLater,
 } from "../target.js";
@@ -148,6 +149,11 @@ class Connection implements SinkConnection {
     await this.#ledger.settle(retry);
   }
 
+  setFailing(isFailing: boolean): void {
+    // `mesh sink` may run inside a node of an earlier version, whose ledger lacks this method.
+    this.#ledger.setFailing?.(isFailing);
+  }
+
   finish(): Promise<void> {
     return this.#ledger.finish();
   }
@@ -162,10 +168,10 @@ class Connection implements SinkConnection {
       try {
         return await unlessAborted(this.#post(signed(request, keys(), clock.wallMs()), signal), signal);
       } catch (error) {
-        if (error instanceof MeshError) throw new TryLater(error.detail, error.hint);
+        if (error instanceof MeshError) throw new TargetDown(error.detail, error.hint);
         const why = signal.aborted ? `has not answered for ${Math.round(limitMs / 1_000)} s` : "cannot be reached";
         const cause = signal.aborted ? "" : `: ${(error as Error).message}`;
-        throw new TryLater(`the receiver ${why}${cause}`, "check the address, and that the receiver runs");
+        throw new TargetDown(`the receiver ${why}${cause}`, "check the address, and that the receiver runs");
       }
     });
     const verdict = verdictOf(answer);
@@ -174,7 +180,8 @@ class Connection implements SinkConnection {
     const afterMs = retryAfterMs(answer, clock.wallMs());
     const pause = afterMs > 0 ? `, and asks for a pause of ${Math.ceil(afterMs / 1_000)} s` : "";
     const hint = status === 401 || status === 403 ? explain(hintFor(status)) : hintFor(status);
-    throw new TryLater(`the receiver answered ${status}${pause}`, hint, afterMs);
+    // A receiver that limits the rate of requests works as it should.
+    throw new (status === 429 ? TryLater : TargetDown)(`the receiver answered ${status}${pause}`, hint, afterMs);
   }
 
   /** Throws `TryLater` while the refusal may be the fault of a setting, and not of this event. */
