@@ -1,4 +1,4 @@
-import { Log } from "@meshwork/log";
+import { Log, writerOf } from "@meshwork/log";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { GroupPosition } from "../state/group-position.js";
 import { RecordStore } from "../state/record-store.js";
@@ -33,6 +33,23 @@ test("all keepers know how many jobs a group runs, also while no job is done", (
       await mesh.until(async () => (await figures(keeper))?.done === 3, 20_000);
       expect(await figures(keeper)).toMatchObject({ done: 3, running: 0, waiting: 0 });
     }
+  }));
+
+test("the keepers know where a group last ran, also after their restart, and who writes the topic", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [first, shop] = [mesh.start("office", { keep }), mesh.start("shop")];
+    await shop.work("sales", { group: "print" }, () => {});
+    await mesh.sleep(5_000);
+    mesh.split("shop");
+    await append(first, 1);
+    await mesh.sleep(120_000);
+    await first.close();
+    const office = mesh.start("office", { keep });
+    await mesh.sleep(120_000);
+    expect((await office.events.figures())[0]).toMatchObject({
+      lastWriters: [writerOf(office.id)],
+      groups: [{ members: 0, waiting: 1, workerNodes: [writerOf(shop.id)] }],
+    });
   }));
 
 test("a keeper shares its reads of the log among all callers that ask how long the events of its groups have waited", () =>

@@ -8,7 +8,7 @@
  */
 
 import type { Share } from "@meshwork/base";
-import { Incarnations, joinLosses, type Log, Position, type ReadOffset } from "@meshwork/log";
+import { Incarnations, joinLosses, type Log, Position, type ReadOffset, writerOf } from "@meshwork/log";
 import { failedTopicOf, type GroupFigures, groupsTopicOf } from "@meshwork/protocol";
 import { delayCountsAt, EMPTY_TALLY, unfinishedIn } from "../state/due-counts.js";
 import type { ConsumerAbout, KafkaGroup } from "../state/record-format.js";
@@ -24,6 +24,8 @@ import { wantedBy } from "./wanted-events.js";
 
 const MAX_SHOWN = 1_000;
 const MAX_BROKEN_SHOWN = 10;
+/** The console needs the workers' nodes only for a group that stands still, to see whether their sites are offline. */
+const WORKER_NODES = { most: 4, idleMs: 60_000 } as const;
 
 interface Known {
   readonly records: RecordCache;
@@ -257,6 +259,9 @@ export class GroupProgress {
       const at = this.#topics.host.members.byId(node)?.name ?? node;
       return brokenAs === undefined ? [] : brokenAs === "" ? at : `${brokenAs} at ${at}`;
     });
+    const isStill = kind === "group" && open > 0 && this.#msSince(atMs) >= WORKER_NODES.idleMs;
+    const nodes = stored.members.length > 0 ? [...workers, ...stored.members] : [{ node: stored.about?.lastWorker }];
+    const workerNodes = isStill ? [...new Set(nodes.flatMap(({ node }) => (node ? writerOf(node) : [])))] : [];
     return {
       name,
       kind,
@@ -267,6 +272,7 @@ export class GroupProgress {
       waiting: open - running - ahead,
       failed: failed === undefined ? 0 : again.countDistinctLacking(failed.readable),
       members: workers.length,
+      ...(workerNodes.length > 0 && { workerNodes: workerNodes.slice(0, WORKER_NODES.most) }),
       ...(broken.length > 0 && { broken: broken.slice(0, MAX_BROKEN_SHOWN) }),
       ...(lost > 0 && (wantedBy(stored).wants === undefined ? { lost } : { maybeLost: lost })),
       idleMs: this.#msSince(atMs),

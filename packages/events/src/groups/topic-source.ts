@@ -62,6 +62,8 @@ export class TopicSource implements GroupSource {
   readonly #askedAtMs: number;
   readonly #warned = new Set<string>();
   #hasOpenedLetters = false;
+  /** The node of a worker that the stored record lists. If all workers leave, the record still names that node. */
+  #workerNode: string | undefined;
 
   constructor(options: TopicSourceOptions, kind: "group" | "alone" = "group") {
     const { topics, key, group } = options;
@@ -89,6 +91,7 @@ export class TopicSource implements GroupSource {
       return this.#store.load({ from: "disk", signal, share });
     });
     if (this.#options.subscription !== undefined) this.#store.about = { share: this.#options.subscription };
+    this.#workerNode = known?.members[0]?.node;
     if (known !== undefined) return this.#withLineages(known);
     const [done, again] = [new Position(), new Position()];
     done.merge(await this.#beginning(signal));
@@ -167,6 +170,10 @@ export class TopicSource implements GroupSource {
   }
 
   save(state: GroupState, running: number): Promise<number> {
+    const lastWorker = this.#workerNode;
+    this.#workerNode = state.members[0]?.node;
+    if (lastWorker !== undefined && this.#workerNode === undefined)
+      this.#store.about = { ...this.#store.about, lastWorker };
     return this.#store.saveGroup({ ...state, running, onOmitted: (part) => this.onFull(part, true) });
   }
 

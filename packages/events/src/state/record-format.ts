@@ -61,6 +61,8 @@ export interface ConsumerAbout {
   readonly derive?: string | undefined;
   /** The name of the node on which a sink or a `derive` has last run. */
   readonly node?: string | undefined;
+  /** The id of the node whose worker was the last to leave a group. It applies while the group has no workers. */
+  readonly lastWorker?: string | undefined;
   /** A sink whose target is still empty begins with the events from this Unix time on. */
   readonly sinceMs?: number | undefined;
   /** A sink's target records that it is complete up to this Unix time. Absent if the target records no such time. */
@@ -334,7 +336,7 @@ function aboutIn(fields: Fields | null): ConsumerAbout {
   const isFilter = (value: unknown) => typeof value === "string" && isKeyFilter(value);
   const isName = (value: unknown) => typeof value === "string" && value.length <= MAX_NAME_CHARS;
   const checks: Record<keyof ConsumerAbout, (value: unknown) => boolean> = {
-    ...{ key: isFilter, share: isFilter, sink: isName, derive: isName, node: isName },
+    ...{ key: isFilter, share: isFilter, sink: isName, derive: isName, node: isName, lastWorker: isName },
     ...{ sinceMs: Number.isSafeInteger, completeUntilMs: Number.isSafeInteger, isWebhook: (value) => value === true },
     ...{ lostJobs: Number.isSafeInteger, lostAfterRewinds: Number.isSafeInteger, isFailing: (value) => value === true },
   };

@@ -109,6 +109,11 @@ export interface GroupFigures {
   readonly failed: number;
   /** The number of workers in the group. */
   readonly members: number;
+  /**
+   * Lists up to four nodes at which the workers run or last ran, by the first 16 digits of their ids. Nodes that are
+   * alive come first. The field is set only while events wait and the group has been idle for a minute.
+   */
+  readonly workerNodes?: readonly string[];
   /** Names up to ten workers that fail jobs which other workers finish. The group gives them few jobs. */
   readonly broken?: readonly string[];
   /**
@@ -189,6 +194,8 @@ export interface TopicFigures
   /** The average rate of the last five minutes. Only keepers report it, once they have run for a minute. */
   readonly eventsPerMinute?: number;
   readonly writers: number;
+  /** The ids of up to five writers whose events have arrived last. Only keepers report them. */
+  readonly lastWriters?: readonly string[];
   /** Ids of writers whose events have branches, because an old backup was restored or a disk was copied. */
   readonly forks: readonly string[];
   /**

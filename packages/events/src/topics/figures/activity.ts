@@ -215,6 +215,12 @@ export class TopicActivity {
     });
   }
 
+  /** The ids of the writers. The writer whose events have arrived last comes last. */
+  get writerIds(): string[] {
+    this.#update();
+    return [...this.#writers.keys()];
+  }
+
   get figures(): Figures {
     this.#update();
     const writers = [...this.#writers].map(([id, writer]) => ({ id, ...writer }));

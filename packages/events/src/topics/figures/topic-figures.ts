@@ -22,6 +22,7 @@ import { meshNameOf } from "./reader-names.js";
 const MAX_READERS = 20;
 const MAX_CLIENTS = 20;
 const MAX_FORKS = 10;
+const MAX_LAST_WRITERS = 5;
 /** A reader whose lag exceeds this fraction of the keeper's retention limit may soon lose events. */
 const LATE_SHARE = 0.8;
 /** A Kafka group can commit without members, as Flink does. It counts as connected for this long after a commit. */
@@ -70,6 +71,7 @@ export async function figuresOf(
     sink?.isFailing && members > 0 ? { target: sink.target, node: sink.node } : [],
   );
   const eventsPerMinute = activity?.eventsPerMinute;
+  const lastWriters = activity?.writerIds.slice(-MAX_LAST_WRITERS) ?? [];
   const figures: TopicFigures = {
     topic: nameOf(key),
     keeps,
@@ -84,6 +86,7 @@ export async function figuresOf(
     ...(limits?.compact && { compacts: true }),
     ...(eventsPerMinute !== undefined && { eventsPerMinute }),
     ...(waitingSinceMs !== undefined && { waitingMs: Math.max(0, clock.wallMs() - waitingSinceMs) }),
+    ...(lastWriters.length > 0 && { lastWriters }),
     forks: forks.slice(0, MAX_FORKS),
     readers: mostImportantReaders(readers),
     ...(clients.length > 0 && { clients: clients.slice(0, MAX_CLIENTS) }),
