@@ -17,6 +17,7 @@ import { ageOf, currentOf, REPORT_CURRENT_MS, type Readers } from "../status/nod
 import { KeptTopics } from "./kept-topics.js";
 import { LostKeepers } from "./lost-keepers.js";
 import { TopicReports } from "./topic-reports.js";
+import { writtenTopics } from "./written-topics.js";
 
 const OPENED_WINDOW_MS = 60_000;
 const MIN_RATE_MS = 20_000;
@@ -71,6 +72,7 @@ export class FactsCollector {
     this.#rejected.add(nowMs, store.stats().rejectedSpans);
     const deaths = deathsOf(live, node, nowMs, (death) => outages.explains(death));
     const vanished = [...live.rows()].filter(({ state }) => state === "dead" || state === "expired");
+    const isWritten = writtenTopics(this.#model, rows, nowMs);
     return {
       nodes: rows.map((row) => this.#node(row, row.id!, oneSided.get(row.id!) ?? [], nowMs)),
       deaths,
@@ -82,10 +84,11 @@ export class FactsCollector {
         ...kept,
         isExcused:
           kept.lostForMs !== undefined &&
-          outages.mayLeaveTopics(kept.lastKeeper) &&
+          outages.isShop(kept.lastKeeper) &&
+          !isWritten(`${kept.mesh}/${kept.topic}`) &&
           !rows.some(({ name }) => name === kept.lastKeeper),
       })),
-      lostKeepers: this.#lostKeepers.collect(rows, nowMs),
+      lostKeepers: this.#lostKeepers.collect(rows, isWritten, nowMs),
       issuers: [node.mesh, ...node.observes].map((mesh) => this.#issuers(mesh, ids, nowMs)),
       console: {
         name: node.name,

@@ -4,6 +4,8 @@
  *
  * 1. A keeper that the roster lists is missed until it is back or retired.
  * 2. In the other cases, a topic misses a keeper until it has as many keepers as it had at most.
+ * 3. A shop is missed only by a topic that other sites go on writing, and that has no second keeper without the shop.
+ *    All hubs keep and write the topic of MQTT, so a further copy must not count.
  *
  * `FactsCollector` owns this object, which holds at most `MAX_KEEPERS` keepers. It forgets a departed keeper when no
  * topic misses that keeper any more.
@@ -16,6 +18,8 @@ import type { ConsoleModel } from "../model/model.js";
 const MAX_KEEPERS = 4_000;
 /** A node's record lists at most this many topics. */
 const MAX_DROPPED = 64;
+/** A topic with this many keepers survives the loss of a disk. */
+const ENOUGH_KEEPERS = 2;
 
 interface Keeper {
   readonly id: string;
@@ -47,13 +51,13 @@ export class LostKeepers {
   }
 
   /** `rows` are the live nodes. The result has two entries for each keeper: one for its absence, and one for its topics. */
-  collect(rows: readonly NodeRow[], nowMs: number): LostKeeperFacts[] {
+  collect(rows: readonly NodeRow[], isWritten: (key: string) => boolean, nowMs: number): LostKeeperFacts[] {
     const live = new Map(rows.map((row) => [row.id!, row]));
     const keepers = rows.filter(({ entry, type }) => entry?.record.keeps?.length && type !== CONSOLE_TYPE);
     for (const { id, name, mesh } of keepers)
       if (!this.#keepers.has(id!)) this.#add({ id: id!, name: name!, mesh }, []);
-    this.#addAbsent(live, keepers, nowMs);
     const countOf = counterOf(keepers);
+    this.#addAbsent(live, countOf, nowMs);
     const earlier = this.#most;
     this.#most = new Map();
     return [...this.#keepers.values()].flatMap((keeper) => {
@@ -68,9 +72,12 @@ export class LostKeepers {
         });
       const site = this.#model.rosters.siteOf(id);
       const isGone = keeper.goneAtMs !== undefined;
-      const isExcused = site?.state === "retired" || this.#model.outages.mayLeaveTopics(id);
-      const ofAbsence = isGone && !isExcused ? missing(keeper.keeps, site !== undefined) : [];
-      const ofDrop = isGone && isExcused ? [] : missing(keeper.dropped, false);
+      const isShop = this.#model.outages.isShop(id);
+      const isNeededFor = (topic: string) =>
+        site?.state !== "retired" &&
+        (!isShop || (countOf(`${mesh}/${topic}`) < ENOUGH_KEEPERS && isWritten(`${mesh}/${topic}`)));
+      const ofAbsence = isGone ? missing(keeper.keeps.filter(isNeededFor), site !== undefined) : [];
+      const ofDrop = missing(isGone ? keeper.dropped.filter(isNeededFor) : keeper.dropped, false);
       keeper.dropped = ofDrop.map(({ topic }) => topic);
       if (isGone && ofAbsence.length + ofDrop.length === 0) this.#keepers.delete(id);
       return [
@@ -92,16 +99,17 @@ export class LostKeepers {
   }
 
   /** Adds the keepers that departed before the console saw them, from the directory and from the rosters. */
-  #addAbsent(live: ReadonlyMap<string, NodeRow>, keepers: readonly NodeRow[], nowMs: number): void {
+  #addAbsent(live: ReadonlyMap<string, NodeRow>, countOf: Counter, nowMs: number): void {
     const { node, rosters, outages } = this.#model;
     const isNew = ({ id, type }: { id: string; type: string }) =>
-      !this.#keepers.has(id) && !live.has(id) && type !== CONSOLE_TYPE && !outages.mayLeaveTopics(id);
+      !this.#keepers.has(id) && !live.has(id) && type !== CONSOLE_TYPE;
     for (const { entry, sinceMs } of node.directory.departed()) {
       const { keeps = [] } = entry.record;
       if (keeps.length === 0 || !isNew(entry) || rosters.isRetired(entry.id)) continue;
       this.#add(entry, keeps, sinceMs);
-      const countOf = counterOf(keepers.filter((row) => row.entry!.firstSeenAtMs <= sinceMs));
-      for (const key of keeps.map((topic) => `${entry.mesh}/${topic}`)) this.#raise(key, countOf(key) + 1);
+      // The outage of a shop must not raise the number of keepers that its topics expect.
+      if (outages.isShop(entry.id)) continue;
+      for (const key of keeps.map((topic) => `${entry.mesh}/${topic}`)) this.#raise(key, countOf(key, sinceMs) + 1);
     }
     for (const copy of rosters.copies)
       for (const site of copy.sites)
@@ -118,14 +126,22 @@ export class LostKeepers {
   }
 }
 
-/** Returns a function that counts the keepers of `mesh/topic` among the rows. */
-function counterOf(keepers: readonly NodeRow[]): (key: string) => number {
-  const counts = new Map<string, number>();
-  for (const { mesh, entry } of keepers) {
+/** Counts the live keepers of `mesh/topic`. With `byMs`, it counts only those that the console had seen by that time. */
+type Counter = (key: string, byMs?: number) => number;
+
+function counterOf(keepers: readonly NodeRow[]): Counter {
+  /** The times at which the keepers of each topic were first seen, in ascending order. */
+  const times = new Map<string, number[]>();
+  for (const { mesh, entry } of keepers.toSorted((a, b) => a.entry!.firstSeenAtMs - b.entry!.firstSeenAtMs)) {
     const keys = new Set(entry!.record.keeps!.map((topic) => `${mesh}/${topic}`));
     // A keeper that names both a topic and its pattern counts only once.
-    for (const key of keys)
-      if (key === patternOf(key) || !keys.has(patternOf(key))) counts.set(key, 1 + (counts.get(key) ?? 0));
+    for (const key of keys) {
+      if (key !== patternOf(key) && keys.has(patternOf(key))) continue;
+      if (times.get(key)?.push(entry!.firstSeenAtMs) === undefined) times.set(key, [entry!.firstSeenAtMs]);
+    }
   }
-  return (key) => (counts.get(key) ?? 0) + (key === patternOf(key) ? 0 : (counts.get(patternOf(key)) ?? 0));
+  return (key, byMs = Number.POSITIVE_INFINITY) => {
+    const count = (each: string) => 1 + (times.get(each)?.findLastIndex((atMs) => atMs <= byMs) ?? -1);
+    return count(key) + (key === patternOf(key) ? 0 : count(patternOf(key)));
+  };
 }

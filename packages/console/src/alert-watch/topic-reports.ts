@@ -67,6 +67,8 @@ export class TopicReports {
 
   #factsOf(entry: Entry, keepers: readonly Entry[], nowMs: number): TopicFacts {
     const { row, topic, figures, atMs } = entry;
+    const lackedOf = (other: Entry) => this.#eventsBefore(other, atMs - SETTLED_MS) - (figures.events ?? 0);
+    const ahead = figures.events === undefined ? [] : keepers.filter((other) => lackedOf(other) > 0);
     return {
       node: row.name ?? row.key,
       mesh: row.mesh,
@@ -75,8 +77,8 @@ export class TopicReports {
       waiting: figures.waiting ?? 0,
       waitingMs: 1_000 * (figures.waitingSeconds ?? 0),
       ownShare: figures.ownShare ?? 0,
-      lacks:
-        figures.events === undefined ? 0 : Math.max(0, this.#eventsBefore(keepers, atMs - SETTLED_MS) - figures.events),
+      lacks: Math.max(0, ...ahead.map(lackedOf)),
+      keepersAhead: ahead.map((other) => other.row.name ?? other.row.key),
       lateReaders: figures.lateReaders ?? 0,
       damagedFiles: figures.damagedFiles ?? 0,
       missing: figures.missing,
@@ -88,12 +90,9 @@ export class TopicReports {
     };
   }
 
-  /** Returns the highest event count that any of the keepers had reported by the time `atMs`. */
-  #eventsBefore(keepers: readonly Entry[], atMs: number): number {
-    const counts = keepers.map((keeper) =>
-      this.#counts.get(keyAtNode(keeper))!.findLast((count) => count.atMs <= atMs),
-    );
-    return Math.max(0, ...counts.map((count) => count?.events ?? 0));
+  /** Returns the event count that the keeper had reported by the time `atMs`. */
+  #eventsBefore(keeper: Entry, atMs: number): number {
+    return this.#counts.get(keyAtNode(keeper))!.findLast((count) => count.atMs <= atMs)?.events ?? 0;
   }
 }
 
@@ -135,7 +134,7 @@ function readersOf({ row, figures }: Entry, keepers: readonly Entry[]): ReaderFa
  * Returns the groups for which this keeper has more recent figures than the other keepers. All keepers report the same
  * groups, but the alert rules must check each group only once.
  */
-function groupsOf({ row, figures }: Entry, keepers: readonly Entry[]): GroupFacts[] {
+function groupsOf({ row, figures, groups }: Entry, keepers: readonly Entry[]): GroupFacts[] {
   return [...(figures.groupDone?.keys() ?? [])].flatMap((name) => {
     const own = groupOf(figures, name);
     const isKnownBetter = keepers.some((other) => {
@@ -144,7 +143,8 @@ function groupsOf({ row, figures }: Entry, keepers: readonly Entry[]): GroupFact
       return knowsMore(theirs, own) || (!knowsMore(own, theirs) && other.row.id! < row.id!);
     });
     const { done: _, ...facts } = own;
-    return isKnownBetter ? [] : [facts];
+    const workerNodes = groups?.find((group) => group.kind === "group" && group.name === name)?.workerNodes;
+    return isKnownBetter ? [] : [{ ...facts, workerNodes }];
   });
 }
 

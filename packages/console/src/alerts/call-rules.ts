@@ -65,7 +65,8 @@ export function judgeCalls({ mesh, service, operation, perMinute, newest }: Call
     const at = { name: nodes.length === 1 ? nodes[0]! : null, mesh };
     const cause = nodes.length === 0 ? texts.cause : `${texts.cause} at ${listOf(nodes)}`;
     const judged = verdict(code, called, at, { value, ageMs: 0 }, limit, judgeNewest(newest, isBad, share), cause);
-    return { ...judged, ...texts, cause, by: nodes.slice(0, MAX_NAMED), ...(call !== undefined && { call }) };
+    const parts = bad.map(({ caller, node }) => [caller ?? "", node ?? ""]);
+    return { ...judged, ...texts, cause, parts, by: nodes.slice(0, MAX_NAMED), ...(call !== undefined && { call }) };
   };
   const failed = newest.filter(({ isFailed }) => isFailed).length;
   const p95Ms = newest.map(({ durationMs }) => durationMs).sort((a, b) => a - b)[Math.ceil(0.95 * newest.length) - 1]!;

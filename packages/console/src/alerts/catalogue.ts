@@ -277,7 +277,7 @@ export const ALERT_RULES = {
     title: "Group stands still",
     severity: "warn",
     meaning:
-      "Events are waiting for a group, and the group has not finished any event for five minutes. If its workers are still busy with events, the alert waits half an hour instead.",
+      "Events are waiting for a group, and the group has not finished any event for five minutes. If its workers are still busy with events, the alert waits half an hour instead. A group whose workers are all at offline sites does not raise this alert.",
     advice:
       "Start a program of the group, or restart the programs that hang. If nobody needs the group any more, remove it with `mesh topics TOPIC --forget GROUP`.",
     unit: "ms",
@@ -387,7 +387,7 @@ export const ALERT_RULES = {
     meaning:
       "A keeper is offline, or runs without a topic that it kept before. New events of its topics have fewer copies, and may exist on only one disk.",
     advice:
-      "Start the keeper, or retire it with `mesh sites retire` if it is gone for good. If the topic needs fewer keepers now, dismiss the alert. A shop that keeps topics for its own use raises no alert once you have set its time with `mesh sites expect`.",
+      "Start the keeper, or retire it with `mesh sites retire` if it is gone for good. If the topic needs fewer keepers now, dismiss the alert. A shop with an allowance from `mesh sites expect` raises this alert only if other sites write its topic, and fewer than two keepers are left.",
     unit: "nodes",
     raiseAfterMs: 30_000,
     clearAfterMs: 0,
@@ -407,7 +407,7 @@ export const ALERT_RULES = {
     title: "Sink fails",
     severity: "error",
     meaning:
-      "For over 20 seconds, a sink's database, NATS server or bucket has been unreachable or has refused the sink. The events wait at the keepers.",
+      "For over 20 seconds, a sink's database, NATS server, bucket or webhook has been unreachable or has refused the sink. The events wait at the keepers.",
     advice:
       "Check the sink's target, and read the error in the log of the sink's node. `mesh topics TOPIC` lists the sinks with their targets. The sink retries by itself.",
     unit: "readers",

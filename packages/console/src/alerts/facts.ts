@@ -75,6 +75,8 @@ export interface TopicFacts {
   readonly ownShare: number;
   /** How many events this keeper lacks, compared with the counts that other keepers reported at least 30 s earlier. */
   readonly lacks: number;
+  /** The names of the keepers that have these events. */
+  readonly keepersAhead?: readonly string[];
   readonly lateReaders: number;
   readonly damagedFiles: number;
   /** How many events the node has lost and not received again. */
@@ -124,7 +126,7 @@ export interface KeptTopicFacts {
   readonly lastKeeper: string;
   /** How long the topic has had no keeper. Undefined while it has one. */
   readonly lostForMs: number | undefined;
-  /** True if the last keeper is a site whose topics may do without it for a while. */
+  /** True if the last keeper is a shop that is offline, and no site that is online writes the topic. */
   readonly isExcused?: boolean;
 }
 
@@ -156,6 +158,8 @@ export interface GroupFacts {
   readonly programs: number;
   /** How long events have been waiting without the group finishing any. */
   readonly standstillMs: number;
+  /** The writer ids of some nodes at which the group's workers run, or last ran. */
+  readonly workerNodes?: readonly string[] | undefined;
 }
 
 /** The last reported lag of one reader of a topic. The reader may no longer be connected. */

@@ -43,6 +43,7 @@ export function judgeGroup({ mesh, topic, ageMs }: TopicFacts, group: GroupFacts
       ),
       headline: `The group ${name} of ${topic} stands still`,
       badForMs: standstillMs,
+      parts: group.workerNodes?.map((node) => [node]),
       about,
     },
     {

@@ -86,16 +86,14 @@ function judgeTopic(facts: TopicFacts): Verdict[] {
   const since = `${Math.max(1, Math.round(waitingMs / 60_000))} min`;
   const waits = `${waiting === 1 ? `1 event of ${topic} waits` : `${waiting} events of ${topic} wait`} for a keeper`;
   const full = ownShare > LIMITS.ownShare ? `, and fill ${Math.round(100 * ownShare)} % of the space for them` : "";
+  const lacking = `the node lacks ${lacks} events of ${topic} that another keeper has`;
   const readers = `${lateReaders} reader(s) of ${topic} will soon lose events`;
   return [
     of("M019", waiting, isWaiting, waits, `${waits}, the oldest for ${since}${full}`),
-    of(
-      "M020",
-      lacks,
-      lacks > 0,
-      `A keeper lacks events of ${topic}`,
-      `the node lacks ${lacks} events of ${topic} that another keeper has`,
-    ),
+    {
+      ...of("M020", lacks, lacks > 0, `A keeper lacks events of ${topic}`, lacking),
+      parts: facts.keepersAhead?.map((other) => [name, other]),
+    },
     of("M021", lateReaders, lateReaders > 0, readers, readers),
     of(
       "M022",
@@ -129,7 +127,9 @@ function judgeReader(facts: TopicFacts, { name, behind, delayMs }: ReaderFacts):
   const judged = verdict("M024", `${topic} ${name}`, { name, mesh }, delay, readerDelayBadMs, judgement, cause);
   const fault = name.startsWith("sink ") ? sinkFaultOf(facts) : undefined;
   const headline = `A reader of ${topic} is ${events} behind`;
-  return { ...judged, badForMs: delayMs, about: { mesh, topic }, headline, fault };
+  // The name of a reader ends with the name of its node, as in "billing at shop.hub.c13c29".
+  const parts = [name.split(" ").slice(-1)];
+  return { ...judged, badForMs: delayMs, about: { mesh, topic }, headline, fault, parts };
 }
 
 function judgeNode(node: NodeFacts, meshLive: number): Verdict[] {
@@ -158,7 +158,10 @@ function judgeNode(node: NodeFacts, meshLive: number): Verdict[] {
       `the node uses ${cpu?.value.toFixed(2)} cores and has no neighbours`,
     ),
     of("M005", further, 0, above(further, 0, 0), `the node has ${further?.value} connection(s) more than peers`),
-    of("M006", node.oneSidedLinks, 0, above(node.oneSidedLinks, 0, 0), ghosts(node.oneSidedTo)),
+    {
+      ...of("M006", node.oneSidedLinks, 0, above(node.oneSidedLinks, 0, 0), ghosts(node.oneSidedTo)),
+      parts: [...node.oneSidedTo.holds, ...node.oneSidedTo.heldBy].map((other) => [name, other]),
+    },
     of(
       "M007",
       opened,

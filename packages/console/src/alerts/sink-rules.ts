@@ -23,6 +23,7 @@ export function judgeSinks(topics: readonly TopicFacts[]): Verdict[] {
     return {
       ...verdict("M037", subject, place, { value: failingSinks.length, ageMs }, 0, first ? "bad" : "good", cause),
       ...{ headline: `A sink of ${topic} cannot store events`, about: { mesh, topic }, fault: sinkFaultOf(facts) },
+      parts: failingSinks.map(({ node }) => [node]),
     };
   });
 }

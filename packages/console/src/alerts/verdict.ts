@@ -32,6 +32,12 @@ export interface Verdict {
    * detected the problem itself.
    */
   readonly by?: readonly string[];
+  /**
+   * The parts of the problem, such as failed calls or failing sinks. Each part lists the names or ids of the nodes that
+   * it depends on. If each part depends on a site that is offline, the problem is an ordinary outage. By default, the
+   * problem depends only on `node`.
+   */
+  readonly parts?: readonly (readonly string[])[] | undefined;
   /** How long the problem has already lasted, if that is known. */
   readonly badForMs?: number;
   /** Alerts with the same `fault` have one cause, such as a dead server. The webhook gets only the first of them. */

@@ -4,7 +4,7 @@
  *
  * 1. A site with an allowance is offline, and not dead. The alert M027 reports the site when its allowance is over.
  * 2. The problems that an outage causes raise no alert while the site is offline, or while it catches up afterwards.
- * 3. A keeper is missed in spite of its allowance, unless it is a shop that stores some topics for itself.
+ * 3. A keeper is missed in spite of its allowance, unless it is a shop (see `LostKeepers`).
  *
  * `ConsoleModel` owns this object. It holds one entry for each site of the rosters that is offline or catches up.
  */
@@ -22,8 +22,10 @@ import { hasAllowance } from "../sites/site-views.js";
  * of lost spans and full queues reach back five minutes.
  */
 const CATCH_UP_MS = 600_000;
-/** An outage can cause these alerts about the site itself: neighbours, connections, telemetry and backlogs. */
-const OF_OUTAGE: ReadonlySet<string> = new Set("M003 M004 M005 M006 M007 M009 M010 M015 M019 M020 M024".split(" "));
+/** An outage can cause these alerts: neighbours, connections, telemetry, calls, backlogs, archives and sinks. */
+const OF_OUTAGE: ReadonlySet<string> = new Set(
+  "M003 M004 M005 M006 M007 M009 M010 M013 M014 M015 M016 M019 M020 M024 M025 M030 M037".split(" "),
+);
 /** The roster decides whether these alerts are raised. */
 const OF_ABSENCE: ReadonlySet<string> = new Set<AlertCode>(["M012", "M028", "M035"]);
 
@@ -40,6 +42,8 @@ export class Outages {
   readonly #clock: ConsoleClock;
   /** The outages by the names of their sites. */
   readonly #outages = new Map<string, Outage>();
+  /** Caches the absent sites that have an allowance, because each summary of the cluster needs them. */
+  #absent: { readonly sites: readonly Site[]; readonly rosters: readonly (readonly Site[] | undefined)[] } | undefined;
 
   constructor(rosters: Rosters, live: LiveState, clock: ConsoleClock) {
     this.#rosters = rosters;
@@ -54,13 +58,19 @@ export class Outages {
   /** Records that a node is out of contact now. A short outage can begin and end between two calls of `update`. */
   note(name: string): void {
     if (!this.mayBeOffline(name)) return;
+    this.#absent = undefined;
+    this.#record(name);
+  }
+
+  #record(name: string): void {
     this.#outages.set(name, { offlineAtMs: this.#clock.nowMs(), backAtMs: this.#outages.get(name)?.backAtMs });
   }
 
   /** Call this before each check of the alert rules. */
   update(): void {
     const nowMs = this.#clock.nowMs();
-    for (const { name } of this.#absent()) this.note(name);
+    this.#absent = undefined;
+    for (const { name } of this.#absentSites()) this.#record(name);
     for (const [name, outage] of this.#outages) {
       if (nowMs - outage.offlineAtMs > CATCH_UP_MS) this.#outages.delete(name);
       else if (!this.#isAbsent(this.#rosters.siteOf(name))) outage.backAtMs ??= nowMs;
@@ -74,15 +84,32 @@ export class Outages {
     return row === undefined ? site.state !== "present" && site.state !== "invited" : !isWell(row);
   }
 
-  #absent(): Site[] {
-    return this.#rosters.copies.flatMap(({ sites }) => sites.filter((site) => this.#isAbsent(site)));
+  /** Walks the rosters only after `update` or `note`, or when a roster's copy has been replaced. */
+  #absentSites(): readonly Site[] {
+    const rosters = this.#rosters.copies.map(({ answer }) => answer?.list.sites);
+    const known = this.#absent;
+    if (known?.rosters.length === rosters.length && rosters.every((sites, at) => sites === known.rosters[at]))
+      return known.sites;
+    const sites = rosters
+      .flatMap((all = []) => all.filter((site) => hasAllowance(site) && this.#isAbsent(site)))
+      .sort((one, other) => one.lastContactMs - other.lastContactMs);
+    this.#absent = { sites, rosters };
+    return sites;
   }
 
   /** Lists the sites that are offline within their allowance, beginning with the longest outage. */
   get offline(): Site[] {
-    return this.#absent()
-      .filter((site) => hasAllowance(site) && !site.isOverdue)
-      .sort((one, other) => one.lastContactMs - other.lastContactMs);
+    return this.#absentSites().filter((site) => !site.isOverdue && this.#isAbsent(site));
+  }
+
+  isOffline(idOrName: string): boolean {
+    return this.#isAbsent(this.#rosters.siteOf(idOrName));
+  }
+
+  /** Whether the roster lists the site, and the site is neither out of contact nor catching up. */
+  isOnline(idOrName: string): boolean {
+    const site = this.#rosters.siteOf(idOrName);
+    return site?.state === "present" && !this.#isAbsent(site) && !this.affects(site.name);
   }
 
   mayBeOffline(idOrName: string): boolean {
@@ -91,10 +118,11 @@ export class Outages {
   }
 
   /**
-   * Whether the topics of a keeper may do without it for a while. Somebody must have set its allowance, because the
-   * default allowance of a label says nothing about topics. The types that keep the roster are the mesh's servers.
+   * Whether a keeper is a shop, whose topics can do without it while other sites do not depend on its copy. Somebody
+   * must have set its allowance, because the default allowance of a label says nothing about topics. The types that
+   * keep the roster are the mesh's servers.
    */
-  mayLeaveTopics(idOrName: string): boolean {
+  isShop(idOrName: string): boolean {
     const site = this.#rosters.siteOf(idOrName);
     return site?.isExpectSet === true && !this.#rosters.isKeeperType(site.type);
   }
@@ -109,21 +137,22 @@ export class Outages {
   }
 
   /** Whether the site is offline or catches up. A site that keeps dropping out has only its allowance to catch up. */
-  affects(name: string): boolean {
-    const [outage, site] = [this.#outages.get(name), this.#rosters.siteOf(name)];
+  affects(idOrName: string): boolean {
+    const site = this.#rosters.siteOf(idOrName);
+    const outage = site && this.#outages.get(site.name);
     if (outage === undefined || site === undefined) return false;
     const backForMs = this.#clock.nowMs() - (outage.backAtMs ?? Number.POSITIVE_INFINITY);
     return this.#isAbsent(site) || backForMs <= CATCH_UP_MS + (site.expectMs ?? Number.POSITIVE_INFINITY);
   }
 
   /** Keeps a verdict from raising an alert if an outage causes it, or may cause it. An open alert stays open. */
-  excuse(verdict: Verdict): Verdict {
+  excuse({ parts, ...verdict }: Verdict): Verdict {
     const { code, node, mesh, judgement, badForMs } = verdict;
     if (judgement !== "bad") return verdict;
-    // The name of a reader ends with the name of its node, as in "billing at shop.hub.c13c29".
+    const isExplained = (nodes: readonly string[]) => nodes.some((each) => this.affects(each));
     const isExcused = OF_ABSENCE.has(code)
       ? badForMs !== undefined && this.#rosters.awaitsAnswer(mesh ?? "", this.#clock.nowMs() - badForMs)
-      : OF_OUTAGE.has(code) && this.affects(node?.split(" ").at(-1) ?? "");
+      : OF_OUTAGE.has(code) && (parts?.length ? parts : [[node ?? ""]]).every(isExplained);
     return isExcused ? { ...verdict, judgement: "between" } : verdict;
   }
 }

@@ -57,6 +57,7 @@ const Topic = z.object({
   waitingMs: size.optional(),
   eventsPerMinute: size.optional(),
   forks: z.array(id).max(MAX_LISTED),
+  lastWriters: z.array(id).max(MAX_LISTED).optional(),
   readers: z
     .array(
       z.object({
@@ -88,6 +89,7 @@ const Topic = z.object({
         members: size,
         idleMs: size,
         oldestMs: size.optional(),
+        workerNodes: z.array(z.string().max(64)).max(MAX_LISTED).optional(),
       }),
     )
     .max(MAX_LISTED)

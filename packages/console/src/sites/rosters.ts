@@ -52,7 +52,7 @@ export class Rosters {
   #labels: ReadonlyMap<string, string> = new Map();
   /** Maps each leaf's writer id, which is a prefix of its node id, to the leaf's name. */
   #leaves: ReadonlyMap<string, string> = new Map();
-  /** Holds each site under its id and under its name. */
+  /** Holds each site under its id, its writer id and its name. */
   #sites: ReadonlyMap<string, Site> = new Map();
   #keeperTypes: ReadonlySet<string> = new Set();
   #revision = 0;
@@ -221,7 +221,9 @@ export class Rosters {
     if (differ(labels, this.#labels) || differ(leaves, this.#leaves)) this.#labelsRevision = this.#revision;
     this.#labels = labels;
     this.#leaves = leaves;
-    this.#sites = new Map(sites.flatMap((site) => [site.id, site.name].map((key) => [key, site] as const)));
+    this.#sites = new Map(
+      sites.flatMap((site) => [site.id, writerOf(site.id), site.name].map((key) => [key, site] as const)),
+    );
     const keepers = sites.filter(({ state, keeps }) => state !== "retired" && keepsTopic(keeps, SITES_TOPIC));
     this.#keeperTypes = new Set(keepers.map(({ type }) => type));
     // The view of a node that is not live includes the state of its site.

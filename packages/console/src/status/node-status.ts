@@ -54,6 +54,8 @@ export interface TopicStatus {
   readonly archiveUrl?: string | undefined;
   /** Only answers list the sinks whose targets fail. */
   readonly failingSinks?: TopicFigures["failingSinks"] | undefined;
+  /** Only answers say where the workers of each group run. */
+  readonly groups?: TopicFigures["groups"] | undefined;
 }
 
 export function currentOf<T>(source: Arrived<T> | undefined, nowMs: number): T | undefined {
@@ -170,10 +172,10 @@ export class NodeStatus {
     if (this.answer === undefined || currentOf(this.answer, nowMs) === undefined) return NO_TOPICS;
     const { value, atMs } = this.answer;
     this.#answered ??= new Map(
-      value.map((one) => [
-        one.topic,
-        { figures: topicReportOf(one), atMs, archiveUrl: one.archive?.url, failingSinks: one.failingSinks },
-      ]),
+      value.map((one) => {
+        const { topic, archive, failingSinks, groups } = one;
+        return [topic, { figures: topicReportOf(one), atMs, archiveUrl: archive?.url, failingSinks, groups }];
+      }),
     );
     return this.#answered;
   }

@@ -11,6 +11,8 @@ export interface RecentCall {
   readonly isFailed: boolean;
   /** The node that handled the call, if the spans name it. */
   readonly node: string | null;
+  /** The node that made the call, if the spans name it. */
+  readonly caller?: string | null;
   /** `<trace id>/<span id>` */
   readonly key: string;
 }

@@ -191,6 +191,7 @@ export class ServiceGraphCounter {
         durationMs: edge.isStream ? 0 : durationMs,
         isFailed: failed,
         node: received === undefined ? peerNameOf(sent) : nodeOf(received),
+        caller: nodeOf(sent),
         key: `${sent.traceId}/${sent.spanId}`,
       });
     }
