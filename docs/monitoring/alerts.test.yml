@@ -5,25 +5,47 @@ rule_files:
 evaluation_interval: 1m
 
 tests:
-  - name: a death is told, and no longer than ten minutes
+  - name: a death is told until the console's alert ends
     interval: 1m
     input_series:
-      - series: 'meshwork_mesh_changes_total{mesh="mesh1",change="dead"}'
-        values: "0x10 1x30"
-      - series: 'meshwork_mesh_changes_total{mesh="mesh1",change="left"}'
-        values: "0x10 5x30"
+      - series: 'meshwork_console_alerts{code="M012",title="Node died",severity="error",node="mesh1.broker.aaaaaa",mesh="mesh1"}'
+        values: "_x10 1x10 stale"
     alert_rule_test:
       - eval_time: 9m
         alertname: MeshworkMemberDead
       - eval_time: 12m
         alertname: MeshworkMemberDead
         exp_alerts:
-          - exp_labels: { severity: warning, mesh: mesh1, change: dead }
+          - exp_labels: { severity: warning, mesh: mesh1, node: mesh1.broker.aaaaaa }
             exp_annotations:
               summary: A member of mesh1 was declared dead
-              description: "1 within ten minutes. `mesh status` and the console's events say who, and who signed."
+              description: "mesh1.broker.aaaaaa is gone without having left. `mesh status` and the console's events say who signed."
       - eval_time: 30m
         alertname: MeshworkMemberDead
+
+  - name: a shop that is offline raises no alert
+    interval: 1m
+    input_series:
+      - series: 'meshwork_console_outages{node="shop.hub.aaaaaa",mesh="shop"}'
+        values: "_x1440 1x60"
+      - series: 'meshwork_mesh_changes_total{mesh="shop",change="dead"}'
+        values: "0x1460 1x40"
+      - series: 'meshwork_mesh_live_nodes{mesh="shop"}'
+        values: "4x1440 3x60"
+      - series: 'meshwork_node_live{node="shop.hub.aaaaaa",mesh="shop",type="hub"}'
+        values: "1x1440 0x60"
+      - series: 'meshwork_node_active_peers{node="shop.hub.aaaaaa",mesh="shop",type="hub"}'
+        values: "3x1440 0x60"
+      - series: 'meshwork_node_report_age_seconds{node="shop.hub.aaaaaa",mesh="shop",type="hub"}'
+        values: "30x1500"
+      - series: 'meshwork_node_telemetry_dropped_spans_total{node="shop.hub.aaaaaa",mesh="shop",type="hub"}'
+        values: "0x1440 1+1x60"
+    alert_rule_test:
+      - { eval_time: 24h25m, alertname: MeshworkMemberDead }
+      - { eval_time: 24h25m, alertname: MeshworkMeshShrank }
+      - { eval_time: 24h25m, alertname: MeshworkNodeCutOff }
+      - { eval_time: 24h25m, alertname: MeshworkNodeWithoutPeers }
+      - { eval_time: 24h25m, alertname: MeshworkTelemetryDropped }
 
   - name: a mesh smaller than yesterday, after a quarter of an hour; the other is as large as it was
     interval: 5m

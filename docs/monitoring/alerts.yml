@@ -4,15 +4,21 @@ groups:
   - name: meshwork-members
     rules:
       - alert: MeshworkMemberDead
-        expr: increase(meshwork_mesh_changes_total{change="dead"}[10m]) > 0
+        # The console's alert "Node died" leaves out sites with an allowance, which are only offline.
+        expr: max by (mesh, node, instance) (meshwork_console_alerts{code="M012"}) > 0
         labels:
           severity: warning
         annotations:
           summary: "A member of {{ $labels.mesh }} was declared dead"
-          description: "{{ printf \"%.0f\" $value }} within ten minutes. `mesh status` and the console's events say who, and who signed."
+          description: "{{ $labels.node }} is gone without having left. `mesh status` and the console's events say who signed."
 
       - alert: MeshworkMeshShrank
-        expr: meshwork_mesh_live_nodes < 0.9 * (meshwork_mesh_live_nodes offset 1d)
+        # Sites that are offline still count.
+        expr: >-
+          meshwork_mesh_live_nodes < 0.9 * (meshwork_mesh_live_nodes offset 1d)
+          unless on (mesh, instance)
+          meshwork_mesh_live_nodes + on (mesh, instance) sum by (mesh, instance) (meshwork_console_outages)
+          >= on (mesh, instance) 0.9 * (meshwork_mesh_live_nodes offset 1d)
         for: 15m
         labels:
           severity: warning
@@ -30,7 +36,9 @@ groups:
           description: "The console listed members of this mesh before and lists none now."
 
       - alert: MeshworkNodeWithoutPeers
-        expr: (meshwork_node_active_peers == 0) and on (node, instance) (meshwork_node_report_age_seconds < 180)
+        expr: >-
+          (meshwork_node_active_peers == 0) and on (node, instance) (meshwork_node_report_age_seconds < 180)
+          unless on (node, instance) meshwork_console_outages
         for: 5m
         labels:
           severity: warning
@@ -39,7 +47,9 @@ groups:
           description: "Its own reports say that its active views are empty: its seeds are down, of another mesh, or cut off."
 
       - alert: MeshworkNodeCutOff
-        expr: (meshwork_node_live == 0) and on (node, instance) (meshwork_node_report_age_seconds < 120)
+        expr: >-
+          (meshwork_node_live == 0) and on (node, instance) (meshwork_node_report_age_seconds < 120)
+          unless on (node, instance) meshwork_console_outages
         for: 5m
         labels:
           severity: warning
@@ -101,7 +111,9 @@ groups:
   - name: meshwork-telemetry
     rules:
       - alert: MeshworkTelemetryDropped
-        expr: increase(meshwork_node_telemetry_dropped_spans_total[10m]) > 0
+        expr: >-
+          increase(meshwork_node_telemetry_dropped_spans_total[10m]) > 0
+          unless on (node, instance) meshwork_console_outages
         for: 5m
         labels:
           severity: warning

@@ -15,7 +15,7 @@ export async function fillMesh(harness: Harness): Promise<void> {
   const gateway = entryOf("mesh1", "gateway", 1);
   const broker = entryOf("mesh1", "broker", 2);
   const keeper = { ...broker, record: { ...broker.record, keeps: ["mesh.sites"] } };
-  harness.node.rosters.set("mesh1", { sites: [siteOf(1)] });
+  harness.node.rosters.set("mesh1", { sites: [siteOf(1), siteOf(9, { state: "away" })] });
   for (const entry of [gateway, keeper, entryOf("mesh2", "broker", 3)]) harness.node.join(entry);
   const reporter = startReporter(harness, gateway);
   const figures = {

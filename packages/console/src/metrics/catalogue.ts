@@ -153,6 +153,11 @@ const CONSOLE_FAMILIES = {
     "mesh",
     "state",
   ),
+  meshwork_console_outages: gauge(
+    "1 for each member that is a site with an allowance and is offline, and 0 while it catches up afterwards. Leaves are not included",
+    "mesh",
+    "node",
+  ),
   meshwork_console_roster_known: gauge("1 while a keeper of the mesh's roster answers, and 0 while none does", "mesh"),
   meshwork_console_webhook_messages_total: counter("Alerts for the webhook: delivered, or lost", "result"),
   meshwork_console_trace_store_traces: gauge("Traces in the trace store"),

@@ -49,7 +49,7 @@ function writeAlerts(out: Exposition, model: ConsoleModel): void {
 }
 
 /** Writes the site metrics of each mesh that has a roster. */
-function writeSites(out: Exposition, { rosters, clock }: ConsoleModel): void {
+function writeSites(out: Exposition, { rosters, outages, clock }: ConsoleModel): void {
   for (const copy of rosters.copies) {
     const { mesh, sites, why } = copy;
     if (copy.stateAt(clock.nowMs()) === "none") continue;
@@ -57,6 +57,9 @@ function writeSites(out: Exposition, { rosters, clock }: ConsoleModel): void {
     const states = sites.map((site) => stateOf(site, copy));
     for (const state of SITE_STATES)
       out.add("meshwork_console_sites", { mesh, state }, states.filter((each) => each === state).length);
+    for (const { name: node, isLeaf, state } of sites)
+      if (!isLeaf && state !== "retired" && outages.affects(node))
+        out.add("meshwork_console_outages", { mesh, node }, Number(outages.isOffline(node)));
   }
 }
 
