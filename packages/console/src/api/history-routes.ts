@@ -4,6 +4,8 @@ import { withGaps } from "../history/figure-history.js";
 import * as alertEndpoints from "../schemas/alert-schemas.js";
 import { ConsoleError } from "../schemas/errors.js";
 import * as endpoints from "../schemas/history-schemas.js";
+import { isDeparted } from "../schemas/node-states.js";
+import { inSiteWords } from "../sites/site-events.js";
 import { type ApiContext, rowOf } from "./context.js";
 
 const HOUR_MS = 3_600_000;
@@ -12,21 +14,28 @@ const DAY_MS = 24 * HOUR_MS;
 export function historyRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   routes.openapi(endpoints.history, (c) => {
     model.live.sync();
-    return c.json(model.history.view(c.req.valid("query").limit ?? endpoints.MOST_MARKS), 200);
+    const view = model.history.view(c.req.valid("query").limit ?? endpoints.MOST_MARKS);
+    return c.json({ ...view, marks: view.marks.map((mark) => inSiteWords(mark, model.rosters)) }, 200);
   });
 
   routes.openapi(endpoints.historyState, (c) => {
     model.live.sync();
     const past = model.history.at(c.req.valid("query").at);
     if (past === undefined) throw new ConsoleError("MESH_E_NO_HISTORY");
-    return c.json(past, 200);
+    // The history does not record when a site became silent or retired.
+    const members = past.members.map((member) =>
+      isDeparted(member.state) && model.outages.mayBeOffline(member.id ?? "")
+        ? { ...member, siteState: "offline" as const }
+        : member,
+    );
+    return c.json({ ...past, members }, 200);
   });
 
   routes.openapi(endpoints.nodeFigures, (c) => {
     model.live.sync();
     const { id, name } = rowOf(model, c.req.valid("param").name);
     const atMs = model.clock.wallMs();
-    const marks = model.marks.of(name, atMs);
+    const marks = model.marks.of(name, atMs).map((mark) => inSiteWords(mark, model.rosters));
     const points = withGaps(model.figures.of(id ?? "").filter((point) => point.atMs > atMs - DAY_MS));
     return c.json({ atMs, points, marks }, 200);
   });

@@ -10,6 +10,7 @@ import type { ConsoleModel } from "../model/model.js";
 import type * as api from "../schemas/api-types.js";
 import { ConsoleError } from "../schemas/errors.js";
 import { isDeparted, isLive } from "../schemas/node-states.js";
+import { inSiteWords } from "../sites/site-events.js";
 import { type ApiContext, rowOf } from "./context.js";
 import * as endpoints from "./endpoints/live.js";
 
@@ -72,7 +73,9 @@ export function readRoutes(routes: OpenAPIHono, context: ApiContext): void {
       as,
       asked: true,
       entries: lines.filter(({ state }) => !isDeparted(state)),
-      departed: lines.filter(({ state }) => isDeparted(state)),
+      departed: lines
+        .filter(({ state }) => isDeparted(state))
+        .map((line) => ({ ...line, siteState: live.siteStateOf(line.id) })),
     };
   }
 
@@ -89,11 +92,13 @@ export function readRoutes(routes: OpenAPIHono, context: ApiContext): void {
     return past ?? rowOf(model, ref).name ?? "";
   }
 
-  routes.openapi(endpoints.events, (c) => {
+  routes.openapi(endpoints.events, async (c) => {
+    await model.rosters.firstAnswers();
     live.sync();
     const { limit: most = 100, node: ref, ...filter } = c.req.valid("query");
     const node = ref === undefined ? undefined : nameInEvents(ref);
-    return c.json({ atMs: clock.wallMs(), events: model.events.newestFirst(most, 0, { ...filter, node }) }, 200);
+    const events = model.events.newestFirst(most, 0, { ...filter, node });
+    return c.json({ atMs: clock.wallMs(), events: events.map((event) => inSiteWords(event, model.rosters)) }, 200);
   });
 
   routes.openapi(endpoints.convergence, async (c) => {

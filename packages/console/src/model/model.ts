@@ -38,6 +38,7 @@ import type {
 import { isEnded, isLive } from "../schemas/node-states.js";
 import { rosterFactsOf } from "../sites/roster-facts.js";
 import { Rosters } from "../sites/rosters.js";
+import { inSiteWords } from "../sites/site-events.js";
 import { NodeStatuses } from "../status/node-statuses.js";
 import { MessageLog } from "../store/message-log.js";
 import { MAX_NODE_EDGES, ServiceGraphCounter } from "../store/service-graph.js";
@@ -409,7 +410,7 @@ export class ConsoleModel {
    */
   #rows(part: StreamPart, from: number): Partial<Delta> {
     const nowMs = this.clock.nowMs();
-    const events = () => this.events.newestFirst(STREAM_EVENTS, from);
+    const events = () => this.events.newestFirst(STREAM_EVENTS, from).map((event) => inSiteWords(event, this.rosters));
     if (part === "events") return { events: events() };
     if (part === "runtime") {
       const changed = [...this.live.rows()].filter(({ version }) => version > from);
@@ -446,7 +447,9 @@ export class ConsoleModel {
       if (version > slowFrom) slow.cluster = cluster;
       if (this.services.version > slowFrom) slow.services = this.services.view(this.clock.nowMs());
     }
-    const marks = part === "all" ? this.history.marks(STREAM_MARKS, from) : [];
+    const marks = (part === "all" ? this.history.marks(STREAM_MARKS, from) : []).map((mark) =>
+      inSiteWords(mark, this.rosters),
+    );
     const lists = Object.entries({ ...this.#rows(part, from), ...this.#removed(part, from), marks });
     const parts = {
       ...slow,

@@ -121,6 +121,76 @@ test.each([
   expect(await pass(10_000)).toEqual(messages);
 });
 
+test("the events of a shop say offline, even if it departed before the roster was known", async () => {
+  const { model, pass, leave, rejoin } = start();
+  model.live.sync();
+  leave(hub, "dead");
+  await pass(0);
+  rejoin(hub);
+  expect(model.snapshot("events").events.filter(({ node }) => node === hub.name)).toMatchObject([
+    { kind: "node.joined", message: `${hub.name} is back (it was offline)` },
+    { kind: "node.dead", siteState: "offline", severity: "info", message: `${hub.name} is offline` },
+  ]);
+});
+
+const standstill = (...nodes: DirectoryEntry[]): Partial<TopicFigures> => {
+  const counts = { done: 0, running: 0, waiting: 1, failed: 0, members: 0, idleMs: HOUR_MS, oldestMs: HOUR_MS };
+  return { groups: [{ name: "print", kind: "group", ...counts, workerNodes: nodes.map(({ id }) => id.slice(0, 16)) }] };
+};
+const failingAt = (...nodes: DirectoryEntry[]) => ({
+  failingSinks: nodes.map(({ name }) => ({ target: "db/sales", node: name })),
+});
+const ARCHIVE = { url: "/bucket", objects: 1, bytes: 1, waiting: 0, damagedObjects: 0, failingMs: HOUR_MS };
+
+test.each<[string, DirectoryEntry, Partial<TopicFigures>, Partial<TopicFigures>?]>([
+  ["M025", office, standstill(hub), standstill(hub, office)],
+  ["M037", office, failingAt(hub), failingAt(hub, office)],
+  ["M030", hub, { archive: ARCHIVE }],
+  ["M020", hub, { events: 9 }],
+])("%s waits until a shop has caught up, unless another node has the problem too", async (code, at, ofShop, ofBoth) => {
+  const { figures, pass, leave, rejoin } = start(new FakeNode([office, hub, till]), {
+    [depot.id]: { state: "retired" },
+  });
+  const codes = async (ms: number) => (await pass(ms)).map((text) => text.slice(0, 4));
+  figures.set(office.id, [ofShop.archive ? { archive: { ...ARCHIVE, failingMs: 0 } } : {}]);
+  await pass(0);
+  leave(hub, "dead");
+  figures.set(at.id, [ofShop]);
+  expect([...(await codes(60_000)), ...(await codes(HOUR_MS))]).toEqual([]);
+  rejoin(hub);
+  for (let minute = 0; minute < 5; minute++) expect(await codes(60_000)).toEqual([]);
+  if (ofBoth) figures.set(at.id, [ofBoth]);
+  const later: string[] = [];
+  for (let minute = 0; minute < (ofBoth ? 1 : 9); minute++) later.push(...(await codes(60_000)));
+  expect(later).toEqual([code]);
+});
+
+test.each<[string, DirectoryEntry[], string[], DirectoryEntry[], boolean]>([
+  ["the office writes", [office], [], [office], true],
+  ["a till is declared to write", [office], ["devices"], [], true],
+  ["only the shop writes", [office], [], [hub], false],
+  ["has two further keepers", [office, depot], ["devices"], [office], false],
+])("a shop keeps a topic that %s", async (_, keepers, writes, writers, isMissed) => {
+  const changes = {
+    [till.id]: { writes },
+    [depot.id]: { state: keepers.includes(depot) ? "present" : "retired" },
+  } as const;
+  const { figures, pass, leave } = start(new FakeNode([...keepers, hub, till]), changes);
+  figures.set(office.id, [{ topic: "devices", lastWriters: writers.map(({ id }) => id.slice(0, 16)) }]);
+  await pass(0);
+  leave(hub, "dead");
+  const messages = [...(await pass(5_000)), ...(await pass(60_000))];
+  expect(messages).toEqual(isMissed ? [expect.stringContaining("devices has 1 of 2 keepers")] : []);
+});
+
+test("a topic does not miss a shop whose other writers are offline with it", async () => {
+  const { figures, pass, leave } = start(new FakeNode([office, hub, till]), { [depot.id]: { state: "retired" } });
+  figures.set(office.id, [{ topic: "devices", lastWriters: [till.id.slice(0, 16)] }]);
+  await pass(0);
+  for (const entry of [hub, till]) leave(entry, "dead");
+  expect([...(await pass(5_000)), ...(await pass(60_000))]).toEqual([]);
+});
+
 test("an outage neither ends nor repeats an alert that a shop already has", async () => {
   const { figures, pass, leave, rejoin } = start();
   figures.set(hub.id, [{ damagedFiles: 1 }]);

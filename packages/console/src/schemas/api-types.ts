@@ -1,6 +1,6 @@
 /**
- * Types of the console's API for the dashboard and the `mesh` command (`@meshwork/console/api-types`). Nothing here exists at run time. The schemas
- * define the types and explain their fields.
+ * Types of the console's API for the dashboard and the `mesh` command (`@meshwork/console/api-types`). Nothing here
+ * exists at run time. The schemas define the types and explain their fields.
  */
 import type { z } from "@hono/zod-openapi";
 import type * as alerts from "./alert-schemas.js";

@@ -30,6 +30,8 @@ export const HistoryMark = z
      * `peer` names the other.
      */
     peer: unknownOr(z.string()),
+    /** Set if the node that has departed is a site with an allowance. `kind` still says how it departed. */
+    siteState: z.literal("offline").optional(),
     message: z.string(),
   })
   .openapi("HistoryMark");
@@ -73,7 +75,16 @@ export const HistoryState = z
      * not know when the state began, the age counts from when the console learned of the state.
      */
     members: z.array(
-      NodeView.pick({ key: true, id: true, name: true, mesh: true, type: true, state: true, stateAgeMs: true }),
+      NodeView.pick({
+        key: true,
+        id: true,
+        name: true,
+        mesh: true,
+        type: true,
+        state: true,
+        stateAgeMs: true,
+        siteState: true,
+      }),
     ),
     links: z.array(
       z.object({

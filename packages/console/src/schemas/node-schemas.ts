@@ -252,6 +252,8 @@ export const DirectoryLine = z
     addresses: z.array(z.string()),
     location: unknownOr(z.string()),
     state: z.string(),
+    /** The word for a departed member that is a site with an allowance, as in the list of nodes. */
+    siteState: NodeView.shape.siteState,
     /**
      * How long the node that owns this directory has seen the member in this state. Null if that node does not report
      * the time.

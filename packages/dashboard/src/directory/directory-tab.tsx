@@ -26,6 +26,8 @@ export function DirectoryTab({ data, item }: TabProps) {
   const [asName, withName] = [choice.as ?? own, choice.with];
   const comparison =
     view === null || other.data === null || withName === null ? null : compareDirectories(view, other.data);
+  const offline = view?.departed.filter(isOfflineSite) ?? [];
+  const departed = view?.departed.filter((line) => !isOfflineSite(line)) ?? [];
   const optionOf = (name: string): Option => [name, name === own ? `${name} (this console)` : name];
   const go = (next: DirectoryChoice) => {
     window.location.hash = directoryHash(next);
@@ -57,8 +59,8 @@ export function DirectoryTab({ data, item }: TabProps) {
         </Button>
         {view !== null && (
           <span className="muted" data-testid="directory-summary">
-            {view.entries.length} live ({meshCounts(view)})
-            {view.departed.length > 0 && `, ${view.departed.length} departed within 24 hours`}
+            {view.entries.length} live ({meshCounts(view)}){offline.length > 0 && `, ${offline.length} offline`}
+            {departed.length > 0 && `, ${departed.length} departed within 24 hours`}
             {view.asked ? ", loaded over the mesh" : ", this console's own"}
           </span>
         )}
@@ -88,15 +90,23 @@ export function DirectoryTab({ data, item }: TabProps) {
       {view !== null && view.entries.length > 0 && (
         <DirectoryTable lines={byPlace(view.entries)} receivedAtMs={result.receivedAtMs} />
       )}
-      {view !== null && view.departed.length > 0 && (
+      {offline.length > 0 && (
+        <>
+          <h3 className="table-title">Offline sites, newest first</h3>
+          <DirectoryTable lines={offline} receivedAtMs={result.receivedAtMs} departed />
+        </>
+      )}
+      {departed.length > 0 && (
         <>
           <h3 className="table-title">Departed, newest first</h3>
-          <DirectoryTable lines={view.departed} receivedAtMs={result.receivedAtMs} departed />
+          <DirectoryTable lines={departed} receivedAtMs={result.receivedAtMs} departed />
         </>
       )}
     </Section>
   );
 }
+
+const isOfflineSite = ({ siteState }: DirectoryLine): boolean => siteState === "offline" || siteState === "silent";
 
 function byPlace(lines: readonly DirectoryLine[]): readonly DirectoryLine[] {
   return [...lines].sort(

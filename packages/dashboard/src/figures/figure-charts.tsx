@@ -107,10 +107,10 @@ function valueAt(plot: uPlot, series: number, index: number | null): number | nu
 function drawMarks(plot: uPlot, marks: readonly HistoryMark[], palette: Palette): void {
   const { ctx, bbox } = plot;
   ctx.save();
-  for (const { atMs, kind } of marks) {
+  for (const { atMs, kind, siteState } of marks) {
     const x = plot.valToPos(atMs / 1_000, "x", true);
     if (x < bbox.left || x > bbox.left + bbox.width) continue;
-    ctx.fillStyle = (kind === "node.dead" ? palette.bad : palette.warn)!;
+    ctx.fillStyle = (kind === "node.dead" && siteState === undefined ? palette.bad : palette.warn)!;
     ctx.fillRect(x, bbox.top, 2, bbox.height);
   }
   ctx.restore();

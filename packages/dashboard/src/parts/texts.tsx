@@ -179,13 +179,11 @@ export function Pair({ label, value }: { readonly label: string; readonly value:
 /** The state of a node in the console's directory. */
 export function NodeState({ row, brief }: { readonly row: Received<NodeView>; readonly brief?: boolean }) {
   const { state, siteState, stateAgeMs } = row.value;
-  const by = siteState === undefined ? ownAccusers(row.value) : [];
   return (
     <StateLine
-      state={siteState ?? state}
-      stateAgeMs={stateAgeMs}
+      {...{ state, siteState, stateAgeMs }}
       receivedAtMs={row.receivedAtMs}
-      by={by}
+      by={ownAccusers(row.value)}
       brief={brief}
     />
   );
@@ -193,6 +191,8 @@ export function NodeState({ row, brief }: { readonly row: Received<NodeView>; re
 
 interface StateLineProps {
   readonly state: string;
+  /** The word for a site, which replaces the state of its node. */
+  readonly siteState?: NodeView["siteState"];
   /** How long the node has been in this state, or null if that is unknown. */
   readonly stateAgeMs: number | null;
   readonly receivedAtMs: number;
@@ -202,16 +202,16 @@ interface StateLineProps {
 }
 
 /** A state with its age and the nodes that reported it: `dead 2 min 3 s by mesh1.broker.239dc9, mesh1.gateway.a1b2c3`. */
-export function StateLine({ state, stateAgeMs, receivedAtMs, by, brief = false }: StateLineProps) {
+export function StateLine({ state, siteState, stateAgeMs, receivedAtMs, by, brief = false }: StateLineProps) {
   return (
     <span className="state-line">
-      <StateBadge state={state} />
+      <StateBadge state={siteState ?? state} />
       {state !== "alive" && stateAgeMs !== null && (
         <span className="muted">
           <Age ageMs={stateAgeMs} receivedAtMs={receivedAtMs} />
         </span>
       )}
-      {by.length > 0 && (
+      {siteState === undefined && by.length > 0 && (
         <span className="muted state-by">
           by <NodeNames names={by} brief={brief} />
         </span>

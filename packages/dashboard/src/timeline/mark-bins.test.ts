@@ -38,7 +38,16 @@ test("marks outside of the axis are left out", () => {
 
 test("every kind has a lane", () => {
   const kinds = ["node.refuted", "api.kill", "process.frozen", "boot.stalled", "chaos.partition", "alert.raised", "x"];
-  expect(kinds.map(laneOf)).toEqual(["suspicions", "faults", "faults", "faults", "faults", "alerts", "other"]);
+  expect(laneOf({ kind: "node.dead", siteState: "offline" })).toBe("offline");
+  expect(kinds.map((kind) => laneOf({ kind }))).toEqual([
+    "suspicions",
+    "faults",
+    "faults",
+    "faults",
+    "faults",
+    "alerts",
+    "other",
+  ]);
 });
 
 test.each([

@@ -27,9 +27,10 @@ const WEIGHT = { info: 0, warn: 1, error: 2 } as const;
 
 export function markBins(marks: Iterable<HistoryMark>, { fromMs, toMs }: Axis, columns: number): MarkBin[] {
   const bins = new Map<string, MarkBin>();
-  for (const { kind, atMs, severity, message } of marks) {
+  for (const mark of marks) {
+    const { atMs, severity, message } = mark;
     if (atMs < fromMs || atMs > toMs || columns < 1) continue;
-    const lane = laneOf(kind);
+    const lane = laneOf(mark);
     const column = Math.min(columns - 1, Math.floor(((atMs - fromMs) / (toMs - fromMs)) * columns));
     const key = `${lane} ${column}`;
     const held = bins.get(key);
@@ -48,8 +49,9 @@ export interface MarkFilter {
   readonly node: string;
 }
 
-export function isShown({ kind, mesh, node, peer }: HistoryMark, filter: MarkFilter): boolean {
-  if (!filter.lanes.has(laneOf(kind))) return false;
+export function isShown(mark: HistoryMark, filter: MarkFilter): boolean {
+  const { mesh, node, peer } = mark;
+  if (!filter.lanes.has(laneOf(mark))) return false;
   if (filter.mesh !== null && mesh !== filter.mesh) return false;
   return filter.node === "" || [node, peer].some((name) => name?.includes(filter.node) === true);
 }
@@ -91,6 +93,7 @@ const LANE_COLOURS = {
   suspicions: "var(--warn)",
   deaths: "var(--bad)",
   leaves: "var(--muted)",
+  offline: "var(--muted)",
   links: "var(--accent)",
   processes: "var(--type-3)",
   faults: "var(--type-1)",
@@ -135,6 +138,6 @@ const BY_FAMILY: Readonly<Record<string, LaneName>> = {
   alert: "alerts",
 };
 
-export function laneOf(kind: string): LaneName {
-  return BY_KIND[kind] ?? BY_FAMILY[kind.split(".", 1)[0]!] ?? "other";
+export function laneOf({ kind, siteState }: Pick<HistoryMark, "kind" | "siteState">): LaneName {
+  return siteState ?? BY_KIND[kind] ?? BY_FAMILY[kind.split(".", 1)[0]!] ?? "other";
 }

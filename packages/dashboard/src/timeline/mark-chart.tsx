@@ -23,7 +23,7 @@ export interface MarkChartProps extends MarkTableProps {
 export function MarkChart({ marks, fromMs, toMs, momentMs, onChoose, onSlide }: MarkChartProps) {
   const [frame, { width }] = useSize<HTMLDivElement>();
   const lanes = useMemo(() => {
-    const present = new Set(marks.map(({ kind }) => laneOf(kind)));
+    const present = new Set(marks.map(laneOf));
     return LANES.filter((lane) => present.has(lane));
   }, [marks]);
   const axis = { fromMs, toMs };
@@ -136,7 +136,7 @@ export function MarkTable({ marks, momentMs, onChoose }: MarkTableProps) {
         testId="mark-table"
         saved={() => until.map((value) => ({ value, receivedAtMs: 0 }))}
       >
-        {shown.map(({ id, atMs, kind, mesh, severity, message }) => (
+        {shown.map(({ id, atMs, mesh, severity, message, ...mark }) => (
           <tr key={id} className={`severity-${severity}`}>
             <td>
               <Button className="bare muted" onClick={() => onChoose(atMs)} title="Show the map at this time">
@@ -144,7 +144,7 @@ export function MarkTable({ marks, momentMs, onChoose }: MarkTableProps) {
               </Button>
             </td>
             <td>
-              <span className="dot" style={laneStyle(laneOf(kind))} aria-hidden="true" /> {laneOf(kind)}
+              <span className="dot" style={laneStyle(laneOf(mark))} aria-hidden="true" /> {laneOf(mark)}
             </td>
             <td>{mesh}</td>
             <td className="wrap">

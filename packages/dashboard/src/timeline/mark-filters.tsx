@@ -17,7 +17,7 @@ export interface MarkFiltersProps {
 }
 
 export function MarkFilters({ filter, meshes, marks, onChange, children }: MarkFiltersProps) {
-  const inLanes = groupsOf(marks, ({ kind }) => laneOf(kind));
+  const inLanes = groupsOf(marks, laneOf);
   const toggle = (lane: LaneName) => {
     const lanes = new Set(filter.lanes);
     if (!lanes.delete(lane)) lanes.add(lane);

@@ -59,6 +59,8 @@ function verdictOf(facts: WhyFacts, line: DirectoryLine | undefined): Finding {
   if (line?.state === "alive") return { tone: "good", text: `${nameA} sees ${nameB}` };
   if (line?.state === "suspected")
     return { tone: "warn", text: `${nameA} sees ${nameB} but suspects it, because it has not responded lately` };
+  if (line?.siteState !== undefined)
+    return { tone: "plain", text: `${nameA} does not see ${nameB}: ${nameB} is ${line.siteState}` };
   if (line !== undefined) {
     const by = line.accusedBy.length === 0 ? "" : ` by ${line.accusedBy.join(" and ")}`;
     const how = line.state === "left" ? "left its mesh" : line.state === "dead" ? `was declared dead${by}` : line.state;
@@ -72,7 +74,11 @@ function verdictOf(facts: WhyFacts, line: DirectoryLine | undefined): Finding {
       tone: "plain",
       text: `${nameA} does not see ${nameB}. This is expected: ${nameA} is in ${a.mesh} and does not observe ${b.mesh}`,
     };
-  if (!b.live) return { tone: "bad", text: `${nameA} does not see ${nameB}. The console also lists it as ${b.state}` };
+  if (!b.live)
+    return {
+      tone: "bad",
+      text: `${nameA} does not see ${nameB}. The console also lists it as ${b.siteState ?? b.state}`,
+    };
   return {
     tone: "bad",
     text: `${nameA} has no record of ${nameB}: none has arrived, or it was removed long ago`,
