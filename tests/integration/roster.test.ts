@@ -65,7 +65,7 @@ test("a stopped till keeps a topic incomplete until it is back, also across a re
   const inTokyo = await mesh(["topics", "sales", "--until", until], { ...office.env, TZ: "Asia/Tokyo" }, office.cwd);
   expect(inTokyo).toMatchObject({
     code: 1,
-    stdout: expect.stringMatching(/^1 of 2 writers complete; Paris stopped, delivered until [\d :-]+\n$/),
+    stdout: expect.stringMatching(/^1 of 2 writers complete; Paris \(\S+\) stopped, delivered until [\d :-]+\n$/),
     stderr: expect.stringContaining("(Asia/Tokyo)"),
   });
   const waiting = office.run("topics", "sales", "--until", until, "--wait");

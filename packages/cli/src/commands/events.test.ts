@@ -67,7 +67,13 @@ class Console {
       response.end(JSON.stringify({ atMs: 0, events: fits.reverse().slice(0, limit) }));
     };
     const node = { name: "mesh1.broker.3" };
-    this.fake = await fakeConsole({ "GET /api/stream": stream, "GET /api/events": list, "GET /api/nodes/3": node });
+    const sites = { rosters: [], sites: [{ id: "ab", name: "mesh1.till.ab", label: "Paris" }] };
+    this.fake = await fakeConsole({
+      "GET /api/stream": stream,
+      "GET /api/events": list,
+      "GET /api/nodes/3": node,
+      "GET /api/sites": sites,
+    });
     cleanups.push(() => this.fake.close());
     return this;
   }
@@ -201,6 +207,13 @@ test("--node finds the events of a node that the console no longer lists", async
   const { out } = await mesh(["events", "--node", "mesh1.broker.7", ...console.fake.flags]);
   expect(out).toContain("mesh1.broker.7 was declared dead");
   expect(console.eventQueries).toEqual(["limit=100&maxAgeMs=86400000&node=mesh1.broker.7"]);
+});
+
+test("a site is offline, and has its label", async () => {
+  const console = await new Console().start();
+  console.events = [event(7, { kind: "node.dead", siteState: "offline", message: "mesh1.till.ab is offline" })];
+  const { out } = await mesh(["events", ...console.fake.flags]);
+  expect(out).toContain("  offline    mesh1  Paris (mesh1.till.ab) is offline\n");
 });
 
 test("if no event is as recent as --since, older events stay hidden when a new one arrives", async () => {

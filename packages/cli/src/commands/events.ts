@@ -10,7 +10,7 @@ import { type CommandContext, examples, printJson, quantity } from "../terminal/
 import { describeFailure, ReportedError } from "../terminal/failure.js";
 import { text, timeOf } from "../terminal/format.js";
 import { EventFollower, type EventQuery, fetchEvents } from "./support/event-follower.js";
-import { rosterFor, withNodeNamed } from "./support/site-names.js";
+import { rosterFor, type Titles, titlesIn, withNodeNamed } from "./support/site-names.js";
 
 interface EventsOptions extends ClientOptions {
   readonly follow?: boolean;
@@ -26,6 +26,9 @@ interface EventsOptions extends ClientOptions {
 const DEFAULT_COUNT = 100;
 const MAX_COUNT = 5_000;
 const DAY_MS = 86_400_000;
+/** While events arrive, `--follow` fetches the labels of the sites this often. */
+const LABELS_MS = 60_000;
+const NODE_NAME = /[a-z0-9-]+\.[a-z0-9-]+\.[0-9a-f]+/g;
 const RETRY_MS = [500, 1_000, 2_000, 4_000, 5_000] as const;
 /** The errors after which `--follow` reconnects. Retrying would not fix other errors, such as a wrong token. */
 const TRANSIENT_CODES = new Set(["MESH_E_NO_CONSOLE", "MESH_E_TIMEOUT", "MESH_E_TOO_MANY_STREAMS"]);
@@ -47,6 +50,7 @@ export function addEvents(program: Command, context: CommandContext): void {
       "after",
       `
 A suspicion is the view of a single node, which the event names. A death applies to the whole mesh and names the nodes that signed it.
+A site that may be silent for some time is shown as offline instead of dead, left or expired.
 Times come from the console's clock. With --json, each event is one line of JSON.
 ${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --mesh mesh2 --json | jq -r 'select(.kind == \"node.dead\").node'"])}`,
     )
@@ -58,15 +62,23 @@ ${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --me
       // those events are wanted too, so the maximum age defaults to a day.
       const maxAgeMs = since ?? (node === undefined ? undefined : DAY_MS);
       const past: EventQuery = { limit, maxAgeMs, mesh, node };
-      const print = (event: EventView) => {
-        if (options.json) printJson(context, event);
-        else context.io.out(`${lineOf(event, context)}\n`);
-      };
+      const print = options.json ? (event: EventView) => printJson(context, event) : await printerOf(context, options);
       if (options.follow) return follow(context, options, past, print);
       const events = await fetchEvents(clientOf(context, options), past);
       for (const event of events) print(event);
       if (events.length === 0 && !options.json) context.io.out("no events\n");
     });
+}
+
+async function printerOf(context: CommandContext, options: EventsOptions): Promise<(event: EventView) => void> {
+  const roster = rosterFor(context, options);
+  let [titleOf, fetchedAtMs] = [await titlesIn(roster), performance.now()];
+  return (event) => {
+    context.io.out(`${lineOf(event, titleOf, context)}\n`);
+    if (performance.now() - fetchedAtMs < LABELS_MS) return;
+    fetchedAtMs = performance.now();
+    void titlesIn(roster).then((titles) => (titleOf = titles));
+  };
 }
 
 /**
@@ -123,8 +135,9 @@ async function follow(
   }
 }
 
-function lineOf({ atMs, kind, mesh, severity, message }: EventView, { colours }: CommandContext): string {
+function lineOf(event: EventView, titleOf: Titles, { colours }: CommandContext): string {
+  const { atMs, kind, siteState, mesh, severity, message } = event;
   const paint = { info: (word: string) => word, warn: colours.yellow, error: colours.red }[severity];
-  const word = kind.replace(/^node\./, "").padEnd(9);
-  return `${timeOf(atMs)}  ${paint(word)}  ${text(mesh)}  ${message}`;
+  const word = (siteState ?? kind.replace(/^node\./, "")).padEnd(9);
+  return `${timeOf(atMs)}  ${paint(word)}  ${text(mesh)}  ${message.replace(NODE_NAME, (name) => titleOf(name))}`;
 }

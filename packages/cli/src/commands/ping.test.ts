@@ -36,7 +36,7 @@ test("prints the path at first and when it changes, and sums up", async () => {
   ]);
   expect(exitCode).toBe(0);
   // Only the first ping uses the selector. All further pings go to the node that answered.
-  const targets = console.requests.map(({ body }) => (body as { to: unknown }).to);
+  const targets = console.requests.flatMap(({ body }) => (body ? [(body as { to: unknown }).to] : []));
   expect(targets.slice(0, 2)).toEqual([{ mesh: "mesh1", type: "compute" }, NAME]);
 });
 

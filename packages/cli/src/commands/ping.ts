@@ -7,6 +7,7 @@ import { type CommandContext, examples, printJson, quantity } from "../terminal/
 import { EXIT } from "../terminal/failure.js";
 import { duration, pathLine } from "../terminal/format.js";
 import { senderOf } from "./support/sender.js";
+import { rosterFor, type Titles, titlesIn } from "./support/site-names.js";
 
 /** Every node answers this operation, whatever its type. */
 const OPERATION = "mesh.ping";
@@ -33,6 +34,7 @@ export function addPing(program: Command, context: CommandContext): void {
       const times: number[] = [];
       let to = name;
       let lastPath = "";
+      let titleOf: Titles | undefined;
       for (let number = 1; number <= options.count; number++) {
         if (number > 1) await sleep(options.interval);
         const body = { operation: OPERATION, timeoutMs: TIMEOUT_MS, oneWay: false };
@@ -51,9 +53,13 @@ export function addPing(program: Command, context: CommandContext): void {
         // Send all further pings to the node that answered, even if the target was a selector such as `<mesh>.<type>`.
         to = result.to ?? to;
         times.push(result.roundTripMs ?? 0);
-        const path = `${result.to ?? name}, ${result.path === null ? "the console's own node" : pathLine(result.path)}`;
-        if (options.json) printJson(context, lineOf(number, result));
-        else context.io.out(`${number}  ${duration(result.roundTripMs)}${path === lastPath ? "" : `  ${path}`}\n`);
+        if (options.json) {
+          printJson(context, lineOf(number, result));
+          continue;
+        }
+        titleOf ??= await titlesIn(rosterFor(context, options));
+        const path = `${titleOf(to)}, ${result.path === null ? "the console's own node" : pathLine(result.path)}`;
+        context.io.out(`${number}  ${duration(result.roundTripMs)}${path === lastPath ? "" : `  ${path}`}\n`);
         lastPath = path;
       }
       if (!options.json) context.io.out(summary(times, options.count));

@@ -2,6 +2,7 @@
  * `mesh topics NAME --until TIME`: shows whether every writer has delivered its events up to that time, and which
  * sinks still lack some.
  */
+import { siteTitle } from "@meshwork/base";
 import type { BehindConsumer, Completeness, MeshNode, MissingWriter, TopicCompleteness } from "@meshwork/node";
 import { topicControl } from "@meshwork/node/parts";
 import { type CommandContext, printJson } from "../terminal/command.js";
@@ -120,9 +121,9 @@ function inWords(answer: Completeness, moments: Moments): string[] {
   const lines = missing
     .filter(({ id }) => !withLoss.has(id))
     .sort((one, other) => (one.lastContactMs ?? 0) - (other.lastContactMs ?? 0))
-    .map((writer) => `${writer.label ?? writer.name} ${reasonOf(writer, moments)}`);
+    .map((writer) => `${siteTitle(writer)} ${reasonOf(writer, moments)}`);
   lines.unshift(...losses.map((loss) => lossInWords(loss, moments)));
-  lines.push(...missingKeepers.map(({ label, name }) => `the keeper ${label ?? name} has not answered`));
+  lines.push(...missingKeepers.map((keeper) => `the keeper ${siteTitle(keeper)} has not answered`));
   if (lines.length <= IN_ONE_LINE) return [[count, ...lines].join("; ")];
   const unnamed = writers - complete - missing.length;
   return [count, ...lines.map((line) => `  ${line}`), ...(unnamed > 0 ? [`  and ${unnamed} more`] : [])];
@@ -172,7 +173,7 @@ function hintsFor(answer: Completeness): string[] {
       : []),
     ...absentKeepers
       .slice(0, IN_ONE_LINE)
-      .map(({ label, name }) => `the keeper ${label ?? name} is off, so a writer that only it knows is not counted`),
+      .map((keeper) => `the keeper ${siteTitle(keeper)} is offline, so a writer that only it knows is not counted`),
     ...(has("unlisted") || has("unknown") ? ["if a writer is gone for good, retire it: mesh sites retire NAME"] : []),
   ];
 }

@@ -1,4 +1,5 @@
 /** `mesh topics NAME --accept-loss`, and the words in which the command describes lost events. */
+import { siteTitle } from "@meshwork/base";
 import type { BehindConsumer, Completeness, MeshNode } from "@meshwork/node";
 import { topicControl } from "@meshwork/node/parts";
 import { type CommandContext, printJson } from "../terminal/command.js";
@@ -14,7 +15,7 @@ export const eventsText = (count: number): string =>
 function describe({ events, fromMs, toMs, writer }: Omit<EventLoss, "state" | "mayHave">, moments: Moments): string {
   const [from, to] = [moments.short(fromMs), moments.short(toMs)];
   const period = fromMs === 0 ? `up to ${to}` : from === to ? `at ${to}` : `between ${from} and ${to}`;
-  const source = writer === undefined ? "damaged archive objects" : (writer.label ?? writer.name);
+  const source = writer === undefined ? "damaged archive objects" : siteTitle(writer);
   return `${events === 0 ? "events" : eventsText(events)} of ${source}, appended ${period}`;
 }
 
@@ -23,8 +24,8 @@ export function lossInWords(loss: EventLoss, moments: Moments): string {
   if (loss.state === "lost") return `lost: ${events}`;
   if (loss.state === "accepted") return `accepted loss: ${events}`;
   if (loss.state !== "waiting") return `being repaired: ${events}`;
-  const names = loss.mayHave.map(({ label, name }) => label ?? name);
-  const off = `${names.join(" and ")} ${names.length === 1 ? "is" : "are"} switched off`;
+  const names = loss.mayHave.map(siteTitle);
+  const off = `${names.join(" and ")} ${names.length === 1 ? "is" : "are"} offline`;
   return `missing: ${events}; ${off}, and may have the only copy`;
 }
 

@@ -1,4 +1,5 @@
 /** Asks for the target and duration of a chaos run, and starts it. */
+import { siteTitle } from "@meshwork/base";
 import type { ChaosFault, ChaosOrder, ChaosRun, NodeView } from "@meshwork/console/api-types";
 import { useState } from "react";
 import { ActionForm } from "../actions/action-form.js";
@@ -6,6 +7,7 @@ import { capitalized, durationText } from "../format/texts.js";
 import { useCall } from "../hooks/use-api.js";
 import { TextInput } from "../parts/fields.js";
 import { FailureNote } from "../parts/section.js";
+import { useLabels } from "../parts/site-labels.js";
 
 const DEFAULT_SECONDS = 5;
 
@@ -21,6 +23,8 @@ export function RunDialog({ faults, nodes, onClose, onStarted }: RunDialogProps)
   const [seconds, setSeconds] = useState(String(DEFAULT_SECONDS));
   const [state, start] = useCall<ChaosRun>();
   const { types, names } = targetsOf(nodes);
+  const labels = useLabels();
+  const titleOf = (name: string) => siteTitle({ name, label: labels.get(name) });
   const what = faults.length === 1 ? (faults[0]?.name ?? "") : `${faults.length} faults`;
   const durationMs = Math.round(Number(seconds) * 1_000);
   const selector = target === RANDOM_TARGET ? {} : { selector: target };
@@ -38,7 +42,7 @@ export function RunDialog({ faults, nodes, onClose, onStarted }: RunDialogProps)
       title={`Run ${what} on live nodes?`}
       onClose={onClose}
       testId="chaos-dialog"
-      verb={`Run ${what} on ${targetText(target)}`}
+      verb={`Run ${what} on ${labels.has(target) ? titleOf(target) : targetText(target)}`}
       isHarmful
       isBusy={state.phase === "busy"}
       onConfirm={run}
@@ -69,7 +73,7 @@ export function RunDialog({ faults, nodes, onClose, onStarted }: RunDialogProps)
             <optgroup label="specific node">
               {names.map((name) => (
                 <option key={name} value={name}>
-                  {name}
+                  {titleOf(name)}
                 </option>
               ))}
             </optgroup>

@@ -53,10 +53,7 @@ export async function applyChange(
   else {
     const view = witness.viewOf(site)!;
     if (view.site.state === "present")
-      throw new MeshError(
-        "MESH_E_BAD_ARGUMENT",
-        `${view.site.label ?? view.site.name} is running; stop it before you retire it`,
-      );
+      throw new MeshError("MESH_E_BAD_ARGUMENT", `${siteTitle(view.site)} is running; stop it before you retire it`);
     // The time of the retirement must not be earlier than the site's last contact. That contact can seem to be in the
     // future, if it was recorded by a witness whose clock is ahead.
     const atMs = Math.max(nowMs, view.cameMs, view.site.lastContactMs);

@@ -2,7 +2,7 @@
  * Implements `node.sites` and `node.complete`. Only the keepers of the roster have a copy of it, so each call sends a
  * request to one of those keepers.
  */
-import { isErrorCode, MeshError } from "@meshwork/base";
+import { isErrorCode, MeshError, siteTitle } from "@meshwork/base";
 import { SITE_LIMITS, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { Completeness, CompletenessOptions, CompleteOptions, Sites, SitesOptions } from "../api/site-types.js";
 import type { PeerCall } from "../host.js";
@@ -43,7 +43,7 @@ function lostError({ topic, losses }: Completeness): MeshError {
   // biome-ignore lint/style/noRestrictedGlobals: formatting a time reads no clock
   const [from, to] = [fromMs, toMs].map((ms) => new Date(ms).toJSON());
   const [{ writer } = {}] = all;
-  const by = writer === undefined ? "in its archive" : `by ${writer.label ?? writer.name}`;
+  const by = writer === undefined ? "in its archive" : `by ${siteTitle(writer)}`;
   const what = `${count || "some"} of the events of ${topic} ${by}${all.length > 1 ? " and others" : ""}`;
   const why = `no node has ${what}, appended ${fromMs > 0 ? `between ${from} and` : "before"} ${to}`;
   const hint = `restore a backup that has the events, or go on without them: \`mesh ${writer ? "topics" : "archive check"} ${topic} --accept-loss\``;
