@@ -143,9 +143,10 @@ async function bundle() {
     mainFields: ["module", "main"],
     external: ["@number0/iroh"],
     minifySyntax: true,
-    // Keep the line breaks. Node.js prints the source line of an uncaught error, and a minified line would be 200 kB
-    // long.
-    minifyWhitespace: false,
+    // V8 keeps the text of each loaded file in memory, so whitespace and comments would cost each node a megabyte.
+    minifyWhitespace: true,
+    // Node.js prints the source line of an uncaught error, which would otherwise be 200 kB long.
+    lineLimit: 120,
     legalComments: "none",
     banner: {
       // Define require(), which some CommonJS dependencies call to load built-in modules of Node.js. createRequire
@@ -160,9 +161,22 @@ async function bundle() {
     const lines = errors.map(({ text, location }) => (location ? `${location.file}:${location.line}: ${text}` : text));
     throw new BuildError(`esbuild failed:\n  ${lines.slice(0, 20).join("\n  ")}`);
   }
+  markComputedImports(metafile);
   const inputs = Object.keys(metafile.inputs).filter((path) => !path.includes(":") && existsSync(join(root, path)));
   writeFileSync(join(stamps, "bundle.inputs"), JSON.stringify(inputs));
   writeFileSync(join(stamps, "bundle.meta.json"), JSON.stringify(metafile));
+}
+
+/**
+ * A node imports its commands from a computed path. A program that bundles meshwork must leave that import alone, which
+ * its bundler learns from a comment. esbuild drops that comment together with the whitespace.
+ */
+function markComputedImports({ outputs }) {
+  const [file] = Object.entries(outputs).find(([, { inputs }]) => "packages/cli/src/control/start-node.ts" in inputs);
+  const code = readFileSync(join(root, file), "utf8");
+  const marked = code.replace(/\bimport\((?=\s*\w+\s*\))/g, "import(/* webpackIgnore: true */ /* @vite-ignore */");
+  if (marked === code) throw new BuildError(`${file} has no import with a computed path`);
+  writeFileSync(join(root, file), marked);
 }
 
 // The following functions form the build stage for the console's web page.

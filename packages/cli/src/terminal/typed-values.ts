@@ -8,7 +8,7 @@ import { isKafkaName, KAFKA_MARK, toName, typedTopicOf } from "@meshwork/protoco
 import { Argument, type Command, type Option } from "commander";
 
 const READERS: readonly (readonly [placeholder: RegExp, read: (text: string) => string])[] = [
-  [/^(?:mesh|type|name|operation|id|node id|name-or-id|fault)$|^(?:name|state|type=count),…$/, toName],
+  [/^(?:mesh|type|name|operation|id|node id|name-or-id|fault)$|^(?:name|state|type=count),\u2026$/, toName],
   [/^(?:path|dir|file|report)$/, userPath],
 ];
 

@@ -30,7 +30,7 @@ export function formatLine(mesh: string, content: Uint8Array): string {
  * result. The error never quotes the encoded content, because the content may include a secret.
  */
 export function parseLine<T>(text: string, { what, maxBytes, read, error: fail }: LineKind<T>): T & { mesh: string } {
-  const cleaned = text.replace(/[\s"'`“”‘’\u200b\ufeff]/g, "");
+  const cleaned = text.replace(/[\s"'`\u2018\u2019\u201c\u201d\u200b\ufeff]/g, "");
   const colon = cleaned.indexOf(":");
   if (cleaned === "") throw fail("it is empty");
   if (colon < 0) throw fail(`it has no ':'; a ${what} looks like mesh1:abc…`);
