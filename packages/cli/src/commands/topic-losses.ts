@@ -48,7 +48,7 @@ export async function acceptLoss(
   if (json) return printJson(context, result);
   const moments = new Moments(io.env, Date.now());
   for (const loss of accepted) {
-    const note = loss.mayBeAtWriter ? "; the writer is switched off, and the keepers will not ask it for them" : "";
+    const note = loss.mayBeAtWriter ? "; the writer is offline, and the keepers will not ask it for them" : "";
     io.out(`accepted the loss of ${describe(loss, moments)}${note}\n`);
   }
   for (const consumer of consumers) io.out(`accepted the loss of ${missedInWords(consumer)}\n`);
