@@ -22,6 +22,7 @@ import {
 } from "@meshwork/log";
 import { takeLock } from "@meshwork/node/parts";
 import { isInUse } from "../control/node-directories.js";
+import { makeServicesDirectory } from "../init/services-directory.js";
 import { undecided } from "../terminal/failure.js";
 import { DATA, SETTINGS } from "./format.js";
 import type { Receiver } from "./read-backup.js";
@@ -96,8 +97,9 @@ export class RestoredDirectory implements Receiver {
     if (isInUse(this.#unfinished))
       throw undecided(`another restore writes to ${this.#path}`, "wait until it has ended");
     // A service's user must be able to pass /var/lib/meshwork, whereas systemd insists on a private /var/lib/private.
-    const isPublic = !this.#isLink && this.#path.includes("/var/lib/meshwork/");
-    makeDirectory(dirname(this.#scratch), isPublic ? 0o755 : PRIVATE_FOLDER);
+    const isPublic = !this.#isLink && dirname(this.#path).endsWith("/var/lib/meshwork");
+    if (isPublic) makeServicesDirectory(dirname(this.#path));
+    makeDirectory(dirname(this.#scratch), PRIVATE_FOLDER);
     for (const name of this.#leftOver()) await rm(join(this.#path, name), { recursive: true });
     if (this.#existing) await syncDirectory(this.#path);
     await rm(this.#scratch, { recursive: true, force: true });

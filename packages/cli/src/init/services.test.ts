@@ -1,8 +1,18 @@
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { installUnit, servicePath, startUnits } from "./services.js";
+import { makeDataDirectory } from "./site-files.js";
 import { UNITS } from "./units.js";
 
 let root: string;
@@ -55,4 +65,12 @@ describe.skipIf(process.platform === "win32")("with programs in a directory of t
     fake("echo Job failed. >&2; echo >&2; echo See the journal. >&2; exit 1");
     expect(() => startUnits(["a.service"], { PATH: root })).toThrow("has failed: Job failed. See the journal.");
   });
+});
+
+test.skipIf(process.platform === "win32")("a service can reach its data although root has a strict umask", () => {
+  const umask = process.umask(0o077);
+  onTestFinished(() => void process.umask(umask));
+  const services = join(root, "var/lib/meshwork");
+  makeDataDirectory({ mesh: "shop", type: "till", cwd: root, serviceRoot: root }, join(services, "shop"));
+  expect([services, join(services, "shop")].map((path) => statSync(path).mode & 0o777)).toEqual([0o711, 0o700]);
 });

@@ -11,6 +11,7 @@ import type { Values } from "../settings/flags.js";
 import { mergeSettings, withSettings } from "../settings/settings.js";
 import { undecided } from "../terminal/failure.js";
 import { createFile, orCannotWrite, type WrittenFile } from "./new-file.js";
+import { makeServicesDirectory } from "./services-directory.js";
 import { removeTemporaryFiles } from "./temporary-files.js";
 
 export interface Site {
@@ -83,7 +84,7 @@ export function checkSettingsFiles(site: Site): void {
 /** Creates the data directory. For a service, its parent directories must be accessible to the service's user. */
 export function makeDataDirectory({ serviceRoot }: Site, dataDir: string): void {
   orCannotWrite(dataDir, () => {
-    if (serviceRoot !== undefined) makeDirectory(dirname(dataDir), 0o755);
+    if (serviceRoot !== undefined) makeServicesDirectory(dirname(dataDir));
     // systemd turns a service's data directory into a symbolic link. If the directory behind the link is lost, the link
     // still exists. In that case, create the directory to which the link points.
     const target = attempt(() => resolve(dirname(dataDir), readlinkSync(dataDir)));
