@@ -2,7 +2,7 @@
 FROM node:24-slim AS build
 WORKDIR /src
 COPY . .
-RUN npm ci --ignore-scripts --no-audit --no-fund && node scripts/pack.mjs
+RUN npm ci --ignore-scripts --no-audit --no-fund && node scripts/pack.mjs --npm-only
 
 FROM node:24-slim
 COPY --from=build /src/out/meshwork-*.tgz /tmp/meshwork.tgz

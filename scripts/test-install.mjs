@@ -78,7 +78,7 @@ const scratch = mkdtempSync(join(tmpdir(), "meshwork-install-"));
 // meanwhile.
 const cloned = install("git", `git+${pathToFileURL(root)}`);
 try {
-  const { stdout } = await run(process.execPath, ["scripts/pack.mjs"], { cwd: root });
+  const { stdout } = await run(process.execPath, ["scripts/pack.mjs", "--npm-only"], { cwd: root });
   // Force the nodes to use the native library. Otherwise, if the installed package lacked that library, they would
   // silently fall back to iroh's npm package.
   if (existsSync(NATIVE_LIBRARY)) process.env.MESH_IROH_BINDING = "native";

@@ -26,7 +26,8 @@ const scratch = mkdtempSync(join(tmpdir(), "meshwork-platforms-"));
 try {
   const names = flags.rest.length > 0 ? flags.rest : Object.keys(SYSTEMS);
   const ready = names.filter((name) => attempt(name, () => prepare(name)));
-  const tarball = ready.length > 0 && resolve(outputOf([process.execPath, "scripts/pack.mjs"]).split(" ")[0]);
+  const tarball =
+    ready.length > 0 && resolve(outputOf([process.execPath, "scripts/pack.mjs", "--npm-only"]).split(" ")[0]);
   for (const name of ready) attempt(name, () => check(name, tarball));
 } finally {
   rmSync(scratch, { recursive: true, force: true });

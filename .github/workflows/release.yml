@@ -66,12 +66,40 @@ jobs:
           node-version: 24
       - run: npm ci --ignore-scripts
       - run: npm run test:native
+  installers:
+    name: Archive and .deb for ${{ matrix.arch }}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    strategy:
+      matrix:
+        include:
+          - { arch: x64, runner: ubuntu-24.04 }
+          - { arch: arm64, runner: ubuntu-24.04-arm }
+    steps:
+      - uses: actions/checkout@v7
+      # The installers contain this Node.js, so they should get its newest security fixes.
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          check-latest: true
+      - run: npm ci --ignore-scripts
+      - run: node scripts/pack.mjs
+      - run: sudo apt-get update && sudo apt-get install -y mmdebstrap systemd-container debian-archive-keyring
+      - run: sudo "$(command -v node)" scripts/test-installers.mjs --strict out/*.tar.gz out/*.deb
+      - uses: actions/upload-artifact@v7
+        with:
+          name: installers-${{ matrix.arch }}
+          path: |
+            out/*.tar.gz
+            out/*.deb
+            out/*.licenses.txt
+          if-no-files-found: error
   test:
     uses: ./.github/workflows/test.yml
     with:
       runners: '["ubuntu-24.04", "macos-15", "windows-2025"]'
   publish:
-    needs: [library, test-arm64, test]
+    needs: [library, test-arm64, installers, test]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
@@ -89,3 +117,29 @@ jobs:
           merge-multiple: true
       - run: npm ci --ignore-scripts
       - run: node scripts/release.mjs libraries ${{ github.ref_type == 'tag' && '--publish' || '' }}
+  attach:
+    name: Attach the installers to the release
+    if: github.ref_type == 'tag'
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: write
+      id-token: write
+      attestations: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+    steps:
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: installers-*
+          merge-multiple: true
+      - run: sha256sum meshwork* > SHA256SUMS
+      - uses: actions/attest-build-provenance@v4
+        with:
+          subject-checksums: SHA256SUMS
+      # A repeated run finds the release, and replaces its files.
+      - run: |
+          gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --verify-tag --notes "CHANGELOG.md lists the changes."
+          gh release upload "$GITHUB_REF_NAME" --clobber meshwork* SHA256SUMS

@@ -55,6 +55,8 @@
  * | `limits` | that a test fails for each limit in docs/security.md that is removed | 6 |
  * | `platforms` | two nodes with musl, on arm64 under qemu, and with glibc 2.28; the libraries for armv7 and Windows
  * load | |
+ * | `installers` | the archive and the `.deb` on two fresh Debian machines under systemd | 5, beside other work; 1 more
+ * to install |
  * | `chaos`, `chaos-blind` | all faults, and a check that these tests fail if nodes detect no fault | 5 each |
  * | `swarm` | random faults from 200 seeds in the simulator | |
  */
@@ -65,8 +67,10 @@ import { PLATFORM, prebuiltLibraries } from "./native-library.mjs";
 
 /** The newest release of Node.js. */
 export const NEWER_NODE = "26.15.1";
+/** The archive and the `.deb` of a release contain this major version of Node.js. */
+const RELEASED_NODE = "24.24.0";
 /** The suite `install` tests the package on these Node.js versions, in addition to the version that runs the suite. */
-export const OTHER_NODES = ["22.24.0", "24.24.0", NEWER_NODE];
+export const OTHER_NODES = ["22.24.0", RELEASED_NODE, NEWER_NODE];
 /** These paths use the APIs of Node.js directly, so a newer Node.js version could break them. */
 const NODE_PLACES = [
   "packages/transport/",
@@ -90,7 +94,8 @@ const MANUAL = "tests/integration/manual.full.test.ts";
 const FULL = { MESH_TEST_FULL: "1" };
 /** Returns the path of a Node.js binary that `.ci/install` has downloaded. */
 export const nodeBinary = (version) => join(CACHE_DIR, `node-${version}`, "bin", "node");
-const NEWER = { PATH: `${dirname(nodeBinary(NEWER_NODE))}:${process.env.PATH}` };
+const withNode = (version) => ({ PATH: `${dirname(nodeBinary(version))}:${process.env.PATH}` });
+const NEWER = withNode(NEWER_NODE);
 const ON_NPM_PACKAGE = { MESH_IROH_BINDING: "npm" };
 
 /**
@@ -197,6 +202,7 @@ export const FULL_SUITES = [
   { name: "entrances", command: npm("run", "bench", "--", "entrances", "--check") },
   { name: "limits", command: node("scripts/test-limits.mjs") },
   { name: "platforms", command: node("scripts/test-platforms.mjs") },
+  { name: "installers", command: ["node", "scripts/test-installers.mjs"], env: withNode(RELEASED_NODE) },
   { name: "chaos", command: mesh("chaos", "run", "--all") },
   { name: "chaos-blind", command: node("scripts/test-chaos-blind.mjs") },
   { name: "swarm", command: node("scripts/sim.mjs", "swarm", "--seeds", "200") },

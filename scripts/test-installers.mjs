@@ -1,0 +1,179 @@
+/**
+ * `npm run test:full -- installers` tries the archive and the `.deb` of `npm run pack` on two fresh Debian machines
+ * under systemd. The machines have no Node.js, and their only network is a cable between them. The office gets the
+ * archive, and the shop gets the `.deb`. Each step builds on the previous steps, so the first failure ends the suite.
+ *
+ * The suite builds the installers, unless the arguments name an archive and a `.deb`.
+ */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { bootMachine } from "../tests/kit/debian-machine.mjs";
+import { cable, namespaceProblem } from "../tests/kit/namespaces.mjs";
+import { eventually } from "../tests/kit/wait.mjs";
+import { CannotInstall, succeeds } from "./lib/cached-programs.mjs";
+import { debianRoot } from "./lib/debian-root.mjs";
+import { parseReportFlags, Report } from "./lib/report.mjs";
+
+/** The shop also runs a mesh of its own, `lab`, so that the `.deb` has a console and a second node to look after. */
+const UNITS = ["meshwork@shop", "meshwork@lab", "meshwork-console@lab"];
+const AT_SHOP = "--node /var/lib/meshwork/shop";
+
+const STEPS = {
+  async "the machines have no Node.js and no route to the internet"({ office, shop }) {
+    for (const { run } of [office, shop]) {
+      assert.equal(await run("find /usr /opt -name 'node' -o -name nodejs -o -name npm"), "");
+      assert.doesNotMatch(await run("cat /proc/net/route"), /^\S+\t00000000\t/m);
+    }
+  },
+
+  async "the archive runs a node and a console as services"({ office }) {
+    await office.run("tar -xf /media/meshwork.tar.gz -C /opt");
+    await office.run("/opt/meshwork/bin/mesh init shop --service");
+    await office.run("ln -s /opt/meshwork/bin/mesh /usr/local/bin/mesh");
+    await office.run("mesh invite --type till > /media/shop.ticket");
+    await eventually("the console answers", () => office.run("mesh status --data-dir /var/lib/meshwork/shop.console"));
+    assert.match(await office.run("mesh manual install"), /Install on a server/);
+    assert.match(await office.run("cat /opt/meshwork/LICENSES.txt"), /meshwork authors.*iroh.*Node.js is licensed/s);
+  },
+
+  async "the .deb installs without further packages"({ shop }) {
+    assert.doesNotMatch(await shop.run("dpkg -i /media/meshwork.deb"), /warning/i);
+    assert.equal(await shop.run("find /usr/lib/meshwork ! -user root -o ! -perm -o=r -o -perm /go=w"), "");
+    assert.equal(await shop.run("command -v node || true"), "");
+    await shop.run("grep -q 'Node.js is licensed' /usr/share/doc/meshwork/copyright");
+  },
+
+  async "the shop joins with one command, and its events reach the office"(machines) {
+    // Hardened machines give root this umask.
+    await machines.shop.run("umask 077; mesh init --ticket-file /media/shop.ticket --service");
+    await sell(machines, "tea");
+  },
+
+  async "a newer .deb restarts the services that run, and no others"(machines) {
+    const { shop } = machines;
+    await shop.run("mkdir lab; cd lab; mesh init lab --service");
+    await shop.run("cp /etc/meshwork/lab.env /etc/meshwork/idle.env; systemctl enable meshwork@idle");
+    await shop.run(`dpkg-deb -R /media/meshwork.deb newer; sed -i 's/^Version: .*/&+1/' newer/DEBIAN/control
+      dpkg-deb -Znone -b newer newer.deb; rm -r newer`);
+    await shop.run("dpkg -i newer.deb");
+    // The link of a process that still ran the old Node.js would end in "(deleted)".
+    for (const unit of UNITS) {
+      const program = () => shop.run(`readlink /proc/$(systemctl show -P MainPID ${unit})/exe`);
+      await eventually(
+        `${unit} runs the new files`,
+        async () => (await program()) === "/usr/lib/meshwork/runtime/node",
+      );
+    }
+    assert.equal(await shop.run("systemctl show -P ExecMainStartTimestampMonotonic meshwork@idle"), "0");
+    await shop.run("systemctl disable meshwork@idle");
+    await sell(machines, "cake");
+  },
+
+  async "a removal stops and disables the services, and leaves their data"({ office, shop }) {
+    // This event exists only at the shop when the package is removed.
+    await office.run("systemctl stop meshwork@shop");
+    await shop.run(`mesh append sales --data jam ${AT_SHOP}`);
+    await shop.run("dpkg -r meshwork; test ! -e /usr/lib/meshwork; test ! -L /usr/bin/mesh");
+    assert.deepEqual(await statesOf(shop), ["inactive disabled", "inactive disabled", "inactive disabled"]);
+  },
+
+  async "a new installation brings the services back, with their events"(machines) {
+    const { office, shop } = machines;
+    await office.run("systemctl start meshwork@shop");
+    await shop.run("apt-get install -y /media/meshwork.deb");
+    assert.deepEqual(await statesOf(shop), ["active enabled", "active enabled", "active enabled"]);
+    await sell(machines, "milk");
+    const events = (await office.run("mesh read sales")).split("\n").map((line) => line.split(/\s+/));
+    assert.deepEqual(
+      events.map((fields) => fields.at(-1)),
+      ["tea", "cake", "jam", "milk"],
+    );
+    assert.equal(new Set(events.map(([, writer]) => writer)).size, 1);
+  },
+
+  async "a purge leaves the settings and the data too"({ shop }) {
+    await shop.run("systemctl stop 'meshwork*'");
+    const checksums = () => shop.run("find /etc/meshwork /var/lib/private -type f | sort | xargs sha256sum");
+    const before = await checksums();
+    assert.match(before, /shop\/identity.json/);
+    await shop.run("dpkg -P meshwork");
+    assert.equal(await checksums(), before);
+  },
+
+  async "the .deb leaves the services of another installation alone, and says so"({ office }) {
+    const pid = () => office.run("systemctl show -P MainPID meshwork@shop");
+    const before = await pid();
+    assert.match(await office.run("dpkg -i /media/meshwork.deb"), /meshwork@shop.service is left as it is/);
+    await office.run("dpkg -r meshwork; systemctl is-enabled meshwork@shop");
+    assert.equal(await pid(), before);
+  },
+
+  async "an archive can be replaced while its services run"({ office }) {
+    await office.run("rm -r /opt/meshwork; tar -xf /media/meshwork.tar.gz -C /opt");
+    await office.run("systemctl try-restart 'meshwork@*' 'meshwork-console@*'");
+    assert.match(await office.run("mesh read sales"), /milk/);
+  },
+};
+
+async function sell({ office, shop }, item) {
+  await shop.run(`mesh append sales --data ${item} ${AT_SHOP}`);
+  await eventually(`the office has ${item}`, async () => (await office.run("mesh read sales")).includes(item));
+}
+
+function statesOf({ run }) {
+  const stateOf = (unit) => run(`echo $(systemctl is-active ${unit}) $(systemctl is-enabled ${unit})`);
+  return Promise.all(UNITS.map(stateOf));
+}
+
+function pack() {
+  const options = { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] };
+  return execFileSync(process.execPath, ["scripts/pack.mjs", "--fast"], options).match(/^\S+/gm);
+}
+
+async function runSteps(report, files) {
+  const problem = namespaceProblem();
+  if (problem !== undefined) throw new CannotInstall(problem);
+  if (!succeeds("systemd-nspawn", ["--version"]))
+    throw new CannotInstall("needs systemd-nspawn (apt-get install systemd-container)");
+  const root = debianRoot();
+  const installers = files.length > 0 ? files : pack();
+  const media = mkdtempSync(join(tmpdir(), "meshwork-installers-"));
+  const line = cable("mwdeb", "10.95.0");
+  const machines = {};
+  let step = "the machines start";
+  try {
+    for (const ending of [".tar.gz", ".deb"]) {
+      const file = installers.find((name) => name.endsWith(ending));
+      cpSync(file ?? assert.fail(`there is no ${ending}`), join(media, `meshwork${ending}`));
+    }
+    machines.office = await bootMachine(root, line.names[0], media);
+    machines.shop = await bootMachine(root, line.names[1], media);
+    for (step of Object.keys(STEPS)) {
+      report.log(step);
+      await STEPS[step](machines);
+      report.pass(step);
+    }
+  } catch (error) {
+    report.fail(step, error.message);
+    for (const { run } of Object.values(machines)) report.log(await run("journalctl -n 40 -u 'meshwork*' || true"));
+  } finally {
+    await Promise.allSettled(Object.values(machines).map((machine) => machine.powerOff()));
+    line.remove();
+    rmSync(media, { recursive: true, force: true });
+  }
+}
+
+const flags = parseReportFlags(process.argv.slice(2));
+const report = new Report("installers", flags);
+try {
+  await runSteps(report, flags.rest);
+  process.exitCode = report.finish();
+} catch (error) {
+  if (!(error instanceof CannotInstall)) throw error;
+  report.skip("installers", error.message);
+  report.finish();
+  process.exitCode = flags.strict ? 1 : 0;
+}
