@@ -32,6 +32,7 @@ import { FrameRoom } from "./streams/frame-room.js";
 import { type StreamHandler, throwLater } from "./streams/stream-handler.js";
 import { SharedBuffers } from "./streams/stream-reader.js";
 import {
+  ALPN_KNOCK,
   ALPN_MESHWORK,
   type BiChannel,
   CloseCode,
@@ -300,6 +301,20 @@ export class Transport {
     if (timeoutMs === undefined) return this.#info(await reached);
     const late = `no connection to ${peerId} within ${Math.round(timeoutMs)} ms`;
     return this.#info(await withTimeout(this.#clock, reached, timeoutMs, () => new MeshError("MESH_E_TIMEOUT", late)));
+  }
+
+  /**
+   * Tests whether packets get to these addresses and back, at less cost than a connection. The answer proves no
+   * identity. An open connection to the peer is not affected.
+   */
+  knock(peerId: string, addresses: readonly string[], timeoutMs: number): Promise<boolean> {
+    return this.#endpoint.connect(peerId, addresses, ALPN_KNOCK, { timeoutMs }).then(
+      (link) => {
+        link.close(CloseCode.idle, closeToken(CloseCode.idle));
+        return true;
+      },
+      (error: LinkError) => error.code === "refused-alpn" || error.code === "busy",
+    );
   }
 
   #info(connection: PeerConnection): PeerInfo {

@@ -14,6 +14,8 @@ export const ALPN_MESHWORK = "/meshwork/1";
 export const ALPN_LEAF = "/meshwork-leaf/1";
 /** Returns the protocol that a connection speaks. */
 export const protocolOf = ({ alpn }: { readonly alpn: string }): string => (alpn === ALPN_LEAF ? ALPN_MESHWORK : alpn);
+/** No node speaks this protocol, so every running node refuses it in its first packet (`Transport.knock`). */
+export const ALPN_KNOCK = "/meshwork-knock/1";
 export const ALPN_GOSSIP = "/iroh-gossip/1";
 /** The protocol with which a node exchanges its ticket for a pass (admission/guests.ts). */
 export const ALPN_ADMISSION = "/meshwork-admission/1";

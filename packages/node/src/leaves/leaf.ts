@@ -45,6 +45,7 @@ const HOUR_MS = 3_600_000;
  * e.g. after a pass has changed.
  */
 const SUSPICIOUS_REPLACEMENTS = 3;
+const KNOCKED_KEEPERS = 2;
 
 export class Leaf {
   readonly dialer: LeafDialer;
@@ -263,12 +264,21 @@ export class Leaf {
   #onVerdict(id: string, verdict: UplinkVerdict): void {
     const { transport, options } = this.#parts;
     if (verdict === "silent") transport.disconnect(id, CloseCode.probeTimeout);
+    else if (verdict === "doubtful") this.#knock(id);
     else if (verdict === "forgetful-nat")
       this.#warnOfCost(
         "nat",
         `its NAT forgets the port within ${options.keepAliveMs / 1_000} s, which also delays calls; lower keepAliveMs (--keep-alive)`,
       );
     else if (id === this.home) this.visitAgain();
+  }
+
+  /** The silent peer answers a knock if it has restarted. Other keepers answer if only that peer has failed. */
+  #knock(silentId: string): void {
+    const others = this.#choice.ids.filter((id) => id !== silentId && this.#choice.isListed(id));
+    const ids = [silentId, ...sample(others, KNOCKED_KEEPERS, Math.random)];
+    const nodes = ids.map((id) => this.#choice.recordOf(id) ?? { id, addresses: [] });
+    this.#uplink.knock(silentId, nodes);
   }
 
   #warnOfCost(kind: string, why: string): void {
@@ -297,6 +307,8 @@ export class Leaf {
   }
 
   stats(): LeafStats {
+    if (this.home !== undefined && this.#uplink.isSilent(this.home))
+      return { trouble: "its home does not answer, and the uplink seems to be down", ...this.#uplink.traffic() };
     const home = this.home === undefined ? undefined : this.members.byId(this.home);
     const path = home && this.#parts.transport.peer(home.id)?.path;
     const where = home ? { home: home.name, isRelayed: path?.kind === "relay" } : { trouble: this.trouble };

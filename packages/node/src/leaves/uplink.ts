@@ -5,6 +5,7 @@
  */
 import { UPLINK_CHECK_MS, type UplinkVerdict, UplinkWatch } from "@meshwork/protocol";
 import type { LeafStats } from "../api/stats-types.js";
+import type { Reachable } from "./leaf-dialer.js";
 import type { LeafParts } from "./leaf-parts.js";
 
 const MONTH_MS = 30 * 86_400_000;
@@ -15,6 +16,8 @@ const MONTH_MS = 30 * 86_400_000;
 const START_MS = 30_000;
 /** The shortest time over which the traffic rate is computed. */
 const LEAST_RATE_MS = 90_000;
+/** A knock needs one round trip, and this time allows for a satellite link and a lost packet. */
+const KNOCK_MS = 2_000;
 
 export class Uplink {
   readonly #parts: LeafParts;
@@ -42,6 +45,18 @@ export class Uplink {
     if (this.#rateSince !== undefined || atMs - this.#startedAtMs < START_MS) return;
     const { sentBytes, receivedBytes } = transport.traffic();
     this.#rateSince = { atMs, bytes: sentBytes + receivedBytes };
+  }
+
+  isSilent(id: string): boolean {
+    return this.#watches.get(id)?.isSilent === true;
+  }
+
+  /** Knocks at `nodes`, to learn whether the uplink or the peer `silentId` is to blame for that peer's silence. */
+  knock(silentId: string, nodes: readonly Reachable[]): void {
+    for (const { id, addresses } of nodes)
+      void this.#parts.transport.knock(id, addresses, KNOCK_MS).then((isAnswered) => {
+        if (isAnswered) this.#watches.get(silentId)?.uplinkWorks();
+      });
   }
 
   traffic(): Pick<LeafStats, "sentBytes" | "receivedBytes" | "bytesPerMonth"> {

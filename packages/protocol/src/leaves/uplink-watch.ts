@@ -3,6 +3,11 @@
  * calls `check` once a second, and timeouts are measured by counting these calls. No checks run while the leaf's own
  * process stalls, so a stall is not mistaken for a silent peer.
  *
+ * A silent connection is normally given up. But if the connection was busy, that would lose all data that the peer has
+ * received behind a gap, and a new connection takes seconds on a slow uplink. A busy connection is therefore kept while
+ * the uplink itself seems to be down. The leaf tests the uplink by knocking at keepers, and reports an answer with
+ * `uplinkWorks`.
+ *
  * The class does no I/O. A leaf owns one instance for each connection.
  */
 
@@ -12,6 +17,21 @@ export const UPLINK_CHECK_MS = 1_000;
  * answer.
  */
 export const UNANSWERED_CHECKS = 15;
+/**
+ * A busy connection is kept for at most this many checks without an answer, because the leaf may need another address
+ * or a relay to reach the peer.
+ */
+const OUTAGE_CHECKS = 60;
+const KNOCK_EVERY_CHECKS = 10;
+/**
+ * Once the uplink works, a living peer answers within this many checks, because QUIC repeats a packet every 2 s, or
+ * every 1.5 round trips if that is longer.
+ */
+const RECOVERY_CHECKS = 5;
+/** A connection is busy if its recent traffic has this size. An uplink of 16 kbit/s reaches it, and keep-alives do not. */
+const BUSY_BYTES = 16_000;
+/** Each check multiplies the recent traffic by this factor, so that the traffic of about ten checks counts. */
+const FADING = 0.9;
 /**
  * The peer counts as silent once this many sent packets are unanswered, which means that QUIC is retransmitting. One or
  * two unanswered packets could be acknowledgements, which need no answer.
@@ -31,6 +51,8 @@ const NEW_PORTS = 3;
 export interface UplinkCounters {
   readonly sentPackets: number;
   readonly receivedPackets: number;
+  readonly sentBytes: number;
+  readonly receivedBytes: number;
   /** The number of QUIC path challenges from the peer, which sends them whenever it sees the leaf at a new address. */
   readonly pathChallenges?: number | undefined;
   /**
@@ -43,15 +65,20 @@ export interface UplinkCounters {
 /**
  * What is wrong with a leaf's connection. `silent` means that no packet comes back. `hung` means that the peer's QUIC
  * layer answers, but its application code does not. `forgetful-nat` means that the leaf's NAT drops its port mapping
- * between keep-alives.
+ * between keep-alives. `doubtful` means that no packet comes back on a busy connection, and that the leaf should knock.
  */
-export type UplinkVerdict = "silent" | "hung" | "forgetful-nat";
+export type UplinkVerdict = "silent" | "doubtful" | "hung" | "forgetful-nat";
+
+const bytesOf = ({ sentBytes, receivedBytes }: UplinkCounters): number => sentBytes + receivedBytes;
 
 export class UplinkWatch {
   readonly #keepAliveChecks: number;
   /** The connection's counters as they were when `check` last found that a new packet had arrived. */
   #answered: UplinkCounters | undefined;
+  #recentBytes = 0;
   #silentChecks = 0;
+  /** The connection is given up after this many silent checks. */
+  #allowedChecks = UNANSWERED_CHECKS;
   #hungChecks = 0;
   #checksSinceNewPort = 0;
   #newPorts = 0;
@@ -60,15 +87,31 @@ export class UplinkWatch {
     this.#keepAliveChecks = keepAliveMs / UPLINK_CHECK_MS;
   }
 
+  /** Whether the peer has been silent for so long that the leaf should not claim to be connected. */
+  get isSilent(): boolean {
+    return this.#silentChecks >= UNANSWERED_CHECKS;
+  }
+
+  /** Call this when a node has answered a knock. */
+  uplinkWorks(): void {
+    if (this.#silentChecks >= KNOCK_EVERY_CHECKS)
+      this.#allowedChecks = Math.min(this.#allowedChecks, this.#silentChecks + RECOVERY_CHECKS);
+  }
+
   /** Call this every `UPLINK_CHECK_MS`. */
   check(counters: UplinkCounters): UplinkVerdict | undefined {
     const before = this.#answered ?? counters;
     this.#answered = counters.receivedPackets === before.receivedPackets ? before : counters;
+    this.#recentBytes = FADING * this.#recentBytes + Math.max(0, bytesOf(this.#answered) - bytesOf(before));
+    if (this.#answered === counters)
+      this.#allowedChecks = this.#recentBytes >= BUSY_BYTES ? OUTAGE_CHECKS : UNANSWERED_CHECKS;
     this.#silentChecks =
       counters.sentPackets - this.#answered.sentPackets >= REPEATED_PACKETS ? this.#silentChecks + 1 : 0;
     this.#hungChecks = counters.unheardMs > UNHEARD_MS ? this.#hungChecks + 1 : 0;
-    if (this.#silentChecks >= UNANSWERED_CHECKS) return "silent";
+    if (this.#silentChecks >= this.#allowedChecks) return "silent";
     if (this.#hungChecks === UNANSWERED_CHECKS) return "hung";
+    const isKnockDue = this.#silentChecks > 0 && this.#silentChecks % KNOCK_EVERY_CHECKS === 0;
+    if (isKnockDue && this.#allowedChecks === OUTAGE_CHECKS) return "doubtful";
     return this.#isForgetful(counters.pathChallenges !== before.pathChallenges) ? "forgetful-nat" : undefined;
   }
 
