@@ -10,20 +10,19 @@
 import { backOffMs, dropOldest, type Share } from "@meshwork/base";
 import {
   type Backoff,
-  decodeJobs,
   encodeJoinGroup,
   encodeResults,
-  FrameSplitter,
   type GroupJob,
+  type GroupJobs,
   type GroupResult,
   type JoinGroup,
   pauseAfter,
-  type StampEcho,
   WORK_LIMITS,
 } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 import type { HostClock } from "../host.js";
 import { FailedJobs } from "./failed-jobs.js";
+import { JobReceiver } from "./long-bodies.js";
 import { PrefetchDemand } from "./prefetch-demand.js";
 import { hashOfKey } from "./unread-jobs.js";
 import { WaitingJobs } from "./waiting-jobs.js";
@@ -33,6 +32,8 @@ export interface GroupWorkerOptions {
   /** Returns the worker's name and settings for the message with which it joins a leader. */
   readonly join: () => Omit<JoinGroup, "running" | "keyHashes" | "finished" | "pausing" | "givenUp">;
   readonly backoff?: Backoff | undefined;
+  /** The beginnings of jobs that a broken stream has cut off are charged to this share. */
+  readonly share?: Share | undefined;
   /**
    * The ids of jobs that were already done before this worker started. The worker reports them to the leader when it
    * joins.
@@ -71,6 +72,7 @@ export class GroupWorker {
   readonly #running = new Map<string, GroupJob>();
   readonly #finished = new Set<string>();
   readonly #failed: FailedJobs;
+  readonly #receiver: JobReceiver;
   #results: GroupResult[] = [];
   #channel: Channel | undefined;
   /** The waiting jobs and the measurements of the current stream. Undefined if the worker does not prefetch. */
@@ -93,6 +95,7 @@ export class GroupWorker {
   constructor(options: GroupWorkerOptions) {
     this.#options = options;
     this.#failed = new FailedJobs(options.clock);
+    this.#receiver = new JobReceiver(options.clock, options.share);
     for (const id of options.finished ?? []) this.#finished.add(id);
     this.#ended = this.#run();
   }
@@ -129,7 +132,9 @@ export class GroupWorker {
     const running = [...this.#running.keys()];
     const keyHashes = [...this.#running.values()].map(({ key }) => hashOfKey(key));
     const jobs = { running, keyHashes, finished: [...this.#finished], ...this.#failed.report() };
-    const channel = await open(encodeJoinGroup({ ...join(), ...jobs }));
+    const channel = await open(
+      encodeJoinGroup({ ...join(), ...jobs, resumes: true, partial: this.#receiver.offers() }),
+    );
     if (this.#isOver) return channel.destroy();
     this.#channel = channel;
     this.#prefetch = prefetch && {
@@ -138,21 +143,17 @@ export class GroupWorker {
     };
     // This sends the results of the jobs that ended while the stream was being opened.
     this.#flush();
-    const splitter = new FrameSplitter();
+    const take = (message: GroupJobs) => {
+      if (!this.#hasJoined) {
+        this.#hasJoined = true;
+        this.#hasUnreportedResults = this.#results.length > 0;
+        joined();
+        onJoined();
+      }
+      this.#receive(message);
+    };
     try {
-      await channel.read((chunk) => {
-        for (const frame of splitter.push(chunk)) {
-          if (!this.#hasJoined) {
-            this.#hasJoined = true;
-            this.#hasUnreportedResults = this.#results.length > 0;
-            joined();
-            onJoined();
-          }
-          const { jobs, echo } = decodeJobs(frame);
-          this.#receive(jobs, echo);
-        }
-        return undefined;
-      });
+      await channel.read((chunk) => void this.#receiver.push(chunk, take));
     } catch (error) {
       // The leader has not read the results of the last round trip, so a closing worker must report them to the next
       // leader. The factor leaves room for a round trip that is longer than the measured one.
@@ -161,6 +162,7 @@ export class GroupWorker {
       throw error;
     } finally {
       if (this.#channel === channel) this.#channel = undefined;
+      this.#receiver.endStream();
       if (this.#hasJoined) this.#failed.forgetOld();
       // The next join message does not list the waiting jobs, so the leader hands them out again.
       this.#prefetch?.waiting.clear();
@@ -183,7 +185,7 @@ export class GroupWorker {
     return backoff === undefined ? failure : { ...failure, pauseMs };
   }
 
-  #receive(jobs: readonly GroupJob[], echo: StampEcho | undefined): void {
+  #receive({ jobs, echo }: GroupJobs): void {
     if (this.#prefetch === undefined || this.#isLeaving) {
       for (const job of jobs) this.#startJob(job);
       return;

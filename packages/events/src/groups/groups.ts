@@ -187,6 +187,7 @@ export class Groups {
       soon: clock.soon,
       join: () => ({ ...join, fromMs, topic: topic.name, member: name, prefetchBytes }),
       backoff: join.backoff,
+      share,
       finished,
       prefetch: prefetches ? { parallel: join.parallel, share } : undefined,
       open: async (body) => {

@@ -4,11 +4,25 @@
  *
  * A `GroupLeader` owns the session, which lasts as long as the worker's stream.
  */
-import { encodeJobs, type GroupJob, type JoinGroup, WORK_LIMITS } from "@meshwork/protocol";
+import {
+  encodeJobs,
+  encodeLongJob,
+  type GroupJob,
+  type JoinGroup,
+  type PartialJob,
+  WORK_LIMITS,
+} from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 import type { HostClock } from "../host.js";
+import { takeOffer } from "./long-bodies.js";
 import { PrefetchWindow } from "./prefetch-window.js";
 import type { LeaderJob } from "./source.js";
+
+/**
+ * A broken stream loses its incomplete message. So a message is sent once its jobs have this size, and a body of this
+ * size gets a message of its own, which the worker can resume.
+ */
+const LONG_BYTES = 32 * 1024;
 
 interface Assignment {
   readonly job: LeaderJob;
@@ -25,6 +39,8 @@ export class WorkerSession {
   readonly #clock: HostClock;
   readonly #channel: Channel;
   readonly #onError: (error: unknown) => void;
+  /** The beginnings of jobs that the worker has. Undefined if the worker runs a version that cannot resume jobs. */
+  readonly #offers: PartialJob[] | undefined;
   #jobs: GroupJob[] = [];
   #bytes = 0;
   /** Resolves when the last delayed job has been added to `#jobs`. Undefined if no job is delayed. */
@@ -36,6 +52,7 @@ export class WorkerSession {
     const { parallel, prefetchBytes } = join;
     this.window = prefetchBytes === undefined ? undefined : new PrefetchWindow(clock, parallel, prefetchBytes);
     this.client = join.client;
+    this.#offers = join.resumes ? [...(join.partial ?? [])] : undefined;
     this.#clock = clock;
     this.#channel = channel;
     this.#onError = onError;
@@ -66,9 +83,15 @@ export class WorkerSession {
       ...(isDeletion && { isDeletion }),
     };
     const deadline = isPrefetched && { startWithinMs: this.#startWithinMs(job) };
-    this.#jobs.push({ id, timeMs, attempt, body, ...labels, ...(isOfProgram && { isOfProgram }), ...deadline });
+    const sent = { id, timeMs, attempt, body, ...labels, ...(isOfProgram && { isOfProgram }), ...deadline };
+    const offers = this.#offers;
+    if (body.length >= LONG_BYTES && offers !== undefined) {
+      this.#flush();
+      return void this.#write(() => encodeLongJob(sent, takeOffer(offers, sent), this.window?.echo()));
+    }
+    this.#jobs.push(sent);
     this.#bytes += bytes;
-    if (this.#bytes > WORK_LIMITS.messageBytes / 4) this.#flush();
+    if (this.#bytes >= LONG_BYTES) this.#flush();
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
     this.#clock.soon(() => {
@@ -87,11 +110,15 @@ export class WorkerSession {
     const jobs = this.#jobs;
     this.#jobs = [];
     this.#bytes = 0;
-    if (jobs.length === 0 || this.#isOver) return;
+    if (jobs.length > 0) this.#write(() => [encodeJobs(jobs, this.window?.echo())]);
+  }
+
+  #write(encode: () => readonly Uint8Array[]): void {
+    if (this.#isOver) return;
     // The write needs no flow control, because a worker receives only the jobs that it can run or has asked for. A write
     // error needs no handling here, because it also ends the stream.
     try {
-      this.#channel.write(encodeJobs(jobs, this.window?.echo()))?.catch(() => {});
+      for (const message of encode()) this.#channel.write(message)?.catch(() => {});
     } catch (error) {
       this.#onError(error);
     }

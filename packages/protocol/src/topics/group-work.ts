@@ -50,6 +50,8 @@ export const WORK_LIMITS = {
   filters: 256,
   /** A leader asks about at most this many absent workers at a time. */
   absent: 64,
+  /** A worker offers the beginnings of at most this many jobs. */
+  partialJobs: 4,
 } as const;
 
 /** The pause before a retry begins at `firstMs`, and doubles with each attempt up to `maxMs`. */
@@ -120,6 +122,17 @@ export interface JoinGroup {
   readonly finished: readonly string[];
   /** The hashes of the keys of `running`, in the same order. The leader may not have these events yet. */
   readonly keyHashes?: readonly number[] | undefined;
+  /** True if the worker understands `bodyFrom`. */
+  readonly resumes?: boolean | undefined;
+  /** The jobs whose bodies an earlier stream has delivered only in part. */
+  readonly partial?: readonly PartialJob[] | undefined;
+}
+
+/** Describes the beginning of a job's body. */
+export interface PartialJob {
+  readonly id: string;
+  readonly length: number;
+  readonly digest: Uint8Array;
 }
 
 export interface PausingJob {
@@ -180,6 +193,14 @@ export interface StampEcho {
   readonly heldMs: number;
 }
 
+/** A leader's message to a worker. */
+export interface GroupJobs {
+  readonly jobs: readonly GroupJob[];
+  readonly echo?: StampEcho;
+  /** If this is set, the message has one job, and the next message is that job's body from this offset on. */
+  readonly bodyFrom?: number;
+}
+
 /** A worker's report on the outcome of one job. */
 export interface GroupResult {
   readonly id: string;
@@ -223,6 +244,7 @@ const RESULT = new Message({
   isFinal: optional(flag(6)),
   letterId: optional(eventId(7)),
 });
+const PARTIAL = new Message({ id: eventId(1), length: uint(2), digest: bytes(3) });
 const JOIN = new Message({
   topic: topicName(1),
   group: text(2, 32, "group", isGroupName, "the group is not a valid name"),
@@ -243,6 +265,8 @@ const JOIN = new Message({
   keyHashes: optional(list(WORK_LIMITS.parallel, "hashes of keys", uint(17))),
   givenUp: optional(list(WORK_LIMITS.parallel, "events given up", nested(18, 2 * MAX_ERROR_BYTES, "result", RESULT))),
   subscription: optional(text(20, MAX_KEY_BYTES, "subscription")),
+  resumes: optional(flag(21)),
+  partial: optional(list(WORK_LIMITS.partialJobs, "partial events", nested(22, 2 * MAX_ID_BYTES, "event", PARTIAL))),
 });
 const JOB = new Message({
   id: eventId(1),
@@ -265,6 +289,7 @@ const PREFETCH = new Message({ stampMs: orElse(uint(1), 0), jobs: orElse(uint(2)
 const JOBS = new Message({
   jobs: list(MAX_ITEMS, "events", nested(1, WORK_LIMITS.messageBytes, "event", JOB)),
   echo: optional(nested(2, WORK_LIMITS.messageBytes, "echo", ECHO)),
+  bodyFrom: optional(uint(3)),
 });
 const RESULTS = new Message({
   results: list(MAX_ITEMS, "results", nested(1, WORK_LIMITS.messageBytes, "result", RESULT)),
@@ -285,7 +310,12 @@ export const decodeJoinGroup = (content: Uint8Array): JoinGroup => JOIN.decode(c
 
 export const encodeJobs = (jobs: readonly GroupJob[], echo?: StampEcho): Uint8Array =>
   framed(JOBS.encode({ jobs, echo }));
-export const decodeJobs = (content: Uint8Array): { readonly jobs: readonly GroupJob[]; readonly echo?: StampEcho } =>
+/** Encodes a job without its body, and then the body from the offset `bodyFrom` on. */
+export const encodeLongJob = (job: GroupJob, bodyFrom: number, echo?: StampEcho): readonly Uint8Array[] => [
+  framed(JOBS.encode({ jobs: [{ ...job, body: new Uint8Array(0) }], echo, bodyFrom })),
+  framed(job.body.subarray(bodyFrom)),
+];
+export const decodeJobs = (content: Uint8Array): GroupJobs =>
   JOBS.decode(content, WORK_LIMITS.messageBytes, "events of a group");
 
 /** Encodes a worker's results. `isLeaving` tells the keeper that the worker accepts no further events. */
@@ -322,6 +352,11 @@ export class FrameSplitter {
   /** How many bytes of the next, still incomplete message have arrived. */
   get bufferedBytes(): number {
     return this.#size;
+  }
+
+  /** Returns what has arrived of the incomplete message, without its length. */
+  unfinishedContent(): Uint8Array {
+    return concatenated(this.#parts, this.#size).subarray(LENGTH_BYTES);
   }
 
   /**
