@@ -170,8 +170,8 @@ export const MESH_ERRORS = {
     hint: "a leaf can append, read, use tables, and send and answer requests; for anything else, use a node without --leaf",
   },
   MESH_E_COSTLY_UPLINK: {
-    what: "this leaf uses far more data than it should",
-    hint: "the message names the cause; `mesh status` on the leaf shows how much data it uses",
+    what: "this node uses far more data than it should",
+    hint: "the message names the cause; on a leaf, `mesh status` shows how much data it uses",
   },
   MESH_E_NO_ROSTER: {
     what: "the list of sites is not available",

@@ -25,6 +25,7 @@ import type { Topics } from "../topics/topics.js";
 import { checkedLabels } from "../values/arguments.js";
 import { Checkpoints } from "./checkpoints.js";
 import { DELETION } from "./deletion.js";
+import { LostResults } from "./lost-results.js";
 import { Outbox } from "./outbox.js";
 import { Progress } from "./progress.js";
 import { KeepersChanged, ResultWriter } from "./result-writer.js";
@@ -90,6 +91,7 @@ export class Derivation {
   /** Undefined if the source cannot store the progress. Its keepers then track the read instead. */
   readonly #published: PublishedProgress | undefined;
   readonly #ties = new Ties();
+  readonly #losses = new LostResults();
   readonly #reports = new RepeatLimit(REPORT_EVERY_MS);
 
   constructor(options: DerivationOptions) {
@@ -144,7 +146,10 @@ export class Derivation {
       // derive the topic would wait for a lease that the node itself still holds.
       finished.abort();
       if (clock.nowMs() - startedAtMs >= STEADY_MS) pauseMs = FIRST_PAUSE_MS;
-      await sleep(clock, pauseMs, signal);
+      const longPause = signal.aborted ? undefined : this.#losses.takePause();
+      const stall = { kind: "derive-stalled", topic: to.key, source: from.key, eventId: undefined } as const;
+      if (longPause !== undefined) topics.host.report({ ...stall, error: longPause.error });
+      await sleep(clock, longPause?.ms ?? pauseMs, signal);
     }
   }
 
@@ -160,7 +165,7 @@ export class Derivation {
     const onFailed = (error: unknown) => failure.abort(error);
     const replica = await topics.replicas.open(to.key);
     signal.throwIfAborted();
-    const writer = new ResultWriter({ topics, from, replica, onFailed });
+    const writer = new ResultWriter({ topics, from, replica, losses: this.#losses, onFailed });
     let cancel = () => {};
     const closeSoon = () => {
       cancel = topics.host.clock.after(CLOSE_MS, () => writer.close());

@@ -16,6 +16,7 @@ import { sleep, unlessAborted } from "../timers.js";
 import { checkWritable, type Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { IMPORT_HEADER, ImportProgress } from "./import-progress.js";
+import { LostResults } from "./lost-results.js";
 import { Outbox } from "./outbox.js";
 import { KeepersChanged, ResultWriter } from "./result-writer.js";
 
@@ -83,6 +84,7 @@ export class Import {
   /** No topic has a name of this form, so it cannot collide with the source of a derivation. */
   readonly #name: string;
   #hasStarted = false;
+  readonly #losses = new LostResults();
   #failures = 0;
   #outbox: Outbox | undefined;
 
@@ -130,7 +132,9 @@ export class Import {
       } finally {
         finished.abort();
       }
-      await sleep(clock, backOffMs(FIRST_PAUSE_MS, MAX_PAUSE_MS, this.#failures++), signal);
+      const longPause = signal.aborted ? undefined : this.#losses.takePause();
+      if (longPause !== undefined) report({ kind: "failed", error: longPause.error });
+      await sleep(clock, longPause?.ms ?? backOffMs(FIRST_PAUSE_MS, MAX_PAUSE_MS, this.#failures++), signal);
     }
   }
 
@@ -141,7 +145,7 @@ export class Import {
     const signal = AbortSignal.any([lease, stopped, failure.signal]);
     const replica = await topics.replicas.open(to.key);
     signal.throwIfAborted();
-    const writer = new ResultWriter({ topics, from: { key: this.#name }, replica, onFailed });
+    const writer = new ResultWriter({ topics, from: { key: this.#name }, replica, losses: this.#losses, onFailed });
     let cancel = () => {};
     const closeSoon = () => {
       cancel = topics.host.clock.after(CLOSE_MS, () => writer.close());

@@ -60,12 +60,14 @@ export class ResultStream {
     });
   }
 
+  has({ writer, incarnation, first, last }: Batch): boolean {
+    return this.kept.missing(writer, incarnation, first, last).length === 0;
+  }
+
   /** Resolves with true when the keeper has the batches on its disk, and with false if the stream fails first. */
   async send(batches: readonly Batch[]): Promise<boolean> {
-    const isKept = ({ writer, incarnation, first, last }: Batch) =>
-      this.kept.missing(writer, incarnation, first, last).length === 0;
     this.#write(batches).catch((error) => this.fail(error));
-    while (!batches.every(isKept)) {
+    while (!batches.every((batch) => this.has(batch))) {
       if (this.failure !== undefined) return false;
       await this.#nextChange();
     }

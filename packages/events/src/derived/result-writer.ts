@@ -25,15 +25,17 @@ import type { Claim } from "../topics/storage/claims.js";
 import type { Replica } from "../topics/storage/replica.js";
 import { type Topic, WITHOUT_COPIES } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
+import type { LostResults } from "./lost-results.js";
 import { ResultStream } from "./result-stream.js";
 
 /** Once one keeper has the results, the writer waits this long for the other keepers. */
 const SLOW_MS = 2_000;
 /**
- * How long a `ResultWriter` waits for an answer while no keeper has answered yet. The timeout is long because sending a
- * full batch of results takes this long at 70 kbit/s.
+ * How long a `ResultWriter` waits for an answer while no keeper has answered yet. The timeout is long because sending
+ * `SILENT_BYTES` of results takes this long at 70 kbit/s. Larger results get more time in proportion.
  */
 const SILENT_MS = 60_000;
+const SILENT_BYTES = 512 * 1024;
 const LEFT_OUT_MS = 10_000;
 const TOO_SLOW = new MeshError("MESH_E_OVERLOADED", "a keeper has not confirmed the results in time");
 
@@ -53,6 +55,7 @@ export interface ResultWriterOptions {
   readonly from: Pick<Topic, "key">;
   /** This node's replica of the derived topic. */
   readonly replica: Replica;
+  readonly losses: LostResults;
   /** Called when the `ResultWriter` has failed and accepts no further results. */
   readonly onFailed: (error: unknown) => void;
 }
@@ -72,6 +75,8 @@ export class ResultWriter {
   readonly #claim: Claim | undefined;
   #leftOutUntilMs = Number.POSITIVE_INFINITY;
   #failure: MeshError | undefined;
+  /** The batches that are on their way to the keepers. */
+  #sending: readonly Batch[] = [];
 
   constructor(options: ResultWriterOptions) {
     const { topics, from, replica } = options;
@@ -154,7 +159,8 @@ export class ResultWriter {
       this.#host.clock.after(ms, () => {
         for (const stream of waiting) stream.fail(TOO_SLOW);
       });
-    let cancel = leaveOutAfter(this.#claim === undefined ? SILENT_MS : SLOW_MS);
+    const silentMs = SILENT_MS * Math.max(1, bytesOf(batches) / SILENT_BYTES);
+    let cancel = leaveOutAfter(this.#claim === undefined ? silentMs : SLOW_MS);
     let isConfirmed = false;
     const send = async (stream: ResultStream) => {
       const isKept = await stream.send(batches);
@@ -164,8 +170,10 @@ export class ResultWriter {
       cancel();
       cancel = leaveOutAfter(SLOW_MS);
     };
+    this.#sending = batches;
     await Promise.all(streams.map(send));
     cancel();
+    this.#countSent();
     // If this node is a keeper, it stores the results even if no other keeper has confirmed them. Another keeper may
     // have stored the results and crashed before confirming them. If this node discarded and recomputed them, they
     // would then exist twice.
@@ -173,7 +181,19 @@ export class ResultWriter {
     if (!isConfirmed && !mayStoreAlone) throw this.#whyNoKeeper();
   }
 
+  /** Tells `losses` what has become of the batches that were on their way. A keeper loses none, because of rule 3. */
+  #countSent(): void {
+    const [batches, streams] = [this.#sending, [...this.#streams.values()]];
+    const { losses } = this.#options;
+    this.#sending = [];
+    if (this.#claim !== undefined) return;
+    const missing = batches.filter((batch) => !streams.some((stream) => stream.has(batch)));
+    losses.kept(bytesOf(batches) - bytesOf(missing));
+    if (!streams.every(({ failure }) => isAnswer(failure?.error))) losses.lost(bytesOf(missing.slice(0, 1)));
+  }
+
   close(): void {
+    this.#countSent();
     this.#failure ??= new KeepersChanged();
     for (const stream of this.#streams.values()) stream.fail(this.#failure);
     this.#claim?.release();
@@ -186,6 +206,8 @@ export class ResultWriter {
  */
 const nameOf = ({ id, boot }: Keeper): string => `${id} ${boot}`;
 
+const bytesOf = (batches: readonly Batch[]): number => batches.reduce((sum, { bytes }) => sum + bytes.length, 0);
+
 const codeOf = (error: unknown) => (error as Partial<MeshError> | undefined)?.code;
 
 const isReplaced = (error: unknown): boolean => codeOf(error) === "MESH_E_REFUSED";
@@ -195,3 +217,6 @@ const isReplaced = (error: unknown): boolean => codeOf(error) === "MESH_E_REFUSE
  */
 const isKeepersTrouble = (error: unknown): boolean =>
   codeOf(error) === "MESH_E_OVERLOADED" || codeOf(error) === "MESH_E_HANDLER_FAILED";
+
+/** Whether the keeper itself has ended the stream with this error, so that the connection is not to blame. */
+const isAnswer = (error: unknown): boolean => error !== TOO_SLOW && (isKeepersTrouble(error) || isReplaced(error));

@@ -11,7 +11,7 @@ const MAX_OUTAGES = 20;
 const WASTE_BYTES = 10_000;
 
 /** What the shop does over its uplink. */
-export const TRANSFERS = ["push", "live read", "read", "read of a key", "table", "pull"] as const;
+export const TRANSFERS = ["push", "live read", "read", "read of a key", "table", "pull", "job"] as const;
 type Transfer = (typeof TRANSFERS)[number];
 
 interface LargeEvents {
@@ -24,7 +24,7 @@ export async function moveLargeEvents(mesh: VirtualMesh, { transfer, isLeaf }: L
   const { random } = mesh;
   const compression = random.pick(["on", "off"] as const);
   const office = mesh.start("office", { ...KEEPER, compression });
-  const role = transfer === "pull" ? KEEPER : isLeaf ? { leaf: {} } : {};
+  const role = transfer === "pull" ? KEEPER : isLeaf && transfer !== "job" ? { leaf: {} } : {};
   const shop = mesh.start("shop", { ...role, compression });
   const uplink = mesh.linkOf(shop, office);
   await mesh.sleep(5_000);
@@ -85,8 +85,9 @@ function receive(mesh: VirtualMesh, transfer: Transfer, node: VirtualNode): () =
     const table = await node.table(TOPIC);
     values = () => [...table.keys()].sort().map((key) => JSON.stringify(table.get(key)));
   };
+  const work = async () => void (await node.work(TOPIC, { group: "print" }, (event) => void texts.push(event.text())));
   const start = (): Promise<void> =>
-    (transfer === "table" ? open() : read()).catch(() => mesh.sleep(1_000).then(start));
+    (transfer === "table" ? open() : transfer === "job" ? work() : read()).catch(() => mesh.sleep(1_000).then(start));
   void start();
   return async () => values();
 }
