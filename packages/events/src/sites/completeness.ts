@@ -186,8 +186,11 @@ async function judge(
       reachedMs = Math.min(reachedMs, Math.max(0, (why.deliveredUntilMs ?? emptyUntilMs) - 1));
     }
     if (why === undefined) complete++;
-    else if (missing.length < MAX_MISSING) missing.push(why);
+    else missing.push(why);
   }
+  // A routine check misses almost every writer by a little. The writers that hold the topic back have to come first.
+  if (asked.isRoutine) missing.sort((one, other) => (one.deliveredUntilMs ?? 0) - (other.deliveredUntilMs ?? 0));
+  missing.splice(MAX_MISSING);
   // If a topic has events but all its writers are retired, there is no writer to wait for. Such a topic can still be
   // complete.
   const isAnswerable = isAsked && (writers > 0 || withEvents.size > 0);

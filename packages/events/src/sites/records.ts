@@ -18,6 +18,7 @@ import { isNodeId } from "@meshwork/base";
 import { writerOf } from "@meshwork/log";
 import { isNodeType, isOperationName, isSiteLabel, RECORD_LIMITS, SITE_LIMITS } from "@meshwork/protocol";
 import type { Expectation } from "../api/site-types.js";
+import { outagesIn, type PastOutage } from "./outages.js";
 
 /** What one witness knows of one site. All times are by the clock of the witness. */
 export interface Contact {
@@ -43,6 +44,8 @@ export interface Contact {
   /** The time at which the site last became present. */
   readonly cameMs: number;
   readonly lastMs: number;
+  /** The latest outages that have ended. Witnesses of earlier versions do not record them. */
+  readonly outages?: readonly PastOutage[] | undefined;
 }
 
 export interface Heartbeat {
@@ -179,6 +182,7 @@ function contactIn(fields: Fields, site: string): Contact | undefined {
     isLeaf: isLeaf === true || undefined,
     issuer: typeof issuer === "string" && isSiteKey(issuer) ? issuer : undefined,
     isTypeUnproven: fields.isTypeUnproven === true || undefined,
+    outages: outagesIn(fields.outages),
   };
 }
 

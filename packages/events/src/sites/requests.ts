@@ -26,6 +26,7 @@ export type SitesRequest =
    * for the first page.
    */
   | { readonly ask: "list"; readonly after: string }
+  | { readonly ask: "outages"; readonly id: string }
   | ({ readonly ask: "complete" } & Asked)
   | ({ readonly ask: "stopped" } & LastWords);
 
@@ -37,9 +38,10 @@ export function checkedRequest(fields: Readonly<Record<string, unknown>> | undef
   switch (ask) {
     case "list":
       return { ask, after: typeof after === "string" ? after : "" };
+    case "outages":
+      return { ask, id: checkedId(id) };
     case "add":
-      if (typeof id !== "string" || !isNodeId(id)) throw bad("the id of a node has 64 hexadecimal digits");
-      return { ask, id, type: checkedType(type) };
+      return { ask, id: checkedId(id), type: checkedType(type) };
     case "label":
       if (typeof label !== "string" || (label !== "" && !isSiteLabel(label))) throw bad(SITE_LABEL_RULE);
       return { ask, site: checkedSite(site), label };
@@ -70,6 +72,11 @@ export function checkedRequest(fields: Readonly<Record<string, unknown>> | undef
 function isEnd(pair: unknown): pair is [topic: string, end: string] {
   const [topic, end] = Array.isArray(pair) ? pair : [];
   return typeof topic === "string" && isTopicName(topic) && typeof end === "string" && end.length <= MAX_LAST_END_CHARS;
+}
+
+function checkedId(id: unknown): string {
+  if (typeof id === "string" && isNodeId(id)) return id;
+  throw bad("the id of a node has 64 hexadecimal digits");
 }
 
 function checkedSite(site: unknown): string {

@@ -149,6 +149,8 @@ export class RosterKeeper {
     switch (request.ask) {
       case "list":
         return this.#page(request.after, share);
+      case "outages":
+        return { site: witness.outagesOf(writerOf(request.id)), keeper: witness.outagesOf() };
       case "complete":
         return completenessOf(this.#parts, request, share);
       case "stopped":

@@ -20,6 +20,7 @@ import {
   SITES_TOPIC,
 } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
+import { historyOf, type OutageHistory, withOutage } from "./outages.js";
 import { type Contact, keyOf, MAX_AHEAD_MS, type RosterRecord } from "./records.js";
 import type { RosterStore } from "./roster-store.js";
 import { type SiteView, suggestedLabel, type Viewpoint, viewOf } from "./site-view.js";
@@ -34,6 +35,8 @@ const RECONNECT_MS = 30_000;
  * reserved for the labels and watermarks of existing sites.
  */
 const SITES_BYTES = 0.75 * SITE_LIMITS.bytes;
+/** A larger roster records no outages, so that they never take the room of a new site. */
+const OUTAGES_BYTES = 0.5 * SITE_LIMITS.bytes;
 const HEARTBEAT_MS = 3_600_000;
 /** If this much time lies between two ticks, the process was frozen or its machine was suspended. */
 const SLEEP_MS = 30_000;
@@ -215,8 +218,10 @@ export class Witness {
     // says "present". If such a site appears again, record a new time of arrival, because an arrival after the
     // retirement makes the site active again.
     const stays = known?.state === "present" && (this.#seen.has(site) || retiredMs < known.cameMs);
+    const absence = known && this.#absenceOf(site, known);
     const isSame =
       stays &&
+      absence === undefined &&
       known.type === type &&
       known.version === version &&
       known.label === label &&
@@ -230,7 +235,23 @@ export class Witness {
     const cameMs = stays ? known.cameMs : Math.max(nowMs, retiredMs + 1);
     const times = { firstMs: known?.firstMs ?? nowMs, cameMs, lastMs: nowMs };
     const facts = { id, type, version, label, keeps, hasArchive, isLeaf, ...pass };
-    if (isSame || this.#note(site, { ...facts, state: "present", ...times })) this.#seen.add(site);
+    const past = absence === undefined ? known?.outages : withOutage(known?.outages, { ...absence, toMs: nowMs });
+    const outages = this.#store.roster.bytes < OUTAGES_BYTES ? past : undefined;
+    if (isSame || this.#note(site, { ...facts, state: "present", ...times, outages })) this.#seen.add(site);
+  }
+
+  /** Returns how the outage began that ends when this keeper sees the site now. Undefined if there was no outage. */
+  #absenceOf(site: string, { state, lastMs }: Contact): { fromMs: number; isClean: boolean } | undefined {
+    if (state === "away" || state === "stopped") return { fromMs: lastMs, isClean: state === "stopped" };
+    if (state !== "present" || site !== this.#self || this.#seen.has(site)) return undefined;
+    // This keeper has crashed. It last ran no earlier than at its last heartbeat.
+    return { fromMs: Math.max(lastMs, this.#store.roster.heartbeats.get(site)?.atMs ?? 0), isClean: false };
+  }
+
+  /** Returns the outages of a site as this keeper has seen them. Without a site, returns this keeper's own outages. */
+  outagesOf(site = this.#self): OutageHistory {
+    const contact = this.#store.roster.bytes < OUTAGES_BYTES ? this.#contactOf(site) : undefined;
+    return historyOf(contact?.outages, contact?.firstMs ?? this.#nowMs());
   }
 
   #depart(id: string, state: Contact["state"], silentMs: number): void {

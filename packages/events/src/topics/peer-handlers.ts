@@ -71,8 +71,10 @@ export class TopicPeerHandlers {
   }
 
   async #activity({ body, share }: SharedCall): Promise<Uint8Array> {
-    const key = this.#topics.realms.keyOf(decodeTopicActivityRequest(body).topic);
-    return this.#serve(key, share, ({ activity }) => asJson(activity?.figures));
+    const { topic, writer } = decodeTopicActivityRequest(body);
+    return this.#serve(this.#topics.realms.keyOf(topic), share, ({ activity }) =>
+      asJson(writer === undefined ? activity?.figures : activity?.figuresOf(writer)),
+    );
   }
 
   async #statusOrEnd({ body, from }: SharedCall): Promise<unknown> {

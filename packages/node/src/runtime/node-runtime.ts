@@ -467,7 +467,10 @@ export class NodeRuntime implements MeshNode, PartRuntime {
     this.#guardOpen();
     checkInterval(options.intervalMs);
     checkedSignal(options.signal);
-    return watchStats(this.#components.transport, this.#finder.listed(target).id, options);
+    const { transport } = this.#components;
+    // No directory lists a leaf, but a request leaves a connection to it open for a while.
+    const id = typeof target === "string" && transport.isConnected(target) ? target : this.#finder.listed(target).id;
+    return watchStats(transport, id, options);
   }
 
   async directoryOf(target: Target, options?: RequestOptions): Promise<readonly RemoteDirectoryEntry[]> {

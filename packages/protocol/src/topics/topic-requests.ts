@@ -2,6 +2,7 @@
  * The operations on a kept topic, and the bodies of their requests (docs/protocol/topics.proto). Each request has its
  * own type. All types share one numbering of fields: field 1 is the topic, and field 2 is the request's payload.
  */
+import { bytesToHex, hexToBytes } from "@meshwork/base";
 import { parseKeptName } from "../names.js";
 import { bytes, flag, Message, optional, orElse, printableText, text, uint } from "../wire/fields.js";
 import { MAX_BODY_BYTES } from "../wire/message.js";
@@ -163,6 +164,8 @@ export interface TopicStatusRequest {
 
 export interface TopicActivityRequest {
   readonly topic: string;
+  /** Asks only for the figures of the writer with these 16 digits. Keepers of earlier versions ignore it. */
+  readonly writer?: string | undefined;
 }
 
 export interface TopicChange {
@@ -177,6 +180,7 @@ export interface TopicLosses {
   readonly request: Uint8Array;
 }
 
+const WRITER_BYTES = 8;
 const isKeptName = (topic: string) => parseKeptName(topic) !== undefined;
 const REQUEST = new Message({
   topic: text(1, 128, "topic", isKeptName, "the topic is not a valid name"),
@@ -272,12 +276,13 @@ export function decodeTopicStatusRequest(content: Uint8Array): TopicStatusReques
   return { topic, logEnd: payload[0] };
 }
 
-export const encodeTopicActivityRequest = ({ topic }: TopicActivityRequest): Uint8Array =>
-  REQUEST.encode({ topic, payload: new Uint8Array(0) });
+export const encodeTopicActivityRequest = ({ topic, writer = "" }: TopicActivityRequest): Uint8Array =>
+  REQUEST.encode({ topic, payload: hexToBytes(writer) });
 
-export const decodeTopicActivityRequest = (content: Uint8Array): TopicActivityRequest => ({
-  topic: decodeRequest(content).topic,
-});
+export function decodeTopicActivityRequest(content: Uint8Array): TopicActivityRequest {
+  const { topic, payload } = decodeRequest(content);
+  return { topic, ...(payload.length === WRITER_BYTES && { writer: bytesToHex(payload) }) };
+}
 
 function decodeRequest(content: Uint8Array) {
   return REQUEST.decode(content, MAX_BODY_BYTES, "request for a topic");

@@ -235,6 +235,17 @@ export class TopicActivity {
     };
   }
 
+  /** Returns the figures of one writer, even if it is not among the most recently active writers. */
+  figuresOf(id: string): Figures {
+    this.#update();
+    const events = this.#log.seen.onlyWriter(id).count;
+    return {
+      events: [],
+      readers: [],
+      writers: events === 0 ? [] : [{ id, events, atMs: this.#writers.get(id)?.atMs }],
+    };
+  }
+
   #sampleReader({ reader, behind, isLive, sinceMs }: Session): void {
     const nowMs = this.#clock.wallMs();
     reader.taken.add(nowMs, Math.max(0, this.#log.seen.distinctCount - behind()));
