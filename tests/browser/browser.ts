@@ -84,8 +84,8 @@ export async function show(page: Page, tab: string, item?: string): Promise<void
 }
 
 export const TABS = [
-  ..."sites topology topics work tables devices alerts nodes traffic messages traces timeline".split(" "),
-  ..."directory boot runtime profile chaos tests".split(" "),
+  ..."overview sites topics work tables devices alerts".split(" "),
+  ..."topology nodes traffic messages traces timeline directory boot runtime profile chaos tests".split(" "),
 ];
 
 /** Waits until all data of the view has been loaded. */

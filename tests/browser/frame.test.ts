@@ -52,7 +52,7 @@ test("the same sentence stands above every view, with what to do", async () => {
   fixture = await startFixture(nodes, []);
   const page = await openLive(fixture);
   fixture.send({ cluster: { ...snapshotOf(nodes, []).cluster, health: diedOf(names) } });
-  for (const tab of ["topology", "nodes", "alerts", "internals", "chaos"]) {
+  for (const tab of ["topology", "nodes", "alerts", "internals", "chaos", "sites"]) {
     await page.getByTestId(`tab-${tab}`).click();
     await expect.poll(() => textOf(page, "health")).toMatch(/^5 of 19 nodes died.+and 2 more.+20 min.+Restart them/);
   }

@@ -39,11 +39,10 @@ test("under mesh up, the page opens with the map, and Sites says how to get a ro
   await page.getByText("mesh node --keep mesh.sites").waitFor();
 });
 
-test("a real mesh opens with Sites, where a till gets a label and a time", async () => {
-  const page = await openLive(shop, undefined, DESK);
+test("on the page Sites, a till gets a label and a time", async () => {
+  const page = await openLive(shop, "sites", DESK);
   await untilSite(page, "present");
   await untilHealth(page, "good");
-  expect(await textOf(page, "sites-missing")).toBe("0");
   await expect.poll(() => rowOf(page).getByTestId("site-waiting").textContent()).toBe("0");
 
   await rowOf(page).getByRole("button").click();
@@ -62,6 +61,7 @@ test("a real mesh opens with Sites, where a till gets a label and a time", async
   await page.getByTestId("site-search").fill("paris");
   await expect.poll(() => page.locator("[data-testid=site-table] tbody tr").count()).toBe(1);
   await show(page, "nodes");
+  expect(await textOf(page, "sites-missing")).toBe("0");
   await page.getByTestId(`node-row-${shop.till.node.name}`).getByText(LABEL).waitFor();
   await show(page, "topology", shop.till.node.name);
   await page.getByTestId(`card-${shop.till.node.name}`).getByText(LABEL, { exact: true }).waitFor();
@@ -72,18 +72,18 @@ test("a real mesh opens with Sites, where a till gets a label and a time", async
 });
 
 test("the read token sees the sites, and no button to change them", async () => {
-  const page = await openLive({ url: shop.url, token: consoleFile().readToken });
+  const page = await openLive({ url: shop.url, token: consoleFile().readToken }, "sites");
   await untilSite(page, "present");
   expect(await rowOf(page).getByRole("button").count()).toBe(0);
 });
 
 test("a till that is switched off makes the page red, which names it", async () => {
-  const page = await openLive(shop, undefined, DESK);
+  const page = await openLive(shop, "sites", DESK);
   await shop.till.node.stop();
   await untilHealth(page, "bad");
   await untilSite(page, "silent");
   await expect.poll(() => textOf(page, "health")).toContain(`1 of 3 sites is silent${LABEL}`);
-  expect(await textOf(page, "sites-missing")).toBe("1");
+  await page.getByRole("button", { name: "Offline 1" }).waitFor();
   expect((await valuesOf(page, "", "data-state", "[data-testid=site-table] tbody tr"))[0]).toBe("silent");
   await expectAccessible(page, "Sites");
   await screenshot(page, "sites-1366");
@@ -103,11 +103,14 @@ test("a till that is switched off makes the page red, which names it", async () 
 test("without the office the sites are unknown, and after a restart of all the till is still listed", async () => {
   const before = await lastContact();
   expect(before).toBeGreaterThan(0);
-  const first = await openLive(shop, undefined, DESK);
+  const first = await openLive(shop, "sites", DESK);
   await shop.office.node.stop();
   await first.getByTestId("roster-unknown").waitFor();
-  await expect.poll(() => textOf(first, "sites-missing")).toBe("unknown");
   await screenshot(first, "sites-unknown");
+  await show(first, "overview");
+  await expect.poll(() => textOf(first, "totals")).toContain("Sites online–unknown");
+  await show(first, "nodes");
+  await expect.poll(() => textOf(first, "sites-missing")).toBe("unknown");
   const { alerts } = (await shop.api("/api/alerts")) as AlertList;
   expect(JSON.stringify(alerts)).not.toContain("mesh.sites");
 
@@ -115,7 +118,7 @@ test("without the office the sites are unknown, and after a restart of all the t
   restarted.push(await shop.office.start("node"));
   const { port } = new URL(shop.url);
   restarted.push(await shop.office.start("console", "--mesh", shop.mesh, "--bind", "127.0.0.1:0", "--port", port));
-  const page = await openLive(consoleFile(), undefined, DESK);
+  const page = await openLive(consoleFile(), "sites", DESK);
   await untilSite(page, "unknown");
   expect(await rowOf(page).textContent()).toMatch(/^Paris.* ago \d{4}-/);
   expect(await lastContact()).toBe(before);
@@ -124,7 +127,7 @@ test("without the office the sites are unknown, and after a restart of all the t
 });
 
 test("a till that is retired on a phone is missed no longer", async () => {
-  const page = await openLive(consoleFile(), undefined, PHONE);
+  const page = await openLive(consoleFile(), "sites", PHONE);
   await rowOf(page).getByRole("button").tap();
   await screenshot(page, "sites-dialog-390");
   await page.getByRole("button", { name: "Retire…" }).tap();

@@ -1,28 +1,32 @@
-/** The page's frame: the summary strip, the tabs, connection problems, and the current view. */
+/** The page's frame: the header, the tabs, connection problems, and the current view. */
 
 import type { ClusterSummary } from "@meshwork/console/api-types";
 import { type ComponentType, Suspense, useEffect, useMemo, useRef } from "react";
 import { ageNow, ageText, briefAgeText, capitalized, countText, minuteText } from "./format/texts.js";
+import { Header } from "./header.js";
 import { useConnection, useLive } from "./hooks/use-live.js";
 import { replaceSearch, useRoute } from "./hooks/use-query.js";
-import { Navigation } from "./navigation.js";
+import { InternalTabs } from "./navigation.js";
+import { OverviewTab } from "./overview/overview-tab.js";
 import { CodeText } from "./parts/code-text.js";
 import { lazyView } from "./parts/lazy-view.js";
 import { Empty } from "./parts/section.js";
+import { LinksToSites } from "./parts/site-labels.js";
 import { NodeName } from "./parts/texts.js";
 import type { Received, TabProps } from "./state/live-state.js";
 import { queryOf } from "./state/query.js";
-import { routeHash, type Tab } from "./state/route.js";
+import { isInternal, routeHash, type Tab } from "./state/route.js";
 import { causeHash } from "./state/topic-routes.js";
 import { knowTypes } from "./state/type-colours.js";
 import { Strip } from "./strip.js";
 import { TopologyTab } from "./topology/topology-tab.js";
 
 /**
- * The component of each view. The Topology view is in the main bundle, and every other view is loaded when it is first
+ * The component of each view. The two views with which the page can open are in the main bundle, and every other view is loaded when it is first
  * shown.
  */
 const VIEWS: Readonly<Record<Tab, ComponentType<TabProps>>> = {
+  overview: OverviewTab,
   topology: TopologyTab,
   sites: lazyView(async () => (await import("./sites/sites-tab.js")).SitesTab),
   traffic: lazyView(async () => (await import("./traffic/traffic-tab.js")).TrafficTab),
@@ -60,16 +64,17 @@ export function App() {
   useMemo(() => knowTypes(new Set([...(nodes?.values() ?? [])].map(({ value }) => value.type))), [nodes]);
   useTitle(data?.cluster.value.alerts.open ?? 0);
   return (
-    <>
+    <LinksToSites value={!isInternal(tab)}>
       {tab !== "wall" && (
         <>
-          <div className="top">
+          <Header current={tab} />
+          <section className={isInternal(tab) ? "summary is-internal" : "summary"} aria-label="Summary">
             <SyntheticNote />
-            <Strip />
+            {isInternal(tab) && <InternalTabs current={tab} />}
+            {isInternal(tab) && <Strip />}
             {data !== null && <HealthLine cluster={data.cluster} />}
-            <Navigation current={tab} />
-          </div>
-          <StaleNote />
+            <StaleNote />
+          </section>
         </>
       )}
       <main className="view" data-testid="view" data-stale={state === "stale" || undefined}>
@@ -85,12 +90,11 @@ export function App() {
           </Suspense>
         ) : (
           <Empty title={phase.phase === "waiting" ? `No data yet: ${phase.reason}` : "Waiting for the first data…"}>
-            {phase.phase === "waiting" &&
-              "The page reconnects automatically. If no cluster is running, start one with npm start."}
+            {phase.phase === "waiting" && "The page reconnects automatically. Check that the console is running."}
           </Empty>
         )}
       </main>
-    </>
+    </LinksToSites>
   );
 }
 
@@ -118,7 +122,7 @@ function SyntheticNote() {
 
 /** Explains a broken connection and what happens next. It renders nothing while the connection is fine. */
 function StaleNote() {
-  const { phase, lastEventAtMs, nowMs, state } = useConnection();
+  const { phase, data, lastEventAtMs, nowMs, state } = useConnection();
   if (state !== "stale" && state !== "reconnecting") return null;
   const age = lastEventAtMs === null ? null : nowMs - lastEventAtMs;
   return (
@@ -129,7 +133,9 @@ function StaleNote() {
       {phase.phase === "open" &&
         "The connection is open, but the console sends nothing. The page will reconnect if this continues."}
       {state === "stale" &&
-        " If the cluster was stopped, start it again with npm start and open the address that it prints."}
+        (data?.cluster.value.launcher
+          ? " If the cluster was stopped, start it again with npm start and open the address that it prints."
+          : " Check that the console is running, and that this device can reach it.")}
     </div>
   );
 }

@@ -153,13 +153,10 @@ function TokenGate({ refusal, onToken }: TokenGateProps) {
       <h2>{refusal === null ? "This page needs the console's token" : "The console refused the token"}</h2>
       {refusal === null ? (
         <p>
-          Open the complete address that <code>npm start</code> or <code>mesh up</code> printed. It ends with{" "}
-          <code>#token=…</code>.
+          Open the complete address that was printed when the console started. It ends with <code>#token=…</code>.
         </p>
       ) : (
-        <p>
-          Reason: {refusal}. Open the address that <code>mesh up</code> printed last.
-        </p>
+        <p>Reason: {refusal}. Open the address that was printed when the console last started.</p>
       )}
       <p>
         Address and token are also in <code>console.json</code> in the data directory, by default{" "}

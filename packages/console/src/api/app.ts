@@ -11,6 +11,7 @@ import { admissionRoutes } from "./admission-routes.js";
 import type { ApiContext } from "./context.js";
 import { describeRawRoutes, documentOf } from "./document.js";
 import { alertRoutes, historyRoutes } from "./history-routes.js";
+import { overviewRoutes } from "./overview-routes.js";
 import { readRoutes, seenRoutes } from "./read-routes.js";
 import { repairRoutes } from "./repair-routes.js";
 import { chaosRoutes, testRoutes } from "./run-routes.js";
@@ -32,6 +33,7 @@ export function createApi(context: ApiContext, onInternal: (error: unknown) => v
   actionRoutes(app, context);
   admissionRoutes(app, context);
   siteRoutes(app, context);
+  overviewRoutes(app, context);
   profileRoutes(app, context);
   historyRoutes(app, context);
   alertRoutes(app, context);

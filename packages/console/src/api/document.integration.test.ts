@@ -190,6 +190,8 @@ test("the answer of every operation conforms to the document", async () => {
   await ask(201, "POST", "/api/tests/runs", { tests: ["unknown-tag"] });
   await ask(200, "DELETE", "/api/tests/runs/1");
   for (const path of ["", "/labels"]) await ask(200, "GET", `/api/sites${path}`);
+  await ask(200, "GET", "/api/overview");
+  await ask(200, "GET", `/api/sites/detail?site=${siteOf(7).name}`);
   for (const [path, change] of Object.entries({ label: { label: "Rome" }, expect: { withinMs: 1 }, retire: {} }))
     await ask(200, "POST", `/api/sites/${path}`, { mesh: "mesh1", site: siteOf(7).id, ...change });
   await ask(201, "POST", "/api/invitations", { mesh: "mesh1", type: "broker" });

@@ -10,6 +10,7 @@ import type * as traces from "../api/endpoints/traces.js";
 import type * as alerts from "../schemas/alert-schemas.js";
 import type * as chaos from "../schemas/chaos-schemas.js";
 import type * as history from "../schemas/history-schemas.js";
+import type * as overview from "../schemas/overview-schemas.js";
 import type * as repairs from "../schemas/repair-schemas.js";
 import type * as sites from "../schemas/site-schemas.js";
 import type * as tests from "../schemas/test-schemas.js";
@@ -21,6 +22,7 @@ type Definitions = typeof actions &
   typeof traces &
   typeof alerts &
   typeof sites &
+  typeof overview &
   typeof chaos &
   typeof history &
   typeof repairs &

@@ -19,6 +19,8 @@ import { LiveState } from "../live/live-state.js";
 import type { PastChange } from "../live/member-events.js";
 import { type NodePoller, pollerOf } from "../live/node-poller.js";
 import { CONSOLE_TYPE, runtimeOf } from "../live/node-row.js";
+import { SiteDetails } from "../overview/site-details.js";
+import { TopicPulses } from "../overview/topic-pulses.js";
 import type { ConsoleClock } from "../ports/clock.js";
 import type { Repairs } from "../ports/repairs.js";
 import type { ChaosController, TestController } from "../ports/run-controllers.js";
@@ -147,6 +149,8 @@ export class ConsoleModel {
   readonly rosters: Rosters;
   readonly outages: Outages;
   readonly topics: TopicOverview = new TopicOverview(this);
+  readonly pulses: TopicPulses = new TopicPulses(this);
+  readonly siteDetails: SiteDetails = new SiteDetails(this);
   readonly tables: OpenTables;
   readonly webhook: AlertWebhook | undefined;
   /** Returns the number of clients that subscribe to the console's live updates. `StreamHub` sets this function. */
@@ -484,6 +488,8 @@ export class ConsoleModel {
       sites: this.rosters.size,
       outages: this.outages.size,
       topicChecks: this.poller.size,
+      topicPulses: this.pulses.size,
+      siteDetails: this.siteDetails.size,
       openTables: this.tables.size,
       ...(this.webhook && { webhookMessages: this.webhook.waiting }),
       serviceEdges: this.services.size,
@@ -496,6 +502,8 @@ export class ConsoleModel {
   close(): void {
     this.webhook?.close();
     this.tables.close();
+    this.pulses.close();
+    this.siteDetails.close();
     // Under a launcher, all nodes stop together with the console. Resolve the alerts about dead nodes now, so that the
     // console does not show these alerts again after its next start. Without a launcher, the meshes keep running and
     // the alerts stay open.

@@ -168,6 +168,7 @@ const Stats = z.object({
   overflows: sizes.optional(),
   kafka: z.object({ requests: sizes, refusals: size }).optional(),
   disk: z.object({ freeBytes: size, sizeBytes: size }).optional(),
+  leaf: z.object({ sentBytes: size, receivedBytes: size, bytesPerMonth: size.optional() }).optional(),
   sizes,
 });
 

@@ -60,10 +60,14 @@ export function rosterViewOf(copy: RosterCopy, nowMs: number): RosterView {
 /** Sorts numbers by value, so that "Till 2" comes before "Till 10". */
 const collator = new Intl.Collator("en", { numeric: true });
 
-/** Sorts sites by state. Within one state, sites with a label come first. */
+/** Sorts sites by state, and then by name. */
 export function byUrgency(one: SiteView, other: SiteView): number {
+  return SITE_STATES.indexOf(one.state) - SITE_STATES.indexOf(other.state) || byName(one, other);
+}
+
+/** Sorts sites by their labels. Sites without a label come last. */
+export function byName(one: SiteView, other: SiteView): number {
   return (
-    SITE_STATES.indexOf(one.state) - SITE_STATES.indexOf(other.state) ||
     Number(one.label === null) - Number(other.label === null) ||
     collator.compare(one.label ?? one.name, other.label ?? other.name)
   );

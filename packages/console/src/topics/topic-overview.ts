@@ -11,7 +11,7 @@ import { currentOf } from "../status/node-status.js";
 import { topicTotals } from "./topic-totals.js";
 import { type TopicsOfNode, topicViews } from "./topic-views.js";
 
-/** All clients share the totals for this long, because adding them up is expensive in a large mesh. */
+/** All clients share the known topics for this long, because merging the answers is expensive in a large mesh. */
 const SHARED_MS = 2_000;
 
 interface ModelParts {
@@ -23,7 +23,7 @@ interface ModelParts {
 
 export class TopicOverview {
   readonly #model: ModelParts;
-  #totals: { readonly atMs: number; readonly value: api.ClusterSummary["topics"] } | undefined;
+  #shared: { readonly atMs: number; readonly views: readonly api.TopicView[] | undefined } | undefined;
 
   constructor(model: ModelParts) {
     this.#model = model;
@@ -34,7 +34,7 @@ export class TopicOverview {
     const { live, poller, rosters } = this.#model;
     live.sync();
     const { answered, silent, unasked } = await poller.hurry();
-    this.#totals = undefined;
+    this.#shared = undefined;
     const answers = this.#answersOf(answered.flatMap((id) => live.rowOf(id) ?? []));
     const nameOf = (id: string) => live.find(id).row?.name ?? rosters.leafNameOf(id);
     const cutAt = answers.filter(({ topics }) => topics.length >= MAX_FIGURES.topics).map(({ name }) => name);
@@ -42,12 +42,18 @@ export class TopicOverview {
     return { topics: topicViews(answers, nameOf), silent, ...gaps };
   }
 
-  /** Adds up the current answers of all live nodes, without asking any node. */
-  totals(): api.ClusterSummary["topics"] {
+  /** Lists the topics in the current answers of all live nodes, without asking any node. Undefined without an answer. */
+  known(): readonly api.TopicView[] | undefined {
     const nowMs = this.#model.clock.nowMs();
-    if (this.#totals === undefined || nowMs - this.#totals.atMs > SHARED_MS)
-      this.#totals = { atMs: nowMs, value: topicTotals(this.#answersOf([...this.#model.live.rows()])) };
-    return this.#totals.value;
+    if (this.#shared?.views === undefined || nowMs - this.#shared.atMs > SHARED_MS) {
+      const answers = this.#answersOf([...this.#model.live.rows()]);
+      this.#shared = { atMs: nowMs, views: answers.length === 0 ? undefined : topicViews(answers, () => undefined) };
+    }
+    return this.#shared.views;
+  }
+
+  totals(): api.ClusterSummary["topics"] {
+    return topicTotals(this.known());
   }
 
   #answersOf(rows: readonly NodeRow[]): TopicsOfNode[] {

@@ -1,7 +1,9 @@
 import type { TopicFigures } from "@meshwork/protocol";
 import { expect, test } from "vitest";
-import { topicTotals } from "./topic-totals.js";
+import { topicTotals as totalsOf } from "./topic-totals.js";
+import { type TopicsOfNode, topicViews } from "./topic-views.js";
 
+const topicTotals = (answers: readonly TopicsOfNode[]) => totalsOf(topicViews(answers, () => undefined));
 const EMPTY = { topic: "sales", keeps: false, bytes: 0, events: 0, writers: 1, waiting: 0, damagedFiles: 0 };
 const nodeOf = (name: string, figures: Partial<TopicFigures>) => ({
   id: name,
@@ -11,7 +13,7 @@ const nodeOf = (name: string, figures: Partial<TopicFigures>) => ({
 });
 
 test("the totals are unknown until a node has answered", () => {
-  expect(topicTotals([])).toEqual({ eventsPerMinute: null, withoutCopy: null });
+  expect(totalsOf(undefined)).toEqual({ eventsPerMinute: null, withoutCopy: null });
 });
 
 test("two keepers of a topic count its events once, and events on their way to a keeper do not count", () => {

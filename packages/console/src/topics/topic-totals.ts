@@ -1,13 +1,12 @@
 /** A pure function that sums up the nodes' topic statistics for the dashboard's header. */
-import type { ClusterSummary } from "../schemas/api-types.js";
-import { type TopicsOfNode, topicViews } from "./topic-views.js";
+import type { ClusterSummary, TopicView } from "../schemas/api-types.js";
 
 /** An event counts as lacking a copy only after this time, because every event needs a moment to reach a keeper. */
-const ON_THE_WAY_MS = 5_000;
+export const ON_THE_WAY_MS = 5_000;
 
-export function topicTotals(answers: readonly TopicsOfNode[]): ClusterSummary["topics"] {
-  if (answers.length === 0) return { eventsPerMinute: null, withoutCopy: null };
-  const topics = topicViews(answers, () => undefined);
+/** `topics` is undefined if no node has answered. */
+export function topicTotals(topics: readonly TopicView[] | undefined): ClusterSummary["topics"] {
+  if (topics === undefined) return { eventsPerMinute: null, withoutCopy: null };
   // The events of internal topics do not count, because they mostly refer to events that other topics have counted.
   const rates = topics.flatMap(({ kind, eventsPerMinute: rate }) =>
     rate === null ? [] : kind === "ordinary" ? rate : 0,

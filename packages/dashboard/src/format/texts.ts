@@ -138,6 +138,20 @@ export function minuteText(atMs: number): string {
   return `${day} ${two(at.getHours())}:${two(at.getMinutes())}`;
 }
 
+/** Returns the time at which the day of `atMs` began, in the user's time zone. */
+export const dayStartMs = (atMs: number): number => new Date(atMs).setHours(0, 0, 0, 0);
+
+/** Formats a past time as briefly as `nowMs` allows: `14:03`, `yesterday 14:03` or `2026-01-31 14:03`. */
+export function whenText(atMs: number, nowMs: number): string {
+  const todayMs = dayStartMs(nowMs);
+  if (atMs < dayStartMs(todayMs - 1)) return minuteText(atMs);
+  return `${atMs < todayMs ? "yesterday " : ""}${clockText(atMs).slice(0, 5)}`;
+}
+
+/** Formats a count with its noun, such as `1 site` or `1,200 events`. */
+export const countedText = (count: number, noun: string): string =>
+  `${countText(count)} ${noun}${count === 1 ? "" : "s"}`;
+
 /**
  * The demo's node types, in the order in which a request passes through them. They are sorted first, and other types
  * follow alphabetically.

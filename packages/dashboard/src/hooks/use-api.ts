@@ -63,6 +63,18 @@ export function useSlowApi<T>(path: Target<T>, version: unknown): ApiResult<T> {
   return result;
 }
 
+/** Like `useApi`, but loads the data again `afterMs` after each answer, as long as the page is visible. */
+export function usePolledApi<T>(path: Target<T>, afterMs: number): ApiResult<T> {
+  const result = useApi(path);
+  const { loading, refresh } = result;
+  useEffect(() => {
+    if (loading) return;
+    const timer = setTimeout(refresh, afterMs);
+    return () => clearTimeout(timer);
+  }, [loading, refresh, afterMs]);
+  return result;
+}
+
 /**
  * The delay before a failed API call is retried. It does not affect how soon the page shows that the console is back,
  * because the live stream reconnects on its own, faster schedule.

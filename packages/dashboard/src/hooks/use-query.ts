@@ -51,12 +51,15 @@ function subscribeToHash(listener: () => void): () => void {
 }
 
 /**
- * Returns the current route from the URL's fragment. The default view is the map if a launcher runs the mesh, and
- * otherwise the Sites view.
+ * Returns the current route from the URL's fragment. The default view is the overview. A launcher's mesh without a
+ * roster has no sites to show, so it opens with the map.
  */
 export function useRoute(): Route {
   const { live } = useSession();
-  const hasJoined = useSyncExternalStore(live.subscribe, () => live.view().data?.cluster.value.launcher === false);
+  const hasSites = useSyncExternalStore(live.subscribe, () => {
+    const cluster = live.view().data?.cluster.value;
+    return cluster?.launcher !== true || cluster.sites != null;
+  });
   const hash = useSyncExternalStore(subscribeToHash, () => window.location.hash);
-  return parseRoute(hash, hasJoined ? "sites" : "topology");
+  return parseRoute(hash, hasSites ? "overview" : "topology");
 }

@@ -66,8 +66,7 @@ export function MessagesTab({ data, item }: TabProps) {
         </div>
         {shown.length === 0 ? (
           <Empty title={isFiltering(filter) && all.length > 0 ? "No matching messages" : "No messages yet"}>
-            Send one with <code>npx mesh send NAME OPERATION --data hello</code>, or start the cluster without{" "}
-            <code>--no-traffic</code> to get demo messages.
+            Send one with <code>npx mesh send NAME OPERATION --data hello</code>.
           </Empty>
         ) : (
           <MessageTable rows={shown} open={item} />

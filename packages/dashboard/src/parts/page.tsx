@@ -1,4 +1,4 @@
-/** Components shared by the pages about stored events: a heading, a row of key numbers, and a status label. */
+/** Components shared by the operator's pages: a heading, a row of key numbers, a pane, and a status label. */
 import type { ReactNode } from "react";
 import "../styles/pages.css";
 
@@ -30,16 +30,39 @@ export function PageHead({ title, parent, about, children }: PageHeadProps) {
   );
 }
 
+interface PaneProps {
+  readonly title: string;
+  /** Links, buttons or a short note, which are shown to the right of the title. */
+  readonly aside?: ReactNode;
+  readonly testId?: string;
+  readonly children: ReactNode;
+}
+
+/** A framed part of a page. Put panes into an element of the class `panes`, which spaces them. */
+export function Pane({ title, aside, testId, children }: PaneProps) {
+  return (
+    <section className="box pane" data-testid={testId}>
+      <header>
+        <h3>{title}</h3>
+        {aside !== undefined && <div className="row muted small">{aside}</div>}
+      </header>
+      {children}
+    </section>
+  );
+}
+
 export type Tone = "good" | "warn" | "bad";
-export type Total = readonly [label: string, text: string, tone?: Tone | false];
+/** `note` is a second line below the number. */
+export type Total = readonly [label: string, text: string, tone?: Tone | false, note?: ReactNode];
 
 export function Totals({ totals }: { readonly totals: readonly Total[] }) {
   return (
     <dl className="totals" data-testid="totals">
-      {totals.map(([label, text, tone]) => (
+      {totals.map(([label, text, tone, note]) => (
         <div key={label} className={tone ? `box tone-${tone}` : "box"}>
           <dt className="muted small">{label}</dt>
           <dd>{text}</dd>
+          {note !== undefined && <dd className="total-note">{note}</dd>}
         </div>
       ))}
     </dl>
@@ -49,4 +72,24 @@ export function Totals({ totals }: { readonly totals: readonly Total[] }) {
 /** Shows a state in words after a coloured dot. Without a `tone`, the dot is grey. */
 export function State({ tone, children }: { readonly tone: Tone | undefined; readonly children: string }) {
   return <span className={tone === undefined ? "state-words" : `state-words tone-${tone}`}>{children}</span>;
+}
+
+interface SwitchProps<T extends string> {
+  readonly label: string;
+  readonly choices: readonly (readonly [value: T, text: string])[];
+  readonly value: T;
+  readonly onChoose: (value: T) => void;
+}
+
+/** A few buttons side by side, of which one is chosen. */
+export function Switch<T extends string>({ label, choices, value, onChoose }: SwitchProps<T>) {
+  return (
+    <fieldset className="switch" aria-label={label}>
+      {choices.map(([each, text]) => (
+        <button key={each} type="button" aria-pressed={each === value} onClick={() => onChoose(each)}>
+          {text}
+        </button>
+      ))}
+    </fieldset>
+  );
 }

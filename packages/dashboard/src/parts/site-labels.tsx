@@ -13,6 +13,9 @@ import { useLive } from "../hooks/use-live.js";
 const Labels = createContext<ReadonlyMap<string, string>>(new Map());
 const Leaves = createContext<ReadonlySet<string>>(new Set());
 
+/** True on the operator's pages, where the name of a site leads to the site's page instead of the map. */
+export const LinksToSites = createContext(false);
+
 export function SiteLabels({ children }: { readonly children: ReactNode }) {
   const revision = useLive().data?.cluster.value.sites?.labelsRevision ?? 0;
   const { data } = useApi(revision === 0 ? null : targetOf("GET /api/sites/labels"), revision);
@@ -25,8 +28,10 @@ export function SiteLabels({ children }: { readonly children: ReactNode }) {
   );
 }
 
-export function useIsLeaf(name: string): boolean {
-  return useContext(Leaves).has(name);
+/** Whether a link to this node leads to its site's page. That is always so for a leaf, which is not on the map. */
+export function useLinksToSite(name: string): boolean {
+  const [leaves, labels, prefersSites] = [useContext(Leaves), useContext(Labels), useContext(LinksToSites)];
+  return leaves.has(name) || (prefersSites && labels.has(name));
 }
 
 /** Returns a map from each node's name to its label. */

@@ -13,7 +13,7 @@ import type { Received } from "../state/live-state.js";
 import { momentText } from "../state/query.js";
 import { routeHash } from "../state/route.js";
 import { typeStyle } from "../state/type-colours.js";
-import { NodeText, useIsLeaf } from "./site-labels.js";
+import { NodeText, useLinksToSite } from "./site-labels.js";
 
 export interface AgeProps {
   readonly ageMs: number | null;
@@ -73,13 +73,12 @@ interface NodeNameProps {
 
 /** A node's label or name, linked to the node on the map. */
 export function NodeName({ name, brief = false }: NodeNameProps) {
-  // A leaf is not on the map, so its link leads to the Sites view.
-  const isLeaf = useIsLeaf(name);
-  const where = isLeaf ? "among the sites" : "on the map";
+  const isSite = useLinksToSite(name);
+  const where = isSite ? "the site" : "on the map";
   return (
     <a
       className="mono name"
-      href={routeHash(isLeaf ? "sites" : "topology", name)}
+      href={routeHash(isSite ? "sites" : "topology", name)}
       title={brief ? `${name}: show ${where}` : `Show ${where}`}
     >
       <NodeText name={name} brief={brief} />

@@ -7,10 +7,10 @@ import { useState } from "react";
 import { countText, minuteText, UNKNOWN } from "../format/texts.js";
 import { Button } from "../parts/fields.js";
 import { Age, NodeName } from "../parts/texts.js";
-import type { LiveData } from "../state/live-state.js";
 import { routeHash } from "../state/route.js";
 import { num, Table } from "../tables/table.js";
 import { silenceText } from "./silence-text.js";
+import { SiteState } from "./site-state.js";
 
 const PAGE_ROWS = 100;
 const HEADS = [
@@ -25,27 +25,15 @@ const HEADS = [
   ),
 ];
 
-const STATES: Readonly<Record<SiteView["state"], readonly [tone: string, meaning: string]>> = {
-  silent: ["tone-bad", "The site has been offline for longer than allowed"],
-  unknown: ["tone-warn", "No keeper of the roster answers, or the keeper has just started"],
-  away: ["", "The site has lost its power or its network, or its node has crashed"],
-  stopped: ["", "The site has shut down cleanly"],
-  invited: ["", "The site was admitted, and has not joined since"],
-  present: ["tone-good", "The site is a member now"],
-  retired: ["", "Somebody has retired or revoked the site"],
-};
-
 export interface SiteTableProps {
   readonly sites: readonly SiteView[];
   readonly receivedAtMs: number;
-  readonly nodes: LiveData["nodes"];
   /** Called when the user wants to edit a site. Null if the page is read-only. */
   readonly onEdit: ((site: SiteView) => void) | null;
 }
 
-export function SiteTable({ sites, receivedAtMs, nodes, onEdit }: SiteTableProps) {
+export function SiteTable({ sites, receivedAtMs, onEdit }: SiteTableProps) {
   const [rows, setRows] = useState(PAGE_ROWS);
-  const onMap = new Set([...nodes.values()].map(({ value }) => value.name));
   const edit = { text: <span className="unseen">Actions</span> };
   return (
     <>
@@ -56,7 +44,7 @@ export function SiteTable({ sites, receivedAtMs, nodes, onEdit }: SiteTableProps
         saved={() => sites.map((value) => ({ value, receivedAtMs }))}
       >
         {sites.slice(0, rows).map((site) => (
-          <SiteRow key={site.id} {...{ site, receivedAtMs, onEdit }} isOnMap={onMap.has(site.name)} />
+          <SiteRow key={site.id} {...{ site, receivedAtMs, onEdit }} />
         ))}
       </Table>
       {sites.length > rows && (
@@ -73,30 +61,20 @@ export function SiteTable({ sites, receivedAtMs, nodes, onEdit }: SiteTableProps
 
 interface SiteRowProps extends Pick<SiteTableProps, "receivedAtMs" | "onEdit"> {
   readonly site: SiteView;
-  readonly isOnMap: boolean;
 }
 
-function SiteRow({ site, receivedAtMs, isOnMap, onEdit }: SiteRowProps) {
+function SiteRow({ site, receivedAtMs, onEdit }: SiteRowProps) {
   const { name, label, state, version, waiting, expectMs, lastContactMs, lastContactAgeMs } = site;
-  const [tone, meaning] = STATES[state];
   return (
     <tr data-testid={`site-${name}`} data-state={state}>
       <th scope="row" className="site-name">
-        {label !== null && <bdi className="site-label">{label}</bdi>}
-        <span className={label === null ? "mono" : "mono muted small"}>
-          {isOnMap ? (
-            <a className="name" href={routeHash("topology", name)} title="Show on the map">
-              {name}
-            </a>
-          ) : (
-            name
-          )}
-        </span>
+        <a className="site-label name" href={routeHash("sites", name)}>
+          <bdi>{label ?? name}</bdi>
+        </a>
+        {label !== null && <span className="mono muted small">{name}</span>}
       </th>
       <td>
-        <span className={`badge ${tone}`} title={meaning}>
-          {state === "away" || state === "stopped" ? "offline" : state}
-        </span>
+        <SiteState state={state} />
         {site.isLeaf && (
           <span className="muted small" data-testid="site-leaf">
             {site.home === undefined ? " leaf" : " leaf at "}

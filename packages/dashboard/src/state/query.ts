@@ -19,6 +19,7 @@ export const TRACE_FILTER = ["operation", "kind", "service", "min", "errors", "m
 
 /** The URL parameters that each view uses. Views that are not listed use none. */
 const KEYS: Partial<Record<Tab, readonly string[]>> = {
+  overview: ["span"],
   sites: SITE_FILTER,
   topology: NODE_FILTER,
   nodes: [...NODE_FILTER, "sort", "view"],

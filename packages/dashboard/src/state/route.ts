@@ -3,31 +3,33 @@
  * `#/directory/<name>`.
  */
 
-/** The views in the tab bar, in the order in which they are shown. */
-export const MAIN_TABS = [
-  "sites",
+/** The operator's pages, in the order of the tab bar. */
+export const MAIN_TABS = ["overview", "sites", "topics", "work", "tables", "devices", "alerts"] as const;
+/** These views show the internals of the mesh. They share the tab "Internals". */
+export const INTERNAL_TABS = [
   "topology",
-  "topics",
-  "work",
-  "tables",
-  "devices",
-  "alerts",
   "nodes",
   "traffic",
   "messages",
   "traces",
   "timeline",
+  "directory",
+  "boot",
+  "runtime",
+  "profile",
+  "chaos",
+  "tests",
 ] as const;
-/** These views show the internals of the mesh. They share the tab "Internals". */
-export const INTERNAL_TABS = ["directory", "boot", "runtime", "profile", "chaos", "tests"] as const;
 export const TABS = [...MAIN_TABS, ...INTERNAL_TABS] as const;
 /** The view `wall` is a full-screen status display. It is not in `TABS`, because it has no tab. */
 export type Tab = (typeof TABS)[number] | "wall";
 
+export const isInternal = (tab: Tab): boolean => INTERNAL_TABS.some((each) => each === tab);
+
 export interface Route {
   readonly tab: Tab;
   /**
-   * Identifies the item that is selected in the view. The item is a node (by its name or `key`), a topic (as
+   * Identifies the item that is selected in the view. The item is a site or a node (by its name or `key`), a topic (as
    * `<mesh>/<topic>`), a trace (by its id), a line of the traffic map, or a message (by its `key`).
    */
   readonly item: string | null;

@@ -3,7 +3,7 @@ import type { TopicList } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { useEffect } from "react";
 import { countText } from "../format/texts.js";
-import { type ApiResult, useApi } from "../hooks/use-api.js";
+import { type ApiResult, usePolledApi } from "../hooks/use-api.js";
 import { Button } from "../parts/fields.js";
 import { Empty, FailureNote } from "../parts/section.js";
 import { AsOf } from "../parts/texts.js";
@@ -19,14 +19,7 @@ export type Topics = ApiResult<TopicList>;
 
 /** Polls the list of topics as long as the page is visible. */
 export function useTopics(): Topics {
-  const result = useApi(targetOf("GET /api/topics"));
-  const { loading, refresh } = result;
-  useEffect(() => {
-    if (loading) return;
-    const timer = setTimeout(refresh, AGAIN_MS);
-    return () => clearTimeout(timer);
-  }, [loading, refresh]);
-  return result;
+  return usePolledApi(targetOf("GET /api/topics"), AGAIN_MS);
 }
 
 /** Shows how long ago the list of topics was loaded, and a button that reloads the list. */

@@ -103,7 +103,7 @@ export function TopologyTab({ data, item }: TabProps) {
 }
 
 /** The height of the page's header and of the tools above the map. The canvas map uses the same value (field.css). */
-const ABOVE_PX = 222;
+const ABOVE_PX = 260;
 const MIN_HEIGHT_PX = 420;
 
 /**

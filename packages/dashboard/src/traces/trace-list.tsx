@@ -51,7 +51,7 @@ export function TraceList({ data: live, chosen }: { readonly data: LiveData; rea
       {data !== null && data.traces.length === 0 && (
         <Empty title={crossing ? "No matching traces across meshes" : "No matching traces"}>
           {crossing
-            ? "The demo's gateways create such traces when they call another mesh. This needs demo traffic (mesh up without --no-traffic)."
+            ? "Such a trace arrives when a node calls a node of another mesh."
             : "New traces arrive within seconds, with the nodes' telemetry."}
         </Empty>
       )}

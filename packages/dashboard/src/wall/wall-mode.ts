@@ -12,5 +12,5 @@ export function enterWall(): void {
 }
 
 export function leaveWall(): void {
-  window.location.hash = routeHash("topology");
+  window.location.hash = "#/";
 }

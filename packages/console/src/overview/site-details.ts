@@ -1,0 +1,147 @@
+/**
+ * Collects what the page of one site shows. The keepers know the site's outages and events, so these are shown even
+ * while the site is offline. Only the site itself knows its disk, its traffic and its devices.
+ *
+ * `ConsoleModel` owns this object. It holds the answers about the `MAX_SITES` sites whose pages were last open, and asks
+ * only while a page calls `of`.
+ */
+import { forEachLimited, MeshError, setNewest } from "@meshwork/base";
+import { writerOf } from "@meshwork/log";
+import type { NodeStats, Site } from "@meshwork/node";
+import { TOPIC_OPERATIONS, type TopicActivity, type TopicFigures } from "@meshwork/protocol";
+import type { SiteDetail } from "../schemas/api-types.js";
+import { areStats, topicFiguresOf } from "../schemas/member-answers.js";
+import type { RosterCopy } from "../sites/roster-copy.js";
+import { topicViews } from "../topics/topic-views.js";
+import { type Asker, askActivity, askOutages } from "./keeper-questions.js";
+import { firstAnswersOf, Refreshed } from "./refreshed.js";
+import type { PulseParts, TopicPulses } from "./topic-pulses.js";
+
+const MAX_SITES = 32;
+const MAX_TOPICS = 20;
+const PARALLEL_TOPICS = 4;
+const EVERY_MS = 4_000;
+/** A leaf's uplink may be metered, and each question costs it a new connection. */
+const LEAF_EVERY_MS = 600_000;
+/** Each searched topic adds this much to the interval at which the keepers are asked for the site's events. */
+const EVERY_MS_PER_TOPIC = 1_000;
+const ANSWER_MS = 10_000;
+const FIRST_ANSWERS_MS = 500;
+/** A member's traffic is extrapolated only after this time, because a start causes more traffic than usual. */
+const SETTLED_MS = 600_000;
+const MONTH_MS = 30 * 86_400_000;
+
+interface Report {
+  readonly stats: NodeStats;
+  readonly figures: readonly TopicFigures[];
+}
+
+type Written = ReadonlyMap<string, TopicActivity["writers"][number] | undefined>;
+
+interface Answers {
+  readonly outages: Refreshed<Awaited<ReturnType<typeof askOutages>>>;
+  /** Has an entry for each topic about which a keeper has answered. */
+  readonly written: Refreshed<Written>;
+  readonly report: Refreshed<Report>;
+}
+
+export class SiteDetails {
+  readonly #parts: PulseParts & { readonly pulses: TopicPulses };
+  readonly #closed = new AbortController();
+  readonly #answers = new Map<string, Answers>();
+
+  constructor(parts: PulseParts & { readonly pulses: TopicPulses }) {
+    this.#parts = parts;
+  }
+
+  get size(): number {
+    return this.#answers.size;
+  }
+
+  async of(site: Site, copy: RosterCopy): Promise<Omit<SiteDetail, "atMs" | "site">> {
+    const { node, clock, pulses } = this.#parts;
+    const { id, name, writes } = site;
+    const { mesh } = copy;
+    const fresh = () => new Refreshed<never>(clock);
+    const answers = this.#answers.get(id) ?? { outages: fresh(), written: fresh(), report: fresh() };
+    setNewest(this.#answers, id, answers, MAX_SITES);
+    const { outages, written, report }: Answers = answers;
+
+    const ofMesh = pulses.ranked().flatMap((each) => (each.mesh === mesh ? each.topic : []));
+    const atSite = report.value?.figures.map(({ topic }) => topic).filter((topic) => ofMesh.includes(topic)) ?? [];
+    const names = [...new Set([...writes, ...atSite, ...ofMesh])];
+    const searched = names.slice(0, MAX_TOPICS);
+    const asker = { node, signal: this.#closed.signal };
+    outages.refresh(EVERY_MS, () => askOutages(asker, copy, id));
+    written.refresh(Math.max(EVERY_MS, EVERY_MS_PER_TOPIC * searched.length), () =>
+      askWritten(asker, mesh, searched, id),
+    );
+    const isRare = site.isLeaf === true && report.why === undefined;
+    if (site.state === "present") report.refresh(isRare ? LEAF_EVERY_MS : EVERY_MS, () => askSite(asker, id));
+    await Promise.all([pulses.askDue(), firstAnswersOf([outages, written, report], FIRST_ANSWERS_MS)]);
+
+    const figures = site.state === "present" ? report.value?.figures : undefined;
+    const topics = names.flatMap((topic) => {
+      const [writer, isDeclared] = [written.value?.get(topic), writes.includes(topic)];
+      const waiting = figures && (figures.find((each) => each.topic === topic)?.waiting ?? 0);
+      if (writer === undefined && !isDeclared && !waiting) return [];
+      return {
+        ...{ topic, isDeclared, waiting: waiting ?? null },
+        events: writer?.events ?? (written.value?.has(topic) ? 0 : null),
+        lastEventAgeMs: writer?.atMs === undefined ? null : Math.max(0, Math.round(clock.wallMs() - writer.atMs)),
+        deliveredUntilMs: pulses.deliveredUntilMs({ mesh, topic }, id) ?? null,
+      };
+    });
+    const { keeper, result } = outages.value ?? {};
+    const unobserved = keeper === name ? [] : result?.keeper.outages.map(({ fromMs, toMs }) => ({ fromMs, toMs }));
+    return {
+      keeps: [...(site.keeps ?? [])],
+      history: keeper && result && unobserved ? { keeper, ...result.site, unobserved } : null,
+      topics,
+      unsearchedTopics: names.length - searched.length,
+      report: report.value ? reportOf(report.value, { id, name, mesh }, clock.nowMs() - report.atMs) : null,
+      isAsking: [outages, written, report].some(({ asking, hasSettled }) => asking !== undefined && !hasSettled),
+    };
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#answers.clear();
+  }
+}
+
+async function askWritten(asker: Asker, mesh: string, topics: readonly string[], id: string): Promise<Written> {
+  const written = new Map<string, TopicActivity["writers"][number] | undefined>();
+  const writer = writerOf(id);
+  await forEachLimited(PARALLEL_TOPICS, topics, async (topic) => {
+    const answers = await askActivity(asker, mesh, { topic, writer }).catch(() => []);
+    const found = answers.flatMap(({ writers }) => writers.filter((each) => each.id === writer));
+    if (answers.length > 0) written.set(topic, found.sort((one, other) => other.events - one.events)[0]);
+  });
+  return written;
+}
+
+async function askSite({ node, signal }: Asker, id: string): Promise<Report> {
+  const figures = (await node.request(id, TOPIC_OPERATIONS.figures, "", { timeoutMs: ANSWER_MS, signal })).json();
+  const limited = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS)]);
+  for await (const stats of id === node.id ? [node.stats()] : node.watchStats(id, { signal: limited })) {
+    if (areStats(stats)) return { stats, figures: topicFiguresOf(figures) ?? [] };
+    break;
+  }
+  throw new MeshError("MESH_E_PROTOCOL", "the site has sent no statistics");
+}
+
+function reportOf({ stats, figures }: Report, site: Record<"id" | "name" | "mesh", string>, ageMs: number) {
+  const { uptimeMs, disk, leaf, frames } = stats;
+  const sumOf = (field: "sentBytes" | "receivedBytes") =>
+    leaf?.[field] ?? Object.values(frames).reduce((sum, kind) => sum + kind[field], 0);
+  const [sentBytes, receivedBytes] = [sumOf("sentBytes"), sumOf("receivedBytes")];
+  const ofMember = uptimeMs < SETTLED_MS ? null : Math.round(((sentBytes + receivedBytes) * MONTH_MS) / uptimeMs);
+  return {
+    ...{ ageMs: Math.round(ageMs), uptimeMs, sentBytes, receivedBytes },
+    disk: disk ? { freeBytes: disk.freeBytes, sizeBytes: disk.sizeBytes } : null,
+    bytesPerMonth: leaf ? (leaf.bytesPerMonth ?? null) : ofMember,
+    storedBytes: figures.reduce((sum, { bytes }) => sum + bytes, 0),
+    topics: topicViews([{ ...site, topics: figures }], () => undefined),
+  };
+}

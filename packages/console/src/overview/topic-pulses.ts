@@ -1,0 +1,173 @@
+/**
+ * Knows up to when the important topics are complete, and how they have grown. The keepers store both, so a restart of
+ * the console loses nothing.
+ *
+ * 1. The keepers are asked only while a page calls `askDue`. All pages share the answers.
+ * 2. A completeness check looks at every site, so the pause between two checks grows with the roster.
+ *
+ * `ConsoleModel` owns this object. It holds one entry for each of at most `MAX_TOPICS` topics.
+ */
+import { writerOf } from "@meshwork/log";
+import type { MeshNode } from "@meshwork/node";
+import { isLocalTopic, type TopicActivity } from "@meshwork/protocol";
+import type { ConsoleClock } from "../ports/clock.js";
+import type { TopicPulse, TopicView } from "../schemas/api-types.js";
+import type { Rosters } from "../sites/rosters.js";
+import type { TopicOverview } from "../topics/topic-overview.js";
+import { arrivalsIn } from "./arrivals.js";
+import { askActivity, askCompleteness, type Check } from "./keeper-questions.js";
+import { firstAnswersOf, Refreshed } from "./refreshed.js";
+
+const MAX_TOPICS = 6;
+const MAX_NAMED = 3;
+/** Each topic is refreshed at most this often. In a large mesh, each site adds `perSite` to the interval. */
+const EVERY_MS = { least: 4_000, perSite: 30 } as const;
+/** The pause between two completeness checks, for each site of the rosters. */
+const CHECK_GAP_MS_PER_SITE = 10;
+/** A keeper of an earlier version asks all members in each check, so it is checked rarely. */
+const OLD_KEEPER_MS = 900_000;
+/** After this time without a page, the last answers are no longer shown. */
+const FORGET_MS = 120_000;
+/** A request waits this long for the first answers, so that a small mesh appears in one piece. */
+const FIRST_ANSWERS_MS = 150;
+const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
+
+export interface PulseParts {
+  readonly node: MeshNode;
+  readonly clock: ConsoleClock;
+  readonly rosters: Rosters;
+  readonly topics: TopicOverview;
+}
+
+/** A topic that people write. `view` is undefined if the topic is declared, but no node has reported it. */
+export interface RankedTopic {
+  readonly mesh: string;
+  readonly topic: string;
+  readonly isDeclared: boolean;
+  readonly view: TopicView | undefined;
+}
+
+interface Pulse extends RankedTopic {
+  readonly check: Refreshed<Check>;
+  readonly activity: Refreshed<readonly TopicActivity[]>;
+}
+
+const keyOf = ({ mesh, topic }: Pick<RankedTopic, "mesh" | "topic">) => `${mesh}/${topic}`;
+
+export class TopicPulses {
+  readonly #parts: PulseParts;
+  readonly #closed = new AbortController();
+  #pulses = new Map<string, Pulse>();
+  #neededAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: PulseParts) {
+    this.#parts = parts;
+  }
+
+  get size(): number {
+    return this.#pulses.size;
+  }
+
+  /** Lists the topics by importance: declared topics, then other streams of events, then tables. */
+  ranked(): RankedTopic[] {
+    const { rosters, topics } = this.#parts;
+    const all = new Map<string, RankedTopic>();
+    for (const view of topics.known() ?? []) {
+      const { mesh, topic, kind, keepers } = view;
+      if (kind === "ordinary" && keepers.length > 0 && !topic.startsWith("@") && !isLocalTopic(topic))
+        all.set(keyOf(view), { mesh, topic, isDeclared: false, view });
+    }
+    for (const { mesh, sites } of rosters.copies)
+      for (const topic of new Set(sites.flatMap(({ state, writes }) => (state === "retired" ? [] : writes))))
+        all.set(keyOf({ mesh, topic }), { mesh, topic, isDeclared: true, view: all.get(keyOf({ mesh, topic }))?.view });
+    const rank = ({ isDeclared, view }: RankedTopic) => (isDeclared ? 0 : view?.compacts ? 2 : 1);
+    const eventsOf = ({ view }: RankedTopic) => view?.events ?? 0;
+    return [...all.values()].sort((one, other) => rank(one) - rank(other) || eventsOf(other) - eventsOf(one));
+  }
+
+  /** Asks the keepers for what is outdated, and waits briefly for the first answers. */
+  async askDue(): Promise<void> {
+    const { node, clock, rosters } = this.#parts;
+    const before = clock.nowMs() - this.#neededAtMs < FORGET_MS ? this.#pulses : new Map<string, Pulse>();
+    this.#neededAtMs = clock.nowMs();
+    const pulses = this.ranked()
+      .slice(0, MAX_TOPICS)
+      .map((ranked): Pulse => {
+        const known = before.get(keyOf(ranked)) ?? { check: new Refreshed(clock), activity: new Refreshed(clock) };
+        return { ...known, ...ranked };
+      });
+    this.#pulses = new Map(pulses.map((pulse) => [keyOf(pulse), pulse]));
+    const asker = { node, signal: this.#closed.signal };
+    const everyMs = Math.max(EVERY_MS.least, EVERY_MS.perSite * rosters.size);
+    for (const { mesh, topic, activity } of pulses)
+      activity.refresh(everyMs, () => askActivity(asker, mesh, { topic }));
+    for (const { mesh, topic, check } of pulses) {
+      const copy = rosters.copies.find((each) => each.mesh === mesh);
+      if (copy === undefined || copy.stateAt(clock.nowMs()) === "none") continue;
+      const isOldKeeper = check.value !== undefined && check.value.completeUntilMs === undefined;
+      const pauseMs = Math.max(EVERY_MS.least, CHECK_GAP_MS_PER_SITE * rosters.size * pulses.length);
+      check.refresh(isOldKeeper ? OLD_KEEPER_MS : pauseMs, () => askCompleteness(asker, copy, topic, clock.wallMs()));
+    }
+    await firstAnswersOf(
+      pulses.flatMap(({ check, activity }) => [check, activity]),
+      FIRST_ANSWERS_MS,
+    );
+  }
+
+  views(wallMs: number): TopicPulse[] {
+    const nowMs = this.#parts.clock.nowMs();
+    return [...this.#pulses.values()].map(({ mesh, topic, isDeclared, view, check, activity }) => {
+      // Take the figures of the keeper whose record reaches back furthest.
+      const beganAtMs = ({ events }: TopicActivity) => events[0]?.[0] ?? Number.POSITIVE_INFINITY;
+      const points = activity.value?.reduce((best, each) => (beganAtMs(each) < beganAtMs(best) ? each : best)).events;
+      const checked = check.why === undefined ? check.value : undefined;
+      return {
+        ...{ mesh, topic, isDeclared, eventsPerMinute: view?.eventsPerMinute ?? null, why: check.why ?? null },
+        completeness: checked ? { ...completenessOf(checked), ageMs: Math.round(nowMs - check.atMs) } : null,
+        arrivals: points
+          ? { hours: arrivalsIn(points, HOUR_MS, 24, wallMs), minutes: arrivalsIn(points, MINUTE_MS, 60, wallMs) }
+          : null,
+      };
+    });
+  }
+
+  /** Maps each recently active writer of a mesh to the Unix time at which its last event reached a keeper. */
+  lastEventsOf(mesh: string): Map<string, number> {
+    const times = new Map<string, number>();
+    for (const pulse of this.#pulses.values())
+      for (const { writers } of pulse.mesh === mesh ? (pulse.activity.value ?? []) : [])
+        for (const { id, atMs } of writers) if (atMs !== undefined && atMs > (times.get(id) ?? 0)) times.set(id, atMs);
+    return times;
+  }
+
+  /** Returns the Unix time up to which a keeper has all events of one writer, if the last check has shown it. */
+  deliveredUntilMs(ref: Pick<RankedTopic, "mesh" | "topic">, id: string): number | undefined {
+    const { value, why } = this.#pulses.get(keyOf(ref))?.check ?? {};
+    if (value === undefined || why !== undefined) return undefined;
+    const writer = value.missing.find((each) => writerOf(each.id) === writerOf(id));
+    const areAllListed = value.missing.length === value.writers - value.complete;
+    return writer === undefined && areAllListed && value.writers > 0 ? value.untilMs : writer?.deliveredUntilMs;
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#pulses.clear();
+  }
+}
+
+function completenessOf({ isComplete, untilMs, completeUntilMs, missing, missingKeepers, losses }: Check) {
+  const reachedMs = completeUntilMs ?? (isComplete ? untilMs : 0);
+  // The keeper asks each writer only now and then, so a writer that has answered before is merely due again.
+  const late = missing.filter(({ reason, deliveredUntilMs }) =>
+    reason === "asking" ? deliveredUntilMs === undefined && reachedMs === 0 : true,
+  );
+  const awaited = [...missingKeepers.map((keeper) => ({ ...keeper, reason: "keeper", events: undefined })), ...late];
+  return {
+    untilMs: reachedMs > 0 ? reachedMs : null,
+    lostEvents: losses.reduce((sum, { state, events }) => sum + (state === "lost" ? events : 0), 0),
+    awaited: awaited.length,
+    waitsFor: awaited.slice(0, MAX_NAMED).map(({ name, label = null, reason, lastContactMs = null, events = null }) => {
+      return { name, label, reason, lastContactMs, events };
+    }),
+  };
+}

@@ -1,0 +1,151 @@
+/** Schemas and endpoints of the console's first page, and of the page of one site (docs/how-to/console.md). */
+import { z } from "@hono/zod-openapi";
+import { fails, get } from "./endpoint-parts.js";
+import { ageMs, count, NodeRef, unknownOr } from "./schema-parts.js";
+import { RosterView, SiteView } from "./site-schemas.js";
+import { TopicView } from "./topic-schemas.js";
+
+export const FlowSite = SiteView.extend({
+  /** The time since a keeper last got an event of this site in one of the overview's topics. */
+  lastEventAgeMs: unknownOr(ageMs),
+}).openapi("FlowSite");
+
+/** The sites of one mesh, without the retired ones. */
+export const MeshFlow = z
+  .object({
+    mesh: z.string(),
+    listed: count,
+    online: count,
+    /** Up to 4 sites that keep the roster, or keep one of the overview's topics in place of the roster's keepers. */
+    keepers: z.array(FlowSite),
+    /** Up to 12 other sites. If the mesh has more, the sites that need attention are chosen. */
+    sites: z.array(FlowSite),
+    /** The sites that neither list has. */
+    others: z.object({ listed: count, online: count, lastEventAgeMs: unknownOr(ageMs) }),
+  })
+  .openapi("MeshFlow");
+
+const AwaitedSite = z
+  .object({
+    name: z.string(),
+    label: unknownOr(z.string()),
+    /** A `MissingReason` of the library, or "keeper" for a keeper that has not answered. */
+    reason: z.string(),
+    lastContactMs: unknownOr(z.number()),
+    /** The number of the site's events that the keeper lacks. */
+    events: unknownOr(z.number()),
+  })
+  .openapi("AwaitedSite");
+
+export const TopicPulse = z
+  .object({
+    mesh: z.string(),
+    topic: z.string(),
+    /** True if a site or a type is declared as a writer of the topic. */
+    isDeclared: z.boolean(),
+    eventsPerMinute: unknownOr(z.number()),
+    /** The result of the last completeness check. Null before the first result, and after a failed check. */
+    completeness: unknownOr(
+      z.object({
+        /** A keeper has all events up to this Unix time. Null if no such time is known. */
+        untilMs: unknownOr(z.number()),
+        /** The number of events that nobody has any more. */
+        lostEvents: count,
+        /** The number of sites that hold the topic back. A site that only has to be asked again does not count. */
+        awaited: count,
+        /** The first three of these sites. */
+        waitsFor: z.array(AwaitedSite),
+        ageMs,
+      }),
+    ),
+    /** Why the last completeness check has failed. Null if it has not. */
+    why: unknownOr(z.string()),
+    /**
+     * The events that have reached the keepers in each of the last 24 hours, and in each of the last 60 minutes. The
+     * last number belongs to the hour or minute of `Overview.atMs`.
+     */
+    arrivals: unknownOr(z.object({ hours: z.array(count), minutes: z.array(count) })),
+  })
+  .openapi("TopicPulse");
+
+export const Overview = z
+  .object({
+    atMs: z.number(),
+    rosters: z.array(RosterView),
+    meshes: z.array(MeshFlow),
+    /** Up to 6 topics: those with declared writers, and then those with the most events. */
+    topics: z.array(TopicPulse),
+    /** The number of the mesh's further topics, without internal ones. */
+    otherTopics: count,
+    /** The events that wait for a group or named reader, and the events that have failed, in all topics. */
+    work: unknownOr(z.object({ waiting: count, failed: count })),
+  })
+  .openapi("Overview");
+
+const Period = z.object({ fromMs: z.number(), toMs: z.number() });
+
+export const SiteDetail = z
+  .object({
+    atMs: z.number(),
+    site: SiteView,
+    /** The topics and patterns that the site keeps. */
+    keeps: z.array(z.string()),
+    /** The site's past, as one keeper of the roster has seen it. Null if no keeper can tell. */
+    history: unknownOr(
+      z.object({
+        keeper: z.string(),
+        /** Nothing is known about the time before this Unix time. */
+        sinceMs: z.number(),
+        /** The outages that have ended, the oldest first. `isClean` means that the site was shut down. */
+        outages: z.array(Period.extend({ isClean: z.boolean() })),
+        /** The periods in which that keeper did not run. */
+        unobserved: z.array(Period),
+      }),
+    ),
+    /** The topics that the site has written, or is declared to write. */
+    topics: z.array(
+      z.object({
+        topic: z.string(),
+        isDeclared: z.boolean(),
+        /** The number of the site's events that have ever reached the keeper, and the arrival of the last one. */
+        events: unknownOr(count),
+        lastEventAgeMs: unknownOr(ageMs),
+        /** A keeper has all events that the site has appended before this Unix time. */
+        deliveredUntilMs: unknownOr(z.number()),
+        /** The number of events that wait at the site. */
+        waiting: unknownOr(count),
+      }),
+    ),
+    /** The number of topics in which the console has not looked for events of the site. It looks in up to 20. */
+    unsearchedTopics: count,
+    /** What the site itself has last reported. Null if it has not answered since the console has started. */
+    report: unknownOr(
+      z.object({
+        ageMs,
+        uptimeMs: ageMs,
+        disk: unknownOr(z.object({ freeBytes: z.number(), sizeBytes: z.number() })),
+        /** The site's traffic since its start. For a leaf, it includes the headers of packets. */
+        sentBytes: z.number(),
+        receivedBytes: z.number(),
+        /** The traffic in both directions, extrapolated to 30 days. Null shortly after the site's start. */
+        bytesPerMonth: unknownOr(z.number()),
+        /** The size of all topics on the site's disk. */
+        storedBytes: z.number(),
+        /** The topics on the site's disk, with the devices and programs that use them there. */
+        topics: z.array(TopicView).readonly(),
+      }),
+    ),
+    /** True while the console waits for its first answers about this site. */
+    isAsking: z.boolean(),
+  })
+  .openapi("SiteDetail");
+
+export const overview = get("/api/overview", Overview, "The sites that need attention, and the important topics", {
+  description: "The console answers with what it knows, and asks the keepers for what is outdated. Ask again for more.",
+});
+
+export const siteDetail = get("/api/sites/detail", SiteDetail, "One site with its outages, topics and devices", {
+  description: "`site` is the name or the id of the site's node.",
+  request: { query: z.object({ site: NodeRef }) },
+  ...fails("MESH_E_UNKNOWN_SITE"),
+});

@@ -1,0 +1,64 @@
+/** Pure functions that put the result of a completeness check into words. */
+import type { TopicPulse } from "@meshwork/console/api-types";
+import { clockText, countedText, dayStartMs, shortName, UNKNOWN, whenText } from "../format/texts.js";
+import type { Tone, Total } from "../parts/page.js";
+
+type Completeness = NonNullable<TopicPulse["completeness"]>;
+
+/** A time that is at most this old is shown with its seconds, so that the user sees it advance. */
+const RECENT_MS = 600_000;
+/** In a small mesh without leaves, a topic is complete up to a time that is at most this old. */
+const USUAL_LAG_MS = 60_000;
+
+export const untilText = (untilMs: number, nowMs: number): string =>
+  nowMs - untilMs < RECENT_MS ? clockText(untilMs).slice(0, 8) : whenText(untilMs, nowMs);
+
+/** Answers "is yesterday complete?" in the user's time zone. */
+export function yesterdayOf({ untilMs, lostEvents, awaited }: Completeness, nowMs: number): [Tone | undefined, string] {
+  if (lostEvents > 0) return ["bad", `${countedText(lostEvents, "event")} lost`];
+  if (untilMs === null && awaited === 0) return [undefined, "No events yet"];
+  if ((untilMs ?? 0) >= dayStartMs(nowMs)) return ["good", "Yesterday is complete"];
+  if (awaited === 0) return [undefined, "Yesterday is not confirmed yet"];
+  return ["warn", "Yesterday is incomplete"];
+}
+
+/** Whether the time is old only because the keeper asks the online sites now and then. */
+export const lagsByRoutine = ({ untilMs, awaited }: Completeness, nowMs: number): boolean =>
+  untilMs !== null && awaited === 0 && nowMs - untilMs > USUAL_LAG_MS;
+
+/** Sums up the topics by the one that is furthest behind. A topic without events does not count. */
+export function completeTotalOf(pulses: readonly TopicPulse[], nowMs: number): Total {
+  const label = "Complete until";
+  const unchecked = pulses.find(({ completeness }) => completeness === null);
+  if (unchecked !== undefined) return [label, UNKNOWN, false, `${unchecked.topic} is not checked yet`];
+  const [last] = pulses
+    .map(({ topic, completeness }) => ({ topic, ...completeness! }))
+    .filter(({ untilMs, awaited, lostEvents }) => untilMs !== null || awaited + lostEvents > 0)
+    .sort((one, other) => (one.untilMs ?? 0) - (other.untilMs ?? 0));
+  if (last === undefined) return [label, UNKNOWN, false, "no events yet"];
+  const [[tone, verdict], [site]] = [yesterdayOf(last, nowMs), last.waitsFor];
+  const note = site ? `${last.topic} waits for ${site.label ?? shortName(site.name)}` : verdict.toLowerCase();
+  return [
+    label,
+    last.untilMs === null ? UNKNOWN : untilText(last.untilMs, nowMs),
+    tone !== "good" && (tone ?? false),
+    note,
+  ];
+}
+
+/** Completes the sentence "Waits for Paris, which …". */
+export function reasonText({ reason, lastContactMs, events }: Completeness["waitsFor"][number], nowMs: number): string {
+  const since = lastContactMs === null ? "" : ` since ${whenText(lastContactMs, nowMs)}`;
+  const reasons: Readonly<Record<string, string>> = {
+    silent: `has been offline${since}`,
+    stopped: `has been shut down${since}`,
+    sending: `still has ${events ? countedText(events, "event") : "events"} to deliver`,
+    "clock-behind": "has a clock that is behind",
+    unknown: "needs an upgrade before it can answer",
+    unlisted: "has written, and is not among the sites",
+    "awaiting-copy": "has events that only a switched-off node may still have",
+    lost: "has written events that nobody has any more",
+    keeper: "is a keeper and has not answered",
+  };
+  return Object.hasOwn(reasons, reason) ? reasons[reason]! : "has not answered yet";
+}

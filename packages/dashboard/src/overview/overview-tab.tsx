@@ -1,0 +1,103 @@
+/**
+ * The console's first page. It answers three questions: which sites are online, whether anything waits or fails, and up
+ * to when each important topic is complete.
+ */
+import type { ClusterSummary, Overview } from "@meshwork/console/api-types";
+import { targetOf } from "@meshwork/console/client";
+import { countedText, countText, rateText, UNKNOWN } from "../format/texts.js";
+import { usePolledApi } from "../hooks/use-api.js";
+import { PageHead, Pane, type Total, Totals } from "../parts/page.js";
+import { FailureNote } from "../parts/section.js";
+import { MissingRosters, RosterNote } from "../sites/roster-notes.js";
+import type { TabProps } from "../state/live-state.js";
+import { routeHash } from "../state/route.js";
+import "../styles/overview.css";
+import { ArrivalsPane } from "./arrivals-pane.js";
+import { CompletenessPane } from "./completeness-pane.js";
+import { completeTotalOf } from "./completeness-words.js";
+import { SiteFlow } from "./site-flow.js";
+
+/** The console answers from memory, and decides itself how often it asks the keepers. */
+const AGAIN_MS = 2_000;
+
+export function OverviewTab({ data }: TabProps) {
+  const { data: overview, failure } = usePolledApi(targetOf("GET /api/overview"), AGAIN_MS);
+  const cluster = data.cluster.value;
+  const rate = cluster.topics.eventsPerMinute;
+  return (
+    <div className="page">
+      <PageHead title="Overview" about={[cluster.console.mesh, ...cluster.console.observes].join(", ")} />
+      <FailureNote failure={failure} what="Loading the overview failed" />
+      {overview === null && failure === null && <p className="muted">Loading…</p>}
+      {overview !== null && (
+        <div data-testid="overview">
+          {overview.rosters.map((roster) => (
+            <RosterNote key={roster.mesh} roster={roster} />
+          ))}
+          <Totals totals={totalsOf(overview, cluster)} />
+          <div className="panes overview-panes">
+            <Pane
+              title="Sites"
+              testId="site-flows"
+              aside={
+                <>
+                  {rate !== null && <span>{rateText(rate)} events a minute</span>}
+                  <a href={routeHash("sites")}>All sites</a>
+                </>
+              }
+            >
+              {overview.meshes.map((flow) => (
+                <SiteFlow key={flow.mesh} flow={flow} atMs={overview.atMs} namesMesh={overview.meshes.length > 1} />
+              ))}
+              {overview.meshes.length === 0 && <MissingRosters rosters={overview.rosters} />}
+            </Pane>
+            <CompletenessPane overview={overview} />
+            <ArrivalsPane overview={overview} />
+          </div>
+        </div>
+      )}
+    </div>
+  );
+}
+
+function totalsOf(
+  { meshes, rosters, work, topics: pulses, atMs }: Overview,
+  { sites, topics, alerts, health }: ClusterSummary,
+): Total[] {
+  const sumOf = (field: "listed" | "online") => meshes.reduce((sum, flow) => sum + flow[field], 0);
+  const [listed, offline] = [sumOf("listed"), sumOf("listed") - sumOf("online")];
+  const isKnown = listed > 0 && rosters.every(({ state }) => state !== "unknown");
+  const [unsent, silent] = [topics.withoutCopy, sites?.silent ?? 0];
+  const link = (text: string, href: string) => (
+    <a className="name" href={href}>
+      {text}
+    </a>
+  );
+  const ofOffline = `${countText(offline)} offline${silent > 0 ? `, ${countText(silent)} of them too long` : ""}`;
+  return [
+    [
+      "Sites online",
+      isKnown ? `${countText(listed - offline)} of ${countText(listed)}` : UNKNOWN,
+      silent > 0 && "bad",
+      !isKnown ? "unknown" : offline === 0 ? "none is offline" : link(ofOffline, `?show=missing${routeHash("sites")}`),
+    ],
+    [
+      "Waiting",
+      unsent === null ? UNKNOWN : countText(unsent + (work?.waiting ?? 0)),
+      (unsent ?? 0) > 0 && "warn",
+      <>
+        {link(`${countText(unsent)} at online sites`, routeHash("topics"))},{" "}
+        {link(`${countText(work?.waiting)} for workers`, routeHash("work"))}
+      </>,
+    ],
+    [
+      "Failing",
+      countedText(alerts.open, "alert"),
+      alerts.open + (work?.failed ?? 0) > 0 && (health.state === "bad" ? "bad" : "warn"),
+      work !== null && work.failed > 0
+        ? link(countedText(work.failed, "failed event"), routeHash("work"))
+        : link(work === null ? "failed events are unknown" : "no failed events", routeHash("alerts")),
+    ],
+    completeTotalOf(pulses, atMs),
+  ];
+}
