@@ -7,10 +7,10 @@
  * The retention limit `bytes` deletes events in the order of their arrival, so old events that come back would displace
  * newer events. A keeper near that limit therefore also drops old events that another keeper has deleted.
  *
- * An event is dropped only if some keeper once had it. An event that no keeper has had is stored regardless of its age,
- * because its writer may have been offline or may have a wrong clock.
+ * An event is dropped only if some keeper has had it and no longer has it. Any other event is stored regardless of its
+ * age, because its writer may have been offline or may have a wrong clock.
  *
- * Each `CatchUp` owns one instance, which holds only two positions.
+ * Each `CatchUp` owns one instance, which holds only one position.
  */
 
 import { addSpan, type Batch, type Log, Position } from "@meshwork/log";
@@ -25,18 +25,15 @@ const FULL_SHARE = 0.75;
 
 export class ReturningEvents {
   readonly #log: Log;
-  readonly #seenElsewhere = new Position();
   readonly #deletedElsewhere = new Position();
 
   constructor(log: Log) {
     this.#log = log;
   }
 
-  /** Records the events that another keeper has or once had. */
+  /** Records the events that another keeper has deleted. */
   add({ seen, held }: KeeperHas): void {
-    if (this.#log.seen.contains(seen)) return;
-    this.#seenElsewhere.merge(seen);
-    if (held !== seen) this.#deletedElsewhere.merge(seen.without(held));
+    if (held !== seen && !this.#log.seen.contains(seen)) this.#deletedElsewhere.merge(seen.without(held));
   }
 
   /**
@@ -49,12 +46,12 @@ export class ReturningEvents {
   ): readonly Batch[] | Promise<readonly Batch[]> {
     const log = this.#log;
     // Fast path for most keepers: this keeper has never lost an event, and never lacked an event that another keeper
-    // had. So no batch needs to be checked.
-    if (this.#seenElsewhere.writerCount === 0 && log.lost.writerCount === 0) return batches;
+    // has deleted. So no batch needs to be checked.
+    if (this.#deletedElsewhere.writerCount === 0 && log.lost.writerCount === 0) return batches;
     const { maxAgeMs = Number.POSITIVE_INFINITY, maxBytes = Number.POSITIVE_INFINITY, compacts } = limits() ?? {};
     const returning = compacts
       ? []
-      : batches.filter((batch) => has(this.#seenElsewhere, batch) || has(log.lost, batch));
+      : batches.filter((batch) => has(this.#deletedElsewhere, batch) || has(log.lost, batch));
     if (returning.length === 0) return batches;
     const expired = returning.filter(
       ({ timeMs }) => Math.min(log.retention.ageOf(timeMs), log.retention.passedSince(timeMs)) > maxAgeMs,

@@ -67,6 +67,25 @@ test.each([
   }),
 );
 
+test("a keeper that catches up takes events from a clock that is far behind, although another keeper has them", () =>
+  VirtualMesh.test(async (mesh) => {
+    const keep = { sales: { days: 30 } };
+    const [office, vault, till] = [mesh.start("office", { keep }), mesh.start("vault", { keep }), mesh.start("till")];
+    await office.append("sales", "tea", { copies: 1 });
+    mesh.split("vault");
+    await mesh.sleep(60_000);
+    mesh.machine("till").clockErrorMs = -400 * 24 * HOUR_MS;
+    await till.append("sales", "cake", { copies: 1 });
+    // The vault learns that the office has the event, but can store it only when the till pushes it.
+    mesh.machine("vault").drive.setFull(true);
+    mesh.heal();
+    await mesh.sleep(10_000);
+    await office.close();
+    mesh.machine("vault").drive.setFull(false);
+    await mesh.sleep(60_000);
+    expect(await onDisk(vault)).toEqual(["tea", "cake"]);
+  }));
+
 test("a new compacting keeper does not get the old values that another one has deleted", () =>
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", { keep: { sales: { compact: true } }, fileBytes: 1_024 });
