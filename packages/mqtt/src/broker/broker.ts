@@ -99,6 +99,7 @@ export class Broker {
     const reachesAllHubs = () => this.system.reachesAllHubs;
     const backlog = new SharedBacklog({
       ...{ ...options, reachesAllHubs, signal: dispatcher.signal },
+      knowsOtherHubs: () => this.system.knowsOtherHubs,
       hasSubscription: (filter) => store.hasSubscription(filter),
       flush: () => this.intake.flush(),
     });
@@ -138,7 +139,7 @@ export class Broker {
       ...{ topic, store, clock, signal: dispatcher.signal, tell: options.tell },
       sessions: this.sessions.connected,
     });
-    this.unusedGroups = new UnusedGroups({ ...options, reachesAllHubs });
+    this.unusedGroups = new UnusedGroups({ ...options, reachesAllHubs, backlog });
     this.system = new SystemTopics({
       ...{ ...options, onError, sessions: sessionsTopic },
       figures: () => this.#systemFigures(),

@@ -28,6 +28,7 @@ export interface SharedBacklogOptions {
   readonly flush: () => Promise<unknown>;
   /** Whether this hub reaches all hubs that it knows. */
   readonly reachesAllHubs: () => boolean;
+  readonly knowsOtherHubs: () => boolean;
   readonly tell: (text: string) => void;
 }
 
@@ -41,6 +42,7 @@ export interface Beginning {
 export class SharedBacklog {
   readonly #options: SharedBacklogOptions;
   readonly #warnings = new RepeatLimit(WARN_AGAIN_MS);
+  #hasWarnedAlone = false;
 
   constructor(options: SharedBacklogOptions) {
     this.#options = options;
@@ -76,6 +78,20 @@ export class SharedBacklog {
     this.#warn(
       `the new subscription ${JSON.stringify(filter)} skips earlier messages, because no known session has waited ` +
         "for them. Another hub is not reachable, and its sessions may miss these messages",
+    );
+  }
+
+  /**
+   * Call this when the hub skips messages although all known hubs have answered. A hub that knows no other hub cannot
+   * tell whether it is the only one, or has been cut off since its first start. It warns once in each process.
+   */
+  warnIfAlone(what: string): void {
+    const { knowsOtherHubs, tell } = this.#options;
+    if (this.#hasWarnedAlone || knowsOtherHubs()) return;
+    this.#hasWarnedAlone = true;
+    tell(
+      `${what}, because no session of this hub has waited for them. That is normal if this is the only hub. If ` +
+        "another hub has not reached this hub yet, its sessions may miss these messages",
     );
   }
 

@@ -93,6 +93,19 @@ test("a site that is cut off warns when a new subscriber skips waiting messages"
   await eventually(() => expect(hub.warnings).toEqual([expect.stringContaining("skips earlier messages")]));
 });
 
+test.each(["a new subscriber", "the end of the subscription"])(
+  "a hub that has never reached another hub warns when %s skips waiting messages",
+  async (cause) => {
+    const hub = await hubs.start();
+    await visit(hub);
+    await hub.node.append("devices", "early", { key: "orders" });
+    await hubs.sleep(3_000);
+    if (cause === "a new subscriber") await (await hub.connect({ clientId: "robot" })).subscribe(FILTER);
+    else await hub.broker.unusedGroups.look(0);
+    await eventually(() => expect(hub.warnings).toEqual([expect.stringContaining("has not reached this hub yet")]));
+  },
+);
+
 test("a site that is cut off warns when it ends an unused subscription", async () => {
   const hub = await withUnknownSession(visit);
   await hub.broker.unusedGroups.look(0);

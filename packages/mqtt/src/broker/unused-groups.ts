@@ -9,6 +9,7 @@
 
 import { MeshError } from "@meshwork/base";
 import { type Events, every, type HostClock } from "@meshwork/events";
+import type { SharedBacklog } from "./shared-backlog.js";
 import { isSharedGroup, sharedFilters } from "./shared-groups.js";
 
 /**
@@ -31,6 +32,7 @@ export interface UnusedGroupsOptions {
   readonly topic: string;
   /** Whether this hub reaches all hubs that it knows. */
   readonly reachesAllHubs: () => boolean;
+  readonly backlog: Pick<SharedBacklog, "warnIfAlone">;
   readonly tell: (text: string) => void;
 }
 
@@ -47,7 +49,7 @@ export class UnusedGroups {
   }
 
   async look(unusedMs = UNUSED_MS): Promise<void> {
-    const { events, reachesAllHubs, tell } = this.#options;
+    const { events, reachesAllHubs, backlog, tell } = this.#options;
     const { groups } = events;
     const topic = events.topic(this.#options.topic);
     const idle = (await groups.idle(topic)).filter(({ name, idleMs }) => isSharedGroup(name) && idleMs >= unusedMs);
@@ -57,11 +59,9 @@ export class UnusedGroups {
       const use = used.get(name);
       const isUnused = use === undefined || idleMs > Math.max(ABANDONED_MS, use.expirySeconds * 1_000);
       if (!isUnused || this.#end.signal.aborted) continue;
-      if (!reachesAllHubs())
-        tell(
-          `the unused shared subscription of the group ${name} ends, and skips its waiting messages. Another hub is ` +
-            "not reachable, and its sessions may miss these messages",
-        );
+      const what = `the unused shared subscription of the group ${name} ends, and skips its waiting messages`;
+      if (reachesAllHubs()) backlog.warnIfAlone(what);
+      else tell(`${what}. Another hub is not reachable, and its sessions may miss these messages`);
       await groups.forget(topic, name);
     }
   }
