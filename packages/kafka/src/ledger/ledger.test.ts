@@ -129,7 +129,7 @@ test("a consumer at the old end is out of range if retention deleted events whil
     expect(second.startOf(0)).toBeGreaterThan(first.endOf(0));
   }));
 
-test.each([true, false])("deleted events that come back get offsets, with a warning if they had some (%s)", (had) =>
+test.each([true, false])("deleted events that come back get offsets, with a warning (had offsets: %s)", (had) =>
   VirtualMesh.test(async (mesh) => {
     const watch = new LedgerWatch();
     mesh.start("vault", { keep });
@@ -143,7 +143,7 @@ test.each([true, false])("deleted events that come back get offsets, with a warn
     const ledger = await watch.open(mesh.start("office", { keep: { sales: {} } }), "sales");
     await mesh.sleep(120_000);
     expect(numbersIn((await watch.read(ledger))[0])).toEqual([...upTo(20, count + 1), ...upTo(count)]);
-    expect(watch.lines).toEqual(had ? [expect.stringContaining("a second time")] : []);
+    expect(watch.lines).toEqual([expect.stringContaining(had ? "a second time" : "out of order")]);
   }),
 );
 

@@ -46,14 +46,17 @@ const entry = new Entry();
 export class Numbering {
   readonly state: NumberingState;
   readonly #self: string;
-  readonly #onRepeat: () => void;
+  readonly #onLate: (isRepeat: boolean) => void;
   readonly #ownRuns: OwnRun[] = [];
   /** The author of the last batch. */
   #author: Author = { writer: "", incarnation: "" };
 
-  /** `self` is this node's id. `onRepeat` is called when deleted events have come back and get a second offset. */
-  constructor(state: NumberingState, self: string, onRepeat = () => {}) {
-    this.#onRepeat = onRepeat;
+  /**
+   * `self` is this node's id. `onLate` is called when events get their offsets after later events of their writer, or
+   * when deleted events have come back and get a second offset (`isRepeat`).
+   */
+  constructor(state: NumberingState, self: string, onLate: (isRepeat: boolean) => void = () => {}) {
+    this.#onLate = onLate;
     this.state = state;
     this.#self = self;
   }
@@ -72,7 +75,8 @@ export class Numbering {
     }
     for (const [from, to] of numbered.missing(writer, incarnation, first, last)) {
       this.#addRange(batch, from, to);
-      if (hasAnyOf(earlier, { writer, incarnation, first: from, last: to })) this.#onRepeat();
+      if (hasAnyOf(earlier, { writer, incarnation, first: from, last: to })) this.#onLate(true);
+      else if (hasLaterThan(numbered, this.#author, to) || hasLaterThan(earlier, this.#author, to)) this.#onLate(false);
     }
     numbered.add(writer, incarnation, first, last);
   }
@@ -139,6 +143,12 @@ export const hasAnyOf = (
   const [lacking] = events.missing(writer, incarnation, first, last);
   return lacking?.[0] !== first || lacking[1] !== last;
 };
+
+function hasLaterThan(events: Position, { writer, incarnation }: Author, n: number): boolean {
+  for (const end of events.endsOf(writer))
+    if (end.n > n && hasAnyOf(events, { writer, incarnation, first: n + 1, last: end.n })) return true;
+  return false;
+}
 
 /** The pages do not count the entry that is being filled yet. */
 function nextOffsetOf({ ends }: Pages, partition: number): number {

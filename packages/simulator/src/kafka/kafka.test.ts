@@ -25,6 +25,7 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
 test.each([
   [510, "the rescued copies of events are lost"],
   [9078, "two power cuts each tear a write of the ledger's checkpoint"],
+  [9526, "a writer sends events that the other keeper has deleted, after their successors were deleted here"],
 ])("the port keeps its promises in schedule %i, in which %s", async (seed) => {
   expect((await runKafka({ seed })).failure).toBeUndefined();
 });

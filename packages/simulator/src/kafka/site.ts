@@ -28,6 +28,8 @@ export class Site {
    * may name another record afterwards, but only in another epoch.
    */
   setbacks = 0;
+  /** Whether the port has warned that events have come after later events of their writer. */
+  hasWarnedOfOrder = false;
   readonly #stage: Stage;
   readonly #settings: Partial<PortSettings>;
   readonly #serials = new Map<string, number>();
@@ -55,6 +57,7 @@ export class Site {
     if (isLeftOut) return;
     const onLine = (line: string, stack: string | undefined) => {
       stage.log(`${this.name} says: ${line}`);
+      this.hasWarnedOfOrder ||= line.includes("consumers get them out of order");
       if (/^(Type|Range|Reference|Assertion)Error/.test(stack ?? "")) stage.find("ends/uncaught", stack!);
     };
     void Promise.race([node.ended, node.closing]).then(() => (this.port = undefined));

@@ -18,19 +18,21 @@ export async function judge(world: KafkaWorld, consumers: readonly Consumer[]): 
   const findings: Finding[] = [];
   const report: Report = (verdict, detail) => findings.push({ verdict, detail });
   let values: Map<string, number> | undefined;
+  const keptBy = new Map<Site, readonly Kept[]>();
   for (const { name } of world.keepers) {
     const site = world.siteOf(name);
     const kept = await keptAt(world, site);
     if (kept === undefined) return [{ verdict: "served/stuck", detail: `${name} cannot read its events` }];
+    keptBy.set(site, kept);
     if (world.plan.policy === "compact") values ??= await valuesOfTable(world);
     judgeStored(world, site, kept, report);
     for (const consumer of consumers.filter((each) => each.site === site)) {
       if (!consumer.isAtEnd) report("served/stuck", `${consumer.name} does not reach the end`);
       if (values === undefined) judgeComplete(world, consumer, kept, report);
       else judgeLastValues(world, consumer, values, report);
-      judgeOrder(world, consumer, kept, report);
     }
   }
+  for (const consumer of consumers) if (keptBy.has(consumer.site)) judgeOrder(world, consumer, keptBy, report);
   return findings;
 }
 
@@ -99,9 +101,19 @@ function judgeLastValues(world: KafkaWorld, consumer: Consumer, values: Map<stri
 }
 
 /** Within a partition, the offsets follow the order of each writer's events, and of each producer's records. */
-function judgeOrder(world: KafkaWorld, { name, received }: Consumer, kept: readonly Kept[], report: Report): void {
-  const events = new Map(kept.map(({ record, event }) => [record, event]));
-  const latest = new Map<string, { readonly number: number; readonly offset: number }>();
+function judgeOrder(
+  world: KafkaWorld,
+  { name, received, site: port }: Consumer,
+  keptBy: ReadonlyMap<Site, readonly Kept[]>,
+  report: Report,
+): void {
+  const events = new Map(keptBy.get(port)!.map(({ record, event }) => [record, event]));
+  // Another keeper passes on later events without those that it has deleted, which may still arrive. The port must warn.
+  const mayComeLate = (record: Written) =>
+    world.plan.policy === "retention" &&
+    port.hasWarnedOfOrder &&
+    [...keptBy].some(([other, kept]) => other !== port && !kept.some((each) => each.record === record));
+  const latest = new Map<string, { readonly number: number; readonly offset: number; readonly record: Written }>();
   for (const { record, partition, offset, lineage } of received) {
     const { serial, producer, site } = record;
     // An event that was lost for a while comes late.
@@ -116,9 +128,10 @@ function judgeOrder(world: KafkaWorld, { name, received }: Consumer, kept: reado
       if (source === undefined || number === undefined) continue;
       const key = `${source} ${partition} ${lineage}`;
       const earlier = latest.get(key);
-      if (earlier !== undefined && earlier.offset < offset !== earlier.number < number)
+      const isOutOfOrder = earlier !== undefined && earlier.offset < offset !== earlier.number < number;
+      if (isOutOfOrder && !mayComeLate(number < earlier.number ? record : earlier.record))
         report("consumed/overtook", `${name} gets the record ${serial} of ${source} out of order`);
-      latest.set(key, { number, offset });
+      latest.set(key, { number, offset, record });
     }
   }
 }
