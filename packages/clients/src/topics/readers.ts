@@ -89,7 +89,7 @@ export class Readers {
       const first = reader.hasPosition ? undefined : await start?.(reader.mayBeInMesh);
       // Another request may have begun the reader meanwhile. A later start would skip events of that request's stream.
       if (first !== undefined && !reader.hasPosition) {
-        reader.isNew = true;
+        reader.beginAt(first);
         await this.#confirm(reader, first, KEEPERS_WORD);
       }
       return reader.hasPosition ? reader.cursor.position : undefined;

@@ -164,7 +164,7 @@ export class RecordCache {
  */
 const sizes = new WeakMap<RecordContent, number>();
 
-function bytesOf(record: RecordContent): number {
+function bytesOf(record: RecordContent & Pick<GroupRecord, "disputed">): number {
   const known = sizes.get(record);
   if (known !== undefined) return known;
   const { position, skipped, again, members, attempts, kafka, about } = record;
@@ -177,6 +177,7 @@ function bytesOf(record: RecordContent): number {
     bytes += BYTES.position + 2 * key.length + Math.ceil(memoryOf(done) / 2);
   for (const [filter, { rest, parked }] of record.lanes?.positions ?? [])
     bytes += 2 * filter.length + (1 + parked.size) * (BYTES.position + Math.ceil(memoryOf(rest) / 2));
+  if (record.disputed !== undefined) bytes += BYTES.position + Math.ceil(memoryOf(record.disputed) / 2);
   bytes += (record.pauses?.length ?? 0) + (record.letters ? Math.ceil(memoryOf(record.letters) / 2) : 0);
   for (const { name, node } of members) bytes += BYTES.row + 2 * (name.length + node.length);
   for (const { id } of attempts) bytes += BYTES.row + 2 * id.length;

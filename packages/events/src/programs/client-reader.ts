@@ -124,7 +124,7 @@ export class ClientReader {
     warn(`the reader ${name.name} of ${name.client} stays with this node, because another one has its name`);
   }
 
-  async #take({ store, inner, done, epoch, isCurrent }: ReaderRecord): Promise<void> {
+  async #take({ store, inner, done, reopened, epoch, isCurrent }: ReaderRecord): Promise<void> {
     const { files, isEarlier } = this;
     const known = files.epoch;
     // The cursor `done` normally comes from the keepers. If no keeper has answered, it comes from this node's disk and
@@ -134,6 +134,7 @@ export class ClientReader {
     if (isOutdated) return;
     if (known !== undefined && isLater(epoch, known)) await this.#reset();
     files.epoch = epoch;
+    if (reopened !== undefined) await this.#reopen(reopened);
     // If the local cursor file comes from an earlier version of meshwork, rewrite it in the new format before storing
     // the cursor in the mesh. In the opposite order, a crash could leave both an old-format file and a cursor in the
     // mesh. `#load` would then wrongly conclude that the mesh's cursor belongs to another node's reader of the same
@@ -146,6 +147,14 @@ export class ClientReader {
     const isSame = hasSameFilter && done !== undefined && this.hasPosition && areSame(done, this.cursor.position);
     if (!isSame && (done !== undefined || this.hasPosition)) await this.confirm(done ?? new Position());
     if (!isSame) this.memory.set(memoryOf(this.cursor.position));
+  }
+
+  /** Takes the events out of the local cursor. A crash in between leaves the cursor that the mesh stores. */
+  async #reopen(events: Position): Promise<void> {
+    if (this.cursor.position.sharedWith(events).count === 0) return;
+    const rest = this.cursor.position.without(events);
+    this.#record = undefined;
+    await Promise.all([this.#reset(), this.confirm(rest)]);
   }
 
   #loadLater(): void {
@@ -172,6 +181,12 @@ export class ClientReader {
   /** Resolves after at least one attempt to load the cursor from the mesh. */
   async ready(): Promise<void> {
     if (!this.#wasLoaded) await this.load();
+  }
+
+  /** Call this before the first `confirm` of a reader that begins at the topic's end. */
+  beginAt(end: Position): void {
+    this.isNew = true;
+    this.#lastStore?.beginAt(end);
   }
 
   /** Resolves when the position is on this node's disk. */

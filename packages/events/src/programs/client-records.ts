@@ -31,6 +31,8 @@ export interface ReaderRecord {
   readonly inner: RecordStore;
   /** The events that the reader has confirmed. Undefined if the mesh does not know the reader. */
   readonly done: Position | undefined;
+  /** The events that the reader has skipped when it began a second time, and that it still has to get. */
+  readonly reopened: Position | undefined;
   readonly epoch: Epoch;
   /** False if the keepers have not answered, and only this node's disk was read. */
   readonly isCurrent: boolean;
@@ -82,6 +84,7 @@ export function clientRecords(topics: Topics): LoadRecord {
       store: { save, spread, remove, finish: () => store.finish() },
       inner: store,
       done: known?.done,
+      reopened: known?.disputed?.without(known.done),
       epoch: { deletedMs: store.deletedMs, rewinds: known?.rewinds ?? 0 },
       isCurrent,
     };

@@ -147,3 +147,27 @@ test("a new reader with last: 0 gets what is appended while no keeper runs, and 
     await till.append("sales", "afterwards");
     expect((await first).value.text()).toBe("meanwhile");
   }));
+
+test("a reader with last: 0 that has begun on both sides of a split gets the events between its beginnings", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, vault] = [mesh.start("office", { keep }), mesh.start("vault", { keep })];
+    const read = async (node: VirtualNode) => {
+      const texts: string[] = [];
+      for await (const { text, done } of node.read("sales", { reader: "billing", last: 0, live: false })) {
+        texts.push(text());
+        await done();
+      }
+      return texts;
+    };
+    await office.append("sales", "before", { copies: 1 });
+    mesh.split("office");
+    await mesh.sleep(60_000);
+    await read(office);
+    await vault.append("sales", "between");
+    await read(vault);
+    await vault.append("sales", "after");
+    expect(await read(vault)).toEqual(["after"]);
+    mesh.heal();
+    await mesh.sleep(60_000);
+    expect([await read(vault), await read(office)]).toEqual([["between"], []]);
+  }));

@@ -171,6 +171,7 @@ async function openCursor(read: NamedRead): Promise<Opened> {
   signal.throwIfAborted();
   // Store the starting position now. Otherwise a program that exits before its first event would restart at the topic's
   // new end, and miss the events in between.
+  store.beginAt(end);
   await cursor.confirm(end);
   return { cursor, store };
 }

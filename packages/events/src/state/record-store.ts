@@ -16,6 +16,9 @@ import { RecordChain } from "./record-chain.js";
 import type { ConsumerAbout, RecordDraft } from "./record-format.js";
 import { type GroupRecord, GroupRecords, incrementKey, newestOf, withIncrements } from "./records.js";
 
+/** A record holds a reader's beginning only up to this many writers, because it doubles the size of the record. */
+const MAX_SKIPPED_WRITERS = 1_000;
+
 export interface RecordStoreOptions {
   /** The topic in which the group or reader stores its progress, such as `mesh.groups.sales`. */
   readonly records: Topic;
@@ -59,6 +62,8 @@ export class RecordStore implements CursorStore {
   #loadedWholeAtMs = 0;
   #begunMs = 0;
   #rewinds = 0;
+  /** The events that a reader has skipped because it began at the topic's end. */
+  #skipped: Position | undefined;
   #found = new GroupRecords();
   /** The position up to which `load` has read the companion topic that stores the progress. */
   #loaded: Position | undefined;
@@ -94,7 +99,16 @@ export class RecordStore implements CursorStore {
     this.#rewinds = known?.rewinds ?? 0;
     this.deletedMs = found.deletedAtMs(key);
     this.about = known?.about;
+    this.#skipped = known?.skipped;
     return known;
+  }
+
+  /**
+   * Call this before the first `save` of a reader that begins at `end`. The reader may only seem to be new, because the
+   * keepers with its cursor are away. When their record is merged with this one, the reader gets its backlog after all.
+   */
+  beginAt(end: Position): void {
+    if (end.writerCount <= MAX_SKIPPED_WRITERS) this.#skipped = end.copy();
   }
 
   /**
@@ -160,7 +174,10 @@ export class RecordStore implements CursorStore {
 
   /** `copies` overrides the option of that name for this write. */
   async save(done: Position, copies?: number): Promise<void> {
-    await this.saveGroup({ position: new GroupPosition(done) }, copies);
+    await this.saveGroup(
+      { position: new GroupPosition(done), ...(this.#skipped && { skipped: this.#skipped }) },
+      copies,
+    );
   }
 
   /** Stores the progress of the group or reader. Resolves with the size of the written record in bytes. */
@@ -206,7 +223,7 @@ export class RecordStore implements CursorStore {
   }
 
   async remove(): Promise<void> {
-    this.#chain = undefined;
+    this.#chain = this.#skipped = undefined;
     await this.#append(this.#options.key, undefined, this.#takeTime());
     this.deletedMs = this.#latestMs;
     this.#begunMs = this.#nextTime();

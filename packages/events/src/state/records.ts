@@ -39,6 +39,8 @@ export interface GroupRecord extends RecordContent {
   readonly atMs: number;
   /** A logical timestamp that orders the records of a key, even if clocks are wrong. */
   readonly changedAtMs: number;
+  /** The events that some of the merged records have skipped at their beginning, and other records have not. */
+  readonly disputed?: Position | undefined;
 }
 
 interface Increment extends RecordContent {
@@ -191,14 +193,16 @@ export class GroupRecords {
     let earlier = known?.rewinds === found.rewinds ? known : undefined;
     if (earlier !== undefined) [found, earlier] = lightened(found, earlier);
     const atMs = earlier === undefined || showsProgress(found, earlier) ? event.time : earlier.atMs;
-    if (earlier !== undefined) addUp(found, earlier);
+    const disputed = earlier && addUp(found, earlier);
+    if (earlier?.disputed !== undefined) disputed!.merge(earlier.disputed);
     if (!this.#admits(found)) return;
     // Take the list of workers from the record with the newer timestamp. That need not be the record that arrived last,
     // because a keeper that was offline can deliver an old record late.
     const newest = earlier !== undefined && earlier.changedAtMs > changedAtMs ? earlier : { ...found, changedAtMs };
     const { position, skipped, again } = found;
     const lanes = this.#lanesOf(found, earlier, newest);
-    this.#records.set(key, { ...newest, position, lanes, skipped, again, done: position.common, atMs });
+    const dispute = { disputed: disputed?.count && this.#gate.admits(disputed) ? disputed : undefined };
+    this.#records.set(key, { ...newest, ...dispute, position, lanes, skipped, again, done: position.common, atMs });
   }
 
   /** Merges the lanes of two records, and drops the lanes that the merged position in `found` has overtaken. */
@@ -318,14 +322,17 @@ function lightened<A extends RecordContent, B extends RecordContent>(later: A, e
 /**
  * Merges `earlier` into `found`. A group skips the events before its starting position. Two leaders may have started
  * the group independently, at different positions. In the merged record, an event counts as skipped only if both
- * leaders have skipped it.
+ * leaders have skipped it. The same holds for a reader that has begun at two nodes. Returns the events that only one
+ * record has skipped.
  */
-function addUp(found: RecordContent, earlier: RecordContent): void {
+function addUp(found: RecordContent, earlier: RecordContent): Position {
   const [onlyFound, onlyEarlier] = [found.skipped.without(earlier.skipped), earlier.skipped.without(found.skipped)];
   const positionsOf = ({ position, lanes }: RecordContent) => [position, ...(lanes?.positions.values() ?? [])];
   if (onlyEarlier.count > 0) for (const events of positionsOf(earlier)) events.removeAll(onlyEarlier);
   if (onlyFound.count > 0) for (const events of [...positionsOf(found), found.skipped]) events.removeAll(onlyFound);
   addProgress(found, earlier);
+  onlyFound.merge(onlyEarlier);
+  return onlyFound;
 }
 
 function addProgress(found: RecordContent, earlier: RecordContent): void {

@@ -94,6 +94,20 @@ test("a reader is warned while a keeper lacks its cursor, and when it begins ane
     expect(await warningsOf(ports, "hub2", FROM_NOW)).toEqual(["new-reader"]);
   }));
 
+test("a reader that has begun anew gets its backlog when the only keeper with its cursor is back", () =>
+  withPorts(async ({ mesh }, ports) => {
+    mesh.split("hub1");
+    await mesh.sleep(60_000);
+    await warningsOf(ports, "hub1", FROM_NOW);
+    await statusOf(ports, "hub2", order("first", '"backlog"'));
+    expect(await warningsOf(ports, "leaf1", FROM_NOW)).toEqual(["new-reader"]);
+    expect(await ports.send("node1", FROM_NOW).body()).toBe("");
+    mesh.heal();
+    await mesh.sleep(60_000);
+    for (const machine of ["leaf1", "node1", "hub1"])
+      expect(await ports.send(machine, FROM_NOW).body()).toContain("backlog");
+  }));
+
 test.each(["hub1", "hub2"])("a node waits at most 10 s for a cursor while the keeper %s is frozen", (keeper) =>
   withPorts(async (world, ports) => {
     const { mesh, nowMs } = world;
