@@ -13,6 +13,8 @@ import { type Beginning, type End, joinLosses, type Loss, lossesWithout, mayConc
 export type LostRange = readonly [writer: string, incarnation: string, first: number, last: number];
 
 export interface ReadLossesOptions extends Pick<Beginning, "sinceMs" | "key"> {
+  /** The read leaves out the events after this Unix time, so their loss does not concern it. */
+  readonly untilMs?: number | undefined;
   /** The topic's name as it appears in error messages. */
   readonly name: string;
   /** The reader's position, which grows during the read. */

@@ -134,10 +134,17 @@ export interface ReadTopicOptions {
   // biome-ignore lint/style/noRestrictedGlobals: the type reads no clock
   readonly since?: Date | number | undefined;
   /**
+   * The read skips events from after this time, by the clocks of their writers, and is not live. The `position` of an
+   * event does not cover the skipped events, so a later read with `after` gets them. This option does not go with
+   * `last` or `reader`. Default: none.
+   */
+  // biome-ignore lint/style/noRestrictedGlobals: the type reads no clock
+  readonly until?: Date | number | undefined;
+  /**
    * With true, the read returns the stored events and then waits for new events, even while no keeper runs. With false,
    * it returns the events that the running keepers had stored at the time of the call, and those that this node had
    * appended. It then ends, or throws if it cannot be sure that it got all of these events. An event that another node
-   * has just appended without `copies` may not have reached a keeper yet. Default: true.
+   * has just appended without `copies` may not have reached a keeper yet. Default: true, unless `until` is set.
    */
   readonly live?: boolean | undefined;
   /**

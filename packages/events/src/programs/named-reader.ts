@@ -94,6 +94,7 @@ async function* batchesOf(
       "MESH_E_BAD_OPTION",
       "a named reader resumes at its stored position; a new reader begins with the first event, or with the next event if you pass last: 0",
     );
+  if (options.until !== undefined) throw new MeshError("MESH_E_BAD_OPTION", "until does not go with a named reader");
   const query = checkedQuery(topics.host, options);
   const forgetSignal = onAbort(query.signal, (reason) => end.abort(reason));
   const forgetNode = topics.readings.endWithNode(end, query);

@@ -1,6 +1,6 @@
 /** Implements `node.read`, by turning the caller's options into a query on the topic. */
 
-import type { Share } from "@meshwork/base";
+import { MeshError, type Share } from "@meshwork/base";
 import type { Position, ReadOffset } from "@meshwork/log";
 import { DESPITE_LOSS } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/types.js";
@@ -12,7 +12,7 @@ import type { Topics } from "../topics/topics.js";
 import { badOption, checkedFilter, checkedTimeout, positionAfter, reportUnknown } from "../values/arguments.js";
 import { checkedSignal } from "../values/user-values.js";
 
-const OPTIONS = ["mesh", "after", "last", "since", "live", "from", "looks", "key", "timeoutMs", "signal"];
+const OPTIONS = ["mesh", "after", "last", "since", "until", "live", "from", "looks", "key", "timeoutMs", "signal"];
 
 /**
  * An internal option that makes `read` return expired events too. `mesh` commands set it when they need the position of
@@ -69,15 +69,22 @@ export function checkedQuery(host: EventsHost, options: ReadTopicOptions): ReadQ
   // Accept null, which a program gets from its database before it has stored a position.
   const after = positionAfter(options.after ?? undefined);
   reportUnknown(host, "read", options, OPTIONS);
-  const { last, since, from, live = true } = options;
+  const { last, since, until, from, live = until === undefined } = options;
   if (from !== undefined && from !== "disk") throw badOption("from", from, '"disk"');
   if (last !== undefined && !(Number.isSafeInteger(last) && last >= 0)) throw badOption("last", last, "a whole number");
-  const sinceMs = since === undefined ? undefined : Math.ceil(Number(since));
-  if (sinceMs !== undefined && !(Number.isSafeInteger(sinceMs) && sinceMs >= 0))
-    throw badOption("since", since, "a date, or Unix time in ms");
+  const [sinceMs, untilMs] = [checkedTime("since", since, Math.ceil), checkedTime("until", until, Math.floor)];
+  // A live read could never end, because a writer that is offline may still deliver events from before `until`.
+  if (until !== undefined && (live || last !== undefined))
+    throw new MeshError("MESH_E_BAD_OPTION", "until does not go with live: true or last");
   const signal = checkedSignal(options.signal);
   const timeoutMs = checkedTimeout(options.timeoutMs);
   const includeExpired = INCLUDE_EXPIRED in options;
   const [key, failsOnLoss] = [checkedFilter(options.key), !(DESPITE_LOSS in options)];
-  return { after, last, sinceMs, from, live, signal, timeoutMs, includeExpired, key, failsOnLoss };
+  return { after, last, sinceMs, untilMs, from, live, signal, timeoutMs, includeExpired, key, failsOnLoss };
+}
+
+function checkedTime(name: string, time: ReadTopicOptions["since"], round: (ms: number) => number): number | undefined {
+  const ms = time === undefined ? undefined : round(Number(time));
+  if (ms === undefined || (Number.isSafeInteger(ms) && ms >= 0)) return ms;
+  throw badOption(name, time, "a date, or Unix time in ms");
 }

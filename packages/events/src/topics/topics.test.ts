@@ -36,6 +36,34 @@ test("a reader gets the earlier events from a keeper, and then new events live",
     expect(textsOf(await read(page, undefined, { since: events[2]!.time + 1 }))).toEqual([]);
   }));
 
+test("a read until a time gets late events too, and its positions leave the skipped events for the next read", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = [mesh.start("office", { keep }), mesh.start("till")];
+    await till.append("sales", "a", { copies: 1 });
+    await till.close();
+    const until = office.events.clock.wallMs();
+    await mesh.sleep(2_000);
+    await mesh.start("till").append("sales", "c", { copies: 1 });
+    await office.append("sales", "d");
+    const van = mesh.start("van");
+    mesh.machine("van").clockErrorMs = -60_000;
+    await van.append("sales", "b", { copies: 1 });
+    mesh.machine("van").clockErrorMs = 0;
+    await van.append("sales", "e", { copies: 1 });
+    expect(textsOf(await read(office))).toEqual([..."acdbe"]);
+    for (const node of [office, mesh.start("page"), mesh.start("truck", { leaf: {} })]) {
+      const events = await read(node, undefined, { until, live: undefined });
+      expect(events.map((event) => [event.text(), event.more])).toEqual([
+        ["a", expect.anything()],
+        ["b", false],
+      ]);
+      expect(textsOf(await read(node, undefined, { after: events[1]!.position }))).toEqual([..."cde"]);
+      expect(textsOf(await read(node, undefined, { since: events[1]!.time, until: events[1]!.time }))).toEqual(["b"]);
+    }
+    for (const options of [{ live: true }, { last: 1 }, { reader: "billing" }, { until: Number.NaN }])
+      await expect(read(office, undefined, { until, ...options })).rejects.toMatchObject({ code: "MESH_E_BAD_OPTION" });
+  }));
+
 test("a reader that wants only new events gets the first event that is appended after the call", () =>
   VirtualMesh.test(async (mesh) => {
     const [office, till, page] = [mesh.start("office", { keep }), mesh.start("till"), mesh.start("page")];

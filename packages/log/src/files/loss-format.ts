@@ -99,12 +99,15 @@ export function lossesWithout(losses: readonly Loss[], events: Position): Loss[]
 
 export const hasEvents = ({ events }: Loss): boolean => events.count > 0;
 
-/** Whether the loss may include an event that has a key matching the filter `key`, and is not older than `sinceMs`. */
-export function mayConcern(
-  { toMs, keys }: Loss,
-  { key, sinceMs = 0 }: { readonly key?: string | undefined; readonly sinceMs?: number | undefined },
-): boolean {
-  if (toMs < sinceMs) return false;
+interface Wanted {
+  readonly key?: string | undefined;
+  readonly sinceMs?: number | undefined;
+  readonly untilMs?: number | undefined;
+}
+
+/** Whether the loss may include an event that matches the filter `key`, and lies between `sinceMs` and `untilMs`. */
+export function mayConcern({ fromMs, toMs, keys }: Loss, { key, sinceMs = 0, untilMs = fromMs }: Wanted): boolean {
+  if (toMs < sinceMs || fromMs > untilMs) return false;
   const hash = hashOfFilter(key);
   return hash === undefined || keys === undefined || hasHash(keys, hash);
 }

@@ -171,6 +171,8 @@ test("a loss fails only the reads that it can concern, and the error names its p
       for (const options of [{ last: 1 }, { since: timesMs[2]! + 1 }, { key: "new" }])
         expect(await textsOf(node, "sales", options)).toEqual(["new"]);
       await expect(textsOf(node, "sales", { last: 3 })).rejects.toMatchObject({ lost });
+      await expect(textsOf(node, "sales", { until: timesMs[1] })).rejects.toMatchObject({ lost });
+      expect(await textsOf(node, "sales", { until: timesMs[0]! - 1 })).toEqual([]);
       for await (const { position } of node.read("sales", { last: 1, live: false }))
         expect(await textsOf(node, "sales", { after: position })).toEqual([]);
     }

@@ -9,13 +9,15 @@ export interface ReadQuery extends Pacing {
   readonly last?: number | undefined;
   /** The read leaves out events from before this Unix time, by the clocks of their writers. */
   readonly sinceMs?: number | undefined;
+  /** The read leaves out events from after this Unix time. They do not count as read in the positions of its events. */
+  readonly untilMs?: number | undefined;
   /** The read returns only events whose keys match this filter. */
   readonly key?: string | undefined;
   readonly includeExpired?: boolean | undefined;
   /**
    * If true, the read decodes and returns only the last event of each batch. Call that event's method `withEarlier` to
    * decode all events of the batch when you need them. Decoded events then stay in memory only briefly, which keeps the
-   * heap small during a long read. This option cannot be combined with `key`, `last` or `sinceMs`. With this option,
+   * heap small during a long read. This option cannot be combined with `key`, `last` or a time. With this option,
    * the read also returns expired events.
    */
   readonly isLazy?: boolean | undefined;

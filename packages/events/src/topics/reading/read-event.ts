@@ -37,7 +37,13 @@ interface Run {
   readonly last: number;
 }
 
-export interface EventReading extends Reading, Pick<ReadQuery, "isLazy"> {}
+export interface EventReading extends Reading, Pick<ReadQuery, "isLazy"> {
+  /**
+   * Is set if the read leaves out the events after `untilMs`. The read must pass them, because an earlier event of
+   * another writer may follow. `skipped` collects them, so that the positions of the delivered events can exclude them.
+   */
+  readonly end?: { readonly untilMs: number; readonly skipped: Position } | undefined;
+}
 
 const NO_HEADERS = Object.freeze({});
 const EMPTY = new Uint8Array(0);
@@ -55,12 +61,13 @@ export function newEvents(
     includeExpired = false,
     isLazy,
     losses,
-  }: Pick<EventReading, "position" | "key" | "includeExpired" | "isLazy" | "losses">,
+    end,
+  }: Pick<EventReading, "position" | "key" | "includeExpired" | "isLazy" | "losses" | "end">,
   { members, clock }: Pick<EventsHost, "members" | "clock">,
 ): ReadEvent[] {
   const isKeyWanted = key === undefined ? undefined : keyMatcher(key);
   const runs: Run[] = [];
-  const positions = new Positions(position.copy(), runs);
+  const positions = new Positions(position.copy(), runs, end?.skipped);
   const events: ReadEvent[] = [];
   for (const batch of batches) {
     const { id, writer, incarnation, origin } = batch;
@@ -70,6 +77,10 @@ export function newEvents(
     const from = { id, name: members.byId(id)?.name };
     for (const [first, last] of missing) {
       const lacking = position.add(writer, incarnation, first, last);
+      if (end !== undefined && batch.timeMs > end.untilMs) {
+        end.skipped.add(writer, incarnation, first, last);
+        continue;
+      }
       const run = { topic, from, batch, positions, index: runs.length, first, last };
       runs.push(run);
       if (isLazy) continue;
@@ -305,6 +316,8 @@ async function notNamed(): Promise<never> {
 class Positions {
   readonly #before: Position;
   readonly runs: readonly Run[];
+  /** The events that no position may cover, because they are later than the end of the read. */
+  readonly #skipped: Position | undefined;
   /**
    * Caches the last computed position, which is just after event `#n` of `runs[#run]`. Most programs ask for the
    * positions of events in order, so the next position can be computed from this one.
@@ -313,8 +326,9 @@ class Positions {
   #run = 0;
   #n = 0;
 
-  constructor(before: Position, runs: readonly Run[]) {
+  constructor(before: Position, runs: readonly Run[], skipped: Position | undefined) {
     this.#before = before;
+    this.#skipped = skipped;
     this.runs = runs;
   }
 
@@ -326,7 +340,7 @@ class Positions {
     }
     for (; this.#run < run; this.#run++, this.#n = 0) this.#addUpTo(this.#current, this.runs[this.#run]!.last);
     this.#addUpTo(this.#current, n);
-    return this.#current;
+    return this.#skipped === undefined ? this.#current : this.#current.without(this.#skipped).trimmed();
   }
 
   #addUpTo(position: Position, last: number): void {

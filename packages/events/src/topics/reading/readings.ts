@@ -161,7 +161,7 @@ export class Readings {
   }
 
   async *#read(named: string, query: ReadQuery, { end, askedAtMs, untaken, ...call }: Call): Batches {
-    const { last, sinceMs, from, tracking, live = false, timeoutMs = DEFAULT_TIMEOUT_MS } = query;
+    const { last, sinceMs, untilMs, from, tracking, live = false, timeoutMs = DEFAULT_TIMEOUT_MS } = query;
     // Copy the caller's position, because the read adds events and incarnations to it.
     const position = new Position();
     if (query.after !== undefined) position.merge(query.after);
@@ -191,6 +191,7 @@ export class Readings {
       const reading: EventReading = {
         ...{ position, seenBefore, askedAtMs, live, timeoutMs, signal, untaken },
         beginning: last === undefined && sinceMs === undefined ? undefined : { last, sinceMs },
+        end: untilMs === undefined ? undefined : { untilMs, skipped: new Position(position.incarnations) },
         key: query.key,
         includeExpired: query.includeExpired,
         isLazy: query.isLazy,
@@ -219,7 +220,7 @@ export class Readings {
   }
 
   #lossesOf(name: string, query: ReadQuery, position: Position): ReadLosses {
-    const { sinceMs, key, live = false, failsOnLoss, tracking } = query;
+    const { sinceMs, untilMs, key, live = false, failsOnLoss, tracking } = query;
     const onLoss = (error: MeshError | undefined) => {
       query.onLoss?.(error);
       if (error === undefined) return;
@@ -227,7 +228,7 @@ export class Readings {
       const reader = query.what ?? (tracking?.client === undefined ? "a reader" : `the reader ${tracking.client}`);
       this.#options.host.report({ kind: "events-lost", topic: name, reader, error });
     };
-    return new ReadLosses({ name, position, sinceMs, key, live, onLoss });
+    return new ReadLosses({ name, position, sinceMs, untilMs, key, live, onLoss });
   }
 
   async *#readReplica(key: string, reading: Reading, { from, failsOnLoss }: ReadQuery): Batches {
