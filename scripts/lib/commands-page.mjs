@@ -25,7 +25,7 @@ export function commandsPage([, ...commands]) {
     "This page lists every command of `mesh` with its arguments and flags. `mesh help COMMAND` prints the same text in a terminal, and `mesh --version` prints the version. The [tour](tour.md) shows the main commands with their output, and [Concepts](concepts.md) defines the terms.",
     "",
     ...table(["Task", "Commands"], overview),
-    "In a usage line, `<name>` is required and `[name]` is optional. Times and sizes can have a unit, such as `90s` or `64MB`. In the examples, replace names, addresses and files with your own.",
+    "In a usage line, `<name>` is required and `[name]` is optional. All flags read [moments, spans and sizes](values.md) in the same way. In the examples, replace names, addresses and files with your own.",
     "",
     "A command exits with 0 on success, 1 on failure, 2 for wrong usage, 3 if it reaches no console or node, 4 after a timeout, and 5 if events are lost. [Errors](errors.md) explains the error codes.",
     "",

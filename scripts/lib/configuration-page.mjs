@@ -12,7 +12,7 @@ export function configurationPage() {
     "- **`mesh node`** also reads the variables from the file `mesh.env`. A flag overrides the environment, and the environment overrides the file. [Configure a node with one file](node-file.md) explains the file, `mesh node --check`, and the flags that a node remembers.",
     "- **`startNode`** does not read that file. An option overrides the environment. The [API reference](../api.md#options-of-startnode) has the TypeScript type of each option.",
     "",
-    "Times and sizes can have a unit, such as `90s`, `10min`, `64MB` or `2GiB`. A type that ends in `,…` is a list separated by commas.",
+    "[Spans of time and sizes](../values.md) can have a unit, such as `90s`, `10min`, `64MB` or `2GiB`. A type that ends in `,…` is a list separated by commas.",
     "",
     "An invalid value causes an error. The `OTEL_*` variables follow OpenTelemetry's rule instead: an invalid value causes a warning, and the default applies.",
     "",

@@ -140,6 +140,7 @@ export const EXAMPLES: readonly Scenario[] = [
       interrupt("tail"),
       "mesh read sales --last 10 --follow",
       "mesh read sales --since 1h --json",
+      "mesh read sales --since yesterday --until yesterday",
       "mesh read sales --key 'berlin/#'",
       "mesh table prices tea --set 3.2",
       "mesh table prices --export prices.csv",

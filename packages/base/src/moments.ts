@@ -4,7 +4,7 @@
  * grammar.
  */
 import { dateIn, type Period, timeOfDayIn, zoneIn } from "./calendar.js";
-import { causeOf, type Misread, readQuantity, remarkOn } from "./quantities.js";
+import { type Misread, misread, readQuantity, remarkOn } from "./quantities.js";
 import type { TimeZone } from "./time-zone.js";
 
 export interface MomentRules {
@@ -40,7 +40,7 @@ export function readMoment(text: string, rules: MomentRules): Moment | Misread {
   const typed = text.trim().replaceAll(/\s+/g, " ");
   const read = typed.length > MAX_CHARS ? undefined : momentIn(typed, rules);
   if (typeof read === "object") return { ...read, atMs: Math.max(0, Math.round(read.atMs)) };
-  return { wanted: `${formsOf(rules)}${read === undefined ? "" : `; ${read}`}` };
+  return misread(formsOf(rules), read);
 }
 
 /**
@@ -64,7 +64,7 @@ function momentIn(typed: string, rules: MomentRules): Moment | string | undefine
   if (/^(?:\d{12,13}|0)$/.test(text)) return { atMs: Number(text) };
   const span = text === "now" ? "0s" : text.replace(/ ago$/, "");
   const agoMs = readQuantity("time", span);
-  if (typeof agoMs !== "number") return calendarMomentIn(text, rules) ?? causeOf("time", span);
+  if (typeof agoMs !== "number") return calendarMomentIn(text, rules) ?? agoMs.cause;
   if (rules.isAhead && text !== "now") return "a span would mean a moment in the past, so give it as a delay";
   return rules.nowMs === undefined ? MOVES : { atMs: rules.nowMs - agoMs, remark: remarkOn("time", typed) };
 }

@@ -64,7 +64,7 @@ test.each<[Quantity, string, string]>([
   ["bytes", "5ib", "a size such as"],
   ["bytes", "much", "a size such as"],
 ])("%s %j is refused", (kind, text, why) => {
-  expect(readQuantity(kind, text)).toEqual({ wanted: expect.stringContaining(why) });
+  expect(readQuantity(kind, text)).toMatchObject({ wanted: expect.stringContaining(why) });
 });
 
 test("a value outside its bounds is refused", () => {

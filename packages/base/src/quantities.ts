@@ -12,6 +12,8 @@ export type Quantity = "number" | "whole" | "time" | "ms" | "seconds" | "days" |
 export interface Misread {
   /** Describes the valid values, in words that can follow "it must be" at the end of an error message. */
   readonly wanted: string;
+  /** Says what is wrong, if the mistake is a common one. `wanted` already ends with these words. */
+  readonly cause?: string;
 }
 
 const DAY_MS = 86_400_000;
@@ -36,7 +38,11 @@ export function readQuantity(kind: Quantity, text: string, min = 0, max = Number
   const value = PARSERS[kind](given);
   if (value >= min && value <= max) return value;
   const cause = Number.isNaN(value) ? causeOf(kind, given) : undefined;
-  return { wanted: `${FORMS[kind](min, max)}${cause === undefined ? "" : `; ${cause}`}` };
+  return misread(FORMS[kind](min, max), cause);
+}
+
+export function misread(forms: string, cause: string | undefined): Misread {
+  return cause === undefined ? { wanted: forms } : { wanted: `${forms}; ${cause}`, cause };
 }
 
 /**
@@ -92,7 +98,7 @@ export function exactly(ms: number): string {
 }
 
 /** Explains why a value cannot be read, if the mistake is a common one. `given` is in lower case. */
-export function causeOf(kind: Quantity, given: string): string | undefined {
+function causeOf(kind: Quantity, given: string): string | undefined {
   const grouped = groupedIn(given);
   if (grouped !== undefined) {
     const [fraction, digits] = [Number(grouped.replace(",", ".")), grouped.replaceAll(/[.,]/g, "")];

@@ -54,7 +54,7 @@ import { asksForJson, describeFailure, EXIT, printFailure, usage } from "./termi
 import type { Io } from "./terminal/io.js";
 import { addMeshFlags } from "./terminal/mesh-flags.js";
 import { ownLines } from "./terminal/plain-text.js";
-import { readAsTyped } from "./terminal/typed-values.js";
+import { readAsTyped, remarkOnQuantities } from "./terminal/typed-values.js";
 
 /** These commands choose the data directories of their nodes by themselves. */
 const CHOOSES_NODES = ["init", "node", "archive", "backup", "up", "lab", "chaos", "soak", "test"];
@@ -87,7 +87,7 @@ const OWN_COMMANDS: CommandGroups = {
 const HELP_COMMAND = ["help [command]", "show help for a command"] as const;
 
 /** Builds the command tree for a command line that begins with `name`. */
-async function createProgram(
+export async function createProgram(
   context: CommandContext,
   moreCommands: MoreCommands,
   name?: string,
@@ -123,6 +123,7 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
   program.commandsGroup("Help:").helpCommand(...HELP_COMMAND);
   addMeshFlags(program);
   readAsTyped(program, note);
+  remarkOnQuantities(program, context.note);
   return program;
 }
 
@@ -160,12 +161,14 @@ export async function runCommand(
     exitCode = code;
   };
   const usesRunningNode = beside === undefined && !CHOOSES_NODES.includes(args[0] ?? "");
+  const notes: string[] = [];
   const context: CommandContext = {
     io: { ...io, env: readEnvironment(usesRunningNode ? withConfiguredNode(io) : io.env) },
     node: beside?.node,
     console: undefined,
     colours: ownColours(io.colour),
     bundleUrl,
+    note: (line) => void (json || notes.push(`${line}\n`)),
     setExitCode,
   };
   let release = () => {};
@@ -174,7 +177,6 @@ export async function runCommand(
       await (await import("./commands/overview.js")).showOverview(context.io);
       return EXIT.ok;
     }
-    const notes: string[] = [];
     const program = await createProgram(context, moreCommands, args[0], (line) => notes.push(line));
     program.hook("preAction", async (_, command) => {
       const { positionFile, resume } = command.opts<{ positionFile?: string; resume?: unknown }>();

@@ -1,5 +1,5 @@
 /** Parses the query parameters of HTTP requests. */
-import { type Quantity, readQuantity } from "@meshwork/base";
+import { type MomentRules, type Quantity, readQuantity, readQueryMoment } from "@meshwork/base";
 import { ClientError } from "./errors.js";
 
 const bad = (name: string, value: string, wanted: string): ClientError =>
@@ -32,46 +32,21 @@ export function switchIn(query: URLSearchParams, name: string): boolean | undefi
   throw bad(name, text, "0 or 1");
 }
 
-const UNIX_SECONDS = /^\d{9,10}(\.\d+)?$/;
-const UNIX_MS = /^\d{12,13}$/;
-/** Matches an ISO date or time. The zone may begin with a space, because an unencoded plus arrives as a space. */
-const ISO_TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[-+ ]\d\d:?\d\d))?$/i;
-const HTTP_DATE = /^\w{3}, \d\d? \w{3} \d{4} \d\d:\d\d:\d\d GMT$/;
-
 /**
- * Parses a query parameter that holds a time, such as `10m` or `2026-12-24`, and returns it as Unix time in ms.
- * Ambiguous formats, such as a time of day without a zone, are refused.
+ * Parses a query parameter that holds a moment, such as `10m` or `2026-12-24`, and returns it as Unix time in ms.
+ * Throws MESH_E_INVALID_INPUT.
  */
-export function timeIn(query: URLSearchParams, name: string, nowMs: number): number | undefined {
+export function timeIn(
+  query: URLSearchParams,
+  name: string,
+  nowMs: number,
+  rules?: Pick<MomentRules, "isEnd" | "isAhead">,
+): number | undefined {
   const text = textIn(query, name);
   if (text === undefined) return undefined;
-  const timeMs = timeOf(text, nowMs);
-  if (!Number.isNaN(timeMs)) return Math.max(0, Math.round(timeMs));
-  throw bad(
-    name,
-    text,
-    "a time such as 10m, 2026-12-24 or 2026-12-24T08:00:00Z with its zone, or Unix time in s or ms",
-  );
-}
-
-/** Like `timeIn`, but refuses a duration such as `10m`. */
-export function dateIn(query: URLSearchParams, name: string): number | undefined {
-  const text = textIn(query, name);
-  const timeMs = text === undefined ? undefined : timeOf(text, Number.NaN);
-  if (!Number.isNaN(timeMs)) return timeMs;
-  throw bad(name, text!, "a time such as 2026-12-24 or 2026-12-24T08:00:00Z with its zone, or Unix time in s or ms");
-}
-
-function timeOf(text: string, nowMs: number): number {
-  if (UNIX_SECONDS.test(text)) return Number(text) * 1_000;
-  if (UNIX_MS.test(text) || text === "0") return Number(text);
-  if (HTTP_DATE.test(text)) return Date.parse(text);
-  const [, day, time = "00:00", zone = "Z"] = ISO_TIME.exec(text) ?? [];
-  // Check that the day exists, because `Date.parse` turns 31 February into 3 March.
-  if (day !== undefined && new Date(day).toJSON()?.startsWith(day))
-    return Date.parse(`${day}T${time}${zone.replace(" ", "+").toUpperCase()}`);
-  const spanMs = /[a-z]$/i.test(text) ? readQuantity("time", text) : undefined;
-  return typeof spanMs === "number" ? nowMs - spanMs : Number.NaN;
+  const moment = readQueryMoment(text, { ...rules, nowMs });
+  if ("wanted" in moment) throw bad(name, text, moment.wanted);
+  return moment.atMs;
 }
 
 /**

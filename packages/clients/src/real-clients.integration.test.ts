@@ -138,7 +138,16 @@ test("a plus that could be a space is refused", () => {
 test("a time is understood, or refused", () => {
   const timeMs = Date.UTC(2026, 11, 24);
   const read = (text) => timeIn(parseQuery(`since=${text}`), "since", timeMs + 60_000);
-  for (const text of ["1m", timeMs, timeMs / 1_000, "2026-12-24", "2026-12-24T01:00+01:00", "2026-12-24T00:00:00.0Z"])
+  for (const text of [
+    "1m",
+    timeMs,
+    timeMs / 1_000,
+    "2026-12-24",
+    "2026-12-24T01:00+01:00",
+    "2026-12-24T00:00:00.0Z",
+    "0h1m",
+    "today+UTC",
+  ])
     expect([text, read(text)]).toEqual([text, timeMs]);
   for (const text of ["1", "20261224", "01.12.2026", "12/01/2026", "2026-02-31", "2026-12-24T08:00:00"])
     expect(() => read(text), text).toThrow("it must be");

@@ -46,7 +46,7 @@ const TABLE: Readonly<Record<LimitName, Row>> = {
   retainedMessages: ["whole", 200_000, 1, 10_000_000],
   retainedBytes: ["bytes", 256 * MIB, 1_024, 16_384 * MIB],
   sessions: ["whole", 1_000, 1, 100_000],
-  sessionDays: ["whole", 30, 1, 3_650],
+  sessionDays: ["days", 30, 1, 3_650],
   batchMs: ["ms", 2_000, 0, 60_000],
 };
 

@@ -65,11 +65,10 @@ function expiries({ mqttExpire = {} }: Settings): MqttSettings["expire"] {
   const pairs = typeof mqttExpire === "string" ? listItems(mqttExpire).map(pairOf) : Object.entries(mqttExpire);
   return pairs.map(([filter, time]) => {
     // A string needs a unit, because a bare `10` would mean ten milliseconds, which nobody intends.
-    const hasUnit = typeof time === "number" || /[a-z]$/i.test(time.trim());
-    const ms = hasUnit ? readQuantity("ms", String(time), 1, MAX_EXPIRY_MS) : undefined;
+    const ms = readQuantity(typeof time === "number" ? "ms" : "time", String(time), 1, MAX_EXPIRY_MS);
     if (typeof ms === "number" && isTopicFilter(filter) && parseShared(filter) === undefined) return { filter, ms };
     throw bad(
-      `--mqtt-expire (MESH_MQTT_EXPIRE) has ${JSON.stringify(`${filter}${filter && "="}${time}`.slice(0, 200))}; write it as cmnd/#=10s`,
+      `--mqtt-expire (MESH_MQTT_EXPIRE) has ${JSON.stringify(`${filter}${filter && "="}${time}`.slice(0, 200))}; write it as cmnd/#=10s${typeof ms === "object" && ms.cause !== undefined ? `; ${ms.cause}` : ""}`,
     );
   });
 }

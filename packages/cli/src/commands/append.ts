@@ -8,7 +8,7 @@ import { type Command, InvalidArgumentError } from "commander";
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
 import { describeFailure, EXIT, ReportedError, undecided, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
-import { dateOf } from "../terminal/past-time.js";
+import { momentOption } from "../terminal/moment-option.js";
 import { type BodyFlags, bodyOf, bodyPartsOf, checkBodyFlags } from "./support/body-flags.js";
 import { InputLines } from "./support/input-lines.js";
 import { checkKnows, type NodeFlags, withNode } from "./support/node-access.js";
@@ -36,7 +36,14 @@ export function addAppend(program: Command, context: CommandContext): void {
     .option("--expires <time>", "readers skip the event once it is older than this, such as 10s", quantity("time"))
     .option("--idempotency-key <name>", "a name for this append; if you repeat the command, it stores nothing twice")
     .option("--delay <time>", "groups hold the event back for this long, such as 10m", quantity("time"))
-    .option("--not-before <date>", "groups hold the event back until then, such as 2026-12-24T08:00Z", checkedDate)
+    .addOption(
+      momentOption(
+        context,
+        "--not-before",
+        "groups hold the event back until then, such as 'tomorrow 8:00' or 2026-12-24",
+        { isAhead: true },
+      ),
+    )
     .addHelpText(
       "after",
       examples([
@@ -168,12 +175,6 @@ function checkedCharset(name: string): string {
   } catch {
     throw new InvalidArgumentError("It must be a name such as utf-8 or windows-1252.");
   }
-}
-
-function checkedDate(text: string): number {
-  const timeMs = dateOf(text);
-  if (!Number.isNaN(timeMs)) return timeMs;
-  throw new InvalidArgumentError("It must be a date such as 2026-12-24 or 2026-12-24T08:00Z.");
 }
 
 function checkedKey(key: string): string {

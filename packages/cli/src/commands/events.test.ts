@@ -264,6 +264,6 @@ test("--follow fails if the console is unreachable at the start or refuses the t
   cleanups.length = 0;
 });
 
-test.each(["10", "m", "-1s", "1w", ""])("--since %j is a usage error", async (since) => {
+test.each(["10", "m", "-1s", "1mo", ""])("--since %j is a usage error", async (since) => {
   expect(await mesh(["events", "--since", since])).toMatchObject({ exitCode: 2, err: expect.stringContaining("10m") });
 });

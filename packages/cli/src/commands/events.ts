@@ -6,15 +6,16 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { EventView } from "@meshwork/console/api-types";
 import type { Command } from "commander";
 import { type ClientOptions, clientOf, withConsole } from "../console-client/console-client.js";
-import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
+import { type CommandContext, examples, printJson } from "../terminal/command.js";
 import { describeFailure, ReportedError } from "../terminal/failure.js";
 import { text, timeOf } from "../terminal/format.js";
+import { type GivenMoment, momentOption } from "../terminal/moment-option.js";
 import { EventFollower, type EventQuery, fetchEvents } from "./support/event-follower.js";
 import { rosterFor, type Titles, titlesIn, withNodeNamed } from "./support/site-names.js";
 
 interface EventsOptions extends ClientOptions {
   readonly follow?: boolean;
-  readonly since?: number;
+  readonly since?: GivenMoment;
   readonly mesh?: string;
   readonly about?: string;
 }
@@ -39,10 +40,12 @@ export function addEvents(program: Command, context: CommandContext): void {
     "history",
   )
     .option("--follow", "keep printing new events until Ctrl+C; reconnect if the console restarts")
-    .option(
-      "--since <time>",
-      "only events that are at most this old, e.g. 90s, 10m, 2h (default: the last 100 events)",
-      quantity("time"),
+    .addOption(
+      momentOption(
+        context,
+        "--since",
+        "only events since this moment, such as 10m, 18:00 or yesterday (default: the last 100 events)",
+      ),
     )
     .option("--mesh <mesh>", "only events of this mesh")
     .option("--about <name>", "only events about the node with this label or name, or reported by it")
@@ -60,7 +63,7 @@ ${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --me
       const limit = since === undefined ? DEFAULT_COUNT : MAX_COUNT;
       // The console includes events from before its last restart only if the query has a maximum age. With `--about`,
       // those events are wanted too, so the maximum age defaults to a day.
-      const maxAgeMs = since ?? (node === undefined ? undefined : DAY_MS);
+      const maxAgeMs = since !== undefined ? Math.max(0, since.agoMs) : node === undefined ? undefined : DAY_MS;
       const past: EventQuery = { limit, maxAgeMs, mesh, node };
       const print = options.json ? (event: EventView) => printJson(context, event) : await printerOf(context, options);
       if (options.follow) return follow(context, options, past, print);

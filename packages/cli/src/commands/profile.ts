@@ -32,7 +32,7 @@ const MARGIN_MS = 15_000;
 export function addProfile(program: Command, context: CommandContext): void {
   withConsole(program.command("profile").description("take a CPU profile of a node: functions, threads, connections"))
     .argument("<name>", "label, full name, node id or a unique prefix of a name or id")
-    .option("--seconds <n>", "sampling time in seconds", quantity("number", 0.1, 60), 10)
+    .option("--seconds <seconds>", "sampling time, in seconds or such as 500ms", quantity("seconds", 0.1, 60), 10)
     .option("--folded", "print folded stacks for flame-graph tools; with --out, write them to the file instead")
     .option("--out <file>", "also write the profile to this file (.cpuprofile, for Chrome DevTools)")
     .addHelpText(

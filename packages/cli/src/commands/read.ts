@@ -5,6 +5,8 @@ import { untilKept } from "@meshwork/node/parts";
 import { FAILED_HEADER } from "@meshwork/protocol";
 import { type Command, Option } from "commander";
 import { type CommandContext, examples, quantity } from "../terminal/command.js";
+import { undecided, usage } from "../terminal/failure.js";
+import { type GivenMoment, momentOption } from "../terminal/moment-option.js";
 import { plainColumn } from "../terminal/plain-text.js";
 import { EventPrinter } from "./support/event-printer.js";
 import { GapNotices, nameOf } from "./support/gap-notices.js";
@@ -22,7 +24,8 @@ const LABELS_MS = 60_000;
 
 interface ReadFlags extends NodeFlags {
   readonly last?: number;
-  readonly since?: number;
+  readonly since?: GivenMoment;
+  readonly until?: GivenMoment;
   readonly after?: readonly string[];
   readonly positions?: boolean;
   readonly follow?: boolean;
@@ -38,7 +41,13 @@ export function addRead(program: Command, context: CommandContext): void {
       "print only this many of the newest events",
       quantity("whole", 0, Number.MAX_SAFE_INTEGER),
     )
-    .option("--since <time>", "only events that are at most this old, such as 10m", quantity("time"))
+    .addOption(momentOption(context, "--since", "only events since this moment, such as 10m, yesterday or 2026-12-22"))
+    .addOption(
+      momentOption(context, "--until", "only events up to this moment; a day is included", { isEnd: true }).conflicts([
+        "last",
+        "follow",
+      ]),
+    )
     .option(
       "--after <position>",
       "only events after this position, which --json prints; repeat it to add marks",
@@ -57,23 +66,27 @@ export function addRead(program: Command, context: CommandContext): void {
       examples([
         "mesh read sales --last 10 --follow",
         "mesh read sales --since 1h --json",
+        "mesh read sales --since yesterday --until yesterday",
         "mesh read sales --json --position-file sales.position >> sales.ndjson",
         "mesh read sales --key 'berlin/#'",
       ]),
     )
     .action(async (topic: string, flags: ReadFlags) => {
       const { io } = context;
+      const [since, until] = [flags.since?.atMs, flags.until?.atMs];
+      if (since !== undefined && until !== undefined && until < since) throw usage("--until lies before --since");
       const signal = io.untilInterrupted();
       await useTopic(context, flags, topic, async (node, mesh) => {
         await untilKept(node, mesh, topic);
-        const { last, since, after, follow = false, key, resume } = flags;
+        const { last, after, follow = false, key, resume } = flags;
         const wanted = {
           mesh,
           looks: true,
           signal,
           key,
           ...(last !== undefined && { last }),
-          ...(since !== undefined && { since: Date.now() - since }),
+          ...(since !== undefined && { since }),
+          ...(until !== undefined && { until }),
           ...(after !== undefined && { after: after.length === 1 ? after[0]! : after }),
         };
         const printer = new EventPrinter((text) => io.out(text), flags.positions === true);
@@ -93,6 +106,9 @@ export function addRead(program: Command, context: CommandContext): void {
         const writerOf = (event: Pick<TopicEvent, "from">) => title(nameOf(event), event.from.id);
         const gaps = new GapNotices((line) => io.err(line), writerOf);
         const print = (event: TopicEvent) => {
+          // After an upgrade, the command can run in a node of an earlier version, which ignores the option `until`.
+          if (until !== undefined && event.time > until)
+            throw undecided(`${node.name} runs a version that does not know --until`, "restart the node");
           gaps.add(event);
           if (flags.json) printer.add(event);
           else

@@ -60,7 +60,7 @@ interface RulesFlags extends AuthorityFlags {
 }
 
 /** Parses `--days`. A rule stores its retention in whole seconds, so the minimum is about one second. */
-const readDays = quantity("number", 0.000_01, 36_500);
+const readDays = quantity("days", 0.000_01, 36_500);
 
 export function addRules(program: Command, context: CommandContext): void {
   withAuthority(

@@ -4,12 +4,12 @@ import type { TargetOptions } from "@meshwork/events/sink";
 import { untilKept } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type CommandContext, examples } from "../terminal/command.js";
-import { pastTimeIn } from "../terminal/past-time.js";
+import { type GivenMoment, momentOption } from "../terminal/moment-option.js";
 import { type NodeFlags, withNode } from "./support/node-access.js";
 import { useTopic } from "./support/topic-hints.js";
 
 interface SinkFlags extends NodeFlags, TargetOptions {
-  readonly since?: string;
+  readonly since?: GivenMoment;
 }
 
 export function addSink(program: Command, context: CommandContext): void {
@@ -19,7 +19,9 @@ export function addSink(program: Command, context: CommandContext): void {
       "<url>",
       "the target: postgres://USER@HOST/DATABASE, https://HOST/PATH, parquet:DIRECTORY or nats://HOST/STREAM",
     )
-    .option("--since <time>", "a new target begins at this date, such as 2026-12-22, or this long ago, such as 2h")
+    .addOption(
+      momentOption(context, "--since", "a new target begins at this moment, such as 2h, yesterday or 2026-12-22"),
+    )
     .option(
       "--table <name>",
       "table of PostgreSQL, as NAME or SCHEMA.NAME; it is created if needed (default: the topic's name)",
@@ -47,8 +49,7 @@ ${examples([
       const { cwd, env } = context.io;
       const nameOf = (value: "address" | keyof TargetOptions) =>
         value === "address" ? "the URL" : OPTIONS[value].flag;
-      const sinceMs = flags.since === undefined ? undefined : pastTimeIn("--since", flags.since);
-      const sink = await planSink("mesh sink", { ...flags, topic, address: url, cwd, env, nameOf }, sinceMs);
+      const sink = await planSink("mesh sink", { ...flags, topic, address: url, cwd, env, nameOf }, flags.since?.atMs);
       const signal = context.io.untilInterrupted();
       await useTopic(context, flags, topic, async (node, mesh) => {
         await untilKept(node, mesh, topic);

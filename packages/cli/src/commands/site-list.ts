@@ -1,8 +1,9 @@
 /** Prints the list of sites for the command `mesh sites`. */
+import { exactly } from "@meshwork/base";
 import type { Site, SiteList } from "@meshwork/node";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { text } from "../terminal/format.js";
-import { exactly, Moments, roughly } from "../terminal/moments.js";
+import { Moments, roughly } from "../terminal/moments.js";
 import { type Column, table } from "../terminal/table.js";
 
 export interface ListFlags {

@@ -3,13 +3,12 @@
  * and says how long the site may be offline.
  */
 
-import { readQuantity, siteTitle } from "@meshwork/base";
+import { exactly, readQuantity, siteTitle } from "@meshwork/base";
 import type { Expectation, ExpectationChange, MeshNode, Site } from "@meshwork/node";
 import { untilHome } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type CommandContext, collect, examples, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
-import { exactly } from "../terminal/moments.js";
 import { type ListFlags, showSites } from "./site-list.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
 
@@ -119,11 +118,9 @@ function withinIn(time: string | undefined): ExpectationChange["withinMs"] {
   const word = time?.trim().toLowerCase();
   if (word === undefined || word === "never") return word;
   if (word === "default") return null;
-  // Refuse a number without a unit. `readQuantity` would read 14 as 14 seconds, but the user probably means hours or
-  // days.
-  const ms = /^[\d.,]+$/.test(word) ? undefined : readQuantity("time", word, 1_000, MAX_EXPECT_MS);
-  if (typeof ms === "number") return Math.round(ms);
-  throw usage(`${JSON.stringify(time)} must be a time such as 90m, 14h or 3d, never, or default`);
+  const ms = readQuantity("time", word, 1_000, MAX_EXPECT_MS);
+  if (typeof ms === "number") return ms;
+  throw usage(`${JSON.stringify(time)} must be never, default, or ${ms.wanted}`);
 }
 
 async function expectOf(

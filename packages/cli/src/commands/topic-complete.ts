@@ -7,7 +7,7 @@ import type { BehindConsumer, Completeness, MeshNode, MissingWriter, TopicComple
 import { topicControl } from "@meshwork/node/parts";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { EXIT, usage } from "../terminal/failure.js";
-import type { Io } from "../terminal/io.js";
+import type { GivenMoment } from "../terminal/moment-option.js";
 import { Moments, roughly } from "../terminal/moments.js";
 import { plainColumn } from "../terminal/plain-text.js";
 import { eventsText, lossInWords, missedInWords } from "./topic-losses.js";
@@ -19,7 +19,7 @@ import { eventsText, lossInWords, missedInWords } from "./topic-losses.js";
 const IN_ONE_LINE = 3;
 
 export interface CompleteFlags {
-  readonly until?: string;
+  readonly until?: GivenMoment;
   readonly wait?: boolean;
   readonly acceptStopped?: boolean;
   readonly sinks?: boolean;
@@ -36,11 +36,7 @@ export interface CompleteCommand extends Omit<CompleteFlags, "until"> {
  * Parses `--until` and its related flags. Returns undefined if `--until` is not given, and throws if the combination of
  * flags is invalid.
  */
-export function completeCommandIn(
-  io: Io,
-  topic: string | undefined,
-  flags: CompleteFlags,
-): CompleteCommand | undefined {
+export function completeCommandIn(topic: string | undefined, flags: CompleteFlags): CompleteCommand | undefined {
   const { until, wait = false, acceptStopped = false, sinks = false, for: names = [], json = false } = flags;
   if (until === undefined && (wait || acceptStopped))
     throw usage("--wait and --accept-stopped go with --until: mesh topics sales --until 18:00 --wait");
@@ -48,11 +44,7 @@ export function completeCommandIn(
     throw usage("--sinks and --for go with --until: mesh topics sales --until yesterday --wait --sinks");
   if (until === undefined) return undefined;
   if (topic === undefined) throw usage("name the topic: mesh topics sales --until 18:00");
-  // Subtract a millisecond, because a topic can be complete only up to a time that has passed.
-  const untilMs = new Moments(io.env, Date.now() - 1).read(until);
-  const forms = '18:00, yesterday, "yesterday 18:00", 2026-12-22, "2026-12-22 18:00", 2h or now';
-  if (untilMs === undefined) throw usage(`--until is ${JSON.stringify(until)}; it must be a time such as ${forms}`);
-  return { topic, untilMs, wait, acceptStopped, sinks, for: names, json };
+  return { topic, untilMs: until.atMs, wait, acceptStopped, sinks, for: names, json };
 }
 
 export async function showComplete(context: CommandContext, node: MeshNode, mesh: string, command: CompleteCommand) {

@@ -4,7 +4,7 @@ import type { FailedEvent, GroupFigures, MeshNode } from "@meshwork/node";
 import { applyRepair, consumerFor, failedOf } from "@meshwork/node/parts";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
-import { pastTimeIn } from "../terminal/past-time.js";
+import type { GivenMoment } from "../terminal/moment-option.js";
 import { plainColumn } from "../terminal/plain-text.js";
 import { eventsText } from "./topic-losses.js";
 
@@ -12,7 +12,7 @@ const ACTIONS = ["failed", "retry", "discard", "forget", "rewind"] as const;
 
 export interface GroupFlags extends Partial<Record<(typeof ACTIONS)[number], string>> {
   readonly event?: string;
-  readonly since?: string;
+  readonly since?: GivenMoment;
   readonly json?: boolean;
 }
 
@@ -43,7 +43,7 @@ export function groupCommandIn(topic: string | undefined, flags: GroupFlags): Gr
     topic,
     name: flags[action]!,
     event,
-    sinceMs: since === undefined ? 0 : pastTimeIn("--since", since),
+    sinceMs: since?.atMs ?? 0,
     json,
   };
 }

@@ -47,7 +47,7 @@ test("lists a Kafka group by its own name, and leaves its offsets to Kafka's too
   const run = (flags) => runGroupCommand({ io }, node, "home", groupCommandIn("sales", flags));
   const refusal = (hint) => ({ code: "MESH_E_REFUSED", hint: expect.stringContaining(hint) });
   await expect(run({ forget: "billing" })).rejects.toMatchObject(refusal("--group billing --delete"));
-  await expect(run({ rewind: "billing", since: "2026-12-22" })).rejects.toMatchObject(
+  await expect(run({ rewind: "billing", since: { atMs: Date.UTC(2026, 11, 22) } })).rejects.toMatchObject(
     refusal("--topic Sales --reset-offsets --to-datetime 2026-12-22T00:00:00.000Z --execute"),
   );
 });

@@ -42,8 +42,8 @@ function linesOf(text: string, isOk: boolean) {
   return lines;
 }
 
-async function overHttp(method: string, path: string) {
-  const response = await ask(method, path);
+async function overHttp(method: string, path: string, token?: string) {
+  const response = await ask(method, path, token);
   return linesOf(await response.text(), response.ok);
 }
 
@@ -197,4 +197,35 @@ test("a client needs the right to manage, and a mistyped choice never means all 
     await expect(node.topic("orders").discard("user--r", choice as never)).rejects.toMatchObject({
       code: "MESH_E_BAD_OPTION",
     });
+});
+
+test("the library, the command and HTTP read the same range of time", async () => {
+  for (const text of "abc") {
+    await node.append("range", text);
+    const storedMs = Date.now();
+    await vi.waitUntil(() => Date.now() > storedMs);
+  }
+  const timeMs: number = (await overHttp("GET", "range?live=0", tokens.user))[1].time;
+  const moment = new Date(timeMs).toISOString();
+  const printed = async (...flags: string[]) => (await mesh(["read", "range", "--json", ...flags], {}, node)).out;
+  const ofLibrary: { text: string }[] = [];
+  for await (const event of node.read("range", { until: new Date(timeMs) })) ofLibrary.push({ text: event.text() });
+  for (const events of [
+    ofLibrary,
+    linesOf(await printed("--until", moment), true),
+    await overHttp("GET", `range?until=${moment}`, tokens.user),
+    await overHttp("POST", `range/read?until=${moment}`, tokens.user),
+  ])
+    expect(events.map(({ text }) => text)).toEqual(["a", "b"]);
+  const day = moment.slice(0, 10);
+  expect(await overHttp("GET", `range?since=${day}&until=${day}`, tokens.user)).toContainEqual(
+    expect.objectContaining({ text: "b" }),
+  );
+  const file = ["--position-file", join(dataDir, "range.position")];
+  await printed(...file, "--until", moment);
+  expect(linesOf(await printed(...file), true)).toMatchObject([{ text: "c" }]);
+  for (const other of ["live=1", "last=1", "reader=r"])
+    expect((await ask("GET", `range?until=now&${other}`, tokens.user)).status).toBe(400);
+  for (const other of ["--follow", "--last=1", "--since=1h"])
+    expect(await mesh(["read", "range", "--until", "2h", other], {}, node)).toMatchObject({ exitCode: 2 });
 });

@@ -7,6 +7,7 @@ import type { Command } from "commander";
 import { topicsAt } from "../authority/topic-use.js";
 import { type CommandContext, collect, examples, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
+import { momentOption } from "../terminal/moment-option.js";
 import { type Column, table } from "../terminal/table.js";
 import { checkDirectory } from "./check.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
@@ -44,11 +45,19 @@ export function addTopics(program: Command, context: CommandContext): void {
     .option("--discard <group>", "discard this group's failed events without running them again")
     .option("--event <id>", "with --retry or --discard: only this event")
     .option("--rewind <group>", "move this group or named reader to the time of --since")
-    .option("--since <time>", "with --rewind: a date such as 2026-12-22, or a time such as 2h")
+    .addOption(
+      momentOption(context, "--since", "with --rewind: a moment such as 2h, yesterday or 2026-12-22 (in UTC)", {
+        isDateUtc: true,
+      }),
+    )
     .option("--forget <group>", "delete the progress of this group or named reader, so that it starts over")
-    .option(
-      "--until <time>",
-      "tell whether all writers have delivered their events up to this time, such as 18:00, yesterday or a date",
+    .addOption(
+      momentOption(
+        context,
+        "--until",
+        "tell whether all writers have delivered their events up to this moment, such as 18:00, yesterday or a date",
+        { isEnd: true, isPrinted: true },
+      ),
     )
     .option("--wait", "with --until: wait until all writers have delivered, or events turn out to be lost")
     .option("--sinks", "with --until: all sinks of the topic must have stored the events too")
@@ -82,7 +91,7 @@ export function addTopics(program: Command, context: CommandContext): void {
         topic: string | undefined,
         flags: NodeFlags & GroupFlags & CompleteFlags & { readonly acceptLoss?: boolean },
       ) => {
-        const [command, complete] = [groupCommandIn(topic, flags), completeCommandIn(context.io, topic, flags)];
+        const [command, complete] = [groupCommandIn(topic, flags), completeCommandIn(topic, flags)];
         if (command !== undefined && complete !== undefined)
           throw usage(`--until asks about the writers of a topic, and does not go with --${command.action}`);
         if (flags.acceptLoss) {

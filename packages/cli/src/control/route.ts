@@ -17,6 +17,7 @@ import type { Beside, CommandContext, StartConsole } from "../terminal/command.j
 import { undecided, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { callsConsole, hasMeshFlag, type MeshFlags, meshUseOf, wordsOf } from "../terminal/mesh-flags.js";
+import { withOwnZone } from "../terminal/moment-option.js";
 import { askNode, NodeEnded } from "./ask-node.js";
 import { installedConsole, meshesOf, serves } from "./choose-console.js";
 import { checkLeafCommand } from "./leaf-commands.js";
@@ -184,7 +185,7 @@ async function askRunningNode(
     // `mesh client add` prints a secret token. If the output is redirected to a file, make that file private here,
     // because the node's process cannot do so.
     if (command.parent?.name() === "client" && command.name() === "add") io.keepPrivate?.();
-    const exitCode = await askNode(found, args, io, mayRepeat).catch((error: unknown) => {
+    const exitCode = await askNode(found, args, withOwnZone(io, command), mayRepeat).catch((error: unknown) => {
       if (!(error instanceof NodeEnded)) throw error;
       failure = error;
     });

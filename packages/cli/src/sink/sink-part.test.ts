@@ -28,7 +28,7 @@ test("each topic gets a table", async () => {
 test("a topic can have an address of its own, which does not get the password of MESH_SINK_URL", async () => {
   writeFileSync(join(cwd, "words.key"), "no bearer token");
   const MESH_SINK = "sales,sales=https://erp/hook?a=b#erp,prices=https://erp/hook#erp";
-  const sinks = await sinksOf({ MESH_SINK, MESH_SINK_PASSWORD_FILE: "words.key", MESH_SINK_SINCE: "2026-12-22" });
+  const sinks = await sinksOf({ MESH_SINK, MESH_SINK_PASSWORD_FILE: "words.key", MESH_SINK_SINCE: "2026-12-22 UTC" });
   expect(sinks.map(({ target }) => target.label)).toEqual(["db:5432/shop/sales", "erp/webhook-erp", "erp/webhook-erp"]);
   expect(sinks[1]!.sinceMs).toBe(Date.UTC(2026, 11, 22));
 });

@@ -3,11 +3,10 @@
  * target never stops the node.
  */
 
-import { listItems } from "@meshwork/base";
+import { listItems, readMoment, TimeZone } from "@meshwork/base";
 import { badSinkSetting, type TargetRequest } from "@meshwork/events/sink";
 import type { PartHost, Settings } from "@meshwork/node/parts";
 import { hasPassword } from "../settings/hide-secrets.js";
-import { dateOf } from "../terminal/past-time.js";
 import { inWords, type SinkMessage } from "./messages.js";
 import { NodeSinks } from "./node-sinks.js";
 import { OPTION_NAMES, OPTIONS, type PlannedSink, planSink, targetAt } from "./targets.js";
@@ -41,15 +40,13 @@ async function configuredSinks(settings: Settings, cwd: string, env: Env): Promi
   const items = listItems(settings.MESH_SINK);
   if (items.length === 0 || items.length > MAX_SINKS)
     throw badSinkSetting(`MESH_SINK must list 1 to ${MAX_SINKS} topics, for example for the target in MESH_SINK_URL`);
-  const since = settings.MESH_SINK_SINCE;
-  const sinceMs = since === undefined ? undefined : Math.max(0, dateOf(since));
-  if (Number.isNaN(sinceMs))
-    throw badSinkSetting(
-      `MESH_SINK_SINCE is ${JSON.stringify(since)}; it must be a date such as 2026-12-22 or 2026-12-22T08:00Z, because a time span would move with each restart`,
-    );
+  const text = settings.MESH_SINK_SINCE;
+  const since = text === undefined ? undefined : readMoment(text, { zone: TimeZone.local(env.TZ) });
+  if (since !== undefined && "wanted" in since)
+    throw badSinkSetting(`MESH_SINK_SINCE is ${JSON.stringify(text)}; it must be ${since.wanted}`);
   const sinks: PlannedSink[] = [];
   for (const item of items)
-    sinks.push(await planSink("MESH_SINK", { ...requestOf(item, settings), cwd, env }, sinceMs));
+    sinks.push(await planSink("MESH_SINK", { ...requestOf(item, settings), cwd, env }, since?.atMs));
   const names = sinks.map(({ topic, target }) =>
     target.isShared ? `${topic} ${target.ownRecord ?? target.label}` : target.label,
   );

@@ -49,6 +49,11 @@ export interface CommandContext {
    * relative to this URL.
    */
   readonly bundleUrl: string;
+  /**
+   * Tells the user how a value on the command line was read. The line is printed before the command runs, unless the
+   * command prints JSON.
+   */
+  note(line: string): void;
   /** Sets the exit code. It applies only if the command ends without throwing. */
   setExitCode(code: number): void;
 }

@@ -1,7 +1,8 @@
 /**
- * Normalises the names and paths on the command line. The placeholder of an option or argument determines whether its
- * value is a name or a path, as in `--mesh <mesh>` and `--data-dir <path>`.
+ * Normalises the names and paths on the command line, and remarks on doubtful spans and sizes. The placeholder of an
+ * option or argument determines the kind of its value, as in `--mesh <mesh>` and `--data-dir <path>`.
  */
+import { type Quantity, remarkOn } from "@meshwork/base";
 import { userPath } from "@meshwork/node";
 import { readVariable } from "@meshwork/node/parts";
 import { isKafkaName, KAFKA_MARK, toName, typedTopicOf } from "@meshwork/protocol";
@@ -10,6 +11,11 @@ import { Argument, type Command, type Option } from "commander";
 const READERS: readonly (readonly [placeholder: RegExp, read: (text: string) => string])[] = [
   [/^(?:mesh|type|name|operation|id|node id|name-or-id|fault)$|^(?:name|state|type=count),\u2026$/, toName],
   [/^(?:path|dir|file|report)$/, userPath],
+];
+
+const QUANTITIES: readonly (readonly [placeholder: RegExp, kind: Quantity])[] = [
+  [/^(?:time|ms|seconds|days|filter=time)$/, "time"],
+  [/^(?:size|bytes)$/, "bytes"],
 ];
 
 /** These commands use the topics of publish and subscribe, which Kafka's clients do not see. */
@@ -21,7 +27,7 @@ const WITHOUT_KAFKA = ["publish", "subscribe"];
  */
 export function readAsTyped(command: Command, note?: (line: string) => void): void {
   for (const part of [...command.options, ...command.registeredArguments]) {
-    const placeholder = part instanceof Argument ? part.name() : (/[<[]([^>\]]+)/.exec(part.flags)?.[1] ?? "");
+    const placeholder = placeholderOf(part);
     const read =
       placeholder === "topic"
         ? topicReaderOf(part, WITHOUT_KAFKA.includes(command.name()) ? undefined : note)
@@ -30,6 +36,23 @@ export function readAsTyped(command: Command, note?: (line: string) => void): vo
   }
   for (const each of command.commands) readAsTyped(each, note);
 }
+
+/** Makes the flags of the command and its subcommands tell `note` how they read a doubtful value, such as `6M`. */
+export function remarkOnQuantities(command: Command, note: (line: string) => void): void {
+  for (const option of command.options) {
+    const [, kind] = QUANTITIES.find(([pattern]) => pattern.test(placeholderOf(option))) ?? [];
+    if (kind === undefined) continue;
+    takeFirst(option, (text) => {
+      const remark = remarkOn(kind, text.replaceAll(/[^,=]*=/g, " "));
+      if (remark !== undefined) note(`${option.long}: ${remark}`);
+      return text;
+    });
+  }
+  for (const each of command.commands) remarkOnQuantities(each, note);
+}
+
+const placeholderOf = (part: Option | Argument): string =>
+  part instanceof Argument ? part.name() : (/[<[]([^>\]]+)/.exec(part.flags)?.[1] ?? "");
 
 function topicReaderOf(part: Option | Argument, note?: (line: string) => void): (text: string) => string {
   if (part.name() === "keep") return (text) => readVariable({ MESH_KEEP: text }, "MESH_KEEP") ?? "";

@@ -20,7 +20,7 @@ import { answer } from "../http/answer.js";
 import { isTextType, MAX_BODY_BYTES, mediaTypeIn, noRoom } from "../http/body.js";
 import { memoryOf } from "../http/connections.js";
 import type { Exchange, Route } from "../http/route.js";
-import { dateIn, quantityIn, textIn } from "../query.js";
+import { quantityIn, textIn, timeIn } from "../query.js";
 import type { Appended } from "./appended.js";
 import { linesOf } from "./body-lines.js";
 import { setWarnings, warningHeader } from "./warnings.js";
@@ -169,7 +169,7 @@ export function appendRoute(host: HttpHost, appended: Appended): Route {
 
   const run = async (exchange: Exchange): Promise<void> => {
     const { request, response, client } = exchange;
-    const wanted = wantedBy(exchange);
+    const wanted = wantedBy(exchange, host.clock.wallMs());
     checkTopic(host, client, "append", wanted.topic, wanted.mesh);
     const topic = events.topic(wanted.topic, wanted.mesh);
     checkWritable(topic);
@@ -266,7 +266,7 @@ function portionOf(lines: readonly Uint8Array[], from: number, moreBytes: number
   return { portion: lines.slice(from, end), bytes };
 }
 
-function wantedBy({ request, client, share, untilDone, params, query }: Exchange): Wanted {
+function wantedBy({ request, client, share, untilDone, params, query }: Exchange, nowMs: number): Wanted {
   const given = request.headers[NAME_HEADER];
   const name = typeof given === "string" ? unquoted(utf8Of(given).trim()) : "";
   if (name.length > MAX_IDEMPOTENCY_KEY_CHARS)
@@ -274,7 +274,10 @@ function wantedBy({ request, client, share, untilDone, params, query }: Exchange
       "MESH_E_INVALID_INPUT",
       `the Idempotency-Key has more than ${MAX_IDEMPOTENCY_KEY_CHARS} characters`,
     );
-  const [delayMs, notBefore] = [quantityIn(query, "delay", "time"), dateIn(query, "notBefore")];
+  const [delayMs, notBefore] = [
+    quantityIn(query, "delay", "time"),
+    timeIn(query, "notBefore", nowMs, { isAhead: true }),
+  ];
   if (delayMs !== undefined && notBefore !== undefined)
     throw new ClientError("MESH_E_INVALID_INPUT", "give the parameter delay or notBefore, not both");
   return {

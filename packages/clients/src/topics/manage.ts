@@ -26,8 +26,8 @@ interface ManageRoute extends Omit<Route, "run" | "answers"> {
 
 export function manageRoutes(host: RealHost): readonly Route[] {
   const timeOf = ({ query }: Exchange, name: string): number => {
-    const nowMs = host.clock.wallMs();
-    const timeMs = textIn(query, name) === "now" ? nowMs - 1 : timeIn(query, name, nowMs);
+    // Subtract a millisecond, because a topic can be complete only up to a time that has passed.
+    const timeMs = timeIn(query, name, host.clock.wallMs() - 1, { isEnd: name === "until" });
     if (timeMs === undefined)
       throw new ClientError("MESH_E_INVALID_INPUT", `the address needs ${name}, such as ${name}=2h`);
     return timeMs;

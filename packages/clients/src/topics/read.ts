@@ -28,6 +28,9 @@ const LIVE: Parameter = {
   about: "With 0, the answer ends after the events that the running keepers have stored or this node has appended.",
   type: "boolean",
 };
+const UNTIL: Parameter = {
+  about: "Only events up to then, written like `since`. A day is included. The answer ends, as with live=0.",
+};
 const SCHEMA_OF_TYPE: Readonly<Record<EventFieldType, object>> = {
   text: { type: "string", nullable: true },
   name: { type: "string" },
@@ -120,9 +123,13 @@ export function readRoutes({ host, clients, streams, readers, groups, warn }: Re
     const reader = name === undefined ? undefined : readerOf(exchange, name);
     const hasOnlyMarks = switchIn(query, "marks") ?? false;
     if (hasOnlyMarks && reader === undefined) throw new ClientError("MESH_E_INVALID_INPUT", "marks needs a reader");
-    const live = switchIn(query, "live") ?? true;
+    const until = timeIn(query, "until", host.clock.wallMs(), { isEnd: true });
+    const live = switchIn(query, "live") ?? until === undefined;
     const sinceMs = timeIn(query, "since", host.clock.wallMs());
     const last = quantityIn(query, "last", "whole");
+    // Check this now, because a live stream sends status 200 before it starts reading.
+    if (until !== undefined && (live || (last ?? reader) !== undefined))
+      throw new ClientError("MESH_E_INVALID_INPUT", "until does not go with live=1, last or reader");
     const key = textIn(query, "key");
     const format = formatFor(request);
     const timeoutMs = quantityIn(query, "timeout", "time");
@@ -166,7 +173,7 @@ export function readRoutes({ host, clients, streams, readers, groups, warn }: Re
       // yet.
       untaken: reader && (() => Math.max(0, stream.events - (readers.countOf(reader) - confirmedBefore!))),
     };
-    const options = { mesh, live, looks: !live, key, timeoutMs };
+    const options = { mesh, live, looks: !live, key, until, timeoutMs };
     const beginning = { ...(firstId === undefined && given), ...since };
     // A live stream sends its headers at once, because programs wait for them. A read that is not live delays its
     // headers, so that an early error can still set the HTTP status.
@@ -215,6 +222,7 @@ export function readRoutes({ host, clients, streams, readers, groups, warn }: Re
         after: { about: "The `position` of the last event that the program has handled." },
         last: { about: "Begin with this many of the newest events.", type: "integer" },
         since: { about: "Only events since then: 10m, 2026-12-24, 2026-12-24T08:00:00Z, or Unix time in s or ms." },
+        until: UNTIL,
         key: {
           about:
             "Only events with these keys, such as berlin/#: + stands for one level, # at the end for all that follow.",
@@ -252,6 +260,7 @@ export function readRoutes({ host, clients, streams, readers, groups, warn }: Re
         "The same, with the position in the body, because a position that covers many writers is too long for a URL.",
       query: {
         live: LIVE,
+        until: UNTIL,
         key: { about: "Only events with these keys." },
         mesh: MESH,
       },

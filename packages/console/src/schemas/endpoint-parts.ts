@@ -1,5 +1,7 @@
 /** Building blocks of the endpoint definitions: answers, bodies and error codes. */
+
 import { createRoute, z } from "@hono/zod-openapi";
+import { type Misread, readQuantity, readQueryMoment } from "@meshwork/base";
 
 function json<T extends z.ZodType>(schema: T, description: string) {
   return { description, content: { "application/json": { schema } } };
@@ -48,6 +50,30 @@ export const CHAOS_ACCESS_CODES = ["MESH_E_NO_CHAOS", "MESH_E_READ_ONLY"] as con
  * coercion accepts any input.
  */
 export const REQUIRED = { param: { required: true } } as const;
+
+/** Lets a numeric parameter also take the words that `read` understands. A plain number keeps its meaning. */
+function orWords<T extends z.ZodType>(number: T, read: (text: string) => number | Misread) {
+  return z.preprocess((given, context) => {
+    if (typeof given !== "string" || !Number.isNaN(Number(given))) return given;
+    const value = read(given);
+    if (typeof value !== "number") context.addIssue({ code: "custom", message: `it must be ${value.wanted}` });
+    return value;
+  }, number);
+}
+
+/** A parameter in milliseconds that also takes a span such as `2h`. */
+export const spanParam = <T extends z.ZodType>(ms: T) => orWords(ms, (text) => readQuantity("ms", text));
+
+/**
+ * A parameter in Unix milliseconds that also takes a moment such as `2026-12-22`. With `isFixed`, it refuses a moment
+ * that depends on the present.
+ */
+export const momentParam = <T extends z.ZodType>(ms: T, { isFixed = false } = {}) =>
+  orWords(ms, (text) => {
+    const moment = readQueryMoment(text, { nowMs: isFixed ? undefined : Date.now() });
+    return "wanted" in moment ? moment : moment.atMs;
+  });
+
 export const idParams = z.object({
   id: z.coerce.number().int().min(0).max(Number.MAX_SAFE_INTEGER).openapi(REQUIRED),
 });

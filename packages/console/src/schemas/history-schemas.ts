@@ -3,7 +3,7 @@
  * system clock is set. Each is the wall-clock time of the console's start, plus the monotonic time since then.
  */
 import { z } from "@hono/zod-openapi";
-import { fails, get, NODE_NAME_CODES, REQUIRED } from "./endpoint-parts.js";
+import { fails, get, momentParam, NODE_NAME_CODES, REQUIRED } from "./endpoint-parts.js";
 import { NodeView } from "./node-schemas.js";
 import { ageMs, count, NodeRef, unknownOr } from "./schema-parts.js";
 
@@ -168,7 +168,7 @@ export const historyState = get("/api/history/state", HistoryState, "Members and
        * The moment for which to return the members and gossip links. It uses the same clock as the history's `atMs`
        * values. A future time returns the current members and links.
        */
-      at: z.coerce.number().min(0).max(Number.MAX_SAFE_INTEGER).openapi(REQUIRED),
+      at: momentParam(z.coerce.number().min(0).max(Number.MAX_SAFE_INTEGER)).openapi(REQUIRED),
     }),
   },
   ...fails("MESH_E_NO_HISTORY"),

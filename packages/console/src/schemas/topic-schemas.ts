@@ -1,6 +1,6 @@
 /** Schemas and endpoints of the kept topics (docs/how-to/keep-events.md). */
 import { z } from "@hono/zod-openapi";
-import { fails, get, REQUIRED } from "./endpoint-parts.js";
+import { fails, get, momentParam, REQUIRED } from "./endpoint-parts.js";
 import { OPTIONAL_FIELDS } from "./event-fields.js";
 import { count, label, unknownOr } from "./schema-parts.js";
 
@@ -363,7 +363,7 @@ export const topicEvents = get("/api/topics/events", TopicEvents, "Up to 100 eve
   request: {
     query: z.strictObject({
       ...topic,
-      since: since.optional(),
+      since: momentParam(since).optional(),
       /** The `next` position of the previous page. */
       after: z.string().max(8_000).optional(),
       contains: contains.optional(),
@@ -376,7 +376,13 @@ export const topicEvents = get("/api/topics/events", TopicEvents, "Up to 100 eve
 export const topicSearch = get("/api/topics/search", TopicSearch, "The newest 100 events that contain a text", {
   description:
     "Looks at the whole topic, or at its events since a time, and answers after a second at the latest. Repeat the request until `isDone`. A search ends if nobody asks about it for 10 s.",
-  request: { query: z.strictObject({ ...topic, contains: contains.min(1), since: since.optional() }) },
+  request: {
+    query: z.strictObject({
+      ...topic,
+      contains: contains.min(1),
+      since: momentParam(since, { isFixed: true }).optional(),
+    }),
+  },
   ...fails(...READ_CODES, "MESH_E_OVERLOADED", "MESH_E_UNREACHABLE"),
 });
 

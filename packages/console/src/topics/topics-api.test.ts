@@ -32,6 +32,12 @@ test("from a time on, one sees the first events, and can go on", async () => {
   expect([numbersOf(first)[0], numbersOf(first).length, first.next]).toEqual([1, 100, "p100"]);
 });
 
+test("since takes a moment, and names the cause of a refusal", async () => {
+  expect(await read("&since=1970-01-01T01:00:51+01:00")).toEqual(await read("&since=51000"));
+  const refused = await harness.call("/api/topics/events?mesh=mesh1&topic=sales&since=yesterday");
+  expect([refused.status, await refused.text()]).toEqual([400, expect.stringContaining("add a time zone")]);
+});
+
 test("a topic that no node keeps cannot be read", async () => {
   const response = await harness.call("/api/topics/events?mesh=mesh1&topic=orders");
   expect(await response.json()).toMatchObject({ code: "MESH_E_NO_CANDIDATE" });

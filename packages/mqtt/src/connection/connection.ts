@@ -357,7 +357,7 @@ export class Connection implements SessionClient {
   }
 
   get #longestSeconds(): number {
-    return this.#options.broker.limits.sessionDays * 86_400;
+    return Math.round(this.#options.broker.limits.sessionDays * 86_400);
   }
 
   // The following methods send packets to the client.

@@ -6,6 +6,7 @@ test.each([
   [["sales", "orders"], { sales: {}, orders: {} }],
   [["sales=30d", "orders = 50 GB"], { sales: { days: 30 }, orders: { bytes: 50e9 } }],
   ["sales=30days, sales=8MiB", { sales: { days: 30, bytes: 8 * 1024 ** 2 } }],
+  ["sales=1y, sales=50G, logs=1w12h", { sales: { days: 365, bytes: 50e9 }, logs: { days: 7.5 } }],
   ["prices=compact, prices=7d", { prices: { compact: true, days: 7 } }],
   ["*=30d, sales", { "*": { days: 30 }, sales: {} }],
   [["@acme/*=1GB"], { "@acme/*": { bytes: 1e9 } }],
@@ -18,6 +19,9 @@ test.each([
 test.each([
   [["sales="], "such as 30d"],
   [["sales=500M"], "such as 50GB"],
+  [["sales=6m"], "megabytes, minutes or months"],
+  [["sales=6 months"], "180d"],
+  ["sales=1,5GB", "with a point"],
   [["sales=30"], "sales.bytes is 30"],
   [["sales=0d"], "sales.days is 0"],
   [["=30d"], "not a valid topic name"],

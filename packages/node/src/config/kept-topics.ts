@@ -16,7 +16,10 @@ import { warnOfUnknown } from "../values/unknown-names.js";
  * cannot enforce a very small limit.
  */
 const MIN_BYTES = 8 * 1024 * 1024;
+const DAY_MS = 86_400_000;
 const MAX_FOLLOWED = 64;
+/** In a list, `sales=1,5GB` is split into `sales=1` and `5GB`. */
+const UNIT_HINT = "; give a unit, and write a fraction with a point, as in 30d or 1.5GB";
 const LIMITS = [
   "bytes",
   "days",
@@ -70,7 +73,9 @@ export function keptTopics(keep: NonNullable<NodeOptions["keep"]> | string): Rea
       if (!(value >= 1)) throw bad(`${name}.${field} is ${describe(value)}; it must be a number from 1`);
     }
     if (bytes !== undefined && !(bytes >= MIN_BYTES)) {
-      throw bad(`${name}.bytes is ${describe(bytes)}; it must be a number from ${MIN_BYTES}`);
+      throw bad(
+        `${name}.bytes is ${describe(bytes)}; it must be a number from ${MIN_BYTES}${isList(names) ? UNIT_HINT : ""}`,
+      );
     }
   }
   return new Map(entries);
@@ -133,19 +138,16 @@ function fromTexts(items: readonly string[]): [name: string, limits: KeepLimits]
   return [...topics];
 }
 
-/**
- * Parses one limit of a topic, such as `30d` or `50GB`. Days are the only unit of time, so that a size such as `500M`
- * cannot be mistaken for minutes.
- */
+/** Parses one limit of a topic, such as `30d` or `50GB`. */
 function limitOf(item: string, text: string): KeepLimits {
   if (text.toLowerCase() === "compact") return { compact: true };
   if (text.toLowerCase() === "archive") return { archive: true };
-  const [, days] = /^(\d+(?:\.\d+)?)\s*d(?:ays?)?$/i.exec(text) ?? [];
-  if (days !== undefined) return { days: Number(days) };
-  const bytes = readQuantity("bytes", text);
-  if (typeof bytes === "number") return { bytes };
+  const [ms, bytes] = [readQuantity("time", text), readQuantity("bytes", text)];
+  if (typeof ms === "number" && typeof bytes !== "number") return { days: ms / DAY_MS };
+  if (typeof bytes === "number" && typeof ms !== "number") return { bytes };
+  const cause = typeof ms === "number" ? "M can mean megabytes, minutes or months" : ms.cause;
   throw bad(
-    `the limit in ${describe(item)} must be days such as 30d, a size such as 50GB, compact, archive, or a type such as readers:office`,
+    `the limit in ${describe(item)} must be days such as 30d, a size such as 50GB, compact, archive, or a type such as readers:office${cause === undefined ? "" : `; ${cause}`}`,
   );
 }
 

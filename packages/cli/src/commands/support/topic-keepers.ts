@@ -1,21 +1,23 @@
 /** Appends an event at a keeper for a command, and explains why a topic has no keeper. */
+
 import { MeshError, nearestWord } from "@meshwork/base";
 import { checkedLabels } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { knownMembers, untilKept } from "@meshwork/node/parts";
 import { encodeEvent, encodeTopicAppend, keepsTopic, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import type { GivenMoment } from "../../terminal/moment-option.js";
 
 /** The flags of `mesh append` that set an event's key and expiry. */
 export interface EventFlags {
   readonly key?: string;
   readonly expires?: number;
   readonly delay?: number;
-  readonly notBefore?: number;
+  readonly notBefore?: GivenMoment;
 }
 
 /** Returns the options of `append` for the flags `--delay` and `--not-before`. */
 export const delayOf = ({ delay: delayMs, notBefore }: EventFlags) =>
-  (delayMs ?? notBefore) === undefined ? {} : { delayMs, notBefore };
+  (delayMs ?? notBefore) === undefined ? {} : { delayMs, notBefore: notBefore?.atMs };
 
 /**
  * Asks a keeper to append the event, so that the keeper becomes the event's writer. Keepers of linked meshes and of

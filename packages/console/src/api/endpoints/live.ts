@@ -1,7 +1,7 @@
 /** Endpoints that read live state: cluster, nodes, links, directory, messages, events, convergence. */
 import { z } from "@hono/zod-openapi";
 import { MAX_EVENTS } from "../../history/event-log.js";
-import { fails, get, NODE_NAME_CODES, REMOTE_CALL_CODES } from "../../schemas/endpoint-parts.js";
+import { fails, get, NODE_NAME_CODES, REMOTE_CALL_CODES, spanParam } from "../../schemas/endpoint-parts.js";
 import { label } from "../../schemas/schema-parts.js";
 import {
   ClusterSummary,
@@ -75,7 +75,7 @@ export const events = get("/api/events", EventList, "The last events, newest fir
        * Return only events up to this age. With this parameter, the answer also includes events from before the
        * console's last restart. Those older events have an `id` of 0.
        */
-      maxAgeMs: z.coerce.number().int().min(0).max(Number.MAX_SAFE_INTEGER).optional(),
+      maxAgeMs: spanParam(z.coerce.number().int().min(0).max(Number.MAX_SAFE_INTEGER)).optional(),
     }),
   },
   ...fails(...NODE_NAME_CODES),
@@ -89,7 +89,7 @@ export const convergence = get(
     request: {
       query: z.strictObject({
         expected: z.coerce.number().int().min(1).max(100_000).optional(),
-        timeoutMs: z.coerce.number().int().min(100).max(10_000).optional(),
+        timeoutMs: spanParam(z.coerce.number().int().min(100).max(10_000)).optional(),
       }),
     },
   },

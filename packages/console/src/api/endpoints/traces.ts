@@ -1,6 +1,6 @@
 /** Endpoints that read the trace store: traces, boot traces, service graph. */
 import { z } from "@hono/zod-openapi";
-import { fails, get } from "../../schemas/endpoint-parts.js";
+import { fails, get, spanParam } from "../../schemas/endpoint-parts.js";
 import { BootTrace, MessageList, NodeRef, ServiceGraph, TraceList, TraceView } from "../../schemas/schemas.js";
 
 export const traces = get("/api/traces", TraceList, "Trace summaries, newest first", {
@@ -18,7 +18,7 @@ export const traces = get("/api/traces", TraceList, "Trace summaries, newest fir
        * message, the trace also matches if the root span's name contains the string.
        */
       operation: z.string().max(64).optional(),
-      minDurationMs: z.coerce.number().min(0).max(86_400_000).optional(),
+      minDurationMs: spanParam(z.coerce.number().min(0).max(86_400_000)).optional(),
       /** Whether the trace has spans of several meshes. */
       crossMesh: z.enum(["true", "false"]).optional(),
       errors: z.enum(["true", "false"]).optional(),

@@ -1,0 +1,46 @@
+/** Defines the flags that take a moment, such as `--since yesterday`. They are read in the terminal's time zone. */
+import { type MomentRules, readMoment, TimeZone } from "@meshwork/base";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import type { CommandContext } from "./command.js";
+import type { Io } from "./io.js";
+import { Moments } from "./moments.js";
+
+const PLACEHOLDER = "<moment>";
+
+/** The value of a flag that takes a moment. */
+export interface GivenMoment {
+  readonly atMs: number;
+  /** How long the moment lay in the past when the flag was read. It is negative for a moment in the future. */
+  readonly agoMs: number;
+}
+
+interface FlagRules extends Omit<MomentRules, "nowMs" | "zone"> {
+  /** With true, the command prints the moment itself, so the flag adds a line only if it has a remark. */
+  readonly isPrinted?: boolean;
+}
+
+/** Returns a flag whose value is a `GivenMoment`. The flag tells the user how it has read the moment. */
+export function momentOption(context: CommandContext, flag: string, help: string, rules: FlagRules = {}): Option {
+  return new Option(`${flag} ${PLACEHOLDER}`, help).argParser((text): GivenMoment => {
+    // An end lies a millisecond earlier, because a topic can be complete only up to a time that has passed.
+    const nowMs = Date.now() - (rules.isEnd ? 1 : 0);
+    const { env } = context.io;
+    const moment = readMoment(text, { ...rules, nowMs, zone: TimeZone.local(env.TZ) });
+    if ("wanted" in moment) throw new InvalidArgumentError(`It must be ${moment.wanted}.`);
+    const { atMs, remark } = moment;
+    const line = `${flag} ${text.trim()} is read as ${new Moments(env, nowMs).exact(atMs)}`;
+    if (remark !== undefined || !rules.isPrinted) context.note(remark === undefined ? line : `${line}; ${remark}`);
+    return { atMs, agoMs: nowMs - atMs };
+  });
+}
+
+/**
+ * Returns the `Io` with which to hand a command to a node. If the user has typed a moment, TZ names the zone of this
+ * process, because the node would otherwise use its own zone. Other commands save the time that finding the zone takes.
+ */
+export function withOwnZone(io: Io, command: Command): Io {
+  const hasMoment = command.options.some(
+    (option) => option.flags.endsWith(PLACEHOLDER) && command.getOptionValue(option.attributeName()) !== undefined,
+  );
+  return hasMoment ? { ...io, env: { ...io.env, TZ: TimeZone.local(io.env.TZ).name } } : io;
+}
