@@ -78,6 +78,7 @@ test.each<[Quantity, string, string | undefined]>([
   ["time", "6m", undefined],
   ["time", "6 Min", undefined],
   ["time", "6MS", undefined],
+  ["time", "3M/#=10s,lamp/#=2M", "2M is read as 2 minutes; for months, write 60d"],
   ["bytes", "50G", "50G is read as 50 GB; for powers of 1,024, write 50GiB"],
   ["bytes", "50GB", undefined],
   ["days", "1.000", "1.000 is read as 1, because the point is a decimal point"],

@@ -47,9 +47,10 @@ export function misread(forms: string, cause: string | undefined): Misread {
 
 /**
  * Says how a valid value is read, if the person who typed it may have meant something else. Returns undefined if the
- * value leaves no doubt.
+ * value leaves no doubt. The text may also be a list of items such as `name=6M`.
  */
-export function remarkOn(kind: Quantity, text: string): string | undefined {
+export function remarkOn(kind: Quantity, given: string): string | undefined {
+  const text = given.replaceAll(/(?:^|,)[^,=]*=/g, " ");
   const grouped = groupedIn(text);
   if (grouped !== undefined) return `${grouped} is read as ${Number(grouped)}, because the point is a decimal point`;
   if (kind === "bytes") {

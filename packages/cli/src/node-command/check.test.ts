@@ -46,6 +46,11 @@ test("an archive is a URL or a path that counts from the file, and its key file 
   expect((await check([...config, "--keep", "sales=archive,sales=compact"])).exitCode).toBe(1);
 });
 
+test("a variable with 6M causes a warning that M means minutes", async () => {
+  write(`${NAMES}MESH_SCRUB_EVERY_MS=6M\n`);
+  expect((await check()).err).toContain("MESH_SCRUB_EVERY_MS: 6M is read as 6 minutes");
+});
+
 test("every setting of `mesh node` has a documented variable", () => {
   const program = new Command();
   addNode(program, { io: { cwd } } as CommandContext);

@@ -3,9 +3,9 @@
  * real start.
  */
 
-import { attempt, defined, listItems } from "@meshwork/base";
+import { attempt, defined, listItems, remarkOn } from "@meshwork/base";
 import { readEnvironment } from "@meshwork/node";
-import { readVariable } from "@meshwork/node/parts";
+import { readVariable, rowOf } from "@meshwork/node/parts";
 import { findSeeds } from "../authority/find-seeds.js";
 import { readLocalNode } from "../authority/local-nodes.js";
 import { type Choice, chooseNode } from "../authority/node-choice.js";
@@ -57,6 +57,7 @@ export async function planStart(given: Io, flags: Values, isCheck: boolean): Pro
   checkPass(plan.io, plan.choice);
   const start = startOf(plan.settings, taken);
   for (const text of last === undefined ? [] : dropWarnings(last, start)) warn(text);
+  for (const text of remarksOn(plan.settings)) warn(text);
   const isSet = (flag: string) => plan.settings.some(({ variable, value }) => flagOf(variable, value) === flag);
   const missing = taken?.withheld.filter((flag) => !isSet(flag)) ?? [];
   if (missing.length > 0)
@@ -101,6 +102,15 @@ async function choose(given: Io, sources: Sources, isCheck: boolean, dataDir?: s
   } catch (error) {
     throw withOrigin(error, settings);
   }
+}
+
+/** Says how the doubtful spans in variables are read, such as `6M`. A flag has said so when it was parsed. */
+function remarksOn(settings: readonly Setting[]): string[] {
+  return settings.flatMap(({ variable, value, source }) => {
+    const isSpan = ["ms", "filter=time,…"].includes(rowOf(variable)?.unit ?? "");
+    const remark = isSpan && source !== "flag" ? remarkOn("time", value) : undefined;
+    return remark === undefined ? [] : `${variable}: ${remark}`;
+  });
 }
 
 /**

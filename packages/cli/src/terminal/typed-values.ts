@@ -43,7 +43,7 @@ export function remarkOnQuantities(command: Command, note: (line: string) => voi
     const [, kind] = QUANTITIES.find(([pattern]) => pattern.test(placeholderOf(option))) ?? [];
     if (kind === undefined) continue;
     takeFirst(option, (text) => {
-      const remark = remarkOn(kind, text.replaceAll(/[^,=]*=/g, " "));
+      const remark = remarkOn(kind, text);
       if (remark !== undefined) note(`${option.long}: ${remark}`);
       return text;
     });
