@@ -1,7 +1,11 @@
 /** Tests `mesh init` on loopback, without systemd services (docs/how-to/close-a-mesh.md). */
+
+import { execFile } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
+import { MESH_BIN } from "../kit/mesh-command.mjs";
 import { runningCommand } from "../kit/running-command.mjs";
 import { emptyMachine, freeUdpAddress, startShop } from "../kit/shop.mjs";
 import { eventually } from "../kit/wait.mjs";
@@ -44,6 +48,36 @@ test("the office keeps what a till appends, and no other type may keep it", asyn
   ).toMatchObject({
     forbidden: [expect.stringContaining("sales names only office as keepers")],
   });
+});
+
+test("the first rules cause no warning, and an invitation declares what its type writes", async () => {
+  const office = emptyMachine();
+  await office.run("init", MESH, "--bind", await freeUdpAddress());
+  const node = await office.start("node");
+  onTestFinished(() => node.stop());
+  const options = { cwd: office.cwd, env: { ...process.env, ...office.env } };
+  const run = (line: string) => promisify(execFile)(process.execPath, [MESH_BIN, ...line.split(" ")], options);
+  expect((await run("rules sales --writers till")).stderr).toBe(
+    "The rule of sales begins as a copy of the rule of *.\n",
+  );
+  await expect(run("invite --type till --expect soon")).rejects.toMatchObject({ code: 2, stdout: "" });
+  const { stdout, stderr } = await run("invite --type till --expect 14h --writes sales");
+  expect(stdout).toMatch(/^\S+\n$/);
+  expect(stderr).toMatch(/^each site of type till may be silent for 14 h, and writes sales\nfor one node/);
+});
+
+test("mesh init writes the node's flags into its settings", async () => {
+  const office = emptyMachine();
+  const flags = ["--keep", "sales=archive", "--archive", "history", "--mqtt", "1883", "--mqtt-plain"];
+  await office.run("init", MESH, "--root", "root", "--bind", await freeUdpAddress(), ...flags);
+  expect(read(office, "mesh.env").split("\n")).toEqual(
+    expect.arrayContaining([
+      "MESH_KEEP=*,sales=archive",
+      expect.stringMatching(/^MESH_ARCHIVE=.+[/\\]history'?$/),
+      "MESH_MQTT=1883",
+      "MESH_MQTT_PLAIN=1",
+    ]),
+  );
 });
 
 test("a run that has died after any step can be repeated, and keeps what it has written", async () => {

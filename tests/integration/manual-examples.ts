@@ -109,6 +109,23 @@ export const EXAMPLES: readonly Scenario[] = [
     ],
   },
   {
+    name: "settings",
+    placeholders: [],
+    steps: [
+      "mesh init shop",
+      "mesh config set MESH_HTTP 127.0.0.1:7400",
+      "mesh config set MESH_MQTT=0.0.0.0:1883 MESH_MQTT_PLAIN=1",
+      "echo postgres://mesh@localhost/shop > database.txt",
+      "mesh config set MESH_SINK=sales MESH_SINK_URL=- < database.txt",
+      "mesh config add MESH_KEEP prices=compact",
+      "mesh config get MESH_KEEP",
+      "mesh config remove keep prices=compact",
+      "mesh config unset MESH_HTTP",
+      "mesh config",
+      "mesh config list --json",
+    ],
+  },
+  {
     name: "backups",
     placeholders: [],
     steps: [

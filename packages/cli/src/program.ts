@@ -15,6 +15,7 @@ import { addBackup } from "./commands/backup.js";
 import { addCheck } from "./commands/check.js";
 import { addClient } from "./commands/client.js";
 import { addCompletion } from "./commands/completion.js";
+import { addConfig } from "./commands/config.js";
 import { addConsole } from "./commands/console.js";
 import { addCp } from "./commands/cp.js";
 import { addDescribe } from "./commands/describe.js";
@@ -57,7 +58,7 @@ import { ownLines } from "./terminal/plain-text.js";
 import { readAsTyped, remarkOnQuantities } from "./terminal/typed-values.js";
 
 /** These commands choose the data directories of their nodes by themselves. */
-const CHOOSES_NODES = ["init", "node", "archive", "backup", "up", "lab", "chaos", "soak", "test"];
+const CHOOSES_NODES = ["init", "config", "node", "archive", "backup", "up", "lab", "chaos", "soak", "test"];
 
 /** The functions that add commands, under the headings of `mesh --help`. */
 type CommandGroups = Readonly<Record<string, readonly ((program: Command, context: CommandContext) => void)[]>>;
@@ -66,7 +67,7 @@ type CommandGroups = Readonly<Record<string, readonly ((program: Command, contex
 export type MoreCommands = () => Promise<CommandGroups>;
 
 const OWN_COMMANDS: CommandGroups = {
-  "Set up and run:": [addInit, addInvite, addStatus, addAlerts, addNode, addConsole, addSites, addBackup],
+  "Set up and run:": [addInit, addInvite, addStatus, addAlerts, addConfig, addNode, addConsole, addSites, addBackup],
   "Events and tables:": [addAppend, addRead, addTable, addTopics, addSink, addSource, addArchive, addCheck],
   "Messages and files:": [addSend, addPublish, addSubscribe, addCp],
   "Access:": [addAuthority, addAdmit, addRevoke, addRules, addClient, addLink, addUnlink, addKey],
@@ -162,6 +163,7 @@ export async function runCommand(
   };
   const usesRunningNode = beside === undefined && !CHOOSES_NODES.includes(args[0] ?? "");
   const notes: string[] = [];
+  const run = (all: readonly string[], own: Io) => runCommand(all, own, { bundleUrl, beside, moreCommands });
   const context: CommandContext = {
     io: { ...io, env: readEnvironment(usesRunningNode ? withConfiguredNode(io) : io.env) },
     node: beside?.node,
@@ -170,6 +172,7 @@ export async function runCommand(
     bundleUrl,
     note: (line) => void (json || notes.push(`${line}\n`)),
     setExitCode,
+    run,
   };
   let release = () => {};
   try {
@@ -180,7 +183,6 @@ export async function runCommand(
     const program = await createProgram(context, moreCommands, args[0], (line) => notes.push(line));
     program.hook("preAction", async (_, command) => {
       const { positionFile, resume } = command.opts<{ positionFile?: string; resume?: unknown }>();
-      const run = (all: readonly string[], own: Io) => runCommand(all, own, { bundleUrl, beside, moreCommands });
       const files = command.opts<FileFlags>();
       if (command.name() === "table" && (files.import ?? files.export) !== undefined && !files.relayed) {
         const { withUserFile } = await import("./table-files/user-files.js");

@@ -226,7 +226,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
  * Validates Jaeger's URL and removes its trailing slash. The dashboard links to this URL, so schemes that could run
  * code are refused.
  */
-function checkedJaegerUrl(text: string): string {
+export function checkedJaegerUrl(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url?.protocol !== "http:" && url?.protocol !== "https:")
     throw new ConsoleError(

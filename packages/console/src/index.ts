@@ -2,10 +2,11 @@
 
 export { ALERT_RULES } from "./alerts/catalogue.js";
 export { sendMessage } from "./api/send-message.js";
-export { type ConsoleOptions, type RunningConsole, startConsole } from "./console.js";
+export { type ConsoleOptions, checkedJaegerUrl, type RunningConsole, startConsole } from "./console.js";
 export { METRIC_FAMILIES } from "./metrics/catalogue.js";
 export type { Repairs } from "./ports/repairs.js";
 export type { ChaosController, TestController } from "./ports/run-controllers.js";
 export { type AuthorityFiles, type DemoSwitch, supervisorClientOf } from "./ports/supervisor-client.js";
 export type * from "./schemas/api-types.js";
 export { CONSOLE_ERRORS } from "./schemas/errors.js";
+export { checkedWebhookUrl } from "./webhook/alert-webhook.js";

@@ -13,6 +13,9 @@ const LOCAL = /^mesh (invite|backup|check|meshes|(config|archive|client) .*)$/;
 const VALUES: Readonly<Record<string, string>> = { id: "a".repeat(64), "node id": "a".repeat(64), alert: "1" };
 /** These commands check their other flags before they look for the mesh. */
 const FURTHER: Readonly<Record<string, string>> = {
+  "mesh config get": "keep",
+  "mesh config add": "keep a",
+  "mesh config remove": "keep a",
   "mesh append": "sales --data tea",
   "mesh sink": "sales nats://localhost/SALES",
   "mesh source": "sales nats://localhost/SALES",

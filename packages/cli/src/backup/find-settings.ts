@@ -82,6 +82,10 @@ export function findSettings(place: Place, dataDir: string, choice: SettingsChoi
   };
 }
 
+/** Returns the settings file of the node in this data directory, or undefined if none is found. */
+export const settingsFileOf = (place: Place, dataDir: string): string | undefined =>
+  configOf(place, dataDir, undefined, serviceOf(dataDir)?.config);
+
 /** Returns undefined unless the directory is where a systemd unit of meshwork keeps its data. */
 function serviceOf(dataDir: string) {
   const match = SERVICE_DIRECTORY.exec(dataDir) ?? SERVICE_DIRECTORY.exec(realOf(dataDir));

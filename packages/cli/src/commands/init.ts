@@ -1,27 +1,23 @@
 /** `mesh init`: sets up a node of a closed mesh on this machine. The command is implemented in ../../init. */
-import { relative } from "node:path";
 import { AUTHORITY_SUFFIX } from "@meshwork/node";
 import { type Command, Option } from "commander";
 import { DEFAULT_PORT } from "../console-server/listen-address.js";
 import type { InitFlags, InitResult } from "../init/init.js";
 import type { FileOutcome } from "../init/new-file.js";
-import { FLAGS, shellWord } from "../settings/flags.js";
+import { shownPath } from "../settings/config-file.js";
+import { INIT_FLAGS, shellWord } from "../settings/flags.js";
 import { type CommandContext, examples, jsonOption, printJson, quantity } from "../terminal/command.js";
 import { ownLines } from "../terminal/plain-text.js";
 import { pairs } from "../terminal/table.js";
 import { givenFlags, withFlags } from "./support/node-flags.js";
 
-/** The flags that `mesh init` shares with `mesh node`. It leaves out negations, and has its own help for some flags. */
-const SHARED = FLAGS.filter(({ row, flag }) => flag === row.flag);
-const INTERPRETED = SHARED.flatMap((flag) =>
-  typeof flag.row.init === "string" ? { ...flag, help: flag.row.init } : [],
-);
-const COPIED = SHARED.filter(({ row }) => row.init === true);
+const SHARED = INIT_FLAGS.map((flag) => (typeof flag.row.init === "string" ? { ...flag, help: flag.row.init } : flag));
+const UNLISTED = SHARED.flatMap(({ flag, row }) => (row.init === undefined ? flag : []));
 
 const OUTCOME_TEXT: Readonly<Record<FileOutcome, string>> = {
   created: "",
   unchanged: "",
-  differs: " (it differs from what this command would write; edit it to change a setting)",
+  differs: " (it differs from what this command would write; `mesh config set` changes a setting)",
 };
 
 const REPLACED = `The mesh had an office before, whose data is not here. This node has a new identity, which the other sites do not know.
@@ -35,12 +31,13 @@ export function addInit(program: Command, context: CommandContext): void {
     .option("--ticket-file <path>", "join a mesh with the ticket in this file, from `mesh invite`")
     .addOption(new Option("--ticket <ticket>", "the ticket itself; - reads standard input").conflicts("ticketFile"))
     .option("--service", "install and start systemd services (needs root)");
-  withFlags(command, INTERPRETED).option(
+  withFlags(command, SHARED, context.io.cwd).option(
     "--console-port <port>",
     `port of a new mesh's console (default: ${DEFAULT_PORT})`,
     quantity("whole", 0, 65_535),
   );
-  withFlags(command, COPIED)
+  for (const option of command.options) if (UNLISTED.includes(option.flags)) option.hideHelp();
+  command
     // With this option, the command writes the files of the systemd services below `dir`, and does not call systemd.
     // Tests use it.
     .addOption(new Option("--root <dir>").implies({ service: true }).hideHelp())
@@ -49,6 +46,7 @@ export function addInit(program: Command, context: CommandContext): void {
       "after",
       `
 For a new mesh, the command creates the authority and a node that keeps all topics and can invite other nodes. It writes the settings to mesh.env.
+It also takes the other flags with which \`mesh node\` configures a node, such as --archive and --kafka. \`mesh config\` changes them later.
 It never replaces a file, and it can be repeated if it was interrupted.
 ${examples(["mesh init shop --service", "mesh invite --type till > ticket.txt", "mesh init --ticket-file ticket.txt --service"])}`,
     )
@@ -63,7 +61,7 @@ ${examples(["mesh init shop --service", "mesh invite --type till > ticket.txt", 
 
 function printResult({ io, colours }: CommandContext, result: InitResult, isStarted: boolean): void {
   const { mesh, type, keep, files, units, console } = result;
-  const shown = (path: string) => (relative(io.cwd, path).startsWith("..") ? path : relative(io.cwd, path));
+  const shown = (path: string) => shownPath(io.cwd, path);
   const token = console?.tokenFile;
   io.out(
     pairs([

@@ -34,7 +34,7 @@ export function addSink(program: Command, context: CommandContext): void {
       "after",
       `
 The sink resumes after any stop, and a second sink for the same target waits as a standby. See docs/how-to/sinks.md.
-To run it as a service, put MESH_SINK and MESH_SINK_URL into the node's mesh.env.
+To run it as a service, set MESH_SINK and MESH_SINK_URL with \`mesh config set\`.
 ${examples([
   "mesh sink sales postgres://db/shop --table sales --password-file db.key",
   "mesh sink sales https://erp.example.org/hooks/sales --secret-file hook.key",

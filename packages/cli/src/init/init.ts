@@ -2,18 +2,20 @@
 import { resolve } from "node:path";
 import { listItems, MeshError, parseListenAddress, withLoopback } from "@meshwork/base";
 import { ticketOptions } from "@meshwork/node";
-import { checkLeafOptions, resolveOptions } from "@meshwork/node/parts";
 import { checkedMesh } from "../authority/find-authority.js";
 import { ticketInFile, ticketOf } from "../authority/ticket-source.js";
 import { DEFAULT_PORT } from "../console-server/listen-address.js";
+import { checkSettings } from "../node-command/check.js";
 import { CONSOLE_TYPE } from "../process/node-types.js";
-import { FLAGS, type Values } from "../settings/flags.js";
+import { INIT_FLAGS, type Values } from "../settings/flags.js";
 import { saysLeaf } from "../settings/last-start.js";
+import { withAbsolutePaths } from "../settings/settings.js";
 import { undecided, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { initMember } from "./member.js";
 import type { WrittenFile } from "./new-file.js";
 import { initOffice, withFreePorts } from "./office.js";
+import { handFiles, protectFiles } from "./service-files.js";
 import { checkSystemd, installUnit, servicePath, startUnits, type Template, unitOf } from "./services.js";
 import { checkSettingsFiles, consolePathsOf, pathsOf, readSettings, type Site } from "./site-files.js";
 
@@ -26,9 +28,7 @@ export interface InitFlags {
   readonly ticket?: string;
   readonly ticketFile?: string;
   readonly type?: string;
-  readonly label?: string;
   readonly bind?: string;
-  readonly advertise?: readonly string[];
   readonly consolePort?: number;
   readonly service?: boolean;
   readonly root?: string;
@@ -60,16 +60,16 @@ export async function init(io: Io, name: string | undefined, flags: InitFlags, g
   const ticket = ticketOfFlags(io, name, flags);
   const names = ticket === undefined ? namesOfOffice(name, flags) : namesOfTicket(ticket, flags);
   const bind = flags.bind === undefined ? undefined : checkedBind(flags.bind, ticket === undefined);
-  const copied = FLAGS.filter(({ row }) => row.init === true);
-  const values = {
-    MESH_BIND_ADDR: bind,
-    MESH_ADVERTISE: flags.advertise?.join(),
-    MESH_LABEL: flags.label?.trim(),
-    ...Object.fromEntries(copied.map(({ variable }) => [variable, given[variable]])),
-  };
+  const typed = INIT_FLAGS.flatMap(({ variable }) => {
+    const value = given[variable]?.trim();
+    return value === undefined || variable === "MESH_NODE_TYPE" ? [] : [[variable, value] as const];
+  });
+  const absolute = Object.fromEntries(typed.map(([one, value]) => [one, withAbsolutePaths(one, value, io.cwd)]));
+  // A service runs in another directory, so its file needs absolute paths.
+  const values: Values = { ...(flags.service ? absolute : Object.fromEntries(typed)), MESH_BIND_ADDR: bind };
   if (ticket === undefined && saysLeaf(values))
     throw new MeshError("MESH_E_LEAF", "the first node of a mesh keeps its topics; a leaf joins with --ticket-file");
-  checkLeafOptions(resolveOptions(names, values));
+  await checkSettings(names, { ...io, env: { ...values, ...absolute } });
   const serviceRoot = flags.service ? resolve(io.cwd, flags.root ?? "/") : undefined;
   const isThisSystem = serviceRoot !== undefined && flags.root === undefined;
   if (isThisSystem) checkSystemd();
@@ -89,6 +89,10 @@ export async function init(io: Io, name: string | undefined, flags: InitFlags, g
   if (serviceRoot !== undefined) {
     const templates: Template[] = ticket === undefined ? ["meshwork", "meshwork-console"] : ["meshwork"];
     files.push(...templates.flatMap((template) => installUnit(serviceRoot, template, site.mesh, path)));
+    const settings = readSettings(site) ?? {};
+    const dropIn = handFiles(serviceRoot, unitOf("meshwork", site.mesh), settings);
+    if (dropIn !== undefined) files.push({ path: dropIn, outcome: "created" });
+    for (const file of protectFiles(serviceRoot, settings)) io.err(`only its owner may read ${file} now\n`);
     units.push(...templates.map((template) => unitOf(template, site.mesh)));
   }
   if (isThisSystem) startUnits(units, io.env);

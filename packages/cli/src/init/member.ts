@@ -11,7 +11,7 @@ import type { Values } from "../settings/flags.js";
 import { saysLeaf, wasLeaf } from "../settings/last-start.js";
 import { ReportedError, undecided } from "../terminal/failure.js";
 import { admitNode } from "./admit-node.js";
-import { keepsAll } from "./keeper-rule.js";
+import { allAnd, keepsAll } from "./keeper-rule.js";
 import type { WrittenFile } from "./new-file.js";
 import { unitOf } from "./services.js";
 import { makeDataDirectory, pathsOf, readSettings, type Site, writeSettings } from "./site-files.js";
@@ -30,7 +30,7 @@ export async function initMember(site: Site, text: string, values: Values): Prom
   if (saysLeaf(values) && earlier !== undefined && !saysLeaf(earlier))
     throw undecided(
       `${pathsOf(site).config} configures a full member, and \`mesh init\` replaces no file`,
-      "add the line MESH_LEAF=1 to that file",
+      "run `mesh config set MESH_LEAF 1`",
     );
   const leaf = earlier === undefined ? saysLeaf(values) || wasLeaf(dataDir) : saysLeaf(earlier);
   const given = defined({
@@ -47,7 +47,10 @@ export async function initMember(site: Site, text: string, values: Values): Prom
     throw explained(error, site);
   }
   if (leaf) return writeSettings(site, { ...values, MESH_LEAF: "1" });
-  return writeSettings(site, { ...values, MESH_KEEP: isKeeper(site, ticket.root) ? "*" : undefined });
+  return writeSettings(site, {
+    ...values,
+    MESH_KEEP: isKeeper(site, ticket.root) ? allAnd(values.MESH_KEEP) : values.MESH_KEEP,
+  });
 }
 
 /**

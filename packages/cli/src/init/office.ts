@@ -13,7 +13,7 @@ import { CONSOLE_TYPE } from "../process/node-types.js";
 import type { Values } from "../settings/flags.js";
 import { undecided } from "../terminal/failure.js";
 import { admitNode } from "./admit-node.js";
-import { keeperRule, keepsAll } from "./keeper-rule.js";
+import { allAnd, keeperRule, keepsAll } from "./keeper-rule.js";
 import type { WrittenFile } from "./new-file.js";
 import { consolePathsOf, makeDataDirectory, pathsOf, type Site, writeSettings, writeVariables } from "./site-files.js";
 import { removeTemporaryFiles } from "./temporary-files.js";
@@ -55,7 +55,9 @@ export async function initOffice(site: Site, { bind, consolePort, values }: Offi
   // init` runs, which the service cannot read. The node does not need the file: it is already an issuer, and can invite
   // nodes by itself.
   const MESH_AUTHORITY = serviceRoot === undefined ? undefined : "off";
-  files.push(...writeSettings(site, { ...values, MESH_BIND_ADDR: bind, MESH_KEEP: "*", MESH_AUTHORITY }));
+  files.push(
+    ...writeSettings(site, { ...values, MESH_BIND_ADDR: bind, MESH_KEEP: allAnd(values.MESH_KEEP), MESH_AUTHORITY }),
+  );
   if (serviceRoot === undefined) return { files, isReplacement };
   const office = { id, address: localAddressOf(bind) };
   const paths = consolePathsOf(mesh, serviceRoot);

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
-import { ReportedError, undecided } from "../terminal/failure.js";
+import { undecided } from "../terminal/failure.js";
 import type { Place } from "../terminal/io.js";
 import { createFile, type WrittenFile } from "./new-file.js";
 import { UNITS } from "./units.js";
@@ -14,11 +14,13 @@ const SYSTEM_PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin
 /** The directories that a service cannot read, because its unit sets `ProtectHome` and `PrivateTmp`. */
 const HIDDEN = ["/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/"];
 
+/** This directory exists only if systemd is running; see sd_booted(3). */
+export const hasSystemd = (): boolean => existsSync("/run/systemd/system");
+
 /** Throws MESH_E_USAGE if this process cannot install a service. */
 export function checkSystemd(): void {
   const hint = "leave out --service, and the command prints how to start the node";
-  // This directory exists only if systemd is running; see sd_booted(3).
-  if (!existsSync("/run/systemd/system")) throw undecided("--service needs systemd, which does not run here", hint);
+  if (!hasSystemd()) throw undecided("--service needs systemd, which does not run here", hint);
   if (process.getuid?.() !== 0) throw undecided("--service needs root", "run the same command with sudo");
 }
 
@@ -60,15 +62,15 @@ export function installUnit(root: string, template: Template, mesh: string, path
  * left as they are.
  */
 export function startUnits(units: readonly string[], env: Place["env"]): void {
-  for (const args of [["daemon-reload"], ["enable", "--now", ...units]]) {
-    const { status, stderr, error } = spawnSync("systemctl", args, { env, encoding: "utf8" });
-    if (status === 0) continue;
-    // Join the lines, because the command prints a line break in an error message as an escape sequence.
-    const reason = error?.message ?? stderr.trim().replaceAll(/\s*\n\s*/g, " ");
-    throw new ReportedError(
-      "MESH_E_USAGE",
-      `systemctl ${args.join(" ")} has failed: ${reason}`,
-      `\`journalctl -u ${units[0]}\` shows the node's log; remove the cause, then run the same command again`,
-    );
-  }
+  const hint = `\`journalctl -u ${units[0]}\` shows the node's log; remove the cause, then run the same command again`;
+  for (const args of [["daemon-reload"], ["enable", "--now", ...units]]) systemctl(args, env, hint);
+}
+
+/** Throws MESH_E_USAGE with `hint` if the command fails. */
+export function systemctl(args: readonly string[], env: Place["env"], hint: string): void {
+  const { status, stderr, error } = spawnSync("systemctl", args, { env, encoding: "utf8" });
+  if (status === 0) return;
+  // Join the lines, because the command prints a line break in an error message as an escape sequence.
+  const reason = error?.message ?? stderr.trim().replaceAll(/\s*\n\s*/g, " ");
+  throw undecided(`systemctl ${args.join(" ")} has failed: ${reason}`, hint);
 }

@@ -100,7 +100,7 @@ export function makeDataDirectory({ serviceRoot }: Site, dataDir: string): void 
 export function writeSettings(site: Site, values: Values): WrittenFile[] {
   const { config, dataDir } = pathsOf(site);
   const isService = site.serviceRoot !== undefined;
-  const file = writeVariables(config, "The settings of this node. `mesh node --check` checks them.", {
+  const file = writeVariables(config, "The settings of this node. `mesh config set` changes them.", {
     MESH_ID: site.mesh,
     MESH_NODE_TYPE: site.type,
     MESH_DATA_DIR: isService ? dataDir : `${DEFAULT_DATA_DIR}/${site.mesh}.${site.type}`,

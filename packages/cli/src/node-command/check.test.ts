@@ -206,6 +206,15 @@ test.each([
   [`${NAMES}MESH_LABEL=a\\b`, "line 3: systemd removes the backslash"],
   [`${NAMES}MESH_INBOX=~/in`, "line 3: a service would look"],
   [`\uFEFF${NAMES}`, "line 1: systemd cannot read"],
+  [`${NAMES}\u00a0MESH_KEEP=sales`, "line 3: systemd does not set MESH_KEEP"],
+  [`${NAMES}MESH_KEEP\u2003=sales`, "line 3: systemd does not set MESH_KEEP"],
+  [`${NAMES}MESH_LABEL=\u00a0"Till"`, "line 3: systemd keeps the quotes"],
+  [
+    `${NAMES}# was in D:\\shop\\\nMESH_KEEP=sales`,
+    "line 4: systemd does not set MESH_KEEP, because it reads this line as",
+  ],
+  [`${NAMES}SHARE=nas\\\nOTHER=a\\\nMESH_KEEP=sales`, "as a part of line 3"],
+  [`${NAMES}\u00a0# old='a\n\nMESH_KEEP=sales`, "as a part of line 3"],
 ])("the check finds what systemd would misread in %j", async (content, cause) => {
   mkdirSync(join(cwd, "etc/meshwork"), { recursive: true });
   for (const name of ["etc/meshwork/shop.env", "svc.env", "mesh.env"]) write(content, name);
@@ -218,7 +227,7 @@ test.each([
 });
 
 test("a file that follows the manual suits systemd and `node --env-file`", async () => {
-  const content = `# Till 2\n${NAMES}MESH_LABEL='Till #2 "a"'\nMESH_AUTHORITY=off\nMESH_DATA_DIR='${cwd}'\n`;
+  const content = `# Till's D:\\\\\n# C:\\\r\n${NAMES}MESH_LABEL='Till #2 "a"'\nMESH_AUTHORITY=off\nMESH_DATA_DIR='${cwd}'\n`;
   write(content, "svc.env");
   expect((await check(["--config", "svc.env"])).err).toMatch(/^The settings are valid\./);
   const lines = parseEnvLines(content, "svc.env").map(({ name, value }) => [name, value]);

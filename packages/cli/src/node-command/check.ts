@@ -2,9 +2,9 @@
  * `mesh node --check`: checks the settings with which the node would start, and prints each value with its source. It
  * opens no port and writes no file.
  */
-import { accessSync, constants, statSync } from "node:fs";
+import { accessSync, constants, readFileSync, statSync } from "node:fs";
 import { listItems, MeshError, parseListenAddress, withLoopback } from "@meshwork/base";
-import { readMembership } from "@meshwork/node";
+import { type NodeOptions, readMembership } from "@meshwork/node";
 import { warnOfUnknownVariables } from "@meshwork/node/known-variables";
 import { checkLeafOptions, openBucket, resolveOptions, variablesWhere } from "@meshwork/node/parts";
 import { planParts } from "../control/parts.js";
@@ -12,10 +12,13 @@ import { logEnvironment } from "../process/log.js";
 import { isSecret } from "../settings/secrets.js";
 import { readerOf, systemdMistakes } from "../settings/systemd-lines.js";
 import { type CommandContext, printJson } from "../terminal/command.js";
+import type { Io } from "../terminal/io.js";
 import { type Column, table } from "../terminal/table.js";
 import { forbiddenByRules } from "./check-rules.js";
 import type { Plan } from "./plan.js";
 import { processSettings } from "./process-settings.js";
+
+type Resolved = ReturnType<typeof resolveOptions>;
 
 interface Row {
   readonly variable: string;
@@ -31,34 +34,49 @@ const COLUMNS: readonly Column<Row>[] = [
   { title: "VALUE", cell: ({ value }) => (value === "" ? "(empty, so the default applies)" : (value ?? "(secret)")) },
 ];
 
-export async function checkNode(context: CommandContext, plan: Plan, isJson: boolean): Promise<void> {
-  const { env } = plan.io;
-  warnOfUnknownVariables(env);
-  const { options } = processSettings(plan);
+/** Throws the error of the first invalid value in `io.env`. It needs no data directory. */
+export async function checkSettings(options: NodeOptions, io: Io): Promise<Resolved> {
+  const { env } = io;
   const resolved = resolveOptions(options, env);
-  const { mesh, type, dataDir, authorities, isLeaf, archive } = resolved;
-  if (archive !== undefined) openBucket(archive).close();
-  const parts = await planParts(options, env, plan.io).catch((error: Error) => {
+  if (resolved.archive !== undefined) openBucket(resolved.archive).close();
+  const parts = await planParts(options, env, io).catch((error: Error) => {
     // If a part cannot read one of its files, prefer the error that names the file's variable.
     if (error.cause !== undefined) checkFiles(env);
     throw error;
   });
   checkLeafOptions(resolveOptions(parts.options, env));
+  logEnvironment({}, env);
+  for (const address of listItems(withLoopback(env.MESH_BIND_ADDR ?? ""))) checkAddress("MESH_BIND_ADDR", address);
+  if (env.MESH_HEALTH !== undefined) checkAddress("MESH_HEALTH", env.MESH_HEALTH);
+  checkFiles(env);
+  return resolved;
+}
+
+/** Throws if the node could not start with this plan, and warns of settings that a rule forbids. */
+export async function checkPlan(
+  plan: Plan,
+): Promise<{ options: NodeOptions; resolved: Resolved; forbidden: string[] }> {
+  const { io } = plan;
+  warnOfUnknownVariables(io.env);
+  const { options } = processSettings(plan);
+  const resolved = await checkSettings(options, io);
+  const { mesh, dataDir, authorities, isLeaf } = resolved;
   const getsPass = options.ticket !== undefined || authorities.length > 0;
   if (isLeaf && !getsPass && readMembership(dataDir)?.meshes.get(mesh)?.pass === undefined)
     throw new MeshError(
       "MESH_E_LEAF",
       `it needs a pass for the closed mesh ${mesh}; give it a ticket from mesh invite`,
     );
-  logEnvironment({}, env);
-  for (const address of listItems(withLoopback(env.MESH_BIND_ADDR ?? ""))) checkAddress("MESH_BIND_ADDR", address);
-  if (env.MESH_HEALTH !== undefined) checkAddress("MESH_HEALTH", env.MESH_HEALTH);
-  checkFiles(env);
   for (const path of authorities.filter((one) => !/^[0-9a-f]{64}$/.test(one))) checkFile("MESH_AUTHORITY", path);
   // The node starts nevertheless, so that a new rule cannot keep a site from restarting.
   const forbidden = forbiddenByRules(resolved);
-  for (const why of forbidden) context.io.err(`warning: ${why}\n`);
+  for (const why of forbidden) io.err(`warning: ${why}\n`);
+  return { options, resolved, forbidden };
+}
 
+export async function checkNode(context: CommandContext, plan: Plan, isJson: boolean): Promise<void> {
+  const { options, resolved, forbidden } = await checkPlan(plan);
+  const { mesh, type, dataDir, authorities } = resolved;
   const suitsSystemd = checkForSystemd(plan);
 
   const given = plan.settings.map((one) => ({ ...one, value: isSecret(one.variable, one.value) ? null : one.value }));
@@ -88,7 +106,7 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
 function checkForSystemd({ file, io }: Plan): boolean {
   if (file === undefined || readerOf(file) === "mesh node") return true;
   // Check only regular files, because a pipe cannot be read a second time.
-  const mistakes = statSync(file.path).isFile() ? systemdMistakes(file) : [];
+  const mistakes = statSync(file.path).isFile() ? systemdMistakes(file, readFileSync(file.path)) : [];
   if (mistakes.length > 0 && readerOf(file) === "systemd") throw mistakes[0];
   for (const { message, hint } of mistakes) io.err(`warning: ${message}; if a unit reads this file, ${hint}\n`);
   return mistakes.length === 0;

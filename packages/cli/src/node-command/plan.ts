@@ -12,6 +12,7 @@ import { type Choice, chooseNode } from "../authority/node-choice.js";
 import { type ConfigFile, readConfigFile } from "../settings/config-file.js";
 import { asCommandLine, flagOf, type Values } from "../settings/flags.js";
 import { dropWarnings, hasFlags, type LastStart, readLastStart, startOf, wasLeaf } from "../settings/last-start.js";
+import { withCopies } from "../settings/service-copies.js";
 import { mergeSettings, type Setting, type Sources, withSettings } from "../settings/settings.js";
 import { withOrigin } from "../settings/with-origin.js";
 import type { Io } from "../terminal/io.js";
@@ -41,8 +42,20 @@ const MAX_SEEDS = 64;
  * it writes no files, and treats a running node as stopped.
  */
 export async function planStart(given: Io, flags: Values, isCheck: boolean): Promise<Plan> {
-  const warn = (text: string) => given.err(`warning: ${text}\n`);
-  const file = readConfigFile(given.cwd, flags.MESH_CONFIG ?? readVariable(given.env, "MESH_CONFIG"), warn);
+  const named = flags.MESH_CONFIG ?? readVariable(given.env, "MESH_CONFIG");
+  return planFile(given, readConfigFile(given.cwd, named, warningsTo(given)), flags, isCheck);
+}
+
+const warningsTo = (io: Io) => (text: string) => io.err(`warning: ${text}\n`);
+
+/** Like `planStart`, for a settings file that is already parsed. */
+export async function planFile(
+  given: Io,
+  file: ConfigFile | undefined,
+  flags: Values,
+  isCheck: boolean,
+): Promise<Plan> {
+  const warn = warningsTo(given);
   const sources = { flags, env: given.env, cwd: given.cwd, file };
   checkSameNode(file, mergeSettings(sources));
   const first = await choose(given, sources, isCheck);
@@ -93,7 +106,8 @@ function namesOfOpenNode({ mesh, type, dataDir }: Choice, last: LastStart | unde
 
 async function choose(given: Io, sources: Sources, isCheck: boolean, dataDir?: string): Promise<Chosen> {
   const settings = mergeSettings(sources);
-  const env = readEnvironment({ ...withSettings(given.env, settings), ...(dataDir && { MESH_DATA_DIR: dataDir }) });
+  const values = withSettings(given.env, withCopies(settings, given.env));
+  const env = readEnvironment({ ...values, ...(dataDir && { MESH_DATA_DIR: dataDir }) });
   const io = { ...given, env, cwd: sources.file?.directory ?? given.cwd };
   const notes: string[] = [];
   try {

@@ -29,12 +29,24 @@ export function readConfigFile(
   warn: (text: string) => void,
 ): ConfigFile | undefined {
   if (named?.toLowerCase() === "off") return undefined;
-  const path = named === undefined ? fileHere(cwd, warn) : resolve(cwd, userPath(named));
+  const path = configPathOf(cwd, named, warn);
   if (path === undefined) return undefined;
-  const name = relative(cwd, path).startsWith("..") ? path : relative(cwd, path) || path;
-  const lines = parseEnvLines(textOf(path, name), name).flatMap((line) => knownLine(line, name, warn) ?? []);
+  const name = shownPath(cwd, path);
+  return parseConfigFile(path, name, textOfConfig(path, name), warn);
+}
+
+export function parseConfigFile(path: string, name: string, text: string, warn: (text: string) => void): ConfigFile {
+  const lines = parseEnvLines(text, name).flatMap((line) => knownLine(line, name, warn) ?? []);
   return { name, path, directory: dirname(path), lines: withoutRepeats(lines, name) };
 }
+
+/** Returns the path of the named file. Without a name, it returns the path of `./mesh.env` if that file exists. */
+export const configPathOf = (cwd: string, named: string | undefined, warn: (text: string) => void) =>
+  named === undefined ? fileHere(cwd, warn) : resolve(cwd, userPath(named));
+
+/** Returns a relative path if the file is below the current directory. */
+export const shownPath = (cwd: string, path: string): string =>
+  relative(cwd, path).startsWith("..") ? path : relative(cwd, path) || path;
 
 function fileHere(cwd: string, warn: (text: string) => void): string | undefined {
   const path = join(cwd, CONFIG_FILE);
@@ -53,7 +65,7 @@ function fileHere(cwd: string, warn: (text: string) => void): string | undefined
   );
 }
 
-function textOf(path: string, name: string): string {
+export function textOfConfig(path: string, name: string): string {
   try {
     return readTextFile(path);
   } catch (error) {

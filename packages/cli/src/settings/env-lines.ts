@@ -38,6 +38,9 @@ export function parseEnvLines(text: string, file: string): EnvLine[] {
   });
 }
 
+/** Returns the name, in upper case, of the variable that a line sets. The line's value does not have to be valid. */
+export const nameInLine = (line: string): string | undefined => ASSIGNMENT.exec(line.trim())?.[1]?.toUpperCase();
+
 function readValue(rest: string, fail: (why: string, hint: string) => Error): string {
   const text = rest.trim();
   const [, inDouble, inSingle] = QUOTED.exec(text) ?? [];

@@ -31,6 +31,9 @@ export const FLAGS: readonly SettingFlag[] = ROWS.flatMap((row) =>
   }),
 ).sort((a, b) => a.helpOrder - b.helpOrder);
 
+/** The flags that `mesh init` shares with `mesh node`. A negation would be useless, because the file is new. */
+export const INIT_FLAGS = FLAGS.filter(({ row, flag }) => flag === row.flag && row.init !== false);
+
 /** The flags that can set these variables. */
 export const flagsOf = (...variables: readonly string[]): SettingFlag[] =>
   FLAGS.filter(({ variable }) => variables.includes(variable));

@@ -32,7 +32,10 @@ export function hideSecrets(): void {
 
 /** Returns the arguments with all secrets masked. A `-` is kept, because it only stands for standard input. */
 export function withoutSecrets(args: readonly string[]): string[] {
+  const verbAt = args.findIndex((arg, at) => args[at - 1] === "config" && ["set", "add", "remove"].includes(arg));
   return args.map((arg, at) => {
+    // Any value of `mesh config` can be a secret.
+    if (verbAt >= 0 && at > verbAt && !arg.startsWith("-")) return HIDDEN;
     if (hasPassword(arg)) return HIDDEN;
     const [option = ""] = arg.split("=", 1);
     if (SECRET_OPTIONS.includes(option) && arg !== option) return `${option}=${HIDDEN}`;

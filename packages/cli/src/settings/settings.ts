@@ -77,7 +77,7 @@ function unitOf(variable: string, value: string): string {
   return rowOf(variable)?.unit ?? "";
 }
 
-function withAbsolutePaths(variable: string, value: string, base: string): string {
+export function withAbsolutePaths(variable: string, value: string, base: string): string {
   const unit = unitOf(variable, value);
   if (value === "" || !unit.startsWith("path")) return value;
   if (unit === "path") return resolve(base, userPath(value));

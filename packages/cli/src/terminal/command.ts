@@ -56,6 +56,8 @@ export interface CommandContext {
   note(line: string): void;
   /** Sets the exit code. It applies only if the command ends without throwing. */
   setExitCode(code: number): void;
+  /** Runs another command line with this `Io`, and resolves with its exit code. */
+  run(args: readonly string[], io: Io): Promise<number>;
 }
 
 export function jsonOption(): Option {

@@ -37,7 +37,7 @@ export class AlertWebhook {
 
   /** Throws MESH_E_INVALID_INPUT unless `url` is an HTTP or HTTPS URL without a user name or password. */
   constructor({ url, pausesMs = PAUSES_MS }: AlertWebhookOptions) {
-    this.#url = checkedUrl(url);
+    this.#url = checkedWebhookUrl(url);
     this.#pausesMs = pausesMs;
     this.#limit = isChat(url) ? new ChatLimit() : undefined;
   }
@@ -133,7 +133,7 @@ function reasonOf(error: unknown): string {
   return typeof code === "string" ? `it cannot be reached (${code})` : "it cannot be reached";
 }
 
-function checkedUrl(text: string): string {
+export function checkedWebhookUrl(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const isUsable = (url?.protocol === "http:" || url?.protocol === "https:") && url.username + url.password === "";
   if (!isUsable)

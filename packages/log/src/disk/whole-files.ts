@@ -4,6 +4,8 @@
  * failure could otherwise bring back the old file. All errors are those of the system, and have its `code`.
  */
 import {
+  chmodSync,
+  chownSync,
   closeSync,
   constants,
   copyFileSync,
@@ -27,6 +29,8 @@ export interface ReplaceOptions {
   readonly isDurable?: boolean;
   /** If the file does not exist yet, it gets the owner of this other file. */
   readonly ownedLike?: string;
+  /** If true, an existing file keeps its mode and group, so that the same users can read it. */
+  readonly keepsAccess?: boolean;
 }
 
 interface Owner {
@@ -40,7 +44,7 @@ const CREATED = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC;
 const PRIVATE = 0o600;
 
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? "";
-const statOf = (path: string): Owner | undefined => statSync(path, { throwIfNoEntry: false });
+const statOf = (path: string) => statSync(path, { throwIfNoEntry: false });
 
 /**
  * Replaces a file that only its owner may read. The file's owner does not change. If the path is a symbolic link, the
@@ -49,7 +53,8 @@ const statOf = (path: string): Owner | undefined => statSync(path, { throwIfNoEn
  * A bind-mounted file, as in a container, cannot be replaced by renaming. It is overwritten in place, and a crash
  * during that write can damage it.
  */
-export function replaceFile(link: string, text: string, { isDurable = false, ownedLike = link }: ReplaceOptions): void {
+export function replaceFile(link: string, text: string, options: ReplaceOptions): void {
+  const { isDurable = false, ownedLike = link, keepsAccess = false } = options;
   const path = targetOf(link);
   const before = statOf(path);
   // A command and a node may write the same durable file at once. The other files have one writer, which reuses its
@@ -57,6 +62,10 @@ export function replaceFile(link: string, text: string, { isDurable = false, own
   const temporary = isDurable ? `${path}.${process.pid}.tmp` : `${path}.new`;
   try {
     write(openSync(temporary, CREATED, PRIVATE), text, isDurable, before ?? statOf(ownedLike));
+    if (keepsAccess && before !== undefined) {
+      chownSync(temporary, before.uid, before.gid);
+      chmodSync(temporary, before.mode);
+    }
     renameSync(temporary, path);
   } catch (error) {
     discard(temporary);

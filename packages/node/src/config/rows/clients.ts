@@ -11,6 +11,7 @@ export const HTTP = {
     flag: "--http <ip:port>",
     help: "serve HTTP clients at this address; see `mesh client` (default: MESH_HTTP)",
     helpOrder: 140,
+    init: true,
   },
   httpHosts: {
     kind: "list",
@@ -67,6 +68,7 @@ export const MQTT = {
     flag: "--mqtt <ip:port>",
     help: "serve MQTT clients at this address; a port alone, such as 1883, listens only on loopback (default: MESH_MQTT)",
     helpOrder: 180,
+    init: true,
   },
   mqttCertificate: {
     kind: "path",

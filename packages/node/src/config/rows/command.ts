@@ -13,6 +13,7 @@ export const NODE_COMMAND = {
     flag: "--config <file>",
     help: "file with the node's settings, or off (default: MESH_CONFIG, then ./mesh.env)",
     helpOrder: 30,
+    init: false,
   },
   MESH_REQUIRE_PASS: {
     kind: "switch",
@@ -29,6 +30,7 @@ export const NODE_COMMAND = {
     flag: "--ticket-file <path>",
     help: "file that contains the ticket",
     helpOrder: 50,
+    init: false,
     isRepeatable: true,
   },
   MESH_BACKBONE_FILE: {
@@ -117,6 +119,8 @@ export const SINK = {
   MESH_SINK_KEY_FILE: {
     unit: "path",
     text: "The file with the access key of the bucket into which a sink writes Parquet files.",
+    isFile: true,
+    isCheckedOnUse: true,
   },
   MESH_SINK_PASSWORD_FILE: {
     unit: "path",
@@ -238,6 +242,7 @@ export const DEMO = {
     flag: "--no-demo",
     help: "do not register the demo's handlers",
     helpOrder: 430,
+    init: false,
   },
   MESH_DEMO_SHOP: {
     unit: "0 or 1",
@@ -252,5 +257,6 @@ export const DEMO = {
     flag: "--traffic",
     help: "start demo traffic at once; do not wait for the console to start it",
     helpOrder: 440,
+    init: false,
   },
 } as const satisfies Rows;

@@ -14,6 +14,7 @@ export const STORED_EVENTS = {
     flag: "--keep <topic>",
     help: "topic whose events the node stores for readers, or * for all topics of its mesh; you can add a retention: sales=30d, sales=50GB, sales=archive or prices=compact (default: MESH_KEEP); repeat it for several",
     helpOrder: 130,
+    init: "topic to keep, such as sales=30d; a keeper of all topics keeps the others too; repeat it for several",
     isRepeatable: true,
   },
   follow: {

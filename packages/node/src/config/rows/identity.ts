@@ -11,6 +11,7 @@ export const IDENTITY = {
     flag: "--mesh <mesh>",
     help: "mesh of the node (default: MESH_ID)",
     helpOrder: 60,
+    init: false,
   },
   type: {
     kind: "name",
@@ -33,6 +34,7 @@ export const IDENTITY = {
     flag: "--data-dir <path>",
     help: "directory for the node's identity and events (default: the first free one of ./.mesh/<mesh>.<type>[-2…])",
     helpOrder: 380,
+    init: false,
   },
   secretKeyFile: {
     kind: "path",
@@ -43,6 +45,7 @@ export const IDENTITY = {
     flag: "--secret-key-file <path>",
     help: "file with the node's secret key, from `mesh key new` (default: MESH_SECRET_KEY_FILE)",
     helpOrder: 370,
+    init: false,
   },
   tags: {
     kind: "tags",
@@ -82,6 +85,7 @@ export const JOINING = {
     flag: "--ticket <ticket>",
     help: "ticket from `mesh invite`, with which the node joins a closed mesh; - reads standard input (default: MESH_TICKET)",
     helpOrder: 40,
+    init: false,
     isRepeatable: true,
   },
   authority: {
@@ -97,6 +101,7 @@ export const JOINING = {
     flag: "--authority <file>",
     help: "the mesh's authority, as its public key or its file; with the file, the node can invite other nodes (default: MESH_AUTHORITY, then ./<mesh>.authority)",
     helpOrder: 100,
+    init: false,
     negation: { flag: "--no-authority", help: "do not use ./<mesh>.authority", helpOrder: 110 },
   },
   discovery: {

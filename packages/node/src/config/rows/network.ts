@@ -33,6 +33,7 @@ export const NETWORK = {
     flag: "--relay <ip:port>",
     help: "serve as a relay here, for nodes without a direct path (default: MESH_RELAY_LISTEN)",
     helpOrder: 320,
+    init: true,
   },
   relayUrl: {
     variable: "MESH_RELAY_PUBLIC_URL",

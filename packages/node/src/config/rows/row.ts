@@ -73,10 +73,10 @@ export interface Row extends Partial<Flag> {
   /** A second flag, such as `--no-leaf`, which turns the setting off. */
   readonly negation?: Flag;
   /**
-   * With true, `mesh init` has the same flag, and copies its value into the settings file. A string is the help of a
-   * flag that `mesh init` interprets itself.
+   * `mesh init` takes the flag and writes its value into the settings file, unless this field is false. Its help lists
+   * the flag only if the field is true, or is a string, which then replaces `help`.
    */
-  readonly init?: true | string;
+  readonly init?: boolean | string;
   /** The flag of a command that starts a console, such as `mesh console --port`. The variable is its default. */
   readonly consoleFlag?: string;
 }

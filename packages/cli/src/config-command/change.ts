@@ -1,0 +1,175 @@
+/**
+ * Runs `mesh config set`, `unset`, `add` and `remove`. The new text is checked first, and then replaces the file in one
+ * step. If the service does not start with the new text, the old text is put back.
+ */
+import { existsSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
+import { dirname } from "node:path";
+import { attempt, listItems } from "@meshwork/base";
+import { createFile, replaceFile } from "@meshwork/log";
+import { makeDirectory } from "@meshwork/node";
+import { isRunning } from "@meshwork/telemetry/process";
+import { orCannotWrite } from "../init/new-file.js";
+import { handFiles, protectFiles } from "../init/service-files.js";
+import { hasSystemd, systemctl } from "../init/services.js";
+import { removeTemporaryFiles } from "../init/temporary-files.js";
+import { parseConfigFile, textOfConfig } from "../settings/config-file.js";
+import { editLines } from "../settings/edit-lines.js";
+import { nameInLine } from "../settings/env-lines.js";
+import type { Values } from "../settings/flags.js";
+import { isSecret } from "../settings/secrets.js";
+import { withAbsolutePaths } from "../settings/settings.js";
+import { describeFailure, ReportedError, undecided } from "../terminal/failure.js";
+import type { Io } from "../terminal/io.js";
+import { checkChange } from "./check-change.js";
+import { isList, variableOf } from "./names.js";
+import { findTarget, type Target, type TargetFlags } from "./target.js";
+
+export interface ChangeFlags extends TargetFlags {
+  readonly restart?: boolean;
+  readonly force?: boolean;
+}
+
+export type Order =
+  | { readonly verb: "set" | "add" | "remove"; readonly values: Readonly<Record<string, string>> }
+  | { readonly verb: "unset"; readonly names: readonly string[] };
+
+export interface Change {
+  readonly target: Target;
+  /** The new values. A variable that was removed has the value undefined. */
+  readonly values: Values;
+  readonly isChanged: boolean;
+  /** The key files that the command has made private. */
+  readonly protectedFiles: readonly string[];
+}
+
+export async function changeSettings(io: Io, order: Order, flags: ChangeFlags): Promise<Change> {
+  const variables =
+    order.verb === "unset"
+      ? order.names.map((name) => attempt(() => variableOf(name)) ?? name.toUpperCase())
+      : Object.keys(order.values);
+  const target = findTarget(io, flags, variables);
+  const { path, name, service } = target;
+  if (flags.restart && (service?.root !== "/" || !hasSystemd()))
+    throw undecided(`no systemd service reads ${name}`, "leave out --restart, and restart the node yourself");
+  const unlock = lock(target);
+  try {
+    const before = existsSync(path) ? textOfConfig(path, name) : undefined;
+    const values = valuesOf(io, order, variables, target, before ?? "");
+    const text = editLines(before ?? "", values);
+    if (!flags.force) await checked(io, target, text);
+    const isChanged = text !== (before ?? "");
+    store(io, target, text, isChanged);
+    const protectedFiles = service === undefined ? [] : protectFiles(service.root, values);
+    warnAbout(io, target, values);
+    if (flags.restart) restart(io, target, isChanged ? before : undefined);
+    return { target, values, isChanged, protectedFiles };
+  } finally {
+    unlock();
+  }
+}
+
+function valuesOf(io: Io, order: Order, variables: readonly string[], target: Target, text: string): Values {
+  if (order.verb === "unset") {
+    // A misspelt name can be removed if the file has it. Any other unknown name is refused.
+    const inFile = text.split(/\r\n|\r|\n/).map(nameInLine);
+    return Object.fromEntries(variables.map((name) => [inFile.includes(name) ? name : variableOf(name), undefined]));
+  }
+  const entries = Object.entries(order.values).map(([variable, typed]) => {
+    if (/\p{Cc}/u.test(typed.trim()))
+      throw undecided(`the value of ${variable} contains a line break or a control character`, "give one line of text");
+    // The user means a path from the current directory, but the node resolves it from the file's directory.
+    const isHere = target.service === undefined && dirname(target.path) === io.cwd;
+    const value = isHere ? typed.trim() : withAbsolutePaths(variable, typed.trim(), io.cwd);
+    return [variable, order.verb === "set" ? value : changedList(order.verb, variable, value, valuesIn(target, text))];
+  });
+  return Object.fromEntries(entries);
+}
+
+function changedList(verb: "add" | "remove", variable: string, value: string, old: Values): string | undefined {
+  if (!isList(variable)) throw undecided(`${variable} is not a list`, "use `mesh config set` or `mesh config unset`");
+  const [items, given] = [listItems(old[variable]), listItems(value)];
+  const missing = verb === "remove" ? given.find((item) => !items.includes(item)) : undefined;
+  if (missing !== undefined)
+    throw undecided(
+      `${variable} does not contain ${isSecret(variable, missing) ? "this item" : missing}`,
+      `\`mesh config get ${variable}\` prints its items`,
+    );
+  const changed = verb === "add" ? [...new Set([...items, ...given])] : items.filter((item) => !given.includes(item));
+  return changed.length === 0 ? undefined : changed.join();
+}
+
+function valuesIn({ path, name }: Target, text: string): Values {
+  return Object.fromEntries(parseConfigFile(path, name, text, () => {}).lines.map((one) => [one.name, one.value]));
+}
+
+async function checked(io: Io, target: Target, text: string): Promise<void> {
+  try {
+    const file = parseConfigFile(target.path, target.name, text, () => {});
+    await checkChange(io, target, file, text);
+  } catch (error) {
+    const { code, message, hint } = describeFailure(error);
+    if (code === "MESH_E_INTERNAL") throw error;
+    throw new ReportedError(code, `nothing was changed: ${message}`, hint);
+  }
+}
+
+/** Writes the file, and lets systemd hand the service the files that the text names. */
+function store(io: Io, target: Target, text: string, isChanged: boolean): void {
+  const { path, service } = target;
+  if (isChanged)
+    orCannotWrite(path, () => {
+      removeTemporaryFiles(realPathOf(path));
+      replaceFile(path, text, { isDurable: true, keepsAccess: true });
+    });
+  // The text can be invalid after --force.
+  const values = attempt(() => valuesIn(target, text));
+  if (service === undefined || service.isConsole || values === undefined) return;
+  if (handFiles(service.root, service.unit, values) !== undefined && service.root === "/" && hasSystemd())
+    systemctl(["daemon-reload"], io.env, "run `systemctl daemon-reload` before you restart the service");
+}
+
+function warnAbout(io: Io, { path, name, service }: Target, values: Values): void {
+  const secret = Object.keys(values).find((variable) => values[variable] && isSecret(variable, values[variable]));
+  if (secret !== undefined && process.platform !== "win32" && (statSync(path).mode & 0o004) !== 0)
+    io.err(`warning: every user may read ${name}, and ${secret} is a secret; run chmod 600 ${name}\n`);
+  for (const variable of Object.keys(values))
+    if (service === undefined && io.env[variable] !== undefined)
+      io.err(`warning: this shell also sets ${variable}, and a variable overrides the file\n`);
+}
+
+/** Restarts the service. If it does not start, this function starts it with the text `before`, and throws. */
+function restart(io: Io, target: Target, before: string | undefined): void {
+  const { unit } = target.service!;
+  const hint = `\`journalctl -u ${unit}\` shows why`;
+  const start = () => {
+    // systemd refuses to start a unit that has failed several times within a few seconds.
+    attempt(() => systemctl(["reset-failed", unit], io.env, hint));
+    systemctl(["restart", unit], io.env, hint);
+    return true;
+  };
+  systemctl(["daemon-reload"], io.env, "the settings are stored, so you only have to restart the service");
+  if (before === undefined) return void start();
+  if (attempt(start)) return;
+  store(io, target, before, true);
+  const state = attempt(start) ? "runs with them again" : "does not start with them either";
+  const message = `${unit} did not start with the new settings. The old settings are back, and the service ${state}`;
+  throw new ReportedError("MESH_E_BAD_OPTION", message, hint);
+}
+
+const realPathOf = (path: string): string => attempt(() => realpathSync(path)) ?? path;
+
+/** Keeps two commands from overwriting each other's change. Returns the function that releases the lock. */
+function lock({ path, name, service }: Target): () => void {
+  if (service !== undefined) orCannotWrite(path, () => makeDirectory(dirname(path), 0o755));
+  const file = `${realPathOf(path)}.lock`;
+  const pid = Number(attempt(() => readFileSync(file, "utf8")));
+  try {
+    if (pid > 0 && (pid === process.pid || !isRunning({ pid }))) rmSync(file, { force: true });
+    createFile(file, `${process.pid}\n`, 0o600);
+  } catch (error) {
+    // A file that is mounted into a container can be writable although its directory is not.
+    if ((error as NodeJS.ErrnoException).code !== "EEXIST") return () => {};
+    throw undecided(`another command is changing ${name}`, `try again; if no other command runs, delete ${file}`);
+  }
+  return () => rmSync(file, { force: true });
+}

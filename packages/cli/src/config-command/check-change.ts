@@ -1,0 +1,44 @@
+/** Checks the new text of a settings file before it is written, with the code that reads the settings at a start. */
+import { Command } from "commander";
+import { withServer } from "../commands/support/server-options.js";
+import { type ConsoleFlags, resolveOpenOptions } from "../console-server/open-options.js";
+import { dropInVariables } from "../init/service-files.js";
+import { checkPlan, checkSettings } from "../node-command/check.js";
+import { planFile } from "../node-command/plan.js";
+import { CONSOLE_TYPE } from "../process/node-types.js";
+import type { ConfigFile } from "../settings/config-file.js";
+import { mergeSettings, withSettings } from "../settings/settings.js";
+import { systemdMistakes } from "../settings/systemd-lines.js";
+import { withOrigin } from "../settings/with-origin.js";
+import type { Io } from "../terminal/io.js";
+import type { Target } from "./target.js";
+
+/** Throws the first mistake, and prints warnings. `file` is the parsed form of `text`. */
+export async function checkChange(io: Io, { service }: Target, file: ConfigFile, text: string): Promise<void> {
+  const [mistake] = service === undefined ? [] : systemdMistakes(file, Buffer.from(text));
+  if (mistake !== undefined) throw mistake;
+  // A service gets the variables of its unit, and not those of the user's shell.
+  const outer = service ? { MESH_DATA_DIR: service.dataDir, ...dropInVariables(service.root, service.unit) } : io.env;
+  const env = Object.fromEntries(Object.entries(outer).filter(([one]) => !file.lines.some(({ name }) => name === one)));
+  if (service?.isConsole) {
+    const settings = mergeSettings({ flags: {}, env, cwd: io.cwd, file });
+    return checkConsole({ ...io, env: withSettings({}, settings) }, service.dataDir).catch((error: unknown) => {
+      throw withOrigin(error, settings);
+    });
+  }
+  const plan = await planFile({ ...io, env }, file, {}, true);
+  await checkPlan(plan).catch((error: unknown) => {
+    throw withOrigin(error, plan.settings);
+  });
+}
+
+async function checkConsole(io: Io, dataDir: string): Promise<void> {
+  const { env } = io;
+  await withServer(new Command(), io)
+    .action((flags: ConsoleFlags) => void resolveOpenOptions({ ...flags, dataDir }, io))
+    .parseAsync([], { from: "user" });
+  const { checkedJaegerUrl, checkedWebhookUrl } = await import("@meshwork/console");
+  if (env.MESH_ALERT_WEBHOOK !== undefined) checkedWebhookUrl(env.MESH_ALERT_WEBHOOK);
+  if (env.MESH_JAEGER_URL !== undefined) checkedJaegerUrl(env.MESH_JAEGER_URL);
+  await checkSettings({ type: CONSOLE_TYPE }, io);
+}

@@ -1,0 +1,168 @@
+import {
+  chmodSync,
+  chownSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { INIT_FLAGS } from "../settings/flags.js";
+import { withoutSecrets } from "../settings/hide-secrets.js";
+import { copyNameOf } from "../settings/service-copies.js";
+import type { Io } from "../terminal/io.js";
+import { mesh } from "../testing/command.js";
+import { variableOf } from "./names.js";
+
+let cwd: string;
+beforeEach(() => {
+  cwd = realpathSync(mkdtempSync(join(tmpdir(), "meshwork-config-")));
+});
+afterEach(() => rmSync(cwd, { recursive: true, force: true }));
+
+const NAMES = "MESH_ID=shop\nMESH_NODE_TYPE=office\n";
+const SERVICE = "etc/meshwork/shop.env";
+const DROP_INS = "etc/systemd/system/meshwork@shop.service.d";
+const ARCHIVE = "archive=https://s3.example.org/events";
+const KEY = "AWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY=secret\n";
+const onUnix = test.skipIf(process.platform === "win32");
+
+const read = (name = "mesh.env") => readFileSync(join(cwd, name), "utf8");
+const config = (line: string, io: Partial<Io> = {}) => mesh(["config", ...line.split(" ")], { cwd, ...io });
+function write(content: string | Buffer, name = "mesh.env"): string {
+  mkdirSync(dirname(join(cwd, name)), { recursive: true });
+  writeFileSync(join(cwd, name), content, { mode: 0o600 });
+  return join(cwd, name);
+}
+const installService = (more = "") => symlinkSync(write(NAMES + more, SERVICE), join(cwd, "mesh.env"));
+
+test("a change touches only the lines of its variables", async () => {
+  write(
+    `# ours\r\nMESH_ID=shop\r\n\u00a0export mesh_keep=a\r\nMESH_KEEP="b\r\nMESH_NODE_TYPE=office\r\nMESH_KEP=c\r\n`,
+  );
+  expect((await config("set keep sales")).err).toContain("MESH_KEP is not a setting");
+  expect((await config("unset MESH_KEP --force")).exitCode).toBe(0);
+  expect((await config("set keep sales MESH_LABEL=it's#$1")).exitCode).toBe(0);
+  await config("add MESH_KEEP orders=30d,sales");
+  expect((await config("get keep")).out).toBe("sales,orders=30d\n");
+  await config("remove keep sales");
+  expect(read()).toBe(
+    `# ours\r\nMESH_ID=shop\r\nMESH_KEEP=orders=30d\r\nMESH_NODE_TYPE=office\r\nMESH_LABEL="it's#\\$1"\r\n`,
+  );
+  expect((await config("get label")).out).toBe("it's#$1\n");
+  expect(await config("get http")).toMatchObject({ exitCode: 1, out: "" });
+});
+
+test.each([
+  ["set MESH_KEP sales", "did you mean MESH_KEEP?"],
+  ["unset MESH_KEP", "did you mean MESH_KEEP?"],
+  ["set keep", "needs a value"],
+  ["set keep=a keep=b", "given twice"],
+  ["set label=a keep=sales=archive", "needs an archive"],
+  ["set label a\nMESH_ID=b", "line break"],
+  ["set health nowhere", "MESH_HEALTH"],
+  ["set relay nowhere", "nowhere"],
+  ["add label a", "not a list"],
+  ["remove keep sales", "does not contain sales"],
+  ["set alert-webhook https://chat.example.org/a", "a setting of a console"],
+  ["set label a --restart", "no systemd service"],
+])("%j is refused, and changes nothing", async (line, cause) => {
+  write(NAMES);
+  const { exitCode, err } = await config(line);
+  expect([exitCode > 0, err]).toEqual([true, expect.stringContaining(cause)]);
+  expect([read(), readdirSync(cwd)]).toEqual([NAMES, ["mesh.env"]]);
+});
+
+test("a setting is also known by the name of its flag", () => {
+  for (const { long, variable } of INIT_FLAGS) expect(variableOf(long.slice(2))).toBe(variable);
+});
+
+test("only one command changes a file at a time, and a dead command's lock is taken over", async () => {
+  write(NAMES);
+  write(`${process.ppid}\n`, "mesh.env.lock");
+  expect((await config("set label a")).err).toContain("another command is changing mesh.env");
+  write(`${2 ** 30}\n`, "mesh.env.lock");
+  expect((await config("set label a")).exitCode).toBe(0);
+});
+
+onUnix("the link, the mode and the owner of a service's file stay, and systemd can read the new line", async () => {
+  installService("# was in D:\\\n");
+  const path = join(cwd, SERVICE);
+  chmodSync(path, 0o640);
+  if (process.getuid?.() === 0) chownSync(path, 0, 4711);
+  const { mode, uid, gid } = statSync(path);
+  expect((await config("set inbox in")).err).toContain("systemctl restart meshwork@shop.service");
+  expect(read()).toBe(`${NAMES}# was in D:\\\n\nMESH_INBOX=${cwd}/in\n`);
+  expect(statSync(path)).toMatchObject({ mode, uid, gid });
+  expect(lstatSync(join(cwd, "mesh.env")).isSymbolicLink()).toBe(true);
+});
+
+onUnix("a console's setting goes to its own file, and a secret is shown only on request", async () => {
+  installService();
+  write("MESH_ID=shop\n", "etc/meshwork/shop.console.env");
+  const url = "https://chat.example.org/hooks/SECRET";
+  const runs = [
+    await config("set alert-webhook -", { readInput: async () => Buffer.from(`\uFEFF${url}\r\n`) }),
+    await config("list"),
+    await config("get alert-webhook"),
+    await config("set alert-webhook ftp://SECRET"),
+    await config("set console-port 70000"),
+    await config("set console-port=1 keep=a"),
+    await config("set log-level debug --console"),
+  ];
+  expect(runs.map(({ exitCode }) => exitCode)).toEqual([0, 0, 2, 1, 2, 2, 0]);
+  expect(JSON.stringify([runs, withoutSecrets(["mesh", "config", "set", `a=${url}`])])).not.toContain("SECRET");
+  expect((await config("get alert-webhook --show-secrets")).out).toBe(`${url}\n`);
+  expect(read("etc/meshwork/shop.console.env")).toBe(`MESH_ID=shop\nMESH_ALERT_WEBHOOK=${url}\nMESH_LOG_LEVEL=debug\n`);
+  expect(read()).toBe(NAMES);
+});
+
+onUnix("a service gets a copy of a key file for as long as its settings name the file", async () => {
+  installService();
+  const key = write(KEY, "etc/meshwork/100%.key");
+  chmodSync(key, 0o644);
+  expect((await config(`set ${ARCHIVE} archive-key-file=etc/meshwork/100%.key`)).out).toContain("protected");
+  expect(statSync(key).mode & 0o777).toBe(0o600);
+  expect(read(`${DROP_INS}/files.conf`)).toContain(`LoadCredential=${copyNameOf(key)}:${key.replace("%", "%%")}\n`);
+
+  rmSync(key);
+  const env = { CREDENTIALS_DIRECTORY: join(cwd, "copies") };
+  expect((await mesh(["node", "--check"], { cwd, env })).exitCode).toBe(1);
+  write(KEY, `copies/${copyNameOf(key)}`);
+  expect((await mesh(["node", "--check"], { cwd, env })).exitCode).toBe(0);
+
+  await config("unset archive archive-key-file");
+  expect(readdirSync(join(cwd, DROP_INS))).toEqual([]);
+});
+
+onUnix("the check of a service uses the variables of its drop-ins, and not those of the shell", async () => {
+  installService();
+  const key = write(KEY, "bucket.key");
+  expect((await config(`set ${ARCHIVE}`, { env: { MESH_ARCHIVE_KEY_FILE: key } })).err).toContain("needs a key file");
+  const lines = `LoadCredential=b.key:${key}\nEnvironment=A=1 "MESH_ARCHIVE_KEY_FILE=/run/credentials/%n/b.key"\n`;
+  write(`[Service]\n${lines}`, `${DROP_INS}/bucket.conf`);
+  expect((await config(`set ${ARCHIVE}`)).exitCode).toBe(0);
+});
+
+onUnix("without a mesh.env, the command takes the machine's only service", async () => {
+  const io = { servicesDir: join(cwd, "var/lib/meshwork") };
+  write(`${NAMES}MESH_LABEL=a\n`, SERVICE);
+  expect((await config("get label", io)).out).toBe("a\n");
+  write("MESH_LABEL=b\n", "etc/meshwork/lab.env");
+  expect((await config("get label", io)).err).toContain("several services");
+  expect((await config("get label --mesh lab", io)).out).toBe("b\n");
+  expect((await config("get label --node var/lib/meshwork/shop", io)).out).toBe("a\n");
+});
+
+test("mesh init checks the node's flags before it writes a file", async () => {
+  const { err } = await mesh(["init", "shop", "--keep", "sales=archive"], { cwd });
+  expect([err, readdirSync(cwd)]).toEqual([expect.stringContaining("needs an archive"), []]);
+});

@@ -1,0 +1,118 @@
+/** Finds the settings file that `mesh config` reads or changes, and the systemd service that uses the file. */
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { attempt } from "@meshwork/base";
+import { readVariable } from "@meshwork/node/parts";
+import { settingsFileOf } from "../backup/find-settings.js";
+import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
+import { entriesOf } from "../control/node-directories.js";
+import { unitOf } from "../init/services.js";
+import { consolePathsOf, pathsOf } from "../init/site-files.js";
+import { CONFIG_FILE, configPathOf, shownPath } from "../settings/config-file.js";
+import { configuredMesh } from "../settings/configured-node.js";
+import { undecided } from "../terminal/failure.js";
+import type { Place } from "../terminal/io.js";
+import { isOfConsole } from "./names.js";
+
+const SERVICE_FILE = /^(.*)\/etc\/meshwork\/([^/]+?)(\.console)?\.env$/;
+
+export interface TargetFlags {
+  readonly config?: string;
+  readonly mesh?: string;
+  readonly dataDir?: string;
+  readonly console?: boolean;
+}
+
+export interface Service {
+  /** The directory that contains `etc` and `var`. Only tests and copies of a machine have another root than `/`. */
+  readonly root: string;
+  readonly instance: string;
+  readonly unit: string;
+  readonly dataDir: string;
+  readonly isConsole: boolean;
+}
+
+export interface Target {
+  /** The file does not have to exist. */
+  readonly path: string;
+  /** The path as it is shown to the user. */
+  readonly name: string;
+  /** Undefined if `mesh node` reads the file itself. */
+  readonly service: Service | undefined;
+}
+
+/** Returns the file that holds these variables. Throws MESH_E_USAGE. */
+export function findTarget(place: Place, flags: TargetFlags, variables: readonly string[]): Target {
+  const found = targetAt(place.cwd, pathOf(place, flags));
+  if (found.service?.root === "/" && process.getuid?.() !== 0 && !attempt(() => readFileSync(found.path)))
+    throw undecided(`${found.name} belongs to a service, and needs root`, "run the same command with sudo");
+  // A node reads the console's token too, so that variable belongs to the console only if the machine has one.
+  const console = consoleBeside(place.cwd, found);
+  const ofConsole = variables.filter((name) => isOfConsole(name) && (console || name !== "MESH_CONSOLE_TOKEN"));
+  if (found.service?.isConsole || (!flags.console && ofConsole.length === 0)) return found;
+  if (console === undefined)
+    throw undecided(
+      `${flags.console ? "--console names" : `${ofConsole[0]} is a setting of`} a console, and no console's service belongs to ${found.name}`,
+      "run the command on the machine where `mesh init MESH --service` has run, or give `mesh console` the variable in its environment",
+    );
+  const other = flags.console ? undefined : variables.find((name) => !ofConsole.includes(name));
+  if (other === undefined) return console;
+  throw undecided(
+    `${ofConsole[0]} is a setting of the console, and ${other} is one of the node`,
+    "use two commands, or add --console to give both to the console",
+  );
+}
+
+/** Returns the file of the console that is installed beside a node's service. */
+export function consoleBeside(cwd: string, { service }: Target): Target | undefined {
+  if (service === undefined || service.isConsole) return undefined;
+  const { config } = consolePathsOf(service.instance, service.root);
+  return existsSync(config) ? targetAt(cwd, config) : undefined;
+}
+
+function pathOf(place: Place, { config, mesh, dataDir }: TargetFlags): string {
+  const { cwd, env } = place;
+  if (config === undefined && dataDir !== undefined) {
+    const path = settingsFileOf(place, resolve(cwd, dataDir));
+    if (path !== undefined) return path;
+    throw undecided(`no settings file of the node in ${dataDir} was found`, "name the file with --config FILE");
+  }
+  const named = config ?? readVariable(env, "MESH_CONFIG");
+  if (named?.toLowerCase() === "off") throw undecided("`off` names no settings file", "name one with --config FILE");
+  const here = configPathOf(cwd, named, () => {});
+  if (here !== undefined && (config !== undefined || mesh === undefined || mesh === configuredMesh(place))) return here;
+  const services = serviceFiles(place, mesh);
+  if (mesh !== undefined && services.length === 0)
+    throw undecided(`no settings file of ${mesh} was found`, "name the file with --config FILE");
+  // A directory with nodes of its own gets a file of its own.
+  if (services.length === 0 || (mesh === undefined && existsSync(join(cwd, DEFAULT_DATA_DIR))))
+    return join(cwd, CONFIG_FILE);
+  if (services.length === 1) return services[0]!;
+  throw undecided(`this machine has several services: ${services.join(", ")}`, "choose one with --config FILE");
+}
+
+/** Returns the settings files of the nodes that are installed as services, or only the file of this mesh. */
+function serviceFiles({ servicesDir }: Place, mesh: string | undefined): string[] {
+  if (servicesDir === undefined) return [];
+  const directory = resolve(servicesDir, "../../../etc/meshwork");
+  return entriesOf(directory).flatMap(({ name }) => {
+    const [path, , instance, console] = SERVICE_FILE.exec(join(directory, name)) ?? [];
+    return path === undefined || console || (mesh ?? instance) !== instance ? [] : path;
+  });
+}
+
+function targetAt(cwd: string, given: string): Target {
+  const match = SERVICE_FILE.exec(given) ?? SERVICE_FILE.exec(attempt(() => realpathSync(given)) ?? "");
+  if (match === null) return { path: given, name: shownPath(cwd, given), service: undefined };
+  const [path, prefix, instance = "", console] = match;
+  const [root, isConsole] = [prefix || "/", console !== undefined];
+  const unit = unitOf(isConsole ? "meshwork-console" : "meshwork", instance);
+  const { dataDir } = isConsole
+    ? consolePathsOf(instance, root)
+    : pathsOf({ mesh: instance, type: "", cwd, serviceRoot: root });
+  return {
+    path,
+    name: root === "/" ? path : shownPath(cwd, path),
+    service: { root, instance, unit, dataDir, isConsole },
+  };
+}
