@@ -1,6 +1,7 @@
 import { type Rule, rightsRuleFor } from "@meshwork/protocol";
 import { expect, test } from "vitest";
-import { changedRules } from "./rule-change.js";
+import type { Fleet } from "./fleet.js";
+import { changedRules, feltLosses, lockedOut } from "./rule-change.js";
 import { UNKNOWN_USE } from "./topic-use.js";
 
 const FAILED = "orders.payment.failed";
@@ -26,4 +27,15 @@ test("after its own rule is cleared, the history of a companion's name stays rea
 test("a topic that outlasts the deletion of its owner keeps its rights", () => {
   const next = changedRules([{ topic: "*", readers: ["billing"] }], "orders", { isDeleted: true }, UNKNOWN_USE);
   expect(rightsRuleFor(next, FAILED)).toMatchObject({ readers: ["billing"] });
+});
+
+test("a console that only reads is not named for the loss of the right to write", () => {
+  const fleet = {
+    nodes: ["console", "till"].map((type) => ({ name: type, type, hasProvenType: true })),
+  } as unknown as Fleet;
+  const named = (rule: Omit<Rule, "topic">, use = UNKNOWN_USE) =>
+    feltLosses(lockedOut(fleet, undefined, { topic: "sales", ...rule }, use), fleet, use).map(({ name }) => name);
+  expect(named({ writers: ["hub"] })).toEqual(["till"]);
+  expect(named({ writers: ["hub"] }, { ...UNKNOWN_USE, writerTypes: ["console"] })).toEqual(["console", "till"]);
+  expect(named({ readers: ["till"] })).toEqual(["console"]);
 });

@@ -1,5 +1,6 @@
 /** Applies a change from `mesh rules` to the current rules, and finds the nodes that would lose or gain a right. */
 import { type Rule, rightsRuleFor, ruleFor } from "@meshwork/protocol";
+import { CONSOLE_TYPE } from "../process/node-types.js";
 import type { Fleet, FleetNode } from "./fleet.js";
 import type { TopicUse } from "./topic-use.js";
 
@@ -92,6 +93,16 @@ export function lockedOut(fleet: Fleet, before: Rule | undefined, after: Rule | 
     const loses = rightsOnlyUnder(before, after, node, use);
     return loses.length === 0 ? [] : { name, label, loses, hasProvenType };
   });
+}
+
+/**
+ * Returns the losses that the operator has to hear of. A console only reads, so it does not miss the right to write,
+ * unless a command has appended through its node.
+ */
+export function feltLosses(losers: readonly LockedOut[], fleet: Fleet, use: TopicUse): readonly LockedOut[] {
+  if (use.writerTypes.includes(CONSOLE_TYPE)) return losers;
+  const consoles = new Set(fleet.nodes.flatMap(({ name, type }) => (type === CONSOLE_TYPE ? name : [])));
+  return losers.filter(({ name, loses }) => !consoles.has(name) || loses.some((right) => right !== "write"));
 }
 
 /** Returns the nodes that gain a right when the topic's rule changes from `before` to `after`. */

@@ -7,7 +7,8 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { checkedMesh } from "../authority/find-authority.js";
 import { inviteNode } from "../authority/invitation.js";
 import { isConsole, isLocalAddress } from "../authority/local-nodes.js";
-import { type CommandContext, examples, jsonOption, printJson, quantity } from "../terminal/command.js";
+import { type CommandContext, collect, examples, jsonOption, printJson, quantity } from "../terminal/command.js";
+import { EXIT, usage } from "../terminal/failure.js";
 import { minuteOf } from "../terminal/format.js";
 import { withMeshFlags } from "../terminal/mesh-flags.js";
 
@@ -21,6 +22,8 @@ interface InviteFlags {
   readonly uses: number;
   readonly for: number;
   readonly observer?: boolean;
+  readonly expect?: string;
+  readonly writes?: readonly string[];
   readonly dataDir?: string;
   readonly json?: boolean;
 }
@@ -36,6 +39,12 @@ export function addInvite(program: Command, context: CommandContext): void {
         .argParser(validity)
         .default(DAY_MS, "24h"),
     )
+    .option("--expect <time>", "how long each site of this --type may be silent, as with `mesh sites expect`, e.g. 14h")
+    .option(
+      "--writes <topic>",
+      "topic that each site of this --type writes, as with `mesh sites expect`; repeat it for several",
+      collect,
+    )
     .option("--observer", "admit members of other meshes, which only observe this mesh and call its nodes")
     .addOption(jsonOption())
     .addHelpText(
@@ -46,7 +55,7 @@ The ticket is the only text on standard output. Anyone who has it can use it, so
 (mesh invite > FILE), the command makes the file readable only by you.
 ${examples(['mesh invite --type till --label "Berlin, till 2"', "mesh invite --mesh mesh1 --uses 20 --for 7d", "mesh invite --type broker | mesh node --ticket -"])}`,
     )
-    .action((flags: InviteFlags) => {
+    .action(async (flags: InviteFlags) => {
       const { io } = context;
       const type = flags.type?.toLowerCase();
       if (type !== undefined && !isNodeType(type)) throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(flags.type));
@@ -63,6 +72,7 @@ ${examples(['mesh invite --type till --label "Berlin, till 2"', "mesh invite --m
         forMs: flags.for,
       } as const;
       const { ticket, issuer, ...invited } = inviteNode(io, request, Date.now());
+      if (!(await declareSites(context, flags, invited.mesh, issuer.dataDir))) return;
       const { addresses } = issuer.membership;
       io.keepPrivate?.();
       if (flags.json) {
@@ -97,6 +107,31 @@ ${examples(['mesh invite --type till --label "Berlin, till 2"', "mesh invite --m
           `only nodes on this machine can use it, because ${issuer.name} listens only here (see \`mesh node --bind\`)\n`,
         );
     });
+}
+
+/**
+ * Lets the issuer store `--expect` and `--writes` for the ticket's type. Returns false if that has failed, and the
+ * command then prints no ticket.
+ */
+async function declareSites(context: CommandContext, flags: InviteFlags, mesh: string, dataDir: string) {
+  const { io } = context;
+  const { type, expect, writes, json } = flags;
+  if ((expect ?? writes) === undefined) return true;
+  if (type === undefined || flags.observer)
+    throw usage("--expect and --writes apply to all members of one type, so they need --type, and no --observer");
+  const args = ["sites", "expect", "--type", type, "--mesh", mesh, "--node", dataDir];
+  if (writes !== undefined) args.push("--writes", writes.join());
+  if (json) args.push("--json");
+  if (expect !== undefined) args.push("--", expect);
+  // Standard output is for the ticket alone. After a success, the other command's only remark is that no site has the
+  // type yet, which is normal before an invitation.
+  const errors: string[] = [];
+  const out = (text: string) => void (json || io.err(text));
+  const exitCode = await context.run(args, { ...io, out, err: (text) => void errors.push(text) });
+  if (exitCode === EXIT.ok) return true;
+  for (const text of errors) io.err(text);
+  context.setExitCode(exitCode);
+  return false;
 }
 
 function validity(value: string): number {

@@ -29,6 +29,7 @@ import type { Member } from "../authority/members.js";
 import { reachAuthority } from "../authority/reach-authority.js";
 import {
   changedRules,
+  feltLosses,
   type LetIn,
   type LockedOut,
   letIn,
@@ -42,6 +43,7 @@ import { type Lacking, membersLackingRules } from "../authority/rules-delivery.j
 import { deliver, survey } from "../authority/survey.js";
 import { type TopicUse, topicUseOf, UNKNOWN_USE } from "../authority/topic-use.js";
 import { isInUse } from "../control/node-directories.js";
+import { CONSOLE_TYPE } from "../process/node-types.js";
 import { agreed } from "../terminal/agreement.js";
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
 import { EXIT, undecided, usage } from "../terminal/failure.js";
@@ -268,7 +270,10 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
     io.err(`A node that has missed the deletion, or runs an earlier version, can now bring events of ${topic} back.\n`);
   const named = new Set([change.writers, change.readers, change.keepers].flatMap((types) => types ?? []));
   const absent = [...named].filter((name) => !fleet.nodes.some(({ type }) => type === name));
-  if (members.length > 0 && absent.length > 0) io.err(`No running member has the type ${absent.join(" or ")}.\n`);
+  // Before a second site has joined, nearly every type is absent, so an absent type does not suggest a typing error.
+  const hasSites = fleet.nodes.filter(({ type }) => type !== CONSOLE_TYPE).length > 1;
+  if (members.length > 0 && hasSites && absent.length > 0)
+    io.err(`No running member has the type ${absent.join(" or ")}.\n`);
   const hubs = use.mqttTopics.filter((name) => name !== DEFAULT_MQTT_TOPIC);
   if (hubs.length > 0 && !change.isCleared && !after?.isMqtt)
     io.err(
@@ -281,7 +286,7 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
   const sentences = [
     ...gainsOf(topic, gainers),
     ...openingsOf(topic, change, before, after),
-    ...consequencesOf(topic, before, after, losers),
+    ...consequencesOf(topic, before, after, feltLosses(losers, fleet, use)),
   ];
   const rulesChange = { pattern: topic, before: file.rules, after: next };
   const deletes = shortens(rulesChange, topic);
