@@ -36,11 +36,11 @@ test.each<[string, Outage, string]>([
   ["an idle connection is given up without a knock", { busyUntil: 40 }, "silent at 115"],
   ["a busy connection outlasts a short outage", { busyUntil: 100, peerAnswersFrom: 125 }, "110,120"],
   ["a busy connection is given up in a long outage", { busyUntil: 100 }, "110,120,130,140,150,silent at 160"],
-  ["a dead peer is given up as quickly as ever", { busyUntil: 100, knocksAnsweredFrom: 0 }, "110,silent at 115"],
-  ["a peer that has restarted is given up", { busyUntil: 100, knocksAnsweredFrom: 125 }, "110,120,130,silent at 135"],
+  ["a dead peer is given up if the uplink works", { busyUntil: 100, knocksAnsweredFrom: 0 }, "110,silent at 121"],
+  ["a peer that has restarted is given up", { busyUntil: 100, knocksAnsweredFrom: 125 }, "110,120,130,silent at 147"],
   [
-    "a knock may be answered just before the connection is",
-    { busyUntil: 100, knocksAnsweredFrom: 120, peerAnswersFrom: 124 },
+    "a knock may be answered long before QUIC sends its next probe",
+    { busyUntil: 100, knocksAnsweredFrom: 120, peerAnswersFrom: 130 },
     "110,120",
   ],
 ])("%s", (_, { busyUntil, peerAnswersFrom = 999, knocksAnsweredFrom = 999 }, expected) => {

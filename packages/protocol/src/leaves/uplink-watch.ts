@@ -23,11 +23,6 @@ export const UNANSWERED_CHECKS = 15;
  */
 const OUTAGE_CHECKS = 60;
 const KNOCK_EVERY_CHECKS = 10;
-/**
- * Once the uplink works, a living peer answers within this many checks, because QUIC repeats a packet every 2 s, or
- * every 1.5 round trips if that is longer.
- */
-const RECOVERY_CHECKS = 5;
 /** A connection is busy if its recent traffic has this size. An uplink of 16 kbit/s reaches it, and keep-alives do not. */
 const BUSY_BYTES = 16_000;
 /** Each check multiplies the recent traffic by this factor, so that the traffic of about ten checks counts. */
@@ -71,11 +66,19 @@ export type UplinkVerdict = "silent" | "doubtful" | "hung" | "forgetful-nat";
 
 const bytesOf = ({ sentBytes, receivedBytes }: UplinkCounters): number => sentBytes + receivedBytes;
 
+/**
+ * Returns how many checks a living connection may need to recover after an outage of `checks`. The end that has data to
+ * send is blocked by congestion control, and sends nothing but probes, not even acknowledgements. noq 1.6 lengthens each
+ * pause between two probes by 2 s, or by about 3 s on a slow uplink, so the pause grows with the outage's square root.
+ */
+const recoveryChecks = (checks: number): number => Math.ceil(3 + Math.sqrt(6 * checks));
+
 export class UplinkWatch {
   readonly #keepAliveChecks: number;
   /** The connection's counters as they were when `check` last found that a new packet had arrived. */
   #answered: UplinkCounters | undefined;
   #recentBytes = 0;
+  #checksSincePacket = 0;
   #silentChecks = 0;
   /** The connection is given up after this many silent checks. */
   #allowedChecks = UNANSWERED_CHECKS;
@@ -95,7 +98,7 @@ export class UplinkWatch {
   /** Call this when a node has answered a knock. */
   uplinkWorks(): void {
     if (this.#silentChecks >= KNOCK_EVERY_CHECKS)
-      this.#allowedChecks = Math.min(this.#allowedChecks, this.#silentChecks + RECOVERY_CHECKS);
+      this.#allowedChecks = Math.min(this.#allowedChecks, this.#silentChecks + recoveryChecks(this.#checksSincePacket));
   }
 
   /** Call this every `UPLINK_CHECK_MS`. */
@@ -103,7 +106,8 @@ export class UplinkWatch {
     const before = this.#answered ?? counters;
     this.#answered = counters.receivedPackets === before.receivedPackets ? before : counters;
     this.#recentBytes = FADING * this.#recentBytes + Math.max(0, bytesOf(this.#answered) - bytesOf(before));
-    if (this.#answered === counters)
+    this.#checksSincePacket = this.#answered === counters ? 0 : this.#checksSincePacket + 1;
+    if (this.#checksSincePacket === 0)
       this.#allowedChecks = this.#recentBytes >= BUSY_BYTES ? OUTAGE_CHECKS : UNANSWERED_CHECKS;
     this.#silentChecks =
       counters.sentPackets - this.#answered.sentPackets >= REPEATED_PACKETS ? this.#silentChecks + 1 : 0;
