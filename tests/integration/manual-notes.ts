@@ -33,7 +33,7 @@ const CHECKOUT = ["cd $CHECKOUT"];
 const FAILED_JOB = [
   `echo 'import { startNode, stopOnSignals } from "meshwork"; const node = await startNode({ mesh: "shop", type: "worker" }); stopOnSignals(node); await node.work("sales", { group: "fraud", retries: 0 }, () => { throw new Error("declined"); });' > failing.mjs`,
   "MESH_SEED_NODES=<seed> node failing.mjs &",
-  until("mesh topics sales --failed fraud | grep declined"),
+  until("mesh groups failed sales fraud | grep declined"),
   interrupt("failing.mjs"),
 ];
 
@@ -232,14 +232,14 @@ export const NOTES: Readonly<Record<string, Notes>> = {
   "docs/how-to/share-work.md": {
     before: ["mesh node --mesh shop --type archive --keep sales", "mesh append sales --data tea"],
     given: "setTimeout(() => process.exit(), 10_000);",
-    meanwhile: [[/^mesh topics sales$|--discard/, ...FAILED_JOB]],
+    meanwhile: [[/^mesh groups (sales$|discard)/, ...FAILED_JOB]],
   },
   "docs/how-to/sinks.md": {
     startServers: startReceiver,
     before: ["mesh node --mesh shop --type office --keep sales", "mesh append sales --data tea"],
     meanwhile: [
-      [/--retry/, "mesh topics sales --failed webhook-erp | grep 422"],
-      [/--rewind/, until("mesh topics sales --failed webhook-erp 2>&1 | grep '^0 events'")],
+      [/groups retry/, "mesh groups failed sales webhook-erp | grep 422"],
+      [/groups rewind/, until("mesh groups failed sales webhook-erp 2>&1 | grep '^0 events'")],
     ],
     skipped: [
       [

@@ -155,7 +155,7 @@ export const MESH_ERRORS = {
   },
   MESH_E_EVENTS_LOST: {
     what: "events are lost",
-    hint: "start their writer or a keeper that has them, or restore a backup. To go on without the events, run `mesh topics NAME --accept-loss`",
+    hint: "start their writer or a keeper that has them, or restore a backup. To go on without the events, run `mesh accept-loss NAME`",
   },
   MESH_E_REPAIRED: {
     what: "stored data was damaged, and has been repaired",

@@ -14,12 +14,14 @@ import { addAuthority } from "./commands/authority.js";
 import { addBackup } from "./commands/backup.js";
 import { addCheck } from "./commands/check.js";
 import { addClient } from "./commands/client.js";
+import { addAcceptLoss, addComplete } from "./commands/complete.js";
 import { addCompletion } from "./commands/completion.js";
 import { addConfig } from "./commands/config.js";
 import { addConsole } from "./commands/console.js";
 import { addCp } from "./commands/cp.js";
 import { addDescribe } from "./commands/describe.js";
 import { addEvents } from "./commands/events.js";
+import { addGroups } from "./commands/groups.js";
 import { addInit } from "./commands/init.js";
 import { addInvite } from "./commands/invite.js";
 import { addKey } from "./commands/key.js";
@@ -67,8 +69,9 @@ type CommandGroups = Readonly<Record<string, readonly ((program: Command, contex
 export type MoreCommands = () => Promise<CommandGroups>;
 
 const OWN_COMMANDS: CommandGroups = {
-  "Set up and run:": [addInit, addInvite, addStatus, addAlerts, addConfig, addNode, addConsole, addSites, addBackup],
-  "Events and tables:": [addAppend, addRead, addTable, addTopics, addSink, addSource, addArchive, addCheck],
+  "Start here:": [addInit, addInvite, addStatus, addAppend, addRead],
+  "Run a mesh:": [addConfig, addNode, addConsole, addSites, addAlerts, addBackup, addCheck],
+  "Events and tables:": [addTopics, addTable, addGroups, addComplete, addAcceptLoss, addSink, addSource, addArchive],
   "Messages and files:": [addSend, addPublish, addSubscribe, addCp],
   "Access:": [addAuthority, addAdmit, addRevoke, addRules, addClient, addLink, addUnlink, addKey],
   "Inspect a mesh:": [
@@ -112,7 +115,7 @@ export async function createProgram(
     .exitOverride()
     .addHelpText(
       "after",
-      `${examples(["mesh up", "mesh members", "mesh send mesh2.broker produce --data hello", "mesh help send", "mesh manual"])}
+      `${examples(["mesh init shop", "mesh append sales --data tea", "mesh read sales", "mesh help read", "mesh manual"])}
 Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeout, 5 events lost
 `,
     );

@@ -70,6 +70,13 @@ test("mesh help shows the help of a command's parts", async () => {
   expect((await mesh(["help", "client"])).out).toContain("remove");
 });
 
+test("the help begins with the first steps, and ends with the demo", async () => {
+  const names = [...(await mesh(["--help"])).out.matchAll(/^ {2}([a-z-]+) /gm)].map(([, name]) => name);
+  expect(names.filter((name) => !name!.startsWith("-")).join(" ")).toMatch(
+    /^init invite status append read .* up lab chaos soak test$/,
+  );
+});
+
 test("mesh without a command says that nothing runs, and how to begin; --version exits 0", async () => {
   const alone = await mesh([]);
   expect(alone.exitCode).toBe(0);

@@ -13,7 +13,7 @@ test("every command, argument and flag has a help text", () => {
 });
 
 test("the examples in the help use commands and flags that exist", () => {
-  const examples = commands.flatMap(({ epilogue }) => [...epilogue.matchAll(/^ {2}\$ (mesh [a-z]+)([^|$#&\n]*)/gm)]);
+  const examples = commands.flatMap(({ epilogue }) => [...epilogue.matchAll(/^ {2}\$ (mesh [a-z-]+)([^|$#&\n]*)/gm)]);
   const wrong = examples.filter(([, command, rest = ""]) => {
     const family = commands.filter(({ name }) => `${name} `.startsWith(`${command} `));
     const known = family.flatMap(({ parameters }) => parameters.flatMap(({ term }) => term.split(" ")));

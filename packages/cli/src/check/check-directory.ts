@@ -1,4 +1,4 @@
-/** Reads all that a node has stored for `mesh topics check`, without changing a file. */
+/** Reads all that a node has stored for `mesh check`, without changing a file. */
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { attempt, MeshError } from "@meshwork/base";

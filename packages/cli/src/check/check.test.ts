@@ -1,4 +1,4 @@
-/** Tests what `mesh topics check` finds, and that both check commands hand their findings to the node. */
+/** Tests what `mesh check` finds, and that both check commands hand their findings to the node. */
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -132,7 +132,7 @@ test("a running keeper repairs its files and objects at once, and the next check
   for await (const _ of node.read("sales", { live: false }));
   flip(at(TOPIC, "deleted"));
   flip(at("bucket/shop/sales", fs.readdirSync(at("bucket/shop/sales")).sort()[0]!));
-  for (const line of ["topics check office", "archive check sales --mesh shop --archive bucket"]) {
+  for (const line of ["check office", "archive check sales --mesh shop --archive bucket"]) {
     const { exitCode, out, err } = await run(line);
     expect([exitCode, out + err]).toEqual([1, expect.stringContaining(`${node.name} has repaired shop/sales`)]);
     expect(await run(line)).toMatchObject({ exitCode: 0 });

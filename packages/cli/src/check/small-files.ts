@@ -1,4 +1,4 @@
-/** Finds the damaged small files of a data directory for `mesh topics check`, without changing a file. */
+/** Finds the damaged small files of a data directory for `mesh check`, without changing a file. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { COPY_SUFFIX, decodeChecked, kindOfPath, STORED_KINDS, type StoredKindRow } from "@meshwork/log";

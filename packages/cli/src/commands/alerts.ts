@@ -43,7 +43,8 @@ const collectNumber = (text: string, earlier: readonly number[] = []): number[] 
 
 async function list(context: CommandContext, flags: AlertFlags): Promise<void> {
   const { io, node } = context;
-  const answer = await clientOf(context, flags).call("GET /api/alerts");
+  const client = clientOf(context, flags);
+  const answer = await client.call("GET /api/alerts");
   const { atMs, counts } = answer;
   const alerts = answer.alerts
     .filter(({ state }) => flags.all || state !== "resolved")
@@ -54,7 +55,12 @@ async function list(context: CommandContext, flags: AlertFlags): Promise<void> {
   if (flags.json) return printJson(context, { atMs, counts, alerts, ...(node && { isWithoutConsole: true }) });
   if (alerts.length === 0 && node === undefined)
     io.out(flags.all ? "no alerts in the last week\n" : "no open alerts\n");
-  if (alerts.length === 0) return;
+  if (alerts.length === 0) {
+    // The summary names a problem at once, while its alert waits to see whether the problem lasts.
+    const { health } = await client.call("GET /api/cluster");
+    if (health?.state === "warn" || health?.state === "bad") io.err(`but \`mesh status\` reports: ${health.text}\n`);
+    return;
+  }
   const title = await titlesIn(rosterFor(context, flags));
   const moments = new Moments(io.env, atMs);
   const advised = new Set<string>();

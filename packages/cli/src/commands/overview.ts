@@ -20,8 +20,9 @@ const FIRST_STEPS: readonly Row[] = [
   ["mesh init --ticket-file FILE", "join a mesh, with a ticket from `mesh invite`"],
   ["mesh up", "start a demo on this machine"],
 ];
+const STATUS: Row = ["mesh status", "see whether all is well"];
 const DAILY_STEPS: readonly Row[] = [
-  ["mesh status", "see whether all is well"],
+  STATUS,
   ["mesh topics", "list the topics"],
   ["mesh append TOPIC --data TEXT", "store an event"],
   ["mesh read TOPIC", "print the stored events"],
@@ -51,7 +52,8 @@ export async function showOverview(io: Io): Promise<void> {
     else if (dataDir !== undefined) rows.push(["stopped", `the console in ${shown(dataDir)}`]);
   }
   io.out(rows.length > 0 ? pairs(rows) : "No node runs on this machine.\n");
-  const steps = running.length > 0 ? DAILY_STEPS : startSteps(io, { services, stopped, closed });
+  const withConsole = rows.some(([state]) => state === "console") ? [STATUS] : [];
+  const steps = running.length > 0 ? DAILY_STEPS : [...withConsole, ...startSteps(io, { services, stopped, closed })];
   io.out("\n");
   io.out("Next:\n");
   io.out(pairs([...steps, ["mesh help", "list all commands"]].map(([line, what]) => [`  ${line}`, `# ${what}`])));

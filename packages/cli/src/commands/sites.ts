@@ -76,7 +76,7 @@ export function addSites(program: Command, context: CommandContext): void {
     .option("--type <type>", "for all sites of this type that have no time of their own")
     .option(
       "--writes <topic>",
-      "topic that these sites write, so that `mesh topics --until` waits for them; repeat it for several",
+      "topic that these sites write, so that `mesh complete` waits for them; repeat it for several",
       collect,
     )
     .option("--no-writes", "clear the list of topics that --writes has set")

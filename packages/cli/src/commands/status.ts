@@ -79,7 +79,7 @@ function healthText(health: ClusterSummary["health"] | undefined): string {
   const about = names.length === 0 ? "" : `: ${named.join(", ")}`;
   const since = forMs === null ? "" : `, for ${duration(forMs)}`;
   const trace = call === undefined ? "" : ` See \`mesh trace ${call.split("/")[0]}\`.`;
-  const rest = further === 0 ? "" : ` ${further} more: see \`mesh alerts\`.`;
+  const rest = further === 0 ? "" : ` The console's page shows ${counted(further, "more problem")}.`;
   return `${text}${about}${since}${advice === null ? "" : `. ${advice}`}${trace}${rest}`;
 }
 
@@ -125,7 +125,7 @@ function topicLines(list: TopicList | undefined, isShown: (topic: TopicView) => 
   });
   if (topics.length > MAX_TOPICS) lines.push(`${topics.length - MAX_TOPICS} more: see \`mesh topics\``);
   if (list.silent.length > 0) lines.push(`${counted(list.silent.length, "node")} did not answer`);
-  return lines.length > 0 ? lines : ["none"];
+  return lines.length > 0 ? lines : ["none on the nodes that run"];
 }
 
 function meshRow({ mesh, live, suspected, byType }: ClusterSummary["meshes"][number]): Row {

@@ -1,5 +1,5 @@
 /**
- * `mesh topics NAME --until TIME`: shows whether every writer has delivered its events up to that time, and which
+ * `mesh complete`: shows whether every writer has delivered its events up to a time, and which
  * sinks still lack some.
  */
 import { siteTitle } from "@meshwork/base";
@@ -39,11 +39,11 @@ export interface CompleteCommand extends Omit<CompleteFlags, "until"> {
 export function completeCommandIn(topic: string | undefined, flags: CompleteFlags): CompleteCommand | undefined {
   const { until, wait = false, acceptStopped = false, sinks = false, for: names = [], json = false } = flags;
   if (until === undefined && (wait || acceptStopped))
-    throw usage("--wait and --accept-stopped go with --until: mesh topics sales --until 18:00 --wait");
+    throw usage("--wait and --accept-stopped go with --until: mesh complete sales --until 18:00 --wait");
   if (until === undefined && (sinks || names.length > 0))
-    throw usage("--sinks and --for go with --until: mesh topics sales --until yesterday --wait --sinks");
+    throw usage("--sinks and --for go with --until: mesh complete sales --until yesterday --wait --sinks");
   if (until === undefined) return undefined;
-  if (topic === undefined) throw usage("name the topic: mesh topics sales --until 18:00");
+  if (topic === undefined) throw usage("name the topic: mesh complete sales --until 18:00");
   return { topic, untilMs: until.atMs, wait, acceptStopped, sinks, for: names, json };
 }
 
@@ -95,9 +95,9 @@ function hintsForConsumers({ topic, behind }: TopicCompleteness): string[] {
   const has = (reason: BehindConsumer["reason"]) => behind.some((consumer) => consumer.reason === reason);
   return [
     ...(behind.some(({ isAwaited }) => !isAwaited) ? ["--sinks makes the exit code depend on the sinks too"] : []),
-    ...(has("lost") ? [`to go on without the deleted events: mesh topics ${topic} --accept-loss`] : []),
-    ...(has("stopped") ? [`if it is gone for good: mesh topics ${topic} --forget NAME`] : []),
-    ...(has("unknown") ? [`mesh topics ${topic} lists the consumers that have started`] : []),
+    ...(has("lost") ? [`to go on without the deleted events: mesh accept-loss ${topic}`] : []),
+    ...(has("stopped") ? [`if it is gone for good: mesh groups forget ${topic} NAME`] : []),
+    ...(has("unknown") ? [`mesh groups ${topic} lists the consumers that have started`] : []),
   ];
 }
 
@@ -150,12 +150,12 @@ function hintsFor(answer: Completeness): string[] {
     return ['--wait waits for it; for the day before, write --until "yesterday 18:00"'];
   const has = (reason: MissingWriter["reason"]) => missing.some((writer) => writer.reason === reason);
   return [
-    ...(has("lost") ? [`restore a backup, or go on without the lost events: mesh topics ${topic} --accept-loss`] : []),
+    ...(has("lost") ? [`restore a backup, or go on without the lost events: mesh accept-loss ${topic}`] : []),
     ...(losses.some(({ writer }) => writer === undefined)
       ? [`mesh archive check ${topic} finds the damaged objects`]
       : []),
     ...(has("awaiting-copy")
-      ? [`start the node that may have the events. If it is gone for good: mesh topics ${topic} --accept-loss`]
+      ? [`start the node that may have the events. If it is gone for good: mesh accept-loss ${topic}`]
       : []),
     ...(has("stopped")
       ? ["a stopped site may have started again offline; --accept-stopped counts it as complete"]

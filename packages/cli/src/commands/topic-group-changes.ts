@@ -1,4 +1,4 @@
-/** The operator's commands for a group or named reader, such as `mesh topics sales --retry fraud`. */
+/** The operator's commands for a group or named reader, such as `mesh groups retry sales fraud`. */
 
 import type { FailedEvent, GroupFigures, MeshNode } from "@meshwork/node";
 import { applyRepair, consumerFor, failedOf } from "@meshwork/node/parts";
@@ -8,7 +8,7 @@ import type { GivenMoment } from "../terminal/moment-option.js";
 import { plainColumn } from "../terminal/plain-text.js";
 import { eventsText } from "./topic-losses.js";
 
-const ACTIONS = ["failed", "retry", "discard", "forget", "rewind"] as const;
+export const ACTIONS = ["failed", "retry", "discard", "forget", "rewind"] as const;
 
 export interface GroupFlags extends Partial<Record<(typeof ACTIONS)[number], string>> {
   readonly event?: string;
@@ -32,12 +32,12 @@ export function groupCommandIn(topic: string | undefined, flags: GroupFlags): Gr
   const [action, ...more] = ACTIONS.filter((each) => flags[each] !== undefined);
   const { event, since, json = false } = flags;
   if (event !== undefined && action !== "retry" && action !== "discard")
-    throw usage("--event goes with --retry or --discard: mesh topics sales --retry fraud --event ID");
+    throw usage("--event goes with a retry or a discard: mesh groups retry sales fraud --event ID");
   if ((since !== undefined) !== (action === "rewind"))
-    throw usage("--rewind and --since go together: mesh topics sales --rewind fraud --since 2026-12-22");
+    throw usage("a rewind and --since go together: mesh groups rewind sales fraud --since 2026-12-22");
   if (action === undefined) return undefined;
   if (topic === undefined || more.length > 0)
-    throw usage("name the topic and one group: mesh topics sales --retry fraud");
+    throw usage("name the topic and one group: mesh groups retry sales fraud");
   return {
     action,
     topic,

@@ -35,12 +35,19 @@ const COLUMNS: readonly Column<GroupFigures>[] = [
   { title: "programs", cell: (group) => (isNamedReader(group) ? "" : number(group.members)), align: "right" },
 ];
 
-export function showGroups({ io }: CommandContext, groups: readonly GroupFigures[]): void {
-  const columns = COLUMNS.filter(({ title }) => title !== "delayed" || groups.some(({ delayed }) => delayed));
-  if (groups.length > 0) io.out(`\n${table(columns, groups, io.columns)}`);
+type GroupRow = GroupFigures & { readonly topic?: string };
+
+/** Prints a table of consumers and their problems. If the rows name their topics, the table has a column for them. */
+export function showGroups({ io }: CommandContext, groups: readonly GroupRow[]): void {
+  const columns: Column<GroupRow>[] = COLUMNS.filter(
+    ({ title }) => title !== "delayed" || groups.some(({ delayed }) => delayed),
+  );
+  const namesTopics = groups.some(({ topic }) => topic !== undefined);
+  if (namesTopics) columns.unshift({ title: "topic", cell: ({ topic = "" }) => topic });
+  if (groups.length > 0) io.out(`${namesTopics ? "" : "\n"}${table(columns, groups, io.columns)}`);
   for (const group of groups) {
     const { lost = 0, maybeLost = 0, isLate, isCounting } = group;
-    const name = plainColumn(nameOf(group));
+    const name = plainColumn(nameOf(group) + (namesTopics ? ` (${group.topic})` : ""));
     if (lost > 0) io.out(`${number(lost)} events were deleted before ${name} was done with them\n`);
     if (maybeLost > 0)
       io.out(

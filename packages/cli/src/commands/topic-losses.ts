@@ -1,4 +1,4 @@
-/** `mesh topics NAME --accept-loss`, and the words in which the command describes lost events. */
+/** `mesh accept-loss NAME`, and the words in which the command describes lost events. */
 import { siteTitle } from "@meshwork/base";
 import type { BehindConsumer, Completeness, MeshNode } from "@meshwork/node";
 import { topicControl } from "@meshwork/node/parts";

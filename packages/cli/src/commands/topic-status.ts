@@ -50,7 +50,7 @@ export async function showTopic(
   showSessions(context, sessions);
   for (const { name, events } of titled(waiting)) io.out(`events of ${name} that no keeper has: ${number(events)}\n`);
   for (const { name, events } of titled(missing)) io.out(`events that are missing at ${name}: ${number(events)}\n`);
-  if (missing.length > 0) io.err(`mesh topics ${topic} --until now says whether the missing events are lost\n`);
+  if (missing.length > 0) io.err(`mesh complete ${topic} says whether the missing events are lost\n`);
   for (const trouble of troubles.slice(0, MAX_TROUBLES))
     io.out(`${inWords({ ...trouble, node: title(trouble.node), keeper: title(trouble.keeper) })}\n`);
   if (troubles.length > MAX_TROUBLES)

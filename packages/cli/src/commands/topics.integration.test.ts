@@ -48,9 +48,13 @@ async function overHttp(method: string, path: string, token?: string) {
 }
 
 async function command(...args: string[]) {
-  const { out, err } = await mesh(["topics", ...args, "--json"], {}, node);
+  const { out, err } = await mesh([...args, "--json"], {}, node);
   const isFailure = err.includes("MESH_E_");
-  return isFailure ? linesOf(err, false) : args.includes("--failed") ? linesOf(out, true) : [JSON.parse(out)];
+  return isFailure
+    ? linesOf(err, false)
+    : args.some((word) => /^(--)?failed$/.test(word))
+      ? linesOf(out, true)
+      : [JSON.parse(out)];
 }
 
 interface Way {
@@ -88,13 +92,22 @@ const WAYS: Record<string, Way> = {
     acceptLoss: (topic) => first(overHttp("POST", `${topic}/accept-loss`)),
   },
   command: {
-    status: (topic) => first(command(topic)),
-    failed: (topic, group) => command(topic, "--failed", group),
-    settle: (topic, how, group, event) => command(topic, `--${how}`, group, "--event", event),
-    rewind: (topic, group) => command(topic, "--rewind", group, "--since", "2020-01-01"),
-    forget: (topic, group) => command(topic, "--forget", group),
-    reaches: (topic, name) => first(command(topic, "--until", "now", "--for", name)),
-    acceptLoss: (topic) => first(command(topic, "--accept-loss")),
+    status: (topic) => first(command("topics", topic)),
+    failed: (topic, group) => command("groups", "failed", topic, group),
+    settle: (topic, how, group, event) => command("groups", how, topic, group, "--event", event),
+    rewind: (topic, group) => command("groups", "rewind", topic, group, "--since", "2020-01-01"),
+    forget: (topic, group) => command("groups", "forget", topic, group),
+    reaches: (topic, name) => first(command("complete", topic, "--for", name)),
+    acceptLoss: (topic) => first(command("accept-loss", topic)),
+  },
+  earlier: {
+    status: (topic) => first(command("topics", topic)),
+    failed: (topic, group) => command("topics", topic, "--failed", group),
+    settle: (topic, how, group, event) => command("topics", topic, `--${how}`, group, "--event", event),
+    rewind: (topic, group) => command("topics", topic, "--rewind", group, "--since", "2020-01-01"),
+    forget: (topic, group) => command("topics", topic, "--forget", group),
+    reaches: (topic, name) => first(command("topics", topic, "--until", "now", "--for", name)),
+    acceptLoss: (topic) => first(command("topics", topic, "--accept-loss")),
   },
 };
 
@@ -228,4 +241,26 @@ test("the library, the command and HTTP read the same range of time", async () =
     expect((await ask("GET", `range?until=now&${other}`, tokens.user)).status).toBe(400);
   for (const other of ["--follow", "--last=1", "--since=1h"])
     expect(await mesh(["read", "range", "--until", "2h", other], {}, node)).toMatchObject({ exitCode: 2 });
+});
+
+test.concurrent("mesh groups lists the groups of all topics", async () => {
+  await node.append("parcels", "tea");
+  const work = await node.work("parcels", { group: "packers" }, () => {});
+  const listed = async (...args: string[]) => (await mesh(["groups", ...args], {}, node)).out;
+  await vi.waitFor(async () => expect(await listed()).toMatch(/^parcels +packers +1 +0 +0 /m), PATIENCE);
+  expect(JSON.parse(await listed("parcels", "--json"))).toMatchObject([{ topic: "parcels", name: "packers", done: 1 }]);
+  await work.close();
+});
+
+test.concurrent("commands point out a misspelt topic, and a stored topic in publish", async () => {
+  const errorsOf = async (line: string) => (await mesh(line.split(" "), {}, node)).err;
+  expect(await errorsOf("append invoices --data tea")).not.toContain("hint");
+  const readers = ["read", "table", "topics", "groups", "complete", "accept-loss"].map((name) => `${name} invocies`);
+  for (const line of [...readers, "groups retry invocies fraud", "append invocies --data tea"])
+    expect(await errorsOf(line), line).toContain(
+      "hint: the topic invocies has no events so far; did you mean invoices?",
+    );
+  expect(await errorsOf("read invocies")).toBe("");
+  expect(await errorsOf("append invoice --data tea --json")).toBe("");
+  expect(await errorsOf("publish invoices --data tea")).toContain("use `mesh append invoices`");
 });

@@ -1,5 +1,5 @@
 /**
- * Hands the findings of `mesh topics check` and `mesh archive check` to the node of a data directory. A running node
+ * Hands the findings of `mesh check` and `mesh archive check` to the node of a data directory. A running node
  * repairs them at once. Otherwise they are stored in the directory, and the node repairs them after its next start.
  */
 import { chownSync, statSync } from "node:fs";

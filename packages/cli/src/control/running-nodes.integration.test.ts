@@ -123,8 +123,11 @@ test("a command that changes something does not reach a node by chance", async (
   const env = { XDG_CACHE_HOME: join(cwd, "cache") };
   const [one, two, other] = ["one", "two", "other"].map((name) => join(cwd, name)) as [string, string, string];
   const run = (line: string) => mesh(line.split(" "), { cwd, env });
-  const repairs = ["retry", "discard", "rewind", "forget"].map((flag) => `topics sales --${flag} a`);
-  const changes = ["append sales", "publish sales", "table prices tea --set 1", ...repairs];
+  const repairs = ["retry", "discard", "rewind", "forget"].flatMap((verb) => [
+    `topics sales --${verb} a`,
+    `groups ${verb} sales a${verb === "rewind" ? " --since 2h" : ""}`,
+  ]);
+  const changes = ["append sales", "publish sales", "table prices tea --set 1", "accept-loss sales", ...repairs];
   const forNode = ["client add lamp", "client remove lamp"];
   const refused = { exitCode: 2, out: "" };
 

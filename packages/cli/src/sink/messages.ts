@@ -77,7 +77,7 @@ function textOf(report: SinkReport, { noun, missedIn }: Words): string {
     case "recovered":
       return "the sink works again";
     case "missed":
-      return `the keeper lacks ${count(report.missed)}, deleted or late; ${missedIn} shows this gap and all further gaps. If the events are deleted, the ${noun} is not complete until you run: mesh topics TOPIC --accept-loss`;
+      return `the keeper lacks ${count(report.missed)}, deleted or late; ${missedIn} shows this gap and all further gaps. If the events are deleted, the ${noun} is not complete until you run: mesh accept-loss TOPIC`;
     case "lost":
       if (report.error === undefined) return "no lost event is awaited any more";
       return `${report.error.message}. The sink goes on, and copies these events if they come back.`;

@@ -37,7 +37,7 @@ export interface Client {
    * permission.
    */
   readonly work: readonly string[];
-  /** The topics whose figures the client may see, and whose consumers it may repair, as `mesh topics` does. */
+  /** The topics whose figures the client may see, and whose consumers it may repair, as `mesh groups` does. */
   readonly manage: readonly string[];
   /** What the client may call: `broker/price` is one operation of a node type, and `broker` is all its operations. */
   readonly call: readonly string[];

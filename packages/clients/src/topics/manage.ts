@@ -63,13 +63,13 @@ export function manageRoutes(host: RealHost): readonly Route[] {
         acceptStopped: { about: "With 1, a writer that has stopped cleanly counts as complete.", type: "boolean" },
         wait: { about: "How long to wait for `isComplete`, such as 30s, and at most 10m." },
       },
-      answer: ["The same as `mesh topics NAME --until TIME --json`. Look at `isComplete`.", JSON_TYPE, OBJECT],
+      answer: ["The same as `mesh complete NAME --until TIME --json`. Look at `isComplete`.", JSON_TYPE, OBJECT],
       run: (control, exchange) => completeness(host.clock, control, exchange, timeOf(exchange, "until")),
     },
     {
       ...{ method: "POST", path: "/topics/{topic}/accept-loss", name: "acceptLoss" },
       about: "Gives up the events that no running node has.",
-      answer: ["The same as `mesh topics NAME --accept-loss --json`.", JSON_TYPE, OBJECT],
+      answer: ["The same as `mesh accept-loss NAME --json`.", JSON_TYPE, OBJECT],
       run: (control) => control.acceptLoss(),
     },
     {

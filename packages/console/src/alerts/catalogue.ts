@@ -247,7 +247,7 @@ export const ALERT_RULES = {
     meaning:
       "Events of the topic are missing on this node, and no other node has sent them again. Either the node's files are damaged, or the events' writer no longer has them. A log that the node cannot open counts as one damaged file.",
     advice:
-      "Check the disk, and start the other keepers and writers of the topic. `mesh topics TOPIC --until now` says who may still have the events. The alert survives a restart. It ends when the events are back, or after `mesh topics TOPIC --accept-loss`.",
+      "Check the disk, and start the other keepers and writers of the topic. `mesh complete TOPIC` says who may still have the events. The alert survives a restart. It ends when the events are back, or after `mesh accept-loss TOPIC`.",
     unit: "files",
     raiseAfterMs: 0,
     clearAfterMs: 0,
@@ -279,7 +279,7 @@ export const ALERT_RULES = {
     meaning:
       "Events are waiting for a group, and the group has not finished any event for five minutes. If its workers are still busy with events, the alert waits half an hour instead. A group whose workers are all at offline sites does not raise this alert.",
     advice:
-      "Start a program of the group, or restart the programs that hang. If nobody needs the group any more, remove it with `mesh topics TOPIC --forget GROUP`.",
+      "Start a program of the group, or restart the programs that hang. If nobody needs the group any more, remove it with `mesh groups forget TOPIC GROUP`.",
     unit: "ms",
     raiseAfterMs: 0,
     clearAfterMs: 0,
@@ -290,7 +290,7 @@ export const ALERT_RULES = {
     meaning:
       "A group has used up its retries for these events, and has moved them to its dead-letter topic together with their errors.",
     advice:
-      "Read the errors in the Work tab. Then retry the events there or with `mesh topics TOPIC --retry GROUP`, or dismiss the alert until further events fail.",
+      "Read the errors in the Work tab. Then retry the events there or with `mesh groups retry TOPIC GROUP`, or dismiss the alert until further events fail.",
     unit: "events",
     raiseAfterMs: 0,
     clearAfterMs: 0,

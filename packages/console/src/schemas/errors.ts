@@ -81,7 +81,7 @@ export const CONSOLE_ERRORS = {
   MESH_E_NO_SUCH_ALERT: {
     status: 404,
     what: "there is no alert with this number",
-    hint: "GET /api/alerts lists the current alerts; a resolved alert can be addressed for an hour, and a new console numbers its alerts from 1",
+    hint: "`mesh alerts` and GET /api/alerts list the current alerts; a resolved alert can be addressed for an hour, and a new console numbers its alerts from 1",
   },
   MESH_E_BAD_OTLP: {
     status: 400,

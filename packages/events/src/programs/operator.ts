@@ -132,14 +132,14 @@ export function rewindConsumer(
       throw new MeshError("MESH_E_REFUSED", "a sink or a derive stores its position together with its results");
     const deletedMs = sum.deletedAtMs(key);
     // After the rewind, the group runs some of its failed events again. Discard their dead letters, or a later
-    // `--retry` would run those events once more.
+    // `retry` would run those events once more.
     if (kind === "group")
       await records.forEachFailed((event) => {
         if (lacks(done, event.headers[FAILED_HEADER.id])) event.addTo(again);
       });
     let progress: Progress = { position: new GroupPosition(done) };
     if (storedKind === "group" && before !== undefined) {
-      // An earlier version of `--forget` leaves this record behind.
+      // An earlier version of `forget` leaves this record behind.
       const found = (await records.sum("rewound")).get(recordKey("rewound", change.group));
       const saved = found !== undefined && found.begunMs > deletedMs ? found : undefined;
       if (isMovedBack(before, done))

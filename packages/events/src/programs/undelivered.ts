@@ -1,5 +1,5 @@
 /**
- * Finds the consumers of a topic that have not finished all events up to a time, for `mesh topics --until`. It compares
+ * Finds the consumers of a topic that have not finished all events up to a time, for `mesh complete`. It compares
  * each consumer's stored position with the events themselves, so later events hold nothing up. Like `operator.ts`, it
  * uses the same API as any other program, and needs only the right to read the topic.
  */

@@ -211,7 +211,7 @@ function workerToJson({ name, node, graceMs = 0, brokenAs }: WorkerRef): readonl
  * Decodes the state record of a group or named reader. Returns undefined if the JSON is not such a record, or if `gate`
  * refuses one of the record's positions.
  *
- * The field `begun` is the time at which the group was created. Records from `mesh topics --retry` lack this field, so
+ * The field `begun` is the time at which the group was created. Records from `mesh groups retry` lack this field, so
  * it defaults to `changedAtMs`. A record can also hold a separate position for each key whose jobs have fallen far
  * behind. These positions are ignored if they are too large, or if `mayPark` is false.
  */

@@ -7,13 +7,13 @@
  * |---|---|---|
  * | `group/fraud` | the group's leader | the events that are done, and the workers |
  * | `alone/<hash>` | the keeper that grants a mesh-wide lock | the nodes that hold the lock or wait for it |
- * | `again/fraud` | `mesh topics --retry` | the failed events that have to run again, and those that are discarded |
- * | `rewound/fraud` | `mesh topics --rewind` | the events that the group had done before it was rewound |
+ * | `again/fraud` | `mesh groups retry` | the failed events that have to run again, and those that are discarded |
+ * | `rewound/fraud` | `mesh groups rewind` | the events that the group had done before it was rewound |
  * | `reader/billing` | the node that reads | the events that are done |
  * | `reader/kafka-…` | a node with a Kafka port | the events that a group has committed there (`kafka-progress.ts`) |
  * | `reader/sink-…`, `reader/derive-…` | a sink or a `derive` | a copy of its position (`published-progress.ts`) |
  * | `reader/webhook-…` | the sink of a webhook | its position, and the dead letters that it has sent again |
- * | `missed-group/fraud`, `missed-reader/billing` | `mesh topics --accept-loss` | the deleted events that the consumer may lack (`missed-events.ts`) |
+ * | `missed-group/fraud`, `missed-reader/billing` | `mesh accept-loss` | the deleted events that the consumer may lack (`missed-events.ts`) |
  * | `reader/billing/7`, `group/fraud/7` | the writer of the whole record | an incremental update (`record-chain.ts`) |
  *
  * An event without a body deletes the group or reader. Events that a program appends to `mesh.groups.sales` are

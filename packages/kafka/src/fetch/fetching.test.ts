@@ -294,7 +294,7 @@ test.each(["repaired", "accepted"])("a fetch that finds damage waits until the l
       await damageText(mesh, "office", "sales", "sale-10.");
       expect(await consumer.fetch(0)).toMatchObject({ errorCode: 0, values: values.slice(0, 10), next: 10 });
       expect(await timed(mesh, consumer.fetch(10))).toMatchObject({ errorCode: 56, bytes: 0, tookMs: 500 });
-      expect(consumer.port.lines.join()).toContain("mesh topics sales --accept-loss");
+      expect(consumer.port.lines.join()).toContain("mesh accept-loss sales");
       expect((await consumer.read(11)).values).toEqual(values.slice(11));
       const waiting = consumer.fetch(10, { maxWaitMs: 120_000 });
       if (ending === "repaired") mesh.start("spare");

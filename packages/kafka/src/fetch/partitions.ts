@@ -53,7 +53,7 @@ export function checkPartition({ name, ledger }: OpenTopic, partition: number, e
 export const lostEvents = ({ topic }: OpenTopic): Refusal =>
   new Refusal(
     ErrorCode.KAFKA_STORAGE_ERROR,
-    `this node has lost events, and consumers wait for them; start a keeper that has them, or give them up with mesh topics ${topic.name} --accept-loss`,
+    `this node has lost events, and consumers wait for them; start a keeper that has them, or give them up with mesh accept-loss ${topic.name}`,
   );
 
 /** Logs why a partition cannot be read, and returns the code for the client. */

@@ -10,7 +10,7 @@ export interface TopicControlOptions {
 }
 
 /**
- * The methods of `node.topic(name)` do what `mesh topics NAME` does, with the rights of this node. The argument `group`
+ * The methods of `node.topic(name)` do what the commands for a topic do, with the rights of this node. The argument `group`
  * names a consumer as that command lists it: a group, a named reader, a sink's target, a derived topic, a Kafka group or
  * a `$share/…` filter. A method rejects with MESH_E_BAD_OPTION if the topic has no such consumer, and with
  * MESH_E_NO_CANDIDATE if no node keeps the topic.

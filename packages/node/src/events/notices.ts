@@ -68,8 +68,8 @@ export function showNotice(node: Reporter, notice: Notice): void {
     case "missing-events": {
       const { topic, count } = notice;
       const why = `${name} misses ${count === 1 ? "1 event" : `${count} events`} of ${topic}, and no other node has sent them`;
-      const command = `mesh topics ${parseTopicKey(topic).name}`;
-      const hint = `\`${command} --until now\` says who may still have them, and \`${command} --accept-loss\` gives them up`;
+      const own = parseTopicKey(topic).name;
+      const hint = `\`mesh complete ${own}\` says who may still have them, and \`mesh accept-loss ${own}\` gives them up`;
       return void warnOnce(
         `missing ${name} ${topic} ${count}`,
         new MeshError("MESH_E_EVENTS_LOST", why, { hint, summary: "events are missing" }),

@@ -84,7 +84,7 @@ const isAwaitedLoss = ({ isAwaited, reason }: BehindConsumer): boolean => isAwai
 function lostError({ topic, behind }: TopicCompleteness): MeshError {
   const { kind, name } = behind.find(isAwaitedLoss)!;
   return new MeshError("MESH_E_EVENTS_LOST", `events of ${topic} were deleted before the ${kind} ${name} got them`, {
-    hint: `to go on without the events, run \`mesh topics ${topic} --accept-loss\``,
+    hint: `to go on without the events, run \`mesh accept-loss ${topic}\``,
   });
 }
 

@@ -20,7 +20,8 @@ const shownNameOf = ({ name, kafka, sink, derive, kind, filter }: GroupFigures):
 /** Resolves with the consumer that the repair names. Rejects if there is none, or if the repair does not apply to it. */
 export async function consumerFor({ node, mesh, topic }: TopicAt, repair: Repair): Promise<GroupFigures> {
   const { action, name } = repair;
-  if (isLeaf(node)) throw new MeshError("MESH_E_LEAF", `it takes no part in groups; use --${action} on a full member`);
+  if (isLeaf(node))
+    throw new MeshError("MESH_E_LEAF", `it takes no part in groups; use \`mesh groups ${action}\` on a full member`);
   await untilKept(node, mesh, topic);
   const { answers } = await askForStatus(node, node.directory.entries({ mesh }), topic);
   if (!answers.some(({ status }) => status.keeps))
@@ -63,11 +64,11 @@ export async function applyRepair(
   const count = await changeGroup(node, { mesh, topic, group: name }, { action, kind, event, sinceMs });
   if (count > 0 || event === undefined) return count;
   const why = `no event with the id ${event} waits as failed in the group ${name}`;
-  throw refusal("MESH_E_BAD_OPTION", why, `mesh topics ${topic} --failed ${name} lists the ids`);
+  throw refusal("MESH_E_BAD_OPTION", why, `mesh groups failed ${topic} ${name} lists the ids`);
 }
 
 /**
- * The offsets of a Kafka group are stored at its port, and the mesh has only a report of them. `--forget` removes the
+ * The offsets of a Kafka group are stored at its port, and the mesh has only a report of them. `forget` removes the
  * report of a port that no longer runs. Every other change needs Kafka's tools.
  */
 function checkKafkaGroup({ kafka }: GroupFigures, { action, sinceMs = 0 }: Repair): void {

@@ -141,7 +141,7 @@ export interface PausingJob {
   readonly attempt: number;
   readonly leftMs: number;
   /**
-   * True if the job had no retry left. It may be a dead letter by now, whose `--retry` must not wait. So the pause counts
+   * True if the job had no retry left. It may be a dead letter by now, whose `retry` must not wait. So the pause counts
    * only if the job is still assigned to the worker.
    */
   readonly isLast?: boolean;
@@ -214,7 +214,7 @@ export interface GroupResult {
   readonly isDeferred?: boolean;
   /** With an error: true if the job is to be dead-lettered without further attempts. */
   readonly isFinal?: boolean;
-  /** With `isFinal`: the job's `letterId`, so that the result cannot end a later `--retry` of the same event. */
+  /** With `isFinal`: the job's `letterId`, so that the result cannot end a later `retry` of the same event. */
   readonly letterId?: string;
 }
 

@@ -25,7 +25,7 @@ export async function retry(world: World, node: VirtualNode, topic: string, grou
 }
 
 /**
- * Simulates `mesh topics --forget`. Resolves with false if the command refuses, because the group is unknown or has
+ * Simulates `mesh groups forget`. Resolves with false if the command refuses, because the group is unknown or has
  * workers.
  */
 export async function forget(world: World, node: VirtualNode, topic: string, group: string): Promise<boolean> {

@@ -51,7 +51,7 @@ export class JobJudge {
   readonly #faults: Fault[] = [];
   readonly #lastOfKey = new Map<string, Job>();
   readonly #attemptOfKey = new Map<string, Attempt>();
-  /** After an operator's `--retry`, jobs run out of order and without pauses. */
+  /** After an operator's `retry`, jobs run out of order and without pauses. */
   isRetrying = false;
 
   constructor(mesh: VirtualMesh) {

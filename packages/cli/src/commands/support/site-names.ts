@@ -52,8 +52,9 @@ export const rosterAt =
   };
 
 /** The rosters that a console's command can see. If the command runs inside a node, that node asks the keepers. */
-export function rosterFor(context: CommandContext, options: ClientOptions): Roster {
-  if (context.node !== undefined) return rosterAt(context.node);
+export function rosterFor(context: CommandContext, options: ClientOptions & { readonly mesh?: unknown }): Roster {
+  const { mesh } = options;
+  if (context.node !== undefined) return rosterAt(context.node, typeof mesh === "string" ? mesh : undefined);
   return async (purpose) => {
     const ask = () => clientOf(context, options).call("GET /api/sites", {}, { timeoutMs: WAIT_MS[purpose] });
     try {

@@ -23,7 +23,7 @@ export function useTopic<T>(
 ): Promise<T> {
   const hintAndWork = async (node: MeshNode, mesh: string) => {
     const meant = flags.json ? undefined : await meantTopic(node, mesh, topic).catch(() => undefined);
-    if (meant !== undefined) context.io.err(`hint: ${topic} is a new topic; did you mean ${meant}?\n`);
+    if (meant !== undefined) context.io.err(`hint: the topic ${topic} has no events so far; did you mean ${meant}?\n`);
     return work(node, mesh);
   };
   return useNode(context, flags, hintAndWork, memberType);

@@ -200,7 +200,7 @@ class Connection implements SinkConnection {
     await this.#ledger.deadLetter(job, errorOf(answer));
     const [topic, { name }] = [this.#host.topic.name, this.#settings];
     this.#warn(
-      `the receiver answered ${answer.status}, so the event ${job.id} is a dead letter; mesh topics ${topic} --failed ${name} lists all of them, and --retry ${name} sends them again`,
+      `the receiver answered ${answer.status}, so the event ${job.id} is a dead letter; mesh groups failed ${topic} ${name} lists all of them, and mesh groups retry ${topic} ${name} sends them again`,
     );
   }
 

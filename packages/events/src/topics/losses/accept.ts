@@ -1,4 +1,4 @@
-/** Asks nodes to accept the loss of a topic's events, for `mesh topics NAME --accept-loss`. */
+/** Asks nodes to accept the loss of a topic's events, for `mesh accept-loss NAME`. */
 
 import type { MeshError } from "@meshwork/base";
 import { type Loss, type Period, Position } from "@meshwork/log";

@@ -1,5 +1,5 @@
 /**
- * `mesh topics check` and `mesh archive check` tell a node where they have found damage. The node takes a finding only
+ * `mesh check` and `mesh archive check` tell a node where they have found damage. The node takes a finding only
  * as a hint: it reads the file or object itself before it repairs anything. If no node runs, the command stores its
  * findings in the file `findings` of the data directory, and the node works through that file after its next start.
  */
