@@ -18,10 +18,15 @@ export function parseCsv(given: string): { readonly separator: string; readonly 
   const [hint = "", hinted] = /^"?sep=([\t;,|])[^\r\n]*/i.exec(given) ?? [];
   const text = given.slice(hint.length).replace(/\r\n?/g, "\n");
   const separator = hinted ?? /^key([\t;,|])/.exec(text)?.[1] ?? likeliestSeparator(text);
-  return { separator, rows: [...rowsOf(text, separator)] };
+  const rows = [...rowsOf(text, separator)];
+  for (const { cells } of rows) while (cells.at(-1) === "") cells.pop();
+  return { separator, rows };
 }
 
-/** Returns the separator that gives the most rows with the same number of cells. */
+/**
+ * Returns the separator that splits the most rows. The rows need not have the same width: a last column may be optional,
+ * whereas a decimal comma splits each row into exactly two cells.
+ */
 function likeliestSeparator(text: string): string {
   const scores = SEPARATORS.map((separator) => {
     const widths: number[] = [];
@@ -30,20 +35,19 @@ function likeliestSeparator(text: string): string {
     } catch {
       // A wrong separator makes quotes look broken. The rows before that place still count.
     }
-    return commonest(widths.filter((width) => width > 1)).count;
+    return widths.filter((width) => width > 1).length;
   });
   return SEPARATORS[scores.indexOf(Math.max(...scores))]!;
 }
 
 /** Returns the most frequent number. Of equally frequent numbers, the largest wins. */
-export function commonest(numbers: readonly number[]): { readonly value: number; readonly count: number } {
+export function commonest(numbers: readonly number[]): number {
   const counts = new Map<number, number>();
   for (const value of numbers) counts.set(value, (counts.get(value) ?? 0) + 1);
-  const [value, count] = [...counts].sort((one, other) => other[1] - one[1] || other[0] - one[0])[0] ?? [0, 0];
-  return { value, count };
+  return [...counts].sort((one, other) => other[1] - one[1] || other[0] - one[0])[0]?.[0] ?? 0;
 }
 
-function* rowsOf(text: string, separator: string): Generator<CsvRow> {
+function* rowsOf(text: string, separator: string): Generator<{ line: number; cells: string[] }> {
   const cell = new RegExp(`(?: *"([^"]*(?:""[^"]*)*)" *|(?! *")([^${separator}\\n]*))([${separator}\\n]|$)`, "y");
   for (let line = 1; cell.lastIndex < text.length; line++) {
     const row = { line, cells: [] as string[] };
@@ -56,8 +60,7 @@ function* rowsOf(text: string, separator: string): Generator<CsvRow> {
       row.cells.push((quoted?.replaceAll('""', '"') ?? plain!).trim());
       end = match[3];
     }
-    while (row.cells.at(-1) === "") row.cells.pop();
-    if (row.cells.length > 0) yield row;
+    if (row.cells.some(Boolean)) yield row;
   }
 }
 

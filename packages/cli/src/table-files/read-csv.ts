@@ -79,7 +79,7 @@ export function readCsv(text: string, options: ReadOptions): Entry[] {
 /** Finds the row that names the columns. Narrower rows above it, such as a title, are skipped. */
 function layoutOf(all: readonly CsvRow[], { keyColumn, current, note }: ReadOptions) {
   const keyIn = (cells: readonly string[]) => cells.findIndex((cell) => isSameName(textIn(cell), keyColumn ?? "key"));
-  const width = commonest(all.map(({ cells }) => cells.length).filter((length) => length > 1)).value;
+  const width = commonest(all.map(({ cells }) => cells.length).filter((length) => length > 1));
   const at = all.findIndex(
     ({ cells }) => cells.filter(Boolean).length > 1 && (cells.length >= width || keyIn(cells) >= 0),
   );

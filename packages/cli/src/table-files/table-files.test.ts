@@ -36,6 +36,13 @@ test.each<[string, Options, string]>([
     '{"a":{"name":"x\\n\\"y\\"","zip":"01067","new":true},"b":{"zip":"75001"}}',
   ],
   ["id;price;stock\na;3,5;1.200", {}, '{"a":{"price":3.5,"stock":1200}}'],
+  [
+    "id;price;note\na;3,5;\nb;4,2\nc;1,5;old",
+    {},
+    '{"a":{"price":3.5},"b":{"price":4.2},"c":{"price":1.5,"note":"old"}}',
+  ],
+  ["Prices, May;\na;3,5\nb;4,2", {}, '{"a":3.5,"b":4.2}'],
+  ["id,tags\na,x;y\nb,x;z", {}, '{"a":"x;y","b":"x;z"}'],
   ["id;price\na;1.200", { decimal: "point" }, '{"a":1.200}'],
   ["id,price\na,-$3\nb,$-.5", {}, '{"a":-3,"b":-0.5}'],
   ["id,code\na,1\nb,x", { text: ["Code"] }, '{"a":"1","b":"x"}'],
