@@ -1,4 +1,5 @@
 /** The alert rules for topics that have lost keepers, and for a mesh that has lost its issuers. */
+import { SITES_TOPIC } from "@meshwork/protocol";
 import type { Facts, IssuerFacts, KeptTopicFacts, LostKeeperFacts } from "./facts.js";
 import { listOf, type Verdict, verdict } from "./verdict.js";
 
@@ -17,7 +18,7 @@ const NO_JOINING = "so no new node can join";
 /**
  * Other alerts already report a keeper that has died without an allowance (M012), and a topic without any keeper
  * (M028). In these cases, this rule raises no further alert. But M028 is only a warning, which is too little for a
- * last keeper that has vanished.
+ * last keeper that has vanished. M028 also leaves out the roster.
  */
 export function judgeLostKeeper({ id, name, mesh, why, topics, forMs }: LostKeeperFacts, facts: Facts): Verdict {
   const subject = `${mesh}/${id} ${why}`;
@@ -25,7 +26,9 @@ export function judgeLostKeeper({ id, name, mesh, why, topics, forMs }: LostKeep
   if (first === undefined) return verdict("M035", subject, { name, mesh }, { value: 0, ageMs: 0 }, 0, "good", "");
   const isReported =
     facts.deaths.some((death) => death.id === id) ||
-    (!facts.vanished?.has(id) && topics.every(({ left }) => left === 0));
+    (!facts.vanished?.has(id) &&
+      topics.every(({ left }) => left === 0) &&
+      topics.some(({ topic }) => topic !== SITES_TOPIC));
   const counts = topics.map(
     ({ topic, left, before }) => `${topic === "*" ? "all topics have" : `${topic} has`} ${left} of ${before} keepers`,
   );

@@ -249,6 +249,17 @@ test("a keeper that restarts without its topics is missed until another keeper h
   expect(await pass(1_000)).toEqual([expect.stringContaining("resolved")]);
 });
 
+test("the last keeper of the roster is missed, because no site can be reported as silent without it", async () => {
+  const keeper = nodeOf("office", 1, "sales", "mesh.sites");
+  const { node, pass } = start(new FakeNode([keeper, hub, till]), { [depot.id]: { state: "retired" } });
+  await pass(0);
+  node.update(nodeOf("office", 1, "sales"));
+  await pass(1_000);
+  expect(await pass(60_000)).toEqual([expect.stringContaining("mesh.sites has 0 of 1 keepers")]);
+  node.update(keeper);
+  expect(await pass(1_000)).toEqual([expect.stringContaining("resolved")]);
+});
+
 test("without a roster, a keeper is missed until another one replaces it", async () => {
   const keepers = [6, 7, 8].map((seed) => nodeOf("store", seed, "sales"));
   const { node, pass } = start(new FakeNode(keepers.slice(0, 2)));
