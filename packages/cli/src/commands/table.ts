@@ -86,7 +86,7 @@ async function openTable(node: MeshNode, mesh: string, topic: string): Promise<V
     // `stored` was opened from disk, without waiting for a keeper. Open the table again in the normal way, which waits
     // briefly for a keeper if the node is still joining its mesh. The second call succeeds even without a keeper,
     // because the table is already open.
-    if (stored.size > 0) return await node.table(topic, { mesh });
+    if (stored.size > 0 || stored.staleSinceMs) return await node.table(topic, { mesh });
   } finally {
     await stored.close();
   }
