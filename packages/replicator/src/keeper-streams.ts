@@ -241,7 +241,7 @@ interface KeeperAnswer {
  */
 async function answerOf(
   channel: Channel,
-  { position, key, share, live, timeoutMs }: Reading,
+  { position, key, share, live, timeoutMs, onChunk }: Reading,
   { options, frameCounts }: Replicator,
   reception: Reception | undefined,
 ) {
@@ -262,7 +262,7 @@ async function answerOf(
   };
   const ended = readAnswer(channel, {
     reception,
-    onChunk: live ? undefined : reportProgress,
+    onChunk: live ? onChunk : reportProgress,
     seen: ({ position, skipped, dropped, takenEveryMs, losses: encoded = new Uint8Array(0) }) => {
       const losses = decodeLosses(encoded);
       onSeen({

@@ -41,6 +41,8 @@ export interface Reading extends Pacing {
    * to keepers.
    */
   readonly untaken?: (() => number) | undefined;
+  /** A live read calls this whenever bytes arrive from a keeper, even if they complete no event. */
+  readonly onChunk?: (() => void) | undefined;
   /** If true, the program does not count as a reader of the topic, and keepers do not record its progress. */
   readonly looks?: boolean | undefined;
   /** The read returns only events whose keys match this filter. */

@@ -11,6 +11,7 @@
  *    A node counts as its own keeper only if the rules allow that.
  * 5. When a loss ends, its events have either come back or been given up. Another attempt finds out which.
  * 6. `currentAtMs` advances with each successful read, and while the table is current and its keepers are heard.
+ *    While events arrive, further events may wait behind them, so it advances only to the time of the last event.
  *
  * An `OpenTable` owns this class and ends it through the abort signal. At most one attempt is active.
  */
@@ -81,6 +82,10 @@ export class CatchUp {
   /** True if the next attempt must read from the keepers, even if an earlier read has ended meanwhile. */
   #mustRead = false;
   #mayHaveLimits = true;
+  /** Whether the live read has got bytes since the last check of the keepers' contact. */
+  #isReceiving = false;
+  /** The time of the live read's last event. */
+  #lastEventMs = 0;
   #retryMs = FIRST_RETRY_MS;
   #cancelTimer: (() => void) | undefined;
 
@@ -130,7 +135,8 @@ export class CatchUp {
     const stopWatchingRules = topics.rules.onChange(onChange);
     const contact = new KeeperContact(topics, topic);
     const stopSampling = every(topics.host.clock, CONTACT_MS, () => {
-      const heardAtMs = contact.sample();
+      const heardAtMs = Math.min(contact.sample(), this.#isReceiving ? this.#lastEventMs : Number.POSITIVE_INFINITY);
+      this.#isReceiving = false;
       // The minimum corrects a time from before the clock was set back.
       const latestMs = Math.min(Math.max(this.currentAtMs, heardAtMs), topics.host.clock.wallMs());
       if (this.isCurrent) this.currentAtMs = latestMs;
@@ -170,8 +176,14 @@ export class CatchUp {
     }
   }
 
-  /** Call this when the table has got new events. */
-  onEvents(): void {
+  /** Call this when the live read has got bytes from a keeper. */
+  onChunk(): void {
+    this.#isReceiving = true;
+  }
+
+  /** Call this when the live read has got new events. */
+  onEvents(lastEventMs: number): void {
+    this.#lastEventMs = lastEventMs;
     if (this.#mayHaveLimits) this.#beginAfter(CHECK_MS);
   }
 

@@ -55,6 +55,27 @@ test("a followed table opens with what its node has appended offline", () =>
     expect(await useOnce(till)).toBe(3);
   }));
 
+test.each([
+  ["one large value", 1, 50_000],
+  ["many small values", 50, 1_000],
+])("an offline table is not dated after a change that waited behind %s", (_, count, bytes) =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = [mesh.start("office", { keep }), mesh.start("till")];
+    const table = await till.table("prices");
+    await mesh.sleep(20_000);
+    mesh.linkOf(office, till).bytesPerMs = 1;
+    for (let at = 0; at < count; at++) await office.append("prices", "x".repeat(bytes), { key: `${at}` });
+    await setTea(office, 2);
+    const setAtMs = office.host.clock.wallMs();
+    await mesh.sleep(30_000);
+    mesh.split("till");
+    await mesh.until(() => !table.isCurrent);
+    expect(table.get("tea")).toBeUndefined();
+    expect(table.staleSinceMs).toBeLessThanOrEqual(setAtMs);
+    expect(table.staleSinceMs).toBeGreaterThan(setAtMs - 15_000);
+  }),
+);
+
 test("the changes that a full disk has refused reach the file when the disk has room", () =>
   VirtualMesh.test(async (mesh) => {
     const [office, till] = [mesh.start("office", { keep }), mesh.start("till")];

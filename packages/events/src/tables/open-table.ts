@@ -233,9 +233,9 @@ export class OpenTable {
     // can fix.
     const take = (events: readonly ReadEvent[]) => {
       this.#take(events, events.at(-1)!);
-      this.#catchUp.onEvents();
+      this.#catchUp.onEvents(events.at(-1)!.time);
     };
-    const query = { ...this.#query, ...this.#watchingLoss };
+    const query = { ...this.#query, ...this.#watchingLoss, onChunk: () => this.#catchUp.onChunk() };
     await follow(this.#topic, query, take, { clock: this.#host.clock }).catch((refusal) => this.fail(refusal));
   }
 

@@ -44,6 +44,8 @@ export interface ReadQuery extends Pacing {
    * the lost events that the read lacks, and is undefined if it lacks none.
    */
   readonly onLoss?: ((error: MeshError | undefined) => void) | undefined;
+  /** A live read calls this whenever bytes arrive from a keeper, even if they complete no event. */
+  readonly onChunk?: (() => void) | undefined;
   /**
    * If true, a read with `from: "disk"` waits for the repair of lost events, as every other read does. The options
    * `failsOnLoss` and `onLoss` imply this option.

@@ -193,6 +193,7 @@ export class Readings {
         beginning: last === undefined && sinceMs === undefined ? undefined : { last, sinceMs },
         end: untilMs === undefined ? undefined : { untilMs, skipped: new Position(position.incarnations) },
         key: query.key,
+        onChunk: query.onChunk,
         includeExpired: query.includeExpired,
         isLazy: query.isLazy,
         offset: query.offset,
