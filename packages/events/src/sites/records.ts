@@ -18,7 +18,7 @@ import { isNodeId } from "@meshwork/base";
 import { writerOf } from "@meshwork/log";
 import { isNodeType, isOperationName, isSiteLabel, RECORD_LIMITS, SITE_LIMITS } from "@meshwork/protocol";
 import type { Expectation } from "../api/site-types.js";
-import { outagesIn, type PastOutage } from "./outages.js";
+import { outagesIn, type StoredOutages } from "./outages.js";
 
 /** What one witness knows of one site. All times are by the clock of the witness. */
 export interface Contact {
@@ -45,7 +45,7 @@ export interface Contact {
   readonly cameMs: number;
   readonly lastMs: number;
   /** The latest outages that have ended. Witnesses of earlier versions do not record them. */
-  readonly outages?: readonly PastOutage[] | undefined;
+  readonly outages?: StoredOutages | undefined;
 }
 
 export interface Heartbeat {

@@ -54,6 +54,35 @@ describe("the roster", () => {
       expect(Math.abs(crashed.lastContactMs - offAtMs)).toBeLessThan(15_000);
     }));
 
+  test("keeps a site's last outages, and those of its keeper, through restarts of the keeper", () =>
+    VirtualMesh.test(async (mesh) => {
+      const [office, till] = await started(mesh, "till");
+      const [van] = addMembers(office, 1);
+      const outagesOf = async (keeper: VirtualNode, id: string) => {
+        const body = Buffer.from(JSON.stringify({ ask: "outages", id }));
+        const reply = await till.host.network.request(keeper.id, TOPIC_OPERATIONS.sites, body);
+        return JSON.parse(Buffer.from(reply).toString()).result;
+      };
+      const beganMs: number[] = [];
+      for (let count = 0; count < 22; count++) {
+        beganMs.push(Math.floor(nowOf(office) / 1_000) * 1_000);
+        office.members.remove(van!.id, count % 2 === 0 ? "dead" : "left", 0);
+        await mesh.sleep(1_000);
+        office.members.learn(van!, 0);
+      }
+      await office.close();
+      const second = mesh.start("office");
+      await mesh.sleep(2 * MINUTE);
+      second.crash();
+      const third = mesh.start("office");
+      await listEachOther(mesh, third, till);
+      const { site, keeper } = await outagesOf(third, van!.id);
+      const outages = beganMs.map((fromMs, at) => ({ fromMs, toMs: fromMs + 1_000, isClean: at % 2 === 1 })).slice(-20);
+      expect(site).toEqual({ sinceMs: outages[0]!.fromMs, outages });
+      expect(keeper.outages.at(-1)).toMatchObject({ isClean: false });
+      expect((await outagesOf(third, till.id)).site.outages).toEqual([]);
+    }));
+
   test("is at most an hour off after its keeper has crashed, and never claims a contact that was not", () =>
     VirtualMesh.test(async (mesh) => {
       const [office, till] = await started(mesh, "till");

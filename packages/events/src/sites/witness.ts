@@ -235,7 +235,7 @@ export class Witness {
     const cameMs = stays ? known.cameMs : Math.max(nowMs, retiredMs + 1);
     const times = { firstMs: known?.firstMs ?? nowMs, cameMs, lastMs: nowMs };
     const facts = { id, type, version, label, keeps, hasArchive, isLeaf, ...pass };
-    const past = absence === undefined ? known?.outages : withOutage(known?.outages, { ...absence, toMs: nowMs });
+    const past = known && absence ? withOutage(known, { ...absence, toMs: nowMs }) : known?.outages;
     const outages = this.#store.roster.bytes < OUTAGES_BYTES ? past : undefined;
     if (isSame || this.#note(site, { ...facts, state: "present", ...times, outages })) this.#seen.add(site);
   }
@@ -250,8 +250,7 @@ export class Witness {
 
   /** Returns the outages of a site as this keeper has seen them. Without a site, returns this keeper's own outages. */
   outagesOf(site = this.#self): OutageHistory {
-    const contact = this.#store.roster.bytes < OUTAGES_BYTES ? this.#contactOf(site) : undefined;
-    return historyOf(contact?.outages, contact?.firstMs ?? this.#nowMs());
+    return historyOf(this.#contactOf(site) ?? { cameMs: this.#nowMs() });
   }
 
   #depart(id: string, state: Contact["state"], silentMs: number): void {
