@@ -1,8 +1,8 @@
-/** Defines a leaf's handlers for the requests that its home sends. */
+/** Defines a leaf's handlers for the requests that its home and the console send. */
 import { isSocketAddress } from "@meshwork/base";
 import { LEAF_DIAL, LEAF_OPERATIONS, LEAF_STATUS, LEAF_STATUS_REPLY } from "@meshwork/protocol";
 import { CloseCode } from "@meshwork/transport";
-import type { Handler, IncomingRequest } from "../api/types.js";
+import type { Handler, IncomingRequest, NodeStats } from "../api/types.js";
 import type { Leaf } from "./leaf.js";
 import type { LeafParts } from "./leaf-parts.js";
 import { statusMessage } from "./proofs.js";
@@ -14,9 +14,14 @@ export function leafHandlers(
   { identity, transport, liveness }: LeafParts,
   leaf: Leaf,
   status: AnswerStatus,
+  readStats: () => NodeStats,
 ): Readonly<Record<string, Handler>> {
   return {
     [LEAF_OPERATIONS.news]: () => leaf.visitAgain(),
+    [LEAF_OPERATIONS.usage]: () => {
+      const { uptimeMs, disk, leaf: { sentBytes, receivedBytes, bytesPerMonth } = {} } = readStats();
+      return { body: JSON.stringify({ uptimeMs, disk, sentBytes, receivedBytes, bytesPerMonth }) };
+    },
     [LEAF_OPERATIONS.dial]: async ({ body }) => {
       const { id, addresses, relayUrl } = LEAF_DIAL.decode(body);
       // The member `id` has no connection to this leaf, and asks through the leaf's home to be dialled. If the leaf

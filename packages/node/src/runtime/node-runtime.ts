@@ -226,7 +226,7 @@ export class NodeRuntime implements MeshNode, PartRuntime {
     const status = this.events.peerHandlers.requests[TOPIC_OPERATIONS.status]!;
     if (leaf === undefined) this.#leaves.open(this.#handlers, this.#streams);
     else
-      for (const [operation, handler] of Object.entries(leafHandlers(leafParts, leaf, status)))
+      for (const [operation, handler] of Object.entries(leafHandlers(leafParts, leaf, status, () => this.stats())))
         this.#handlers.register(operation, handler);
 
     // Create the components that answer peers' queries about this node.
@@ -467,10 +467,7 @@ export class NodeRuntime implements MeshNode, PartRuntime {
     this.#guardOpen();
     checkInterval(options.intervalMs);
     checkedSignal(options.signal);
-    const { transport } = this.#components;
-    // No directory lists a leaf, but a request leaves a connection to it open for a while.
-    const id = typeof target === "string" && transport.isConnected(target) ? target : this.#finder.listed(target).id;
-    return watchStats(transport, id, options);
+    return watchStats(this.#components.transport, this.#finder.listed(target).id, options);
   }
 
   async directoryOf(target: Target, options?: RequestOptions): Promise<readonly RemoteDirectoryEntry[]> {
