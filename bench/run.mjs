@@ -37,6 +37,7 @@ const LONG = [
   "nats",
   "networks",
   "nodes",
+  "overview",
   "parquet",
   "relay",
   "sink",

@@ -254,6 +254,16 @@ export const SECTIONS = {
         ["a leaf with `syncEveryMs: 60_000` and the mount option `commit=60`", "% B", "leafBytesEach.eachMinuteLateCommit"],
       ],
     },
+    overview: {
+      title: "The console's overview",
+      setup: "One keeper is the home of 1,000 leaves, which have written to three topics.",
+      rows: [
+        ["time until a new browser shows the overview", "% ms p50, at most %2 ms", "shownP50Ms", "shownMaxMs"],
+        ["the keeper's CPU without a page, and with an open page", "% and %2 cores", "closedCores", "openCores"],
+        ["the keeper's CPU time for asking all leaves, once an hour", "% s", "roundSeconds"],
+        ["what an open page costs the keeper, over an hour", "% cores", "pageCores"],
+      ],
+    },
     sites: {
       title: "The roster of sites",
       setup: "3,000 sites come and go for one simulated day.",
