@@ -108,7 +108,7 @@ test("without the office the sites are unknown, and after a restart of all the t
   await first.getByTestId("roster-unknown").waitFor();
   await screenshot(first, "sites-unknown");
   await show(first, "overview");
-  await expect.poll(() => textOf(first, "totals")).toContain("Sites online–unknown");
+  await expect.poll(() => textOf(first, "totals")).toMatch(/Sites online–unknown.*–no keeper answers/);
   await show(first, "nodes");
   await expect.poll(() => textOf(first, "sites-missing")).toBe("unknown");
   const { alerts } = (await shop.api("/api/alerts")) as AlertList;

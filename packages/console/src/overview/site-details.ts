@@ -5,12 +5,12 @@
  * `ConsoleModel` owns this object. It holds the answers about the `MAX_SITES` sites whose pages were last open, and asks
  * only while a page calls `of`.
  */
-import { forEachLimited, MeshError, setNewest } from "@meshwork/base";
+import { forEachLimited, setNewest } from "@meshwork/base";
 import { writerOf } from "@meshwork/log";
-import type { NodeStats, Site } from "@meshwork/node";
-import { TOPIC_OPERATIONS, type TopicActivity, type TopicFigures } from "@meshwork/protocol";
+import type { Site } from "@meshwork/node";
+import { LEAF_OPERATIONS, TOPIC_OPERATIONS, type TopicActivity, type TopicFigures } from "@meshwork/protocol";
 import type { SiteDetail } from "../schemas/api-types.js";
-import { areStats, topicFiguresOf } from "../schemas/member-answers.js";
+import { topicFiguresOf, Usage } from "../schemas/member-answers.js";
 import type { RosterCopy } from "../sites/roster-copy.js";
 import { topicViews } from "../topics/topic-views.js";
 import { type Asker, askActivity, askOutages } from "./keeper-questions.js";
@@ -22,7 +22,7 @@ const MAX_TOPICS = 20;
 const PARALLEL_TOPICS = 4;
 const EVERY_MS = 4_000;
 /** A leaf's uplink may be metered, and each question costs it a new connection. */
-const LEAF_EVERY_MS = 600_000;
+const LEAF_EVERY_MS = { answered: 600_000, failed: 60_000 } as const;
 /** Each searched topic adds this much to the interval at which the keepers are asked for the site's events. */
 const EVERY_MS_PER_TOPIC = 1_000;
 const ANSWER_MS = 10_000;
@@ -32,7 +32,7 @@ const SETTLED_MS = 600_000;
 const MONTH_MS = 30 * 86_400_000;
 
 interface Report {
-  readonly stats: NodeStats;
+  readonly usage: Usage | undefined;
   readonly figures: readonly TopicFigures[];
 }
 
@@ -76,8 +76,8 @@ export class SiteDetails {
     written.refresh(Math.max(EVERY_MS, EVERY_MS_PER_TOPIC * searched.length), () =>
       askWritten(asker, mesh, searched, id),
     );
-    const isRare = site.isLeaf === true && report.why === undefined;
-    if (site.state === "present") report.refresh(isRare ? LEAF_EVERY_MS : EVERY_MS, () => askSite(asker, id));
+    const everyMs = !site.isLeaf ? EVERY_MS : report.why === undefined ? LEAF_EVERY_MS.answered : LEAF_EVERY_MS.failed;
+    if (site.state === "present") report.refresh(everyMs, () => askSite(asker, site));
     await Promise.all([pulses.askDue(), firstAnswersOf([outages, written, report], FIRST_ANSWERS_MS)]);
 
     const figures = site.state === "present" ? report.value?.figures : undefined;
@@ -89,7 +89,7 @@ export class SiteDetails {
         ...{ topic, isDeclared, waiting: waiting ?? null },
         events: writer?.events ?? (written.value?.has(topic) ? 0 : null),
         lastEventAgeMs: writer?.atMs === undefined ? null : Math.max(0, Math.round(clock.wallMs() - writer.atMs)),
-        deliveredUntilMs: pulses.deliveredUntilMs({ mesh, topic }, id) ?? null,
+        deliveredUntilMs: pulses.deliveredUntilMs({ mesh, topic }, site) ?? null,
       };
     });
     const { keeper, result } = outages.value ?? {};
@@ -116,31 +116,38 @@ async function askWritten(asker: Asker, mesh: string, topics: readonly string[],
   await forEachLimited(PARALLEL_TOPICS, topics, async (topic) => {
     const answers = await askActivity(asker, mesh, { topic, writer }).catch(() => []);
     const found = answers.flatMap(({ writers }) => writers.filter((each) => each.id === writer));
-    if (answers.length > 0) written.set(topic, found.sort((one, other) => other.events - one.events)[0]);
+    // A keeper of an earlier version lists its most recent writers instead, and may leave this writer out.
+    const isKnown = found.length > 0 || answers.some(({ writers }) => writers.length === 0);
+    if (isKnown) written.set(topic, found.sort((one, other) => other.events - one.events)[0]);
   });
   return written;
 }
 
-async function askSite({ node, signal }: Asker, id: string): Promise<Report> {
-  const figures = (await node.request(id, TOPIC_OPERATIONS.figures, "", { timeoutMs: ANSWER_MS, signal })).json();
-  const limited = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS)]);
-  for await (const stats of id === node.id ? [node.stats()] : node.watchStats(id, { signal: limited })) {
-    if (areStats(stats)) return { stats, figures: topicFiguresOf(figures) ?? [] };
-    break;
-  }
-  throw new MeshError("MESH_E_PROTOCOL", "the site has sent no statistics");
+async function askSite(asker: Asker, { id, isLeaf }: Site): Promise<Report> {
+  const ask = async (operation: string): Promise<unknown> =>
+    (await asker.node.request(id, operation, "", { timeoutMs: ANSWER_MS, signal: asker.signal })).json();
+  const figures = topicFiguresOf(await ask(TOPIC_OPERATIONS.figures)) ?? [];
+  // A leaf of an earlier version does not know the operation.
+  const usage = await (isLeaf ? ask(LEAF_OPERATIONS.usage) : askMember(asker, id)).catch(() => undefined);
+  return { figures, usage: Usage.safeParse(usage).data };
 }
 
-function reportOf({ stats, figures }: Report, site: Record<"id" | "name" | "mesh", string>, ageMs: number) {
-  const { uptimeMs, disk, leaf, frames } = stats;
-  const sumOf = (field: "sentBytes" | "receivedBytes") =>
-    leaf?.[field] ?? Object.values(frames).reduce((sum, kind) => sum + kind[field], 0);
-  const [sentBytes, receivedBytes] = [sumOf("sentBytes"), sumOf("receivedBytes")];
-  const ofMember = uptimeMs < SETTLED_MS ? null : Math.round(((sentBytes + receivedBytes) * MONTH_MS) / uptimeMs);
+async function askMember({ node, signal }: Asker, id: string): Promise<Usage | undefined> {
+  const limited = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS)]);
+  for await (const { uptimeMs, disk, frames } of node.watchStats(id, { signal: limited })) {
+    const sumOf = (field: "sentBytes" | "receivedBytes") =>
+      Object.values(frames).reduce((sum, kind) => sum + kind[field], 0);
+    const [sentBytes, receivedBytes] = [sumOf("sentBytes"), sumOf("receivedBytes")];
+    const bytesPerMonth = uptimeMs < SETTLED_MS ? undefined : ((sentBytes + receivedBytes) * MONTH_MS) / uptimeMs;
+    return { uptimeMs, disk, sentBytes, receivedBytes, bytesPerMonth };
+  }
+  return undefined;
+}
+
+function reportOf({ usage, figures }: Report, site: Record<"id" | "name" | "mesh", string>, ageMs: number) {
   return {
-    ...{ ageMs: Math.round(ageMs), uptimeMs, sentBytes, receivedBytes },
-    disk: disk ? { freeBytes: disk.freeBytes, sizeBytes: disk.sizeBytes } : null,
-    bytesPerMonth: leaf ? (leaf.bytesPerMonth ?? null) : ofMember,
+    ageMs: Math.round(ageMs),
+    usage: usage ? { ...usage, disk: usage.disk ?? null, bytesPerMonth: usage.bytesPerMonth ?? null } : null,
     storedBytes: figures.reduce((sum, { bytes }) => sum + bytes, 0),
     topics: topicViews([{ ...site, topics: figures }], () => undefined),
   };

@@ -8,7 +8,7 @@
  * `ConsoleModel` owns this object. It holds one entry for each of at most `MAX_TOPICS` topics.
  */
 import { writerOf } from "@meshwork/log";
-import type { MeshNode } from "@meshwork/node";
+import type { MeshNode, Site } from "@meshwork/node";
 import { isLocalTopic, type TopicActivity } from "@meshwork/protocol";
 import type { ConsoleClock } from "../ports/clock.js";
 import type { TopicPulse, TopicView } from "../schemas/api-types.js";
@@ -141,12 +141,14 @@ export class TopicPulses {
   }
 
   /** Returns the Unix time up to which a keeper has all events of one writer, if the last check has shown it. */
-  deliveredUntilMs(ref: Pick<RankedTopic, "mesh" | "topic">, id: string): number | undefined {
+  deliveredUntilMs(ref: Pick<RankedTopic, "mesh" | "topic">, { id, state }: Site): number | undefined {
     const { value, why } = this.#pulses.get(keyOf(ref))?.check ?? {};
     if (value === undefined || why !== undefined) return undefined;
     const writer = value.missing.find((each) => writerOf(each.id) === writerOf(id));
-    const areAllListed = value.missing.length === value.writers - value.complete;
-    return writer === undefined && areAllListed && value.writers > 0 ? value.untilMs : writer?.deliveredUntilMs;
+    if (writer !== undefined) return writer.deliveredUntilMs;
+    // The check lists only the writers that are not complete, and ignores retired sites.
+    const areAllListed = value.writers > 0 && value.missing.length === value.writers - value.complete;
+    return areAllListed && state === "present" ? value.untilMs : undefined;
   }
 
   close(): void {

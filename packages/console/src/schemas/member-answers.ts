@@ -168,9 +168,18 @@ const Stats = z.object({
   overflows: sizes.optional(),
   kafka: z.object({ requests: sizes, refusals: size }).optional(),
   disk: z.object({ freeBytes: size, sizeBytes: size }).optional(),
-  leaf: z.object({ sentBytes: size, receivedBytes: size, bytesPerMonth: size.optional() }).optional(),
   sizes,
 });
+
+/** What a site uses of its disk and of its uplink. */
+export const Usage = z.object({
+  uptimeMs: size,
+  disk: z.object({ freeBytes: size, sizeBytes: size }).optional(),
+  sentBytes: size,
+  receivedBytes: size,
+  bytesPerMonth: size.optional(),
+});
+export type Usage = z.infer<typeof Usage>;
 
 /**
  * Validates a node's answer that lists statistics for each of its topics. Returns the valid entries, or undefined if

@@ -122,13 +122,18 @@ export const SiteDetail = z
     report: unknownOr(
       z.object({
         ageMs,
-        uptimeMs: ageMs,
-        disk: unknownOr(z.object({ freeBytes: z.number(), sizeBytes: z.number() })),
-        /** The site's traffic since its start. For a leaf, it includes the headers of packets. */
-        sentBytes: z.number(),
-        receivedBytes: z.number(),
-        /** The traffic in both directions, extrapolated to 30 days. Null shortly after the site's start. */
-        bytesPerMonth: unknownOr(z.number()),
+        /** Null for a leaf of an earlier version. */
+        usage: unknownOr(
+          z.object({
+            uptimeMs: ageMs,
+            disk: unknownOr(z.object({ freeBytes: z.number(), sizeBytes: z.number() })),
+            /** The site's traffic since its start. For a leaf, it includes the headers of packets. */
+            sentBytes: z.number(),
+            receivedBytes: z.number(),
+            /** The traffic in both directions, extrapolated to 30 days. Null shortly after the site's start. */
+            bytesPerMonth: unknownOr(z.number()),
+          }),
+        ),
         /** The size of all topics on the site's disk. */
         storedBytes: z.number(),
         /** The topics on the site's disk, with the devices and programs that use them there. */

@@ -4,7 +4,7 @@ import { capitalized, countedText, rateText, shortName, UNKNOWN } from "../forma
 import { Pane, State } from "../parts/page.js";
 import { routeHash } from "../state/route.js";
 import { topicKey } from "../state/topic-routes.js";
-import { lagsByRoutine, reasonText, untilText, yesterdayOf } from "./completeness-words.js";
+import { isKeeperMissing, lagsByRoutine, reasonText, untilText, yesterdayOf } from "./completeness-words.js";
 
 /** Returns a function that formats a topic's name. It includes the mesh if the topics belong to several meshes. */
 export function topicNamer(topics: readonly TopicPulse[]): (pulse: TopicPulse) => string {
@@ -19,7 +19,8 @@ export function CompletenessPane({ overview }: { readonly overview: Overview }) 
   );
   return (
     <Pane title="Topics, complete until" testId="completeness" aside={all}>
-      {topics.length === 0 && (
+      {isKeeperMissing(overview) && <p className="muted">No keeper answers, so topics may be missing here.</p>}
+      {topics.length === 0 && !isKeeperMissing(overview) && (
         <p className="muted">
           No topic has events yet. Append one at a site with <code>mesh append sales --data 1</code>.
         </p>

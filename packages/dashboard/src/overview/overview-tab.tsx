@@ -14,7 +14,7 @@ import { routeHash } from "../state/route.js";
 import "../styles/overview.css";
 import { ArrivalsPane } from "./arrivals-pane.js";
 import { CompletenessPane } from "./completeness-pane.js";
-import { completeTotalOf } from "./completeness-words.js";
+import { completeTotalOf, isKeeperMissing } from "./completeness-words.js";
 import { SiteFlow } from "./site-flow.js";
 
 /** The console answers from memory, and decides itself how often it asks the keepers. */
@@ -60,10 +60,9 @@ export function OverviewTab({ data }: TabProps) {
   );
 }
 
-function totalsOf(
-  { meshes, rosters, work, topics: pulses, atMs }: Overview,
-  { sites, topics, alerts, health }: ClusterSummary,
-): Total[] {
+function totalsOf(overview: Overview, { sites, topics, alerts, health }: ClusterSummary): Total[] {
+  const { meshes, rosters, topics: pulses, atMs } = overview;
+  const work = isKeeperMissing(overview) ? null : overview.work;
   const sumOf = (field: "listed" | "online") => meshes.reduce((sum, flow) => sum + flow[field], 0);
   const [listed, offline] = [sumOf("listed"), sumOf("listed") - sumOf("online")];
   const isKnown = listed > 0 && rosters.every(({ state }) => state !== "unknown");
@@ -79,7 +78,7 @@ function totalsOf(
       "Sites online",
       isKnown ? `${countText(listed - offline)} of ${countText(listed)}` : UNKNOWN,
       silent > 0 && "bad",
-      !isKnown ? "unknown" : offline === 0 ? "none is offline" : link(ofOffline, `?show=missing${routeHash("sites")}`),
+      !isKnown ? "unknown" : offline === 0 ? "none is offline" : link(ofOffline, routeHash("sites")),
     ],
     [
       "Waiting",
@@ -98,6 +97,8 @@ function totalsOf(
         ? link(countedText(work.failed, "failed event"), routeHash("work"))
         : link(work === null ? "failed events are unknown" : "no failed events", routeHash("alerts")),
     ],
-    completeTotalOf(pulses, atMs),
+    isKeeperMissing(overview)
+      ? ["Complete until", UNKNOWN, "warn", "no keeper answers"]
+      : completeTotalOf(pulses, atMs),
   ];
 }

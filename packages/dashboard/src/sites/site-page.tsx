@@ -79,8 +79,9 @@ const whyNoReport = ({ site, isAsking }: SiteDetail): string =>
 
 function MachinePane({ detail }: DetailProps) {
   const { site, report, keeps } = detail;
-  const missing = <span className="muted">{whyNoReport(detail)}</span>;
-  const disk = report?.disk;
+  const missing = <span className="muted">{report === null ? whyNoReport(detail) : "not reported"}</span>;
+  const usage = report?.usage;
+  const disk = usage?.disk;
   return (
     <Pane
       title="Machine"
@@ -89,7 +90,7 @@ function MachinePane({ detail }: DetailProps) {
     >
       <dl className="facts">
         <Fact label="Disk">
-          {disk ? `${bytesText(disk.freeBytes)} free of ${bytesText(disk.sizeBytes)}` : report ? UNKNOWN : missing}
+          {disk ? `${bytesText(disk.freeBytes)} free of ${bytesText(disk.sizeBytes)}` : missing}
           {disk && (
             <span className="bar" aria-hidden="true">
               <span className="fill" style={{ width: `${100 - (100 * disk.freeBytes) / disk.sizeBytes}%` }} />
@@ -101,11 +102,11 @@ function MachinePane({ detail }: DetailProps) {
           )}
         </Fact>
         <Fact label="Data usage">
-          {report ? `${bytesText(report.sentBytes)} sent, ${bytesText(report.receivedBytes)} received` : missing}
-          {report && (
+          {usage ? `${bytesText(usage.sentBytes)} sent, ${bytesText(usage.receivedBytes)} received` : missing}
+          {usage && (
             <small>
-              In the {ageText(report.uptimeMs)} since its start{site.isLeaf ? "" : ", without packet headers"}.
-              {report.bytesPerMonth !== null && ` That makes ${bytesText(report.bytesPerMonth)} a month.`}
+              In the {ageText(usage.uptimeMs)} since its start{site.isLeaf ? "" : ", without packet headers"}.
+              {usage.bytesPerMonth !== null && ` That makes ${bytesText(usage.bytesPerMonth)} a month.`}
             </small>
           )}
         </Fact>

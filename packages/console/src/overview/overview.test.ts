@@ -1,0 +1,38 @@
+import type { CountAt } from "@meshwork/protocol";
+import { expect, test } from "vitest";
+import { siteOf } from "../../test/fake-sites.js";
+import { siteViewOf } from "../sites/site-views.js";
+import { arrivalsIn } from "./arrivals.js";
+import { meshFlowOf } from "./mesh-flow.js";
+
+const [MINUTE, HOUR] = [60_000, 3_600_000];
+const NOW_MS = 100 * HOUR + 30 * MINUTE;
+
+test("thinned points of a steady topic make even bars", () => {
+  const points = Array.from({ length: 80 }, (_, at): CountAt => [75 * HOUR + at * 7 * MINUTE, at * 7]);
+  expect(arrivalsIn(points, HOUR, 24, NOW_MS).slice(0, 6)).toEqual([60, 60, 60, 60, 60, 60]);
+});
+
+test("a backlog counts when it arrives, and neither lost events nor a fast clock spoil the bars", () => {
+  const points: CountAt[] = [
+    [90 * HOUR, 500],
+    [97.5 * HOUR, 800],
+    [98.5 * HOUR, 700],
+    [102 * HOUR, 705],
+  ];
+  expect(arrivalsIn(points, HOUR, 5, NOW_MS)).toEqual([0, 300, 0, 0, 5]);
+  expect(arrivalsIn([], HOUR, 2, NOW_MS)).toEqual([0, 0]);
+});
+
+test("a large roster shows its keeper and the sites that need attention, and counts the rest", () => {
+  const sites = [
+    ...Array.from({ length: 100 }, (_, at) => siteOf(at + 10, { label: `Shop ${at}`, keeps: ["devices"] })),
+    siteOf(1, { label: "Office", keeps: ["*"] }),
+    siteOf(2, { label: "Zurich", state: "away" }),
+    siteOf(3, { label: "Gone", state: "retired" }),
+  ];
+  const viewOf = (site: (typeof sites)[number]) => siteViewOf(site, { mesh: "mesh1", why: undefined }, 0, null);
+  const flow = meshFlowOf({ mesh: "mesh1", sites, viewOf, topics: ["devices"], lastEvents: new Map(), wallMs: 0 });
+  expect(flow).toMatchObject({ listed: 102, online: 101, keepers: [{ label: "Office" }], others: { listed: 89 } });
+  expect(flow.sites.map(({ label }) => label).slice(-3)).toEqual(["Shop 9", "Shop 10", "Zurich"]);
+});
