@@ -37,6 +37,25 @@ test("one write covers all events that arrived during the last one", async () =>
   expect(disk.writes - before).toBeLessThanOrEqual(2);
 });
 
+test("a read that reuses its buffer yields the same batches as other reads, also batches that exceed the buffer", async () => {
+  const log = await openLog(newDisk());
+  for (const [n, size] of [50_000, 50_000, 50_000, 200_000, 10, 100_000, 100_000].entries())
+    await log.append(Buffer.alloc(size, n));
+  const read = async (reusesBuffer: boolean) => {
+    const [copies, buffers] = [[] as Buffer[], new Set<ArrayBufferLike>()];
+    for await (const batches of log.read(new Position(), { reusesBuffer }))
+      for (const { bytes } of batches) {
+        copies.push(Buffer.from(bytes));
+        buffers.add(bytes.buffer);
+      }
+    return { bytes: Buffer.concat(copies), buffers: buffers.size };
+  };
+  const [usual, reusing] = [await read(false), await read(true)];
+  expect(reusing.bytes.equals(usual.bytes)).toBe(true);
+  // Only the largest batch has a buffer of its own.
+  expect(reusing.buffers).toBe(2);
+});
+
 test("a reader with a stored position gets only what is new, across many files", async () => {
   const log = await openLog(newDisk(), { maxFileBytes: 2_000 });
   const position = new Position();

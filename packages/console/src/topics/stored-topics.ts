@@ -56,7 +56,7 @@ function readOnly(disk: Disk): Disk {
       return {
         size: () => file.size(),
         modifiedMs: () => file.modifiedMs(),
-        read: (from, length) => file.read(from, length),
+        read: (from, length, into) => file.read(from, length, into),
         close: () => file.close(),
         truncate: async () => {},
         write: async () => unable(),

@@ -88,12 +88,19 @@ test("changed bytes with a right hash throw only DecodeError", async () => {
   expect(messages.size).toBeGreaterThan(10);
 }, 60_000);
 
-test("pieces that are compressed one by one expand as a whole", async () => {
+test.each([
+  ["the thread pool", THREAD_PACKER],
+  ["the calling thread", INLINE_PACKER],
+])("pieces that %s compresses one by one expand as a whole, although they share a buffer", async (_, packer) => {
   const pieces = [randomBytes(300_000), Buffer.alloc(0), randomBytes(10)];
+  const shared = Buffer.alloc(300_000);
   async function* arriving() {
-    yield* pieces;
+    for (const piece of pieces) {
+      yield shared.subarray(0, piece.copy(shared));
+      shared.fill(0);
+    }
   }
-  const packed = Buffer.concat(await THREAD_PACKER.compressAll(arriving()));
+  const packed = Buffer.concat(await packer.compressAll(arriving()));
   expect((await INLINE_PACKER.expand(packed, 300_010)).equals(Buffer.concat(pieces))).toBe(true);
 });
 

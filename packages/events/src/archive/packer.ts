@@ -17,7 +17,10 @@ import { inThreadPool } from "@meshwork/base";
 
 export interface Packer {
   compress(bytes: Uint8Array): Promise<Buffer>;
-  /** Like `compress`, for bytes that arrive in pieces. The result is in pieces too. */
+  /**
+   * Like `compress`, for bytes that arrive in pieces. The result is in pieces too. The source may overwrite a piece as
+   * soon as it is asked for the next piece.
+   */
   compressAll(pieces: AsyncIterable<Uint8Array>): Promise<Buffer[]>;
   /** Rejects if the bytes are damaged, or would expand to more than `maxBytes`. */
   expand(bytes: Uint8Array, maxBytes: number): Promise<Buffer>;
@@ -25,16 +28,18 @@ export interface Packer {
 }
 
 const QUALITY = 2;
-const MAX_CHUNK_BYTES = 2 ** 20;
 /**
- * The size of the pieces in which `compressAll` returns its output. One chunk read from a log compresses to about this
- * size.
+ * Brotli finds repetitions within the last 1 MiB. Its default window of 4 MiB takes 8 MiB of memory. V8 counts that
+ * memory, and starts a full garbage collection. The larger window made objects of JSON or text no smaller.
  */
+const WINDOW_BITS = 20;
+const MAX_CHUNK_BYTES = 2 ** 20;
+/** The size of the buffers into which `compressAll` writes its output. */
 const PIECE_BYTES = 2 ** 17;
 
 const compressing = ({ length }: { readonly length: number }) => ({
   chunkSize: Math.min(MAX_CHUNK_BYTES, length + constants.Z_MIN_CHUNK),
-  params: { [constants.BROTLI_PARAM_QUALITY]: QUALITY },
+  params: { [constants.BROTLI_PARAM_QUALITY]: QUALITY, [constants.BROTLI_PARAM_LGWIN]: WINDOW_BITS },
 });
 
 /**
@@ -79,13 +84,13 @@ async function compressPieces(pieces: AsyncIterable<Uint8Array>): Promise<Buffer
  */
 export const INLINE_PACKER: Packer = {
   compress: async (bytes) => brotliCompressSync(bytes, compressing(bytes)),
-  compressAll: async (pieces) => [await INLINE_PACKER.compress(Buffer.concat(await collect(pieces)))],
+  compressAll: async (pieces) => [await INLINE_PACKER.compress(Buffer.concat(await copiesOf(pieces)))],
   expand: async (bytes, maxBytes) => brotliDecompressSync(bytes, expanding(maxBytes)),
   sha256: async (bytes) => hash("sha256", bytes, "buffer"),
 };
 
-async function collect<T>(pieces: AsyncIterable<T>): Promise<T[]> {
-  const all: T[] = [];
-  for await (const piece of pieces) all.push(piece);
+async function copiesOf(pieces: AsyncIterable<Uint8Array>): Promise<Buffer[]> {
+  const all: Buffer[] = [];
+  for await (const piece of pieces) all.push(Buffer.from(piece));
   return all;
 }

@@ -11,7 +11,7 @@
  */
 
 import { MeshError } from "@meshwork/base";
-import { addSpan, Incarnations, type Position } from "@meshwork/log";
+import { addSpan, Incarnations, joined, type Position } from "@meshwork/log";
 import { within } from "../timers.js";
 import { learnArchivedPasses } from "./archived-passes.js";
 import type { Catalog, View } from "./catalog.js";
@@ -97,7 +97,8 @@ export class Uploader {
     const { writtenBytes } = log;
     this.place = this.#placeAfter(view);
     let [bytes, oldestMs] = [0, NEVER];
-    for await (const batches of log.read(this.#copyOf(view.uploaded), { signal, unchecked: true })) {
+    const options = { signal, unchecked: true, reusesBuffer: true };
+    for await (const batches of log.read(this.#copyOf(view.uploaded), options)) {
       for (const batch of batches) [bytes, oldestMs] = [bytes + batch.bytes.length, Math.min(oldestMs, batch.timeMs)];
       if (bytes >= this.#factor * objectBytes) break;
     }
@@ -218,11 +219,14 @@ export class Uploader {
   /**
    * Yields the log's batches after the position `after`, until they fill one archive object. Adds their events to
    * `after`, and their writers to `ids`.
+   *
+   * Each chunk overwrites the previous chunk. A new buffer for each chunk would make V8 start full garbage
+   * collections, during which appends wait.
    */
   async *#nextChunks(after: Position, ids: Set<string>): AsyncGenerator<Buffer> {
     const { log, objectBytes, signal } = this.#context;
     let bytes = 0;
-    for await (const batches of log.read(after.copy(), { signal })) {
+    for await (const batches of log.read(after.copy(), { signal, reusesBuffer: true })) {
       const taken: Buffer[] = [];
       for (const batch of batches) {
         if (bytes >= objectBytes) break;
@@ -231,7 +235,7 @@ export class Uploader {
         ids.add(batch.id);
         addSpan(after, batch);
       }
-      yield Buffer.concat(taken);
+      yield joined(taken);
       if (bytes >= objectBytes) break;
     }
   }

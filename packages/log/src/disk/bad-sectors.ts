@@ -64,17 +64,17 @@ export class BadSectors {
     return {
       size: () => file.size(),
       modifiedMs: () => file.modifiedMs(),
-      read: (from, length) => this.#read(name, file, from, length),
+      read: (from, length, into) => this.#read(name, file, from, length, into),
       write: (bytes, at) => file.write(bytes, at),
       truncate: (size) => file.truncate(size),
       close: () => file.close(),
     };
   }
 
-  #read(name: string, file: DiskFile, from: number, length: number): Promise<Buffer> {
+  #read(name: string, file: DiskFile, from: number, length: number, into?: Buffer): Promise<Buffer> {
     for (const at of this.#sectors.get(name) ?? [])
       if (at < from + length && at + SECTOR_BYTES > from) return this.#readSectors(name, file, from, length);
-    return file.read(from, length).catch((error) => {
+    return file.read(from, length, into).catch((error) => {
       if (!isDiskFault(error)) throw error;
       return this.#readSectors(name, file, from, length);
     });

@@ -62,7 +62,7 @@ export class DeferredSyncs implements Disk {
     return {
       size: () => file.size(),
       modifiedMs: () => file.modifiedMs(),
-      read: (from, length) => file.read(from, length),
+      read: (from, length, into) => file.read(from, length, into),
       write: (bytes, at) => {
         hasChanged = true;
         return this.#write(file, bytes, at);

@@ -35,8 +35,11 @@ export interface DiskFile {
   size(): Promise<number>;
   /** Returns the time of the last write to the file, by this machine's clock. */
   modifiedMs(): Promise<number>;
-  /** Returns fewer than `length` bytes if the file ends earlier. Rejects if the disk cannot read them. */
-  read(from: number, length: number): Promise<Buffer>;
+  /**
+   * Returns fewer than `length` bytes if the file ends earlier. Rejects if the disk cannot read them. The result may
+   * use the memory of `into`, which must have at least `length` bytes.
+   */
+  read(from: number, length: number, into?: Buffer): Promise<Buffer>;
   /**
    * Resolves when the bytes would survive a power failure. Until then, the caller must not change them. After a failed
    * write, the range may hold anything.
@@ -245,8 +248,8 @@ class NodeFile implements BufferedFile {
     return (await this.#handle.stat()).mtimeMs;
   }
 
-  async read(from: number, length: number): Promise<Buffer> {
-    const bytes = Buffer.allocUnsafeSlow(length);
+  async read(from: number, length: number, into?: Buffer): Promise<Buffer> {
+    const bytes = into ?? Buffer.allocUnsafeSlow(length);
     let filled = 0;
     while (filled < length) {
       const { bytesRead } = await this.#handle.read(bytes, filled, length - filled, from + filled);

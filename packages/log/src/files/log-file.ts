@@ -70,6 +70,8 @@ export interface LogDisk extends Pick<Disk, "open"> {
 export interface ChunkPace {
   /** The maximum size of the next chunk. A chunk always holds at least one batch, even if that batch is larger. */
   readonly chunkBytes: number;
+  /** Returns the buffer into which the next chunk is read. By default, each chunk gets a new buffer. */
+  bufferFor?(bytes: number): Buffer | undefined;
   beforeChunk(bytes: number): Promise<void>;
   /** Called before the read loads a batch that did not fit into the chunk. `bytes` is the size of that batch. */
   beforeLargeBatch(bytes: number): Promise<void>;
@@ -327,7 +329,8 @@ async function readBatches(
   pace?: ChunkPace,
   decode = decodeBatch,
 ): Promise<ReadBatches> {
-  let chunk: Buffer | undefined = await file.read(at, Math.min(pace?.chunkBytes ?? CHUNK_BYTES, end - at));
+  const chunkBytes = Math.min(pace?.chunkBytes ?? CHUNK_BYTES, end - at);
+  let chunk: Buffer | undefined = await file.read(at, chunkBytes, pace?.bufferFor?.(chunkBytes));
   await pace?.turn();
   const batches: Batch[] = [];
   let used = 0;

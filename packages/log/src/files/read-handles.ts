@@ -57,7 +57,7 @@ class ReadHandle implements DiskFile {
 
   size = () => this.#use(() => this.#file.size());
   modifiedMs = () => this.#use(() => this.#file.modifiedMs());
-  read = (from: number, length: number) => this.#use(() => this.#file.read(from, length));
+  read = (from: number, length: number, into?: Buffer) => this.#use(() => this.#file.read(from, length, into));
   write = (bytes: Written, at: number) => this.#use(() => this.#file.write(bytes, at));
   truncate = (size: number) => this.#use(() => this.#file.truncate(size));
 

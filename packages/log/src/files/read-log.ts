@@ -42,6 +42,11 @@ export interface ReadOptions extends Pacing {
    * If the receiver finds one of them damaged, the next read therefore checks that batch, and reports the damage.
    */
   readonly uncheckedNewOf?: string | undefined;
+  /**
+   * If true, the read loads small chunks into one buffer, and so leaves almost no garbage. The caller must not use the
+   * `bytes` of a batch after it has asked for the next batches. This option is for reads without a `share`.
+   */
+  readonly reusesBuffer?: boolean | undefined;
   /** Called when the read skips damaged bytes. */
   readonly onDamage?: () => void;
   /** Called with the name of each file before the file's events are read. */
@@ -122,7 +127,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
   const hash = hashOfFilter(options.key);
   const isOver = () => source.isClosed() || signal?.aborted === true;
   const progress = new Progress(source, position, options);
-  const pace = new ReadPace(options);
+  const pace = new ReadPace(options, options.reusesBuffer);
   const decoderAt = decodersOf(source, options);
   const newIn = (read: ReadBatches, name: string, at: number) => {
     if (read.damagedBytes > 0) {

@@ -35,17 +35,32 @@ const PLENTY = 4;
 /** A decoded batch takes about this much memory besides its bytes. */
 const BATCH_OBJECT_BYTES = 700;
 
+/**
+ * The size of a chunk that is read into a reused buffer. It fits one batch of the size that `appendAll` produces. A
+ * core without SHA instructions checks the hashes of such a chunk in about 1 ms, so the read hardly delays appends.
+ */
+const REUSED_BYTES = BATCH_BYTES + HEAD_BYTES;
+
 /** Reserves memory for one chunk of a read at a time. The read owns this object, and calls `release` when it ends. */
 export class ReadPace implements ChunkPace {
-  chunkBytes: number = CHUNK_BYTES;
+  chunkBytes: number;
   readonly #pacing: Pacing;
+  /** The buffer that all chunks share. Undefined if each chunk gets its own buffer. */
+  #buffer: Buffer | undefined;
   #hold: Hold | undefined;
   #hasRoom = false;
   /** The memory of the chunk that the read has loaded last with its current reservation. */
   #loadedBytes = 0;
 
-  constructor(pacing: Pacing) {
+  constructor(pacing: Pacing, reusesBuffer = false) {
     this.#pacing = pacing;
+    this.#buffer = reusesBuffer ? Buffer.alloc(0) : undefined;
+    this.chunkBytes = reusesBuffer ? REUSED_BYTES : CHUNK_BYTES;
+  }
+
+  bufferFor(bytes: number): Buffer | undefined {
+    if (this.#buffer !== undefined && this.#buffer.length < bytes) this.#buffer = Buffer.allocUnsafeSlow(bytes);
+    return this.#buffer;
   }
 
   /**

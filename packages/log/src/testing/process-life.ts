@@ -42,7 +42,7 @@ export function diskOf(disk: Disk & Partial<BufferingDisk>, life: Life, clock: V
   const fileOf = (file: DiskFile): DiskFile => ({
     size: () => run(() => file.size()),
     modifiedMs: () => run(() => file.modifiedMs()),
-    read: (from, length) => run(() => file.read(from, length)),
+    read: (from, length, into) => run(() => file.read(from, length, into)),
     write: (bytes, at) => run(() => slowly(() => file.write(bytes, at))),
     truncate: (size) => run(() => file.truncate(size)),
     close: () => run(() => file.close()),

@@ -236,14 +236,15 @@ export class SimulatedDisk implements BufferingDisk {
         return content.bytes.length;
       },
       modifiedMs: async () => Date.now(),
-      read: async (from, length) => {
+      read: async (from, length, into) => {
         await this.#operate();
         this.checkReadable(name);
         if (content.badOffsets?.some((at) => at >= from && at < Math.min(from + length, content.bytes.length)))
           throw failure("EIO", "i/o error, read");
         this.reads++;
         this.readBytes += Math.min(length, Math.max(0, content.bytes.length - from));
-        return Buffer.from(content.bytes.subarray(from, from + length));
+        const bytes = Buffer.from(content.bytes.subarray(from, from + length));
+        return into?.subarray(0, bytes.copy(into)) ?? bytes;
       },
       write: async (given, at) => {
         this.#checkWritable();

@@ -138,7 +138,7 @@ export class TopicSpace {
     return {
       size: () => file.size(),
       modifiedMs: () => file.modifiedMs(),
-      read: (from, length) => file.read(from, length),
+      read: (from, length, into) => file.read(from, length, into),
       truncate: (size) => file.truncate(size),
       close: () => file.close(),
       write: (bytes, at) => {
