@@ -18,7 +18,13 @@ const RULES = [
   "devices --keepers office,hub --writers hub --readers console",
   "prices --writers till --readers console,hub,till,truck",
 ];
-const EXPECTATIONS = ["hub 14h", "till 14h --writes sales", "truck 3d --writes readings"];
+const RELAY = ["--relay", "0.0.0.0:3340"];
+/** The flags with which the first site of each type is invited. */
+const EXPECTATIONS = {
+  hub: ["--expect", "14h"],
+  till: ["--expect", "14h", "--writes", "sales"],
+  truck: ["--expect", "3d", "--writes", "readings"],
+};
 const TRUCKS_AT_ONCE = 7;
 
 type Settings = Readonly<Record<string, string>>;
@@ -47,6 +53,7 @@ export class Chain {
   tills: Site[] = [];
   readonly trucks: Site[] = [];
   readonly console: HttpPort;
+  readonly #undeclared = new Map(Object.entries(EXPECTATIONS));
 
   constructor(ground: Ground) {
     this.ground = ground;
@@ -66,8 +73,10 @@ export class Chain {
   async build(): Promise<void> {
     const { office, depot } = this;
     const { lab, network, chat } = this.ground;
-    await office.mesh("init", "shop", ...AS_SERVICE, "--label", "office", "--advertise", `${office.host.address}:4711`);
-    await this.#start(office, this.#keeperSettings);
+    const advertise = ["--advertise", `${office.host.address}:4711`];
+    await office.mesh("init", "shop", ...AS_SERVICE, "--label", "office", ...advertise, ...RELAY);
+    await office.mesh("config", "set", ...Object.entries(this.#keeperSettings).flat());
+    await this.#start(office, {});
     for (const rule of RULES) await office.mesh("rules", ...rule.split(" "));
     await this.#joinEarlier(depot, "office", {
       MESH_KEEP: "*",
@@ -91,11 +100,10 @@ export class Chain {
       for (const truck of waiting) await this.#join(truck, "truck", ["--leaf", "--send-every", "60s"], {});
     };
     await Promise.all(Array.from({ length: TRUCKS_AT_ONCE }, joinTrucks));
-    for (const words of EXPECTATIONS) await office.ask("sites", "expect", "--type", ...words.split(" "));
     // The first truck may be silent for only a minute, so that a fault can outlast its allowance.
     await office.ask("sites", "expect", this.trucks[0]!.name, "1m");
     chat.serveAt(office);
-    office.configure({ MESH_ALERT_WEBHOOK: chat.url }, "shop.console");
+    await office.mesh("config", "set", "MESH_ALERT_WEBHOOK", chat.url);
     const dataDir = `${office.dataDir}.console`;
     office.unit("shop.console", ["console", "--data-dir", dataDir]).start();
     this.console.token = await retry(async () => JSON.parse(readFileSync(join(dataDir, "console.json"), "utf8")).token);
@@ -122,7 +130,7 @@ export class Chain {
     await this.#join(
       successor,
       "office",
-      ["--bind", "0.0.0.0:4711", "--advertise", `${host.address}:4711`],
+      ["--bind", "0.0.0.0:4711", "--advertise", `${host.address}:4711`, ...RELAY],
       this.#keeperSettings,
     );
     this.depot = successor;
@@ -143,7 +151,6 @@ export class Chain {
   get #keeperSettings(): Settings {
     const { database, bucket } = this.ground.stores;
     return {
-      MESH_RELAY_LISTEN: "0.0.0.0:3340",
       MESH_KEEP: "*,sales=archive,sales=8MiB",
       MESH_ARCHIVE: bucket.archive.url,
       MESH_ARCHIVE_KEY_FILE: bucket.archive.keyFile,
@@ -160,7 +167,9 @@ export class Chain {
   }
 
   #invite(site: Site, type: string): Promise<string> {
-    return this.office.mesh("invite", "--type", type, "--label", site.name, "--data-dir", this.office.dataDir);
+    const flags = ["--data-dir", this.office.dataDir, ...(this.#undeclared.get(type) ?? [])];
+    this.#undeclared.delete(type);
+    return this.office.mesh("invite", "--type", type, "--label", site.name, ...flags);
   }
 
   async #join(site: Site, type: string, flags: readonly string[], settings: Settings): Promise<void> {

@@ -92,8 +92,8 @@ export class Site {
   }
 
   /** Adds or replaces settings, which apply at the node's next start. */
-  configure(settings: Readonly<Record<string, string>>, unit = "shop"): void {
-    const file = this.#settingsOf(unit);
+  configure(settings: Readonly<Record<string, string>>): void {
+    const file = this.#settingsOf("shop");
     const all = { ...parseEnv(readFileSync(file, { encoding: "utf8", flag: "a+" })), ...settings };
     writeFileSync(
       file,
