@@ -86,7 +86,7 @@ function describe(alert: AlertView, ago: (ageMs: number) => string, title: Title
     [`alert ${id}`, `${alert.headline ?? alert.title} (${code})`],
     ["state", `${severity === "warn" ? "warning" : "error"}, ${state}, ${period}`],
     ...(node === null ? [] : [["node", title(node)] as const]),
-    ["cause", alert.cause],
+    ...(alert.cause === alert.headline ? [] : [["cause", alert.cause] as const]),
     ...(advises ? [["advice", alert.advice] as const] : []),
   ]);
 }

@@ -2,6 +2,7 @@
 
 import { MeshError } from "@meshwork/base";
 import { relayed } from "../terminal/clean-output.js";
+import { undecided } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { type FromCommand, type FromNode, write } from "./messages.js";
 import type { Conversation } from "./running-nodes.js";
@@ -21,6 +22,9 @@ export class NodeEnded extends MeshError {
 
 /** Matches the error, as text or JSON, that a command prints if its node is closing. */
 const CLOSING = /^(error |\{"code":")MESH_E_CLOSED\b/;
+
+/** Matches the error with which a node refuses a command or flag that it does not know. */
+const UNKNOWN = /^(?:error |\{"code":")MESH_E_USAGE\b.*?unknown (?:command|option) '([\w-]+)/;
 
 /**
  * A `mesh` command prints a warning if the node that runs it sends nothing for this long. Such a node is either
@@ -82,6 +86,14 @@ async function converse(
         if (mayRepeat && !hasPrinted && CLOSING.test(message.text)) {
           socket.destroy();
           throw new NodeEnded(greeting.name);
+        }
+        // This process has parsed the same command line, so only an older node can find a part of it unknown.
+        if (!hasPrinted && UNKNOWN.test(message.text)) {
+          socket.destroy();
+          throw undecided(
+            `${greeting.name} runs an earlier version of meshwork, which does not know ${UNKNOWN.exec(message.text)![1]}`,
+            "upgrade that node, choose another one with --node DIR, or use the spelling that the node's own `mesh help` shows",
+          );
         }
         hasPrinted = true;
         io.err(relayed(message.text));

@@ -99,6 +99,23 @@ test("a command that a node elsewhere answers says which, unless the mesh was na
   expect((await mesh(["topics", "--mesh", "shop"], { cwd, env })).err).toBe("");
 });
 
+test("a command that an older node does not know names the cause", async () => {
+  const cwd = temporaryDirectory();
+  await play(join(cwd, "old"), (socket) => {
+    write(socket, { name: "shop.a.aaaaaa", mesh: "shop", observes: [], dataDir: "old", version: "1" });
+    write(socket, {
+      kind: "err",
+      text: "error MESH_E_USAGE: the command was not understood: unknown command 'groups'\n",
+    });
+    socket.on("error", () => {});
+  });
+  const { exitCode, err } = await mesh(["groups", "--node", "old"], { cwd });
+  expect([exitCode, err]).toEqual([
+    2,
+    expect.stringContaining("earlier version of meshwork, which does not know groups"),
+  ]);
+});
+
 test("no node answers in place of a named console that is down", async () => {
   const cwd = temporaryDirectory();
   const [office, env] = [join(cwd, "office"), { XDG_CACHE_HOME: join(cwd, "cache") }];

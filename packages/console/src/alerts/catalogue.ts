@@ -290,7 +290,7 @@ export const ALERT_RULES = {
     meaning:
       "A group has used up its retries for these events, and has moved them to its dead-letter topic together with their errors.",
     advice:
-      "Read the errors in the Work tab. Then retry the events there or with `mesh groups retry TOPIC GROUP`, or dismiss the alert until further events fail.",
+      "Read the errors in the Work tab. `mesh groups failed TOPIC GROUP` prints them too. Then retry the events in that tab or with `mesh groups retry TOPIC GROUP`, or dismiss the alert until further events fail.",
     unit: "events",
     raiseAfterMs: 0,
     clearAfterMs: 0,
