@@ -38,7 +38,7 @@ test("each command that the full test skips is still in the manual", () => {
 
 test("commands in blocks, tables and sentences use commands, options and scripts that exist", async () => {
   const { out } = await mesh(["completion", "bash"]);
-  const options = new Map([...out.matchAll(/^ {4}(\w+)\) words="(.*)" ;;$/gm)].map(([, name, all]) => [name, all!]));
+  const options = new Map([...out.matchAll(/^ {4}([\w-]+)\) words="(.*)" ;;$/gm)].map(([, name, all]) => [name, all!]));
   const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
   const INNER = /\$\(([^)]*)\)/g;
   const exists = (text: string): boolean => {
@@ -46,7 +46,7 @@ test("commands in blocks, tables and sentences use commands, options and scripts
     if (inner.length > 0) return [text.replaceAll(INNER, ""), ...inner].every(exists);
     const [, script] = /npm run ([\w:]+)/.exec(text) ?? [];
     if (script !== undefined) return script in scripts;
-    const [, name, rest = ""] = /(?:^|\$\(|install |=\S+ )mesh ([a-z]+)(.*)/.exec(text) ?? [];
+    const [, name, rest = ""] = /(?:^|\$\(|install |=\S+ )mesh ([a-z][a-z-]*)(.*)/.exec(text) ?? [];
     const flags = rest.match(/(?<= )--[a-z-]+/g) ?? [];
     return (
       name === undefined || (options.has(name) && flags.every((flag) => options.get(name)?.split(" ").includes(flag)))
