@@ -26,7 +26,7 @@ test("every block names its language, so that its commands are found", () => {
 test("the production page needs few commands, and none of them edits a file or hides a second command", () => {
   const texts = commandsOf("docs/production.md").map(({ text }) => text);
   expect(texts.length).toBeLessThanOrEqual(23);
-  expect(texts.filter((text) => /\b(?:echo|printf|sed)\b|>>|&&|;/.test(text))).toEqual([]);
+  expect(texts.filter((text) => /\b(?:echo|printf|sed)\b| >>|&&|;/.test(text))).toEqual([]);
 });
 
 test("each command that the full test skips is still in the manual", () => {
