@@ -44,6 +44,7 @@ import { addSites } from "./commands/sites.js";
 import { addSource } from "./commands/source.js";
 import { addStatus } from "./commands/status.js";
 import { addSubscribe } from "./commands/subscribe.js";
+import { inTemporaryNode } from "./commands/support/temporary-console.js";
 import { addTable } from "./commands/table.js";
 import { addTopics } from "./commands/topics.js";
 import { addTrace } from "./commands/trace.js";
@@ -198,7 +199,8 @@ export async function runCommand(
       settleMeshFlags(io, command);
       const runBeside = (all: readonly string[], node: Beside) =>
         runCommand(all, terminal, { bundleUrl, beside: node, moreCommands });
-      if (beside === undefined) await leaveToNode(context, command, args, runBeside);
+      const joinAndRun = () => inTemporaryNode(context, command.opts(), args, runBeside);
+      if (beside === undefined) await leaveToNode(context, command, args, joinAndRun);
       else release = await prepareBeside(context, command, beside);
       await checkConsoleMesh(context, command);
       // A command that the node runs is parsed twice, so only the process that runs it prints the notes.

@@ -10,7 +10,6 @@ import { join, resolve } from "node:path";
 import type { MeshNode } from "@meshwork/node";
 import { isLeaf, readVariable } from "@meshwork/node/parts";
 import type { Command } from "commander";
-import { useNode } from "../commands/support/node-access.js";
 import { clientOf, DEFAULT_DATA_DIR, findConsoleIfAny } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
 import type { Beside, CommandContext, StartConsole } from "../terminal/command.js";
@@ -21,7 +20,6 @@ import { withOwnZone } from "../terminal/moment-option.js";
 import { askNode, NodeEnded } from "./ask-node.js";
 import { installedConsole, meshesOf, serves } from "./choose-console.js";
 import { checkLeafCommand } from "./leaf-commands.js";
-import { LocalConsole } from "./local-console.js";
 import { findNode, type NodeChoice } from "./running-nodes.js";
 import { socketOf } from "./socket.js";
 
@@ -73,9 +71,6 @@ export class AnsweredByNode extends Error {
   }
 }
 
-/** Runs a command line in this process, as if the process were that of the given node. */
-type RunBeside = (args: readonly string[], beside: Beside) => Promise<number>;
-
 /** Makes `dataDir` hold the directory that the user has named, with whichever of the two flags. */
 export function settleMeshFlags({ cwd }: Io, command: Command): void {
   const { node } = command.opts<MeshFlags>();
@@ -88,13 +83,13 @@ export function settleMeshFlags({ cwd }: Io, command: Command): void {
 
 /**
  * Lets a node run the command if one should, and then throws `AnsweredByNode`. Returns normally if the command has to
- * run in this process.
+ * run in this process. `inTemporaryNode` runs a console's command in a node that joins only for this command.
  */
 export async function leaveToNode(
   context: CommandContext,
   command: Command,
   args: readonly string[],
-  run: RunBeside,
+  inTemporaryNode: () => Promise<number>,
 ): Promise<void> {
   const { io } = context;
   const use = meshUseOf(command);
@@ -106,7 +101,7 @@ export async function leaveToNode(
   if (node === undefined) {
     // With one of these flags, the command joins the mesh by itself, and needs no running node to execute it.
     const joins = (flags.seed ?? flags.ticket ?? flags.authority) !== undefined;
-    if (joins && callsConsole(command)) throw new AnsweredByNode(await inTemporaryNode(context, flags, args, run));
+    if (joins && callsConsole(command)) throw new AnsweredByNode(await inTemporaryNode());
     if (joins || flags.url !== undefined) return;
     if (command.name() === "console" && (flags.mesh !== undefined || io.env.MESH_ID?.trim())) return;
     if (callsConsole(command) && (await usesConsoleHere(io, flags, mesh))) return;
@@ -130,18 +125,6 @@ async function usesConsoleHere(io: Io, flags: MeshFlags, mesh: string | undefine
   if (console === undefined) return false;
   // A console that was found without the user's help may be restarting, or may show other meshes.
   return (flags.dataDir ?? readVariable(io.env, "MESH_CONSOLE_URL")) !== undefined || serves(console, mesh);
-}
-
-/** Runs a console's command in a node that joins the mesh only for this command. Resolves with the exit code. */
-function inTemporaryNode(context: CommandContext, flags: MeshFlags, args: readonly string[], run: RunBeside) {
-  const given = firstOf(flags.mesh);
-  return useNode(context, { ...flags, ...(given && { mesh: given }) }, async (node, mesh) => {
-    const local = new LocalConsole(node);
-    // The node only observes the mesh, so the command must be told which mesh the user means.
-    const end = args.includes("--") ? args.indexOf("--") : args.length;
-    const all = given === undefined ? args.toSpliced(end, 0, "--mesh", mesh) : args;
-    return run(all, { node, console: (load) => local.open(load) }).finally(() => local.close());
-  });
 }
 
 /** Throws MESH_E_USAGE if the command's console does not show the mesh that `--mesh` names. */

@@ -14,7 +14,7 @@ import { undecided } from "./failure.js";
  * - `this node`: The command runs inside one particular node on this machine.
  * - `local`: The command uses the files of one particular node on this machine.
  */
-export type MeshUse = "node" | "console" | "history" | "authority" | "this node" | "local";
+type MeshUse = "node" | "console" | "history" | "authority" | "this node" | "local";
 
 export interface MeshFlags {
   readonly mesh?: string;
