@@ -1,6 +1,6 @@
 /** The commands for operators, and the parts of them that the packages `testbed` and `meshwork` build on. */
 export { until } from "./authority/until.js";
-export { withLog, withServer } from "./commands/support/server-options.js";
+export { withLog } from "./commands/support/node-flags.js";
 export { ConsoleClient, connectConsole, DEFAULT_DATA_DIR } from "./console-client/console-client.js";
 export { readConsoleFile, removeConsoleFile, writeConsoleFile } from "./console-client/console-file.js";
 export { ConsoleService } from "./console-server/console-service.js";
@@ -15,6 +15,7 @@ export {
 } from "./console-server/listen-address.js";
 export { claimDataDir, freePort, portTaken } from "./console-server/preflight.js";
 export { readAccess, saveAccess, type Tokens, tokensFor } from "./console-server/saved-access.js";
+export { withServer } from "./console-server/server-flags.js";
 export { takeCommands } from "./control/start-node.js";
 export { behave } from "./demo/index.js";
 export { ORDERS_TOPIC, storesEvents } from "./demo/orders.js";

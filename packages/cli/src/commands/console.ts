@@ -10,10 +10,10 @@ import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { jsonEvents } from "../console-server/json-events.js";
 import { pageAddress } from "../console-server/listen-address.js";
 import { type ConsoleFlags, resolveOpenOptions } from "../console-server/open-options.js";
+import { withServer } from "../console-server/server-flags.js";
 import { type CommandContext, collect, examples, jsonOption } from "../terminal/command.js";
 import { withMeshFlags } from "../terminal/mesh-flags.js";
 import { pairs } from "../terminal/table.js";
-import { withServer } from "./support/server-options.js";
 
 /** The console warns if it has found no other node after this time. Seeds usually answer within a second. */
 const LONELY_AFTER_MS = 10_000;

@@ -1,7 +1,7 @@
 /** Checks the new text of a settings file before it is written, with the code that reads the settings at a start. */
 import { Command } from "commander";
-import { withServer } from "../commands/support/server-options.js";
 import { type ConsoleFlags, resolveOpenOptions } from "../console-server/open-options.js";
+import { withServer } from "../console-server/server-flags.js";
 import { dropInVariables } from "../init/service-files.js";
 import { checkPlan, checkSettings } from "../node-command/check.js";
 import { planFile } from "../node-command/plan.js";

@@ -1,7 +1,7 @@
 /** Adds flags from the table of settings to a command, and converts the given flags to environment variables. */
 import { quantityOf, type TableRow } from "@meshwork/node/parts";
 import { type Command, Option } from "commander";
-import { FLAGS, type SettingFlag, type Values } from "../../settings/flags.js";
+import { FLAGS, flagsOf, type SettingFlag, type Values } from "../../settings/flags.js";
 import { collect, collectPaths, quantity } from "../../terminal/command.js";
 
 /** `cwd` is needed for flags that take a list of paths, because a comma may also be part of a file's name. */
@@ -46,3 +46,6 @@ export function givenFlags(command: Command): Values {
   });
   return Object.fromEntries(entries);
 }
+
+/** `--log-level` and `--log-format`, for the commands that run nodes. */
+export const withLog = (command: Command): Command => withFlags(command, flagsOf("MESH_LOG_LEVEL", "MESH_LOG_FORMAT"));

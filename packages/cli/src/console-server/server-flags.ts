@@ -1,13 +1,11 @@
-/** The options that are shared by commands that start a console's HTTP server or start nodes. */
+/** The flags of the commands that start a console's HTTP server. */
 import { readSwitch } from "@meshwork/node";
 import { type CommandVariable, ROWS, readVariable } from "@meshwork/node/parts";
 import type { Command, Option } from "commander";
-import { DEFAULT_PORT } from "../../console-server/listen-address.js";
-import { flagsOf } from "../../settings/flags.js";
-import { quantity } from "../../terminal/command.js";
-import { usage } from "../../terminal/failure.js";
-import type { Io } from "../../terminal/io.js";
-import { withFlags } from "./node-flags.js";
+import { quantity } from "../terminal/command.js";
+import { usage } from "../terminal/failure.js";
+import type { Io } from "../terminal/io.js";
+import { DEFAULT_PORT } from "./listen-address.js";
 
 export function withServer(command: Command, io: Io): Command {
   return command
@@ -51,6 +49,3 @@ function switchOf(variable: string, text: string): boolean {
   if (isOn === undefined) throw usage(`${variable} is ${JSON.stringify(text)}. It must be 0 or 1.`);
   return isOn;
 }
-
-/** `--log-level` and `--log-format`, for the commands that run nodes. */
-export const withLog = (command: Command): Command => withFlags(command, flagsOf("MESH_LOG_LEVEL", "MESH_LOG_FORMAT"));
