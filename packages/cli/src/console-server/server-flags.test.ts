@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { expect, test } from "vitest";
-import type { Io } from "../../terminal/io.js";
-import { withServer } from "./server-options.js";
+import type { Io } from "../terminal/io.js";
+import { withServer } from "./server-flags.js";
 
 async function optionsOf(args: string[], env: Record<string, string>) {
   const command = withServer(new Command("up").option("--chaos"), { env } as unknown as Io);
