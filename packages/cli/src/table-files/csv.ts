@@ -1,4 +1,5 @@
 /** Splits CSV into cells, and joins cells into CSV (RFC 4180, and the dialects of spreadsheets). */
+import { type DecimalMark, readingsOf } from "./numbers.js";
 
 export interface CsvRow {
   /** The line on which the row begins, counted from 1. */
@@ -12,12 +13,15 @@ const SEPARATORS = ["\t", ";", ",", "|"];
 /** The separator is chosen by this many rows. */
 const SAMPLE_ROWS = 50;
 
-/** Returns the rows that are not empty. Throws if a quote is not closed. */
-export function parseCsv(given: string): { readonly separator: string; readonly rows: CsvRow[] } {
+/** Returns the rows that are not empty. Throws if a quote is not closed, or if the separator is not clear. */
+export function parseCsv(
+  given: string,
+  decimal?: DecimalMark,
+): { readonly separator: string; readonly rows: CsvRow[] } {
   // Excel reads the separator from a first line such as `sep=;`.
   const [hint = "", hinted] = /^"?sep=([\t;,|])[^\r\n]*/i.exec(given) ?? [];
   const text = given.slice(hint.length).replace(/\r\n?/g, "\n");
-  const separator = hinted ?? /^key([\t;,|])/.exec(text)?.[1] ?? likeliestSeparator(text);
+  const separator = hinted ?? /^key([\t;,|])/.exec(text)?.[1] ?? likeliestSeparator(text, decimal);
   const rows = [...rowsOf(text, separator)];
   for (const { cells } of rows) while (cells.at(-1) === "") cells.pop();
   return { separator, rows };
@@ -27,17 +31,26 @@ export function parseCsv(given: string): { readonly separator: string; readonly 
  * Returns the separator that splits the most rows. The rows need not have the same width: a last column may be optional,
  * whereas a decimal comma splits each row into exactly two cells.
  */
-function likeliestSeparator(text: string): string {
-  const scores = SEPARATORS.map((separator) => {
-    const widths: number[] = [];
+function likeliestSeparator(text: string, decimal: DecimalMark | undefined): string {
+  const samples = SEPARATORS.map((separator) => {
+    const rows: string[][] = [];
     try {
-      for (const { cells } of rowsOf(text, separator)) if (widths.push(cells.length) === SAMPLE_ROWS) break;
+      for (const { cells } of rowsOf(text, separator)) if (rows.push(cells) === SAMPLE_ROWS) break;
     } catch {
       // A wrong separator makes quotes look broken. The rows before that place still count.
     }
-    return widths.filter((width) => width > 1).length;
-  });
-  return SEPARATORS[scores.indexOf(Math.max(...scores))]!;
+    return { separator, split: rows.filter((cells) => cells.length > 1) };
+  }).sort((one, other) => other.split.length - one.split.length);
+  const [best, rival] = [samples[0]!, samples[1]!];
+  // Commas also split the most rows if they are the decimal marks of all rows, and a title has a comma too.
+  const withComma = rival.split.flat().filter((cell) => cell.includes(","));
+  const mayBeDecimal = 2 * rival.split.length >= best.split.length && withComma.some(readingsOf);
+  if (best.separator !== "," || !mayBeDecimal || decimal === "point") return best.separator;
+  if (decimal === "comma" || (withComma.every(readingsOf) && !rival.split.some(([key]) => key!.includes(","))))
+    return rival.separator;
+  throw new Error(
+    `the cells can be separated by commas or by ${JSON.stringify(rival.separator)}; add --decimal point if commas separate them, or else --decimal comma`,
+  );
 }
 
 /** Returns the most frequent number. Of equally frequent numbers, the largest wins. */

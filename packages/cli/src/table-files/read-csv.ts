@@ -1,21 +1,21 @@
 /** Turns the rows of a CSV file into the keys and values of a table (docs/how-to/table-files.md). */
 import { type Column, shown, textIn, valuesOf } from "./cells.js";
 import { type CsvRow, commonest, parseCsv } from "./csv.js";
-import { isNumber, isObject, membersOf, objectOf } from "./json-texts.js";
+import { isNumber, isObject, isSameValue, membersOf, objectOf } from "./json-texts.js";
 import { type DecimalMark, readingsOf } from "./numbers.js";
 
 /** A column with this prefix is always a field of an object. */
 export const FIELD_PREFIX = "value.";
-/** Matches keys that a spreadsheet has probably made up: a row of totals, or a long number that it has rounded. */
+/** Matches cells that a spreadsheet has probably made up: a row of totals, or a long number that it has rounded. */
 export const TOTAL_KEY = /^((grand |sub)?total|totale|totaal|totaux|sum|summe|gesamt|gesamtsumme) ?:?$/i;
-export const ROUNDED_KEY = /^\d([.,]\d+)?E\+\d\d$/;
+export const ROUNDED_NUMBER = /^\d([.,]\d+)?E\+\d\d$/;
 
 export interface ReadOptions {
   readonly keyColumn?: string | undefined;
   readonly decimal?: DecimalMark | undefined;
   /** The names of the columns that are text, whatever their cells look like. */
   readonly text?: readonly string[] | undefined;
-  /** The table's values as JSON. They show which fields exist, and which fields are numbers. */
+  /** The table's values as JSON. They show which fields exist, and which types they have. */
   readonly current: ReadonlyMap<string, string>;
   /** Tells the user about a decision that was made for them. */
   readonly note: (text: string) => void;
@@ -32,7 +32,7 @@ export const isSameName = (one: string, other: string): boolean => one.toLowerCa
 
 export function readCsv(text: string, options: ReadOptions): Entry[] {
   const { current, decimal, note } = options;
-  const { separator, rows: all } = parseCsv(text);
+  const { separator, rows: all } = parseCsv(text, decimal);
   const { names, keyAt, rows } = layoutOf(all, options);
   const used = names.flatMap((name, at) => (at === keyAt || name === "" ? [] : [{ name, at }]));
   const unknown = options.text?.find((wanted) => !names.some((name) => isSameName(name, wanted)));
@@ -54,10 +54,19 @@ export function readCsv(text: string, options: ReadOptions): Entry[] {
       rows.map(({ cells }) => current.get(textIn(cells[keyAt] ?? ""))),
     );
   const columns = used.map(({ name, at }, index): Column => {
-    const hasNumbers = isWhole ? current.size > 0 && [...current.values()].every(isNumber) : known.get(fields[index]!);
+    const stored = (isWhole ? current : known.get(fields[index]!)) ?? new Map<string, string>();
+    const jsons = [...stored.values()];
+    const hasNumbers = jsons.length > 0 && jsons.every(isNumber);
+    const hasStrings = jsons.some(isString) && jsons.every((json) => isString(json) || json === "null");
     const isText = options.text?.some((wanted) => isSameName(name, wanted));
     const expected = isText ? "text" : hasNumbers ? "numbers" : undefined;
-    return { name, cells: rows.map(({ cells }) => cells[at] ?? ""), expected };
+    const cells = rows.map(({ line, cells }) => {
+      const [cell, before] = [cells[at] ?? "", stored.get(textIn(cells[keyAt] ?? ""))];
+      const text: string | undefined = before !== undefined && isString(before) ? JSON.parse(before) : undefined;
+      checkDigits(cell, text ?? before, `line ${line}, column ${name}`);
+      return (hasStrings || looksScalar(text ?? "")) && looksScalar(cell) ? JSON.stringify(textIn(cell)) : cell;
+    });
+    return { name, cells, expected };
   });
   for (const row of rows) checkRow(row, names, keyAt, row === rows.at(-1) && !current.has(row.cells[keyAt]!));
   const values = valuesOf(columns, { decimal, separator, note, lineOf: (row) => rows[row]!.line });
@@ -132,16 +141,35 @@ function checkRow({ line, cells }: CsvRow, names: readonly string[], keyAt: numb
   if (cells.filter(Boolean).length === 1) throw refuse(`${shown(key)} has no value; fill it in, or remove the line`);
   if (mayBeTotal && TOTAL_KEY.test(key))
     throw refuse(`${shown(key)} looks like a row of totals; remove the line, or move it up if it is a key`);
-  if (ROUNDED_KEY.test(key))
+  if (ROUNDED_NUMBER.test(key))
     throw refuse(`the spreadsheet has rounded the key to ${key}; format the column as text, and enter the keys again`);
 }
 
-/** Returns the fields of the table's objects. A field maps to true if all its values are numbers. */
-function fieldsIn(current: ReadonlyMap<string, string>): Map<string, boolean> {
-  const fields = new Map<string, boolean>();
-  for (const value of current.values())
+/** Throws if a spreadsheet has dropped digits of a value. `before` is the table's value, without quotes. */
+function checkDigits(cell: string, before: string | undefined, place: string): void {
+  if (cell === before) return;
+  if (before !== undefined && /^0+\d+$/.test(before) && cell === before.replace(/^0+(?=\d)/, ""))
+    throw new Error(
+      `${place}: the spreadsheet has turned ${before} into ${cell}; format the column as text, and enter the values again, or import the change as JSON`,
+    );
+  if (!ROUNDED_NUMBER.test(cell)) return;
+  const [mantissa = "", exponent] = cell.split("E");
+  const isExact = Number(exponent) <= mantissa.slice(2).length;
+  if (!isExact && !(before !== undefined && isNumber(before) && isSameValue(before, cell.replace(",", "."))))
+    throw new Error(
+      `${place}: the spreadsheet has rounded the value to ${cell}; format the column as text, and enter the values again, or write a small e if the number is exact`,
+    );
+}
+
+const isString = (json: string): boolean => json.startsWith('"');
+const looksScalar = (cell: string): boolean => readingsOf(cell) !== undefined || /^(true|false)$/i.test(cell);
+
+/** Returns the fields of the table's objects. Each field maps the table's keys to their values in that field. */
+function fieldsIn(current: ReadonlyMap<string, string>): Map<string, Map<string, string>> {
+  const fields = new Map<string, Map<string, string>>();
+  for (const [key, value] of current)
     if (isObject(value))
-      for (const [name, json] of membersOf(value)) fields.set(name, (fields.get(name) ?? true) && isNumber(json));
+      for (const [name, json] of membersOf(value)) fields.set(name, (fields.get(name) ?? new Map()).set(key, json));
   return fields;
 }
 

@@ -4,7 +4,7 @@ import { cellOfText, looksTyped } from "./cells.js";
 import { csvLine } from "./csv.js";
 import { isNumber, isObject, type Member, membersOf } from "./json-texts.js";
 import type { DecimalMark } from "./numbers.js";
-import { FIELD_PREFIX, ROUNDED_KEY, TOTAL_KEY } from "./read-csv.js";
+import { FIELD_PREFIX, ROUNDED_NUMBER, TOTAL_KEY } from "./read-csv.js";
 
 /** If the objects have more different fields than this, each object is written as JSON in one cell. */
 const MAX_COLUMNS = 200;
@@ -20,7 +20,7 @@ export function csvLines(entries: readonly Member[], decimal: DecimalMark = "poi
   const columns = columnsOf(entries.map(([, json]) => json));
   const cells = columns.map(({ values }) => cellsOf(values, decimal));
   const rows = entries.map(([key], row) => [
-    cellOfText(key, TOTAL_KEY.test(key) || ROUNDED_KEY.test(key)),
+    cellOfText(key, TOTAL_KEY.test(key) || ROUNDED_NUMBER.test(key)),
     ...cells.map((column) => column[row]!),
   ]);
   const header = ["key", ...columns.map(({ name }) => cellOfText(name))];
@@ -42,7 +42,8 @@ function columnsOf(values: readonly string[]): { name: string; values: readonly 
 function cellsOf(values: readonly (string | undefined)[], decimal: DecimalMark): string[] {
   const hasNumbers = values.some((json) => json !== undefined && isNumber(json));
   return values.map((json = "") => {
-    if (isNumber(json)) return decimal === "comma" ? json.replace(".", ",") : json;
+    // With a capital E, the import would take the number for one that a spreadsheet has rounded.
+    if (isNumber(json)) return (decimal === "comma" ? json.replace(".", ",") : json).toLowerCase();
     if (!json.startsWith('"')) return plainJson(json);
     const text: string = JSON.parse(json);
     return cellOfText(text, hasNumbers || looksTyped(text));
