@@ -15,6 +15,7 @@
  *
  * An `OpenTable` owns this class and ends it through the abort signal. At most one attempt is active.
  */
+import { MeshError } from "@meshwork/base";
 import type { Position } from "@meshwork/log";
 import type { KeeperLoss } from "@meshwork/replicator";
 import { every, unlessAborted } from "../timers.js";
@@ -69,6 +70,8 @@ export class CatchUp {
   missedAt: string | undefined;
   /** True from the end of a loss until the keepers have said whether the table lacks events that were given up. */
   isInDoubt = false;
+  /** The error of the last attempt, if a keeper has refused that attempt. */
+  refusal: MeshError | undefined;
   #isStarted = false;
   readonly #options: CatchUpOptions;
   /** One callback for each pending `wait`. The callback restarts that call's timeout when the table makes progress. */
@@ -228,13 +231,15 @@ export class CatchUp {
   }
 
   async #run(): Promise<void> {
+    this.refusal = undefined;
     try {
       const mustRead = this.#mustRead || !this.isCurrent;
       this.#mustRead = false;
       if (mustRead) await this.read();
       await this.#checkLosses();
       this.#retryMs = FIRST_RETRY_MS;
-    } catch {
+    } catch (error) {
+      if (error instanceof MeshError && error.code === "MESH_E_NOT_ADMITTED") this.refusal = error;
       // Retry silently. The table's live read reports the errors that an operator can fix.
       this.#clearTimer();
       this.#beginAfter(this.#retryMs);

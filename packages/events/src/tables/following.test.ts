@@ -108,3 +108,47 @@ test("a node reports what a rule forbids it to keep or follow, and never calls t
     await expect(hub.read("prices", { live: false, timeoutMs: 500 }).next()).rejects.toThrow("no node keeps");
     expect(await useOnce(till)).toBe(2);
   }));
+
+test.each(["opens it meanwhile", "has it open"])(
+  "a node follows a table again when its right to read returns, although a program %s",
+  (how) =>
+    VirtualMesh.test(async (mesh) => {
+      Object.assign(mesh, { isClosed: true, provesTypes: true });
+      const [office, till] = [mesh.start("office", { keep }), mesh.start("till")];
+      const rule = { topic: "prices", keepers: ["office"] };
+      await setTea(office, 1);
+      await (how === "has it open" ? till.table("prices") : useOnce(till));
+      mesh.signRules([{ ...rule, readers: ["hub"] }], "office");
+      await mesh.sleep(5_000);
+      if (how !== "has it open") {
+        const stored = await till.table("prices", { from: "disk" });
+        await expect(till.table("prices")).rejects.toMatchObject({ code: "MESH_E_NOT_ADMITTED" });
+        await mesh.sleep(1);
+        expect(() => stored.get("tea")).toThrow("are readers of");
+      }
+      mesh.signRules([rule], "office");
+      await setTea(office, 2);
+      await mesh.sleep(5_000);
+      await office.close();
+      expect([followedBy(till), await useOnce(till)]).toEqual([1, 2]);
+    }),
+);
+
+test("a stored table does not hide that its keeper refuses the node, and is followed when that ends", () =>
+  VirtualMesh.test(async (mesh) => {
+    Object.assign(mesh, { isClosed: true, provesTypes: true });
+    let office = mesh.start("office", { keep });
+    const till = mesh.start("till");
+    await setTea(office, 1);
+    await till.table("prices");
+    await office.close();
+    office = mesh.start("office", { keep: { prices: { readers: ["hub"] } } });
+    await mesh.sleep(10_000);
+    await expect(till.table("prices")).rejects.toMatchObject({ code: "MESH_E_NOT_ADMITTED" });
+    await office.close();
+    office = mesh.start("office", { keep });
+    await setTea(office, 2);
+    await mesh.sleep(40_000);
+    await office.close();
+    expect(await useOnce(till)).toBe(2);
+  }));

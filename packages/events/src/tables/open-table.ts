@@ -111,6 +111,11 @@ export class OpenTable {
     return this.#isOpen && !this.view.hasFailed && !this.#stop.signal.aborted;
   }
 
+  /** Throws if a keeper has refused the last attempt to catch up. */
+  checkAdmitted(): void {
+    if (this.#catchUp.refusal !== undefined) throw this.#catchUp.refusal;
+  }
+
   /** Aborts when the table fails or closes. */
   get ended(): AbortSignal {
     return this.#stop.signal;

@@ -196,7 +196,8 @@ export class TableView {
     this.#latest.clear();
     this.#list = undefined;
     this.#releaseMemory();
-    if (this.#limits.isUnused) this.file.abandon();
+    // The right to read can return, and the node then follows the table again only if it has the file.
+    if (this.#limits.isUnused || error.code === "MESH_E_NOT_ADMITTED") this.file.abandon();
     else this.file.discard();
   }
 

@@ -40,6 +40,11 @@ export class Tables {
    * never write the same file.
    */
   readonly #closing = new Map<string, Promise<void>>();
+  /**
+   * The tables that all keepers have refused. Their files stay, but must not hide that refusal from the next program.
+   * An entry is removed when a program opens the table and finds it current.
+   */
+  readonly #refused = new Set<string>();
   readonly #following: Following;
   #cancelRetry: (() => void) | undefined;
   #isClosed = false;
@@ -84,10 +89,8 @@ export class Tables {
     const { key } = topic;
     checkWritable(topic);
     this.#topics.removals.check(key);
-    // If the table has failed because this node was not allowed to read it, open it again. The rules may have changed
-    // since.
-    const failed = this.#open.get(key);
-    if (failed?.table.view.error?.code === "MESH_E_NOT_ADMITTED") void this.#close(key, failed);
+    if (options.from !== "disk") this.#topics.rights.checkOwn(key, "readers");
+    this.#closeIfRefused(key);
     const known = this.#open.get(key);
     const isFirst = known === undefined || known.handles === 0;
     const shared = known ?? this.#add(topic, { ...checkedLimits(options), share }, options);
@@ -110,11 +113,19 @@ export class Tables {
       // A table that was already open may still be outdated. The call that opened it may not have waited for the
       // keepers, or may have found no keeper.
       if (!isFirst && !shared.table.isCurrent) await shared.table.waitForKeepers(options);
+      if (shared.table.isCurrent) this.#refused.delete(key);
+      else if (this.#refused.has(key) && options.from !== "disk") shared.table.checkAdmitted();
     } catch (error) {
       await release();
       throw error;
     }
     return new TableHandle<T>(shared.table, release, forget);
+  }
+
+  /** Closes a table that has failed because this node was not allowed to read it. The rules may have changed since. */
+  #closeIfRefused(key: string): void {
+    const shared = this.#open.get(key);
+    if (shared?.table.view.error?.code === "MESH_E_NOT_ADMITTED") void this.#close(key, shared);
   }
 
   #add(topic: Topic, limits: TableLimits, opening: Opening): Shared {
@@ -123,6 +134,10 @@ export class Tables {
     const shared: Shared = { table, ready: table.ready, handles: 0, isForgotten: false };
     this.#open.set(key, shared);
     table.ended.addEventListener("abort", () => {
+      if (table.view.error?.code === "MESH_E_NOT_ADMITTED") {
+        this.#refused.add(key);
+        this.#retryLater();
+      }
       if (shared.handles === 0) void this.#followOrClose(key, shared);
     });
     return shared;
@@ -142,6 +157,7 @@ export class Tables {
   }
 
   async #follow(key: string): Promise<void> {
+    if (this.#following.wants(key)) this.#closeIfRefused(key);
     if (this.#isClosed || this.#open.has(key)) return;
     if (!this.#following.wants(key)) {
       // The removal of a deleted topic can outlast the rule that has deleted it.
