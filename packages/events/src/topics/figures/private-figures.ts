@@ -14,7 +14,7 @@ const DIGEST_CHARS = 8;
 
 /** An operator that is not a reader sees only the addresses of archives and sinks, which it has to repair. */
 type Viewer = "reader" | "operator" | "other";
-type Figures = Partial<Pick<TopicFigures & TopicStatus, "groups" | "mqtt" | "kafka" | "archive">>;
+type Figures = Partial<Pick<TopicFigures & TopicStatus, "groups" | "failingSinks" | "mqtt" | "kafka" | "archive">>;
 
 function viewerOf({ host, rights }: Topics, key: string, from: Peer): Viewer {
   if (from.guest !== undefined) return "other";
@@ -26,9 +26,10 @@ function viewerOf({ host, rights }: Topics, key: string, from: Peer): Viewer {
 export function figuresFor<T extends TopicFigures | TopicStatus>(topics: Topics, key: string, from: Peer, all: T): T {
   const viewer = viewerOf(topics, key, from);
   if (viewer === "reader") return all;
-  const { groups, mqtt, kafka, archive }: Figures = all;
+  const { groups, failingSinks, mqtt, kafka, archive }: Figures = all;
   const hidden: Figures = {
     ...(groups && { groups: groups.map((group) => groupFor(viewer, group)) }),
+    ...(failingSinks && { failingSinks: failingSinks.map((sink) => sinkFor(viewer, sink)) }),
     ...(mqtt && { mqtt: { ...mqtt, clients: mqtt.clients.map(({ topic, address, ...client }) => client) } }),
     ...(kafka && { kafka: kafka.map((client) => ({ ...client, address: HIDDEN })) }),
     ...(archive && viewer === "other" && { archive: hiddenArchive(archive) }),
@@ -45,8 +46,11 @@ export function historyFor(topics: Topics, key: string, from: Peer, history: Sto
 
 function groupFor(viewer: Viewer, { filter, ...group }: GroupFigures): GroupFigures {
   const { sink } = group;
-  return sink && viewer === "other" ? { ...group, sink: { ...sink, target: digestOf(sink.target) } } : group;
+  return sink ? { ...group, sink: sinkFor(viewer, sink) } : group;
 }
+
+const sinkFor = <T extends { readonly target: string }>(viewer: Viewer, sink: T): T =>
+  viewer === "other" ? { ...sink, target: digestOf(sink.target) } : sink;
 
 /** An error's message is hidden too, because it usually names the server or the directory. */
 const hiddenArchive = (archive: NonNullable<Figures["archive"]>) => ({

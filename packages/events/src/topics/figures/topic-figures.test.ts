@@ -144,8 +144,9 @@ test("a member that may not read a topic sees its numbers, but no key and no add
     mesh.signRules([{ topic: "sales", readers: ["desk"], keepers: ["office"] }], "office");
     await till.append("sales", "tea", { copies: 1 });
     const numbers = { kind: "reader", done: 0, running: 0, waiting: 1, failed: 1, members: 1, idleMs: 0 } as const;
+    const sink = { target: "secret.example", node: desk.name, isFailing: true };
     office.events.addStatus(() => ({
-      groups: [{ name: "a", ...numbers, filter: "secret/key", sink: { target: "secret.example", node: desk.name } }],
+      groups: [{ name: "a", ...numbers, filter: "secret/key", sink }],
       kafka: [{ id: "k", address: "secret:9092", produced: 1, idleMs: 0 }],
     }));
     for (const [operation, body] of [
