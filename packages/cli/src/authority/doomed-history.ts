@@ -73,7 +73,7 @@ export async function doomedHistory(
   const keepers = node.directory.entries({ mesh }).filter(({ record }) => mayKeep(record.keeps));
   // A stopped keeper applies the rules when it returns, also to its archive. A mesh without a roster knows of none.
   const silent = fleet.nodes
-    .filter(({ mayArchive }) => mayKeep(mayArchive))
+    .filter(({ mayArchive, isRetired }) => !isRetired && mayKeep(mayArchive))
     .filter(({ id }) => !keepers.some((keeper) => keeper.id === id))
     .map(({ name }) => name);
   const places: Doomed[] = [];

@@ -19,7 +19,10 @@ export interface FleetNode {
   readonly issuer: string | undefined;
   /** True if the roster does not say who has signed the site's pass. */
   readonly isIssuerUnknown: boolean;
+  readonly isOperator: boolean;
   readonly isOffline: boolean;
+  /** A retired site keeps its pass, and can return. */
+  readonly isRetired: boolean;
   /** The topics and patterns that the node is set to keep. */
   readonly keeps: readonly string[];
   /** Like `keeps`, if the roster says that the node has an archive. */
@@ -38,20 +41,35 @@ export const UNKNOWN_FLEET: Fleet = {
 };
 const MAY_LACK = "so leaves and sites that are offline may be affected without being named.";
 
-/** Returns the running members, and the sites that are neither retired nor revoked. */
+/** Returns the running members, and the sites that are not revoked. Retired sites come last. */
 export async function fleetOf(node: MeshNode, authority: Authority): Promise<Fleet> {
   const { sites, gap } = await rosterOf(node, authority.mesh);
   const nodes = new Map<string, FleetNode>();
-  for (const { id, name, label, type, state, issuer, isTypeUnproven, mayArchive, keeps = mayArchive ?? [] } of sites) {
-    if (state === "retired" || authority.isRevoked(id)) continue;
+  for (const site of sites) {
+    const { id, name, label, type, state, issuer, isTypeUnproven, mayArchive, keeps = mayArchive ?? [] } = site;
+    if (authority.isRevoked(id)) continue;
+    const presence = { isOffline: state !== "present", isRetired: state === "retired" };
     const pass = { hasProvenType: !isTypeUnproven, issuer, isIssuerUnknown: issuer === undefined };
-    nodes.set(id, { id, name, label, type, ...pass, isOffline: state !== "present", keeps, mayArchive });
+    nodes.set(id, {
+      id,
+      name,
+      label,
+      type,
+      ...pass,
+      isOperator: site.isOperator === true,
+      ...presence,
+      keeps,
+      mayArchive,
+    });
   }
   for (const { id, name, type, pass, keeps } of membersOf(node, authority)) {
     const shown = { hasProvenType: (pass?.types.length ?? 0) > 0, issuer: pass?.issuer, isIssuerUnknown: false };
-    nodes.set(id, { ...nodes.get(id), id, name, type, ...shown, isOffline: false, keeps });
+    const facts = { isOperator: pass?.isOperator === true, isOffline: false, isRetired: false };
+    nodes.set(id, { ...nodes.get(id), id, name, type, ...shown, ...facts, keeps });
   }
-  return { nodes: [...nodes.values()].sort((one, other) => one.name.localeCompare(other.name)), gap };
+  const inOrder = (one: FleetNode, other: FleetNode) =>
+    Number(one.isRetired) - Number(other.isRetired) || one.name.localeCompare(other.name);
+  return { nodes: [...nodes.values()].sort(inOrder), gap };
 }
 
 async function rosterOf(node: MeshNode, mesh: string): Promise<{ sites: readonly Site[]; gap: string | undefined }> {

@@ -2,6 +2,7 @@ import { type Rule, rightsRuleFor } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import type { Fleet } from "./fleet.js";
 import { changedRules, feltLosses, lockedOut } from "./rule-change.js";
+import { consequencesOf } from "./rule-sentences.js";
 import { UNKNOWN_USE } from "./topic-use.js";
 
 const FAILED = "orders.payment.failed";
@@ -27,6 +28,22 @@ test("after its own rule is cleared, the history of a companion's name stays rea
 test("a topic that outlasts the deletion of its owner keeps its rights", () => {
   const next = changedRules([{ topic: "*", readers: ["billing"] }], "orders", { isDeleted: true }, UNKNOWN_USE);
   expect(rightsRuleFor(next, FAILED)).toMatchObject({ readers: ["billing"] });
+});
+
+test("an operator that loses the right to write can still write through a keeper", () => {
+  const nodes = ["desk", "till"].map((type) => ({
+    name: type,
+    type,
+    hasProvenType: true,
+    isOperator: type === "desk",
+  }));
+  const rule = { topic: "sales", writers: ["hub"], readers: ["till"] };
+  const losers = lockedOut({ nodes } as unknown as Fleet, undefined, rule, UNKNOWN_USE);
+  expect(consequencesOf("sales", undefined, rule, losers)).toEqual([
+    "These members may no longer write sales: till",
+    "These members may no longer read sales: desk",
+    "These operators may then write sales only through a keeper: desk",
+  ]);
 });
 
 test("a console that only reads is not named for the loss of the right to write", () => {

@@ -70,12 +70,24 @@ function withHistory(rule: Rule, before: Rule | undefined, use: TopicUse): Rule 
 /** Returns the types sorted and without duplicates, or undefined for an empty list. */
 const sorted = (types: readonly string[]) => (types.length === 0 ? undefined : [...new Set(types)].sort());
 
-export interface LetIn extends Pick<FleetNode, "name" | "label"> {
+export interface Affected extends Pick<FleetNode, "name" | "label"> {
+  readonly isRetired?: true;
+}
+
+const affected = ({ name, label, isRetired }: FleetNode): Affected => ({
+  name,
+  label,
+  ...(isRetired && { isRetired }),
+});
+
+export interface LetIn extends Affected {
   readonly gains: readonly Right[];
 }
 
-export interface LockedOut extends Pick<FleetNode, "name" | "label"> {
+export interface LockedOut extends Affected {
   readonly loses: readonly Right[];
+  /** An operator that loses the right to write can still append through a keeper. */
+  readonly isOperator?: true;
   /**
    * False if the member's pass names no node type. The member then loses every right that a rule restricts to certain
    * types.
@@ -89,9 +101,9 @@ type Right = (typeof RIGHTS)[number];
 /** Returns the nodes that lose a right when the topic's rule changes from `before` to `after`. */
 export function lockedOut(fleet: Fleet, before: Rule | undefined, after: Rule | undefined, use: TopicUse): LockedOut[] {
   return fleet.nodes.flatMap((node) => {
-    const { name, label, hasProvenType } = node;
+    const { hasProvenType, isOperator } = node;
     const loses = rightsOnlyUnder(before, after, node, use);
-    return loses.length === 0 ? [] : { name, label, loses, hasProvenType };
+    return loses.length === 0 ? [] : { ...affected(node), loses, hasProvenType, ...(isOperator && { isOperator }) };
   });
 }
 
@@ -109,7 +121,7 @@ export function feltLosses(losers: readonly LockedOut[], fleet: Fleet, use: Topi
 export function letIn(fleet: Fleet, before: Rule | undefined, after: Rule | undefined, use: TopicUse): LetIn[] {
   return fleet.nodes.flatMap((node) => {
     const gains = rightsOnlyUnder(after, before, node, use);
-    return gains.length === 0 ? [] : { name: node.name, label: node.label, gains };
+    return gains.length === 0 ? [] : { ...affected(node), gains };
   });
 }
 

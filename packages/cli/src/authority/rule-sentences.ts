@@ -1,7 +1,15 @@
 /** Puts into words what a change of the rules does, and which members lack the rules. */
 import { siteTitle } from "@meshwork/base";
 import { classifyName, type Rule } from "@meshwork/protocol";
-import { addedTypes, type LetIn, type LockedOut, openedRights, RIGHTS, type RuleChange } from "./rule-change.js";
+import {
+  type Affected,
+  addedTypes,
+  type LetIn,
+  type LockedOut,
+  openedRights,
+  RIGHTS,
+  type RuleChange,
+} from "./rule-change.js";
 import type { Lacking } from "./rules-delivery.js";
 
 /** When the command prints a list of members, it names at most this many. With `--json`, it names all of them. */
@@ -11,6 +19,8 @@ export function namesOf(names: readonly string[]): string {
   const rest = names.length - MAX_NAMED;
   return names.slice(0, MAX_NAMED).join(", ") + (rest > 0 ? ` and ${rest} more` : "");
 }
+
+const titleOf = (node: Affected): string => `${siteTitle(node)}${node.isRetired ? " (retired)" : ""}`;
 
 /** Says who gains a right that the old rule has restricted, apart from the types that the command itself names. */
 export function openingsOf(
@@ -38,7 +48,7 @@ export function openingsOf(
 /** Names the nodes that gain each right. */
 export const gainsOf = (topic: string, gainers: readonly LetIn[]): string[] =>
   RIGHTS.flatMap((right) => {
-    const names = gainers.filter(({ gains }) => gains.includes(right)).map(siteTitle);
+    const names = gainers.filter(({ gains }) => gains.includes(right)).map(titleOf);
     return names.length === 0 ? [] : `These members may then ${right} ${topic}: ${namesOf(names)}`;
   });
 
@@ -49,10 +59,15 @@ export function consequencesOf(
   losers: readonly LockedOut[],
 ): string[] {
   const sentences = RIGHTS.flatMap((right) => {
-    const names = losers.filter(({ loses }) => loses.includes(right)).map(siteTitle);
+    const names = losers
+      .filter(({ loses, isOperator }) => loses.includes(right) && !(isOperator && right === "write"))
+      .map(titleOf);
     return names.length === 0 ? [] : `These members may no longer ${right} ${topic}: ${namesOf(names)}`;
   });
-  const untyped = losers.filter(({ hasProvenType }) => !hasProvenType).map(siteTitle);
+  const operators = losers.filter(({ loses, isOperator }) => isOperator && loses.includes("write")).map(titleOf);
+  if (operators.length > 0)
+    sentences.push(`These operators may then write ${topic} only through a keeper: ${namesOf(operators)}`);
+  const untyped = losers.filter(({ hasProvenType }) => !hasProvenType).map(titleOf);
   if (untyped.length > 0)
     sentences.push(
       `No list allows ${namesOf(untyped)}, whose passes name no type. Give them new tickets: mesh invite --type TYPE`,

@@ -29,7 +29,7 @@ const PARALLEL = 16;
 export interface TopicUse {
   /** The ids of the nodes that are set to keep a topic to which the changed rule applies, even against the rules. */
   readonly candidates: ReadonlySet<string>;
-  /** The candidates that the current rules allow as keepers, including those that are offline. */
+  /** The candidates that the current rules allow as keepers, including those that are offline but not retired. */
   readonly keepers: readonly { readonly id: string; readonly type: string }[];
   /** The node types of the writers whose events the keepers store. */
   readonly writerTypes: readonly string[];
@@ -75,7 +75,7 @@ export async function topicUseOf(
   const candidates = fleet.nodes.filter(
     ({ keeps }) => keeps.some(isCovered) || [pattern, ...topics].some((name) => keepsTopic(keeps, name)),
   );
-  const keepers = candidates.filter(isAllowed);
+  const keepers = candidates.filter((each) => isAllowed(each) && !each.isRetired);
   let knowsWriters = keepers.length > 0;
   await forEachLimited(PARALLEL, keepers, async ({ id, isOffline }) => {
     const types = isOffline ? undefined : await writerTypesAt(node, id, pattern);

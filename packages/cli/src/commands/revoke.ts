@@ -6,6 +6,7 @@ import { type Fleet, type FleetNode, fleetOf, UNKNOWN_FLEET } from "../authority
 import type { Member } from "../authority/members.js";
 import { reachAuthority } from "../authority/reach-authority.js";
 import { type Drop, findNode, sameTicket, tellLinkedMeshes, watchDrop } from "../authority/removal.js";
+import { namesOf } from "../authority/rule-sentences.js";
 import { bringRules } from "../authority/rules-delivery.js";
 import { deliver, survey } from "../authority/survey.js";
 import { agreed } from "../terminal/agreement.js";
@@ -30,7 +31,7 @@ export function addRevoke(program: Command, context: CommandContext): void {
       `
 The members close their connections to the node and drop it from their directories. Its pass is void. To come back, it needs a new identity
 and a new ticket. Other nodes that used its ticket stay in the mesh, and the command names them. Revoking an issuer also voids the passes that it has issued. The command then first
-names their holders, including leaves and sites that are offline, and needs --yes in a script. Linked meshes learn of the removal, too. If no member can be reached, the full id is needed; the change is then saved in the authority's file (exit code 3).
+names their holders, including leaves and sites that are offline or retired, and needs --yes in a script. Linked meshes learn of the removal, too. If no member can be reached, the full id is needed; the change is then saved in the authority's file (exit code 3).
 ${examples(["mesh revoke mesh1.broker.239dc9", "mesh revoke Berlin", "mesh revoke mesh1.broker.239dc9 --yes --json"])}`,
     )
     .action((name: string, flags: RevokeFlags) => revoke(context, name.trim().toLowerCase(), flags));
@@ -135,12 +136,17 @@ function voidedBy(issuerId: string, fleet: Fleet): { nodes: FleetNode[]; sentenc
   const others = fleet.nodes.filter(({ id }) => id !== issuerId);
   const nodes = others.filter(({ issuer }) => issuer !== undefined && issuerId.startsWith(issuer));
   const unsure = others.filter(({ isIssuerUnknown }) => isIssuerUnknown);
-  const namesOf = (named: readonly FleetNode[]) => named.map(siteTitle).join(", ");
+  // A mesh can have thousands of retired sites, so only the list of the other sites is always complete.
+  const listOf = (named: readonly FleetNode[]) => {
+    const retired = named.filter(({ isRetired }) => isRetired).map((site) => `${siteTitle(site)} (retired)`);
+    const active = named.filter(({ isRetired }) => !isRetired).map(siteTitle);
+    return [...active, ...(retired.length === 0 ? [] : [namesOf(retired)])].join(", ");
+  };
   const sentences = [
-    nodes.length === 0 ? [] : `It issued the passes of ${namesOf(nodes)}, which become void, too.`,
+    nodes.length === 0 ? [] : `It issued the passes of ${listOf(nodes)}, which become void, too.`,
     unsure.length === 0
       ? []
-      : `It may have issued the passes of ${namesOf(unsure)}, whose issuer the roster does not know.`,
+      : `It may have issued the passes of ${listOf(unsure)}, whose issuer the roster does not know.`,
     fleet.gap === undefined ? [] : `All passes that it has issued become void. ${fleet.gap}`,
   ];
   return { nodes, sentences: sentences.flat() };

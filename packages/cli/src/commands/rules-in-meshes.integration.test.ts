@@ -111,6 +111,8 @@ test("mesh rules and mesh revoke name leaves, and sites that are offline or have
   await expect.poll(presentCount).toBe(2);
   const run = (...args: string[]) => mesh([...args, "--seed", office.seed], { cwd });
   const title = `Truck 1 (${truck.name})`;
+  const operators = (await office.sites.list()).sites.filter(({ isOperator }) => isOperator);
+  expect(operators).toMatchObject([{ id: office.id }]);
 
   const closing = (await run("rules", "sales", "--writers", "office", "--keepers", "office")).err;
   expect(closing).toContain(`may no longer write sales: ${depot.name}, ${untyped.name}, ${title}\n`);
@@ -131,6 +133,24 @@ test("mesh rules and mesh revoke name leaves, and sites that are offline or have
   expect(err).toContain(`It may have issued the passes of ${unseen.name},`);
   expect((await mesh(["revoke", office.id], { cwd })).err).toContain("All passes that it has issued become void");
   expect(Authority.open(path).isRevoked(office.id)).toBe(false);
+});
+
+test("mesh rules and mesh revoke name a retired site", async () => {
+  const { path } = create("shop");
+  const office = await start({ mesh: "shop", type: "office", authority: path, keep: ["sales"] });
+  const till = await invited(office, "till");
+  const listed = async () => (await office.sites.list()).sites.find(({ id }) => id === till.id);
+  await expect.poll(listed).toMatchObject({ state: "present" });
+  await till.close();
+  await expect.poll(listed).toMatchObject({ state: "stopped" });
+  await office.sites.retire(till.id);
+  const run = (...args: string[]) => mesh([...args, "--seed", office.seed], { cwd });
+  const { err } = await run("rules", "sales", "--writers", "kiosk");
+  expect(err).toContain(`may no longer write sales: ${till.name} (retired)\n`);
+  expect(await run("revoke", office.name)).toMatchObject({
+    exitCode: 2,
+    err: expect.stringContaining(`It issued the passes of ${till.name} (retired), which`),
+  });
 });
 
 test("the 181st mesh revoke reaches the members, and a linked mesh that offers nothing", async () => {

@@ -178,7 +178,7 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
   let lacking: readonly Lacking[] | undefined = seen?.found.lacking;
   let signing: Signing | undefined = { losers: [], gainers: [], opened: [], deletes: [] };
   const { fleet = UNKNOWN_FLEET, use = UNKNOWN_USE, doomed = NOTHING_KNOWN } = seen?.found ?? {};
-  const offline = fleet.nodes.filter(({ isOffline }) => isOffline);
+  const offline = fleet.nodes.filter(({ isOffline, isRetired }) => isOffline && !isRetired);
   if (topic !== undefined && change !== undefined) {
     signing = await sign(
       context,

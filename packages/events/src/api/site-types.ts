@@ -56,6 +56,8 @@ export interface Site {
   readonly issuer?: string;
   /** True if the site's pass names no type, so that no list of a rule allows the site. Absent otherwise. */
   readonly isTypeUnproven?: boolean;
+  /** True if the site's pass makes it an operator. Absent otherwise. */
+  readonly isOperator?: boolean;
   /** Present only if the site had an archive at its last contact. It lists the topics and patterns that the site kept. */
   readonly mayArchive?: readonly string[];
   /** The site has been out of contact for longer than `expectMs`. */

@@ -36,6 +36,7 @@ export const isSite = shaped<Site>({
   isExpectSet: optional(isFlag),
   ...{ isDiskLow: optional(isFlag), isDiskReadOnly: optional(isFlag), mayArchive: optional(listOf(isText)) },
   ...{ keeps: optional(listOf(isText)), issuer: optional(isText), isTypeUnproven: optional(isFlag) },
+  isOperator: optional(isFlag),
 });
 
 export const isSitesPage = shaped<SitesPage>({

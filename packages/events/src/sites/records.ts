@@ -35,6 +35,7 @@ export interface Contact {
   readonly issuer?: string | undefined;
   /** True if the site's pass names no type. */
   readonly isTypeUnproven?: true | undefined;
+  readonly isOperator?: true | undefined;
   /**
    * The site's state, as a witness has recorded it. `present` means only that the site was there at the time of the
    * witness's last `Heartbeat` record.
@@ -182,6 +183,7 @@ function contactIn(fields: Fields, site: string): Contact | undefined {
     isLeaf: isLeaf === true || undefined,
     issuer: typeof issuer === "string" && isSiteKey(issuer) ? issuer : undefined,
     isTypeUnproven: fields.isTypeUnproven === true || undefined,
+    isOperator: fields.isOperator === true || undefined,
     outages: outagesIn(fields.outages),
   };
 }

@@ -58,7 +58,7 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
     (one, other) => other.lastMs - one.lastMs,
   )[0];
   if (latest === undefined) return undefined;
-  const { id, type, version, keeps, hasArchive, issuer, isTypeUnproven } = latest;
+  const { id, type, version, keeps, hasArchive, issuer, isTypeUnproven, isOperator } = latest;
   const { nowMs, mesh } = viewpoint;
   const records = roster.sites.get(key);
   const cameMs = Math.max(...contacts.map((contact) => contact.cameMs));
@@ -87,6 +87,7 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
     ...(keeps && { keeps }),
     ...(issuer !== undefined && { issuer }),
     ...(isTypeUnproven && { isTypeUnproven }),
+    ...(isOperator && { isOperator }),
     ...(hasArchive && keeps && { mayArchive: keeps }),
     isOverdue,
     isSilent: isOverdue && viewpoint.hasHadTime(key),

@@ -14,6 +14,7 @@ import {
   type DirectoryChange,
   type DirectoryEntry,
   keepsTopic,
+  operates,
   type Pass,
   SITE_LIMITS,
   SITE_TAG,
@@ -211,8 +212,11 @@ export class Witness {
     const label = suggestedLabel(record.tags?.[SITE_TAG.label]);
     const keeps = record.keeps?.length ? record.keeps : undefined;
     const isLeaf = this.#host.members.homeOf?.(id) !== undefined || undefined;
-    const standing = this.#host.access.admissionOf(entry.mesh)?.standingOf({ id, role: "member", type, credential });
-    const pass = factsOf(standing?.admitted ? standing.pass : undefined);
+    const admission = this.#host.access.admissionOf(entry.mesh);
+    const standing = admission?.standingOf({ id, role: "member", type, credential });
+    const shown = standing?.admitted ? standing.pass : undefined;
+    const isIssuer = admission?.charter?.issuers.some((issuer) => issuer.id === id) === true;
+    const pass = { ...factsOf(shown), isOperator: (shown && operates(shown, isIssuer)) || undefined };
     const retiredMs = this.#retiredMsOf(site);
     // A site can leave and be retired while this keeper is offline. This keeper's roster entry for the site then still
     // says "present". If such a site appears again, record a new time of arrival, because an arrival after the
@@ -228,6 +232,7 @@ export class Witness {
       known.isLeaf === isLeaf &&
       known.issuer === pass.issuer &&
       known.isTypeUnproven === pass.isTypeUnproven &&
+      known.isOperator === pass.isOperator &&
       known.hasArchive === hasArchive &&
       `${known.keeps}` === `${keeps}`;
     // If the site was retired, the recorded time of its return must be later than its retirement. `nowMs` may be too
