@@ -1,7 +1,7 @@
 /**
  * Decides which fault strikes when. Each run injects a fixed list of faults, which includes every kind, and fills the
- * remaining time with random faults. A run of less than an hour shortens the faults and the pauses between them, but
- * still injects every fault on the list. A run can also be limited to some kinds of faults.
+ * remaining time with random faults. A run of less than an hour shortens the pauses, and the faults that need no person,
+ * but still injects every fault on the list. A run can also be limited to some kinds of faults.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { sleep } from "../../kit/wait.mjs";
@@ -128,10 +128,9 @@ export class Schedule {
     for (const [site, how] of backups)
       if (this.includes(faults.restore(site, how).kind))
         await journal.step(`backup: ${site.name}, ${how}`, () => faults.backUp(site, how));
-    // Even a short run keeps these two faults long enough, so that every run checks what the console tells apart.
+    // Even a short run keeps this outage long enough for the console to notice it.
     await this.#inflict(faults.cut(random.pick(hubs)), Math.max(FAULT_MS, this.#scale * NIGHT_MS));
-    const lostKeeper = faults.cut(chain.depot);
-    await this.#inflict(lostKeeper, lostKeeper.message!.withinMs + JUDGED_MS);
+    await this.#inflict(faults.cut(chain.depot));
     const list: (() => Fault)[] = [
       () => faults.kill(office),
       () => faults.freeze(random.pick(chain.keepers)),
@@ -201,7 +200,7 @@ export class Schedule {
   }
 
   #lengthOf({ message }: Fault): number {
-    return Math.max(SHORTEST_FAULT_MS, this.#scale * (message === undefined ? FAULT_MS : message.withinMs + JUDGED_MS));
+    return message === undefined ? Math.max(SHORTEST_FAULT_MS, this.#scale * FAULT_MS) : message.withinMs + JUDGED_MS;
   }
 
   /**
