@@ -39,6 +39,31 @@ test("a followed table has the limits of its next program, and keeps its copy if
     expect([table.size, stored.taken < followedBytes]).toEqual([2, true]);
   }));
 
+test.each([{ maxKeys: 1 }, { maxBytes: 1 }])("a program with the limit %o does not remove a stored copy", (limit) =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, truck] = [mesh.start("office", { keep }), mesh.start("truck", { leaf: {} })];
+    for (const key of ["tea", "cake"]) await office.append("prices", 1, { key });
+    await useOnce(truck);
+    await office.close();
+    await expect(truck.table("prices", limit)).rejects.toMatchObject({ code: "MESH_E_OVERLOADED" });
+    expect(await useOnce(truck)).toBe(1);
+  }),
+);
+
+test("a node goes on following a table that has outgrown the limit of a program, until it forgets the table", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = [mesh.start("office", { keep }), mesh.start("till")];
+    const small = await till.table("prices", { maxKeys: 1 });
+    for (const key of ["cake", "milk", "tea"]) await office.append("prices", 2, { key });
+    await mesh.sleep(1_000);
+    await office.close();
+    expect(() => small.size).toThrow("more than 1 keys");
+    expect([followedBy(till), await useOnce(till)]).toEqual([1, 2]);
+    await small.forget();
+    await mesh.sleep(1_000);
+    expect([followedBy(till), filesOf(mesh, "till").has("prices.table")]).toEqual([0, false]);
+  }));
+
 test("a followed table that the node has never had does not open without a keeper", () =>
   VirtualMesh.test(async (mesh) => {
     const till = mesh.start("till", { follow: ["prices"] });

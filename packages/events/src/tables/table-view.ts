@@ -196,8 +196,9 @@ export class TableView {
     this.#latest.clear();
     this.#list = undefined;
     this.#releaseMemory();
-    // The right to read can return, and the node then follows the table again only if it has the file.
-    if (this.#limits.isUnused || error.code === "MESH_E_NOT_ADMITTED") this.file.abandon();
+    // The right to read can return, and the next program can have higher limits. The node then needs the file.
+    const mayPass = error.code === "MESH_E_NOT_ADMITTED" || error.code === "MESH_E_OVERLOADED";
+    if (this.#limits.isUnused || mayPass) this.file.abandon();
     else this.file.discard();
   }
 

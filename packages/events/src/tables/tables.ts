@@ -106,7 +106,11 @@ export class Tables {
           summary: "the table cannot be forgotten",
           hint: "remove the table from --follow, MESH_FOLLOW or the option follow, and restart the node",
         });
-      shared.isForgotten = true;
+      // If the handle's table has failed, the node may have closed that table, and opened the file again.
+      const current = this.#open.get(key);
+      if (current === undefined) return shared.table.view.file.discard();
+      current.isForgotten = true;
+      if (current.handles === 0) void this.#close(key, current);
     };
     try {
       await shared.ready;
@@ -138,7 +142,10 @@ export class Tables {
         this.#refused.add(key);
         this.#retryLater();
       }
-      if (shared.handles === 0) void this.#followOrClose(key, shared);
+      const hasOutgrown = table.view.error?.code === "MESH_E_OVERLOADED";
+      // If the node does not follow the table, the copy cannot get past this point, even after the table has shrunk.
+      if (hasOutgrown && !this.#following.wants(key)) shared.isForgotten = true;
+      if (shared.handles === 0 || hasOutgrown) void this.#followOrClose(key, shared);
     });
     return shared;
   }
@@ -177,9 +184,13 @@ export class Tables {
     if (!table.isWorking) {
       const { error, limits } = table.view;
       if (error !== undefined && limits.isUnused) this.#reportUnfollowed(key, error.message);
+      const hasOutgrown = error?.code === "MESH_E_OVERLOADED";
       // A table that has outgrown the memory for followed tables would only outgrow it again.
-      if (!limits.isUnused || error?.code !== "MESH_E_OVERLOADED") this.#retryLater();
-      return this.#close(key, shared);
+      if (!limits.isUnused || !hasOutgrown) this.#retryLater();
+      const closing = this.#close(key, shared);
+      // The limits of a program do not apply to the node's copy.
+      if (hasOutgrown && !limits.isUnused && table.hasCaughtUp) void this.#follow(key);
+      return closing;
     }
     const isNamed = this.#following.isNamed(key);
     if (!isNamed && !table.hasCaughtUp && table.view.size === 0) return this.#close(key, shared);
