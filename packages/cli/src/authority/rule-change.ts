@@ -56,7 +56,7 @@ export function changedRules(rules: readonly Rule[], topic: string, change: Rule
  */
 function withHistory(rule: Rule, before: Rule | undefined, use: TopicUse): Rule {
   const { writers, keepers } = rule;
-  const kept = [rule.formerKeepers, before?.formerKeepers, before?.keepers, use.keepers.map(({ type }) => type)];
+  const kept = [rule.formerKeepers, before?.formerKeepers, before?.keepers, use.keeperTypes];
   const wrote = [rule.formerWriters, before?.formerWriters, before?.writers, before?.keepers, use.writerTypes];
   const without = (lists: readonly (readonly string[] | undefined)[], allowed: readonly string[]) =>
     sorted(lists.flatMap((list) => list ?? []).filter((type) => !allowed.includes(type)));

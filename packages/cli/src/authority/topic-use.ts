@@ -29,8 +29,11 @@ const PARALLEL = 16;
 export interface TopicUse {
   /** The ids of the nodes that are set to keep a topic to which the changed rule applies, even against the rules. */
   readonly candidates: ReadonlySet<string>;
-  /** The candidates that the current rules allow as keepers, including those that are offline but not retired. */
-  readonly keepers: readonly { readonly id: string; readonly type: string }[];
+  /**
+   * The proven types of the candidates that the current rules allow as keepers, including the candidates that are
+   * offline but not retired.
+   */
+  readonly keeperTypes: readonly string[];
   /** The node types of the writers whose events the keepers store. */
   readonly writerTypes: readonly string[];
   /**
@@ -44,7 +47,7 @@ export interface TopicUse {
 
 export const UNKNOWN_USE: TopicUse = {
   candidates: new Set(),
-  keepers: [],
+  keeperTypes: [],
   writerTypes: [],
   knowsWriters: false,
   mqttTopics: [],
@@ -66,7 +69,9 @@ export async function topicUseOf(
   const present = ruleFor(rules, pattern);
   // Ignore members that keep the topic in violation of its current rule. The new rule will list the topic's former
   // keepers and writers, based on this function's result. An unauthorised keeper must not influence those lists.
-  const isAllowed = ({ type }: { readonly type: string }) => present?.keepers?.includes(type) ?? true;
+  const provenTypes = new Map(fleet.nodes.filter((each) => each.hasProvenType).map(({ id, type }) => [id, type]));
+  const isAllowed = ({ id }: { readonly id: string }) =>
+    present?.keepers?.some((type) => type === provenTypes.get(id)) ?? true;
   const running = node.directory.entries({ mesh }).filter(({ record }) => record.keeps !== undefined);
   const found = await topicsAt(node, running.filter(isAllowed));
   const names = pattern.endsWith("*") ? [...found.names].filter((name) => keptWith(name) === undefined) : [pattern];
@@ -85,7 +90,7 @@ export async function topicUseOf(
   const mqttTopics = [...found.ofHubs].filter(isCovered).sort();
   return {
     candidates: new Set(candidates.map(({ id }) => id)),
-    keepers,
+    keeperTypes: keepers.flatMap(({ id }) => provenTypes.get(id) ?? []),
     writerTypes: [...writerTypes],
     knowsWriters,
     mqttTopics,
