@@ -11,6 +11,8 @@ import { type DecimalMark, provenMark, type Readings, readingsOf } from "./numbe
 const ERROR_CELL = /^(#(N\/A|NV|N\/D|[\p{Lu}/0¡¿]+[!?]|##+)|Err:\d{3})$/u;
 /** Matches the beginning of a cell that a spreadsheet would run as a formula. */
 const FORMULA = /^[=+\-@]/;
+/** Matches a semicolon after which a spreadsheet that splits there would find a formula. */
+const BEFORE_FORMULA = /;(?=[ "]*[=+\-@])/g;
 const CODE = /^0\d+$/;
 const WITH_UNIT = /^-?\d[\d.,]*\s?[\p{L}%°]{1,5}$/u;
 
@@ -43,8 +45,12 @@ function jsonIn(cell: string): string | undefined {
 /** Returns the cell that `textIn` reads as this string. */
 export function cellOfText(text: string, mustQuote = false): string {
   const isPlain = text !== "" && text === textIn(text).trim() && text === plainText(text) && !/\p{Cs}/u.test(text);
-  return isPlain && !mustQuote && !FORMULA.test(text) ? text : plainJson(JSON.stringify(text));
+  const hasFormula = FORMULA.test(text) || text.search(BEFORE_FORMULA) >= 0;
+  return isPlain && !mustQuote && !hasFormula ? text : cellOfJson(JSON.stringify(text));
 }
+
+/** Returns a cell with the same value, which has no control character and hides no formula behind a semicolon. */
+export const cellOfJson = (json: string): string => plainJson(json).replace(BEFORE_FORMULA, "\\u003b");
 
 /** Whether a column would read this cell as something other than text, or refuse it. */
 export const looksTyped = (cell: string): boolean =>

@@ -149,6 +149,13 @@ test("an export is read back unchanged, into the same table and into an empty on
   expect(csvLines([["=a", '"@b"']])).toEqual(["key,value", '"""=a""","""@b"""']);
 });
 
+test("an export hides no formula behind a semicolon, at which some spreadsheets split", () => {
+  const json = '{"a;=1":{"b;+1":"c; @d","e":["f;-1"]},"g":{"b;+1":"h;\\"=1","e":"i; j"}}';
+  const csv = csvLines(membersOf(json)).join("\n");
+  for (const cell of csv.split(";")) expect(cell).not.toMatch(/^[ "]*[=+\-@]/);
+  expect([JSON.parse(read(csv, {})), csv.includes("i; j")]).toEqual([JSON.parse(json), true]);
+});
+
 const CSV_PIECES = ['"', '""', ",", ";", "\t", "|", " ", "\n", "a", "é", "1", "\\", "'", "😀"];
 
 test("random cells survive each dialect of CSV, with the lines on which their rows begin", () => {

@@ -1,6 +1,6 @@
 /** Writes a table as CSV or JSON. `readTableFile` reads each form back as the same keys and values. */
 import { plainJson } from "../terminal/plain-text.js";
-import { cellOfText, looksTyped } from "./cells.js";
+import { cellOfJson, cellOfText, looksTyped } from "./cells.js";
 import { csvLine } from "./csv.js";
 import { isNumber, isObject, type Member, membersOf } from "./json-texts.js";
 import type { DecimalMark } from "./numbers.js";
@@ -44,7 +44,7 @@ function cellsOf(values: readonly (string | undefined)[], decimal: DecimalMark):
   return values.map((json = "") => {
     // With a capital E, the import would take the number for one that a spreadsheet has rounded.
     if (isNumber(json)) return (decimal === "comma" ? json.replace(".", ",") : json).toLowerCase();
-    if (!json.startsWith('"')) return plainJson(json);
+    if (!json.startsWith('"')) return cellOfJson(json);
     const text: string = JSON.parse(json);
     return cellOfText(text, hasNumbers || looksTyped(text));
   });

@@ -36,15 +36,27 @@ function timeText(atMs: number): string {
 export function csvOf(rows: readonly ExportRow[]): string {
   const names = [...new Set(rows.flatMap((row) => Object.keys(row)))];
   const lines = [names, ...rows.map((row) => names.map((name) => row[name] ?? null))];
-  return `\uFEFF${lines.map((fields) => `${fields.map(cellOf).join(",")}\r\n`).join("")}`;
+  return `\uFEFF${lines.map((fields) => `${lineOf(fields)}\r\n`).join("")}`;
 }
+
+/**
+ * Matches each place at which a spreadsheet may begin a cell that it would run as a formula. A spreadsheet that splits at
+ * semicolons or tabs does not see the quotes around a field, so it also begins a cell after those and after a line break.
+ */
+const FORMULA = /^(?=[\t\r])|(?<=^|[;\t\r\n])(?=[ "]*[=+\-@])/g;
+
+/** A spreadsheet that splits at semicolons reads the whole line as one cell, so no longer line may begin with a minus. */
+const lineOf = (fields: readonly Field[]): string =>
+  fields
+    .map(cellOf)
+    .join(",")
+    .replace(/^(?=-[\d.]+,)/, "'");
 
 function cellOf(field: Field): string {
   const text = field === null ? "" : typeof field === "object" ? JSON.stringify(field) : String(field);
   const isNumber = /^-?\d+(\.\d+)?$/.test(text);
-  // A spreadsheet would run a cell that starts with one of these characters as a formula. A leading apostrophe prevents
-  // that.
-  const safe = /^[=+\-@\t\r]/.test(text) && !isNumber ? `'${text}` : text;
+  // An apostrophe makes the cell a text.
+  const safe = isNumber ? text : text.replace(FORMULA, "'");
   return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
