@@ -328,6 +328,7 @@ export async function startFixture(nodes: readonly NodeView[], links: readonly L
   const handle = async (request: IncomingMessage, response: ServerResponse) => {
     const { pathname, searchParams } = new URL(request.url ?? "/", "http://fixture");
     if (!pathname.startsWith("/api/")) return serveFile(pathname, response);
+    if (pathname === "/api/login") return answer(response, { provider: null });
     if (request.headers.authorization !== `Bearer ${TOKEN}`)
       return answer(
         response,
@@ -341,6 +342,10 @@ export async function startFixture(nodes: readonly NodeView[], links: readonly L
       response.once("close", () => streams.delete(response));
       if (!silent) write(response, "snapshot", { ...snapshotOf(nodes, links), seq });
       return undefined;
+    }
+    if (pathname === "/api/session") {
+      const person = { name: "Shared token", role: "operator", via: "shared" };
+      return answer(response, { person, expiresAtMs: null, mayAddPeople: false });
     }
     asked.push(pathname);
     const set = answers.get(pathname);

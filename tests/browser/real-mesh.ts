@@ -8,6 +8,7 @@ import { type MeshNode, type NodeOptions, startNode } from "meshwork";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll } from "vitest";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
+import { runningCommand } from "../kit/running-command.mjs";
 import { startShop } from "../kit/shop.mjs";
 import { expectAccessible } from "./axe.js";
 import { expectNoOverflow, screenshot } from "./browser.js";
@@ -39,11 +40,12 @@ async function startRealMesh() {
       till = await shop.till.start("node");
       stops.push(till.stop);
     },
-    /** Restarts the console with the same address and tokens. */
-    async restartConsole() {
+    /** Restarts the console with the same address and tokens, and with these further flags and variables. */
+    async restartConsole(flags: readonly string[] = [], variables: Readonly<Record<string, string>> = {}) {
       await page.stop();
       const { port } = new URL(shop.url);
-      page = await shop.office.start("console", "--mesh", shop.mesh, "--bind", "127.0.0.1:0", "--port", port);
+      const args = ["console", "--mesh", shop.mesh, "--bind", "127.0.0.1:0", "--port", port, ...flags];
+      page = await runningCommand(args, { cwd: shop.office.cwd, env: { ...shop.office.env, ...variables } });
       stops.push(page.stop);
     },
     stop: () => Promise.all(stops.map((stop) => stop())),

@@ -38,7 +38,7 @@ describe("token", () => {
     fixture = await startFixture(demoNodes(), []);
     const page = await openPage(fixture.url);
     await page.getByTestId("token-gate").waitFor();
-    expect(await page.textContent("main")).toContain("needs the console's token");
+    expect(await page.textContent("main")).toContain("Log in to the console");
     await screenshot(page, "token-missing");
     await page.getByLabel("Token or address").fill("not a token");
     await page.getByRole("button", { name: "Open" }).click();

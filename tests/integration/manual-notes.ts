@@ -130,6 +130,26 @@ export const NOTES: Readonly<Record<string, Notes>> = {
       ],
     ],
   },
+  "docs/how-to/people.md": {
+    before: [
+      "mesh authority create shop --closed",
+      "mesh node --mesh shop --type office --keep '*'",
+      "mesh console &",
+      until("mesh people"),
+    ],
+    after: ["mesh people add kim", "mesh read console.changes | grep kim"],
+    skipped: [
+      [
+        "needs a public name with a certificate; tests/browser/people.test.ts serves TLS on loopback",
+        "mesh console --host 0.0.0.0 --allow-remote console.example.org --tls-certificate chain.pem --tls-key key.pem",
+      ],
+      [
+        "needs systemd",
+        "mesh config set MESH_CONSOLE_CERTIFICATE=/etc/meshwork/chain.pem MESH_CONSOLE_KEY=/etc/meshwork/key.pem",
+        "mesh config set MESH_CONSOLE_HOST=0.0.0.0 MESH_CONSOLE_REMOTE_NAMES=console.example.org --restart",
+      ],
+    ],
+  },
   "docs/how-to/postgres.md": {
     skipped: [
       ["runs in tests/postgres/commands.test.ts", ...commandsOf("docs/how-to/postgres.md").map(({ text }) => text)],

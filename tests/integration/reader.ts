@@ -54,7 +54,7 @@ const ENDLESS: [command: RegExp, ready: RegExp][] = [
   [/ &$|^tail -f|^node (bridge|fraud|partner)\.mjs/, /^/],
 ];
 /** The endless commands that the reader interrupts as soon as they are ready. All other commands keep running. */
-const GLANCED_AT = /mesh console|--follow|mesh subscribe/;
+const GLANCED_AT = /mesh console(?! &)|--follow|mesh subscribe/;
 
 const CTRL_C = "^C ";
 /** Returns a step that interrupts all running commands that contain `text`. */

@@ -218,6 +218,22 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
   ],
   "Tokens for one purpose": [
     ["packages/console/src/security.test.ts", "a token for telemetry sends telemetry, one for reading reads"],
+    ["packages/console/src/access/people.integration.test.ts", "dots in a path lead no token past its rights"],
+  ],
+  "Revoked people": [
+    ["packages/console/src/access/people.integration.test.ts", "revocation and expiry end a person's streams"],
+    ["packages/console/src/access/people.integration.test.ts", "only the shared token adds people"],
+  ],
+  "Each change": [
+    ["packages/console/src/changes/changes.integration.test.ts", "every route that can change something is recorded"],
+  ],
+  Logins: [
+    ["packages/console/src/access/people.integration.test.ts", "only for the tab that has begun the login"],
+    ["packages/console/src/access/login-roles.test.ts", "one set of claims does not verify the address of another"],
+  ],
+  "Exported CSV files": [
+    ["packages/dashboard/src/tables/export.test.ts", "no cell is a formula if a spreadsheet splits at semicolons"],
+    ["packages/cli/src/table-files/table-files.test.ts", "an export hides no formula behind a semicolon"],
   ],
   "Malformed answers": [
     ["packages/console/src/topics/topics-api.test.ts", "one odd answer takes the topics of the others from nobody"],

@@ -8,11 +8,13 @@ export { consoleVariables } from "./console-server/console-variables.js";
 export { jsonEvents } from "./console-server/json-events.js";
 export {
   consoleAddress,
+  consoleTls,
   inUrl,
   type ListenAddress,
   pageAddress,
   type ServerFlags,
 } from "./console-server/listen-address.js";
+export { oidcVariablesIn } from "./console-server/login-settings.js";
 export { claimDataDir, freePort, portTaken } from "./console-server/preflight.js";
 export { readAccess, saveAccess, type Tokens, tokensFor } from "./console-server/saved-access.js";
 export { withServer } from "./console-server/server-flags.js";

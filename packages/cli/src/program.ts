@@ -31,6 +31,7 @@ import { addMembers } from "./commands/members.js";
 import { addMeshes } from "./commands/meshes.js";
 import { addNetcheck } from "./commands/netcheck.js";
 import { addNode } from "./commands/node.js";
+import { addPeople } from "./commands/people.js";
 import { addPing } from "./commands/ping.js";
 import { addProfile } from "./commands/profile.js";
 import { addPublish } from "./commands/publish.js";
@@ -74,7 +75,7 @@ const OWN_COMMANDS: CommandGroups = {
   "Run a mesh:": [addConfig, addNode, addConsole, addSites, addAlerts, addBackup, addCheck],
   "Events and tables:": [addTopics, addTable, addGroups, addComplete, addAcceptLoss, addSink, addSource, addArchive],
   "Messages and files:": [addSend, addPublish, addSubscribe, addCp],
-  "Access:": [addAuthority, addAdmit, addRevoke, addRules, addClient, addLink, addUnlink, addKey],
+  "Access:": [addAuthority, addAdmit, addRevoke, addRules, addPeople, addClient, addLink, addUnlink, addKey],
   "Inspect a mesh:": [
     addMembers,
     addMeshes,

@@ -7,15 +7,19 @@ import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import { isLoopback } from "@meshwork/base";
 import type { Telemetry } from "@meshwork/telemetry";
+import { checkOidcOptions, OidcLogin, type OidcOptions } from "./access/oidc-login.js";
+import { People } from "./access/people.js";
 import type { ConsoleTokens } from "./access/tokens.js";
 import { AlertWatch } from "./alert-watch/alert-watch.js";
 import { createApi, pathsOf } from "./api/app.js";
+import { ChangeRecord } from "./changes/change-record.js";
 import { allowedUrlOf, createGuard, type Guard } from "./http/guard.js";
 import { type IntakeDecoders, OtlpReceiver } from "./http/otlp.js";
 import { RateLimit } from "./http/rate-limit.js";
 import { createHttpServer, type HttpLimits } from "./http/server.js";
 import { StaticFiles } from "./http/static-files.js";
 import { StreamHub } from "./http/stream-hub.js";
+import type { ServerCertificate } from "./http/tls-port.js";
 import { ConsoleJournal } from "./journal/console-journal.js";
 import { ConsoleMetrics } from "./metrics/console-metrics.js";
 import { ConsoleModel, type ModelOptions } from "./model/model.js";
@@ -34,6 +38,12 @@ export interface ConsoleOptions extends ConsoleTokens, Omit<ModelOptions, "clock
    * in front of the console, list its whole origin (`https://mesh.example.org`).
    */
   readonly allowRemote?: { readonly hosts: readonly string[] };
+  /** With a certificate, the port also speaks TLS, and accepts plain HTTP only from this machine. */
+  readonly certificate?: ServerCertificate | undefined;
+  /** Lets people log in at an OpenID Connect provider. */
+  readonly oidc?: OidcOptions | undefined;
+  /** An existing directory for the console's own files. Without it, the console has no named tokens and records no changes. */
+  readonly directory?: string | undefined;
   /** The functions that decode incoming telemetry. Default: the decoders of `@meshwork/telemetry/intake`. */
   readonly decoders?: IntakeDecoders;
   /** Records one span `mesh.console.request` per API call. */
@@ -88,7 +98,7 @@ export interface RunningConsole {
 const CLOSE_GRACE_MS = 500;
 const MAX_KEEP = 100;
 
-/** Throws MESH_E_PORT_TAKEN, MESH_E_CONSOLE_BIND, MESH_E_INVALID_INPUT. */
+/** Throws MESH_E_PORT_TAKEN, MESH_E_CONSOLE_BIND, MESH_E_INVALID_INPUT, MESH_E_BAD_OPTION. */
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
   const host = options.host ?? "127.0.0.1";
   if (host !== "localhost" && !isLoopback(host) && options.allowRemote === undefined)
@@ -98,7 +108,9 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     throw new ConsoleError("MESH_E_INVALID_INPUT", "the token must have 16 to 512 printable characters");
   // Validate the allowed host names before any file or socket is opened.
   for (const name of options.allowRemote?.hosts ?? []) allowedUrlOf(name, options.port);
-  const { limits = {}, node } = options;
+  const { limits = {}, node, certificate, directory } = options;
+  if (options.oidc !== undefined) checkOidcOptions(options.oidc);
+  certificate?.read();
   if (limits.keep !== undefined && !(limits.keep > 0 && limits.keep <= MAX_KEEP))
     throw new ConsoleError("MESH_E_INVALID_INPUT", `limits.keep must be above 0 and at most ${MAX_KEEP}`);
   const clock = options.clock ?? systemClock;
@@ -106,6 +118,9 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
     options.log?.(`console: ${text.replaceAll("\n", " | ")}`);
   };
+  const warn = (text: string) => options.log?.(`console: ${text}`);
+  const people = new People({ directory, wallMs: () => clock.wallMs(), warn });
+  const oidc = options.oidc && new OidcLogin(options.oidc, () => clock.nowMs());
   const journal =
     options.journal === undefined || options.journal.maxBytes === 0
       ? undefined
@@ -134,25 +149,31 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const leaveMeshIntake = node.takeTelemetry((kind, body) => intake.takeFromMesh(kind, body));
   const hub = new StreamHub({ model, maxClients: limits.maxStreamClients ?? 32, tickMs: limits.streamTickMs });
   const version = options.version ?? "0.6.0";
-  const app = createApi({ model, firstLookMs: limits.firstLookMs ?? 1_000, version }, onInternal);
+  const changes = directory === undefined ? undefined : new ChangeRecord(node, directory, warn);
+  const firstLookMs = limits.firstLookMs ?? 1_000;
+  const app = createApi({ model, people, oidc, changes, firstLookMs, version }, onInternal);
   const metrics = new ConsoleMetrics({
     model,
     version,
     routes: pathsOf(app),
     intakeCounts: intake.counts,
+    accessSizes: () => ({ ...people.sizes(), unsentChanges: changes?.size ?? 0 }),
     maxNodes: limits.maxMetricNodes,
   });
   const watch = new AlertWatch(model, limits.alertJudgeMs);
   const rate = new RateLimit(limits.requestsPerSecond);
   let guard: Guard | undefined;
-  const server = createHttpServer({
+  const { server, tls } = createHttpServer({
     limits,
     rate,
     app,
     hub,
     intake,
     metrics,
+    people,
+    certificate,
     onInternal,
+    warn,
     readOnly: options.readOnly ?? false,
     synthetic: options.synthetic,
     files: new StaticFiles(options.staticDir),
@@ -170,7 +191,10 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     watch.close();
     metrics.close();
     model.close();
-    await journal?.close();
+    tls?.close();
+    oidc?.close();
+    people.close();
+    await Promise.all([changes?.close(), journal?.close()]);
   };
   try {
     await once(server.listen({ host, port: options.port }), "listening");
@@ -183,7 +207,15 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   }
   server.on("error", onInternal);
   const { port } = server.address() as AddressInfo;
-  guard = createGuard({ port, token, readToken, telemetryToken, ...options.allowRemote });
+  guard = createGuard({
+    port,
+    token,
+    readToken,
+    telemetryToken,
+    people,
+    hasTls: tls !== undefined,
+    ...options.allowRemote,
+  });
 
   /** The open sockets that were passed to `accept()`. They count towards the server's connection limit. */
   const accepted = new Set<Socket>();

@@ -1,5 +1,6 @@
 /** Public API of the console package. The dashboard imports only types, from `@meshwork/console/api-types`. */
 
+export { checkOidcOptions, type OidcOptions } from "./access/oidc-login.js";
 export { ALERT_RULES } from "./alerts/catalogue.js";
 export { sendMessage } from "./api/send-message.js";
 export { type ConsoleOptions, checkedJaegerUrl, type RunningConsole, startConsole } from "./console.js";

@@ -245,6 +245,13 @@ export class FakeNode {
 
   /** The kept events, by topic. */
   readonly kept = new Map<string, readonly string[]>();
+  /** The error with which `append` rejects. */
+  appendFailure: Error | undefined;
+  async append(topic: string, value: unknown): Promise<void> {
+    if (this.appendFailure !== undefined) throw this.appendFailure;
+    this.kept.set(topic, [...(this.kept.get(topic) ?? []), JSON.stringify(value)]);
+  }
+
   async *read(topic: string): AsyncGenerator<TopicEvent> {
     const from = { id: idOf(1), name: "mesh1.till.000001" };
     const all = this.kept.get(topic) ?? [];

@@ -45,6 +45,7 @@ const VIEWS: Readonly<Record<Tab, ComponentType<TabProps>>> = {
   profile: lazyView(async () => (await import("./profile/profile-tab.js")).ProfileTab),
   chaos: lazyView(async () => (await import("./chaos/chaos-tab.js")).ChaosTab),
   tests: lazyView(async () => (await import("./mesh-tests/tests-tab.js")).TestsTab),
+  people: lazyView(async () => (await import("./people/people-tab.js")).PeopleTab),
   wall: lazyView(async () => (await import("./wall/wall-view.js")).WallView),
 };
 

@@ -10,6 +10,7 @@ import { MainTabs } from "./navigation.js";
 import { ConnectionBadge } from "./parts/connection-badge.js";
 import { Button } from "./parts/fields.js";
 import { lazyView } from "./parts/lazy-view.js";
+import { PersonLink } from "./people/person-link.js";
 import type { Tab } from "./state/route.js";
 import { applyTheme, keptTheme, THEMES } from "./state/theme.js";
 import { enterWall } from "./wall/wall-mode.js";
@@ -29,6 +30,7 @@ export function Header({ current }: { readonly current: Tab }) {
         <WallButton />
         <HelpButton />
         <ThemeButton />
+        <PersonLink isCurrent={current === "people"} />
       </div>
       <ActionLayer />
     </header>

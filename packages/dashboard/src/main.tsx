@@ -1,17 +1,20 @@
 /** Starts the dashboard. It reads the console's access token, connects to the console and renders the app. */
-import { type FormEvent, StrictMode, useEffect, useMemo, useState } from "react";
+import { targetOf } from "@meshwork/console/client";
+import { StrictMode, useEffect, useMemo, useState } from "react";
 import { createRoot } from "react-dom/client";
 import { App } from "./app.js";
 import { SessionContext } from "./hooks/use-live.js";
 import { CellAllocator } from "./layout/cell-allocator.js";
 import { SlotAllocator } from "./layout/slot-allocator.js";
 import { SiteLabels } from "./parts/site-labels.js";
+import { LoginGate } from "./people/login-gate.js";
+import { returningLogin } from "./people/provider-login.js";
 import { ApiClient } from "./state/api-client.js";
 import { LIVE_STREAM } from "./state/live-state.js";
 import { OtherTabs } from "./state/other-tabs.js";
 import { StreamStore } from "./state/stream-store.js";
 import { applyTheme, keptTheme } from "./state/theme.js";
-import { browserStorage, dropToken, keepToken, keptToken, tokenFromHash, tokenFromPaste } from "./state/token.js";
+import { browserStorage, dropToken, keepToken, keptToken, tokenFromHash } from "./state/token.js";
 import "./styles/tokens.css";
 import "./styles/base.css";
 import "./styles/strip.css";
@@ -47,6 +50,10 @@ function takeToken(): string | null {
   return keptToken(tabStorage);
 }
 
+/** A person who returns from the provider must not get the token of another tab, or an earlier token of this tab. */
+const IS_RETURNING = returningLogin.token !== undefined;
+if (IS_RETURNING) dropToken(tabStorage);
+
 function Page() {
   const [token, setToken] = useState(takeToken);
   const [refusal, setRefusal] = useState<string | null>(null);
@@ -64,18 +71,39 @@ function Page() {
   }, []);
 
   useEffect(() => {
-    if (token !== null || refusal !== null) return undefined;
+    if (token !== null || refusal !== null || IS_RETURNING) return undefined;
     return otherTabs.ask((theirs) => {
       keepToken(tabStorage, theirs);
       setToken(keptToken(tabStorage));
     });
   }, [token, refusal]);
 
+  useEffect(
+    () =>
+      otherTabs.onLogOut((ended) => {
+        if (ended !== keptToken(tabStorage)) return;
+        dropToken(tabStorage);
+        setToken(null);
+      }),
+    [],
+  );
+
   const session = useMemo(() => {
     if (token === null) return null;
     const stream = { token, fetch: browserFetch, nowMs: () => performance.now() };
     const live = new StreamStore(LIVE_STREAM, stream);
-    return { live, api: new ApiClient(token, browserFetch), slots, cells, stream };
+    const api = new ApiClient(token, browserFetch);
+    const logOut = () => {
+      otherTabs.logOut(token);
+      dropToken(tabStorage);
+      setToken(null);
+      // Only a login through the provider ends at the console. If the console does not answer, that login expires later.
+      void api
+        .get(targetOf("GET /api/session"), new AbortController().signal)
+        .then(({ person }) => (person.via === "oidc" ? api.act("DELETE /api/session", {}) : undefined))
+        .catch(() => {});
+    };
+    return { live, api, slots, cells, stream, logOut };
   }, [token]);
 
   useEffect(() => {
@@ -107,7 +135,7 @@ function Page() {
     setRefusal(null);
     setToken(entered);
   };
-  if (session === null) return <TokenGate refusal={refusal} onToken={enter} />;
+  if (session === null) return <LoginGate refusal={refusal} onToken={enter} />;
   return (
     <SessionContext value={session}>
       <SiteLabels>
@@ -125,59 +153,3 @@ createRoot(root).render(
     <Page />
   </StrictMode>,
 );
-
-interface TokenGateProps {
-  /** The error message with which the console refused the token. Null if the page had no token. */
-  readonly refusal: string | null;
-  readonly onToken: (token: string) => void;
-}
-
-/** Asks for the token if the page has none or the console refuses it. */
-function TokenGate({ refusal, onToken }: TokenGateProps) {
-  const [text, setText] = useState("");
-  const [wrong, setWrong] = useState(false);
-  const submit = (event: FormEvent) => {
-    event.preventDefault();
-    const token = tokenFromPaste(text);
-    setWrong(token === null);
-    if (token !== null) onToken(token);
-  };
-  return (
-    <main className="box gate" data-testid="token-gate">
-      <h1>
-        <span className="logo" aria-hidden="true">
-          ⬡
-        </span>
-        meshwork
-      </h1>
-      <h2>{refusal === null ? "This page needs the console's token" : "The console refused the token"}</h2>
-      {refusal === null ? (
-        <p>
-          Open the complete address that was printed when the console started. It ends with <code>#token=…</code>.
-        </p>
-      ) : (
-        <p>Reason: {refusal}. Open the address that was printed when the console last started.</p>
-      )}
-      <p>
-        Address and token are also in <code>console.json</code> in the data directory, by default{" "}
-        <code>.mesh/console.json</code>.
-      </p>
-      <form onSubmit={submit}>
-        <label htmlFor="token">Token or address</label>
-        <div className="row">
-          <input
-            id="token"
-            type="password"
-            size={30}
-            autoComplete="off"
-            spellCheck={false}
-            value={text}
-            onChange={(event) => setText(event.target.value)}
-          />
-          <button type="submit">Open</button>
-        </div>
-        {wrong && <p className="failure">This is neither a token nor an address with a token.</p>}
-      </form>
-    </main>
-  );
-}

@@ -1,10 +1,12 @@
 /** The rows of the table of damage for the files that commands and the console use. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { Authority, bootNode, createSecretKeyFile, LinksFile, RulesFile } from "@meshwork/node";
+import { Authority, bootNode, createSecretKeyFile, LinksFile, type MeshNode, RulesFile } from "@meshwork/node";
 import { MemoryNetwork } from "@meshwork/transport";
 import { readAccess, saveAccess } from "../../../packages/cli/src/console-server/saved-access.js";
 import { readLastStart, saveLastStart } from "../../../packages/cli/src/settings/last-start.js";
+import { People } from "../../../packages/console/src/access/people.js";
+import { ChangeRecord } from "../../../packages/console/src/changes/change-record.js";
 import { Journal } from "../../../packages/console/src/journal/journal.js";
 import type { Row } from "./row.js";
 
@@ -106,6 +108,33 @@ export const CONSOLE_ACCESS = row(
   (folder, n) => saveAccess(folder, { port: n, token: idOf(n), readToken: idOf(n + 2), telemetryToken: idOf(n + 4) }),
   readAccess,
   { deliberate: { "a missing file": DELETED } },
+);
+
+const warn = (text: string) => process.emitWarning(text, { code: "MESH_E_DATA_DIR" });
+const peopleIn = (directory: string) => new People({ directory, wallMs: () => 1_000, warn });
+
+export const CONSOLE_PEOPLE = row(
+  "people.json",
+  (folder, n) => peopleIn(folder).addToken(`person ${n}`, "viewer"),
+  (folder) => peopleIn(folder).list(),
+  { deliberate: { "a missing file": DELETED } },
+);
+
+/** The console's node knows no keeper, so all changes stay in the file. */
+async function withChanges<T>(folder: string, work: (record: ChangeRecord) => Promise<T>): Promise<T> {
+  const record = new ChangeRecord({ directory: { entries: () => [] } } as unknown as MeshNode, folder, warn);
+  return work(record).finally(() => record.close());
+}
+
+const person = { name: "anna", role: "operator", via: "token" } as const;
+
+export const CONSOLE_CHANGES = row(
+  "unsent-changes.json",
+  (folder, n) =>
+    withChanges(folder, (record) =>
+      record.add({ id: `${n}`, atMs: n, person, call: "", what: "", about: {}, outcome: "done" }),
+    ),
+  (folder) => withChanges(folder, async (record) => (await record.list(new AbortController().signal)).changes),
 );
 
 const journalIn = (folder: string) =>

@@ -94,6 +94,8 @@ export const TABLE: Record<string, readonly Row[] | string> = {
   "secret-key": [files.KEY],
   "last-start": [files.LAST_START],
   "console-access": [files.CONSOLE_ACCESS],
+  "console-people": [files.CONSOLE_PEOPLE],
+  "console-changes": [files.CONSOLE_CHANGES],
   "console-journal": [files.JOURNAL],
 
   // These files belong to a process that has ended, or to another program. No node may depend on them.

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { jsonEvents } from "../console-server/json-events.js";
-import { pageAddress } from "../console-server/listen-address.js";
+import { pageAddress, secureUrl } from "../console-server/listen-address.js";
 import { type ConsoleFlags, resolveOpenOptions } from "../console-server/open-options.js";
 import { withServer } from "../console-server/server-flags.js";
 import { type CommandContext, collect, examples, jsonOption } from "../terminal/command.js";
@@ -83,9 +83,10 @@ export function addConsole(program: Command, context: CommandContext): void {
         reporter.started({ pid: io.pid, consolePid: process.pid, url, token });
         reporter.node({ name, pid: process.pid, bootMs });
       } else {
+        const pageUrl = options.tls === undefined ? url : secureUrl(options.address, url);
         io.out(
           pairs([
-            ["page", colours.bold(pageAddress(io, url, token, join(options.dataDir, "console.json")))],
+            ["page", colours.bold(pageAddress(io, pageUrl, token, join(options.dataDir, "console.json")))],
             ["name", name],
             ["seed", seed],
           ]),

@@ -123,7 +123,7 @@ function store(io: Io, target: Target, text: string, isChanged: boolean): void {
     });
   // The text can be invalid after --force.
   const values = attempt(() => valuesIn(target, text));
-  if (service === undefined || service.isConsole || values === undefined) return;
+  if (service === undefined || values === undefined) return;
   if (handFiles(service.root, service.unit, values) !== undefined && service.root === "/" && hasSystemd())
     systemctl(["daemon-reload"], io.env, "run `systemctl daemon-reload` before you restart the service");
 }

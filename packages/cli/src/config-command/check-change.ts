@@ -1,5 +1,6 @@
 /** Checks the new text of a settings file before it is written, with the code that reads the settings at a start. */
 import { Command } from "commander";
+import { certificateOf, oidcOptionsOf } from "../console-server/login-settings.js";
 import { type ConsoleFlags, resolveOpenOptions } from "../console-server/open-options.js";
 import { withServer } from "../console-server/server-flags.js";
 import { dropInVariables } from "../init/service-files.js";
@@ -37,8 +38,11 @@ async function checkConsole(io: Io, dataDir: string): Promise<void> {
   await withServer(new Command(), io)
     .action((flags: ConsoleFlags) => void resolveOpenOptions({ ...flags, dataDir }, io))
     .parseAsync([], { from: "user" });
-  const { checkedJaegerUrl, checkedWebhookUrl } = await import("@meshwork/console");
+  const { checkedJaegerUrl, checkedWebhookUrl, checkOidcOptions } = await import("@meshwork/console");
   if (env.MESH_ALERT_WEBHOOK !== undefined) checkedWebhookUrl(env.MESH_ALERT_WEBHOOK);
   if (env.MESH_JAEGER_URL !== undefined) checkedJaegerUrl(env.MESH_JAEGER_URL);
+  const oidc = oidcOptionsOf(env);
+  if (oidc !== undefined) checkOidcOptions(oidc);
+  (await certificateOf(env))?.read();
   await checkSettings({ type: CONSOLE_TYPE }, io);
 }

@@ -19,6 +19,7 @@ import { behave } from "../demo/index.js";
 import { processTelemetry } from "../process/telemetry.js";
 import { repairsOf } from "../repairs/console-repairs.js";
 import { printToStderr } from "../terminal/clean-output.js";
+import { certificateOf, oidcOptionsOf } from "./login-settings.js";
 
 /** The time limit for exporting the console's own spans during shutdown. The whole shutdown may take at most 4 s. */
 const FLUSH_MS = 500;
@@ -84,6 +85,8 @@ export class ConsoleService {
       telemetryToken: readVariable(env, "MESH_CONSOLE_TELEMETRY_TOKEN"),
       host: readVariable(env, "MESH_CONSOLE_HOST") ?? "127.0.0.1",
       ...(remoteNames === undefined ? {} : { allowRemote: { hosts: remoteNames.split(",") } }),
+      certificate: await certificateOf(env),
+      oidc: oidcOptionsOf(env),
       limits: {
         ...(maxRate !== undefined && { requestsPerSecond: Number(maxRate) }),
         ...defined({ keep }),
@@ -92,7 +95,8 @@ export class ConsoleService {
       portOwner: findPortOwner,
       log: (line) => printToStderr(`${line}\n`),
       ...(await additions?.options(node, telemetry)),
-      ...(env.MESH_DATA_DIR !== undefined && bindEndpoint === undefined && { journal: journalOf(env) }),
+      ...(env.MESH_DATA_DIR !== undefined &&
+        bindEndpoint === undefined && { journal: journalOf(env), directory: env.MESH_DATA_DIR }),
       repairs: repairsOf(node),
       authorities: authorityFiles(env.MESH_AUTHORITY),
       ...defined({ jaegerUrl }),

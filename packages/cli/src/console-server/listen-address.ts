@@ -2,14 +2,16 @@
  * Determines the address on which the console listens, and the host names that it accepts. The console refuses requests
  * for other names, which prevents DNS rebinding.
  *
- * By default, only this machine can reach the console. If the console listens on a network address, its login token
- * crosses the network unencrypted. The user must therefore opt in by listing the host names with `--allow-remote`.
+ * By default, only this machine can reach the console. If the console listens on a network address, the user must list
+ * its host names with `--allow-remote`. Without a certificate, tokens then cross the network unencrypted.
  * Alternatively, the console can stay on loopback behind a TLS proxy. The user then passes the proxy's origin to
  * `--allow-remote`.
  */
 
 import { isIP } from "node:net";
+import { resolve } from "node:path";
 import { isLoopback, MeshError, withLoopback } from "@meshwork/base";
+import { userPath } from "@meshwork/base/system";
 import { usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 
@@ -22,6 +24,8 @@ export interface ServerFlags {
   readonly port: number;
   readonly host?: string;
   readonly allowRemote?: string;
+  readonly tlsCertificate?: string;
+  readonly tlsKey?: string;
   readonly maxRate?: number;
   readonly dataDir: string;
   readonly readOnly?: boolean;
@@ -38,7 +42,7 @@ export type ListenAddress = ReturnType<typeof consoleAddress>;
  * names and proxy origins that the console accepts in addition to 127.0.0.1, ::1 and localhost. Throws MESH_E_USAGE or
  * MESH_E_BAD_ADDRESS.
  */
-export function consoleAddress(given = "127.0.0.1", allowRemote?: string) {
+export function consoleAddress(given = "127.0.0.1", allowRemote?: string, hasTls = false) {
   const host = withLoopback(given.trim());
   if (isIP(host) === 0)
     throw new MeshError("MESH_E_BAD_ADDRESS", `--host ${host}: write an IP address of this machine`);
@@ -55,12 +59,28 @@ export function consoleAddress(given = "127.0.0.1", allowRemote?: string) {
     return { host, localHost: host, remoteNames: remoteNames.length === 0 ? undefined : remoteNames };
   }
   const localHost = host === "0.0.0.0" ? "127.0.0.1" : host === "::" ? "::1" : host;
+  if (allowRemote === undefined && hasTls)
+    throw usage(`--host ${host} needs the name that the certificate is for: --allow-remote console.example.org`);
   if (allowRemote === undefined) {
     throw usage(
-      `--host ${host} lets other machines reach the console over plain HTTP. It is safer to leave out --host and to use a tunnel, or a TLS proxy with --allow-remote https://console.example.org. To accept plain HTTP, add the name that other machines use: --allow-remote ${host === localHost ? host : "console.example.org"}`,
+      `--host ${host} lets other machines reach the console over plain HTTP. It is safer to add --tls-certificate and --tls-key, or to leave out --host and to use a tunnel, or a TLS proxy with --allow-remote https://console.example.org. To accept plain HTTP, add the name that other machines use: --allow-remote ${host === localHost ? host : "console.example.org"}`,
     );
   }
   return { host, localHost, remoteNames: [...new Set([...allowed, inUrl(localHost)])] };
+}
+
+/** Returns the absolute paths of the console's certificate and key, if it has them. Throws MESH_E_USAGE. */
+export function consoleTls({ tlsCertificate, tlsKey }: ServerFlags, cwd: string) {
+  if (tlsCertificate === undefined && tlsKey === undefined) return undefined;
+  if (tlsCertificate === undefined || tlsKey === undefined)
+    throw usage("--tls-certificate (MESH_CONSOLE_CERTIFICATE) and --tls-key (MESH_CONSOLE_KEY) must be given together");
+  return { certificate: resolve(cwd, userPath(tlsCertificate)), key: resolve(cwd, userPath(tlsKey)) };
+}
+
+/** Returns the address at which people open a console that has a certificate. `url` is its local address. */
+export function secureUrl({ remoteNames = [] }: ListenAddress, url: string): string {
+  const { hostname, port } = new URL(url);
+  return new URL(`https://${remoteNames.find((name) => !name.includes("://")) ?? hostname}:${port || 80}`).origin;
 }
 
 /** Normalises a host name or origin from `--allow-remote` to the form that browsers send in their headers. */

@@ -91,7 +91,7 @@ async function portOf(host: string, port: number, last: number | undefined): Pro
 }
 
 function variablesOf(
-  { meshes, seeds, authorities, bind, address, maxRate, readOnly }: OpenOptions,
+  { meshes, seeds, authorities, bind, address, tls, maxRate, readOnly }: OpenOptions,
   { nodeDir, url, port, tokens }: { nodeDir: string; url: string; port: number; tokens: Tokens },
 ): Record<string, string> {
   const [mesh = "", ...observed] = meshes;
@@ -99,6 +99,7 @@ function variablesOf(
     ...consoleVariables({
       host: address.host,
       remoteNames: address.remoteNames ?? [],
+      tls,
       readOnly,
       chaos: false,
       maxRate,

@@ -12,7 +12,7 @@ import { localSeeds, nodesNear } from "../authority/local-nodes.js";
 import { secretIn } from "../authority/ticket-source.js";
 import { usage } from "../terminal/failure.js";
 import type { Io, Place } from "../terminal/io.js";
-import { consoleAddress, type ServerFlags } from "./listen-address.js";
+import { consoleAddress, consoleTls, type ServerFlags } from "./listen-address.js";
 
 export interface ConsoleFlags extends ServerFlags {
   readonly seed?: readonly string[];
@@ -52,10 +52,12 @@ export function resolveOpenOptions(flags: ConsoleFlags, { env, cwd }: Place, nod
 }
 
 function serverOptions(flags: ConsoleFlags, { env, cwd }: Place) {
+  const tls = consoleTls(flags, cwd);
   return {
     /** Port 0 means that the console reuses its last port if possible, and otherwise picks a free port. */
     port: flags.port,
-    address: consoleAddress(flags.host, flags.allowRemote),
+    address: consoleAddress(flags.host, flags.allowRemote, tls !== undefined),
+    tls,
     maxRate: flags.maxRate,
     dataDir: resolve(cwd, flags.dataDir),
     /** If the user gives no token, the console reuses the token of its last start, or else generates one. */

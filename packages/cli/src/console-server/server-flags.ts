@@ -16,6 +16,8 @@ export function withServer(command: Command, io: Io): Command {
       "--allow-remote <name,…>",
       "host names under which other machines may open the console (required if --host is not loopback), or the https://… origin of a proxy",
     )
+    .option("--tls-certificate <path>", "PEM file with the console's TLS certificate, including its chain")
+    .option("--tls-key <path>", "PEM file with the private key for --tls-certificate")
     .option(
       "--max-rate <n>",
       "requests per second that the console accepts from one client (default: 200; 0: no limit)",

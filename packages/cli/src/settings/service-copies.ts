@@ -21,13 +21,17 @@ export function copyNameOf(path: string): string {
 }
 
 /** Replaces each path that this process cannot read by the path of systemd's copy, if that copy exists. */
-export function withCopies(settings: readonly Setting[], { CREDENTIALS_DIRECTORY }: Place["env"]): readonly Setting[] {
-  if (!CREDENTIALS_DIRECTORY) return settings;
-  return settings.map((setting) => {
-    if (!canBeCopied(setting.variable) || isReadable(setting.value)) return setting;
-    const value = join(CREDENTIALS_DIRECTORY, copyNameOf(setting.value));
-    return isReadable(value) ? { ...setting, value } : setting;
-  });
+export function withCopies(settings: readonly Setting[], env: Place["env"]): readonly Setting[] {
+  return settings.map((setting) =>
+    canBeCopied(setting.variable) ? { ...setting, value: readablePath(setting.value, env) } : setting,
+  );
+}
+
+/** Returns the path of systemd's copy if only that copy is readable, and otherwise `path`. */
+export function readablePath(path: string, { CREDENTIALS_DIRECTORY }: Place["env"]): string {
+  if (!CREDENTIALS_DIRECTORY || isReadable(path)) return path;
+  const copy = join(CREDENTIALS_DIRECTORY, copyNameOf(path));
+  return isReadable(copy) ? copy : path;
 }
 
 const isReadable = (path: string): boolean => attempt(() => accessSync(path, constants.R_OK) ?? true) ?? false;

@@ -12,6 +12,7 @@ import type { ApiContext } from "./context.js";
 import { describeRawRoutes, documentOf } from "./document.js";
 import { alertRoutes, historyRoutes } from "./history-routes.js";
 import { overviewRoutes } from "./overview-routes.js";
+import { peopleRoutes, recordChanges } from "./people-routes.js";
 import { readRoutes, seenRoutes } from "./read-routes.js";
 import { repairRoutes } from "./repair-routes.js";
 import { chaosRoutes, testRoutes } from "./run-routes.js";
@@ -27,6 +28,8 @@ export function createApi(context: ApiContext, onInternal: (error: unknown) => v
     },
   });
   app.use(compress({ encoding: "gzip" }));
+  app.use(recordChanges(context));
+  peopleRoutes(app, context);
   readRoutes(app, context);
   seenRoutes(app, context);
   traceRoutes(app, context);

@@ -1,11 +1,17 @@
 /** The context and the helper functions that all API routes use. */
 import { parseName } from "@meshwork/protocol";
+import type { OidcLogin } from "../access/oidc-login.js";
+import type { People } from "../access/people.js";
+import type { ChangeRecord } from "../changes/change-record.js";
 import type { NodeRow } from "../live/node-row.js";
 import type { ConsoleModel } from "../model/model.js";
 import { ConsoleError } from "../schemas/errors.js";
 
 export interface ApiContext {
   readonly model: ConsoleModel;
+  readonly people: People;
+  readonly oidc: OidcLogin | undefined;
+  readonly changes: ChangeRecord | undefined;
   /**
    * How long an API request waits for the nodes' first statistics. Nodes stream statistics to the console only while
    * somebody uses the console, so the first request has to wait for them.

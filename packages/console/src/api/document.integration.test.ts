@@ -12,6 +12,8 @@ import { siteOf } from "../../test/fake-sites.js";
 import { processOf } from "../../test/fake-supervisor.js";
 import { FakeTests } from "../../test/fake-tests.js";
 import { callOf, fakeDecoders, type Harness, spanOf, startHarness } from "../../test/harness.js";
+import { signIn, startProvider } from "../../test/oidc-provider.js";
+import { testDirectory } from "../../test/people-harness.js";
 import { rawRoutes } from "../http/server.js";
 import type { AlertList } from "../schemas/api-types.js";
 import { ApiContract } from "../testing/contract.js";
@@ -24,6 +26,7 @@ const READ_TOKEN = "r".repeat(32);
 const traceId = "ab".repeat(16);
 
 let harness: Harness;
+let provider: Awaited<ReturnType<typeof startProvider>>;
 let contract: ApiContract;
 const used = new Set<string>();
 let aheadMs = 0;
@@ -31,7 +34,10 @@ let aheadMs = 0;
 beforeEach(async () => {
   used.clear();
   aheadMs = 0;
+  provider = await startProvider();
   harness = await startHarness({
+    directory: testDirectory(),
+    oidc: provider.oidc,
     chaos: new FakeChaos(),
     tests: new FakeTests(),
     repairs: fakeRepairs,
@@ -44,7 +50,7 @@ beforeEach(async () => {
     decoders: { ...fakeDecoders, decodeMetricsRequest: realIntake.decodeMetricsRequest },
   });
   contract = new ApiContract(await harness.get("/api/openapi.json"));
-  const keeper = { ...broker, record: { ...broker.record, keeps: ["sales", "mesh.sites"] } };
+  const keeper = { ...broker, record: { ...broker.record, keeps: ["sales", "mesh.sites", "console.changes"] } };
   harness.node.rosters.set("mesh1", { sites: [siteOf(7, { label: "Paris" })] });
   for (const entry of [keeper, foreign]) harness.node.join(entry);
   harness.node.kept.set("sales", ["tea", "milk"]);
@@ -90,7 +96,7 @@ beforeEach(async () => {
   });
   await harness.sendSpans([sent, received, boot, step]);
 });
-afterEach(() => harness.console.close());
+afterEach(() => harness.console.close().then(provider.close));
 
 /** Sends a request, and checks that the answer has the expected status and conforms to the OpenAPI document. */
 async function ask(status: number, method: string, path: string, body?: unknown, headers: Record<string, string> = {}) {
@@ -108,6 +114,7 @@ async function ask(status: number, method: string, path: string, body?: unknown,
   expect([method, path, response.status, complaints]).toEqual([method, path, status, []]);
   const operation = contract.operationOf(method, pathname);
   if (status < 300 && operation !== undefined) used.add(`${operation.method} ${operation.path}`);
+  return text;
 }
 
 const NODE = `/api/nodes/${broker.name}`;
@@ -196,6 +203,13 @@ test("the answer of every operation conforms to the document", async () => {
     await ask(200, "POST", `/api/sites/${path}`, { mesh: "mesh1", site: siteOf(7).id, ...change });
   await ask(201, "POST", "/api/invitations", { mesh: "mesh1", type: "broker" });
   await ask(200, "POST", "/api/revocations", { node: broker.name });
+  provider.register(harness.console.url);
+  const origin = { origin: harness.console.url };
+  const { url, attempt } = JSON.parse(await ask(200, "POST", "/api/login", undefined, origin));
+  await ask(201, "POST", "/api/session", { attempt, query: await signIn(url, "anna") }, origin);
+  await ask(201, "POST", "/api/people", { name: "Ben", role: "viewer" });
+  for (const path of ["login", "session", "people", "changes"]) await ask(200, "GET", `/api/${path}`);
+  for (const path of ["session", "people?name=Ben"]) await ask(200, "DELETE", `/api/${path}`);
   await ask(200, "POST", "/v1/traces", [], { "content-type": "application/json" });
   await ask(200, "POST", "/v1/metrics", new Uint8Array(), protobuf);
   const described = contract.operations.map(({ method, path }) => `${method} ${path}`);
@@ -246,7 +260,11 @@ test("errors conform to the document", async () => {
 test("the read token is refused by every route of the router that is not a GET", async () => {
   const context = { model: modelOfNothing(), firstLookMs: 1, version: "0" };
   const { routes } = createApi(context as unknown as Parameters<typeof createApi>[0], () => {});
-  const changing = routes.filter(({ method }) => method !== "ALL" && method !== "GET");
+  // The two requests of a login need no token at all.
+  const isLogin = (call: string) => call === "POST /api/login" || call === "POST /api/session";
+  const changing = routes.filter(
+    ({ method, path }) => method !== "ALL" && method !== "GET" && !isLogin(`${method} ${path}`),
+  );
   expect(changing.map(({ path }) => path)).toContain("/api/groups/retry");
   const headers = { authorization: `Bearer ${READ_TOKEN}` };
   for (const { method, path } of changing) await ask(403, method, path.replace(/:\w+/g, "1"), {}, headers);
@@ -321,8 +339,8 @@ test("every operation has a summary, a unique id, its path's parameters and its 
     expect([path, summary.length > 5]).toEqual([path, true]);
     for (const [, name] of path.matchAll(/\{(\w+)\}/g)) expect(parameters.map((each) => each.name)).toContain(name);
   }
-  const open = contract.operations.filter(({ secured }) => !secured).map(({ path }) => path);
-  expect(open).toEqual(["/api/health"]);
+  const open = contract.operations.filter(({ secured }) => !secured).map(({ method, path }) => `${method} ${path}`);
+  expect(open.sort()).toEqual(["GET /api/health", "GET /api/login", "POST /api/login", "POST /api/session"]);
   for (const { secured, responses } of contract.operations) expect("401" in responses).toBe(secured);
 });
 

@@ -8,6 +8,7 @@
  * `document.integration.test.ts`, which fails until you do.
  */
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
+import { isAccessPath } from "../access/needs.js";
 import { ANY_CONFLICT, ERROR_CODES, fails } from "../schemas/endpoint-parts.js";
 import { CONSOLE_ERRORS, statusOf } from "../schemas/errors.js";
 import { Delta, ErrorBody, EventSnapshot, Ping, RuntimeSnapshot, Snapshot } from "../schemas/schemas.js";
@@ -25,7 +26,7 @@ interface Operation {
 type Paths = Record<string, Record<string, Operation>>;
 
 /** The errors with which any request can fail before it reaches its route (http/server.ts). */
-const EVERY = ["MESH_E_BAD_HOST", "MESH_E_RATE_LIMITED", "MESH_E_INTERNAL"] as const;
+const EVERY = ["MESH_E_BAD_HOST", "MESH_E_NEEDS_TLS", "MESH_E_RATE_LIMITED", "MESH_E_INTERNAL"] as const;
 const SECURED = ["MESH_E_UNAUTHORIZED", "MESH_E_FORBIDDEN", "MESH_E_CROSS_SITE"] as const;
 /** The errors that a bad request body can cause. The server reads and checks the body regardless of the HTTP method. */
 const BODY = [
@@ -59,7 +60,7 @@ function complete(operation: Operation, method: string, path: string): void {
   const codes = new Set<string>([...EVERY, ...(operation[ERROR_CODES] ?? [])]);
   if (operation.security === undefined || operation.security.length > 0) for (const code of SECURED) codes.add(code);
   if ((operation.parameters ?? []).length > 0) codes.add("MESH_E_INVALID_INPUT");
-  if (method !== "get" && path.startsWith("/api/")) codes.add("MESH_E_READ_ONLY");
+  if (method !== "get" && path.startsWith("/api/") && !isAccessPath(path)) codes.add("MESH_E_READ_ONLY");
   if (!NO_BODY.includes(path)) for (const code of BODY) codes.add(code);
   delete operation[ERROR_CODES];
   const byStatus = new Map<number, string[]>();

@@ -11,6 +11,7 @@ import type * as alerts from "../schemas/alert-schemas.js";
 import type * as chaos from "../schemas/chaos-schemas.js";
 import type * as history from "../schemas/history-schemas.js";
 import type * as overview from "../schemas/overview-schemas.js";
+import type * as people from "../schemas/people-schemas.js";
 import type * as repairs from "../schemas/repair-schemas.js";
 import type * as sites from "../schemas/site-schemas.js";
 import type * as tests from "../schemas/test-schemas.js";
@@ -25,6 +26,7 @@ type Definitions = typeof actions &
   typeof overview &
   typeof chaos &
   typeof history &
+  typeof people &
   typeof repairs &
   typeof tests &
   typeof topics;

@@ -3,10 +3,11 @@
  * requests there.
  * - The Host header must name this console, which prevents DNS rebinding.
  * - Requests with a foreign Origin and cross-site fetches are refused. There is no CORS.
- * - Every request needs a bearer token, except for the health check and the dashboard's static files.
+ * - Every request needs a bearer token, except for the health check, the login and the dashboard's static files.
  */
 import type { IncomingMessage } from "node:http";
 import { hostsOf, isLoopbackHost } from "@meshwork/node/parts";
+import type { People } from "../access/people.js";
 import { type ConsoleTokens, tokenCheck } from "../access/tokens.js";
 import { ConsoleError } from "../schemas/errors.js";
 
@@ -18,22 +19,31 @@ const LOOPBACK_NAMES = ["127.0.0.1", "localhost", "[::1]"];
  * Returns the URL at which browsers reach the console. If `name` is a host name or an address, the URL uses the
  * console's own `port`. `name` may also be the full origin of a proxy. Throws MESH_E_INVALID_INPUT for any other value.
  */
-export function allowedUrlOf(name: string, port: number): URL {
-  const text = name.includes("://") ? name : `http://${name}:${port}`;
+export function allowedUrlOf(name: string, port: number, scheme = "http"): URL {
+  const text = name.includes("://") ? name : `${scheme}://${name}:${port}`;
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.href !== `${url.origin}/`)
     throw new ConsoleError("MESH_E_INVALID_INPUT", `${name.slice(0, 200)} is neither a host name nor an origin`);
   return url;
 }
 
-/** `hosts` lists the host names that are allowed besides the loopback names. */
-export function createGuard(options: ConsoleTokens & { port: number; hosts?: readonly string[] }) {
+interface GuardOptions extends ConsoleTokens {
+  readonly port: number;
+  /** The host names that are allowed besides the loopback names. */
+  readonly hosts?: readonly string[];
+  readonly hasTls: boolean;
+  readonly people: People;
+}
+
+export function createGuard(options: GuardOptions) {
   const hosts = new Set<string>();
   const origins = new Set<string>();
   for (const name of [...LOOPBACK_NAMES, ...(options.hosts ?? [])]) {
-    const url = allowedUrlOf(name, options.port);
-    origins.add(url.origin);
-    for (const host of hostsOf(url)) hosts.add(host);
+    for (const scheme of options.hasTls ? ["http", "https"] : ["http"]) {
+      const url = allowedUrlOf(name, options.port, scheme);
+      origins.add(url.origin);
+      for (const host of hostsOf(url)) hosts.add(host);
+    }
   }
   /**
    * If the user opens the console's page through a forwarded port, as with `ssh -L`, the page's origin has that port
@@ -61,6 +71,6 @@ export function createGuard(options: ConsoleTokens & { port: number; hosts?: rea
      * Throws MESH_E_UNAUTHORIZED if the request has no valid token, and MESH_E_FORBIDDEN if its token does not grant
      * the required access.
      */
-    checkToken: tokenCheck(options),
+    checkToken: tokenCheck(options, options.people),
   };
 }

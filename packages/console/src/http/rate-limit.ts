@@ -13,7 +13,7 @@ import { TokenBuckets } from "@meshwork/base";
 import { clientOfAddress } from "@meshwork/node/parts";
 import { ConsoleError } from "../schemas/errors.js";
 
-export type RequestKind = "page" | "read" | "act" | "intake" | "refused";
+export type RequestKind = "page" | "read" | "act" | "intake" | "login" | "refused";
 
 export const REQUESTS_PER_SECOND = 200;
 const MAX_CLIENTS = 1_024;
@@ -21,7 +21,14 @@ const MAX_CLIENTS = 1_024;
  * The allowed rate of each kind of request, relative to reads. Telemetry uploads (`intake`) get a higher rate, because
  * all nodes on a machine share one address and so count as one client.
  */
-export const SHARE: Readonly<Record<RequestKind, number>> = { page: 1, read: 1, act: 1, intake: 2.5, refused: 0.25 };
+export const SHARE: Readonly<Record<RequestKind, number>> = {
+  page: 1,
+  read: 1,
+  act: 1,
+  intake: 2.5,
+  login: 0.05,
+  refused: 0.25,
+};
 /**
  * A client may send this many seconds' worth of requests in one burst. That is enough for twenty browsers that load the
  * page, or for a script that sends a thousand messages.

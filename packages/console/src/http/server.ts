@@ -11,6 +11,8 @@ import type { OpenAPIHono } from "@hono/zod-openapi";
 import { OpenConnections } from "@meshwork/node/parts";
 import { continueTrace, type Telemetry } from "@meshwork/telemetry";
 import { encodeStatus } from "@meshwork/telemetry/intake";
+import { isAccessPath, needOf } from "../access/needs.js";
+import type { People } from "../access/people.js";
 import { SYNTHETIC_HEADER } from "../client/console-api.js";
 import type { ConsoleMetrics } from "../metrics/console-metrics.js";
 import type { SyntheticView } from "../schemas/api-types.js";
@@ -22,6 +24,7 @@ import type { OtlpReceiver } from "./otlp.js";
 import type { RateLimit, RequestKind } from "./rate-limit.js";
 import type { StaticFiles } from "./static-files.js";
 import type { StreamHub } from "./stream-hub.js";
+import { isExposed, type ServerCertificate, TlsPort } from "./tls-port.js";
 
 export interface HttpLimits {
   /** The time limit from a request's first byte to the end of its headers. Default 10,000. */
@@ -53,6 +56,8 @@ export interface HttpServerOptions {
   readonly intake: OtlpReceiver;
   readonly files: StaticFiles;
   readonly metrics: ConsoleMetrics;
+  readonly people: People;
+  readonly certificate: ServerCertificate | undefined;
   readonly readOnly: boolean;
   readonly synthetic: (() => SyntheticView) | undefined;
   /**
@@ -64,6 +69,7 @@ export interface HttpServerOptions {
   /** Returns the current time, which the server uses for rate limiting. */
   readonly nowMs: () => number;
   readonly onInternal: (error: unknown) => void;
+  readonly warn: (text: string) => void;
 }
 
 const SECURITY_HEADERS: Readonly<Record<string, string>> = {
@@ -75,6 +81,7 @@ const SECURITY_HEADERS: Readonly<Record<string, string>> = {
   "cross-origin-resource-policy": "same-origin",
   "cross-origin-opener-policy": "same-origin",
 };
+const KINDS = { read: "read", act: "act", "log out": "act", send: "intake" } as const;
 const SERVER_KIND = 1;
 export const MAX_CONNECTIONS = 256;
 const MAX_API_BODY_BYTES = 64 * 1024;
@@ -84,7 +91,8 @@ const MAX_API_BODY_BYTES = 64 * 1024;
  */
 const MAX_TABLE_BODY_BYTES = 128 * 1024;
 
-export function createHttpServer(options: HttpServerOptions): Server {
+/** The caller must close `tls` together with the server. */
+export function createHttpServer(options: HttpServerOptions): { server: Server; tls: TlsPort | undefined } {
   const { limits } = options;
   const headersTimeout = limits.headerTimeoutMs ?? 10_000;
   const bodyTimeoutMs = limits.bodyTimeoutMs ?? 10_000;
@@ -109,6 +117,10 @@ export function createHttpServer(options: HttpServerOptions): Server {
     const isData = path === "/metrics" || path.startsWith("/api/") || path.startsWith("/v1/");
     const take = (kind: RequestKind) => options.rate.take(request.socket.remoteAddress, kind, options.nowMs());
     if (!isData || path === "/api/health") take("page");
+    if (tls !== undefined && isExposed(request.socket)) {
+      if (isData) throw new ConsoleError("MESH_E_NEEDS_TLS");
+      return void response.writeHead(307, { location: `https://${request.headers.host}${request.url}` }).end();
+    }
     if (!isData) {
       only("GET");
       if (await options.files.handle(path, request, response)) return;
@@ -120,26 +132,29 @@ export function createHttpServer(options: HttpServerOptions): Server {
       only("GET");
       return route(request, response);
     }
-    const changesNothing = method === "GET" || method === "HEAD";
-    const isIntake = path.startsWith("/v1/");
+    const need = needOf(method, path);
+    const checkToken = () => need && guard.checkToken(request, need);
     try {
       guard.checkOrigin(request);
-      guard.checkToken(request, isIntake ? "send" : changesNothing ? "read" : "act");
+      const credential = checkToken();
+      // Only a read is cut off when its token ends. A change that is under way must still tell how it has ended.
+      if (credential !== undefined && need === "read") options.people.watch(response, credential);
     } catch (refusal) {
       take("refused");
       throw refusal;
     }
-    connections.trust(request.socket);
-    if (isIntake) take("intake");
-    else take(changesNothing ? "read" : "act");
+    if (need !== undefined) connections.trust(tls?.tcpSocketOf(request.socket) ?? request.socket);
+    take(need === undefined ? "login" : KINDS[need]);
     // A read-only console still accepts telemetry.
-    if (options.readOnly && path.startsWith("/api/") && !changesNothing)
+    if (options.readOnly && path.startsWith("/api/") && need === "act" && !isAccessPath(path))
       throw new ConsoleError("MESH_E_READ_ONLY", `${method} ${path}`);
     const [rawMethod, handleRaw] = raw.get(path) ?? [];
     if (rawMethod !== undefined) {
       only(rawMethod);
       return handleRaw?.(request, response);
     }
+    // The router would resolve a path such as `/v1/../api/nodes`, for which the token was not checked.
+    if (need === "send") throw new ConsoleError("MESH_E_NO_SUCH_ENDPOINT", `${method} ${path}`);
     if (hasBody(request)) {
       const type = contentTypeOf(request);
       if (type !== "application/json") throw new ConsoleError("MESH_E_BAD_CONTENT_TYPE", type);
@@ -147,6 +162,8 @@ export function createHttpServer(options: HttpServerOptions): Server {
       const body = await readBody(request, { maxBytes, timeoutMs: bodyTimeoutMs });
       // If `rawBody` is set, `@hono/node-server` uses it instead of reading the request's body again.
       Object.assign(request, { rawBody: body });
+      // The token may have been revoked while the body was arriving.
+      checkToken();
     }
     if (options.telemetry === undefined) return route(request, response);
     const attributes = {
@@ -189,11 +206,12 @@ export function createHttpServer(options: HttpServerOptions): Server {
     },
   );
   server.timeout = limits.sendTimeoutMs ?? 60_000;
+  const tls = options.certificate && new TlsPort(server, options.certificate, headersTimeout, options.warn);
   // Run before the server's own listener, which would start to read from the socket.
   server.prependListener("connection", (socket: Socket) => {
     if (!connections.add(socket)) options.metrics.http.countRefusedConnection();
   });
-  return server;
+  return { server, tls };
 }
 
 /** Returns the request's W3C trace context headers, if the caller sent any. */

@@ -7,6 +7,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { extname, join, relative, sep } from "node:path";
 import { promisify } from "node:util";
 import { brotliCompress, constants, gzip } from "node:zlib";
+import { LOGIN_PATH } from "../access/oidc-login.js";
 import { accepts } from "./compression.js";
 
 const TYPES: Readonly<Record<string, string>> = {
@@ -53,7 +54,7 @@ export class StaticFiles {
   async handle(path: string, request: IncomingMessage, response: ServerResponse): Promise<boolean> {
     this.#files ??= load(this.#dir);
     const files = await this.#files;
-    const page = path === "/" || path === "/index.html";
+    const page = path === "/" || path === "/index.html" || path === LOGIN_PATH;
     const file = files.get(page ? "/index.html" : path);
     if (file !== undefined) {
       const [encoding, bytes] = [...file.packed].find(([name]) => accepts(request, name)) ?? [undefined, file.bytes];

@@ -28,6 +28,8 @@ export interface ConsoleMetricsOptions {
    * scrape.
    */
   readonly intakeCounts: Readonly<Record<string, number>>;
+  /** Returns the sizes of the collections for people and their changes. */
+  readonly accessSizes?: () => Readonly<Record<string, number>>;
   /** How many nodes get their own Prometheus series. Default 250. Each node has about 60 series. */
   readonly maxNodes: number | undefined;
 }
@@ -77,7 +79,8 @@ export class ConsoleMetrics {
   }
 
   sizes(): Readonly<Record<string, number>> {
-    return { nodeReports: this.#options.model.statuses.reporting.size, meshTotals: this.#reports.totals.size };
+    const { model, accessSizes } = this.#options;
+    return { nodeReports: model.statuses.reporting.size, meshTotals: this.#reports.totals.size, ...accessSizes?.() };
   }
 
   text(): string {

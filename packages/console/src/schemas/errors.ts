@@ -6,12 +6,42 @@ export const CONSOLE_ERRORS = {
   MESH_E_UNAUTHORIZED: {
     status: 401,
     what: "the bearer token is missing or wrong",
-    hint: "send `Authorization: Bearer <token>` with the token from the data directory's console.json",
+    hint: "send `Authorization: Bearer <token>` with your own token, or with the token from the data directory's console.json",
   },
   MESH_E_FORBIDDEN: {
     status: 403,
     what: "this token does not allow the request",
-    hint: "in console.json, `token` allows everything, `readToken` reads, and `telemetryToken` sends telemetry",
+    hint: "an operator may make changes, and a viewer only reads; in console.json, `token` allows everything, `readToken` reads, and `telemetryToken` sends telemetry",
+  },
+  MESH_E_NO_LOGIN: {
+    status: 404,
+    what: "this console has no login through OpenID Connect",
+    hint: "use a token, or start the console with MESH_CONSOLE_OIDC_ISSUER",
+  },
+  MESH_E_LOGIN_FAILED: {
+    status: 400,
+    what: "the login at the provider has failed",
+    hint: "log in again; if it fails again, compare the settings MESH_CONSOLE_OIDC_… with those at the provider",
+  },
+  MESH_E_NO_ROLE: {
+    status: 403,
+    what: "this person has no role at the console",
+    hint: "ask an operator to add you to MESH_CONSOLE_OIDC_VIEWERS or MESH_CONSOLE_OIDC_OPERATORS",
+  },
+  MESH_E_NAME_TAKEN: {
+    status: 409,
+    what: "a token with this name already exists",
+    hint: "choose another name, or revoke the old token first",
+  },
+  MESH_E_NO_RECORD: {
+    status: 404,
+    what: "this console has no data directory, so it records no changes",
+    hint: "use a console that `mesh console` has started",
+  },
+  MESH_E_NEEDS_TLS: {
+    status: 403,
+    what: "this console accepts plain HTTP only from its own machine",
+    hint: "use https:// with the same port, and replace the token, which has crossed the network unencrypted",
   },
   MESH_E_BAD_HOST: {
     status: 403,

@@ -87,7 +87,7 @@ export function ClusterActions({ cluster }: { readonly cluster: ClusterSummary }
     return (
       <span
         className="badge"
-        title="The console was started with --read-only, or its token is read-only: this page shows the cluster but cannot change it"
+        title="The console was started with --read-only, or you are a viewer: this page shows the cluster but cannot change it"
         data-testid="read-only"
       >
         read-only

@@ -19,7 +19,7 @@ export function NotAllowed({ cluster, what, title, children }: NotAllowedProps) 
   if (!cluster.readOnly) return <Empty title={title}>{children}</Empty>;
   return (
     <Empty title="This page is read-only">
-      The console was started with --read-only, or its token is read-only: it shows the cluster but cannot {what}.
+      The console was started with --read-only, or you are a viewer: the page shows the cluster but cannot {what}.
     </Empty>
   );
 }

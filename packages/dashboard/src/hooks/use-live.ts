@@ -21,6 +21,8 @@ export interface ConsoleSession {
    * page's main stream.
    */
   readonly stream: StreamStoreOptions;
+  /** Makes all tabs of this browser forget the token. */
+  readonly logOut: () => void;
 }
 
 export const SessionContext = createContext<ConsoleSession | null>(null);

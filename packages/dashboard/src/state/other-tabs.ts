@@ -5,17 +5,19 @@
  */
 const CHANNEL = "meshwork.token";
 
-type Message = { readonly kind: "ask" } | { readonly kind: "token"; readonly token: string };
+type Message = { readonly kind: "ask" } | { readonly kind: "token" | "log out"; readonly token: string };
 
 export class OtherTabs {
   readonly #channel: BroadcastChannel | undefined;
   #onToken: ((token: string) => void) | undefined;
+  #onLogOut: ((token: string) => void) | undefined;
 
   /** `ownToken` returns the token that this tab sends when another tab asks for it. */
   constructor(ownToken: () => string | null) {
     this.#channel = openChannel();
     this.#channel?.addEventListener("message", ({ data }: MessageEvent<Message>) => {
       if (data.kind === "token") this.#onToken?.(data.token);
+      if (data.kind === "log out") this.#onLogOut?.(data.token);
       const token = data.kind === "ask" ? ownToken() : null;
       if (token !== null) this.#send({ kind: "token", token });
     });
@@ -31,6 +33,16 @@ export class OtherTabs {
     return () => {
       this.#onToken = undefined;
     };
+  }
+
+  /** Tells the other tabs to forget this token. They would otherwise hand it back to this tab. */
+  logOut(token: string): void {
+    this.#send({ kind: "log out", token });
+  }
+
+  /** Calls `listener` with each token with which another tab logs out. */
+  onLogOut(listener: (token: string) => void): void {
+    this.#onLogOut = listener;
   }
 
   close(): void {

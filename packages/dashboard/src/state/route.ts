@@ -21,8 +21,8 @@ export const INTERNAL_TABS = [
   "tests",
 ] as const;
 export const TABS = [...MAIN_TABS, ...INTERNAL_TABS] as const;
-/** The view `wall` is a full-screen status display. It is not in `TABS`, because it has no tab. */
-export type Tab = (typeof TABS)[number] | "wall";
+/** Two views have no tab: `wall` is a full-screen status display, and the person's name in the header opens `people`. */
+export type Tab = (typeof TABS)[number] | "wall" | "people";
 
 export const isInternal = (tab: Tab): boolean => INTERNAL_TABS.some((each) => each === tab);
 
@@ -52,5 +52,5 @@ export function routeHash(tab: Tab, item: string | null = null): string {
 }
 
 function isTab(text: string | undefined): text is Tab {
-  return text === "wall" || TABS.some((tab) => tab === text);
+  return text === "wall" || text === "people" || TABS.some((tab) => tab === text);
 }

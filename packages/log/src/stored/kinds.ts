@@ -185,6 +185,23 @@ const ROWS = {
     mayBeDeleted: true,
     remedy: "delete it, which gives the console new tokens",
   },
+  "console-people": {
+    place: "data",
+    path: "people.json",
+    recovery: "only-here",
+    hasCopy: true,
+    isNumbered: true,
+    mayBeDeleted: true,
+    remedy: "delete it, and give each person a new token",
+  },
+  "console-changes": {
+    place: "data",
+    path: "unsent-changes.json",
+    recovery: "only-here",
+    hasCopy: true,
+    isNumbered: true,
+    remedy: "delete it and its copy, which loses the changes that are not yet in the topic console.changes",
+  },
   "console-journal": { place: "data", path: "journal/**.jsonl", recovery: "only-here" },
 
   // The operator's files. They have no second copy, which would stay behind when the operator moves a key away.

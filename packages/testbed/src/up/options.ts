@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { MeshError, withLoopback } from "@meshwork/base";
 import {
   consoleAddress,
+  consoleTls,
   DEFAULT_MESHES,
   MIN_SYNTHETIC_PER_MESH,
   parseTypes,
@@ -44,6 +45,7 @@ export function resolveUpOptions(flags: UpFlags, cwd: string) {
     throw usage(`--max-nodes ${flags.maxNodes} is below the ${total} nodes of --types`);
   }
   const dataDir = resolve(cwd, flags.dataDir);
+  const tls = consoleTls(flags, cwd);
   if (flags.closed) checkClosed(flags, meshes.length);
   return {
     meshes,
@@ -51,7 +53,8 @@ export function resolveUpOptions(flags: UpFlags, cwd: string) {
     types,
     /** 0 means any free port. */
     port: flags.port,
-    address: consoleAddress(flags.host, flags.allowRemote),
+    address: consoleAddress(flags.host, flags.allowRemote, tls !== undefined),
+    tls,
     dataDir,
     consoleFile: join(dataDir, "console.json"),
     /** The address on which nodes listen, as `ip:0`. Undefined means loopback. */

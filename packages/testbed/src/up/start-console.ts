@@ -5,7 +5,14 @@
 import { createServer, type Socket } from "node:net";
 import type { ChaosResources } from "@meshwork/chaos";
 import type { ListenAddress, Tokens } from "@meshwork/cli";
-import { ConsoleClient, consoleVariables, portTaken, withBudget, writeConsoleFile } from "@meshwork/cli";
+import {
+  ConsoleClient,
+  consoleVariables,
+  oidcVariablesIn,
+  portTaken,
+  withBudget,
+  writeConsoleFile,
+} from "@meshwork/cli";
 import { readVariable } from "@meshwork/node/parts";
 import type { Supervisor, SupervisorEvent } from "@meshwork/supervisor";
 import { ownMark } from "@meshwork/telemetry/process";
@@ -82,6 +89,7 @@ export async function startConsole(launch: Launch): Promise<ConsoleClient> {
       ...consoleVariables({ ...options, ...access, host: labAddress ?? options.address.host, remoteNames }),
       ...closed?.consoleVariables,
       ...passedOn(),
+      ...oidcVariablesIn(process.env),
       ...(options.synthetic !== undefined && {
         MESH_SYNTHETIC_NODES: String(options.synthetic),
         MESH_SYNTHETIC_TYPES: [...options.types].map(([type, count]) => `${type}=${count}`).join(","),

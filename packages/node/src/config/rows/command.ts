@@ -194,6 +194,51 @@ export const CONSOLE = {
     text: "The host names under which other machines may open the console, or the origin of its TLS proxy.",
     consoleFlag: "mesh console --allow-remote",
   },
+  MESH_CONSOLE_CERTIFICATE: {
+    unit: "path",
+    text: "A PEM file with the console's TLS certificate, including its chain. The console loads a renewed certificate without a restart.",
+    consoleFlag: "mesh console --tls-certificate",
+    isFile: true,
+    isCheckedOnUse: true,
+  },
+  MESH_CONSOLE_KEY: {
+    unit: "path",
+    text: "A PEM file with the private key for the console's certificate.",
+    consoleFlag: "mesh console --tls-key",
+    isFile: true,
+    isCheckedOnUse: true,
+  },
+  MESH_CONSOLE_OIDC_ISSUER: {
+    unit: "URL",
+    text: "The OpenID Connect provider at which people log in to the console. See docs/how-to/people.md.",
+  },
+  MESH_CONSOLE_OIDC_CLIENT_ID: {
+    unit: "text",
+    text: "The id under which the console is registered at that provider.",
+  },
+  MESH_CONSOLE_OIDC_CLIENT_SECRET: {
+    unit: "text",
+    text: "The console's secret at that provider. A public client has none.",
+    isSecret: true,
+  },
+  MESH_CONSOLE_OIDC_OPERATORS: {
+    unit: "entries, comma-separated",
+    text: "The people who log in as operators. An entry is an email address, `@domain`, `group:NAME` or `sub:ID`.",
+  },
+  MESH_CONSOLE_OIDC_VIEWERS: {
+    unit: "entries, comma-separated",
+    text: "The people who log in as viewers, in the same form as the operators.",
+  },
+  MESH_CONSOLE_OIDC_GROUPS_CLAIM: {
+    unit: "text",
+    default: "groups",
+    text: "The claim in which the provider lists a person's groups, such as `roles` or `realm_access.roles`.",
+  },
+  MESH_CONSOLE_OIDC_SCOPES: {
+    unit: "scopes, comma-separated",
+    default: "email,profile",
+    text: "The scopes that the console asks for, besides `openid`. Some providers tell the groups only with the scope `groups`.",
+  },
   MESH_CONSOLE_MAX_RATE: {
     unit: "requests a second",
     default: "200",

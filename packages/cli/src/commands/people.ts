@@ -1,0 +1,81 @@
+/** `mesh people`: gives people their own tokens for the console, lists them, and revokes them (docs/how-to/people.md). */
+import type { Access, Person } from "@meshwork/console/api-types";
+import { type Command, Option } from "commander";
+import { type ClientOptions, clientOf, withConsole } from "../console-client/console-client.js";
+import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
+import { ReportedError } from "../terminal/failure.js";
+import { minuteOf } from "../terminal/format.js";
+import { type Column, table } from "../terminal/table.js";
+
+interface AddFlags extends ClientOptions {
+  readonly role: Person["role"];
+  readonly expires?: number;
+}
+
+const MAX_LIFE_MS = 100 * 365 * 86_400_000;
+
+const COLUMNS: readonly Column<Access>[] = [
+  { title: "NAME", cell: ({ person }) => person.name },
+  { title: "ROLE", cell: ({ person }) => person.role },
+  { title: "ACCESS", cell: ({ person }) => (person.via === "oidc" ? "login" : "token") },
+  { title: "SINCE", cell: ({ sinceMs }) => minuteOf(sinceMs) },
+  { title: "EXPIRES", cell: ({ expiresAtMs }) => (expiresAtMs === null ? "never" : minuteOf(expiresAtMs)) },
+];
+
+export function addPeople(program: Command, context: CommandContext): void {
+  const { io } = context;
+  const people = program
+    .command("people")
+    .description("give people their own tokens for the console, list them, and revoke them")
+    .addHelpText("after", examples(["mesh people add anna --role operator", "mesh people", "mesh people revoke ben"]));
+  const consoleOf = (flags: ClientOptions) => {
+    if (context.node === undefined) return clientOf(context, flags);
+    const hint = "start one with `mesh console`, or name one that runs elsewhere with --url";
+    throw new ReportedError("MESH_E_NO_CONSOLE", "people belong to a console, and no console was found", hint);
+  };
+
+  withConsole(people.command("list", { isDefault: true }), "history")
+    .description("list the named tokens, and the people who are logged in through OpenID Connect")
+    .action(async (flags: ClientOptions) => {
+      const answer = await consoleOf(flags).call("GET /api/people");
+      if (flags.json) printJson(context, answer);
+      else if (answer.people.length > 0) io.out(table(COLUMNS, answer.people));
+      else io.err("nobody has a token of their own yet; create one with `mesh people add NAME`\n");
+    });
+
+  withConsole(people.command("add"), "history")
+    .description("create a token for a person, and print it")
+    .argument("<name>", "name under which the person's changes are recorded, such as anna")
+    .addOption(
+      new Option("--role <role>", "a viewer only looks, and an operator also makes changes")
+        .choices(["viewer", "operator"])
+        .default("viewer"),
+    )
+    .option("--expires <time>", "refuse the token after this time, such as 90d", quantity("time", 1, MAX_LIFE_MS))
+    .action(async (name: string, flags: AddFlags) => {
+      const { role, expires } = flags;
+      const body = { name, role, ...(expires !== undefined && { forMs: Math.ceil(expires) }) };
+      const { token } = await consoleOf(flags).call("POST /api/people", { body });
+      io.keepPrivate?.();
+      if (flags.json) return printJson(context, { name, role, token });
+      io.out(`${token}\n`);
+      io.err(
+        `${name} can paste this token into the console's page, and is then ${role === "viewer" ? "a" : "an"} ${role}; it cannot be shown again\n`,
+      );
+    });
+
+  withConsole(people.command("revoke"), "history")
+    .description("end a person's token and logins, and close the person's open pages")
+    .argument("<name>", "name of the person, as `mesh people` prints it")
+    .action(async (name: string, flags: ClientOptions) => {
+      const { result } = await consoleOf(flags).call("DELETE /api/people", { query: { name } });
+      if (result === "already")
+        throw new ReportedError(
+          "MESH_E_UNKNOWN_NAME",
+          `${name} has no token and no login`,
+          "`mesh people` lists the names",
+        );
+      if (flags.json) printJson(context, { name });
+      else io.err(`the access of ${name} has ended\n`);
+    });
+}

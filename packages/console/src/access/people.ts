@@ -1,0 +1,194 @@
+/**
+ * Holds the credentials that belong to one person each: named tokens, and logins through OpenID Connect. The console
+ * knows only the SHA-256 digest of each token.
+ *
+ * 1. A named token is on disk before its owner gets it.
+ * 2. A revoked token is refused at once, even if the disk cannot store the revocation.
+ * 3. Logins are only in memory. The roles for logins are settings, so no login outlasts the settings that allowed it.
+ * 4. No response stays open after its credential has ended.
+ *
+ * `startConsole` owns this object. It holds at most `MAX_TOKENS` named tokens and `MAX_LOGINS` logins.
+ */
+import { createHash, randomBytes } from "node:crypto";
+import type { ServerResponse } from "node:http";
+import { join } from "node:path";
+import { z } from "@hono/zod-openapi";
+import { MeshError } from "@meshwork/base";
+import { type SmallFile, smallFileAt } from "@meshwork/log";
+import { foldLabel, isSiteLabel } from "@meshwork/protocol";
+import type { Access, Person } from "../schemas/api-types.js";
+import { ConsoleError } from "../schemas/errors.js";
+import * as schemas from "../schemas/people-schemas.js";
+
+export interface Credential extends Access {
+  readonly digest: string;
+}
+
+export interface PeopleOptions {
+  /** The directory of `people.json`. Without it, the console has no named tokens. */
+  readonly directory: string | undefined;
+  readonly wallMs: () => number;
+  readonly warn: (text: string) => void;
+}
+
+/** The names under which the shared tokens appear in the record of changes. */
+export const SHARED_NAMES = { token: "Shared token", readToken: "Shared read token" } as const;
+
+const MAX_TOKENS = 1_000;
+const MAX_LOGINS = 10_000;
+/** A further login of the same person ends that person's oldest login. */
+const MAX_LOGINS_PER_PERSON = 10;
+/** A login lasts for a long working day. The provider then decides again whether the person may log in. */
+const LOGIN_MS = 12 * 3_600_000;
+/** How often open responses are checked for credentials that have expired. */
+const EXPIRY_CHECK_MS = 1_000;
+
+const Stored = z.object({ tokens: z.array(schemas.Access.extend({ digest: z.string() })) });
+
+export const digestOf = (token: string): string => createHash("sha256").update(token).digest("hex");
+
+export class People {
+  readonly #options: PeopleOptions;
+  readonly #file: SmallFile | undefined;
+  /** The credentials by their digests, oldest first. */
+  readonly #credentials = new Map<string, Credential>();
+  /** The responses that are still being sent. A response is removed when it closes. */
+  readonly #open = new Map<ServerResponse, Credential>();
+  #timer: NodeJS.Timeout | undefined;
+  /** Whether the file still has a token that was revoked. */
+  #isFileOutdated = false;
+
+  constructor(options: PeopleOptions) {
+    this.#options = options;
+    const { directory, warn } = options;
+    this.#file = directory === undefined ? undefined : smallFileAt(join(directory, "people.json"), "console-people");
+    try {
+      for (const token of this.#file?.read((content) => Stored.parse(content).tokens) ?? [])
+        this.#credentials.set(token.digest, token);
+    } catch (error) {
+      if (!(error instanceof MeshError)) throw error;
+      warn(`${error.message}, so no named token is valid`);
+    }
+  }
+
+  sizes(): Readonly<Record<string, number>> {
+    return { credentials: this.#credentials.size, responsesToPeople: this.#open.size };
+  }
+
+  get keepsTokens(): boolean {
+    return this.#file !== undefined;
+  }
+
+  /** Returns the token's credential, unless the token is unknown, revoked or expired. */
+  find(token: string): Credential | undefined {
+    const credential = this.#credentials.get(digestOf(token));
+    return credential !== undefined && this.#isValid(credential) ? credential : undefined;
+  }
+
+  /** Lists all named tokens, also those that have expired, and the logins that are valid. */
+  list(): Access[] {
+    return [...this.#credentials.values()]
+      .filter((each) => each.person.via === "token" || this.#isValid(each))
+      .map(({ person, sinceMs, expiresAtMs }) => ({ person, sinceMs, expiresAtMs }))
+      .sort((one, other) => one.person.name.localeCompare(other.person.name));
+  }
+
+  /** Creates a named token. Throws MESH_E_INVALID_INPUT, MESH_E_NAME_TAKEN, MESH_E_OVERLOADED or MESH_E_DATA_DIR. */
+  addToken(typed: string, role: Person["role"], forMs?: number): string {
+    const name = typed.trim().normalize("NFC");
+    if (!isSiteLabel(name))
+      throw new ConsoleError("MESH_E_INVALID_INPUT", "name: a name has 1 to 64 bytes, and no control characters");
+    const tokens = this.#of("token");
+    const taken = [...Object.values(SHARED_NAMES), ...tokens.map(({ person }) => person.name)];
+    if (taken.some((other) => foldLabel(other) === foldLabel(name))) throw new ConsoleError("MESH_E_NAME_TAKEN", name);
+    if (tokens.length >= MAX_TOKENS)
+      throw new MeshError("MESH_E_OVERLOADED", `the console has ${MAX_TOKENS} named tokens; revoke one first`);
+    const [token, credential] = this.#create({ name, role, via: "token" }, forMs);
+    this.#store([...tokens, credential], "the token was not created");
+    this.#credentials.set(credential.digest, credential);
+    return token;
+  }
+
+  /** Returns the token of a new login. Throws MESH_E_OVERLOADED. */
+  logIn(person: Person): string {
+    this.#end(this.#of("oidc").filter((login) => !this.#isValid(login)));
+    const own = this.#of("oidc").filter((login) => login.person.subject === person.subject);
+    this.#end(own.slice(0, -(MAX_LOGINS_PER_PERSON - 1)));
+    if (this.#of("oidc").length >= MAX_LOGINS)
+      throw new MeshError("MESH_E_OVERLOADED", `the console already has ${MAX_LOGINS} logins`);
+    const [token, credential] = this.#create(person, LOGIN_MS);
+    this.#credentials.set(credential.digest, credential);
+    return token;
+  }
+
+  /** Ends a login. Returns false for a named token, which stays valid. */
+  logOut(credential: Credential): boolean {
+    if (credential.person.via !== "oidc") return false;
+    this.#end([credential]);
+    return true;
+  }
+
+  /** Ends the token and all logins with this name. Returns false if there are none. Throws MESH_E_DATA_DIR. */
+  revoke(name: string): boolean {
+    const ended = [...this.#credentials.values()].filter(({ person }) => foldLabel(person.name) === foldLabel(name));
+    this.#end(ended);
+    this.#isFileOutdated ||= ended.some(({ person }) => person.via === "token");
+    if (!this.#isFileOutdated) return ended.length > 0;
+    this.#store(this.#of("token"), "the token is refused only until the console restarts, so revoke it again");
+    return true;
+  }
+
+  /** Cuts the response off as soon as the credential ends. */
+  watch(response: ServerResponse, credential: Credential): void {
+    this.#open.set(response, credential);
+    this.#timer ??= setInterval(() => this.#cutOff(), EXPIRY_CHECK_MS).unref();
+    response.once("close", () => this.#open.delete(response));
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+
+  #of(via: Person["via"]): Credential[] {
+    return [...this.#credentials.values()].filter(({ person }) => person.via === via);
+  }
+
+  #isValid({ digest, expiresAtMs }: Credential): boolean {
+    return this.#credentials.has(digest) && (expiresAtMs === null || this.#options.wallMs() < expiresAtMs);
+  }
+
+  #create(person: Person, forMs: number | undefined): [token: string, Credential] {
+    const token = randomBytes(32).toString("hex");
+    const sinceMs = Math.round(this.#options.wallMs());
+    return [
+      token,
+      { person, sinceMs, expiresAtMs: forMs === undefined ? null : sinceMs + forMs, digest: digestOf(token) },
+    ];
+  }
+
+  #end(credentials: readonly Credential[]): void {
+    for (const { digest } of credentials) this.#credentials.delete(digest);
+    this.#cutOff();
+  }
+
+  #cutOff(): void {
+    for (const [response, credential] of this.#open) {
+      if (!this.#isValid(credential)) response.destroy();
+      if (response.destroyed) this.#open.delete(response);
+    }
+    if (this.#open.size > 0) return;
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #store(tokens: readonly Credential[], consequence: string): void {
+    try {
+      if (this.#file === undefined) throw new Error("this console has no data directory");
+      this.#file.write({ tokens });
+      this.#isFileOutdated = false;
+    } catch (cause) {
+      const why = (cause as NodeJS.ErrnoException).code ?? (cause as Error).message;
+      throw new MeshError("MESH_E_DATA_DIR", `people.json cannot be written (${why}); ${consequence}`, { cause });
+    }
+  }
+}
