@@ -7,6 +7,7 @@ export * from "./for-each-limited.js";
 export * from "./ids.js";
 export { LazyMap, LazySet } from "./lazy-collections.js";
 export * from "./lists.js";
+export { isLocalTarget } from "./local-target.js";
 export { isLoopback } from "./loopback.js";
 export * from "./moments.js";
 export { attempt, defined } from "./optional.js";

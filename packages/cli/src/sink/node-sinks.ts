@@ -7,7 +7,7 @@
  */
 
 import { hostname } from "node:os";
-import { allSettled } from "@meshwork/base";
+import { allSettled, isLocalTarget } from "@meshwork/base";
 import { type Events, within } from "@meshwork/events";
 import { Sink, type SinkOptions } from "@meshwork/events/sink";
 import type { AttachedPart } from "@meshwork/node/parts";
@@ -20,9 +20,6 @@ import type { PlannedSink } from "./targets.js";
 const MAX_LABEL_CHARS = 110;
 /** After Ctrl+C, a sink has this long to finish its batch. A node gives its jobs the same time by default. */
 const STOP_MS = 10_000;
-
-/** Matches the label of a directory or of a local server. On another machine, that label means another target. */
-const ON_THIS_MACHINE = /(^|[/@])(localhost|127\.[\d.]+|\[?::1\]?)([:/]|$)|^(parquet:)?(file:|\/|[a-z]:\\)/i;
 
 interface Running {
   readonly sink: Sink;
@@ -62,7 +59,7 @@ export class NodeSinks implements AttachedPart {
       notify: (level, message) => options.report({ kind: "notice", level, message }),
     });
     const { label, ownRecord } = target;
-    const identity = { label, hostName: ON_THIS_MACHINE.test(label) ? hostname() : undefined };
+    const identity = { label, hostName: isLocalTarget(label) ? hostname() : undefined };
     // `mesh sink` can run inside a node of an earlier version, which publishes no progress.
     const progress = ownRecord ? undefined : this.#events.sinkProgress?.(topic, identity);
     const sink = new Sink({

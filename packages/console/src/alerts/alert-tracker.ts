@@ -37,6 +37,10 @@ const INVENTED: ReadonlySet<string> = new Set(
  * higher than at the dismissal.
  */
 const COUNTING: ReadonlySet<AlertCode> = new Set<AlertCode>(["M026", "M027", "M033", "M037"]);
+/** An alert with one of these codes counts sites or sinks, so a rise of its value is a further fault. */
+const SHARED: ReadonlySet<AlertCode> = new Set<AlertCode>(["M027", "M033", "M037"]);
+/** The pause between two notices of one alert. The sites of a large outage thus share a few notices. */
+const NOTICE_PAUSE_MS = 900_000;
 const MAX_RESOLVED = 128;
 const RESOLVED_SHOWN_MS = 3_600_000;
 const MAX_PAST = 500;
@@ -79,7 +83,8 @@ export class AlertTracker {
   onChanged: (alert: PastAlert) => void = () => {};
   /**
    * Called when an alert is raised and when it is resolved. `text` describes this change, and contains no label. For
-   * the alerts of one fault, it is called when the first alert is raised, and when the last alert is resolved.
+   * the alerts of one fault, it is called when the first alert is raised, and when the last alert is resolved. It is
+   * also called when a further site or sink joins an open alert.
    */
   onNotice: (text: string, alert: AlertView) => void = () => {};
   readonly removals: Removals;
@@ -198,6 +203,7 @@ export class AlertTracker {
       this.#resolve(key, alert, "cleared", nowMs);
       return;
     }
+    if (judgement === "bad" && SHARED.has(verdict.code)) this.#noticeRise(alert, verdict, nowMs);
     const before = alert.verdict;
     const isDue = Math.floor(nowMs / TOLD_MS) > Math.floor(alert.judgedMs / TOLD_MS);
     // A verdict is the result of one check of the alert's rule. Only a `bad` verdict describes the cause of the
@@ -212,6 +218,16 @@ export class AlertTracker {
       (judgement === "bad" && cause !== before.cause)
     )
       alert.version = this.#versions.next();
+  }
+
+  #noticeRise(alert: Alert, verdict: Verdict, nowMs: number): void {
+    const value = verdict.value ?? 0;
+    const last = alert.noticed ?? { atMs: alert.raisedMs, value: alert.verdict.value ?? value };
+    const isDue = value > last.value && nowMs - last.atMs >= NOTICE_PAUSE_MS;
+    alert.noticed = isDue ? { atMs: nowMs, value } : { atMs: last.atMs, value: Math.min(value, last.value) };
+    if (!isDue) return;
+    const view = viewOf({ ...alert, verdict, judgedMs: nowMs }, nowMs);
+    this.onNotice(messageOf(verdict, verdict.causeByName ?? verdict.cause), view);
   }
 
   #resolve(key: string, alert: Alert, why: Resolution, nowMs: number): void {

@@ -41,6 +41,8 @@ export interface Alert {
   isOver?: boolean;
   /** Set if the webhook has not got this alert, because the alert with this id had already reported the same fault. */
   leadId?: number | undefined;
+  /** The time of the alert's last notice, and the lowest value that the alert has had since. */
+  noticed?: { readonly atMs: number; readonly value: number };
   version: number;
 }
 

@@ -2,6 +2,7 @@
  * The alert rule for sinks whose targets fail. The alert does not quote a target's address, because that address should
  * not reach the chat channels to which alerts are forwarded.
  */
+import { isLocalTarget } from "@meshwork/base";
 import { parseName } from "@meshwork/protocol";
 import type { TopicFacts } from "./facts.js";
 import { type Verdict, verdict } from "./verdict.js";
@@ -28,6 +29,10 @@ export function judgeSinks(topics: readonly TopicFacts[]): Verdict[] {
   });
 }
 
-/** Names the database, server or bucket that fails. The last part of a target is a table, a stream or a folder. */
-export const sinkFaultOf = ({ failingSinks = [] }: TopicFacts): string | undefined =>
-  failingSinks[0] && `sink ${failingSinks[0].target.replace(/\/[^/]*$/, "")}`;
+/** Names the databases, servers or buckets that fail. The last part of a target is a table, a stream or a folder. */
+export function sinkFaultOf({ failingSinks = [] }: TopicFacts): string | undefined {
+  const servers = failingSinks.map(
+    ({ target, node }) => `${target.replace(/\/[^/]*$/, "")}${isLocalTarget(target) ? ` at ${node}` : ""}`,
+  );
+  return servers.length === 0 ? undefined : `sink ${[...new Set(servers)].sort().join()}`;
+}

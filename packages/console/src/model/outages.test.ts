@@ -314,6 +314,32 @@ test("a dead database and a dead bucket are one message each, however many topic
 });
 
 test.each([
+  ["local databases of two nodes", [["localhost:5432/shop/a"], ["localhost:5432/shop/b"]]],
+  ["a database and a webhook", [["db:5432/shop/a"], ["db:5432/shop/b", "erp/webhook-erp"]]],
+])("%s are two faults", async (_, targets) => {
+  const { figures, pass } = start();
+  const topics = [office, depot].map(({ name }, at) => ({
+    topic: `sales${at}`,
+    failingSinks: targets[at]!.map((target) => ({ target, node: name })),
+  }));
+  figures.set(office.id, topics);
+  expect((await pass(0)).map((text) => text.slice(0, 4))).toEqual(["M037", "M037"]);
+});
+
+test("a site that joins an open alert reaches the chat, at most every 15 minutes", async () => {
+  const { change, pass } = start();
+  change(hub, { isDiskLow: true });
+  expect(await pass(0)).toEqual([expect.stringMatching(/^M033/)]);
+  change(till, { isDiskLow: true });
+  expect(await pass(60_000)).toEqual([]);
+  expect(await pass(HOUR_MS)).toEqual([expect.stringContaining(till.name)]);
+  change(till, { isDiskLow: false });
+  expect(await pass(HOUR_MS)).toEqual([]);
+  change(depot, { isDiskLow: true });
+  expect(await pass(HOUR_MS)).toEqual([expect.stringContaining(depot.name)]);
+});
+
+test.each([
   ["Berlin, till #2 (St. Mary's) 8:30 a_b R & D", "Berlin, till #2 (St. Mary's) 8:30 a_b R & D"],
   ["[Sign in](//a.example) www.example.org", "［Sign in］(／/a․example) www․example․org"],
   ["<!here> @all ~town #dev *x* _y_ tel:+1 a。b", "＜!here＞ ＠all ～town ＃dev ＊x＊ ＿y＿ tel：+1 a․b"],
