@@ -119,6 +119,16 @@ test("mesh append refuses a delay inside a node that would ignore it", async () 
   }
 });
 
+test("an import does not set back a field that has changed while the command asked", async () => {
+  writeFileSync(join(cwd, "goods.csv"), "article,price\ntea,4\n");
+  const setStock = (stock: number) => run(`table goods tea --set {"price":3,"stock":${stock}}`);
+  await setStock(9);
+  const { err } = await run("table goods --import goods.csv", { confirm: () => setStock(8).then(() => true) });
+  expect(err).toContain("run it again");
+  await run("table goods --import goods.csv");
+  expect((await run("table goods --export")).out).toBe("key,price,stock\ntea,4,8\n");
+});
+
 test("mesh table imports a file, shows what changes, and exports what it can import", async () => {
   const values = async () => (await run("table menu --json")).out;
   writeFileSync(join(cwd, "menu.csv"), "article;price\r\ntea;3,50\r\nmilk;1\r\n");

@@ -1,8 +1,9 @@
 /** `mesh table TOPIC --import FILE`: shows how a file differs from a table, and makes these changes. */
+import { MeshError } from "@meshwork/base";
 import { TABLE_LIMITS, textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { type Command, Option } from "commander";
-import { isSameValue } from "../table-files/json-texts.js";
+import { isObject, isSameValue } from "../table-files/json-texts.js";
 import type { ReadOptions } from "../table-files/read-csv.js";
 import type { FileFlags } from "../table-files/user-files.js";
 import { agreed } from "../terminal/agreement.js";
@@ -110,8 +111,14 @@ export async function importFile(
     const consequence = `the import adds ${added}, changes ${changed} and deletes ${deleted.length} keys of ${topic}`;
     if (!(await agreed(context, consequence, "Import?", "add --yes to delete the keys"))) return;
   }
+  const write = async ({ key, before, after }: Change) => {
+    // A new object can have fields of the old object, which would undo a change that somebody has made since.
+    if (isObject(before ?? "") && isObject(after ?? "") && texts.get(key) !== before)
+      throw new MeshError("MESH_E_CHANGED", `${key} of ${topic} was changed during the import`);
+    await texts.set(key, after);
+  };
   for (let at = 0; isApplied && at < changes.length; at += BATCH_KEYS) {
-    const batch = changes.slice(at, at + BATCH_KEYS).map(({ key, after }) => texts.set(key, after));
+    const batch = changes.slice(at, at + BATCH_KEYS).map(write);
     const failure = (await Promise.allSettled(batch)).find((result) => result.status === "rejected");
     if (failure === undefined) continue;
     io.err(`the import has stopped after ${at} of ${changes.length} changes; run it again to make the rest\n`);
