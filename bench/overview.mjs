@@ -123,6 +123,6 @@ async function openOverview(browser, { url, token }) {
     observer.observe(document, { subtree: true, childList: true });
   });
   await page.goto(`${url}/#token=${token}`);
-  const shownMs = await (await page.waitForFunction("globalThis.shownMs", null, { polling: 200 })).jsonValue();
+  const shownMs = await (await page.waitForFunction(() => globalThis.shownMs, null, { polling: 200 })).jsonValue();
   return { shownMs, close: () => context.close() };
 }
