@@ -22,8 +22,11 @@ const MAX_TOPICS = 6;
 const MAX_NAMED = 3;
 /** Each topic is refreshed at most this often. In a large mesh, each site adds `perSite` to the interval. */
 const EVERY_MS = { least: 4_000, perSite: 30 } as const;
-/** The pause between two completeness checks, for each site of the rosters. */
-const CHECK_GAP_MS_PER_SITE = 10;
+/**
+ * The pause between two completeness checks, for each site of the rosters. A check costs the keeper about 0.1 ms for each
+ * site (`bench/overview.mjs`), so the checks take about 0.003 core.
+ */
+const CHECK_GAP_MS_PER_SITE = 30;
 /** A keeper of an earlier version asks all members in each check, so it is checked rarely. */
 const OLD_KEEPER_MS = 900_000;
 /** After this time without a page, the last answers are no longer shown. */
@@ -159,10 +162,10 @@ export class TopicPulses {
 
 function completenessOf({ isComplete, untilMs, completeUntilMs, missing, missingKeepers, losses }: Check) {
   const reachedMs = completeUntilMs ?? (isComplete ? untilMs : 0);
-  // The keeper asks each writer only now and then, so a writer that has answered before is merely due again.
-  const late = missing.filter(({ reason, deliveredUntilMs }) =>
-    reason === "asking" ? deliveredUntilMs === undefined && reachedMs === 0 : true,
-  );
+  // The keeper asks each site only now and then, so "asking" usually means that the site is merely due again.
+  const held = missing.filter(({ reason }) => reason !== "asking");
+  const isUnexplained = reachedMs === 0 && held.length + missingKeepers.length === 0;
+  const late = isUnexplained ? missing.filter(({ deliveredUntilMs }) => deliveredUntilMs === undefined) : held;
   const awaited = [...missingKeepers.map((keeper) => ({ ...keeper, reason: "keeper", events: undefined })), ...late];
   return {
     untilMs: reachedMs > 0 ? reachedMs : null,

@@ -148,6 +148,13 @@ export function whenText(atMs: number, nowMs: number): string {
   return `${atMs < todayMs ? "yesterday " : ""}${clockText(atMs).slice(0, 5)}`;
 }
 
+/** A time that is at most this old is shown with its seconds, so that the user sees it advance. */
+const RECENT_MS = 600_000;
+
+/** Like `whenText`, for a time that advances, such as the time up to which a topic is complete. */
+export const untilText = (untilMs: number, nowMs: number): string =>
+  nowMs - untilMs < RECENT_MS ? clockText(untilMs).slice(0, 8) : whenText(untilMs, nowMs);
+
 /** Formats a count with its noun, such as `1 site` or `1,200 events`. */
 export const countedText = (count: number, noun: string): string =>
   `${countText(count)} ${noun}${count === 1 ? "" : "s"}`;

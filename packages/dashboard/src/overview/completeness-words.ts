@@ -1,20 +1,15 @@
 /** Pure functions that put the result of a completeness check into words. */
 import type { Overview, TopicPulse } from "@meshwork/console/api-types";
-import { clockText, countedText, dayStartMs, shortName, UNKNOWN, whenText } from "../format/texts.js";
+import { countedText, dayStartMs, shortName, UNKNOWN, untilText, whenText } from "../format/texts.js";
 import type { Tone, Total } from "../parts/page.js";
 
 type Completeness = NonNullable<TopicPulse["completeness"]>;
 
-/** A time that is at most this old is shown with its seconds, so that the user sees it advance. */
-const RECENT_MS = 600_000;
 /** In a small mesh without leaves, a topic is complete up to a time that is at most this old. */
 const USUAL_LAG_MS = 60_000;
 
 /** While a roster's keeper does not answer, the console knows neither all topics nor all groups. */
 export const isKeeperMissing = ({ rosters }: Overview): boolean => rosters.some(({ state }) => state === "unknown");
-
-export const untilText = (untilMs: number, nowMs: number): string =>
-  nowMs - untilMs < RECENT_MS ? clockText(untilMs).slice(0, 8) : whenText(untilMs, nowMs);
 
 /** Answers "is yesterday complete?" in the user's time zone. */
 export function yesterdayOf({ untilMs, lostEvents, awaited }: Completeness, nowMs: number): [Tone | undefined, string] {

@@ -2,9 +2,18 @@
 import type { SiteDetail } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { type ReactNode, useState } from "react";
-import { ageText, briefAgeText, bytesText, countedText, countText, minuteText, UNKNOWN } from "../format/texts.js";
+import {
+  ageText,
+  briefAgeText,
+  bytesText,
+  capitalized,
+  countedText,
+  countText,
+  minuteText,
+  UNKNOWN,
+  untilText,
+} from "../format/texts.js";
 import { usePolledApi } from "../hooks/use-api.js";
-import { untilText } from "../overview/completeness-words.js";
 import { Button } from "../parts/fields.js";
 import { PageHead, Pane } from "../parts/page.js";
 import { Empty, FailureNote, Section } from "../parts/section.js";
@@ -194,7 +203,7 @@ function SiteDevices({ detail }: DetailProps) {
   if (topics === undefined || (mqtt.clients.length + programs.length === 0 && !topics.some(({ kafka }) => kafka)))
     return (
       <Section title="Devices">
-        <Empty title={topics ? "No device or program has used this site" : `Devices: ${whyNoReport(detail)}`} />
+        <Empty title={topics ? "No device or program has used this site" : capitalized(whyNoReport(detail))} />
       </Section>
     );
   return (
