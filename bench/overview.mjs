@@ -17,10 +17,10 @@ import { percentile, round } from "./lib/stats.mjs";
 
 export const title = "The console's overview with many sites";
 /**
- * `members` of the `sites` are full members, and the other sites are leaves. `seconds` is how long the keeper is measured
- * with and without a page.
+ * `members` of the `sites` are full members, `absent` sites are only listed in the roster, and the other sites are leaves.
+ * `seconds` is how long the keeper is measured with an open page, and should cover whole rounds of checks.
  */
-export const options = { sites: 1_000, members: 0, seconds: 60 };
+export const options = { sites: 1_000, members: 0, absent: 0, seconds: 180 };
 
 const TOPICS = ["sales", "stock", "readings"];
 const SITES_PER_PROCESS = 250;
@@ -28,11 +28,9 @@ const SITES_PER_PROCESS = 250;
 const BUSY_SITES = 10;
 const VIEWS = 5;
 const HOUR_SECONDS = 3_600;
-/** The console goes on asking the keeper for this long after the last request. */
-const FORGET_MS = 12_000;
 const BIND = "127.0.0.1:0";
 
-export async function run({ log, options: { sites: count, members, seconds } }) {
+export async function run({ log, options: { sites: count, members, absent, seconds } }) {
   const executable = findChromium({ isHeadless: true });
   if (executable === undefined)
     return { figures: {}, checks: [], skipped: [{ id: "all", reason: "no Chromium (set MESH_CHROMIUM)" }] };
@@ -40,23 +38,23 @@ export async function run({ log, options: { sites: count, members, seconds } }) 
   let [page, browser] = [];
   try {
     const keeper = await (await spawnFleetHost(hosts)).start({ ...fleet, type: "office", keep: ["*"], bind: BIND });
-    await startSites(hosts, await keeper.invite({ type: "shop", uses: count }), count, members, log);
+    await startSites(hosts, await keeper.invite({ type: "shop", uses: count }), count - absent, members, log);
+    if (absent > 0) await keeper.call("listSites", { count: absent, writes: TOPICS });
+    log(`no console: ${seconds / 4} s`);
+    const closedCores = await coresOf(keeper.host.pid, seconds / 4);
     const args = ["console", "--mesh", fleet.mesh, "--seed", keeper.seed, "--bind", BIND, "--port", "0"];
     page = await runningCommand(args, { cwd: machine.cwd, env: { ...machine.env, MESH_AUTHORITY: fleet.authority } });
     const login = JSON.parse(readFileSync(join(machine.cwd, ".mesh", "console.json"), "utf8"));
     const api = consoleApi(login);
     await eventually("the console lists all sites", async () => (await api("/api/sites")).sites.length > count);
     browser = await launchChromium(executable);
-    await sleep(FORGET_MS);
 
-    log(`no page: ${seconds} s`);
-    const closedCores = await coresOf(keeper.host.pid, seconds);
     const [before, openedMs] = [cpuSeconds(keeper.host.pid), performance.now()];
     let view = await openOverview(browser, login);
     const shownMs = [view.shownMs];
-    const isComplete = async () =>
-      (await api("/api/overview")).topics.filter(({ completeness }) => completeness?.untilMs).length === TOPICS.length;
-    await eventually("each topic is complete up to some time", isComplete, 300_000);
+    const isChecked = ({ completeness }) => (absent > 0 ? completeness?.awaited === absent : completeness?.untilMs > 0);
+    const areChecked = async () => (await api("/api/overview")).topics.filter(isChecked).length === TOPICS.length;
+    await eventually("each running site has answered for each topic", areChecked, 300_000);
     const checkedSeconds = (performance.now() - openedMs) / 1_000;
     const roundSeconds = cpuSeconds(keeper.host.pid) - before - closedCores * checkedSeconds;
     while (shownMs.length < VIEWS) {
@@ -74,7 +72,7 @@ export async function run({ log, options: { sites: count, members, seconds } }) 
       ...{ closedCores: round(closedCores, 4), openCores: round(openCores, 4), pageCores: round(pageCores, 4) },
     };
     const checks = [
-      { id: "all sites are online", ok: online > count },
+      { id: "all running sites are online", ok: online > count - absent },
       { id: `${count} sites: the overview appears within 1 s (p50)`, ok: figures.shownP50Ms <= 1_000 },
       { id: `${count} sites: an open page costs the keeper ≤ 0.02 core`, ok: pageCores <= 0.02 },
     ];

@@ -259,7 +259,7 @@ export const SECTIONS = {
       setup: "One keeper is the home of 1,000 leaves, which have written to three topics.",
       rows: [
         ["time until a new browser shows the overview", "% ms p50, at most %2 ms", "shownP50Ms", "shownMaxMs"],
-        ["the keeper's CPU without a page, and with an open page", "% and %2 cores", "closedCores", "openCores"],
+        ["the keeper's CPU without a console, and with an open page", "% and %2 cores", "closedCores", "openCores"],
         ["the keeper's CPU time for asking all leaves, once an hour", "% s", "roundSeconds"],
         ["what an open page costs the keeper, over an hour", "% cores", "pageCores"],
       ],
