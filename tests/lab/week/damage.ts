@@ -1,6 +1,6 @@
 /**
  * The faults that damage a log file. An event survives as long as one disk still has it (docs/topic-logs.md). So a file
- * is damaged only at a moment when other disks have all events of that log, and then no event may be lost.
+ * is damaged only at a moment when other disks or the archive have all events of that log, and then no event may be lost.
  */
 import { closeSync, openSync, readFileSync, rmSync, statSync, truncateSync, writeSync } from "node:fs";
 import { basename } from "node:path";
@@ -47,7 +47,9 @@ export function damage(
     target: site.name,
     changesDisk: true,
     strike: async () => {
-      had = await retry(() => freezeIfCopied(site, chain.sites, topic));
+      // A till still holds old sales that the keepers have moved to the archive, where only a read finds them.
+      const archived = isKeeper ? [] : await retry(() => readIds(chain.office, topic));
+      had = await retry(() => freezeIfCopied(site, chain.sites, topic, archived));
       try {
         if (isKilled) await site.node.stop();
         const path = random.pick(logFilesOf(site, topic).filter((each) => statSync(each).size > 0));
@@ -74,12 +76,17 @@ export function damage(
   };
 }
 
-/** Freezes a node, and resolves with the events in its log. Thaws it and rejects if no other disk has one of them. */
-async function freezeIfCopied(site: Site, sites: readonly Site[], topic: Topic): Promise<string[]> {
+/** Freezes a node, and resolves with the events in its log. Thaws it and rejects if one of them has no copy. */
+async function freezeIfCopied(
+  site: Site,
+  sites: readonly Site[],
+  topic: Topic,
+  archived: readonly string[],
+): Promise<string[]> {
   await site.node.freeze();
   const own = idsOnDisk(site, topic);
   const copies = sites.flatMap((other) => (other === site ? [] : idsOnDisk(other, topic)));
-  const [only] = lacking(own, copies);
+  const [only] = lacking(own, [...copies, ...archived]);
   if (own.length > 0 && only === undefined) return own;
   site.node.signal("SIGCONT");
   throw new Error(only === undefined ? `${site.name} has no ${topic}` : `only ${site.name} has ${only}`);
