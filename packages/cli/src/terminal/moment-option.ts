@@ -1,9 +1,9 @@
 /** Defines the flags that take a moment, such as `--since yesterday`. They are read in the terminal's time zone. */
-import { type MomentRules, readMoment, TimeZone } from "@meshwork/base";
+import { type MomentRules, readMoment } from "@meshwork/base";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CommandContext } from "./command.js";
 import type { Io } from "./io.js";
-import { Moments } from "./moments.js";
+import { Moments, zoneOf } from "./moments.js";
 
 const PLACEHOLDER = "<moment>";
 
@@ -25,7 +25,7 @@ export function momentOption(context: CommandContext, flag: string, help: string
     // An end lies a millisecond earlier, because a topic can be complete only up to a time that has passed.
     const nowMs = Date.now() - (rules.isEnd ? 1 : 0);
     const { env } = context.io;
-    const moment = readMoment(text, { ...rules, nowMs, zone: TimeZone.local(env.TZ) });
+    const moment = readMoment(text, { ...rules, nowMs, zone: zoneOf(env) });
     if ("wanted" in moment) throw new InvalidArgumentError(`It must be ${moment.wanted}.`);
     const { atMs, remark } = moment;
     const line = `${flag} ${text.trim()} is read as ${new Moments(env, nowMs).exact(atMs)}`;
@@ -42,5 +42,5 @@ export function withOwnZone(io: Io, command: Command): Io {
   const hasMoment = command.options.some(
     (option) => option.flags.endsWith(PLACEHOLDER) && command.getOptionValue(option.attributeName()) !== undefined,
   );
-  return hasMoment ? { ...io, env: { ...io.env, TZ: TimeZone.local(io.env.TZ).name } } : io;
+  return hasMoment ? { ...io, env: { ...io.env, TZ: zoneOf(io.env).name } } : io;
 }

@@ -1,6 +1,9 @@
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { TimeZone } from "@meshwork/base";
 import { Command } from "commander";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { withOwnZone } from "./moment-option.js";
 import { Moments, roughly } from "./moments.js";
 
@@ -14,6 +17,15 @@ test("a time of today is written without its day", () => {
 
 test("a zone that does not exist counts as none", () => {
   expect(new Moments({ TZ: "Nowhere" }, 0).exact(0)).toBe(new Moments({}, 0).exact(0));
+});
+
+test.skipIf(process.platform === "win32")("TZ can name the file of a zone, or a link to that file", () => {
+  const root = mkdtempSync(join(tmpdir(), "meshwork-zone-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  mkdirSync(join(root, "zoneinfo/Europe/Berlin"), { recursive: true });
+  symlinkSync("zoneinfo/Europe/Berlin", join(root, "localtime"));
+  for (const TZ of [`:${root}/localtime`, "/nowhere/zoneinfo/Europe/Berlin"])
+    expect(new Moments({ TZ }, 0).minute(Date.parse("2026-07-01T12:00Z"))).toBe("2026-07-01 14:00");
 });
 
 test("a node that runs a command with a moment is told the terminal's zone, even if the terminal has no TZ", () => {

@@ -2,18 +2,28 @@
  * Formats times in the time zone of the environment in which the user typed the command. This process may have a
  * different time zone, because a command can be executed by a running node.
  */
-import { TimeZone } from "@meshwork/base";
+import { realpathSync } from "node:fs";
+import { attempt, TimeZone } from "@meshwork/base";
 import type { Place } from "./io.js";
 
 const DAY_MS = 86_400_000;
+
+/**
+ * Returns the time zone in `env.TZ`. If that variable is missing or invalid, the zone of this process applies. TZ can
+ * also name a zone's file, as in `:/etc/localtime`. Node.js reads that as a fixed offset, without daylight saving time.
+ */
+export function zoneOf({ TZ = "" }: Place["env"]): TimeZone {
+  const [, path] = /^:?(\/.*)/.exec(TZ) ?? [];
+  const file = path && (attempt(() => realpathSync(path)) ?? path);
+  return TimeZone.local(file?.replace(/^.*\/zoneinfo\/(?:posix\/)?/, "") ?? TZ);
+}
 
 export class Moments {
   readonly #zone: TimeZone;
   readonly #nowMs: number;
 
-  /** Uses the time zone in `env.TZ`. If that variable is missing or invalid, the machine's time zone applies. */
   constructor(env: Place["env"], nowMs: number) {
-    this.#zone = TimeZone.local(env.TZ);
+    this.#zone = zoneOf(env);
     this.#nowMs = nowMs;
   }
 
