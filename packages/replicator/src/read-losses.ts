@@ -38,7 +38,7 @@ export class ReadLosses {
   readonly #options: ReadLossesOptions;
   /** Holds the missing events that each keeper has reported. */
   readonly #missing = new Map<string, readonly Loss[]>();
-  /** The lost events after which their writer has no further event. */
+  /** The lost events after which the read may deliver no further event of their writer. */
   #lastEvents: readonly (Loss & { readonly range: LostRange })[] = [];
   /** The number of lost events that `onLoss` was last told of. */
   #told: number | undefined;
@@ -49,15 +49,18 @@ export class ReadLosses {
 
   /** Records the answer of a keeper. A live read follows one keeper at a time, so it forgets all earlier answers. */
   heard(keeper: string, { missing, accepted, seen }: LossAnswer): void {
-    const { live, key } = this.#options;
+    const { live, key, untilMs } = this.#options;
     if (live) this.#missing.clear();
     if (missing.length > 0) this.#missing.set(keeper, missing);
     else this.#missing.delete(keeper);
     // A read that is not live reports missing events with an error, and so counts only the accepted ones in `missed`.
     const counted = key !== undefined ? [] : live ? [...missing, ...accepted] : accepted;
+    // A read with an end may skip the event that follows a loss, so it cannot rely on that event.
+    const mayBeLast = (writer: string, n: number) =>
+      untilMs !== undefined || seen.endsOf(writer).every((end) => !hasAfter(end, n));
     this.#lastEvents = counted.flatMap((loss) =>
       [...new Position().lacks(loss.events.trimmed())]
-        .filter(([writer, , [, last]]) => seen.endsOf(writer).every((end) => !hasAfter(end, last)))
+        .filter(([writer, , [, last]]) => mayBeLast(writer, last))
         .map(([writer, incarnation, [first, last]]) => ({
           ...loss,
           range: [writer, incarnation, first, last] as const,

@@ -259,6 +259,24 @@ test("a writer's lost last events count once in missed, also after the loss is a
     }
   }));
 
+test("a read with until counts an accepted loss once, although it skips the writer's next event", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, timesMs } = await flipABit(mesh, "nobody");
+    await expect(textsOf(office, "sales")).rejects.toMatchObject(ONE_LOST);
+    await (await logOf(mesh, "office")).integrity.acceptLoss();
+    for (const node of [office, mesh.start("page")]) {
+      const read = async (options: ReadTopicOptions) => {
+        const events: TopicEvent[] = [];
+        for await (const event of node.read("sales", { live: false, ...options })) events.push(event);
+        return events;
+      };
+      const [upToLoss, all] = [await read({ until: timesMs[1] }), await read({ until: timesMs[2] })];
+      const rest = await read({ after: upToLoss[0]!.position });
+      const counts = [upToLoss, all, rest].map((events) => events.map(({ missed }) => missed).sort());
+      expect(counts).toEqual([[1], [0, 1], [0]]);
+    }
+  }));
+
 test.each([{ days: 0.05 }, { bytes: 3_000 }])("a loss ends when the limit %o would have deleted the events", (limits) =>
   VirtualMesh.test(async (mesh) => {
     const { office } = await flipABit(mesh, "nobody", { keep: { sales: limits }, fileBytes: 1_000 });

@@ -41,8 +41,9 @@ export interface EventReading extends Reading, Pick<ReadQuery, "isLazy"> {
   /**
    * Is set if the read leaves out the events after `untilMs`. The read must pass them, because an earlier event of
    * another writer may follow. `skipped` collects them, so that the positions of the delivered events can exclude them.
+   * `lost` holds the lost events that the read has passed while it skipped, until a delivered event counts them.
    */
-  readonly end?: { readonly untilMs: number; readonly skipped: Position } | undefined;
+  readonly end?: { readonly untilMs: number; readonly skipped: Position; readonly lost: LostRange[] } | undefined;
 }
 
 const NO_HEADERS = Object.freeze({});
@@ -76,11 +77,14 @@ export function newEvents(
     if (missing.length === 0) continue;
     const from = { id, name: members.byId(id)?.name };
     for (const [first, last] of missing) {
-      const lacking = position.add(writer, incarnation, first, last);
       if (end !== undefined && batch.timeMs > end.untilMs) {
+        const reached = losses?.lastEventsReached() ?? [];
+        end.lost.push(...reached);
+        addGaps(position, reached).add(writer, incarnation, first, last);
         end.skipped.add(writer, incarnation, first, last);
         continue;
       }
+      const lacking = position.add(writer, incarnation, first, last);
       const run = { topic, from, batch, positions, index: runs.length, first, last };
       runs.push(run);
       if (isLazy) continue;
@@ -91,7 +95,8 @@ export function newEvents(
   }
   const lastRun = isLazy ? runs.at(-1) : undefined;
   if (lastRun !== undefined) addEvents(events, lastRun, 0, undefined, undefined, lastRun.last);
-  const lost = isLazy || events.length === 0 ? undefined : losses?.lastEventsReached();
+  let lost = isLazy || events.length === 0 ? undefined : losses?.lastEventsReached();
+  if (lost !== undefined && end?.lost.length) lost = [...lost, ...end.lost.splice(0)];
   if (lost?.length) events.at(-1)!.addLastEvents(lost, position);
   // `more` tells a program that the next event has already arrived. Some programs store their results only when `more`
   // is false, so it must be false on the last event that they get. An event that expires before delivery is skipped, so

@@ -191,7 +191,7 @@ export class Readings {
       const reading: EventReading = {
         ...{ position, seenBefore, askedAtMs, live, timeoutMs, signal, untaken },
         beginning: last === undefined && sinceMs === undefined ? undefined : { last, sinceMs },
-        end: untilMs === undefined ? undefined : { untilMs, skipped: new Position(position.incarnations) },
+        end: untilMs === undefined ? undefined : { untilMs, skipped: new Position(position.incarnations), lost: [] },
         key: query.key,
         onChunk: query.onChunk,
         includeExpired: query.includeExpired,
