@@ -162,6 +162,15 @@ onUnix("without a mesh.env, the command takes the machine's only service", async
   expect((await config("get label --node var/lib/meshwork/shop", io)).out).toBe("a\n");
 });
 
+onUnix("--mesh and MESH_ID choose a service by the mesh in its file", async () => {
+  const io = { servicesDir: join(cwd, "var/lib/meshwork") };
+  write(`${NAMES}MESH_LABEL=a\n`, "etc/meshwork/broker.env");
+  expect((await config("set label b", { ...io, env: { MESH_ID: "lab" } })).err).toContain("no settings file of lab");
+  write("MESH_ID=lab\nMESH_LABEL=b\n", "etc/meshwork/lab.env");
+  expect((await config("get label --mesh shop", io)).out).toBe("a\n");
+  expect((await config("get label", { ...io, env: { MESH_ID: "lab" } })).out).toBe("b\n");
+});
+
 test("mesh init checks the node's flags before it writes a file", async () => {
   const { err } = await mesh(["init", "shop", "--keep", "sales=archive"], { cwd });
   expect([err, readdirSync(cwd)]).toEqual([expect.stringContaining("needs an archive"), []]);

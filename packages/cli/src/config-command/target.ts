@@ -1,8 +1,9 @@
 /** Finds the settings file that `mesh config` reads or changes, and the systemd service that uses the file. */
 import { existsSync, readFileSync, realpathSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { attempt } from "@meshwork/base";
 import { readVariable } from "@meshwork/node/parts";
+import { toName } from "@meshwork/protocol";
 import { settingsFileOf } from "../backup/find-settings.js";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { entriesOf } from "../control/node-directories.js";
@@ -81,25 +82,31 @@ function pathOf(place: Place, { config, mesh, dataDir }: TargetFlags): string {
   if (named?.toLowerCase() === "off") throw undecided("`off` names no settings file", "name one with --config FILE");
   const here = configPathOf(cwd, named, () => {});
   if (here !== undefined && (config !== undefined || mesh === undefined || mesh === configuredMesh(place))) return here;
-  const services = serviceFiles(place, mesh);
-  if (mesh !== undefined && services.length === 0)
-    throw undecided(`no settings file of ${mesh} was found`, "name the file with --config FILE");
+  const all = serviceFiles(place);
   // A directory with nodes of its own gets a file of its own.
-  if (services.length === 0 || (mesh === undefined && existsSync(join(cwd, DEFAULT_DATA_DIR))))
+  if (mesh === undefined && (all.length === 0 || existsSync(join(cwd, DEFAULT_DATA_DIR))))
     return join(cwd, CONFIG_FILE);
+  const wanted = mesh ?? readVariable(env, "MESH_ID");
+  const services = all.filter((path) => wanted === undefined || meshOfService(path) === wanted);
+  if (services.length === 0)
+    throw undecided(`no settings file of ${wanted} was found`, "name the file with --config FILE");
   if (services.length === 1) return services[0]!;
   throw undecided(`this machine has several services: ${services.join(", ")}`, "choose one with --config FILE");
 }
 
-/** Returns the settings files of the nodes that are installed as services, or only the file of this mesh. */
-function serviceFiles({ servicesDir }: Place, mesh: string | undefined): string[] {
+/** Returns the settings files of the nodes that are installed as services. */
+function serviceFiles({ servicesDir }: Place): string[] {
   if (servicesDir === undefined) return [];
   const directory = resolve(servicesDir, "../../../etc/meshwork");
   return entriesOf(directory).flatMap(({ name }) => {
-    const [path, , instance, console] = SERVICE_FILE.exec(join(directory, name)) ?? [];
-    return path === undefined || console || (mesh ?? instance) !== instance ? [] : path;
+    const [path, , , console] = SERVICE_FILE.exec(join(directory, name)) ?? [];
+    return path === undefined || console ? [] : path;
   });
 }
+
+/** A service that was installed by hand can have any name. That name counts only if the file names no mesh. */
+const meshOfService = (path: string): string =>
+  toName(configuredMesh({ cwd: dirname(path), env: { MESH_CONFIG: path } }) ?? basename(path, ".env"));
 
 function targetAt(cwd: string, given: string): Target {
   const match = SERVICE_FILE.exec(given) ?? SERVICE_FILE.exec(attempt(() => realpathSync(given)) ?? "");
