@@ -4,8 +4,8 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
 import { expect, test } from "vitest";
 import { consoleApi } from "../kit/cluster.mjs";
 import { firstLine } from "../kit/joined-node.mjs";
@@ -53,7 +53,12 @@ test("a console for a running mesh shows and reaches its nodes, controls none, a
   expect(existsSync(join(dataDir, "console.json"))).toBe(false);
   expect(isRunning(broker.child.pid ?? 0)).toBe(true);
 
-  const second = await run(args, { MESH_SEED_NODES: seed });
+  const bin = temporaryDirectory();
+  writeFileSync(join(bin, "systemd-notify"), '#!/bin/sh\necho "$1" > "$NOTIFY_SOCKET"\n', { mode: 0o755 });
+  const systemd = { NOTIFY_SOCKET: join(bin, "told"), PATH: `${bin}${delimiter}${process.env.PATH}` };
+  const second = await run(args, { MESH_SEED_NODES: seed, ...systemd });
+  if (process.platform !== "win32")
+    await eventually("systemd is told", () => readFileSync(systemd.NOTIFY_SOCKET, "utf8") === "--ready\n");
   expect([second.line.url, second.line.token]).toEqual([first.line.url, first.line.token]);
   expect((await consoleApi(second.line)("/api/cluster")).console.id).toBe(own.id);
 });

@@ -11,6 +11,7 @@ import { jsonEvents } from "../console-server/json-events.js";
 import { pageAddress, secureUrl } from "../console-server/listen-address.js";
 import { type ConsoleFlags, resolveOpenOptions } from "../console-server/open-options.js";
 import { withServer } from "../console-server/server-flags.js";
+import { serviceManager } from "../process/service-manager.js";
 import { type CommandContext, collect, examples, jsonOption } from "../terminal/command.js";
 import { withMeshFlags } from "../terminal/mesh-flags.js";
 import { pairs } from "../terminal/table.js";
@@ -74,6 +75,7 @@ export function addConsole(program: Command, context: CommandContext): void {
         ...(isOwn && { onOpening: onShutdown }),
       });
       if (isOwn) void exitOnNodeFailure(node);
+      serviceManager(io.env, (text) => io.err(`warning: ${text}\n`)).ready(url);
       // Listen for signals before printing the console's address, because a script may send a signal as soon as it sees
       // the address.
       const ended = isOwn ? [] : [once(io.untilInterrupted(), "abort")];

@@ -58,11 +58,11 @@ export function installUnit(root: string, template: Template, mesh: string, path
 }
 
 /**
- * Enables and starts the systemd units, and returns when the node that they run is ready. Units that already run are
+ * Enables and starts the systemd units, and returns when their node and console are ready. Units that already run are
  * left as they are.
  */
 export function startUnits(units: readonly string[], env: Place["env"]): void {
-  const hint = `\`journalctl -u ${units[0]}\` shows the node's log; remove the cause, then run the same command again`;
+  const hint = `\`journalctl -u ${units.join(" -u ")}\` shows why; remove the cause, then run the same command again`;
   for (const args of [["daemon-reload"], ["enable", "--now", ...units]]) systemctl(args, env, hint);
 }
 

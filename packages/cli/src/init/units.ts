@@ -39,7 +39,8 @@ Wants=network-online.target
 After=network-online.target meshwork@%i.service
 
 [Service]
-Type=exec
+Type=notify
+NotifyAccess=all
 EnvironmentFile=/etc/meshwork/%i.console.env
 # The console must not take a mesh.env or an authority's file that happens to be in /.
 Environment=MESH_CONFIG=off
