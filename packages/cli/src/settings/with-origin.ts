@@ -34,5 +34,5 @@ export function withOrigin(error: unknown, settings: readonly Setting[]): unknow
     settings.find(({ value }) => value.includes("/") && message.includes(value));
   if (setting === undefined || setting.source === "flag" || setting.source === "environment") return error;
   const where = setting.source === "file" ? setting.origin : `${flagsOf(setting.variable)[0]?.long} of the last start`;
-  return new ReportedError(code, `${where}: ${message}`, hint);
+  return message.startsWith(`${where}: `) ? error : new ReportedError(code, `${where}: ${message}`, hint);
 }
