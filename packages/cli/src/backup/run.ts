@@ -80,7 +80,7 @@ export async function makeBackup(context: CommandContext, file: string, flags: B
   const secrets = hasAuthority ? "the key that controls the mesh" : "secret keys";
   if (json) print(`${JSON.stringify(summary)}\n`);
   else {
-    print(describe(summary));
+    print(describe(io, summary));
     print(`wrote ${isPiped ? "the backup" : file}. It contains ${secrets}, so keep it private\n`);
   }
   if (!reportDamage(io, summary)) return;
@@ -93,7 +93,7 @@ export async function checkBackup(context: CommandContext, file: string, { json 
   const summary = await read(io, file, "checked", new AbortController().signal);
   if (json) printJson(context, summary);
   else {
-    io.out(describe(summary));
+    io.out(describe(io, summary));
     if (summary.damage.length === 0) io.out(`${nameOf(file)} is intact\n`);
   }
   if (reportDamage(io, summary)) context.setExitCode(EXIT.failed);
@@ -119,7 +119,7 @@ export async function restoreBackup(context: CommandContext, file: string, dir: 
   const { commands } = steps;
   const notes = [...(restored.hasLedgers ? [newOffsets ? NEW_OFFSETS : OLD_OFFSETS] : []), ...steps.notes];
   if (json) return printJson(context, { ...summary, directory, notes, commands });
-  const made = minuteOf(Date.parse(summary.createdAt));
+  const made = minuteOf(Date.parse(summary.createdAt), io.env);
   const lines = [`restored ${eventsOf(summary)} into ${directory}, from a backup of ${made}`, ...notes];
   if (commands.length > 0)
     lines.push("", "Next, if the original node is stopped:", ...commands.map((one) => `  ${one}`));
@@ -165,10 +165,10 @@ const nameOf = (file: string): string => (file === "-" ? "the input" : file);
 
 const eventsOf = ({ events }: Summary): string => `${events.toLocaleString("en")} ${events === 1 ? "event" : "events"}`;
 
-function describe(summary: Summary): string {
+function describe(io: Io, summary: Summary): string {
   const settings = [...summary.settings.map(({ path }) => path), ...(summary.consoleDir ? [summary.consoleDir] : [])];
   return pairs([
-    ["made", minuteOf(Date.parse(summary.createdAt))],
+    ["made", minuteOf(Date.parse(summary.createdAt), io.env)],
     ["data", summary.dataDir],
     ["logs", `${summary.logs}, with ${eventsOf(summary)}`],
     ["files", `${summary.files} (${bytes(summary.bytes)})`],

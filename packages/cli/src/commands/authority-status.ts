@@ -65,7 +65,7 @@ async function showStatus(context: CommandContext, name: string | undefined, fla
     { title: "NAME", cell: (member) => member.name },
     { title: "PASS", cell: ({ pass }) => (pass === undefined ? colours.yellow("none") : typesOf(pass.types)) },
     { title: "ISSUED BY", cell: ({ pass }) => (pass === undefined ? UNKNOWN : issuerOf(pass.issuer)) },
-    { title: "SINCE", cell: ({ pass }) => (pass === undefined ? UNKNOWN : minuteOf(pass.issuedAtMs)) },
+    { title: "SINCE", cell: ({ pass }) => (pass === undefined ? UNKNOWN : minuteOf(pass.issuedAtMs, io.env)) },
     { title: "OPERATOR", cell: ({ pass }) => (pass?.isOperator ? "yes" : "no") },
   ];
   const issuerOf = (id: string | undefined) => (id === undefined ? "the authority" : (nameOf(id) ?? id));

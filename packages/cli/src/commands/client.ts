@@ -117,7 +117,8 @@ export function addClient(program: Command, context: CommandContext): void {
       const token = add(dataDir, name, given, { renews: flags.newToken === true, password, expiresAtMs });
       context.io.keepPrivate?.();
       if (flags.json) return printJson(context, { name, ...given, token, expiresAtMs });
-      if (expiresAtMs !== undefined) context.io.err(`the access of ${name} expires at ${minuteOf(expiresAtMs)}\n`);
+      if (expiresAtMs !== undefined)
+        context.io.err(`the access of ${name} expires at ${minuteOf(expiresAtMs, context.io.env)}\n`);
       else if (hadExpiry) context.io.err(`the access of ${name} no longer expires, because --expires is missing\n`);
       const needsToken = [given.append, given.read, given.work, given.manage, given.call].flat().length > 0;
       if (password !== undefined && !needsToken) return context.io.err(`${name} can log in with this password\n`);
@@ -153,7 +154,7 @@ export function addClient(program: Command, context: CommandContext): void {
     const expiryIn = (client: (typeof clients)[number]) =>
       client.expiresAtMs === undefined
         ? "never"
-        : `${minuteOf(client.expiresAtMs)}${hasExpired(client) ? " (expired)" : ""}`;
+        : `${minuteOf(client.expiresAtMs, context.io.env)}${hasExpired(client) ? " (expired)" : ""}`;
     // Insert `expires` as the second column, because a narrow terminal cuts off the last columns.
     if (clients.some(({ expiresAtMs }) => expiresAtMs !== undefined))
       columns.splice(1, 0, { title: "expires", cell: expiryIn });

@@ -267,3 +267,10 @@ test("--follow fails if the console is unreachable at the start or refuses the t
 test.each(["10", "m", "-1s", "1mo", ""])("--since %j is a usage error", async (since) => {
   expect(await mesh(["events", "--since", since])).toMatchObject({ exitCode: 2, err: expect.stringContaining("10m") });
 });
+
+test("times are in the zone of the terminal, and not in that of the process", async () => {
+  const console = await new Console().start();
+  console.add(event(1));
+  const { out } = await mesh(["events", ...console.fake.flags], { env: { TZ: "Asia/Kathmandu" } });
+  expect(out).toMatch(/^2026-01-31 17:45:01\.000 /);
+});

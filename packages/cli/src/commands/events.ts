@@ -3,6 +3,7 @@
  * `--follow`, it keeps printing new events.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import type { TimeZone } from "@meshwork/base";
 import type { EventView } from "@meshwork/console/api-types";
 import type { Command } from "commander";
 import { type ClientOptions, clientOf, withConsole } from "../console-client/console-client.js";
@@ -10,6 +11,7 @@ import { type CommandContext, examples, printJson } from "../terminal/command.js
 import { describeFailure, ReportedError } from "../terminal/failure.js";
 import { text, timeOf } from "../terminal/format.js";
 import { type GivenMoment, momentOption } from "../terminal/moment-option.js";
+import { zoneOf } from "../terminal/moments.js";
 import { EventFollower, type EventQuery, fetchEvents } from "./support/event-follower.js";
 import { rosterFor, type Titles, titlesIn, withNodeNamed } from "./support/site-names.js";
 
@@ -75,9 +77,10 @@ ${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --me
 
 async function printerOf(context: CommandContext, options: EventsOptions): Promise<(event: EventView) => void> {
   const roster = rosterFor(context, options);
+  const zone = zoneOf(context.io.env);
   let [titleOf, fetchedAtMs] = [await titlesIn(roster), performance.now()];
   return (event) => {
-    context.io.out(`${lineOf(event, titleOf, context)}\n`);
+    context.io.out(`${lineOf(event, titleOf, zone, context)}\n`);
     if (performance.now() - fetchedAtMs < LABELS_MS) return;
     fetchedAtMs = performance.now();
     void titlesIn(roster).then((titles) => (titleOf = titles));
@@ -138,9 +141,9 @@ async function follow(
   }
 }
 
-function lineOf(event: EventView, titleOf: Titles, { colours }: CommandContext): string {
+function lineOf(event: EventView, titleOf: Titles, zone: TimeZone, { colours }: CommandContext): string {
   const { atMs, kind, siteState, mesh, severity, message } = event;
   const paint = { info: (word: string) => word, warn: colours.yellow, error: colours.red }[severity];
   const word = (siteState ?? kind.replace(/^node\./, "")).padEnd(9);
-  return `${timeOf(atMs)}  ${paint(word)}  ${text(mesh)}  ${message.replace(NODE_NAME, (name) => titleOf(name))}`;
+  return `${timeOf(atMs, zone)}  ${paint(word)}  ${text(mesh)}  ${message.replace(NODE_NAME, (name) => titleOf(name))}`;
 }

@@ -92,7 +92,7 @@ ${examples(['mesh invite --type till --label "Berlin, till 2"', "mesh invite --m
       io.out(`${ticket}\n`);
       const who = `${flags.uses === 1 ? "one node" : `${flags.uses} nodes`}${type === undefined ? "" : ` of type ${type}`}`;
       io.err(
-        `for ${who}, until ${minuteOf(invited.expiresAtMs)}; ${issuer.name} admits it at ${addresses.join(", ")}\n`,
+        `for ${who}, until ${minuteOf(invited.expiresAtMs, io.env)}; ${issuer.name} admits it at ${addresses.join(", ")}\n`,
       );
       if (isConsole(issuer))
         io.err("it ends with this console; start a node with the authority's file to invite for longer\n");

@@ -5,6 +5,7 @@ import { type ClientOptions, clientOf, withConsole } from "../console-client/con
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
 import { ReportedError } from "../terminal/failure.js";
 import { minuteOf } from "../terminal/format.js";
+import type { Place } from "../terminal/io.js";
 import { type Column, table } from "../terminal/table.js";
 
 interface AddFlags extends ClientOptions {
@@ -14,12 +15,12 @@ interface AddFlags extends ClientOptions {
 
 const MAX_LIFE_MS = 100 * 365 * 86_400_000;
 
-const COLUMNS: readonly Column<Access>[] = [
+const columnsIn = (env: Place["env"]): readonly Column<Access>[] => [
   { title: "NAME", cell: ({ person }) => person.name },
   { title: "ROLE", cell: ({ person }) => person.role },
   { title: "ACCESS", cell: ({ person }) => (person.via === "oidc" ? "login" : "token") },
-  { title: "SINCE", cell: ({ sinceMs }) => minuteOf(sinceMs) },
-  { title: "EXPIRES", cell: ({ expiresAtMs }) => (expiresAtMs === null ? "never" : minuteOf(expiresAtMs)) },
+  { title: "SINCE", cell: ({ sinceMs }) => minuteOf(sinceMs, env) },
+  { title: "EXPIRES", cell: ({ expiresAtMs }) => (expiresAtMs === null ? "never" : minuteOf(expiresAtMs, env)) },
 ];
 
 export function addPeople(program: Command, context: CommandContext): void {
@@ -39,7 +40,7 @@ export function addPeople(program: Command, context: CommandContext): void {
     .action(async (flags: ClientOptions) => {
       const answer = await consoleOf(flags).call("GET /api/people");
       if (flags.json) printJson(context, answer);
-      else if (answer.people.length > 0) io.out(table(COLUMNS, answer.people));
+      else if (answer.people.length > 0) io.out(table(columnsIn(io.env), answer.people));
       else io.err("nobody has a token of their own yet; create one with `mesh people add NAME`\n");
     });
 

@@ -1,5 +1,8 @@
 /** Formats numbers for people. An unknown value is shown as `-`, never as 0. */
+import type { TimeZone } from "@meshwork/base";
 import type { PathView } from "@meshwork/console/api-types";
+import type { Place } from "./io.js";
+import { zoneOf } from "./moments.js";
 
 export const UNKNOWN = "-";
 
@@ -57,12 +60,11 @@ export function relayName(url: string | Unknown): string {
   return text(url?.replace(/^https?:\/\//, "").replace(/\/$/, ""));
 }
 
-/** Formats a time as `2026-01-31 14:03:22.481`, in the user's time zone. */
-export function timeOf(atMs: number): string {
-  const at = new Date(atMs);
-  if (Number.isNaN(at.getTime())) return UNKNOWN;
-  return new Date(atMs - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 23).replace("T", " ");
+/** Formats a time as `2026-01-31 14:03:22.481`. */
+export function timeOf(atMs: number, zone: TimeZone): string {
+  if (Number.isNaN(new Date(atMs).getTime())) return UNKNOWN;
+  return new Date(zone.wallMsAt(atMs)).toJSON()?.slice(0, 23).replace("T", " ") ?? UNKNOWN;
 }
 
-/** Formats a time as `2026-01-31 14:03`. */
-export const minuteOf = (atMs: number): string => timeOf(atMs).slice(0, 16);
+/** Formats a time as `2026-01-31 14:03`, in the time zone of the user's terminal. */
+export const minuteOf = (atMs: number, env: Place["env"]): string => timeOf(atMs, zoneOf(env)).slice(0, 16);

@@ -6,6 +6,8 @@ import type { Io } from "./io.js";
 import { Moments, zoneOf } from "./moments.js";
 
 const PLACEHOLDER = "<moment>";
+/** Scripts call these commands in loops, and the commands print no local times. */
+const WITHOUT_TIMES = ["append", "publish", "read", "send"];
 
 /** The value of a flag that takes a moment. */
 export interface GivenMoment {
@@ -35,12 +37,13 @@ export function momentOption(context: CommandContext, flag: string, help: string
 }
 
 /**
- * Returns the `Io` with which to hand a command to a node. If the user has typed a moment, TZ names the zone of this
- * process, because the node would otherwise use its own zone. Other commands save the time that finding the zone takes.
+ * Returns the `Io` with which to hand a command to a node. TZ names the zone of this process, because the node would
+ * otherwise use its own zone. A command that neither reads nor prints a time saves the work of finding the zone.
  */
 export function withOwnZone(io: Io, command: Command): Io {
   const hasMoment = command.options.some(
     (option) => option.flags.endsWith(PLACEHOLDER) && command.getOptionValue(option.attributeName()) !== undefined,
   );
-  return hasMoment ? { ...io, env: { ...io.env, TZ: zoneOf(io.env).name } } : io;
+  if (!hasMoment && WITHOUT_TIMES.includes(command.name())) return io;
+  return { ...io, env: { ...io.env, TZ: zoneOf(io.env).name } };
 }

@@ -28,8 +28,9 @@ test.skipIf(process.platform === "win32")("TZ can name the file of a zone, or a 
     expect(new Moments({ TZ }, 0).minute(Date.parse("2026-07-01T12:00Z"))).toBe("2026-07-01 14:00");
 });
 
-test("a node that runs a command with a moment is told the terminal's zone, even if the terminal has no TZ", () => {
-  const command = new Command().option("--since <moment>");
+test("a node that runs a command with times is told the terminal's zone, even if the terminal has no TZ", () => {
+  expect(withOwnZone({ env: {} }, new Command("events")).env).toEqual({ TZ: TimeZone.local().name });
+  const command = new Command("read").option("--since <moment>");
   expect(withOwnZone({ env: {} }, command).env).toEqual({});
   command.parse(["--since", "18:00"], { from: "user" });
   expect(withOwnZone({ env: {} }, command).env).toEqual({ TZ: TimeZone.local().name });
