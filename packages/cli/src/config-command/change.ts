@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { attempt, listItems } from "@meshwork/base";
+import { attempt, listItems, readQuantity } from "@meshwork/base";
 import { createFile, replaceFile } from "@meshwork/log";
 import { makeDirectory } from "@meshwork/node";
 import { isRunning } from "@meshwork/telemetry/process";
@@ -94,8 +94,18 @@ function changedList(verb: "add" | "remove", variable: string, value: string, ol
       `${variable} does not contain ${isSecret(variable, missing) ? "this item" : missing}`,
       `\`mesh config get ${variable}\` prints its items`,
     );
-  const changed = verb === "add" ? [...new Set([...items, ...given])] : items.filter((item) => !given.includes(item));
+  // Only a topic's last limit of each kind counts, so a new limit replaces the earlier ones.
+  const limits = variable === "MESH_KEEP" ? given.flatMap((item) => kindOfLimit(item) ?? []) : [];
+  const kept = items.filter((item) => given.includes(item) || !limits.includes(kindOfLimit(item) ?? ""));
+  const changed = verb === "add" ? [...new Set([...kept, ...given])] : items.filter((item) => !given.includes(item));
   return changed.length === 0 ? undefined : changed.join();
+}
+
+/** Returns `sales=time` for `sales=30d`, `sales=bytes` for `sales=50GB`, and undefined for any other item. */
+function kindOfLimit(item: string): string | undefined {
+  const [topic, limit = ""] = item.split(/\s*=/);
+  const kind = (["time", "bytes"] as const).find((each) => typeof readQuantity(each, limit) === "number");
+  return kind && `${topic}=${kind}`;
 }
 
 function valuesIn({ path, name }: Target, text: string): Values {

@@ -81,6 +81,12 @@ test.each([
   expect([read(), readdirSync(cwd)]).toEqual([NAMES, ["mesh.env"]]);
 });
 
+test("a limit that is added replaces the topic's limit of the same kind", async () => {
+  write(`${NAMES}MESH_KEEP=sales=60d,sales=7d,sales=50GB,orders=7d\n`);
+  await config("add keep sales=60d");
+  expect(read()).toBe(`${NAMES}MESH_KEEP=sales=60d,sales=50GB,orders=7d\n`);
+});
+
 test("a setting is also known by the name of its flag", () => {
   for (const { long, variable } of INIT_FLAGS) expect(variableOf(long.slice(2))).toBe(variable);
 });
