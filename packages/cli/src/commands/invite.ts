@@ -28,6 +28,12 @@ interface InviteFlags {
   readonly json?: boolean;
 }
 
+/** Checks the value of `--expect`, and returns it as it was typed, because `mesh sites expect` reads it. */
+function allowance(text: string): string {
+  if (!/^\s*(?:never|default)\s*$/i.test(text)) quantity("time")(text);
+  return text;
+}
+
 export function addInvite(program: Command, context: CommandContext): void {
   withMeshFlags(program.command("invite"), "local")
     .description("print a ticket: one line with which another node can join the mesh")
@@ -39,7 +45,11 @@ export function addInvite(program: Command, context: CommandContext): void {
         .argParser(validity)
         .default(DAY_MS, "24h"),
     )
-    .option("--expect <time>", "how long each site of this --type may be silent, as with `mesh sites expect`, e.g. 14h")
+    .option(
+      "--expect <time>",
+      "how long each site of this --type may be silent, as with `mesh sites expect`, e.g. 14h",
+      allowance,
+    )
     .option(
       "--writes <topic>",
       "topic that each site of this --type writes, as with `mesh sites expect`; repeat it for several",
