@@ -25,7 +25,10 @@ const ACTIONS = {
 } as const;
 
 export const sinceOption = (context: CommandContext): Option =>
-  momentOption(context, "--since", "a moment such as 2h, yesterday or 2026-12-22 (in UTC)", { isDateUtc: true });
+  momentOption(context, "--since", "a moment such as 2h, yesterday or 2026-12-22 (in UTC)", {
+    isDateUtc: true,
+    isPast: true,
+  });
 
 export function addGroups(program: Command, context: CommandContext): void {
   const groups = program

@@ -19,6 +19,8 @@ export interface GivenMoment {
 interface FlagRules extends Omit<MomentRules, "nowMs" | "zone"> {
   /** With true, the command prints the moment itself, so the flag adds a line only if it has a remark. */
   readonly isPrinted?: boolean;
+  /** With true, a moment in the future needs its year. Somebody who types 18:00 in the morning means last evening. */
+  readonly isPast?: boolean;
 }
 
 /** Returns a flag whose value is a `GivenMoment`. The flag tells the user how it has read the moment. */
@@ -30,7 +32,10 @@ export function momentOption(context: CommandContext, flag: string, help: string
     const moment = readMoment(text, { ...rules, nowMs, zone: zoneOf(env) });
     if ("wanted" in moment) throw new InvalidArgumentError(`It must be ${moment.wanted}.`);
     const { atMs, remark } = moment;
-    const line = `${flag} ${text.trim()} is read as ${new Moments(env, nowMs).exact(atMs)}`;
+    const exact = new Moments(env, nowMs).exact(atMs);
+    if (rules.isPast && atMs > nowMs && !/\d{4}/.test(text))
+      throw new InvalidArgumentError(`${exact} has not come yet. Add the day, such as yesterday or a date.`);
+    const line = `${flag} ${text.trim()} is read as ${exact}`;
     if (remark !== undefined || !rules.isPrinted) context.note(remark === undefined ? line : `${line}; ${remark}`);
     return { atMs, agoMs: nowMs - atMs };
   });
