@@ -181,3 +181,9 @@ test("mesh init checks the node's flags before it writes a file", async () => {
   const { err } = await mesh(["init", "shop", "--keep", "sales=archive"], { cwd });
   expect([err, readdirSync(cwd)]).toEqual([expect.stringContaining("needs an archive"), []]);
 });
+
+onUnix("a type that the node's pass does not name is refused", async () => {
+  expect((await mesh(["init", "shop", "--root", cwd], { cwd })).exitCode).toBe(0);
+  expect((await config("set type till")).err).toContain("the node's pass is for the type office");
+  expect(read()).toContain("MESH_NODE_TYPE=office");
+});

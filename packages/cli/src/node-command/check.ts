@@ -14,7 +14,7 @@ import { readerOf, systemdMistakes } from "../settings/systemd-lines.js";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import type { Io } from "../terminal/io.js";
 import { type Column, table } from "../terminal/table.js";
-import { forbiddenByRules } from "./check-rules.js";
+import { checkTypeOfPass, forbiddenByRules } from "./check-rules.js";
 import type { Plan } from "./plan.js";
 import { processSettings } from "./process-settings.js";
 
@@ -67,6 +67,7 @@ export async function checkPlan(
       "MESH_E_LEAF",
       `it needs a pass for the closed mesh ${mesh}; give it a ticket from mesh invite`,
     );
+  if (!getsPass) checkTypeOfPass(resolved);
   for (const path of authorities.filter((one) => !/^[0-9a-f]{64}$/.test(one))) checkFile("MESH_AUTHORITY", path);
   // The node starts nevertheless, so that a new rule cannot keep a site from restarting.
   const forbidden = forbiddenByRules(resolved);
