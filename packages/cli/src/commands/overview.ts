@@ -53,16 +53,24 @@ export async function showOverview(io: Io): Promise<void> {
   }
   io.out(rows.length > 0 ? pairs(rows) : "No node runs on this machine.\n");
   const withConsole = rows.some(([state]) => state === "console") ? [STATUS] : [];
-  const steps = running.length > 0 ? DAILY_STEPS : [...withConsole, ...startSteps(io, { services, stopped, closed })];
+  const found = { services, stopped, closed, silent };
+  const steps = running.length > 0 ? DAILY_STEPS : [...withConsole, ...startSteps(io, found)];
   io.out("\n");
   io.out("Next:\n");
   io.out(pairs([...steps, ["mesh help", "list all commands"]].map(([line, what]) => [`  ${line}`, `# ${what}`])));
 }
 
-function startSteps(io: Io, found: Record<"services" | "stopped" | "closed", readonly string[]>): readonly Row[] {
+type Directories = Record<"services" | "stopped" | "closed" | "silent", readonly string[]>;
+
+function startSteps(io: Io, found: Directories): readonly Row[] {
   if (found.closed.length > 0) return [["sudo mesh status", "see whether all is well"]];
   const service = found.services.find((directory) => found.stopped.includes(directory));
   if (service !== undefined)
     return [[`systemctl start meshwork@${relative(io.servicesDir!, service)}`, "start the node"]];
+  const frozen = found.services.find((directory) => found.silent.includes(directory));
+  if (frozen !== undefined)
+    return [[`systemctl restart meshwork@${relative(io.servicesDir!, frozen)}`, "if the node stays frozen"]];
+  // A node that does not answer still holds its data directory, so `mesh node` would fail.
+  if (found.silent.length > 0 && found.stopped.length === 0) return [];
   return existsSync(join(io.cwd, CONFIG_FILE)) ? [["mesh node", `start the node of ${CONFIG_FILE}`]] : FIRST_STEPS;
 }

@@ -147,7 +147,7 @@ function hintsFor(answer: Completeness): string[] {
   const { topic, missing, missingKeepers, absentKeepers, untilMs, atMs, losses = [] } = answer;
   if (isUnused(answer)) return [`declare its writers with: mesh sites expect --type TYPE --writes ${topic}`];
   if (untilMs >= atMs && !answer.isLost)
-    return ['--wait waits for it; for the day before, write --until "yesterday 18:00"'];
+    return ['--wait waits for it; for the day before, write --until yesterday, or a time as in "yesterday 18:00"'];
   const has = (reason: MissingWriter["reason"]) => missing.some((writer) => writer.reason === reason);
   return [
     ...(has("lost") ? [`restore a backup, or go on without the lost events: mesh accept-loss ${topic}`] : []),

@@ -7,7 +7,8 @@ export function judgeKeptTopic({ mesh, topic, lastKeeper, lostForMs, isExcused }
   const isLost = lostForMs !== undefined;
   const headline = topic.endsWith("*") ? `No node keeps all topics (${topic})` : `No node keeps ${topic}`;
   const figure = { value: isLost ? 0 : 1, ageMs: 0 };
-  const cause = `${topic} has no keeper; the last one was ${lastKeeper}`;
+  const lack = topic === "*" ? "no node keeps all topics" : `${topic} has no keeper`;
+  const cause = `${lack}; the last one was ${lastKeeper}`;
   const judgement = !isLost ? "good" : isExcused ? "between" : "bad";
   const judged = verdict("M028", `${mesh}/${topic}`, { name: null, mesh }, figure, 1, judgement, cause);
   return { ...judged, headline, badForMs: lostForMs ?? 0, ...(!topic.endsWith("*") && { about: { mesh, topic } }) };

@@ -76,7 +76,9 @@ export function notKept(node: MeshNode, mesh: string, topic: string): MeshError 
       `this node reaches no other node of ${mesh}, and does not keep the topic ${topic}`,
       `check this machine's connection first. If the mesh has no keeper yet, ${hint}`,
     );
-  return refusal("MESH_E_NO_CANDIDATE", `no node of ${mesh} keeps the topic ${topic}`, hint);
+  const gone = node.directory.departed({ mesh }).find(({ entry }) => keepsTopic(entry.record.keeps, topic));
+  const advice = gone && `its keeper ${gone.entry.name} is offline. If no keeper will return, ${hint}`;
+  return refusal("MESH_E_NO_CANDIDATE", `no node of ${mesh} keeps the topic ${topic}`, advice ?? hint);
 }
 
 /** Waits briefly for a keeper of the topic to appear in the directory, and returns whether one has appeared. */
