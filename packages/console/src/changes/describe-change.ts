@@ -1,9 +1,8 @@
 /** Says what a request changes, in the words and fields that go into the record of changes. */
 import { attempt } from "@meshwork/base";
-import type { Call, GetCall } from "../client/calls.js";
 
 /** A call that is missing here is recorded under its method and path. */
-const WORDS: Readonly<Partial<Record<Exclude<Call, GetCall>, string>>> = {
+const WORDS: Readonly<Record<string, string>> = {
   "POST /api/nodes": "Start nodes",
   "DELETE /api/nodes/{name}": "Stop a node",
   "DELETE /api/nodes/{name}/data": "Delete a node's data",
@@ -58,5 +57,5 @@ export function describeChange(call: string, input: Readonly<Record<string, unkn
     const text = typeof value === "string" ? value : (attempt(() => JSON.stringify(value)) ?? "…");
     return [[field, text.length > MAX_FIELD_CHARS ? `${text.slice(0, MAX_FIELD_CHARS)}…` : text]];
   });
-  return { call, what: WORDS[call as keyof typeof WORDS] ?? call, about: Object.fromEntries(about) };
+  return { call, what: WORDS[call] ?? call, about: Object.fromEntries(about) };
 }
