@@ -58,16 +58,24 @@ function isoDateOf(year: string, month: number, day: number): string | undefined
   return new Date(date).toJSON()?.startsWith(date) ? date : undefined;
 }
 
+interface TimeOfDay {
+  readonly ms: number;
+  /** Whether the time has seconds and no fraction, as in `23:59:59`. */
+  readonly namesSecond: boolean;
+  /** The text that follows the time. */
+  readonly rest: string;
+}
+
 /** Reads the time of day at the start of the text. Returns undefined if the text does not begin with such a time. */
-export function timeOfDayIn(text: string): { readonly ms: number; readonly rest: string } | string | undefined {
-  const [typed, hours, minutes = "0", seconds = "0", fraction = "", half] = TIME.exec(text) ?? [];
+export function timeOfDayIn(text: string): TimeOfDay | string | undefined {
+  const [typed, hours, minutes = "0", seconds = "", fraction = "", half] = TIME.exec(text) ?? [];
   if (typed === undefined) return undefined;
   const hour = half === undefined ? Number(hours) : (Number(hours) % 12) + (half === "p" ? 12 : 0);
   const wholeSeconds = 3_600 * hour + 60 * Number(minutes) + Number(seconds);
   const ms = 1_000 * wholeSeconds + Number(fraction.padEnd(3, "0").slice(0, 3));
   if (ms > DAY_MS || Number(minutes) > 59 || Number(seconds) > 59 || (half !== undefined && Number(hours) > 12))
     return "that time of day does not exist";
-  return { ms, rest: text.slice(typed.length) };
+  return { ms, namesSecond: seconds !== "" && fraction === "" && ms < DAY_MS, rest: text.slice(typed.length) };
 }
 
 /** Reads a text that is only a time zone. Returns undefined if the text does not look like a zone. */

@@ -40,11 +40,14 @@ test.each([
   ["1798761600", "2027-01-01T00:00Z"],
   ["1798761600000", "2027-01-01T00:00Z"],
 ])("%s in Berlin is %s, as a start and as an end", (text, instant) => {
-  expect([read(text), read(text, { ...berlin, isEnd: true })]).toEqual([instant, instant]);
+  expect([read(text), read(text, { ...berlin, isEnd: true, isSecondExact: true })]).toEqual([instant, instant]);
 });
 
 test.each([
   ["yesterday", "2026-12-25T23:00Z", "2026-12-26T22:59:59.999Z"],
+  ["yesterday 23:59:59", "2026-12-26T22:59:59Z", "2026-12-26T22:59:59.999Z"],
+  ["yesterday 23:59:59.000", "2026-12-26T22:59:59Z", "2026-12-26T22:59:59Z"],
+  ["yesterday 24:00:00", "2026-12-26T23:00Z", "2026-12-26T23:00Z"],
   ["yesterday UTC", "2026-12-25T00:00Z", "2026-12-25T23:59:59.999Z"],
   ["2026-07", "2026-06-30T22:00Z", "2026-07-31T21:59:59.999Z"],
   ["2026-03-29", "2026-03-28T23:00Z", "2026-03-29T21:59:59.999Z"],

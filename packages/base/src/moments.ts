@@ -13,10 +13,12 @@ export interface MomentRules {
   /** The zone of a moment that names no zone. Without it, such a moment is refused. */
   readonly zone?: TimeZone | undefined;
   /**
-   * With true, the moment ends a range. A day then means its last millisecond instead of its first, and a time that
-   * occurs twice means the later instant. The range thus includes all that the person may have meant.
+   * With true, the moment ends a range. A day or a second then means its last millisecond instead of its first, and a
+   * time that occurs twice means the later instant. The range thus includes all that the person may have meant.
    */
   readonly isEnd?: boolean;
+  /** With true, a time such as `23:59:59` means the first millisecond of that second, even at the end of a range. */
+  readonly isSecondExact?: boolean;
   /** With true, a date alone in the form `2026-12-22` means that day in UTC. */
   readonly isDateUtc?: boolean;
   /** With true, the moment is expected to lie ahead, so a span such as `2h`, which means two hours ago, is refused. */
@@ -86,6 +88,8 @@ function calendarMomentIn(text: string, rules: MomentRules): Moment | string | u
   if (typeof zone !== "object") return zone;
   const day = date ?? (rules.nowMs === undefined ? undefined : dayAround(zone.wallMsAt(rules.nowMs), word));
   if (day === undefined) return MOVES;
+  if (time?.namesSecond && rules.isEnd && !rules.isSecondExact)
+    return instantOf(day.fromMs + time.ms + 999, zone, rules);
   if (time !== undefined) return instantOf(day.fromMs + time.ms, zone, rules);
   return { atMs: rules.isEnd ? zone.instantsOf(day.toMs)[0]! - 1 : zone.instantsOf(day.fromMs)[0]! };
 }

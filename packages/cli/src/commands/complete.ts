@@ -9,8 +9,10 @@ import { acceptLoss } from "./topic-losses.js";
 
 export function withCompleteOptions(command: Command, context: CommandContext): Command {
   const help = "check the events up to this moment, such as 18:00, yesterday or a date (default: now)";
+  // `mesh topics --until` was released with this meaning of a second.
+  const isSecondExact = command.name() === "topics";
   return command
-    .addOption(momentOption(context, "--until", help, { isEnd: true, isPrinted: true }))
+    .addOption(momentOption(context, "--until", help, { isEnd: true, isPrinted: true, isSecondExact }))
     .option("--wait", "wait until all writers have delivered, or events turn out to be lost")
     .option("--sinks", "all sinks of the topic must have stored the events too")
     .option(
