@@ -79,6 +79,8 @@ test.each<[string, string, MomentRules?]>([
   ["2026-02-31T10:00Z", "2026-02-31 does not exist"],
   ["12.22.2026", "does not exist"],
   ["01/12/2026", "can mean 2026-12-01 or 2026-01-12"],
+  ["202612221800", 'write "2026-12-22 18:00" or 202612221.800'],
+  ["2026122218", 'write "2026-12-22 18:00" or 2026122218000'],
   ["22.12.26", "a year of four digits"],
   ["18:00 IST", "not a known time zone"],
   ["18:00 Europe/Bonn", "not a known time zone"],
@@ -104,6 +106,11 @@ test("where a date means UTC, other spellings of a day stay local, and a remark 
 
 test("in a query, a space before an offset is a plus", () => {
   expect(read("2026-12-24T01:00 01:00", {}, readQueryMoment)).toBe("2026-12-24T00:00Z");
+});
+
+test("in a query, digits that look like a date are Unix time, unless they would end a range in the 1970s", () => {
+  expect(read("2026122218", { isEnd: true }, readQueryMoment)).toMatch(/^2034-/);
+  expect(read("202612221800", { isEnd: true }, readQueryMoment)).toContain("can be a date or Unix time");
 });
 
 test("a zone that does not exist counts as none", () => {

@@ -23,6 +23,8 @@ export interface MomentRules {
   readonly isDateUtc?: boolean;
   /** With true, the moment is expected to lie ahead, so a span such as `2h`, which means two hours ago, is refused. */
   readonly isAhead?: boolean;
+  /** With true, programs pass the moment, so a Unix time counts even if its digits look like a date. */
+  readonly isFromProgram?: boolean;
 }
 
 export interface Moment {
@@ -35,6 +37,8 @@ export interface Moment {
 const DAY_MS = 86_400_000;
 const MAX_CHARS = 100;
 const DAYS_AHEAD: Readonly<Record<string, number>> = { yesterday: -1, today: 0, tomorrow: 1 };
+/** Matches a date with an hour and perhaps minutes, written without separators, such as `202612221800`. */
+const DATE_IN_DIGITS = /^(20\d\d)(0[1-9]|1[0-2])(0[1-9]|[12]\d|3[01])([01]\d|2[0-4])([0-5]\d)?$/;
 const MOVES = "a moment that depends on the present would move each time that it is read";
 const NEEDS_ZONE = 'add a time zone, as in "2026-12-22 18:00 Europe/Berlin" or "yesterday UTC"';
 
@@ -50,7 +54,11 @@ export function readMoment(text: string, rules: MomentRules): Moment | Misread {
  * arrives as a space unless the caller has encoded it.
  */
 export function readQueryMoment(text: string, rules: Omit<MomentRules, "zone" | "isDateUtc">): Moment | Misread {
-  return readMoment(text.replace(/(:\d\d(?:\.\d+)?) +(?=\d\d:?\d\d$)/, "$1+"), { ...rules, isDateUtc: true });
+  return readMoment(text.replace(/(:\d\d(?:\.\d+)?) +(?=\d\d:?\d\d$)/, "$1+"), {
+    ...rules,
+    isDateUtc: true,
+    isFromProgram: true,
+  });
 }
 
 function formsOf({ nowMs, zone, isAhead }: MomentRules): string {
@@ -62,6 +70,12 @@ function formsOf({ nowMs, zone, isAhead }: MomentRules): string {
 /** Returns the moment, or why the text is refused, or undefined if the text does not resemble a moment. */
 function momentIn(typed: string, rules: MomentRules): Moment | string | undefined {
   const text = typed.toLowerCase();
+  const [, year, month, day, hour, minute] = DATE_IN_DIGITS.exec(text) ?? [];
+  // As Unix time, twelve such digits lie in the 1970s, and every topic would be complete up to that end.
+  if (year !== undefined && (!rules.isFromProgram || (rules.isEnd && minute !== undefined))) {
+    const unix = minute === undefined ? `${text}000` : (Number(text) / 1_000).toFixed(3);
+    return `${text} can be a date or Unix time; write "${year}-${month}-${day} ${hour}:${minute ?? "00"}" or ${unix}`;
+  }
   if (/^\d{9,10}(?:\.\d+)?$/.test(text)) return { atMs: 1_000 * Number(text) };
   if (/^(?:\d{12,13}|0)$/.test(text)) return { atMs: Number(text) };
   const span = text === "now" ? "0s" : text.replace(/ ago$/, "");
