@@ -10,8 +10,8 @@ import type { TimeZone } from "./time-zone.js";
 export interface MomentRules {
   /** The present Unix time. Without it, moments that depend on the present are refused, such as `2h` or `today`. */
   readonly nowMs?: number | undefined;
-  /** The zone of a moment that names no zone. Without it, such a moment is refused. */
-  readonly zone?: TimeZone | undefined;
+  /** The zone of a moment that names no zone. Without it, such a moment is refused. A string says why. */
+  readonly zone?: TimeZone | string | undefined;
   /**
    * With true, the moment ends a range. A day or a second then means its last millisecond instead of its first, and a
    * time that occurs twice means the later instant. The range thus includes all that the person may have meant.
@@ -62,6 +62,7 @@ export function readQueryMoment(text: string, rules: Omit<MomentRules, "zone" | 
 }
 
 function formsOf({ nowMs, zone, isAhead }: MomentRules): string {
+  if (typeof zone === "string") return "a moment with its zone, such as 2026-12-22T18:00Z";
   const dates = `2026-12-22 or ${zone === undefined ? "2026-12-22T18:00Z" : '"2026-12-22 18:00"'}`;
   if (nowMs === undefined || isAhead) return `a date such as ${dates}`;
   return `a moment such as 10m, ${zone === undefined ? "" : "18:00, yesterday, "}${dates}`;
@@ -115,7 +116,7 @@ function dayAround(wallMs: number, word: string): Omit<Period, "rest"> {
 
 function dayInUtc({ fromMs, toMs }: Period, { zone, isEnd }: MomentRules): Moment {
   if (isEnd) return { atMs: toMs - 1 };
-  const differs = zone !== undefined && zone.wallMsAt(fromMs) !== fromMs;
+  const differs = typeof zone === "object" && zone.wallMsAt(fromMs) !== fromMs;
   return {
     atMs: fromMs,
     remark: differs ? "this date means midnight in UTC; add 00:00 for your own midnight" : undefined,

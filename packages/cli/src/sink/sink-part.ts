@@ -7,7 +7,7 @@ import { listItems, readMoment } from "@meshwork/base";
 import { badSinkSetting, type TargetRequest } from "@meshwork/events/sink";
 import type { PartHost, Settings } from "@meshwork/node/parts";
 import { hasPassword } from "../settings/hide-secrets.js";
-import { zoneOf } from "../terminal/moments.js";
+import { zoneToReadIn } from "../terminal/moments.js";
 import { inWords, type SinkMessage } from "./messages.js";
 import { NodeSinks } from "./node-sinks.js";
 import { OPTION_NAMES, OPTIONS, type PlannedSink, planSink, targetAt } from "./targets.js";
@@ -42,7 +42,7 @@ async function configuredSinks(settings: Settings, cwd: string, env: Env): Promi
   if (items.length === 0 || items.length > MAX_SINKS)
     throw badSinkSetting(`MESH_SINK must list 1 to ${MAX_SINKS} topics, for example for the target in MESH_SINK_URL`);
   const text = settings.MESH_SINK_SINCE;
-  const since = text === undefined ? undefined : readMoment(text, { zone: zoneOf(env) });
+  const since = text === undefined ? undefined : readMoment(text, { zone: zoneToReadIn(env) });
   if (since !== undefined && "wanted" in since)
     throw badSinkSetting(`MESH_SINK_SINCE is ${JSON.stringify(text)}; it must be ${since.wanted}`);
   const sinks: PlannedSink[] = [];

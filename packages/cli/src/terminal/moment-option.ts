@@ -3,7 +3,7 @@ import { type MomentRules, readMoment } from "@meshwork/base";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CommandContext } from "./command.js";
 import type { Io } from "./io.js";
-import { Moments, zoneOf } from "./moments.js";
+import { Moments, zoneOf, zoneToReadIn } from "./moments.js";
 
 const PLACEHOLDER = "<moment>";
 /** Scripts call these commands in loops, and the commands print no local times. */
@@ -29,7 +29,7 @@ export function momentOption(context: CommandContext, flag: string, help: string
     // An end lies a millisecond earlier, because a topic can be complete only up to a time that has passed.
     const nowMs = Date.now() - (rules.isEnd ? 1 : 0);
     const { env } = context.io;
-    const moment = readMoment(text, { ...rules, nowMs, zone: zoneOf(env) });
+    const moment = readMoment(text, { ...rules, nowMs, zone: zoneToReadIn(env) });
     if ("wanted" in moment) throw new InvalidArgumentError(`It must be ${moment.wanted}.`);
     const { atMs, remark } = moment;
     const exact = new Moments(env, nowMs).exact(atMs);

@@ -1,11 +1,11 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { TimeZone } from "@meshwork/base";
+import { readMoment, TimeZone } from "@meshwork/base";
 import { Command } from "commander";
 import { expect, onTestFinished, test } from "vitest";
 import { withOwnZone } from "./moment-option.js";
-import { Moments, roughly } from "./moments.js";
+import { Moments, roughly, zoneToReadIn } from "./moments.js";
 
 /** It is half past midnight on 27 December in Berlin. */
 const berlin = new Moments({ TZ: "Europe/Berlin" }, Date.parse("2026-12-26T23:30:00Z"));
@@ -34,6 +34,17 @@ test("a node that runs a command with times is told the terminal's zone, even if
   expect(withOwnZone({ env: {} }, command).env).toEqual({});
   command.parse(["--since", "18:00"], { from: "user" });
   expect(withOwnZone({ env: {} }, command).env).toEqual({ TZ: TimeZone.local().name });
+});
+
+test.each([
+  ["IST-5:30", "18:00", { atMs: 12.5 * 3_600_000 }],
+  ["<-03>3", "18:00", { atMs: 21 * 3_600_000 }],
+  ["UTC0", "18:00", { atMs: 18 * 3_600_000 }],
+  ["CET-1CEST,M3.5.0,M10.5.0/3", "18:00Z", { atMs: 18 * 3_600_000 }],
+  ["CET-1CEST,M3.5.0,M10.5.0/3", "18:00", { wanted: expect.stringContaining("has a rule") }],
+  ["Europe/Berln", "today", { wanted: expect.stringContaining("TZ=Europe/Berln is not a known zone") }],
+])("with TZ=%s, %s is read in that zone or is refused", (TZ, text, moment) => {
+  expect(readMoment(text, { nowMs: 12 * 3_600_000, zone: zoneToReadIn({ TZ }) })).toMatchObject(moment);
 });
 
 test("durations", () => {

@@ -7,6 +7,8 @@ import { attempt, TimeZone } from "@meshwork/base";
 import type { Place } from "./io.js";
 
 const DAY_MS = 86_400_000;
+/** Matches a fixed offset in the form of POSIX, such as `IST-5:30` or `<+03>-3`. */
+const POSIX_OFFSET = /^(?:[a-z]{3,}|<[\w+-]+>)([+-]?)(\d\d?)(?::(\d\d)(?::00)?)?$/i;
 
 /**
  * Returns the time zone in `env.TZ`. If that variable is missing or invalid, the zone of this process applies. TZ can
@@ -15,7 +17,21 @@ const DAY_MS = 86_400_000;
 export function zoneOf({ TZ = "" }: Place["env"]): TimeZone {
   const [, path] = /^:?(\/.*)/.exec(TZ) ?? [];
   const file = path && (attempt(() => realpathSync(path)) ?? path);
-  return TimeZone.local(file?.replace(/^.*\/zoneinfo\/(?:posix\/)?/, "") ?? TZ);
+  return TimeZone.local(file?.replace(/^.*\/zoneinfo\/(?:posix\/)?/, "") ?? offsetIn(TZ) ?? TZ);
+}
+
+/** Like `zoneOf`, for reading a moment. If TZ cannot be understood, the function returns a string that says so. */
+export function zoneToReadIn(env: Place["env"]): TimeZone | string {
+  const name = env.TZ?.replace(/^:/, "") ?? "";
+  if (name === "" || name.startsWith("/") || TimeZone.named(offsetIn(name) ?? name)) return zoneOf(env);
+  const fault = name.includes(",") ? "has a rule for daylight saving time, which is not read" : "is not a known zone";
+  return `TZ=${name} ${fault}; set TZ to a name such as Europe/Berlin`;
+}
+
+/** Returns `+05:30` for `IST-5:30`. POSIX counts the hours west of Greenwich, so the sign is reversed. */
+function offsetIn(tz: string): string | undefined {
+  const [, sign, hours, minutes = "00"] = POSIX_OFFSET.exec(tz.replace(/^:/, "")) ?? [];
+  return hours && `${sign === "-" || Number(hours + minutes) === 0 ? "+" : "-"}${hours.padStart(2, "0")}:${minutes}`;
 }
 
 export class Moments {
