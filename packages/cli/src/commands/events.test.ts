@@ -153,6 +153,14 @@ test("asks an earlier version of the console for fewer events", async () => {
   expect((await mesh(["events", "--since", "10h", ...console.fake.flags])).out).toContain("mesh1.broker.1 joined");
 });
 
+test("says so if --since selects more events than the console gives", async () => {
+  const console = await new Console().start();
+  console.events = Array.from({ length: 1_001 }, (_, id) => event(id));
+  console.maxLimit = 1_000;
+  const { err } = await mesh(["events", "--since", "10h", "--json", ...console.fake.flags]);
+  expect(err).toContain("only the newest 1000 events");
+});
+
 test("with --json each event is a line of JSON and nothing else is printed", async () => {
   const console = await new Console().start();
   console.events = [event(1), event(2, { by: ["x"] })];

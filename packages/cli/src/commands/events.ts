@@ -69,7 +69,7 @@ ${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --me
       const past: EventQuery = { limit, maxAgeMs, mesh, node };
       const print = options.json ? (event: EventView) => printJson(context, event) : await printerOf(context, options);
       if (options.follow) return follow(context, options, past, print);
-      const events = await fetchEvents(clientOf(context, options), past);
+      const events = await fetchEvents(clientOf(context, options), past, (note) => context.io.err(`${note}\n`));
       for (const event of events) print(event);
       if (events.length === 0 && !options.json) context.io.out("no events\n");
     });

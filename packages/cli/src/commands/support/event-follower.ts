@@ -80,7 +80,7 @@ export class EventFollower {
    * that they are not delivered later as new events.
    */
   async #passOnPast(client: ConsoleClient, newestId: number): Promise<void> {
-    for (const event of await fetchEvents(client, this.#options.past)) this.#passOn(event);
+    for (const event of await fetchEvents(client, this.#options.past, this.#options.onNote)) this.#passOn(event);
     this.#lastId = Math.max(this.#lastId, newestId);
   }
 
@@ -98,12 +98,23 @@ export class EventFollower {
   }
 }
 
-/** Fetches events from the console, and returns them with the oldest first. */
-export async function fetchEvents(client: ConsoleClient, query: EventQuery): Promise<readonly EventView[]> {
+/**
+ * Fetches events from the console, and returns them with the oldest first. A limit above `MAX_EVENTS` asks for as many
+ * events as the console gives, so `onNote` is told if the answer reaches the console's limit.
+ */
+export async function fetchEvents(
+  client: ConsoleClient,
+  query: EventQuery,
+  onNote?: (note: string) => void,
+): Promise<readonly EventView[]> {
+  let { limit } = query;
   const answer = client.call("GET /api/events", { query }).catch((error: unknown) => {
-    if (query.limit <= MAX_EVENTS || (error as { code?: unknown }).code !== "MESH_E_INVALID_INPUT") throw error;
-    return client.call("GET /api/events", { query: { ...query, limit: MAX_EVENTS } });
+    if (limit <= MAX_EVENTS || (error as { code?: unknown }).code !== "MESH_E_INVALID_INPUT") throw error;
+    limit = MAX_EVENTS;
+    return client.call("GET /api/events", { query: { ...query, limit } });
   });
   const { events } = await answer;
+  if (query.limit > MAX_EVENTS && events.length >= limit)
+    onNote?.(`only the newest ${limit} events are shown; to see older ones, select fewer with --about or --mesh`);
   return events.reverse();
 }
