@@ -20,7 +20,7 @@ import { isSecret } from "../settings/secrets.js";
 import { withAbsolutePaths } from "../settings/settings.js";
 import { describeFailure, ReportedError, undecided } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
-import { checkChange } from "./check-change.js";
+import { checkChange, inheritedValues } from "./check-change.js";
 import { isList, variableOf } from "./names.js";
 import { findTarget, type Target, type TargetFlags } from "./target.js";
 
@@ -54,7 +54,7 @@ export async function changeSettings(io: Io, order: Order, flags: ChangeFlags): 
   const unlock = lock(target);
   try {
     const before = existsSync(path) ? textOfConfig(path, name) : undefined;
-    const values = valuesOf(io, order, variables, target, before ?? "");
+    const values = await valuesOf(io, order, variables, target, before ?? "");
     const text = editLines(before ?? "", values);
     if (!flags.force) await checked(io, target, text);
     const isChanged = text !== (before ?? "");
@@ -68,19 +68,30 @@ export async function changeSettings(io: Io, order: Order, flags: ChangeFlags): 
   }
 }
 
-function valuesOf(io: Io, order: Order, variables: readonly string[], target: Target, text: string): Values {
+async function valuesOf(
+  io: Io,
+  order: Order,
+  variables: readonly string[],
+  target: Target,
+  text: string,
+): Promise<Values> {
   if (order.verb === "unset") {
     // A misspelt name can be removed if the file has it. Any other unknown name is refused.
     const inFile = text.split(/\r\n|\r|\n/).map(nameInLine);
     return Object.fromEntries(variables.map((name) => [inFile.includes(name) ? name : variableOf(name), undefined]));
   }
+  const file = order.verb === "set" ? undefined : parseConfigFile(target.path, target.name, text, () => {});
+  const inherited = file === undefined ? {} : await inheritedValues(io, target, file, variables);
   const entries = Object.entries(order.values).map(([variable, typed]) => {
     if (/\p{Cc}/u.test(typed.trim()))
       throw undecided(`the value of ${variable} contains a line break or a control character`, "give one line of text");
     // The user means a path from the current directory, but the node resolves it from the file's directory.
     const isHere = target.service === undefined && dirname(target.path) === io.cwd;
     const value = isHere ? typed.trim() : withAbsolutePaths(variable, typed.trim(), io.cwd);
-    return [variable, order.verb === "set" ? value : changedList(order.verb, variable, value, valuesIn(target, text))];
+    if (order.verb === "set") return [variable, value];
+    const list = changedList(order.verb, variable, value, { ...inherited, ...valuesIn(target, text) });
+    // An empty list needs a line in the file if the inherited list would otherwise apply.
+    return [variable, list ?? (inherited[variable] ? "" : undefined)];
   });
   return Object.fromEntries(entries);
 }

@@ -8,6 +8,7 @@ import { checkPlan, checkSettings } from "../node-command/check.js";
 import { planFile } from "../node-command/plan.js";
 import { CONSOLE_TYPE } from "../process/node-types.js";
 import type { ConfigFile } from "../settings/config-file.js";
+import type { Values } from "../settings/flags.js";
 import { mergeSettings, withSettings } from "../settings/settings.js";
 import { systemdMistakes } from "../settings/systemd-lines.js";
 import { withOrigin } from "../settings/with-origin.js";
@@ -18,9 +19,7 @@ import type { Target } from "./target.js";
 export async function checkChange(io: Io, { service }: Target, file: ConfigFile, text: string): Promise<void> {
   const [mistake] = service === undefined ? [] : systemdMistakes(file, Buffer.from(text));
   if (mistake !== undefined) throw mistake;
-  // A service gets the variables of its unit, and not those of the user's shell.
-  const outer = service ? { MESH_DATA_DIR: service.dataDir, ...dropInVariables(service.root, service.unit) } : io.env;
-  const env = Object.fromEntries(Object.entries(outer).filter(([one]) => !file.lines.some(({ name }) => name === one)));
+  const env = environmentOf(io, service, file);
   if (service?.isConsole) {
     const settings = mergeSettings({ flags: {}, env, cwd: io.cwd, file });
     return checkConsole({ ...io, env: withSettings({}, settings) }, service.dataDir).catch((error: unknown) => {
@@ -31,6 +30,31 @@ export async function checkChange(io: Io, { service }: Target, file: ConfigFile,
   await checkPlan(plan).catch((error: unknown) => {
     throw withOrigin(error, plan.settings);
   });
+}
+
+/**
+ * Returns the values that these variables have if the file does not set them. Such a value comes from a flag that the
+ * node remembers, or from the service's unit.
+ */
+export async function inheritedValues(
+  io: Io,
+  { service }: Target,
+  file: ConfigFile,
+  variables: readonly string[],
+): Promise<Values> {
+  const rest = { ...file, lines: file.lines.filter(({ name }) => !variables.includes(name)) };
+  const shell = Object.fromEntries(Object.entries(io.env).filter(([name]) => !variables.includes(name)));
+  const env = environmentOf({ ...io, env: shell }, service, rest);
+  if (service?.isConsole) return env;
+  // The check of the new text reports a mistake, and prints the warnings.
+  const plan = await planFile({ ...io, env, err: () => {} }, rest, {}, true).catch(() => undefined);
+  return plan === undefined ? env : withSettings({}, plan.settings);
+}
+
+/** A service gets the variables of its unit, and not those of the user's shell. */
+function environmentOf(io: Io, service: Target["service"], file: ConfigFile): Io["env"] {
+  const outer = service ? { MESH_DATA_DIR: service.dataDir, ...dropInVariables(service.root, service.unit) } : io.env;
+  return Object.fromEntries(Object.entries(outer).filter(([one]) => !file.lines.some(({ name }) => name === one)));
 }
 
 async function checkConsole(io: Io, dataDir: string): Promise<void> {

@@ -87,6 +87,26 @@ test("a limit that is added replaces the topic's limit of the same kind", async 
   expect(read()).toBe(`${NAMES}MESH_KEEP=sales=60d,sales=50GB,orders=7d\n`);
 });
 
+test("add and remove begin with the list that the node remembers from its last start", async () => {
+  const settings = `${NAMES}MESH_DATA_DIR=data\n`;
+  write(
+    JSON.stringify({ version: 1, flags: { MESH_KEEP: "sales" }, withheld: [], served: {} }),
+    "data/last-start.json",
+  );
+  write(settings);
+  await config("add keep prices");
+  expect(read()).toBe(`${settings}MESH_KEEP=sales,prices\n`);
+  await config("remove keep sales,prices");
+  expect((await config("get keep")).out).toBe("\n");
+});
+
+onUnix("add begins with the list in a service's drop-in", async () => {
+  installService();
+  write("[Service]\nEnvironment=MESH_KEEP=sales\n", `${DROP_INS}/keep.conf`);
+  await config("add keep prices");
+  expect(read()).toBe(`${NAMES}MESH_KEEP=sales,prices\n`);
+});
+
 test("a setting is also known by the name of its flag", () => {
   for (const { long, variable } of INIT_FLAGS) expect(variableOf(long.slice(2))).toBe(variable);
 });
