@@ -70,6 +70,8 @@ test.each([
   ["set label a\nMESH_ID=b", "line break"],
   ["set health nowhere", "MESH_HEALTH"],
   ["set relay nowhere", "nowhere"],
+  ["set label a --config mesh.env --mesh lab", "belongs to the mesh shop"],
+  ["set label a --config mesh.env --node other", "both choose"],
   ["add label a", "not a list"],
   ["remove keep sales", "does not contain sales"],
   ["set alert-webhook https://chat.example.org/a", "a setting of a console"],

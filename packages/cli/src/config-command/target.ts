@@ -47,6 +47,12 @@ export function findTarget(place: Place, flags: TargetFlags, variables: readonly
   const found = targetAt(place.cwd, pathOf(place, flags));
   if (found.service?.root === "/" && process.getuid?.() !== 0 && !attempt(() => readFileSync(found.path)))
     throw undecided(`${found.name} belongs to a service, and needs root`, "run the same command with sudo");
+  const mesh = meshInFile(found.path);
+  if (flags.mesh !== undefined && mesh !== undefined && toName(mesh) !== toName(flags.mesh))
+    throw undecided(
+      `${found.name} belongs to the mesh ${mesh}, and not to ${flags.mesh}`,
+      "correct or leave out --mesh",
+    );
   // A node reads the console's token too, so that variable belongs to the console only if the machine has one.
   const console = consoleBeside(place.cwd, found);
   const ofConsole = variables.filter((name) => isOfConsole(name) && (console || name !== "MESH_CONSOLE_TOKEN"));
@@ -73,7 +79,9 @@ export function consoleBeside(cwd: string, { service }: Target): Target | undefi
 
 function pathOf(place: Place, { config, mesh, dataDir }: TargetFlags): string {
   const { cwd, env } = place;
-  if (config === undefined && dataDir !== undefined) {
+  if (config !== undefined && dataDir !== undefined)
+    throw undecided("--config and --node both choose the settings file", "give only one of these flags");
+  if (dataDir !== undefined) {
     const path = settingsFileOf(place, resolve(cwd, dataDir));
     if (path !== undefined) return path;
     throw undecided(`no settings file of the node in ${dataDir} was found`, "name the file with --config FILE");
@@ -104,9 +112,10 @@ function serviceFiles({ servicesDir }: Place): string[] {
   });
 }
 
+const meshInFile = (path: string) => configuredMesh({ cwd: dirname(path), env: { MESH_CONFIG: path } });
+
 /** A service that was installed by hand can have any name. That name counts only if the file names no mesh. */
-const meshOfService = (path: string): string =>
-  toName(configuredMesh({ cwd: dirname(path), env: { MESH_CONFIG: path } }) ?? basename(path, ".env"));
+const meshOfService = (path: string): string => toName(meshInFile(path) ?? basename(path, ".env"));
 
 function targetAt(cwd: string, given: string): Target {
   const match = SERVICE_FILE.exec(given) ?? SERVICE_FILE.exec(attempt(() => realpathSync(given)) ?? "");
