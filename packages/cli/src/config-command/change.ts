@@ -53,7 +53,7 @@ export async function changeSettings(io: Io, order: Order, flags: ChangeFlags): 
     throw undecided(`no systemd service reads ${name}`, "leave out --restart, and restart the node yourself");
   const unlock = lock(target);
   try {
-    const before = existsSync(path) ? textOfConfig(path, name) : undefined;
+    const before = existsSync(path) ? textToEdit(target) : undefined;
     const values = await valuesOf(io, order, variables, target, before ?? "");
     const text = editLines(before ?? "", values);
     if (!flags.force) await checked(io, target, text);
@@ -66,6 +66,15 @@ export async function changeSettings(io: Io, order: Order, flags: ChangeFlags): 
   } finally {
     unlock();
   }
+}
+
+/** Reads the file. A comment that is not UTF-8 is read as Latin-1, so that its letters survive the change. */
+function textToEdit({ path, name }: Target): string {
+  const lines = textOfConfig(path, name).split(/(\r\n|\r|\n)/);
+  const latin = new TextDecoder("latin1").decode(readFileSync(path));
+  // UTF-16 has zero bytes.
+  const originals = latin.includes("\0") ? [] : latin.split(/(\r\n|\r|\n)/);
+  return lines.map((line, at) => (/^\s*[#;].*\uFFFD/.test(line) ? (originals[at] ?? line) : line)).join("");
 }
 
 async function valuesOf(

@@ -83,6 +83,12 @@ test.each([
   expect([read(), readdirSync(cwd)]).toEqual([NAMES, ["mesh.env"]]);
 });
 
+test("a comment in Latin-1 keeps its letters", async () => {
+  write(Buffer.concat([Buffer.from("# Büro\n", "latin1"), Buffer.from(`# Köln\n${NAMES}`)]));
+  await config("set label a");
+  expect(read()).toBe(`# Büro\n# Köln\n${NAMES}MESH_LABEL=a\n`);
+});
+
 test("a limit that is added replaces the topic's limit of the same kind", async () => {
   write(`${NAMES}MESH_KEEP=sales=60d,sales=7d,sales=50GB,orders=7d\n`);
   await config("add keep sales=60d");
