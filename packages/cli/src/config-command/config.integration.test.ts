@@ -196,6 +196,13 @@ onUnix("without a mesh.env, the command takes the machine's only service", async
   expect((await config("get label --node var/lib/meshwork/shop", io)).out).toBe("a\n");
 });
 
+onUnix("--node takes the file in MESH_CONFIG only if that file belongs to the node", async () => {
+  write(`${NAMES}MESH_LABEL=a\n`, SERVICE);
+  const env = { MESH_CONFIG: write(`${NAMES}MESH_LABEL=b\nMESH_DATA_DIR=data\n`, "other.env") };
+  expect((await config("get label --node var/lib/meshwork/shop", { env })).out).toBe("a\n");
+  expect((await config("get label --node data", { env })).out).toBe("b\n");
+});
+
 onUnix("--mesh and MESH_ID choose a service by the mesh in its file", async () => {
   const io = { servicesDir: join(cwd, "var/lib/meshwork") };
   write(`${NAMES}MESH_LABEL=a\n`, "etc/meshwork/broker.env");

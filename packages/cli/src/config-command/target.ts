@@ -10,7 +10,7 @@ import { entriesOf } from "../control/node-directories.js";
 import { unitOf } from "../init/services.js";
 import { consolePathsOf, pathsOf } from "../init/site-files.js";
 import { CONFIG_FILE, configPathOf, shownPath } from "../settings/config-file.js";
-import { configuredMesh } from "../settings/configured-node.js";
+import { configuredMesh, withConfiguredNode } from "../settings/configured-node.js";
 import { undecided } from "../terminal/failure.js";
 import type { Place } from "../terminal/io.js";
 import { isOfConsole } from "./names.js";
@@ -82,7 +82,10 @@ function pathOf(place: Place, { config, mesh, dataDir }: TargetFlags): string {
   if (config !== undefined && dataDir !== undefined)
     throw undecided("--config and --node both choose the settings file", "give only one of these flags");
   if (dataDir !== undefined) {
-    const path = settingsFileOf(place, resolve(cwd, dataDir));
+    const directory = resolve(cwd, dataDir);
+    // The file in MESH_CONFIG can belong to another node than the one that the user has named.
+    const isOfNode = withConfiguredNode({ cwd, env: { MESH_CONFIG: env.MESH_CONFIG } }).MESH_DATA_DIR === directory;
+    const path = settingsFileOf(isOfNode ? place : { cwd, env: {} }, directory);
     if (path !== undefined) return path;
     throw undecided(`no settings file of the node in ${dataDir} was found`, "name the file with --config FILE");
   }
