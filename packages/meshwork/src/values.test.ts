@@ -99,6 +99,7 @@ test.each(ofKind(MOMENT))("$name takes each moment in the terminal's zone", ({ n
   expect(at("2026-12-27")).toBe(isRewind ? "2026-12-27T00:00:00.000Z" : day);
   expect(notes.join().includes("midnight in UTC")).toBe(isRewind);
   expect(read("01/12/2026")).toContain("2026-12-01 or 2026-01-12");
+  if (isRewind) expect(read("23:59 +0100")).toContain("has not come yet");
   if (isRewind) expect(read("23:59")).toContain("2026-12-28 23:59:00 (Europe/Berlin) has not come yet");
   expect(at("2099-01-01T00:00Z")).toBe("2099-01-01T00:00:00.000Z");
   if (name.endsWith("--not-before")) return expect(read("1w")).toContain("delay");

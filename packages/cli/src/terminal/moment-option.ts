@@ -33,7 +33,8 @@ export function momentOption(context: CommandContext, flag: string, help: string
     if ("wanted" in moment) throw new InvalidArgumentError(`It must be ${moment.wanted}.`);
     const { atMs, remark } = moment;
     const exact = new Moments(env, nowMs).exact(atMs);
-    if (rules.isPast && atMs > nowMs && !/\d{4}/.test(text))
+    // The four digits of an offset, as in `18:00 +0100`, are not a year.
+    if (rules.isPast && atMs > nowMs && !/(?<!:\d\d\s*[+-])\d{4}/.test(text))
       throw new InvalidArgumentError(`${exact} has not come yet. Add the day, such as yesterday or a date.`);
     const line = `${flag} ${text.trim()} is read as ${exact}`;
     if (remark !== undefined || !rules.isPrinted) context.note(remark === undefined ? line : `${line}; ${remark}`);
