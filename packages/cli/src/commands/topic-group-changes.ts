@@ -60,6 +60,10 @@ export async function runGroupCommand(context: CommandContext, node: MeshNode, m
     action === "failed"
       ? await listFailed(context, failedOf(at, group), json)
       : await applyRepair(at, group, { ...command, action });
+  if (command.sinceMs > Date.now())
+    context.io.err(
+      `warning: --since lies in the future, so ${group.name} skips all events that wait now; to undo that, rewind it to an earlier moment\n`,
+    );
   const result = inWords(command, group, count);
   if (!json) context.io.err(`${result}\n`);
   else if (action !== "failed") printJson(context, { topic, result });

@@ -32,6 +32,9 @@ export function RewindDialog({ group: { mesh, topic, name, kind, programs }, ...
       <div className="form-grid">
         <TextInput label="From (your time zone)" type="datetime-local" required value={since} onText={setSince} />
       </div>
+      {sinceMs > Date.now() && (
+        <p className="warn">This time has not come yet, so the {kind} skips all events that wait now.</p>
+      )}
     </RepairDialog>
   );
 }
