@@ -187,6 +187,8 @@ export interface TopicFigures
   readonly maxBytes?: number;
   /** True if the node keeps only the newest value of each key. Earlier versions omit this field. */
   readonly compacts?: boolean;
+  /** The keeper's other limits. Every keeper reports them, except a keeper of an earlier version. */
+  readonly terms?: KeeperTerms;
   /** How long this node's oldest unconfirmed event has waited for a keeper to confirm it. */
   readonly waitingMs?: number;
   /** The number of events that the node has or once had. */
@@ -215,12 +217,26 @@ export interface TopicFigures
   /** The client programs that have appended through this node since it started. */
   readonly clients?: readonly TopicClientFigures[];
   readonly groups?: readonly GroupFigures[];
+  /** The sinks and Kafka groups. A keeper that reports `terms` omits this field only if there are none. */
+  readonly outlets?: readonly GroupFigures[];
   /** The running sinks whose targets fail. Only keepers report them, and omit the field if there are none. */
   readonly failingSinks?: readonly { readonly target: string; readonly node: string }[];
   /** The figures of the MQTT clients. Undefined if the node serves no MQTT clients on the topic. */
   readonly mqtt?: MqttFigures;
   /** The Kafka clients that have used the topic through this node since it started, the most recent first. */
   readonly kafka?: readonly KafkaClientFigures[];
+}
+
+/** How long a keeper keeps a topic's events, and whom it serves. Each field is absent if it does not apply. */
+interface KeeperTerms {
+  /** The shorter one of the keeper's own limit and the rule's limit. With compaction, it applies to replaced values. */
+  readonly days?: number | undefined;
+  /** True if `days` comes from the rule. */
+  readonly isByRule?: boolean | undefined;
+  readonly deletesWhenFull?: boolean | undefined;
+  /** The lists of node types in the keeper's option `keep`. */
+  readonly writers?: readonly string[] | undefined;
+  readonly readers?: readonly string[] | undefined;
 }
 
 /** What a keeper stores of a topic. Each `oldBytes` counts the bytes that a new rule would delete now. */

@@ -14,7 +14,9 @@ const DIGEST_CHARS = 8;
 
 /** An operator that is not a reader sees only the addresses of archives and sinks, which it has to repair. */
 type Viewer = "reader" | "operator" | "other";
-type Figures = Partial<Pick<TopicFigures & TopicStatus, "groups" | "failingSinks" | "mqtt" | "kafka" | "archive">>;
+type Figures = Partial<
+  Pick<TopicFigures & TopicStatus, "groups" | "outlets" | "failingSinks" | "mqtt" | "kafka" | "archive">
+>;
 
 function viewerOf({ host, rights }: Topics, key: string, from: Peer): Viewer {
   if (from.guest !== undefined) return "other";
@@ -26,9 +28,10 @@ function viewerOf({ host, rights }: Topics, key: string, from: Peer): Viewer {
 export function figuresFor<T extends TopicFigures | TopicStatus>(topics: Topics, key: string, from: Peer, all: T): T {
   const viewer = viewerOf(topics, key, from);
   if (viewer === "reader") return all;
-  const { groups, failingSinks, mqtt, kafka, archive }: Figures = all;
+  const { groups, outlets, failingSinks, mqtt, kafka, archive }: Figures = all;
   const hidden: Figures = {
     ...(groups && { groups: groups.map((group) => groupFor(viewer, group)) }),
+    ...(outlets && { outlets: outlets.map((group) => groupFor(viewer, group)) }),
     ...(failingSinks && { failingSinks: failingSinks.map((sink) => sinkFor(viewer, sink)) }),
     ...(mqtt && { mqtt: { ...mqtt, clients: mqtt.clients.map(({ topic, address, ...client }) => client) } }),
     ...(kafka && { kafka: kafka.map((client) => ({ ...client, address: HIDDEN })) }),

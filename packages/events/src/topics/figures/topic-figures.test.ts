@@ -164,3 +164,14 @@ test("a member that may not read a topic sees its numbers, but no key and no add
       expect(ofWriter).toContain('"failed":1');
     }
   }));
+
+test("a keeper reports its limits, and that it has none", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { figuresOf, figuresBecome } = startAsker(mesh);
+    const office = mesh.start("office", { keep: { sales: { days: 37, whenFull: "delete" } } });
+    const backup = mesh.start("backup", { keep });
+    await office.append("sales", "tea");
+    await figuresBecome(office, { terms: { days: 37, deletesWhenFull: true } });
+    await figuresBecome(backup, { events: 1 });
+    expect((await figuresOf(backup))?.terms).toEqual({});
+  }));

@@ -1,5 +1,6 @@
 /** Computes the statistics that the console shows for this node's replica of a topic. */
 import { createHash } from "node:crypto";
+import { defined } from "@meshwork/base";
 import type { Log } from "@meshwork/log";
 import {
   type GroupFigures,
@@ -14,7 +15,7 @@ import type { KeepLimits } from "../../api/types.js";
 import type { HostClock } from "../../host.js";
 import { nameOf } from "../../topic-keys.js";
 import type { Replica } from "../storage/replica.js";
-import { DAY_MS } from "../storage/retention.js";
+import { DAY_MS, daysOf } from "../storage/retention.js";
 import type { ReaderProgress } from "./activity.js";
 import { KEPT_MS } from "./growth.js";
 import { meshNameOf } from "./reader-names.js";
@@ -47,6 +48,7 @@ export async function figuresOf(
     missingEvents,
     archive,
     archiveFailure,
+    ruleDays,
   }: Replica,
   { clients = [], groups = [], mqtt, kafka = [], scrub }: TopicUsers & Pick<TopicFigures, "scrub">,
   clock: HostClock,
@@ -67,6 +69,7 @@ export async function figuresOf(
   const ownGroups = groups.filter(
     ({ kafka, sink, derive, failed }) => (kafka ?? sink ?? derive) === undefined || failed > 0,
   );
+  const outlets = groups.filter(({ kafka, sink }) => (kafka ?? sink) !== undefined);
   const failingSinks = groups.flatMap(({ sink, members }) =>
     sink?.isFailing && members > 0 ? { target: sink.target, node: sink.node } : [],
   );
@@ -84,6 +87,7 @@ export async function figuresOf(
     ...(missingEvents > 0 && { missing: missingEvents }),
     ...(maxBytes !== undefined && { maxBytes }),
     ...(limits?.compact && { compacts: true }),
+    ...(keeps && { terms: termsOf(limits, ruleDays.days) }),
     ...(eventsPerMinute !== undefined && { eventsPerMinute }),
     ...(waitingSinceMs !== undefined && { waitingMs: Math.max(0, clock.wallMs() - waitingSinceMs) }),
     ...(lastWriters.length > 0 && { lastWriters }),
@@ -91,6 +95,7 @@ export async function figuresOf(
     readers: mostImportantReaders(readers),
     ...(clients.length > 0 && { clients: clients.slice(0, MAX_CLIENTS) }),
     ...(ownGroups.length > 0 && { groups: mostImportantGroups(ownGroups) }),
+    ...(outlets.length > 0 && { outlets: mostImportantGroups(outlets.sort(sinksFirst)) }),
     ...(failingSinks.length > 0 && { failingSinks: failingSinks.slice(0, MAX_READERS) }),
     ...(mqtt !== undefined && { mqtt }),
     ...(kafka.length > 0 && { kafka }),
@@ -98,6 +103,22 @@ export async function figuresOf(
     ...(scrub && { scrub }),
   };
   return { ...figures, isTroubled: isTopicTroubled(figures) };
+}
+
+/** Clients can leave many Kafka groups behind, which must not displace the sinks. */
+const sinksFirst = (one: GroupFigures, other: GroupFigures) => Number(!one.sink) - Number(!other.sink);
+
+function termsOf(limits: KeepLimits, ruleDays: number | undefined): NonNullable<TopicFigures["terms"]> {
+  const { writers, readers, compact, whenFull } = limits;
+  const days = daysOf(limits, ruleDays) || undefined;
+  const isByRule = (days !== undefined && days === ruleDays) || undefined;
+  return defined({
+    days,
+    isByRule,
+    deletesWhenFull: (!compact && whenFull === "delete") || undefined,
+    writers,
+    readers,
+  });
 }
 
 /** A Kafka group is shown like a client that reads through its node, so that the alerts on readers cover it. */

@@ -38,7 +38,7 @@ export const expireEveryMs = (ruleDays = Number.POSITIVE_INFINITY): number =>
  * Returns the retention in days. If the topic's rule sets a retention (`ruleDays`), the keeper's own `days` can shorten
  * it but not extend it.
  */
-function daysOf({ days, compact }: KeepLimits, ruleDays: number | undefined): number | undefined {
+export function daysOf({ days, compact }: KeepLimits, ruleDays: number | undefined): number | undefined {
   // With compaction, `days` says how long the outdated values of a key are kept. If the keeper's own settings have no
   // `days`, it keeps no outdated values, whatever the topic's rule says.
   if (compact && days === undefined) return 0;
