@@ -84,7 +84,7 @@ export async function show(page: Page, tab: string, item?: string): Promise<void
 }
 
 export const TABS = [
-  ..."overview sites topics work tables devices alerts".split(" "),
+  ..."overview sites topics charts work tables devices alerts".split(" "),
   ..."topology nodes traffic messages traces timeline directory boot runtime profile chaos tests".split(" "),
 ];
 

@@ -352,6 +352,7 @@ export async function startFixture(nodes: readonly NodeView[], links: readonly L
     if (set !== undefined) return answer(response, set);
     if (pathname === "/api/events") return answer(response, { atMs: Date.now(), events: [] });
     if (pathname === "/api/sites") return answer(response, { atMs: Date.now(), rosters: [], sites: [] });
+    if (pathname === "/api/topics/completeness") return answer(response, { result: null, why: "there is no roster" });
     if (pathname === "/api/figures") return answer(response, cpuLinesOf(nodes));
     if (pathname.endsWith("/figures")) return answer(response, { atMs: Date.now(), points: [], marks: [] });
     if (pathname === "/api/traces") return answer(response, { atMs: Date.now(), traces: [], store: STORE });

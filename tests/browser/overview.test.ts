@@ -21,7 +21,17 @@ test("the operator's pages come first, the internals keep their addresses, and n
   const page = await openLive(mesh, undefined, DESK);
   await page.locator("[data-testid=tab-overview][aria-current=page]").waitFor();
   const tabs = () => page.locator("nav a").allTextContents();
-  expect(await tabs()).toEqual(["Overview", "Sites", "Topics", "Work", "Tables", "Devices", "Alerts", "Internals"]);
+  expect(await tabs()).toEqual([
+    "Overview",
+    "Sites",
+    "Topics",
+    "Charts",
+    "Work",
+    "Tables",
+    "Devices",
+    "Alerts",
+    "Internals",
+  ]);
   await page.getByText("No topic has events yet").waitFor();
   await screenshot(page, "overview-empty");
   await page.getByTestId("tab-internals").click();

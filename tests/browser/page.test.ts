@@ -265,7 +265,7 @@ describe("keyboard", () => {
   test("Tab reaches views and nodes, with a visible focus", async () => {
     const { page } = await open();
     const press = async (until: RegExp) => {
-      for (let presses = 0; presses < 40; presses += 1) {
+      for (let presses = 0; presses < 41; presses += 1) {
         await page.keyboard.press("Tab");
         if (until.test(await focused(page))) return;
       }

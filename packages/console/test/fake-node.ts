@@ -1,4 +1,5 @@
 /** A fake mesh node for the console's tests. Tests can change its directory, push stats and set its answers. */
+
 import type {
   Departure,
   DirectoryChange,
@@ -16,6 +17,7 @@ import type {
   Target,
   TopicEvent,
 } from "@meshwork/node";
+import type { Rule } from "@meshwork/protocol";
 
 export const idOf = (seed: number) => seed.toString(16).padStart(6, "0").padEnd(64, "a");
 
@@ -129,8 +131,10 @@ export class FakeNode {
   readonly companions = new Map<string, { id: string; name: string; mesh: string }[]>();
   /** A mesh and its links. In this fake, only one mesh can have links. */
   linked: { mesh: string; links: { name: string; offers: string[]; pass?: Uint8Array }[] } = { mesh: "", links: [] };
+  readonly rules = new Map<string, { readonly rules: readonly Rule[] }>();
   readonly admission = {
     modeOf: (mesh: string) => (this.charters.has(mesh) ? "closed" : "open"),
+    rulesOf: (mesh: string) => this.rules.get(mesh),
     charterOf: (mesh: string) => this.charters.get(mesh),
     isRevoked: (id: string, mesh: string) => this.charters.get(mesh)?.revoked.includes(id.slice(0, 32)) === true,
     revokedCount: (mesh: string) => this.charters.get(mesh)?.revoked.length ?? 0,
@@ -154,6 +158,11 @@ export class FakeNode {
       const roster = this.rosters.get(mesh);
       if (roster instanceof Error) throw roster;
       return { sites: [], types: [], keeper: this.name, atMs: Date.now(), isCurrent: true, isFull: false, ...roster };
+    },
+    completeness: async (topic: string, { until }: { until: number }) => {
+      this.rosterQuestions++;
+      const lists = { missing: [], missingKeepers: [], losses: [] };
+      return { topic, untilMs: until, isComplete: true, isLost: false, writers: 1, complete: 1, ...lists };
     },
     label: async (id: string, label: string, { mesh }: { mesh: string }) => this.#changeSite(mesh, id, { label }),
     retire: async (id: string, { mesh }: { mesh: string }) =>

@@ -35,6 +35,7 @@ const VIEWS: Readonly<Record<Tab, ComponentType<TabProps>>> = {
   boot: lazyView(async () => (await import("./boot/boot-tab.js")).BootTab),
   messages: lazyView(async () => (await import("./messages/messages-tab.js")).MessagesTab),
   topics: lazyView(async () => (await import("./topics/topics-tab.js")).TopicsTab),
+  charts: lazyView(async () => (await import("./charts/charts-tab.js")).ChartsTab),
   work: lazyView(async () => (await import("./work/work-tab.js")).WorkTab),
   tables: lazyView(async () => (await import("./key-tables/tables-tab.js")).TablesTab),
   devices: lazyView(async () => (await import("./devices/devices-tab.js")).DevicesTab),

@@ -1,4 +1,4 @@
-/** The routes of the overview and of a site's page. Both answer at once with what the console knows. */
+/** The routes of the overview, of a site's page and of completeness. They answer with what the console knows. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { MeshError } from "@meshwork/base";
@@ -56,6 +56,8 @@ export function overviewRoutes(routes: OpenAPIHono, { model }: ApiContext): void
     };
     return c.json(overview, 200);
   });
+
+  routes.openapi(endpoints.topicCheck, async (c) => c.json(await model.checks.of(c.req.valid("query")), 200));
 
   routes.openapi(endpoints.siteDetail, async (c) => {
     const { site: ref } = c.req.valid("query");

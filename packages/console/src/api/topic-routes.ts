@@ -1,29 +1,23 @@
-/**
- * The routes that list topics and show their contents. The console reads topics with the option `looks`, so that
- * keepers do not list it as a reader.
- */
+/** The routes that list topics and show their contents. */
 import type { OpenAPIHono } from "@hono/zod-openapi";
-import { MeshError } from "@meshwork/base";
-import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
-import { DESPITE_LOSS, FAILED_HEADER } from "@meshwork/protocol";
+import type { TopicEvent } from "@meshwork/node";
+import { FAILED_HEADER } from "@meshwork/protocol";
 import type { Table, TableTexts } from "../ports/repairs.js";
 import type * as api from "../schemas/api-types.js";
+import { topicChart } from "../schemas/chart-schemas.js";
 import { ConsoleError } from "../schemas/errors.js";
 import { optionalFieldsOf } from "../schemas/event-fields.js";
 import * as endpoints from "../schemas/topic-schemas.js";
+import { eventMatcherOf } from "../topics/event-filter.js";
 import { pageByKey } from "../topics/pages.js";
 import { activityOf, keepersOf } from "../topics/topic-keepers.js";
+import { lookAt, READ_MS } from "../topics/topic-reading.js";
 import { FoundEvents, MAX_EVENTS, NEWEST, TopicSearches } from "../topics/topic-search.js";
 import type { ApiContext } from "./context.js";
 
 const MAX_TEXT = 2_000;
 const MAX_HEADER_CHARS = 200;
 const MAX_ROWS = 500;
-/**
- * The time limit for reading events in one request. It is shorter than the time for which a client of the console's API
- * waits for an answer.
- */
-const SEARCH_MS = 5_000;
 /** The maximum length of a position in a response. A position grows with each writer, and has to fit into a URL. */
 const MAX_POSITION = 8_000;
 
@@ -41,20 +35,22 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   });
 
   routes.openapi(endpoints.topicEvents, async (c) => {
-    const { mesh, topic, since, after, contains = "", last = NEWEST } = c.req.valid("query");
-    const isOpen = since === undefined && after === undefined;
-    const signal = AbortSignal.any([AbortSignal.timeout(SEARCH_MS), c.req.raw.signal]);
-    const events = read(node, mesh, topic, {
-      signal,
-      ...(isOpen && { last: contains === "" ? MAX_EVENTS : last }),
-      ...(since !== undefined && { since }),
-      ...(after !== undefined && { after }),
-    });
+    const { mesh, topic, key, since, until, after, contains = "", where, last = NEWEST } = c.req.valid("query");
+    const isOpen = (since ?? until ?? after) === undefined;
+    const signal = AbortSignal.any([AbortSignal.timeout(READ_MS), c.req.raw.signal]);
+    const events = lookAt(
+      node,
+      { mesh, topic },
+      {
+        ...{ signal, key, since, until, after },
+        ...(isOpen && { last: contains === "" && where === undefined ? MAX_EVENTS : last }),
+      },
+    );
     const found = new FoundEvents();
-    // `isOpen` means that the request has neither `since` nor `after`, and so asks for the newest events. In that case,
+    // `isOpen` means that the request has no time and no position, and so asks for the newest events. In that case,
     // read to the end and keep the last matches. Any other request stops once it has found `MAX_EVENTS` events.
     const isFull = () => !isOpen && found.events.length === MAX_EVENTS;
-    await found.collect(events, contains, isFull).catch((error: unknown) => {
+    await found.collect(events, eventMatcherOf({ contains, where }), isFull).catch((error: unknown) => {
       // After a timeout, return the events found so far. The next call continues after the last event that was read.
       if (!signal.aborted || found.last === undefined) throw error;
     });
@@ -69,6 +65,8 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     const { events, ...state } = await searches.ask(question);
     return c.json({ ...state, events: events.map(named) }, 200);
   });
+
+  routes.openapi(topicChart, async (c) => c.json(await model.charts.of(c.req.valid("query"), c.req.raw.signal), 200));
 
   routes.openapi(endpoints.topicTable, async (c) => {
     const query = c.req.valid("query");
@@ -94,8 +92,8 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
 
   routes.openapi(endpoints.topicEvent, async (c) => {
     const { mesh, topic, id, atMs: since } = c.req.valid("query");
-    const signal = AbortSignal.any([AbortSignal.timeout(SEARCH_MS), c.req.raw.signal]);
-    for await (const event of read(node, mesh, topic, { since, signal }))
+    const signal = AbortSignal.any([AbortSignal.timeout(READ_MS), c.req.raw.signal]);
+    for await (const event of lookAt(node, { mesh, topic }, { since, signal }))
       if (event.id === id) {
         const whole = { ...named(event), ...optionalFieldsOf(event) };
         return c.json({ event: whole, base64: Buffer.from(event.body).toString("base64") }, 200);
@@ -114,25 +112,6 @@ function roundedTextsOf(table: Table): Pick<TableTexts, "get" | "entries"> {
     get: (key) => JSON.stringify(table.get(key)),
     entries: () => Array.from(table, ([key, value]) => [key, JSON.stringify(value)]),
   };
-}
-
-/**
- * Reads a topic, and replaces a timeout with an error that names the likely cause. That cause is that a read first
- * waits until this node's own events have reached a keeper. The wait can be long if the keepers' disks are full.
- */
-async function* read(node: MeshNode, mesh: string, topic: string, options: ReadTopicOptions) {
-  keepersOf(node, mesh, topic);
-  try {
-    // Show the events that are left. The topic's alert tells the operator about the lost events.
-    const all = { mesh, live: false, looks: true, ...options, [DESPITE_LOSS]: true };
-    yield* node.read(topic, all);
-  } catch (error) {
-    if ((error as Error).name !== "TimeoutError") throw error;
-    throw new MeshError(
-      "MESH_E_TIMEOUT",
-      `no keeper of ${topic} sent events within ${SEARCH_MS / 1_000} s; perhaps events of the console's node wait for a keeper`,
-    );
-  }
 }
 
 function eventOf(event: TopicEvent, writer: string | undefined): api.TopicEvents["events"][number] {

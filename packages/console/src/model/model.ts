@@ -8,6 +8,7 @@ import type { MeshNode } from "@meshwork/node";
 import type { IntakeSpan } from "@meshwork/telemetry";
 import type { PastAlert } from "../alerts/alert.js";
 import { AlertTracker } from "../alerts/alert-tracker.js";
+import { EventCharts } from "../charts/event-charts.js";
 import { healthOf } from "../health/cluster-health.js";
 import { type EventInput, EventLog, MAX_EVENTS } from "../history/event-log.js";
 import { FigureHistory, NodeMarks, type PastFigures } from "../history/figure-history.js";
@@ -20,6 +21,7 @@ import type { PastChange } from "../live/member-events.js";
 import { type NodePoller, pollerOf } from "../live/node-poller.js";
 import { CONSOLE_TYPE, runtimeOf } from "../live/node-row.js";
 import { SiteDetails } from "../overview/site-details.js";
+import { TopicChecks } from "../overview/topic-checks.js";
 import { TopicPulses } from "../overview/topic-pulses.js";
 import type { ConsoleClock } from "../ports/clock.js";
 import type { Repairs } from "../ports/repairs.js";
@@ -150,6 +152,8 @@ export class ConsoleModel {
   readonly outages: Outages;
   readonly topics: TopicOverview = new TopicOverview(this);
   readonly pulses: TopicPulses = new TopicPulses(this);
+  readonly checks: TopicChecks = new TopicChecks(this);
+  readonly charts: EventCharts = new EventCharts(this);
   readonly siteDetails: SiteDetails = new SiteDetails(this);
   readonly tables: OpenTables;
   readonly webhook: AlertWebhook | undefined;
@@ -489,6 +493,8 @@ export class ConsoleModel {
       outages: this.outages.size,
       topicChecks: this.poller.size,
       topicPulses: this.pulses.size,
+      completenessChecks: this.checks.size,
+      runningCharts: this.charts.size,
       siteDetails: this.siteDetails.size,
       openTables: this.tables.size,
       ...(this.webhook && { webhookMessages: this.webhook.waiting }),
@@ -503,6 +509,7 @@ export class ConsoleModel {
     this.webhook?.close();
     this.tables.close();
     this.pulses.close();
+    this.checks.close();
     this.siteDetails.close();
     // Under a launcher, all nodes stop together with the console. Resolve the alerts about dead nodes now, so that the
     // console does not show these alerts again after its next start. Without a launcher, the meshes keep running and

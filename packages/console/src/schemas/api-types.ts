@@ -5,6 +5,7 @@
 import type { z } from "@hono/zod-openapi";
 import type * as alerts from "./alert-schemas.js";
 import type * as chaos from "./chaos-schemas.js";
+import type * as charts from "./chart-schemas.js";
 import type * as histories from "./history-schemas.js";
 import type * as overviews from "./overview-schemas.js";
 import type * as people from "./people-schemas.js";
@@ -37,6 +38,9 @@ export type FlowSite = z.infer<typeof overviews.FlowSite>;
 export type TopicPulse = z.infer<typeof overviews.TopicPulse>;
 export type SiteDetail = z.infer<typeof overviews.SiteDetail>;
 export type SeenView = z.infer<typeof schemas.SeenView>;
+export type TopicCheck = z.infer<typeof overviews.TopicCheck>;
+export type ChartQuery = z.infer<typeof charts.ChartQuery>;
+export type EventChart = z.infer<typeof charts.EventChart>;
 export type TopicView = z.infer<typeof topics.TopicView>;
 export type TopicList = z.infer<typeof topics.TopicList>;
 export type TopicActivity = z.infer<typeof topics.TopicActivity>;

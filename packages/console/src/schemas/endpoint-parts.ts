@@ -66,11 +66,11 @@ export const spanParam = <T extends z.ZodType>(ms: T) => orWords(ms, (text) => r
 
 /**
  * A parameter in Unix milliseconds that also takes a moment such as `2026-12-22`. With `isFixed`, it refuses a moment
- * that depends on the present.
+ * that depends on the present. With `isEnd`, a day means its last millisecond.
  */
-export const momentParam = <T extends z.ZodType>(ms: T, { isFixed = false } = {}) =>
+export const momentParam = <T extends z.ZodType>(ms: T, { isFixed = false, isEnd = false } = {}) =>
   orWords(ms, (text) => {
-    const moment = readQueryMoment(text, { nowMs: isFixed ? undefined : Date.now() });
+    const moment = readQueryMoment(text, { nowMs: isFixed ? undefined : Date.now(), isEnd });
     return "wanted" in moment ? moment : moment.atMs;
   });
 

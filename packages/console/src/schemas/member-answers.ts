@@ -23,6 +23,27 @@ const id = z.string().regex(/^[0-9a-f]{1,64}$/);
 
 const ScrubRound = z.object({ ageMs: size });
 
+const Group = z.object({
+  name: z.string().refine(isGroupName),
+  kind: z.enum(["group", "reader"]),
+  done: size,
+  running: size,
+  waiting: size,
+  delayed: size.optional(),
+  failed: size,
+  members: size,
+  idleMs: size,
+  oldestMs: size.optional(),
+  workerNodes: z.array(z.string().max(64)).max(MAX_LISTED).optional(),
+});
+const Outlet = Group.extend({
+  isLate: z.boolean().optional(),
+  lost: size.optional(),
+  sink: z.object({ target: z.string().max(200), node: z.string().max(200) }).optional(),
+  kafka: z.object({ group: z.string().max(200), node: z.string().max(200), isServed: z.boolean() }).optional(),
+});
+const types = z.array(z.string().max(200));
+
 const Topic = z.object({
   topic: z.string().refine((name) => parseKeptName(name) !== undefined),
   kind: z.string().max(50).optional(),
@@ -76,23 +97,11 @@ const Topic = z.object({
     .array(z.object({ name: z.string().max(200), events: size, idleMs: size }))
     .max(MAX_LISTED)
     .optional(),
-  groups: z
-    .array(
-      z.object({
-        name: z.string().refine(isGroupName),
-        kind: z.enum(["group", "reader"]),
-        done: size,
-        running: size,
-        waiting: size,
-        delayed: size.optional(),
-        failed: size,
-        members: size,
-        idleMs: size,
-        oldestMs: size.optional(),
-        workerNodes: z.array(z.string().max(64)).max(MAX_LISTED).optional(),
-      }),
-    )
-    .max(MAX_LISTED)
+  groups: z.array(Group).max(MAX_LISTED).optional(),
+  outlets: z.array(Outlet).max(MAX_LISTED).optional(),
+  terms: z
+    .object({ days: size, isByRule: z.boolean(), deletesWhenFull: z.boolean(), writers: types, readers: types })
+    .partial()
     .optional(),
   kafka: z
     .array(

@@ -1,9 +1,9 @@
 /** Schemas and endpoints of the console's first page, and of the page of one site (docs/how-to/console.md). */
 import { z } from "@hono/zod-openapi";
-import { fails, get } from "./endpoint-parts.js";
+import { fails, get, momentParam, REQUIRED } from "./endpoint-parts.js";
 import { ageMs, count, NodeRef, unknownOr } from "./schema-parts.js";
 import { RosterView, SiteView } from "./site-schemas.js";
-import { TopicView } from "./topic-schemas.js";
+import { TopicView, topic, unixMs } from "./topic-schemas.js";
 
 export const FlowSite = SiteView.extend({
   /** The time since a keeper last got an event of this site in one of the overview's topics. */
@@ -82,6 +82,39 @@ export const Overview = z
   })
   .openapi("Overview");
 
+export const TopicCheck = z
+  .object({
+    /** Null while the first check runs, and after a failed check. */
+    result: unknownOr(
+      z.object({
+        isComplete: z.boolean(),
+        /** True if nobody has some of the events any more, so that waiting does not help. */
+        isLost: z.boolean(),
+        /** The number of expected writers, and how many of them have delivered all events up to the time. */
+        writers: count,
+        complete: count,
+        /** The number of writers and keepers for which the topic waits. `waitsFor` lists up to 100 of them. */
+        awaited: count,
+        waitsFor: z.array(AwaitedSite.extend({ deliveredUntilMs: unknownOr(z.number()) }).openapi("MissingSite")),
+        /** Up to 100 losses, like `EventLoss` of the library, with the names of the nodes. */
+        losses: z.array(
+          z.object({
+            state: z.string(),
+            events: count,
+            fromMs: z.number(),
+            toMs: z.number(),
+            writer: unknownOr(z.string()),
+            mayHave: z.array(z.string()),
+          }),
+        ),
+        ageMs,
+      }),
+    ),
+    /** Why the last check has failed. Null if it has not. */
+    why: unknownOr(z.string()),
+  })
+  .openapi("TopicCheck");
+
 const Period = z.object({ fromMs: z.number(), toMs: z.number() });
 
 export const SiteDetail = z
@@ -147,6 +180,12 @@ export const SiteDetail = z
 
 export const overview = get("/api/overview", Overview, "The sites that need attention, and the important topics", {
   description: "The console answers with what it knows, and asks the keepers for what is outdated. Ask again for more.",
+});
+
+export const topicCheck = get("/api/topics/completeness", TopicCheck, "Whether a topic is complete up to a time", {
+  description: "The console answers within 2 s. If `result` and `why` are both null, repeat the request.",
+  request: { query: z.strictObject({ ...topic, until: momentParam(unixMs, { isEnd: true }).openapi(REQUIRED) }) },
+  ...fails("MESH_E_OVERLOADED"),
 });
 
 export const siteDetail = get("/api/sites/detail", SiteDetail, "One site with its outages, topics and devices", {

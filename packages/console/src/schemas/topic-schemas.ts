@@ -3,6 +3,7 @@ import { z } from "@hono/zod-openapi";
 import { fails, get, momentParam, REQUIRED } from "./endpoint-parts.js";
 import { OPTIONAL_FIELDS } from "./event-fields.js";
 import { count, label, unknownOr } from "./schema-parts.js";
+import { KafkaGroup, KeeperTerms, TopicRule, TopicSink } from "./topic-terms.js";
 
 const TopicArchive = z
   .object({
@@ -24,6 +25,8 @@ const TopicKeeper = z
     bytes: count,
     /** The size above which the keeper deletes the oldest events. Null if there is no limit. */
     maxBytes: unknownOr(count),
+    /** The keeper's other limits. Absent if the keeper's version does not report them. */
+    terms: KeeperTerms.optional(),
     /** The number of events that this keeper lacks: events that another keeper has, and `missing` events. */
     lacks: count,
     /** The number of events that this keeper has lost and not received again. Absent if there are none. */
@@ -141,7 +144,12 @@ export const TopicView = z
     writers: count,
     /** True if a keeper keeps only the newest value of each key, as for a table. Absent otherwise. */
     compacts: z.boolean().optional(),
+    /** The signed rule that applies to the topic, or null if there is none. Only `/api/topics` has this field. */
+    rule: unknownOr(TopicRule).optional(),
     keepers: z.array(TopicKeeper).readonly(),
+    /** Both lists are absent if no running keeper's version reports them. Kafka's groups are also among `readers`. */
+    sinks: z.array(TopicSink).readonly().optional(),
+    kafkaGroups: z.array(KafkaGroup).readonly().optional(),
     /** The writers that have events which have not reached a keeper yet. */
     waiting: z.array(z.object({ name: z.string(), events: count, forMs: count })).readonly(),
     /**
@@ -178,8 +186,8 @@ export const TopicView = z
     /** Groups and named readers, with the largest backlog first. */
     groups: z.array(TopicGroup).readonly(),
     /**
-     * A keeper lists at most 50 groups and named readers. This field is true if a keeper has reached that limit, so
-     * `groups` may be incomplete. Otherwise the field is absent.
+     * A keeper lists at most 50 groups and named readers, and 50 sinks and Kafka groups. This field is true if a keeper
+     * has reached such a limit, so the lists may be incomplete. Otherwise the field is absent.
      */
     areGroupsCut: z.boolean().optional(),
     /** The HTTP clients that have appended since their node started, with the most recently active client first. */
@@ -330,10 +338,11 @@ export const TopicEventBody = z
 /** The number of rows to skip. */
 export const offset = z.coerce.number().int().min(0).max(1_000_000);
 export const topic = { mesh: label, topic: z.string().min(1).max(128) };
-/** Unix time in ms. */
-const since = z.coerce.number().int().min(0).max(Number.MAX_SAFE_INTEGER);
+export const unixMs = z.coerce.number().int().min(0).max(Number.MAX_SAFE_INTEGER);
 /** Selects only events whose text, key or writer contains this string. */
 export const contains = z.string().max(200);
+/** Selects only events with a field that meets this condition, such as `item=tea` or `total>100`. */
+export const where = z.string().min(1).max(400);
 export const key = z.string().min(1).max(1_024);
 export const READ_CODES = [
   "MESH_E_NOT_ADMITTED",
@@ -359,28 +368,34 @@ export const topicActivity = get(
 
 export const topicEvents = get("/api/topics/events", TopicEvents, "Up to 100 events of a topic", {
   description:
-    "Without `since` and `after`: the last ones. `contains` then looks only at the last 10,000 events, or at `last` of them. `/api/topics/search` looks at all.",
+    "Without `since`, `until` and `after`: the last ones. `contains` and `where` then look only at the last 10,000 events, or at `last` of them. `/api/topics/search` looks at all.",
   request: {
     query: z.strictObject({
       ...topic,
-      since: momentParam(since).optional(),
+      key: key.optional(),
+      since: momentParam(unixMs).optional(),
+      until: momentParam(unixMs, { isEnd: true }).optional(),
       /** The `next` position of the previous page. */
       after: z.string().max(8_000).optional(),
       contains: contains.optional(),
+      where: where.optional(),
       last: z.coerce.number().int().min(1).max(10_000).optional(),
     }),
   },
   ...fails(...READ_CODES),
 });
 
-export const topicSearch = get("/api/topics/search", TopicSearch, "The newest 100 events that contain a text", {
+export const topicSearch = get("/api/topics/search", TopicSearch, "The newest 100 events that pass all given filters", {
   description:
-    "Looks at the whole topic, or at its events since a time, and answers after a second at the latest. Repeat the request until `isDone`. A search ends if nobody asks about it for 10 s.",
+    "Looks at the whole topic, or at its events between two times, and answers after a second at the latest. Repeat the request until `isDone`. A search ends if nobody asks about it for 10 s.",
   request: {
     query: z.strictObject({
       ...topic,
-      contains: contains.min(1),
-      since: momentParam(since, { isFixed: true }).optional(),
+      contains: contains.min(1).optional(),
+      where: where.optional(),
+      key: key.optional(),
+      since: momentParam(unixMs, { isFixed: true }).optional(),
+      until: momentParam(unixMs, { isFixed: true, isEnd: true }).optional(),
     }),
   },
   ...fails(...READ_CODES, "MESH_E_OVERLOADED", "MESH_E_UNREACHABLE"),
@@ -411,7 +426,7 @@ export const topicEvent = get("/api/topics/event", TopicEventBody, "One event, a
     query: z.strictObject({
       ...topic,
       id: z.string().min(1).max(200),
-      atMs: since.openapi(REQUIRED),
+      atMs: unixMs.openapi(REQUIRED),
     }),
   },
   ...fails(...READ_CODES, "MESH_E_NO_SUCH_EVENT", "MESH_E_UNREACHABLE"),

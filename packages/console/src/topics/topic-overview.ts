@@ -1,4 +1,5 @@
 /** Builds the list of topics and its totals from the answers in the nodes' statuses. `ConsoleModel` owns this object. */
+import type { MeshNode } from "@meshwork/node";
 import { MAX_FIGURES } from "@meshwork/protocol";
 import type { LiveState } from "../live/live-state.js";
 import type { NodePoller } from "../live/node-poller.js";
@@ -8,6 +9,7 @@ import type * as api from "../schemas/api-types.js";
 import { isLive } from "../schemas/node-states.js";
 import type { Rosters } from "../sites/rosters.js";
 import { currentOf } from "../status/node-status.js";
+import { ruleOf } from "./topic-terms.js";
 import { topicTotals } from "./topic-totals.js";
 import { type TopicsOfNode, topicViews } from "./topic-views.js";
 
@@ -15,6 +17,7 @@ import { type TopicsOfNode, topicViews } from "./topic-views.js";
 const SHARED_MS = 2_000;
 
 interface ModelParts {
+  readonly node: MeshNode;
   readonly clock: ConsoleClock;
   readonly live: LiveState;
   readonly poller: NodePoller;
@@ -31,7 +34,7 @@ export class TopicOverview {
 
   /** Asks the poller to hurry, and lists the topics of the nodes that have answered in time. */
   async list(): Promise<api.TopicList> {
-    const { live, poller, rosters } = this.#model;
+    const { node, live, poller, rosters } = this.#model;
     live.sync();
     const { answered, silent, unasked } = await poller.hurry();
     this.#shared = undefined;
@@ -39,7 +42,8 @@ export class TopicOverview {
     const nameOf = (id: string) => live.find(id).row?.name ?? rosters.leafNameOf(id);
     const cutAt = answers.filter(({ topics }) => topics.length >= MAX_FIGURES.topics).map(({ name }) => name);
     const gaps = { ...(cutAt.length > 0 && { cutAt: cutAt.sort() }), ...(unasked > 0 && { unasked }) };
-    return { topics: topicViews(answers, nameOf), silent, ...gaps };
+    const topics = topicViews(answers, nameOf).map((view) => ({ ...view, rule: ruleOf(node, view) }));
+    return { topics, silent, ...gaps };
   }
 
   /** Lists the topics in the current answers of all live nodes, without asking any node. Undefined without an answer. */

@@ -1,16 +1,17 @@
 /**
- * Searches a topic for events that contain a string. A search continues in the background while clients poll it, and
+ * Searches a topic for events that pass a filter. A search continues in the background while clients poll it, and
  * ends if no client has polled for 10 s.
  *
  * Keepers cannot send events backwards. To find recent matches quickly, a search first reads the last `NEWEST` events,
- * and then the whole topic from the beginning.
+ * and then the whole topic from the beginning. A search with a key filter or a time reads only once.
  *
  * `topicRoutes` owns the searches. At most `MAX_SEARCHES` run at once, and each returns up to `MAX_EVENTS` matches.
  */
-import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
+import { setTimeout as pause } from "node:timers/promises";
 import { MeshError } from "@meshwork/base";
 import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
-import { DESPITE_LOSS } from "@meshwork/protocol";
+import { type EventFilter, eventMatcherOf } from "./event-filter.js";
+import { forEachEvent, LOOKING } from "./topic-reading.js";
 
 export const MAX_EVENTS = 100;
 /**
@@ -19,8 +20,8 @@ export const MAX_EVENTS = 100;
  */
 export const NEWEST = 10_000;
 const MAX_SEARCHES = 4;
-/** A search yields to the event loop after this time, so that the console stays responsive. */
-const TURN_MS = 10;
+
+type Matcher = ReturnType<typeof eventMatcherOf>;
 
 /** Collects the events that a search has found so far. */
 export class FoundEvents {
@@ -29,35 +30,26 @@ export class FoundEvents {
   looked = 0;
   last: TopicEvent | undefined;
 
-  /**
-   * Collects events that match `contains` until the events end or `isEnough` returns true. Yields to the event loop
-   * regularly.
-   */
-  async collect(topic: AsyncIterable<TopicEvent>, contains: string, isEnough: () => boolean): Promise<void> {
-    const sought = contains.toLowerCase();
-    let turnAtMs = performance.now();
-    for await (const event of topic) {
+  /** Collects the events that match, until the events end or `isEnough` returns true. */
+  collect(topic: AsyncIterable<TopicEvent>, matches: Matcher, isEnough: () => boolean): Promise<void> {
+    return forEachEvent(topic, (event) => {
       this.looked += 1;
       this.last = event;
-      const isMatch =
-        sought === "" ||
-        `${event.from.name ?? event.from.id} ${event.key ?? ""} ${event.text()}`.toLowerCase().includes(sought);
-      if (isMatch) this.events.push(event);
+      if (matches(event)) this.events.push(event);
       if (this.events.length > MAX_EVENTS) this.events.shift();
-      if (isEnough()) return;
-      if (performance.now() - turnAtMs < TURN_MS) continue;
-      await nextTurn();
-      turnAtMs = performance.now();
-    }
+      return isEnough() ? "enough" : undefined;
+    });
   }
 }
 
-interface TopicQuestion {
+interface TopicQuestion extends EventFilter {
   readonly mesh: string;
   readonly topic: string;
-  readonly contains: string;
-  /** Limits the search to events since this time. */
+  /** Limits the search to the events that match this key filter. */
+  readonly key?: string | undefined;
+  /** Limit the search to the events between these two times. */
   readonly since?: number | undefined;
+  readonly until?: number | undefined;
 }
 
 interface Search {
@@ -114,7 +106,11 @@ export class TopicSearches {
       throw new MeshError("MESH_E_OVERLOADED", `${MAX_SEARCHES} searches through topics already run`);
     const [newest, others] = [new FoundEvents(), new FoundEvents()];
     const search: Search = { newest, others, askedAtMs: performance.now(), isDone: false, ended: Promise.resolve() };
-    search.ended = this.#run(question, search).finally(() => {
+    const [matches, forgotten] = [eventMatcherOf(question), new AbortController()];
+    // A read with `until` or `key` can pass many events without yielding one, so a timer has to end it.
+    const watch = setInterval(() => this.#isForgotten(search) && forgotten.abort(), this.#times.answerMs).unref();
+    search.ended = this.#run(question, search, matches, forgotten.signal).finally(() => {
+      clearInterval(watch);
       search.isDone = true;
     });
     // Avoid an unhandled rejection. The next request that polls this search receives the error.
@@ -123,11 +119,11 @@ export class TopicSearches {
     return search;
   }
 
-  async #run({ mesh, topic, contains, since }: TopicQuestion, search: Search): Promise<void> {
-    const options = { mesh, live: false, looks: true, [DESPITE_LOSS]: true };
-    const look = (found: FoundEvents, beginning: ReadTopicOptions) =>
-      found.collect(this.#node.read(topic, { ...options, ...beginning }), contains, () => this.#isForgotten(search));
-    if (since !== undefined) return look(search.others, { since });
+  async #run(question: TopicQuestion, search: Search, matches: Matcher, signal: AbortSignal): Promise<void> {
+    const { mesh, topic, key, since, until } = question;
+    const look = (found: FoundEvents, range: ReadTopicOptions) =>
+      found.collect(this.#node.read(topic, { mesh, signal, ...LOOKING, ...range }), matches, () => signal.aborted);
+    if ((since ?? until ?? key) !== undefined) return look(search.others, { since, until, key });
     await look(search.newest, { last: NEWEST });
     if (search.newest.looked === NEWEST && search.newest.events.length < MAX_EVENTS) await look(search.others, {});
   }

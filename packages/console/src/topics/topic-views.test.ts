@@ -141,3 +141,24 @@ test("a topic without a reported kind is internal only if a hub or a group of it
   expect(letters("group", "fraud")).toBe("dead-letters");
   expect([letters("group", "mail"), letters("reader", "fraud")]).toEqual(["ordinary", "ordinary"]);
 });
+
+test("sinks and Kafka's groups are listed once, and are unknown if no keeper's version reports them", () => {
+  const numbers = { kind: "reader", done: 1, running: 0, waiting: 4, failed: 0, members: 1, idleMs: 0 } as const;
+  const kafka = { group: "billing", topic: "sales", node: "m.hub.1", isConstant: true, isServed: true };
+  const outlets = [
+    { ...numbers, name: "sink-a", sink: { target: "db/sales", node: "m.t.a", isFailing: true } },
+    { ...numbers, name: "kafka-b", kafka },
+  ];
+  const old = node("c", { groups: [{ ...numbers, name: "sink-a" }] });
+  expect(view(node("a", { terms: { days: 37 }, outlets }), node("b", { terms: {}, outlets }), old)[0]).toMatchObject({
+    keepers: [
+      { terms: { days: 37 } },
+      { terms: { days: null } },
+      expect.not.objectContaining({ terms: expect.anything() }),
+    ],
+    sinks: [{ target: "db/sales", state: "failing", waiting: 4 }],
+    kafkaGroups: [{ name: "billing", consumers: 1, waiting: 4 }],
+    groups: [],
+  });
+  expect(view(old)[0]).not.toHaveProperty("sinks");
+});

@@ -11,6 +11,7 @@ import {
   type TopicFigures,
 } from "@meshwork/protocol";
 import type { TopicView } from "../schemas/api-types.js";
+import { outletsOf, termsOf } from "./topic-terms.js";
 
 /**
  * The share of events that a keeper may lack and still count as caught up, because the newest events are in transit.
@@ -63,6 +64,7 @@ export function topicViews(
         name: node.name,
         bytes: said.bytes,
         maxBytes: said.maxBytes ?? null,
+        ...termsOf(said),
         damagedFiles: said.damagedFiles,
         lacks: Math.max(events - said.events, said.missing ?? 0),
         ...(said.missing && { missing: said.missing }),
@@ -73,7 +75,8 @@ export function topicViews(
       }),
       readers: readersOf(keepers, named),
       groups: groupsOf(keepers),
-      ...(keepers.some(({ said }) => (said.groups?.length ?? 0) >= MAX_FIGURES.groups) && { areGroupsCut: true }),
+      ...outletsOf(keepers.map(({ said }) => said)),
+      ...(keepers.some(({ said }) => isCut(said.groups) || isCut(said.outlets)) && { areGroupsCut: true }),
       clients: all
         .flatMap(({ node, said: { clients = [] } }) => clients.map((client) => ({ ...client, node: node.name })))
         .sort((one, other) => one.idleMs - other.idleMs),
@@ -84,6 +87,8 @@ export function topicViews(
   });
   return views.sort((one, other) => one.mesh.localeCompare(other.mesh) || one.topic.localeCompare(other.topic));
 }
+
+const isCut = (groups: TopicFigures["groups"] = []): boolean => groups.length >= MAX_FIGURES.groups;
 
 function archiveOf({
   url,
@@ -122,7 +127,10 @@ function groupsOf(keepers: readonly Said[]): TopicView["groups"] {
   // A keeper of an earlier version takes a Kafka group for a named reader. Other keepers list the group among the
   // readers, with the hash of that reader's name as its id.
   const readerIds = new Set(keepers.flatMap(({ said }) => said.readers.map(({ id }) => id)));
+  // A keeper of an earlier version takes a sink for a named reader too.
+  const outlets = new Set(keepers.flatMap(({ said }) => said.outlets?.map(({ name }) => name) ?? []));
   return newestGroups(keepers.map(({ said }) => said.groups ?? []))
+    .filter(({ name, failed }) => failed > 0 || !outlets.has(name))
     .filter(({ name }) => !readerIds.has(createHash("sha256").update(name).digest("hex")))
     .sort((one, other) => other.waiting - one.waiting || one.name.localeCompare(other.name))
     .map((group) => {

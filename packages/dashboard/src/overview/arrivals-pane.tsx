@@ -1,9 +1,8 @@
 /** Charts the events that have reached the keepers within the last day or hour. */
 import type { Overview } from "@meshwork/console/api-types";
-import { clockText } from "../format/texts.js";
 import { useSearchParam } from "../hooks/use-query.js";
-import { BarChart } from "../parts/bar-chart.js";
 import { Pane, Switch } from "../parts/page.js";
+import { TimeChart } from "../parts/time-chart.js";
 import { topicNamer } from "./completeness-pane.js";
 
 const SPANS = {
@@ -22,7 +21,8 @@ export function ArrivalsPane({ overview: { topics, atMs } }: { readonly overview
   const isYoung = known.every(({ hours, minutes }) => sumOf(hours) === sumOf(minutes));
   const span = chosen === "day" || chosen === "hour" ? chosen : isYoung && known.length > 0 ? "hour" : "day";
   const { field, stepMs, each } = SPANS[span];
-  const series = known.map((topic) => ({ name: topic.name, values: topic[field] }));
+  const series = known.map((topic) => ({ name: topic.name, values: topic[field], overall: sumOf(topic[field]) }));
+  const steps = series[0]?.values.length ?? 0;
   const choices = [
     ["day", "Last day"],
     ["hour", "Last hour"],
@@ -36,11 +36,10 @@ export function ArrivalsPane({ overview: { topics, atMs } }: { readonly overview
       {series.length === 0 ? (
         <p className="muted">No keeper has answered yet.</p>
       ) : (
-        <BarChart
+        <TimeChart
           label={`Events in each ${each} of the last ${span}`}
-          {...{ series, stepMs }}
-          fromMs={(Math.floor(atMs / stepMs) - series[0]!.values.length + 1) * stepMs}
-          timeText={(barMs) => clockText(barMs).slice(0, 5)}
+          series={series}
+          edgesMs={Array.from({ length: steps + 1 }, (_, at) => (Math.floor(atMs / stepMs) + 1 - steps + at) * stepMs)}
         />
       )}
     </Pane>

@@ -1,10 +1,11 @@
 /** Shows up to when each important topic is complete, and which sites it waits for. */
 import type { Overview, TopicPulse } from "@meshwork/console/api-types";
+import { reasonText } from "../format/reason-text.js";
 import { capitalized, countedText, rateText, shortName, UNKNOWN, untilText } from "../format/texts.js";
 import { Pane, State } from "../parts/page.js";
 import { routeHash } from "../state/route.js";
 import { topicKey } from "../state/topic-routes.js";
-import { isKeeperMissing, lagsByRoutine, reasonText, yesterdayOf } from "./completeness-words.js";
+import { isKeeperMissing, lagsByRoutine, yesterdayOf } from "./completeness-words.js";
 
 /** Returns a function that formats a topic's name. It includes the mesh if the topics belong to several meshes. */
 export function topicNamer(topics: readonly TopicPulse[]): (pulse: TopicPulse) => string {

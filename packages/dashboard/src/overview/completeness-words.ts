@@ -1,6 +1,6 @@
 /** Pure functions that put the result of a completeness check into words. */
 import type { Overview, TopicPulse } from "@meshwork/console/api-types";
-import { countedText, dayStartMs, shortName, UNKNOWN, untilText, whenText } from "../format/texts.js";
+import { countedText, dayStartMs, shortName, UNKNOWN, untilText } from "../format/texts.js";
 import type { Tone, Total } from "../parts/page.js";
 
 type Completeness = NonNullable<TopicPulse["completeness"]>;
@@ -42,21 +42,4 @@ export function completeTotalOf(pulses: readonly TopicPulse[], nowMs: number): T
     tone !== "good" && (tone ?? false),
     note,
   ];
-}
-
-/** Completes the sentence "Waits for Paris, which …". */
-export function reasonText({ reason, lastContactMs, events }: Completeness["waitsFor"][number], nowMs: number): string {
-  const since = lastContactMs === null ? "" : ` since ${whenText(lastContactMs, nowMs)}`;
-  const reasons: Readonly<Record<string, string>> = {
-    silent: `has been offline${since}`,
-    stopped: `has been shut down${since}`,
-    sending: `still has ${events ? countedText(events, "event") : "events"} to deliver`,
-    "clock-behind": "has a clock that is behind",
-    unknown: "needs an upgrade before it can answer",
-    unlisted: "has written, and is not among the sites",
-    "awaiting-copy": "has events that only a switched-off node may still have",
-    lost: "has written events that nobody has any more",
-    keeper: "is a keeper and has not answered",
-  };
-  return Object.hasOwn(reasons, reason) ? reasons[reason]! : "has not answered yet";
 }

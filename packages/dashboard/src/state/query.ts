@@ -17,10 +17,14 @@ export const MESSAGE_FILTER = ["text", "outcome", "between"] as const;
  */
 export const TRACE_FILTER = ["operation", "kind", "service", "min", "errors", "meshes"] as const;
 
+/** The URL parameters of a chart of events. The API has parameters of the same names. */
+export const CHART_PARAMS = ["key", "where", "field", "stat", "by", "since", "until", "step"] as const;
+
 /** The URL parameters that each view uses. Views that are not listed use none. */
 const KEYS: Partial<Record<Tab, readonly string[]>> = {
   overview: ["span"],
   sites: SITE_FILTER,
+  charts: CHART_PARAMS,
   topology: NODE_FILTER,
   nodes: [...NODE_FILTER, "sort", "view"],
   messages: MESSAGE_FILTER,

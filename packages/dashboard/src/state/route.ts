@@ -4,7 +4,7 @@
  */
 
 /** The operator's pages, in the order of the tab bar. */
-export const MAIN_TABS = ["overview", "sites", "topics", "work", "tables", "devices", "alerts"] as const;
+export const MAIN_TABS = ["overview", "sites", "topics", "charts", "work", "tables", "devices", "alerts"] as const;
 /** These views show the internals of the mesh. They share the tab "Internals". */
 export const INTERNAL_TABS = [
   "topology",

@@ -13,6 +13,11 @@ export interface GroupRef extends TopicRef {
 /** Returns the string that identifies a topic in the page's URL. */
 export const topicKey = ({ mesh, topic }: TopicRef): string => `${mesh}/${topic}`;
 
+export function topicIn(item: string | null): TopicRef | undefined {
+  const [, mesh, topic] = /^([^/]+)\/(.+)$/.exec(item ?? "") ?? [];
+  return mesh === undefined ? undefined : { mesh, topic: topic! };
+}
+
 /**
  * Returns the URL fragment of a group's page. A colon separates the group from the topic, because a topic's name can
  * contain a slash but no colon.

@@ -15,6 +15,13 @@ const HEADS = [{ text: "Appended at", about: "By the writer's clock" }, "Event",
 /** A row shows at most this many characters of an event, because more would not fit. */
 const SHOWN_CHARS = 300;
 
+/** Shows a letter that JSON has escaped as that letter, so that people recognise what they have searched for. */
+const withLetters = (text: string): string =>
+  text.replace(/\\(?:u([\da-f]{4})|\\)/gi, (found, code = "0") => {
+    const sign = String.fromCharCode(Number.parseInt(code, 16));
+    return /[\p{L}\p{M}\p{Sc}°]/u.test(sign) ? sign : found;
+  });
+
 export interface EventTableProps {
   readonly mesh: string;
   readonly topic: string;
@@ -61,7 +68,7 @@ export function EventTable({ mesh, topic, events, receivedAtMs }: EventTableProp
                   {isBinary(text) ? (
                     <i>binary</i>
                   ) : (
-                    text.slice(0, SHOWN_CHARS) || <i>{event.isDeletion ? "deleted" : "empty"}</i>
+                    withLetters(text.slice(0, SHOWN_CHARS)) || <i>{event.isDeletion ? "deleted" : "empty"}</i>
                   )}
                 </button>
                 {typeof error === "string" && (

@@ -1,6 +1,6 @@
 /**
- * Queries the console for the events of a topic: the latest events, the events since a time, or the events that contain
- * a string. A search continues until it has scanned the whole topic. In follow mode, the page polls for the latest
+ * Queries the console for the events of a topic: the latest events, the events of a period, or the events that pass a
+ * filter. A search continues until it has scanned the whole topic. In follow mode, the page polls for the latest
  * events.
  */
 import type { TopicEvents } from "@meshwork/console/api-types";
@@ -23,8 +23,11 @@ const NONE: TopicEvents["events"] = [];
 export interface TopicQuestion {
   readonly mesh: string;
   readonly topic: string;
-  readonly since?: number;
-  readonly contains?: string;
+  readonly since?: number | undefined;
+  readonly until?: number | undefined;
+  readonly key?: string | undefined;
+  readonly contains?: string | undefined;
+  readonly where?: string | undefined;
   readonly after?: string;
 }
 
@@ -44,14 +47,13 @@ export interface TopicAnswer {
 }
 
 export function useTopicEvents(question: TopicQuestion, isFollowing: boolean, isStopped: boolean): TopicAnswer {
-  const { mesh, topic, since, contains } = question;
-  const isSearch = contains !== undefined && !isFollowing;
-  const last = contains === undefined ? {} : { last: FOLLOWED_LAST };
-  const query = isFollowing ? { mesh, topic, contains, ...last } : question;
+  const { after, ...sought } = question;
+  const { since, until, ...filter } = sought;
+  const hasFilter = (filter.contains ?? filter.where) !== undefined;
+  const isSearch = hasFilter && !isFollowing;
+  const query = isFollowing ? { ...filter, ...(hasFilter && { last: FOLLOWED_LAST }) } : question;
   const list = useApi(isSearch ? null : targetOf("GET /api/topics/events", { query }));
-  const search = useApi(
-    isSearch ? targetOf("GET /api/topics/search", { query: { mesh, topic, contains, since } }) : null,
-  );
+  const search = useApi(isSearch ? targetOf("GET /api/topics/search", { query: sought }) : null);
 
   const { data: found, refresh: searchOn } = search;
   useEffect(() => {
@@ -70,7 +72,7 @@ export function useTopicEvents(question: TopicQuestion, isFollowing: boolean, is
   const listed = list.data?.events;
   if (key === null || held.current.key !== key) held.current = { key, events: NONE };
   if (key !== null && listed !== undefined)
-    held.current = { key, events: followed(held.current.events, listed, contains !== undefined) };
+    held.current = { key, events: followed(held.current.events, listed, hasFilter) };
 
   if (isSearch) {
     const { receivedAtMs, failure } = search;

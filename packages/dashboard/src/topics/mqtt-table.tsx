@@ -4,14 +4,18 @@
  */
 import type { TopicView } from "@meshwork/console/api-types";
 import { ageText, countText } from "../format/texts.js";
+import { ChartLink } from "../parts/chart-link.js";
 import { State } from "../parts/page.js";
 import "../styles/topics.css";
 import { Section } from "../parts/section.js";
 import { NodeName } from "../parts/texts.js";
+import type { TopicRef } from "../state/topic-routes.js";
 import { num, Table } from "../tables/table.js";
 
-type Clients = NonNullable<TopicView["mqtt"]>;
-type Client = Clients["clients"][number];
+type Hubs = NonNullable<TopicView["mqtt"]>;
+/** `storedIn` is the topic in which the client's hub stores its messages. */
+type Client = Hubs["clients"][number] & { readonly storedIn?: TopicRef };
+type Clients = Omit<Hubs, "clients"> & { readonly clients: readonly Client[] };
 
 const HEADS = [
   { text: "Client", about: "Its id, and the user name if it has logged in" },
@@ -28,7 +32,9 @@ export function mqttOf(topics: readonly TopicView[]): Clients {
   return {
     connected: all.reduce((sum, { connected }) => sum + connected, 0),
     away: all.reduce((sum, { away }) => sum + away, 0),
-    clients: all.flatMap(({ clients }) => clients),
+    clients: topics.flatMap(
+      ({ mesh, topic, mqtt }) => mqtt?.clients.map((each) => ({ ...each, storedIn: { mesh, topic } })) ?? [],
+    ),
   };
 }
 
@@ -91,7 +97,7 @@ export function MqttClients({ all }: { readonly all: Clients }) {
             <td data-label="newest" className="wrap">
               {client.topic !== null && (
                 <>
-                  <bdi>{client.topic}</bdi>, {ageText(client.idleMs)} ago
+                  <ChartLink topic={client.storedIn} eventKey={client.topic} />, {ageText(client.idleMs)} ago
                 </>
               )}
             </td>

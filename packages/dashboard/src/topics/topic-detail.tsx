@@ -6,12 +6,14 @@ import { LinkedText, NodeName } from "../parts/texts.js";
 import { NumberCell, num, Table } from "../tables/table.js";
 import { ArchiveTable, archiveTroublesOf } from "./archive-table.js";
 import { GroupTable, groupRowsOf, standsStill } from "./group-table.js";
+import { KafkaGroupTable, outletTroublesOf, SinkTable } from "./outlet-tables.js";
+import { keptText } from "./topic-terms.js";
 import { GroupsCutNote } from "./use-topics.js";
 
 const KEEPERS = [
   "Keeper",
   num("Stored"),
-  num("Limit"),
+  { text: "Keeps", about: "The limits at which this keeper deletes events" },
   num("To fetch", "Events that another keeper has, or that this keeper has lost"),
   num("Damaged files"),
 ];
@@ -37,7 +39,10 @@ export interface TopicDetailProps {
 }
 
 export function TopicDetail({ topic, activity, nowMs, onChange }: TopicDetailProps) {
-  const { keepers, waiting, readers, groups, forks } = topic;
+  const { keepers, waiting, groups, forks, sinks = [], kafkaGroups = [] } = topic;
+  const readers = topic.readers.filter(
+    ({ client }) => !kafkaGroups.some(({ name, node }) => client?.name === `Kafka/${name}` && client.node === node),
+  );
   return (
     <div className="stack">
       <h3>Keepers</h3>
@@ -49,16 +54,22 @@ export function TopicDetail({ topic, activity, nowMs, onChange }: TopicDetailPro
           </code>
         </p>
       ) : (
-        <Table heads={KEEPERS} className="named" testId="topic-keepers">
-          {keepers.map(({ name, bytes, maxBytes, lacks, damagedFiles }) => (
-            <tr key={name}>
+        <Table heads={KEEPERS} className="stacked" testId="topic-keepers">
+          {keepers.map((keeper) => (
+            <tr key={keeper.name}>
               <td>
-                <NodeName name={name} />
+                <NodeName name={keeper.name} />
               </td>
-              <td className="num">{bytesText(bytes)}</td>
-              <td className="num">{maxBytes === null ? "none" : bytesText(maxBytes)}</td>
-              <td className={lacks > 0 ? "num warn" : "num"}>{countText(lacks)}</td>
-              <td className={damagedFiles > 0 ? "num warn" : "num"}>{countText(damagedFiles)}</td>
+              <NumberCell label="stored">{bytesText(keeper.bytes)}</NumberCell>
+              <td className="wrap" data-label="keeps">
+                {keptText(keeper, topic.rule)}
+              </td>
+              <NumberCell label="to fetch" warns={keeper.lacks > 0}>
+                {countText(keeper.lacks)}
+              </NumberCell>
+              <NumberCell label="damaged files" warns={keeper.damagedFiles > 0}>
+                {countText(keeper.damagedFiles)}
+              </NumberCell>
             </tr>
           ))}
         </Table>
@@ -81,6 +92,8 @@ export function TopicDetail({ topic, activity, nowMs, onChange }: TopicDetailPro
       {groups.length > 0 && <h3>Groups and named readers</h3>}
       {groups.length > 0 && <GroupTable rows={groupRowsOf([topic])} onChange={onChange} />}
       <GroupsCutNote topics={[topic]} />
+      <SinkTable topic={topic} sinks={sinks} />
+      <KafkaGroupTable groups={kafkaGroups} />
       {readers.length > 0 && <h3>Readers</h3>}
       {readers.length > 0 && (
         <Table heads={READERS} className="stacked" testId="topic-readers">
@@ -130,12 +143,13 @@ export function TopicDetail({ topic, activity, nowMs, onChange }: TopicDetailPro
 }
 
 /**
- * Shows a topic's problems in words. If a group has failed events, the state is red, like the alert about those events.
+ * Shows a topic's problems in words. If events have failed or a sink fails, the state is red, like their alerts.
  */
 export function TopicState({ topic }: { readonly topic: TopicView }) {
   const troubles = troublesOf(topic);
   if (troubles.length === 0) return <State tone="good">in sync</State>;
-  return <State tone={topic.groups.some(({ failed }) => failed > 0) ? "bad" : "warn"}>{troubles.join("; ")}</State>;
+  const isBad = topic.groups.some(({ failed }) => failed > 0) || topic.sinks?.some(({ state }) => state === "failing");
+  return <State tone={isBad ? "bad" : "warn"}>{troubles.join("; ")}</State>;
 }
 
 const takenBy = (activity: TopicActivity | null, reader: string): TopicActivity["events"] =>
@@ -211,7 +225,7 @@ export function readerState(reader: Reader): string {
   return isBehind(reader) ? "behind" : "in time";
 }
 
-export function troublesOf({ keepers, waiting, readers, groups, forks }: TopicView): string[] {
+export function troublesOf({ keepers, waiting, readers, groups, forks, sinks = [] }: TopicView): string[] {
   const waitingEvents = waiting.reduce((sum, { events }) => sum + events, 0);
   const slow = readers.filter((reader) => !reader.isLate && isBehind(reader)).length;
   const failed = groups.reduce((sum, group) => sum + group.failed, 0);
@@ -230,6 +244,7 @@ export function troublesOf({ keepers, waiting, readers, groups, forks }: TopicVi
     told(failed, "event has failed", "events have failed"),
     damaged > 0 ? `damaged files at ${damaged} ${damaged === 1 ? "keeper" : "keepers"}` : "",
     ...archiveTroublesOf(keepers),
+    ...outletTroublesOf(sinks),
     forks.length > 0 ? `branches of ${countText(forks.length)}` : "",
   ].filter((text) => text !== "");
 }

@@ -1,21 +1,38 @@
-/** Shows a topic's latest events, its events since a time, or its events that contain a string. */
+/** Shows a topic's latest events, the events of a period, or the events that pass a filter. */
+import { readMoment, TimeZone } from "@meshwork/base";
 import type { TopicView } from "@meshwork/console/api-types";
 import { useState } from "react";
-import { countText, localTime, minuteText } from "../format/texts.js";
+import { countText, minuteText } from "../format/texts.js";
 import { TextInput } from "../parts/fields.js";
 import { Empty, FailureNote, Section } from "../parts/section.js";
 import { EventTable } from "../topic-events/event-table.js";
+import { FILTER_FIELDS } from "../topic-events/filter-fields.js";
 import { KeyTable } from "../topic-events/key-table.js";
 import { type TopicAnswer, type TopicQuestion, useTopicEvents } from "../topic-events/use-topic-events.js";
 
-const TEN_MINUTES_MS = 600_000;
 /** A search returns at most this many events. */
 const MAX_FOUND = 100;
 
+const NOTHING_TYPED = { contains: "", where: "", key: "", since: "", until: "" };
+type Typed = typeof NOTHING_TYPED;
+
+/** Returns the filter of a question, or a message if a moment cannot be read. Moments are in the user's time zone. */
+function filterOf(typed: Typed): Omit<TopicQuestion, "mesh" | "topic"> | string {
+  const times: { since?: number; until?: number } = {};
+  for (const name of ["since", "until"] as const) {
+    if (typed[name].trim() === "") continue;
+    const moment = readMoment(typed[name], { nowMs: Date.now(), zone: TimeZone.local(), isEnd: name === "until" });
+    if ("wanted" in moment) return `“${FILTER_FIELDS[name].label}” must be ${moment.wanted}.`;
+    times[name] = moment.atMs;
+  }
+  const [where, key] = [typed.where, typed.key].map((text) => text.trim() || undefined);
+  return { ...times, contains: typed.contains || undefined, where, key };
+}
+
 export function TopicEventsSection({ view }: { readonly view: TopicView }) {
   const { mesh, topic } = view;
-  const [since, setSince] = useState("");
-  const [contains, setContains] = useState("");
+  const [typed, setTyped] = useState(NOTHING_TYPED);
+  const [mistake, setMistake] = useState("");
   const [question, setQuestion] = useState<TopicQuestion>({ mesh, topic });
   const [isFollowing, setFollowing] = useState(false);
   const [isStopped, setStopped] = useState(false);
@@ -23,10 +40,11 @@ export function TopicEventsSection({ view }: { readonly view: TopicView }) {
   const answer = useTopicEvents(question, isFollowing, isStopped);
   const { events, receivedAtMs, failure, next, search } = answer;
   const isSearching = search?.isDone === false && !isStopped;
-  const read = (from: string, follows = false) => {
-    const sinceMs = Date.parse(from);
-    setSince(from);
-    const filter = { ...(Number.isFinite(sinceMs) && { since: sinceMs }), ...(contains !== "" && { contains }) };
+  const read = (change: Partial<Typed> = {}, follows = false) => {
+    const filter = filterOf({ ...typed, ...change });
+    setTyped({ ...typed, ...change });
+    setMistake(typeof filter === "string" ? filter : "");
+    if (typeof filter === "string") return;
     setQuestion({ mesh, topic, ...filter });
     setFollowing(follows);
     setStopped(false);
@@ -56,36 +74,31 @@ export function TopicEventsSection({ view }: { readonly view: TopicView }) {
         className="row controls"
         onSubmit={(event) => {
           event.preventDefault();
-          read(since);
+          read();
         }}
       >
-        <TextInput
-          label="from"
-          type="datetime-local"
-          step="1"
-          value={since}
-          onText={setSince}
-          data-testid="topic-since"
-        />
-        <TextInput
-          label="with"
-          value={contains}
-          placeholder="text, key or writer"
-          maxLength={200}
-          onText={setContains}
-          data-testid="topic-contains"
-        />
+        <div className="filter-fields">
+          {(Object.keys(typed) as (keyof Typed)[]).map((name) => (
+            <TextInput
+              key={name}
+              {...FILTER_FIELDS[name]}
+              value={typed[name]}
+              onText={(text) => setTyped({ ...typed, [name]: text })}
+              data-testid={`topic-${name}`}
+            />
+          ))}
+        </div>
         <button type="submit" data-testid="topic-read">
           Read
         </button>
-        <button type="button" onClick={() => read(localTime(Date.now() - TEN_MINUTES_MS))} data-testid="topic-minutes">
+        <button type="button" onClick={() => read({ since: "10m", until: "" })} data-testid="topic-minutes">
           10 minutes ago
         </button>
         <button
           type="button"
           aria-pressed={isFollowing}
           title="Shows new events as they arrive"
-          onClick={() => read("", !isFollowing)}
+          onClick={() => read({ since: "", until: "" }, !isFollowing)}
           data-testid="topic-follow"
         >
           Follow
@@ -104,6 +117,11 @@ export function TopicEventsSection({ view }: { readonly view: TopicView }) {
           {events !== null && <Looked events={events.length} search={search} isSearching={isSearching} />}
         </span>
       </form>
+      {mistake !== "" && (
+        <p className="failure" role="alert">
+          {mistake}
+        </p>
+      )}
       <FailureNote failure={failure} what="Could not read the topic" />
       {events === null && failure === null && <Empty title="Reading…" />}
       {events?.length === 0 && (

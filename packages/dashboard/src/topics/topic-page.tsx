@@ -6,6 +6,8 @@ import { PageHead, Totals } from "../parts/page.js";
 import { Empty } from "../parts/section.js";
 import { routeHash } from "../state/route.js";
 import { topicKey } from "../state/topic-routes.js";
+import { TermsPane } from "./terms-pane.js";
+import { TopicCheckPane } from "./topic-check-pane.js";
 import { TopicDetail, TopicState } from "./topic-detail.js";
 import { TopicEventsSection } from "./topic-events.js";
 import { storedBytes, sumOf } from "./topic-kinds.js";
@@ -28,6 +30,9 @@ export function TopicPage({ item, topics }: { readonly item: string; readonly to
         about={topic && <TopicState topic={topic} />}
       >
         <TopicsAge topics={topics} />
+        <a className="button-link" href={routeHash("charts", item)} data-testid="topic-chart">
+          Chart
+        </a>
       </PageHead>
       <TopicsNotes topics={topics} />
       {topic === undefined && topics.data !== null && (
@@ -45,6 +50,10 @@ export function TopicPage({ item, topics }: { readonly item: string; readonly to
               ["without a copy", countText(waiting), waiting > 0 && "warn"],
             ]}
           />
+          <div className="panes topic-panes">
+            {topic.kind === "ordinary" && !topic.topic.startsWith("@") && <TopicCheckPane topic={topic} />}
+            <TermsPane topic={topic} />
+          </div>
           <div className="section">
             <TopicDetail topic={topic} activity={activity.data} nowMs={Date.now()} onChange={topics.refresh} />
           </div>

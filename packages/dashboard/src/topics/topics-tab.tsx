@@ -12,6 +12,7 @@ import { NumberCell, num, Table } from "../tables/table.js";
 import { TopicState, troublesOf } from "./topic-detail.js";
 import { isInternal, storedBytes, sumOf } from "./topic-kinds.js";
 import { TopicPage } from "./topic-page.js";
+import { briefKeptText } from "./topic-terms.js";
 import { namerOf, TopicsAge, TopicsNotes, useTopics } from "./use-topics.js";
 
 export function TopicsTab({ item }: TabProps) {
@@ -42,6 +43,7 @@ const HEADS = [
   num("Writers"),
   num("Keepers", "Nodes that store the events of all writers"),
   num("Stored", "Reported by the keeper with the most events"),
+  { text: "Kept for", about: "The longest time for which a keeper keeps events" },
   num("Readers", "Groups, named readers, and nodes that have read within the last week"),
   "State",
 ];
@@ -98,6 +100,7 @@ function TopicList({ all }: { readonly all: readonly TopicView[] }) {
               <NumberCell label="writers">{countText(topic.writers)}</NumberCell>
               <NumberCell label="keepers">{countText(topic.keepers.length)}</NumberCell>
               <NumberCell label="stored">{bytesText(storedBytes(topic))}</NumberCell>
+              <td data-label="kept for">{briefKeptText(topic)}</td>
               <NumberCell label="readers">{countText(topic.readers.length + topic.groups.length)}</NumberCell>
               <td className="wrap">
                 <TopicState topic={topic} />

@@ -67,8 +67,8 @@ export function GroupsCutNote({ topics }: { readonly topics: TopicList["topics"]
   if (names.length === 0) return null;
   return (
     <p className="note" data-testid="groups-cut">
-      A keeper reports at most 50 groups and named readers of a topic, so some of {names.join(", ")} may be missing
-      here.
+      A keeper reports at most 50 groups and named readers of a topic, and 50 sinks and Kafka groups, so some of{" "}
+      {names.join(", ")} may be missing here.
     </p>
   );
 }

@@ -1,0 +1,141 @@
+/** Tests which events the filters take, and what a chart makes of them. */
+import type { TopicEvent } from "@meshwork/node";
+import { expect, test } from "vitest";
+import type { ChartQuery } from "../schemas/api-types.js";
+import { conditionOf } from "../topics/event-filter.js";
+import { bodyValueOf, numberOf, numbersIn, valuesAt } from "../topics/event-values.js";
+import { matcherOf } from "../topics/pages.js";
+import { chartPlanOf } from "./chart-plan.js";
+import { EventCharts } from "./event-charts.js";
+
+const HOUR_MS = 3_600_000;
+const NOW_MS = Date.parse("2026-10-26T12:20Z");
+const sales = { mesh: "shop", topic: "sales" };
+
+test.each([
+  ["Brötchen", String.raw`{"item": "Br\u00f6tchen"}`],
+  ["BRÖTCHEN", String.raw`12:00 sold {"item": "Bro\u0308tchen"`],
+  ["Brötchen", String.raw`{"payload": "{\"item\": \"Br\\u00F6tchen\"}"}`],
+  ["🥐 a/b", String.raw`"\ud83e\udd50 a\/b"`],
+  [String.raw`C:\new`, String.raw`C:\new`],
+  [String.raw`\u00f6`, String.raw`"\u00f6"`],
+])("a search finds %s in %s", (sought, body) => {
+  expect([matcherOf(sought)(body), matcherOf(`${sought}x`)(body)]).toEqual([true, false]);
+});
+
+test("a condition compares one field", () => {
+  const body = String.raw`{"id":17,"big":12345678901234567890,"item":"Br\u00f6tchen","total":"3.50","paid":true,
+    "day":"2026-12-22","log.level":"warn","lines":[{"n":1},{"n":5}],"tags":["a","b"],"none":null,"t":NaN}`;
+  const met = `id=17; id == 17.0; id!=1; big=12345678901234567890; item="brötchen"; item~röt; total=3.5; total>3;
+    total<=3,5; paid=true; day>=2026-12-01; log.level=warn; lines.n=5; $.lines[0].n=1; tags=b; none=null`;
+  const unmet =
+    "id=1; id!=17; big=12345678901234567891; item=Bröt; total>10; lines.0.n=5; tags!=a; x!=1; toString~f; t>0";
+  expect(`${met};${unmet}`.split(";").filter((where) => conditionOf(where)(body))).toEqual(met.split(";"));
+  expect(["8.5", "7", "hot"].map(conditionOf(">8"))).toEqual([true, false, false]);
+  expect(() => conditionOf("tea")).toThrow("such as item=tea");
+});
+
+test("a device's message is a number as people would read it", () => {
+  const numbers = {
+    "4": 4,
+    " -18.5\r\n": -18.5,
+    "+04": 4,
+    "4,5": 4.5,
+    "21.5 °C": 21.5,
+    "55%": 55,
+    "7\0": 7,
+    '"1e3"': 1e3,
+    "\uFEFFON": 1,
+  };
+  for (const [body, number] of Object.entries(numbers)) expect(numberOf(bodyValueOf(body)), body).toBe(number);
+  for (const body of ["", "nan", "1,500", "2026-12-22", "12 Main St", "0x10", "1e999", "{", "[]"])
+    expect(numberOf(bodyValueOf(body)), body).toBeUndefined();
+});
+
+test("each offered field leads to its number", () => {
+  const body = { a: { b: 1 }, "c.d": "2", lines: [{ price: 3 }], at: [4, 5], name: "tea", "": 6 };
+  const fields = [...numbersIn(body)];
+  expect(Object.fromEntries(fields)).toEqual({ "a.b": 1, "c.d": 2, "lines.price": 3, "at.0": 4, "at.1": 5 });
+  for (const [path, number] of fields) expect(valuesAt(body, path).map(numberOf)).toEqual([number]);
+});
+
+test("steps begin at round times of the user's zone", () => {
+  const edges = (query: Partial<ChartQuery>) => chartPlanOf({ ...sales, ...query }, NOW_MS).edgesMs;
+  const days = edges({ since: "2026-10-24", step: 24 * HOUR_MS, zone: "Europe/Berlin" });
+  expect(days.map((atMs) => new Date(atMs).toJSON().slice(8, 13))).toEqual(["23T22", "24T22", "25T23", "26T23"]);
+  expect(edges({ since: "yesterday", until: "yesterday", zone: "Europe/Berlin" })).toHaveLength(26);
+  expect(edges({ zone: "Asia/Kolkata" })[0]).toBe(Date.parse("2026-10-25T11:30Z"));
+  for (const query of [
+    { step: 1_000 },
+    { since: "tomorrow" },
+    { zone: "Mars" },
+    { stat: "sum" },
+    { until: "x" },
+  ] as const)
+    expect(() => edges(query)).toThrow(`${"stat" in query ? "field" : Object.keys(query)[0]}: `);
+});
+
+type Stored = readonly [hoursAgo: number, key: string, body: string];
+
+function chartsOf(stored: Iterable<Stored>, limits = {}) {
+  async function* read(_: string, { signal }: { signal: AbortSignal }) {
+    for (const [hoursAgo, key, body] of stored) {
+      signal.throwIfAborted();
+      const event = { time: NOW_MS - hoursAgo * HOUR_MS, key, body: Buffer.from(body), text: () => body, missed: 0 };
+      yield { ...event, from: { id: "a" } } as TopicEvent;
+    }
+  }
+  const node = { read, directory: { entries: () => [{ record: { keeps: ["sales"] } }] } };
+  const parts = { node, clock: { wallMs: () => NOW_MS, nowMs: () => 0 } } as never;
+  const charts = new EventCharts(parts, { events: 1e9, bytes: 1e9, timeMs: 600_000, ...limits });
+  return (query: Partial<ChartQuery> = {}) =>
+    charts.of({ ...sales, since: "2h", step: HOUR_MS, ...query }, new AbortController().signal);
+}
+
+test("a chart puts a late event into its own step, and counts the events without a number", async () => {
+  const chart = chartsOf([
+    [0, "a", '{"t":0.1}'],
+    [0, "b", '{"t":-4}'],
+    [2, "a", '{"t":5}'],
+    [0, "a", '{"t":0.2}'],
+    [0, "a", "offline"],
+    [-5, "a", '{"t":99}'],
+  ]);
+  expect(await chart()).toMatchObject({
+    series: [{ values: [1, null, 4] }],
+    fields: [{ name: "t" }],
+    keys: ["a", "b"],
+  });
+  expect(await chart({ field: "t" })).toMatchObject({
+    series: [
+      { name: "a", values: [5, null, 0.15] },
+      { name: "b", values: [null, null, -4] },
+    ],
+    ...{ events: 5, withoutNumber: 1, limit: null },
+  });
+  for (const [stat, overall] of Object.entries({ sum: 1.3, min: -4, max: 5, count: 4 }))
+    expect((await chart({ field: "t", by: "none", stat: stat as "sum" })).series).toMatchObject([{ overall }]);
+  expect((await chart({ until: "1h" })).events).toBe(1);
+});
+
+test("the series that a chart cannot show are combined, so that the total stays right", async () => {
+  const stored = Array.from({ length: 300 }, (_, n): Stored => [0, `k${n}`, "2"]);
+  const { series, keys } = await chartsOf(stored)({ field: ".", stat: "sum", by: "key" });
+  expect([series.length, keys.length]).toEqual([9, 200]);
+  expect(series.at(-1)).toMatchObject({ isOthers: true, overall: 2 * 292 });
+});
+
+test("a chart ends at each of its limits, and says so only if events are left", async () => {
+  const three = [2, 1, 0].map((hoursAgo): Stored => [hoursAgo, "a", "10"]);
+  const cut = { events: 2, read: { untilMs: NOW_MS - HOUR_MS } };
+  expect(await chartsOf(three, { events: 2 })()).toMatchObject({ limit: "events", ...cut });
+  expect(await chartsOf(three, { bytes: 4 })()).toMatchObject({ limit: "bytes", ...cut });
+  expect(await chartsOf(three, { events: 3 })()).toMatchObject({ limit: null });
+  function* endless() {
+    for (;;) yield three[0]!;
+  }
+  const chart = chartsOf({ [Symbol.iterator]: endless }, { timeMs: 1 });
+  const running = Promise.all([chart(), chart(), chart(), chart()]);
+  await expect(chart()).rejects.toMatchObject({ code: "MESH_E_OVERLOADED" });
+  expect((await running).map(({ limit }) => limit)).toEqual(["time", "time", "time", "time"]);
+});

@@ -1,0 +1,83 @@
+/**
+ * Reads the events of a chart from the keepers, within limits. The keepers apply the key filter and the beginning of
+ * the period. A chart then reads to the end of the topic, because a site that was offline delivers its events late.
+ *
+ * `ConsoleModel` owns this object. At most `MAX_RUNNING` charts are read at a time, and each read ends with its request.
+ */
+import { MeshError } from "@meshwork/base";
+import type { MeshNode } from "@meshwork/node";
+import type { LiveState } from "../live/live-state.js";
+import type { ConsoleClock } from "../ports/clock.js";
+import type { ChartQuery, EventChart } from "../schemas/api-types.js";
+import type { Rosters } from "../sites/rosters.js";
+import { forEachEvent, lookAt, READ_MS } from "../topics/topic-reading.js";
+import { ChartFigures } from "./chart-figures.js";
+import { chartPlanOf } from "./chart-plan.js";
+
+const MAX_RUNNING = 4;
+const LIMITS = { events: 500_000, bytes: 100e6, timeMs: READ_MS };
+
+interface ChartParts {
+  readonly node: MeshNode;
+  readonly clock: ConsoleClock;
+  readonly live: Pick<LiveState, "find">;
+  readonly rosters: Pick<Rosters, "siteOf">;
+}
+
+export class EventCharts {
+  readonly #parts: ChartParts;
+  readonly #limits: typeof LIMITS;
+  #running = 0;
+
+  constructor(parts: ChartParts, limits = LIMITS) {
+    this.#parts = parts;
+    this.#limits = limits;
+  }
+
+  get size(): number {
+    return this.#running;
+  }
+
+  async of(query: ChartQuery, request: AbortSignal): Promise<EventChart> {
+    if (this.#running >= MAX_RUNNING)
+      throw new MeshError("MESH_E_OVERLOADED", `the console is already reading ${MAX_RUNNING} charts`);
+    this.#running++;
+    try {
+      return await this.#read(query, request);
+    } finally {
+      this.#running--;
+    }
+  }
+
+  async #read(query: ChartQuery, request: AbortSignal): Promise<EventChart> {
+    const { node, clock, live, rosters } = this.#parts;
+    const [atMs, beganMs] = [Math.floor(clock.wallMs()), clock.nowMs()];
+    const plan = chartPlanOf(query, atMs);
+    const { stat, by, stepMs, edgesMs, untilMs, isMet } = plan;
+    const figures = new ChartFigures(plan);
+    const read = { events: 0, bytes: 0, missed: 0, untilMs: edgesMs[0]! };
+    let limit: EventChart["limit"] = null;
+    const timeout = AbortSignal.timeout(this.#limits.timeMs);
+    // The option `until` would hide the later events that the read passes, but they count towards the limits.
+    const options = { since: Math.max(0, edgesMs[0]!), key: query.key, signal: AbortSignal.any([timeout, request]) };
+    await forEachEvent(lookAt(node, query, options), (event) => {
+      limit = read.events >= this.#limits.events ? "events" : read.bytes >= this.#limits.bytes ? "bytes" : null;
+      if (limit !== null) return "enough";
+      const { time, body, missed, isDeletion } = event;
+      read.events++;
+      read.bytes += body.length;
+      if (time <= atMs) read.untilMs = Math.max(read.untilMs, time);
+      if (time < edgesMs[0]! || time > untilMs) return;
+      read.missed += missed;
+      if (!isDeletion && (isMet?.(event.text()) ?? true)) figures.add(event);
+    }).catch((error: unknown) => {
+      if (!timeout.aborted || read.events === 0) throw error;
+    });
+    if (timeout.aborted) limit ??= "time";
+    const nameOf = (id: string) => live.find(id).row?.name ?? rosters.siteOf(id)?.name ?? id;
+    return {
+      ...{ atMs, stat, by, stepMs, edgesMs, untilMs, limit, ...figures.figures(nameOf) },
+      read: { ...read, durationMs: Math.round(clock.nowMs() - beganMs) },
+    };
+  }
+}

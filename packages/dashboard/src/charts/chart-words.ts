@@ -1,0 +1,68 @@
+/** Pure functions that put a chart into words, above all what it leaves out. */
+import type { EventChart, TopicView } from "@meshwork/console/api-types";
+import { bytesText, capitalized, countedText, countText, whenText } from "../format/texts.js";
+import type { CHART_PARAMS } from "../state/query.js";
+import { keptDaysOf } from "../topics/topic-terms.js";
+
+export type Choices = Readonly<Record<(typeof CHART_PARAMS)[number], string>>;
+
+export const STATS = { average: "average", min: "minimum", max: "maximum", sum: "sum", count: "count" } as const;
+const DAY_MS = 86_400_000;
+const UNITS = { week: 7 * DAY_MS, day: DAY_MS, hour: 3_600_000, minute: 60_000, second: 1_000 };
+
+export const RECENT_MS = { "10m": 10 * UNITS.minute, "1h": UNITS.hour, "3h": 3 * UNITS.hour, "1d": DAY_MS };
+
+export const fieldText = (field: string): string => (field === "." ? "the whole message" : field);
+
+export function spanText(ms: number): string {
+  const [unit, unitMs] = Object.entries(UNITS).find(([, each]) => ms % each === 0) ?? ["second", UNITS.second];
+  return countedText(ms / unitMs, unit);
+}
+
+export function titleOf({ stat, stepMs }: EventChart, field: string): string {
+  const span = spanText(stepMs);
+  const what = field === "" ? "Events" : `${capitalized(STATS[stat])} of ${fieldText(field)}`;
+  return `${what} per ${span.startsWith("1 ") ? span.slice(2) : span}`;
+}
+
+/** If all values of a chart that ends now are recent, returns a much shorter period that contains them. */
+export function recentSpanOf({ series, edgesMs, atMs, untilMs }: EventChart): keyof typeof RECENT_MS | undefined {
+  const firstMs = edgesMs.find((_, step) => series.some(({ values }) => typeof values[step] === "number"));
+  if (firstMs === undefined || untilMs < atMs) return undefined;
+  const spans = Object.entries(RECENT_MS) as [keyof typeof RECENT_MS, number][];
+  return spans.find(([, ms]) => ms >= atMs - firstMs && 4 * ms <= atMs - edgesMs[0]!)?.[0];
+}
+
+/** Returns the time from which the chart has read no events. Undefined if the read has passed the whole period. */
+export const unreadFromMs = ({ limit, read, untilMs }: EventChart): number | undefined =>
+  limit !== null && read.untilMs <= untilMs ? read.untilMs : undefined;
+
+/** Explains that a limit has ended the read. Returns undefined if the chart has read all events. */
+export function limitText(chart: EventChart): string | undefined {
+  const { limit, read, atMs } = chart;
+  if (limit === null) return undefined;
+  const reason = { events: "its limit of events", bytes: "its limit of size", time: "its limit of time" }[limit];
+  const stopped = `It has reached ${reason} after ${countedText(read.events, "event")} (${bytesText(read.bytes)})`;
+  const when = whenText(read.untilMs, atMs);
+  return unreadFromMs(chart) === undefined
+    ? `This chart may show only a part. ${stopped}, and lacks the events that sites have delivered after ${when}.`
+    : `This chart shows only a part. ${stopped}, at ${when}. Choose a shorter period, or a key.`;
+}
+
+/** Lists the other reasons for which events are not in the chart. */
+export function omissionsOf(chart: EventChart, field: string, view: TopicView | undefined): string[] {
+  const { events, withoutNumber, read, edgesMs, atMs } = chart;
+  const days = view && keptDaysOf(view);
+  const without = `${countText(withoutNumber)} of ${countedText(events, "event")} ${withoutNumber === 1 ? "has" : "have"}`;
+  const isSized = view?.keepers.every(({ maxBytes, bytes, archive }) => !archive && bytes > (maxBytes ?? Infinity) / 2);
+  return [
+    withoutNumber > 0 && `${without} no number${field === "." ? "" : ` in ${field}`}.`,
+    read.missed > 0 && `The keepers lack ${countedText(read.missed, "event")} of this period, or have deleted them.`,
+    view?.compacts === true &&
+      "This topic is a table, so its keepers may have deleted all but the newest value of each key.",
+    typeof days === "number" &&
+      atMs - edgesMs[1]! > days * DAY_MS &&
+      `The keepers delete events after ${spanText(Math.round(days * DAY_MS))}, so earlier steps may lack events.`,
+    isSized === true && view!.keepers.length > 0 && "The topic is near its size limit, so early steps may lack events.",
+  ].filter((text) => text !== false);
+}

@@ -1,0 +1,110 @@
+/** Lists the sinks and the Kafka groups through which a topic's events leave the mesh. */
+import type { TopicView } from "@meshwork/console/api-types";
+import { ageText, countedText, countText } from "../format/texts.js";
+import { State, type Tone } from "../parts/page.js";
+import { NodeName } from "../parts/texts.js";
+import { groupHash, type TopicRef } from "../state/topic-routes.js";
+import { NumberCell, num, Table } from "../tables/table.js";
+
+type Sink = NonNullable<TopicView["sinks"]>[number];
+type KafkaGroup = NonNullable<TopicView["kafkaGroups"]>[number];
+type Words = readonly [Tone | undefined, string];
+
+const BACKLOG_HEADS = [
+  "Node",
+  num("Done"),
+  num("Waiting"),
+  num("Oldest", "How long the oldest waiting event has waited"),
+];
+/** A consumer is shown as behind once its oldest event has waited this long. */
+const BEHIND_MS = 60_000;
+
+const isBehind = ({ waiting, oldestMs }: Sink | KafkaGroup) => waiting > 0 && (oldestMs ?? 0) > BEHIND_MS;
+
+function sinkWordsOf(sink: Sink): Words {
+  if (sink.state === "failing") return ["bad", "the target is unreachable or refuses events"];
+  if (sink.state === "stopped") return [sink.waiting > 0 ? "warn" : undefined, "stopped or cut off"];
+  return isBehind(sink) ? [undefined, "running, with a backlog"] : ["good", "running"];
+}
+
+function kafkaWordsOf(group: KafkaGroup): Words {
+  if (!group.isServed) return [group.waiting > 0 ? "warn" : undefined, "its Kafka port does not run"];
+  if (group.consumers === 0) return [undefined, `no consumer, last active ${ageText(group.idleMs)} ago`];
+  return [
+    isBehind(group) ? "warn" : "good",
+    `${countedText(group.consumers, "consumer")}${isBehind(group) ? ", behind" : ""}`,
+  ];
+}
+
+export function outletTroublesOf(sinks: readonly Sink[]): string[] {
+  const told = (isSo: (sink: Sink) => boolean, one: string, several: string) => {
+    const count = sinks.filter(isSo).length;
+    return count === 0 ? [] : `${countedText(count, "sink")} ${count === 1 ? one : several}`;
+  };
+  return [
+    told(({ state }) => state === "failing", "fails", "fail"),
+    told(({ state, waiting }) => state === "stopped" && waiting > 0, "is stopped", "are stopped"),
+    told(({ lost }) => lost > 0, "lacks deleted events", "lack deleted events"),
+  ].flat();
+}
+
+export function SinkTable({ topic, sinks }: { readonly topic: TopicRef; readonly sinks: readonly Sink[] }) {
+  if (sinks.length === 0) return null;
+  return (
+    <>
+      <h3>Sinks</h3>
+      <Table heads={["Target", ...BACKLOG_HEADS, "State"]} className="stacked" testId="topic-sinks">
+        {sinks.map((sink) => (
+          <tr key={sink.name}>
+            <td className="wrap key-cell">
+              <bdi className="row-link">{sink.target}</bdi>{" "}
+              {sink.failed > 0 && (
+                <a href={groupHash({ ...topic, group: sink.name })}>{countedText(sink.failed, "refused event")}</a>
+              )}
+            </td>
+            <BacklogCells outlet={sink} words={sinkWordsOf(sink)} />
+          </tr>
+        ))}
+      </Table>
+    </>
+  );
+}
+
+export function KafkaGroupTable({ groups }: { readonly groups: readonly KafkaGroup[] }) {
+  if (groups.length === 0) return null;
+  return (
+    <>
+      <h3>Kafka's groups</h3>
+      <Table heads={["Group", ...BACKLOG_HEADS, "State"]} className="stacked" testId="topic-kafka-groups">
+        {groups.map((group, at) => (
+          // biome-ignore lint/suspicious/noArrayIndexKey: names are cut, so they can be equal
+          <tr key={at}>
+            <td className="wrap key-cell">
+              <bdi className="row-link">{group.name}</bdi>
+            </td>
+            <BacklogCells outlet={group} words={kafkaWordsOf(group)} />
+          </tr>
+        ))}
+      </Table>
+    </>
+  );
+}
+
+function BacklogCells({ outlet, words }: { readonly outlet: Sink | KafkaGroup; readonly words: Words }) {
+  const { node, done, waiting, oldestMs, isLate, lost } = outlet;
+  return (
+    <>
+      <td data-label="node">
+        <NodeName name={node} />
+      </td>
+      <NumberCell label="done">{countText(done)}</NumberCell>
+      <NumberCell label="waiting">{countText(waiting)}</NumberCell>
+      <NumberCell label="oldest">{oldestMs === null ? "" : ageText(oldestMs)}</NumberCell>
+      <td className="wrap">
+        <State tone={words[0]}>{words[1]}</State>
+        {isLate && <div className="warn">The keepers will soon delete events that wait.</div>}
+        {lost > 0 && <div className="warn">It lacks {countedText(lost, "event")} that the keepers have deleted.</div>}
+      </td>
+    </>
+  );
+}
