@@ -165,6 +165,20 @@ test.each<[string, DirectoryEntry, Partial<TopicFigures>, Partial<TopicFigures>?
   expect(later).toEqual([code]);
 });
 
+test.each<[string, Partial<TopicFigures>]>([
+  ["M037", failingAt(depot)],
+  ["M030", { archive: ARCHIVE }],
+])("%s does not wait for a server that has just restarted", async (code, failing) => {
+  const { figures, pass, leave, rejoin } = start();
+  figures.set(office.id, [{ archive: { ...ARCHIVE, failingMs: 0 } }]);
+  await pass(0);
+  leave(depot, "dead");
+  await pass(0);
+  rejoin(depot);
+  figures.set(depot.id, [{ archive: { ...ARCHIVE, failingMs: 0 }, ...failing }]);
+  expect((await pass(60_000)).map((text) => text.slice(0, 4))).toContain(code);
+});
+
 test.each<[string, DirectoryEntry[], string[], DirectoryEntry[], boolean]>([
   ["the office writes", [office], [], [office], true],
   ["a till is declared to write", [office], ["devices"], [], true],

@@ -26,6 +26,8 @@ const CATCH_UP_MS = 600_000;
 const OF_OUTAGE: ReadonlySet<string> = new Set(
   "M003 M004 M005 M006 M007 M009 M010 M013 M014 M015 M016 M019 M020 M024 M025 M030 M037".split(" "),
 );
+/** A server that is back has no reason to fail at its bucket or its database, so these alerts do not wait for it. */
+const OF_TARGETS: ReadonlySet<string> = new Set<AlertCode>(["M030", "M037"]);
 /** The roster decides whether these alerts are raised. */
 const OF_ABSENCE: ReadonlySet<string> = new Set<AlertCode>(["M012", "M028", "M035"]);
 
@@ -119,12 +121,16 @@ export class Outages {
 
   /**
    * Whether a keeper is a shop, whose topics can do without it while other sites do not depend on its copy. Somebody
-   * must have set its allowance, because the default allowance of a label says nothing about topics. The types that
-   * keep the roster are the mesh's servers.
+   * must have set its allowance, because the default allowance of a label says nothing about topics.
    */
   isShop(idOrName: string): boolean {
+    return this.#rosters.siteOf(idOrName)?.isExpectSet === true && !this.#isServer(idOrName);
+  }
+
+  /** The types that keep the roster are the mesh's servers. */
+  #isServer(idOrName: string): boolean {
     const site = this.#rosters.siteOf(idOrName);
-    return site?.isExpectSet === true && !this.#rosters.isKeeperType(site.type);
+    return site !== undefined && this.#rosters.isKeeperType(site.type);
   }
 
   /** Whether the roster accounts for a dead node. A roster that does not answer can report no site as silent. */
@@ -149,7 +155,9 @@ export class Outages {
   excuse({ parts, ...verdict }: Verdict): Verdict {
     const { code, node, mesh, judgement, badForMs } = verdict;
     if (judgement !== "bad") return verdict;
-    const isExplained = (nodes: readonly string[]) => nodes.some((each) => this.affects(each));
+    const excuses = (name: string) =>
+      this.affects(name) && !(OF_TARGETS.has(code) && this.#isServer(name) && !this.isOffline(name));
+    const isExplained = (nodes: readonly string[]) => nodes.some(excuses);
     const isExcused = OF_ABSENCE.has(code)
       ? badForMs !== undefined && this.#rosters.awaitsAnswer(mesh ?? "", this.#clock.nowMs() - badForMs)
       : OF_OUTAGE.has(code) && (parts?.length ? parts : [[node ?? ""]]).every(isExplained);

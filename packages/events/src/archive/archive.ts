@@ -135,6 +135,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     const { bucket, log, host } = this.context;
     const { objects = [], losses = [], uploaded = new Position() } = this.catalog.view ?? {};
     const failure = this.#failure ?? this.#expiry.failure;
+    const { outage } = bucket;
+    const failingMs = Math.max(outage?.failingMs ?? 0, failure ? Math.round(host.clock.nowMs() - failure.sinceMs) : 0);
     return {
       url: bucket.url,
       objects: objects.length,
@@ -142,8 +144,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       waiting: uploaded.countDistinctLacking(log.held),
       damagedObjects: losses.reduce((sum, { first, last }) => sum + last - first + 1, 0),
       ...(this.catalog.ownership.refusal && { hasOtherOwner: true }),
-      ...bucket.outage,
-      ...(failure && { error: failure.error, failingMs: Math.round(host.clock.nowMs() - failure.sinceMs) }),
+      ...outage,
+      ...(failure && { error: failure.error, failingMs }),
     };
   }
 
