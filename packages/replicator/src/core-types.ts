@@ -158,6 +158,8 @@ export interface TopicCoreOptions {
    * only about those that the leaf has chosen to use (`LeafKeepers`).
    */
   readonly isLeaf?: boolean;
+  /** Returns true while the list of keepers may be incomplete, as it is just after this node has started. */
+  readonly mayFindKeepers: () => boolean;
   /** Returns a random number from 0 to 1. */
   readonly random: () => number;
   /**

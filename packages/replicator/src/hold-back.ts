@@ -38,6 +38,12 @@ export interface OtherKeeper {
   readonly isComplete: boolean;
 }
 
+/**
+ * Stands for the keepers that a writer has yet to find, because its list of members is incomplete. Such a keeper may
+ * have the writer's history, so it counts like a known keeper that has not answered.
+ */
+export const UNKNOWN_KEEPER: OtherKeeper = { confirmed: undefined, isAnswering: false, isComplete: false };
+
 /** A program's wait for confirmations. */
 export interface Need {
   readonly sinceMs: number;

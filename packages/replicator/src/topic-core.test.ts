@@ -25,10 +25,10 @@ function has(writers: Readonly<Record<string, number>>) {
  * Creates a `TopicCore`. `writers` says how many events of each writer its log has. The returned function `happens`
  * passes an input to the core, and returns the core's decisions as short strings.
  */
-function coreWith(writers: Readonly<Record<string, number>>, keeps = false) {
+function coreWith(writers: Readonly<Record<string, number>>, keeps = false, mayFindKeepers = () => false) {
   const { held } = has(writers);
   const log = { seen: held, held, heldOf: (writer: string) => held.onlyWriter(writer) };
-  const core = new TopicCore({ self: SELF, log, keeps, isRemote: false, random: () => 0 });
+  const core = new TopicCore({ self: SELF, log, keeps, isRemote: false, mayFindKeepers, random: () => 0 });
   let nowMs = 0;
   const inShort = (decision: Decision) =>
     decision.kind === "answer"
@@ -50,6 +50,37 @@ test("a keeper that has lost its disk gets everything again as soon as it starts
   expect(happens({ kind: "ended", keeper: "office", lane: "push" })).toEqual([]);
   expect(happens({ kind: "tick" }, 3_600_000)).toEqual([]);
   expect(happens({ kind: "keepers", keepers: [{ ...OFFICE, boot: "2" }] })).toEqual(["push office"]);
+});
+
+/** Creates a writer that has just restarted. It has met two new, empty keepers, and does not know all members yet. */
+function writerAtNewKeepers() {
+  const directory = { isComplete: false };
+  const { core, happens } = coreWith({ [SELF]: 3 }, false, () => !directory.isComplete);
+  const added = ["new1", "new2"].map((id) => ({ id, boot: "1" }));
+  happens({ kind: "keepers", keepers: added });
+  for (const { id } of added)
+    happens({ kind: "reported", keeper: id, lane: "push", has: { ...has({}), isCatchingUp: true } });
+  return { happens, directory, added, heldBack: () => added.map(({ id }) => core.holdsBack(id)) };
+}
+
+test("a restarted writer does not upload its history to new keepers that it meets before the old keeper", () => {
+  const { happens, directory, added, heldBack } = writerAtNewKeepers();
+  expect(heldBack()).toEqual([true, true]);
+  directory.isComplete = true;
+  happens({ kind: "keepers", keepers: [...added, OFFICE] }, 100);
+  happens({ kind: "reported", keeper: "office", lane: "push", has: has({ [SELF]: 3 }) });
+  happens({ kind: "tick" }, 60_000);
+  expect(heldBack()).toEqual([true, true]);
+});
+
+test.each([
+  { when: "it knows that there is no other keeper", isComplete: true, afterMs: 0 },
+  { when: "it has found no other keeper for 5 s", isComplete: false, afterMs: 5_000 },
+])("a restarted writer pushes to new keepers when $when", ({ isComplete, afterMs }) => {
+  const { happens, directory, heldBack } = writerAtNewKeepers();
+  directory.isComplete = isComplete;
+  expect(happens({ kind: "tick" }, afterMs)).toEqual(["cancel new1", "push new1", "cancel new2", "push new2"]);
+  expect(heldBack()).toEqual([false, false]);
 });
 
 test("a failure delays only its own keeper, and an operator can see why", () => {

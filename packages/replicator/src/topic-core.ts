@@ -52,6 +52,7 @@ import type {
   TopicCoreOptions,
   Wait,
 } from "./core-types.js";
+import { type OtherKeeper, UNKNOWN_KEEPER } from "./hold-back.js";
 import type { Invariant } from "./invariants.js";
 import { KeeperSearch } from "./keeper-search.js";
 import { KeeperView, LANES } from "./keeper-view.js";
@@ -340,13 +341,14 @@ export class TopicCore {
     const { holdBack } = view;
     const wasHolding = holdBack.isHolding;
     const needs = this.#omits("release-when-needed") ? [] : this.#waits.needs;
-    const others = [...this.#views.values()]
+    const others: OtherKeeper[] = [...this.#views.values()]
       .filter((other) => other !== view)
       .map((other) => ({
         confirmed: other.lastReported?.onlyWriter(this.#options.self),
         isAnswering: other.has !== undefined,
         isComplete: !other.holdBack.isIncomplete,
       }));
+    if (this.#options.mayFindKeepers()) others.push(UNKNOWN_KEEPER);
     const untilMs = this.#options.isLeaf
       ? holdBack.decideForLeaf(needs, this.#isClosing, nowMs)
       : holdBack.decide(view.lastReported!, others, needs, nowMs);
