@@ -9,6 +9,12 @@ const workspaceSources: Plugin = {
   resolveId: (id) => (id.startsWith("@meshwork/") ? sourceOf(id) : undefined),
 };
 
+/** Puts the views in these folders into one file. Many small files compress badly, and each costs a round trip. */
+const viewsIn = (name: string, folders: string) => ({
+  name,
+  test: new RegExp(`/dashboard/src/(${folders.replaceAll(" ", "|")})/`),
+});
+
 export default defineConfig({
   root: import.meta.dirname,
   plugins: [workspaceSources, react()],
@@ -19,5 +25,19 @@ export default defineConfig({
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     license: { fileName: "licenses.md" },
+    rolldownOptions: {
+      output: {
+        codeSplitting: {
+          groups: [
+            { name: "first", tags: ["$initial"], priority: 1 },
+            viewsIn("operator", "alerts charts devices key-tables people sites topics work"),
+            viewsIn(
+              "internals",
+              "boot chaos directory mesh-tests messages nodes profile runtime timeline traces traffic",
+            ),
+          ],
+        },
+      },
+    },
   },
 });
