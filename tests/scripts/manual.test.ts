@@ -39,6 +39,8 @@ test("each command that the full test skips is still in the manual", () => {
 test("commands in blocks, tables and sentences use commands, options and scripts that exist", async () => {
   const { out } = await mesh(["completion", "bash"]);
   const options = new Map([...out.matchAll(/^ {4}([\w-]+)\) words="(.*)" ;;$/gm)].map(([, name, all]) => [name, all!]));
+  // `mesh init` takes the flags of a node, but lists only the common ones.
+  options.set("init", `${options.get("init")} ${options.get("node")}`);
   const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
   const INNER = /\$\(([^)]*)\)/g;
   const exists = (text: string): boolean => {
