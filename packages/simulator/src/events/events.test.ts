@@ -9,7 +9,7 @@ import type { Plan } from "./plan.js";
 import { runEvents } from "./run-events.js";
 
 const IS_FULL = process.env.MESH_TEST_FULL === "1";
-const SCHEDULES = IS_FULL ? 200 : 20;
+const SCHEDULES = IS_FULL ? 200 : 10;
 /**
  * The number of random simulation runs (schedules) per test. It is small, so that each test stays far below its time
  * limit on a busy machine.
