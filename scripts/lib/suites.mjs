@@ -120,7 +120,7 @@ const NATIVE_TESTS = prebuiltLibraries().some(({ platform }) => platform === PLA
 const filesIn = (folder, names) => names.split(" ").map((name) => `tests/${folder}/${name}.test.ts`);
 /**
  * A shared cluster takes processor time for as long as its suite runs. The tests that use such a cluster therefore run
- * apart from those that do not. So do the tests that open many tabs, which need an idle machine.
+ * apart from those that do not.
  */
 const PAGE_TESTS = filesIn("browser", "page states topic-events actions clients health many-sites repairs");
 const CLUSTER_TESTS = filesIn("integration", "boot-stall chaos join profile telemetry-mesh");

@@ -181,7 +181,8 @@ test("the read token is refused by every operation of the running console that i
     Object.keys(item).flatMap((method) => (method === "get" ? [] : `${method.toUpperCase()} ${path}`)),
   );
   expect(changing).toContain("DELETE /api/retained");
-  for (const request of changing) {
+  // A viewer may log in and out.
+  for (const request of changing.filter((each) => !/ \/api\/(login|session)$/.test(each))) {
     // Poll, because after many refused requests the console answers with a rate-limit error for a while.
     const refusal = async () => [request, (await call(request.replace(/\{\w+\}/g, "1"), {}, readToken)).code];
     await poll(refusal).toEqual([request, "MESH_E_FORBIDDEN"]);

@@ -43,7 +43,9 @@ test("what a leaf cannot do fails with the reason", async () => {
 test("a stopped leaf stays a leaf, until a flag says otherwise", async () => {
   await leaf.stop();
   expect(await errorOf("read", "readings")).toMatch(/no node of fleet\d+ runs here/);
-  expect(await truck.run("node", "--check")).toMatch(/SEND_EVERY_MS +last start +1s\n.*SYNC_EVERY_MS .* 60s/);
+  const settings = await truck.run("node", "--check");
+  expect(settings).toMatch(/SEND_EVERY_MS +last start +1s\n/);
+  expect(settings).toMatch(/SYNC_EVERY_MS .* 60s\n/);
   const withoutFile = ["node", "--check", "--config", "off", "--label", "Truck 7"];
   expect(await truck.run(...withoutFile)).toMatch(/MESH_LEAF +last start +1/);
   expect(await truck.run(...withoutFile, "--no-leaf")).toMatch(/MESH_LEAF +--no-leaf +0/);
