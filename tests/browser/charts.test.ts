@@ -136,7 +136,7 @@ test("a topic shows its rule, its retention, its sinks and Kafka's groups", asyn
   const { cwd, env } = mesh.office;
   writeFileSync(join(cwd, "hook.key"), `whsec_${Buffer.alloc(32, 1).toString("base64")}`, { mode: 0o600 });
   const url = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/sales#erp`;
-  const command = [MESH_BIN, "sink", "sales", url, "--secret-file", "hook.key", "--node", mesh.office.node.name];
+  const command = [MESH_BIN, "sink", "sales", url, "--secret-file", "hook.key"];
   const sink = spawn(process.execPath, command, { cwd, env: { ...process.env, ...env }, stdio: "ignore" });
   onTestFinished(() => void [sink.kill(), receiver.close()]);
   const consume = `-b 127.0.0.1:${kafkaPort} -G billing -X auto.offset.reset=earliest -e sales`;
