@@ -79,6 +79,8 @@ test.each<[string, string, MomentRules?]>([
   ["2026-02-31T10:00Z", "2026-02-31 does not exist"],
   ["12.22.2026", "does not exist"],
   ["01/12/2026", "can mean 2026-12-01 or 2026-01-12"],
+  ["today-7", "-7 after a day can mean days, a time or a time zone"],
+  ["2026-12-22-1800", "-1800 after a day can mean"],
   ["202612221800", 'write "2026-12-22 18:00" or 202612221.800'],
   ["2026122218", 'write "2026-12-22 18:00" or 2026122218000'],
   ["22.12.26", "a year of four digits"],

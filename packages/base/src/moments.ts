@@ -99,6 +99,8 @@ function calendarMomentIn(text: string, rules: MomentRules): Moment | string | u
   // An end before 1970 is a typing error, and every topic would be complete up to it.
   if (date !== undefined && rules.isEnd && date.fromMs < 0) return "the year is before 1970";
   if (date !== undefined && rules.isDateUtc && /^\d{4}(?:-\d\d){1,2}$/.test(text)) return dayInUtc(date, rules);
+  if (time === undefined && /^[+-]\d+$/.test(rest))
+    return `${rest} after a day can mean days, a time or a time zone; write a span such as 7d, or a time such as 18:00`;
   const zone = rest === "" ? (rules.zone ?? NEEDS_ZONE) : zoneIn(rest);
   if (typeof zone !== "object") return zone;
   const day = date ?? (rules.nowMs === undefined ? undefined : dayAround(zone.wallMsAt(rules.nowMs), word));
