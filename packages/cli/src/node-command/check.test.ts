@@ -51,6 +51,18 @@ test("a variable with 6M causes a warning that M means minutes", async () => {
   expect((await check()).err).toContain("MESH_SCRUB_EVERY_MS: 6M is read as 6 minutes");
 });
 
+test.each([
+  ["sales=1.095d", "1.095 is read as 1.095, because the point is a decimal point"],
+  ["sales=1y6M", "6M is read as 6 minutes"],
+  ["sales=10GB,archive", "archive is read as a topic; for a limit, write sales=archive"],
+  ["sales=30d,50GB", "is read as a topic; for a limit, write sales=50"],
+])("--keep %s causes a warning", async (keep, warning) => {
+  write(NAMES);
+  expect((await check(["--keep", keep])).err).toContain(warning);
+  write(`${NAMES}MESH_KEEP=${keep}\n`);
+  expect((await check()).err).toContain(warning);
+});
+
 test("every setting of `mesh node` has a documented variable", () => {
   const program = new Command();
   addNode(program, { io: { cwd } } as CommandContext);

@@ -121,9 +121,24 @@ async function choose(given: Io, sources: Sources, isCheck: boolean, dataDir?: s
 /** Says how the doubtful spans in variables are read, such as `6M`. A flag has said so when it was parsed. */
 function remarksOn(settings: readonly Setting[]): string[] {
   return settings.flatMap(({ variable, value, source }) => {
+    if (variable === "MESH_KEEP")
+      return remarksOnKeep(listItems(value), source === "flag").map((remark) => `${variable}: ${remark}`);
     const isSpan = ["ms", "filter=time,…"].includes(rowOf(variable)?.unit ?? "");
     const remark = isSpan && source !== "flag" ? remarkOn("time", value) : undefined;
     return remark === undefined ? [] : `${variable}: ${remark}`;
+  });
+}
+
+/** Points out doubtful limits, and limits that lack their topic. Those are valid names of topics, so they still work. */
+function remarksOnKeep(items: readonly string[], isFlag: boolean): string[] {
+  return items.flatMap((item, at) => {
+    if (item.includes("=")) return (isFlag ? undefined : remarkOn("time", item)) ?? [];
+    const topic = items
+      .slice(0, at)
+      .findLast((each) => each.includes("="))
+      ?.split("=")[0];
+    const isLimit = /^(?:archive|compact|\d[\d.]*[a-z]{1,3})$/i.test(item);
+    return isLimit && topic !== undefined ? `${item} is read as a topic; for a limit, write ${topic}=${item}` : [];
   });
 }
 

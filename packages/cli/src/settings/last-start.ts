@@ -148,8 +148,9 @@ function retentionWarnings(before: string | undefined, now: string | undefined):
     if (old === undefined || limits === undefined) continue;
     // Ignore `bytes` for an archived topic, because that limit deletes only events that are already in the archive.
     const [oldBytes, bytes] = [old, limits].map((each) => (each.archive ? undefined : each.bytes));
-    if (isLower(limits.days, old.days) || isLower(bytes, oldBytes) || (limits.compact && !old.compact))
-      shortened.push(topic);
+    // With `compact`, `days` deletes only replaced values. Without it, `days` deletes the current values too.
+    const compactionDeletes = limits.compact ? !old.compact : old.compact && limits.days !== undefined;
+    if (isLower(limits.days, old.days) || isLower(bytes, oldBytes) || compactionDeletes) shortened.push(topic);
     else if (old.archive && !limits.archive) unarchived.push(topic);
   }
   const change = `--keep or MESH_KEEP is ${now}, and was ${before} at its last start`;

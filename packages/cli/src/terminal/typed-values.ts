@@ -40,7 +40,9 @@ export function readAsTyped(command: Command, note?: (line: string) => void): vo
 /** Makes the flags of the command and its subcommands tell `note` how they read a doubtful value, such as `6M`. */
 export function remarkOnQuantities(command: Command, note: (line: string) => void): void {
   for (const option of command.options) {
-    const [, kind] = QUANTITIES.find(([pattern]) => pattern.test(placeholderOf(option))) ?? [];
+    // The topics of `--keep` carry limits, as in `sales=30d`.
+    const placeholder = option.long === "--keep" ? "time" : placeholderOf(option);
+    const [, kind] = QUANTITIES.find(([pattern]) => pattern.test(placeholder)) ?? [];
     if (kind === undefined) continue;
     takeFirst(option, (text) => {
       const remark = remarkOn(kind, text);
