@@ -173,7 +173,8 @@ function promtool(context: TestContext, args: readonly string[], input?: string)
   return { code: run.status, output: `${run.stdout}${run.stderr}` };
 }
 
-test("promtool accepts the rules, their tests and the configuration", (context) => {
+// promtool evaluates all rules for two days, minute by minute.
+test("promtool accepts the rules, their tests and the configuration", { timeout: 300_000 }, (context) => {
   expect(promtool(context, ["check", "rules", "alerts.yml"])).toMatchObject({ code: 0 });
   const tested = promtool(context, ["test", "rules", "alerts.test.yml"]);
   expect([tested.code, tested.output]).toEqual([0, expect.stringContaining("SUCCESS")]);
