@@ -8,7 +8,7 @@ import { attempt } from "@meshwork/base";
 export const WHOLE_BODY = ".";
 /** Fields that are nested deeper are neither found nor offered. */
 const MAX_DEPTH = 16;
-/** Of a list of numbers, only the first elements are offered as fields. */
+/** The console offers only this many elements of a list of numbers as fields. */
 const MAX_OFFERED_ELEMENTS = 4;
 
 /** Python writes these words for numbers that JSON does not have. The pattern also matches strings, to pass them. */
