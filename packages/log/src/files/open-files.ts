@@ -117,7 +117,11 @@ async function load(options: LogFilesOptions, log: OpeningLog) {
     if (stored !== undefined) await log.files.following.resume(stored, true);
   }
   const endBound = await boundWithLastBatch(disk, { last, end, seen, writer }, bound);
-  const state = endStateOf(last, end, endBound, last !== undefined && sectors.has(last.name), seen);
+  // A bound that was stored while the end was unreadable has the size of the file, but not its events.
+  const isBlind = rescue.hidesEvents;
+  let state = endStateOf(last, end, endBound, last !== undefined && sectors.has(last.name), isBlind ? undefined : seen);
+  if (isBlind && state.kind === "damaged" && state.tail.file === last?.name)
+    state = { ...state, hidden: mostEventsBeyond(undefined, [state.tail]) };
   const isCut = state.kind === "torn" && (await cutAside(options, last!, end));
   // An empty last file results from a crash during the file's creation.
   if (last?.size === 0 && (state.kind !== "torn" || isCut)) await disk.remove(files.pop()!.name).catch(() => {});

@@ -138,6 +138,18 @@ test.each([false, true])("a read error in any file loses nothing (restart: %s)",
   }
 });
 
+test.each(END_DAMAGES)("an end that was unreadable without a bound frees no number by damage: %s", async (how) => {
+  const machine = await new Machine().fill(5);
+  await machine.outside.remove("bound");
+  machine.disk.failsReads = (name) => name.endsWith(".log");
+  await (await machine.open()).close();
+  machine.disk.failsReads = false;
+  machine.disk.damageEnd(how);
+  const log = await machine.open();
+  expect(await nextNumber(log)).toBeGreaterThan(5);
+  expect(log.missing.count).toBeGreaterThan(0);
+});
+
 test("a log whose only file is unreadable has its events again when the disk reads", async () => {
   const machine = await new Machine().fill(5);
   machine.disk.failsReads = (name) => name.endsWith(".log");
