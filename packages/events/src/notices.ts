@@ -63,6 +63,8 @@ export type Notice =
   | { kind: "foreign-records"; topic: string; writer: string }
   /** Two processes of one writer produce the same event ids, because a running virtual machine was cloned. */
   | { kind: "copied-machine"; topic: string; writer: string }
+  /** No keeper can tell which events of `writer` a reader's position covers, so the reader may get some again. */
+  | { kind: "unclear-position"; topic: string; writer: string }
   /** The topic's size limit is so low that the keeper holds less than one day of events. */
   | { kind: "short-history"; topic: string; mainWriter: string }
   /** A linked mesh has used up its storage quota at this keeper. */

@@ -21,6 +21,17 @@ const NO_ANSWER_CODES: readonly (string | undefined)[] = [
   undefined,
 ];
 
+/** Clarifies a position from which a reader is about to get events, and warns if the position stays unclear. */
+export async function clarifyRead(
+  replicator: Replication,
+  position: Position,
+  writer: string,
+  signal: AbortSignal,
+): Promise<void> {
+  await clarify(replicator, position, writer, signal);
+  if (!position.isClear(writer) && !signal.aborted && !replicator.stopReason) replicator.options.onUnclear?.(writer);
+}
+
 /**
  * A reader's position names incarnations of `writer`, and each of them can continue an earlier incarnation. This
  * function asks all keepers for those earlier incarnations, and records them in `position`. Without them, this node

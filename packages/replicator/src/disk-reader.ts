@@ -3,7 +3,7 @@
  * (`own-losses.ts`). Each `TopicReader` owns one instance, which holds no state of its own.
  */
 import { addSpan, Incarnations, type Log, Position, type Span, writerOf } from "@meshwork/log";
-import { clarify } from "./clarify.js";
+import { clarifyRead } from "./clarify.js";
 import { countEvents, FEW_EVENTS, inPortions } from "./portions.js";
 import type { LossAnswer } from "./read-losses.js";
 import {
@@ -46,7 +46,7 @@ export class DiskReader<T> {
     }
     onBegin?.();
     const session = position.rebasedOn(new Incarnations(log.seen.incarnations));
-    const askFor = (writer: string) => clarify(this.#replicator, session, writer, signal);
+    const askFor = (writer: string) => clarifyRead(this.#replicator, session, writer, signal);
     const onSkipped = (events: readonly Span[]) => {
       learnIncarnations(position, log.seen, events);
       for (const span of events) addSpan(position, span);

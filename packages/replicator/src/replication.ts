@@ -75,6 +75,8 @@ export interface ReplicatorOptions {
    * copied together with its memory.
    */
   readonly onCopied: () => void;
+  /** Called when no keeper can tell which of a writer's events a reader has read, so that it may get some again. */
+  readonly onUnclear?: (writer: string) => void;
   /** Called with the batches that this node pushes to a keeper. */
   readonly onPush?: ((keeper: string, batches: readonly Batch[]) => void) | undefined;
   /**

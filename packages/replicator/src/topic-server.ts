@@ -42,7 +42,7 @@ import {
   encodeWithLineages,
   sendSeen,
 } from "./channel.js";
-import { clarify } from "./clarify.js";
+import { clarifyRead } from "./clarify.js";
 import { digestOfLog } from "./digest.js";
 import { FrameWriter } from "./frame-writer.js";
 import { DICTIONARY_BYTES } from "./frames.js";
@@ -457,7 +457,7 @@ export class TopicServer {
     // A reader can tell the keeper to skip checking the batches' hashes. With a key filter, the keeper checks them
     // anyway, because it has to parse the batches itself.
     const unchecked = isUnchecked === true && key === undefined;
-    const askFor = (writer: string) => clarify(this.#replicator, position, writer, signal);
+    const askFor = (writer: string) => clarifyRead(this.#replicator, position, writer, signal);
     const options = { live, signal, clarify: askFor, onFile, share, key, onSkipped, unchecked, beginning };
     // A read normally includes archived events, but a request with `isKeeper` does not. Keepers set that flag when they
     // pull. Writers also set it, when they start a read only to learn which events this keeper has. Without the flag,

@@ -307,12 +307,22 @@ export class Incarnations {
   /**
    * Whether this instance can tell on which branch of the writer's log the incarnation lies. It can if the
    * incarnation's predecessors can be traced back to event 1, or to an incarnation that the topic's log has recorded.
+   * In the second case, the log must have no incarnation from before the oldest known predecessor, because such an
+   * incarnation may or may not be on the branch.
    */
   isClear(writer: string, incarnation: string): boolean {
     if (this.#oldestChain(writer, numberOf(incarnation)).table !== undefined) return true;
     const log = this.#known;
-    const isInLog = (name: number) => log !== undefined && log.#tableWith(writer, name) !== undefined;
-    return isInLog(this.lineageOf(writer, incarnation, (name) => !isInLog(name)).names.at(-1)!);
+    if (log === undefined) return false;
+    const { names, froms } = this.lineageOf(writer, incarnation, () => true);
+    return names.some((name) => log.#tableWith(writer, name)) && !log.#hasOneBefore(writer, froms.at(-1)!);
+  }
+
+  /** Whether a known incarnation of the writer begins before the event number `n`. */
+  #hasOneBefore(writer: string, n: number): boolean {
+    const table = this.#tables.get(writer);
+    for (let index = 0; table !== undefined && index < table.length; index++) if (table.fromAt(index) < n) return true;
+    return this.#known === undefined ? false : this.#known.#hasOneBefore(writer, n);
   }
 }
 

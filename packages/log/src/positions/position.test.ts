@@ -231,6 +231,21 @@ test("an incarnation with an unknown lineage makes a position unclear", () => {
   expect([isClear(), isClear(5), isClear(6), isClear(8)]).toEqual([false, false, true, true]);
 });
 
+test("a position is unclear if the log has older events, and lacks the incarnations that lead to them", () => {
+  const [first, lost, last] = [0, 1, 2].map(incarnationOf);
+  const reader = new Position();
+  reader.incarnations.learn(WRITER, last, { from: 5, previous: lost });
+  reader.add(WRITER, last, 1, 6);
+  const log = new Incarnations();
+  const isClear = () => positionFromText(positionToText(reader), log).isClear(WRITER);
+  log.learn(WRITER, last, { from: 5, previous: lost });
+  expect(isClear()).toBe(true);
+  log.learn(WRITER, first, { from: 1, previous: undefined });
+  expect(isClear()).toBe(false);
+  log.learn(WRITER, lost, { from: 3, previous: first });
+  expect(isClear()).toBe(true);
+});
+
 test("a position keeps what it has read, also if it hears of a writer's processes in another order", () => {
   const [writer, a, b, c] = ["aa".repeat(8), "aa".repeat(6), "bb".repeat(6), "cc".repeat(6)];
   const reader = new Position();

@@ -137,6 +137,13 @@ export function showNotice(node: Reporter, notice: Notice): void {
       const error = new MeshError("MESH_E_DUPLICATE_IDENTITY", why);
       return void peerWarnings.warnOnce("copied machine", `${name} ${topic} ${writer}`, error);
     }
+    case "unclear-position": {
+      const { topic, writer } = notice;
+      const why = `no keeper of ${topic} can tell which events of the writer ${writer} a reader has read, because the events between them are lost`;
+      const words = { summary: "a reader may get events twice", hint: "a program recognises a repeat by its `id`" };
+      const error = new MeshError("MESH_E_EVENTS_LOST", why, words);
+      return void peerWarnings.warnOnce("unclear position", `${name} ${topic} ${writer}`, error);
+    }
     case "events-lost": {
       const { topic, reader, error } = notice;
       const why = `${error.detail}; ${reader} on ${name} goes on without them`;

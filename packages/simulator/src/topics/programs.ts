@@ -73,8 +73,8 @@ export class Programs {
    *
    * A reader's position records only the last three incarnations of a writer. If no reachable keeper knows any of these
    * incarnations, the keeper that serves the reader cannot tell which events were read. It then sends some events
-   * again, which is allowed. A keeper gets into this situation if it has lost its disk and cannot pull the events
-   * again, because the other keepers are unreachable or its new disk is full.
+   * again, which is allowed if it warns. A keeper gets into this situation if it has lost its disk and cannot pull the
+   * events again, because the other keepers are unreachable, its new disk is full, or all copies are lost.
    */
   #readTwice(machine: TopicMachine, topic: string, writer: string, value: string): void {
     const { keepers, clock, healedAtMs } = this.#world;
@@ -84,5 +84,7 @@ export class Programs {
     const changedAtMs = Math.max(healedAtMs, ...keepers.map(({ startedAtMs }) => startedAtMs));
     const isNew = clock.nowMs() - changedAtMs < INTRODUCED_MS;
     if (!isCut && !isNew && machine.isClear(topic, writer, keepers)) this.#world.fail(`${value} was read twice`);
+    if (![machine, ...keepers].some(({ warnedOf }) => warnedOf.has(`${topic} ${writer}`)))
+      this.#world.fail(`${value} was read twice without a warning`);
   }
 }

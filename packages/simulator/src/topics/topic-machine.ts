@@ -122,6 +122,8 @@ export class TopicMachine {
   pullMs = 0;
   /** Holds the values of the events that writers have pushed to this machine. */
   readonly pushedValues = new Set<string>();
+  /** The topics and writers for which this machine has warned that a reader may get events twice. */
+  readonly warnedOf = new Set<string>();
   /** True while the machine's disk is too full to accept events from other nodes. */
   refuses = false;
   clockAheadMs = 0;
@@ -220,6 +222,7 @@ export class TopicMachine {
       idsOf: (writers) => writers.flatMap((writer) => around.writerAt(writer) ?? []),
       onFailed: () => {},
       onCopied: () => {},
+      onUnclear: (writer) => this.warnedOf.add(`${topic} ${writer}`),
       trace: (event, decisions) => around.trace(this, event, decisions),
     });
     return { log, replicator, server: new TopicServer(replicator) };

@@ -31,6 +31,8 @@ test.each([
   [1780, "a writer deletes the file from which it has rescued events"],
   [1999, "the rescued copy of an event is lost, and its first file is due for deletion"],
   [2744, "a signature and its checksum are both damaged"],
+  [4506, "a log's end is unreadable at one start, and damaged at the next"],
+  [4883, "all disks lose the events between a reader's position and a restored backup"],
 ])("nothing is lost in schedule %i, in which %s", async (seed) => {
   expect((await runTopics({ seed })).failure).toBeUndefined();
 });

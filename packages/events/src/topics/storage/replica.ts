@@ -337,6 +337,7 @@ export class Replica {
         return writers.flatMap((writer) => ids.get(writer) ?? []);
       },
       onCopied: () => host.report({ kind: "copied-machine", topic: key, writer: self.id }),
+      onUnclear: (writer) => host.report({ kind: "unclear-position", topic: key, writer }),
       onPush: isRemote ? undefined : (keeper, batches) => this.#context.onPush(key, keeper, batches),
     });
   }
