@@ -26,6 +26,8 @@ const JUDGED_MS = 15_000;
 const NIGHT_MS = 660_000;
 /** After an ordinary outage, no fault strikes for this long, so that the sites' return is judged too. */
 const RETURN_MS = 60_000;
+/** A node that has just started lacks its usual connections and readers, so its usage is measured after this time. */
+const SETTLE_MS = 60_000;
 const PAUSE_MS = 15_000;
 const GREEN_WAIT_MS = 90_000;
 const RESTART_EVERY_MS = 25_000;
@@ -107,6 +109,7 @@ export class Schedule {
     else await journal.step("restarting", () => Promise.all([depot, ...hubs].map((site) => chain.upgrade(site))));
     await journal.step("restarting the office", () => chain.upgrade(office));
     traffic.afterUpgrade();
+    await sleep(SETTLE_MS);
     await journal.step("measuring the nodes", () =>
       Promise.all([office, ...sites].map(async (site) => watch.firstUsage.set(site, await site.usage()))),
     );
