@@ -259,6 +259,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
   ],
   "Remote administration": [
     ["packages/node/src/admission/remote-admin.test.ts", "only an operator changes a node"],
+    ["packages/clients/src/access/client-admin.test.ts", "a reset hands out no token of a client with the right"],
     ["tests/browser/add-site.test.ts", "no secret is in it, in a log, on a disk or in an address"],
   ],
   Faults: [

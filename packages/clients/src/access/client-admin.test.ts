@@ -20,6 +20,18 @@ test("a reset replaces the token, but neither creates a client nor extends its a
   expect(() => answerClients(dataDir, { action: "add", name: "lamp", read: ["*"] })).toThrow("already has");
 });
 
+test.each(["manage", "call"])("a reset hands out no token of a client with the right %s", (right) => {
+  const dataDir = mkdtempSync(join(tmpdir(), "meshwork-clients-"));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  addClient(dataDir, "ops", { read: ["sales"], [right]: ["sales"] });
+  const before = listClients(dataDir);
+  expect(() => answerClients(dataDir, { action: "reset", name: "ops" })).toThrow(`has the right --${right}`);
+  expect(listClients(dataDir)).toEqual(before);
+  answerClients(dataDir, { action: "remove", name: "ops" });
+  answerClients(dataDir, { action: "add", name: "ops", read: ["sales"] });
+  expect(listClients(dataDir)).toMatchObject([{ [right]: [] }]);
+});
+
 test("a client is told an address that it can use", () => {
   const listener = { ip: "0.0.0.0", port: 7400, tls: undefined };
   const hostsAt = (ip: string) =>

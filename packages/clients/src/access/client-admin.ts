@@ -7,6 +7,9 @@ import { Certificate, type TlsFiles } from "./certificate.js";
 import { addClient, expiryOf, hasExpired, listClients, removeClient } from "./clients-file.js";
 import { isMqttFilter } from "./mqtt-rights.js";
 
+/** Only `mesh client` gives these rights. A client's other lists allow no more than `REMOTE_RIGHTS` can allow. */
+const LOCAL_RIGHTS = ["manage", "call"] as const;
+
 const invalid = (why: string): MeshError => new MeshError("MESH_E_BAD_ARGUMENT", why);
 
 /** Throws MESH_E_BAD_ARGUMENT if the request is the caller's mistake. */
@@ -20,6 +23,12 @@ export function answerClients(dataDir: string, request: ClientsRequest): object 
       return { wasThere: removeClient(dataDir, name) };
     case "reset": {
       if (known === undefined) throw invalid("the node has no client of this name");
+      // The caller gets the token, and so must not get a right with it that the caller could not give to a new client.
+      const right = LOCAL_RIGHTS.find((each) => known[each].length > 0);
+      if (right !== undefined)
+        throw invalid(
+          `${name} has the right --${right}, which a console cannot give; run \`mesh client add ${name} --new-token\` on the node's machine`,
+        );
       if (hasExpired(known))
         throw invalid(`the access of ${name} has expired at ${expiryOf(known)}; remove the client, and add it again`);
       // A new token must not extend the client's access.

@@ -5,7 +5,7 @@
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import { MeshError, siteTitle } from "@meshwork/base";
 import type { Site } from "@meshwork/node";
-import { type ClientsRequest, sitesNamed } from "@meshwork/protocol";
+import { type ClientsRequest, classifyName, sitesNamed } from "@meshwork/protocol";
 import { callerOf } from "../access/tokens.js";
 import { isWell } from "../live/deaths.js";
 import type { ConsoleModel } from "../model/model.js";
@@ -21,7 +21,9 @@ const Listed = z.object({
   addresses: z
     .array(z.unknown())
     .transform((all) => all.flatMap((one) => endpoints.ClientAddress.safeParse(one).data ?? [])),
-  clients: z.array(Client.extend({ expiresAtMs: z.number().nullable().default(null) })),
+  clients: z.array(
+    Client.extend({ expiresAtMs: z.number().nullable().default(null), manage: Client.shape.manage.default([]) }),
+  ),
 });
 /** These errors describe a normal state of a site, so a request for its list does not fail with them. */
 const OBSTACLES = /^MESH_E_(SITE_OFFLINE|SITE_TOO_OLD|NO_REMOTE_ADMIN|NO_CLIENT_PORT|NOT_OPERATOR)$/;
@@ -49,12 +51,12 @@ export function clientRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
       throw new ConsoleError("MESH_E_FORBIDDEN", "only operators list the clients of a site");
     try {
       const { at, answer } = await ask(site, { action: "list" }, Listed);
-      return c.json({ node: at, ...answer }, 200);
+      return c.json({ node: at, keeps: keptAt(model, at), ...answer }, 200);
     } catch (error) {
       const { body: obstacle } = answerOf(error);
       if (site === undefined || !OBSTACLES.test(obstacle.code)) throw error;
       const { name } = await siteNamed(model, site);
-      return c.json({ node: name, serves: false, obstacle, addresses: [], clients: [] }, 200);
+      return c.json({ node: name, serves: false, obstacle, addresses: [], keeps: [], clients: [] }, 200);
     }
   });
 
@@ -78,6 +80,12 @@ export function clientRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     if (answer.wasThere) log(at, `the client ${name} was removed from ${at}`);
     return c.json({ result: answer.wasThere ? ("done" as const) : ("already" as const) }, 200);
   });
+}
+
+/** Lists what a node keeps, without the mesh's internal topics. A leaf is not a member, and keeps nothing. */
+function keptAt({ live }: ConsoleModel, name: string): string[] {
+  const keeps = live.find(name).row?.entry?.record.keeps ?? [];
+  return keeps.filter((topic) => !["roster", "progress"].includes(classifyName(topic).kind));
 }
 
 async function askOwnNode({ options: { repairs } }: ConsoleModel, request: ClientsRequest): Promise<object> {

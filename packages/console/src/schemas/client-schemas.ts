@@ -33,6 +33,8 @@ export const NodeClients = z
     obstacle: z.object({ code: z.string(), message: z.string(), hint: z.string() }).optional(),
     /** The addresses at which clients reach the node. Clients should use the first address of their protocol. */
     addresses: z.array(ClientAddress).readonly(),
+    /** The topics and patterns that the node keeps. Kafka's clients can consume only these topics there. */
+    keeps: listed,
     clients: z
       .array(
         z.object({
@@ -41,6 +43,7 @@ export const NodeClients = z
           append: listed,
           read: listed,
           work: listed,
+          manage: listed,
           call: listed,
           mqtt: listed,
           mqttPublish: listed,
@@ -84,7 +87,7 @@ export const addClient = create("/api/clients", ClientToken, "The token of the n
 });
 
 export const resetClient = create("/api/clients/{name}/token", ClientToken, "The client's new token", {
-  description: `The old token and password stop working. The client keeps its rights and its expiry. ${ONCE}`,
+  description: `The old token and password stop working. The client keeps its rights and its expiry. A client with the right \`manage\` or \`call\` is refused. ${ONCE}`,
   request: { params: z.object({ name }), body: body(z.strictObject(at)) },
   ...CODES,
 });

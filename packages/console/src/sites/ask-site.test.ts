@@ -15,7 +15,8 @@ test("each way in which a site can refuse has its own error, and no answer reach
   const invite = () => harness.post("/api/sites", { mesh: "mesh1", type: "hub", label: "Lyon" });
   expect(await (await invite()).json()).toMatchObject({ code: "MESH_E_NO_ISSUER" });
   node.join({ ...office, record: { ...office.record, keeps: ["mesh.sites"] } });
-  node.join(entryOf("mesh1", "till", 7));
+  const till = entryOf("mesh1", "till", 7);
+  node.join({ ...till, record: { ...till.record, keeps: ["devices", "mesh.groups.devices"] } });
   const answerWith = (answer: object) => {
     node.answer = async () => (answer instanceof Error ? Promise.reject(answer) : Buffer.from(JSON.stringify(answer)));
   };
@@ -36,7 +37,7 @@ test("each way in which a site can refuse has its own error, and no answer reach
   expect(await harness.get("/api/clients?site=Paris")).toMatchObject({ obstacle: { code: "MESH_E_NO_REMOTE_ADMIN" } });
   const address = { protocol: "mqtt", host: "192.0.2.7", port: 1883, isTls: false };
   answerWith({ clients: [], addresses: [{ ...address, host: "$(reboot)" }, address] });
-  expect(await harness.get("/api/clients?site=Paris")).toMatchObject({ addresses: [address] });
+  expect(await harness.get("/api/clients?site=Paris")).toMatchObject({ addresses: [address], keeps: ["devices"] });
   const headers = { authorization: "Bearer a-token-that-only-reads" };
   expect((await harness.call("/api/clients?site=Paris", { headers })).status).toBe(403);
 });

@@ -25,6 +25,7 @@ const RIGHTS = {
   append: "append to",
   read: "read",
   work: "work on",
+  manage: "manage",
   call: "call",
   mqtt: "publish and subscribe to",
   mqttPublish: "publish to",
@@ -111,12 +112,18 @@ export function AccessSection({ site, version, children }: AccessSectionProps) {
               </td>
               {mayRepair && (
                 <ActionsCell>
-                  <Button
-                    aria-label={`Reset password of ${client.name}`}
-                    onClick={() => ask({ action: "reset", node, client })}
-                  >
-                    Reset password…
-                  </Button>
+                  {client.manage.length + client.call.length > 0 ? (
+                    <span className="muted small">
+                      Only <code>mesh client</code> resets its password.
+                    </span>
+                  ) : (
+                    <Button
+                      aria-label={`Reset password of ${client.name}`}
+                      onClick={() => ask({ action: "reset", node, client })}
+                    >
+                      Reset password…
+                    </Button>
+                  )}
                   <Button aria-label={`Remove ${client.name}`} onClick={() => ask({ action: "remove", node, client })}>
                     Remove…
                   </Button>

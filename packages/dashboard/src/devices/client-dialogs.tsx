@@ -1,28 +1,12 @@
 /** The dialogs that add a client to a node, and that reset its password. Both end by showing the new token once. */
-import type { ClientAddress, NodeClients } from "@meshwork/console/api-types";
+import type { NodeClients } from "@meshwork/console/api-types";
 import { useState } from "react";
 import { TextInput } from "../parts/fields.js";
 import { NodeText } from "../parts/site-labels.js";
 import { PATIENT, type Repair, RepairDialog } from "../repairs/repair-dialog.js";
+import { formOf } from "./client-form.js";
 import { KindSwitch, LoginDialog } from "./login-dialog.js";
 import { protocolsOf, type Rights } from "./login-texts.js";
-
-type Protocol = ClientAddress["protocol"];
-
-/** The rights that the form offers for each kind of client, with a label and an example. */
-const FIELDS: Readonly<Record<Protocol, readonly (readonly [right: keyof Rights, label: string, example: string])[]>> =
-  {
-    mqtt: [["mqtt", "MQTT topics", "lyon/fridge/#"]],
-    http: [
-      ["append", "Appends to", "sales"],
-      ["read", "Reads", "orders, prices"],
-      ["work", "Works on", "orders"],
-    ],
-    kafka: [
-      ["append", "Produces to", "sales"],
-      ["read", "Consumes", "orders, prices"],
-    ],
-  };
 
 const listOf = (text = ""): string[] => text.split(",").flatMap((item) => item.trim() || []);
 /** Turns a label such as "Köln, till 2" into a level of an MQTT topic, such as `köln-till-2`. */
@@ -51,7 +35,8 @@ export function AddClientDialog({
   const name = typedName.trim().toLowerCase();
   // All hubs share their MQTT topics, so the site's label keeps the fridges of two shops apart.
   const form = { mqtt: name && [levelOf(label ?? ""), name, "#"].filter(Boolean).join("/"), ...typed };
-  const rights: Rights = Object.fromEntries(FIELDS[protocol].map(([right]) => [right, listOf(form[right])]));
+  const { fields, note } = formOf(protocol, node.keeps);
+  const rights: Rights = Object.fromEntries(fields.map(([right]) => [right, listOf(form[right])]));
   if (token !== undefined)
     return <LoginDialog login={{ name, token, ...rights }} protocols={[protocol]} {...{ node, onClose }} />;
   const add: Repair = async (api) =>
@@ -75,7 +60,7 @@ export function AddClientDialog({
           value={typedName}
           onText={setName}
         />
-        {FIELDS[protocol].map(([right, text, example]) => (
+        {fields.map(([right, text, example]) => (
           <TextInput
             key={right}
             label={text}
@@ -86,6 +71,7 @@ export function AddClientDialog({
           />
         ))}
       </div>
+      {note !== undefined && <p className="muted small">{note}</p>}
     </RepairDialog>
   );
 }
