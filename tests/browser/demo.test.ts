@@ -49,7 +49,7 @@ async function paste(page: Page, protocol: string): Promise<string> {
 
 async function untilAllIsWell(page: Page): Promise<void> {
   const nowMs = Date.now();
-  await untilText(page, "totals", /Sites online10 of 10.*Waiting\d+0 at online sites/);
+  await untilText(page, "totals", /Sites online9 of 9.*Waiting\d+0 at online sites/);
   await expect.poll(() => completeUntilMs(page)).toBeGreaterThan(nowMs);
 }
 
@@ -57,7 +57,7 @@ test("the demo opens with its sites, each with a cable, and the topology is one 
   const page = await openLive(cluster, undefined, DESK);
   await untilAllIsWell(page);
   expect(await page.locator(".flow-keepers strong").allTextContents()).toEqual(KEEPERS);
-  expect(await page.locator(".flow-sites strong").allTextContents()).toEqual([...SELLERS, "This console"]);
+  expect(await page.locator(".flow-sites strong").allTextContents()).toEqual(SELLERS);
   await expect.poll(() => page.getByRole("button", { name: "Pull the cable" }).count()).toBe(9);
   await expect.poll(() => page.locator("[data-line=flowing]").count()).toBe(6);
   await untilText(page, "totals", /Failing0 alerts/);
@@ -87,7 +87,7 @@ test("sales pile up at a site whose cable is pulled, the topic waits for it, and
   await click(page, "Pull the cable: Shop in Paris");
   await untilText(page, "pulse-sales", /Waits for Shop in Paris, which has been offline/);
   const offlineAtMs = Date.now();
-  await untilText(page, "totals", /Sites online9 of 10.*at offline sites/);
+  await untilText(page, "totals", /Sites online8 of 9.*at offline sites/);
   const pile = await pileOf(page, "Shop in Paris");
   const events = page.getByTestId("your-events").locator("p", { hasText: "paris/curl" });
   const arrived = await events.count();
@@ -113,7 +113,7 @@ test("sales pile up at a site whose cable is pulled, the topic waits for it, and
 test("the shops go on delivering while the cable of a keeper is pulled", async () => {
   const page = await openLive(cluster, undefined, DESK);
   await click(page, "Pull the cable: Cloud, Frankfurt");
-  await untilText(page, "totals", /Sites online9 of 10/);
+  await untilText(page, "totals", /Sites online8 of 9/);
   const nowMs = Date.now();
   await expect.poll(() => completeUntilMs(page)).toBeGreaterThan(nowMs);
   await click(page, "Plug it back in: Cloud, Frankfurt");
@@ -136,7 +136,7 @@ test("the next start has the same sites, delivers what was cut off, and does not
   const names = await namesByLabel();
   await cluster.api("/api/nodes", { method: "POST", body: JSON.stringify({ mesh: "mesh1", type: "gateway" }) });
   const before = await openLive(cluster, undefined, DESK);
-  await untilText(before, "totals", /Sites online11 of 11/);
+  await untilText(before, "totals", /Sites online10 of 10/);
   await click(before, "Pull the cable: Shop in Berlin");
   await expect.poll(() => pileOf(before, "Shop in Berlin")).toBeGreaterThan(0);
   await before.close();

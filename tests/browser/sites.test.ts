@@ -82,7 +82,7 @@ test("a till that is switched off makes the page red, which names it", async () 
   await shop.till.node.stop();
   await untilHealth(page, "bad");
   await untilSite(page, "silent");
-  await expect.poll(() => textOf(page, "health")).toContain(`1 of 3 sites is silent${LABEL}`);
+  await expect.poll(() => textOf(page, "health")).toContain(`1 of 2 sites is silent${LABEL}`);
   await page.getByRole("button", { name: "Offline 1" }).waitFor();
   expect((await valuesOf(page, "", "data-state", "[data-testid=site-table] tbody tr"))[0]).toBe("silent");
   await expectAccessible(page, "Sites");

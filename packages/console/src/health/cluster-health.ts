@@ -22,6 +22,8 @@ import { siteFindings } from "./site-findings.js";
 export interface HealthFacts {
   /** Names of the live nodes, without consoles. */
   readonly live: ReadonlySet<string>;
+  /** The number of online leaves. `live` lacks them, because they are not members. */
+  readonly leaves?: number;
   /** True if the node that computes this health summary is a member of a mesh but cannot reach any other node. */
   readonly isAlone?: boolean;
   readonly suspected: readonly Affected[];
@@ -115,12 +117,18 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
 }
 
 function sentenceOf(facts: HealthFacts): ClusterHealth {
-  const { live, suspected, unchecked = [], coming = [], offline = [], alerts, chaosMs } = facts;
+  const { live, leaves = 0, suspected, unchecked = [], coming = [], offline = [], alerts, chaosMs } = facts;
   const unresolved = alerts.filter(({ state }) => state !== "resolved");
   const deaths = deathsIn(facts, unresolved);
   const findings = [
     ...deaths,
-    ...nodesThat(`${suspected.length === 1 ? "is" : "are"} suspected`, "warn", suspected, live.size, SUSPECTED_ADVICE),
+    ...nodesThat(
+      `${suspected.length === 1 ? "is" : "are"} suspected`,
+      "warn",
+      suspected,
+      live.size + leaves,
+      SUSPECTED_ADVICE,
+    ),
     ...unresolved.filter(({ code }) => code !== "M012" && code !== "M027").map(findingOf),
     ...coming.flatMap(earlyFindingOf),
     ...siteFindings(
@@ -137,7 +145,7 @@ function sentenceOf(facts: HealthFacts): ClusterHealth {
   if (worst === undefined && live.size === 0)
     return { state: "bad", text: "No nodes are running", names: [], forMs: null, advice: "Start one.", further: 0 };
   if (worst === undefined) {
-    const text = allWell(live.size, offline.length);
+    const text = allWell(live.size + leaves, offline.length);
     return { state: "good", text, names: [], forMs: null, advice: null, further: 0 };
   }
   const { isAcknowledged, state, text, names, forMs, call, about, view } = worst;
@@ -179,7 +187,7 @@ function earlyFindingOf({ code, node, headline, badForMs = 0 }: Verdict): Findin
  * Returns the health findings about dead nodes. Deaths are also read from the unresolved death alerts, because after a
  * restart the console knows earlier deaths only from these alerts. The alert of a node that is live again is ignored.
  */
-function deathsIn({ live, deaths }: HealthFacts, unresolved: readonly AlertView[]): Finding[] {
+function deathsIn({ live, leaves = 0, deaths }: HealthFacts, unresolved: readonly AlertView[]): Finding[] {
   const dead = new Map<string, Affected>(deaths.map((death) => [death.name, death]));
   for (const { code, node, state, badForMs: forMs } of unresolved) {
     if (code !== "M012" || node === null || live.has(node)) continue;
@@ -190,7 +198,7 @@ function deathsIn({ live, deaths }: HealthFacts, unresolved: readonly AlertView[
   const isSilent = end === "is frozen" || end === "still runs";
   const what = others.length > 0 || !isSilent ? "died" : `${all.length === 1 ? "does" : "do"} not respond`;
   const how = others.length > 0 || end === undefined ? "" : `: process ${end}`;
-  return nodesThat(`${what}${how}`, "bad", all, live.size + all.length, ALERT_RULES.M012.advice);
+  return nodesThat(`${what}${how}`, "bad", all, live.size + leaves + all.length, ALERT_RULES.M012.advice);
 }
 
 function uncheckedIn(keepers: readonly Affected[]): Finding[] {

@@ -357,6 +357,7 @@ export class ConsoleModel {
     const chaos = this.lastChaos();
     return healthOf({
       live: new Set(nodes.map(({ name, key }) => name ?? key)),
+      leaves: this.rosters.onlineLeaves,
       suspected,
       isAlone: reached.length === 1 && nodes[0]?.id === this.node.id,
       unchecked: this.poller.unchecked,

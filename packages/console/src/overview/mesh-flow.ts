@@ -2,9 +2,8 @@
 import { writerOf } from "@meshwork/log";
 import type { Site } from "@meshwork/node";
 import { keepsTopic, SITES_TOPIC } from "@meshwork/protocol";
-import { CONSOLE_TYPE } from "../live/node-row.js";
 import type { FlowSite, MeshFlow, SiteView } from "../schemas/api-types.js";
-import { byName, SITE_STATES } from "../sites/site-views.js";
+import { byName, countsAsSite, SITE_STATES } from "../sites/site-views.js";
 
 const MAX_SITES = 12;
 const MAX_KEEPERS = 4;
@@ -21,7 +20,7 @@ export interface FlowFacts {
 }
 
 export function meshFlowOf({ mesh, sites, viewOf, topics, lastEvents, wallMs }: FlowFacts): MeshFlow {
-  const listed = sites.filter(({ state }) => state !== "retired");
+  const listed = sites.filter(countsAsSite);
   // A shop may keep a topic for its own use. It counts as a keeper only if no keeper of the roster keeps that topic.
   const central = listed.filter(({ keeps }) => keepsTopic(keeps, SITES_TOPIC));
   const elsewhere = topics.filter((topic) => !central.some(({ keeps }) => keepsTopic(keeps, topic)));
@@ -41,17 +40,15 @@ export function meshFlowOf({ mesh, sites, viewOf, topics, lastEvents, wallMs }: 
   return {
     ...{ mesh, listed: listed.length, online: onlineOf([...keepers, ...writers, ...others]) },
     keepers: keepers.sort(byName),
-    sites: writers.sort((one, other) => isConsole(one) - isConsole(other) || byName(one, other)),
+    sites: writers.sort(byName),
     others: { listed: others.length, online: onlineOf(others), lastEventAgeMs: ages.length ? Math.min(...ages) : null },
   };
 }
 
 const onlineOf = (sites: readonly SiteView[]): number => sites.filter(({ state }) => state === "present").length;
-const isConsole = ({ type }: SiteView): number => Number(type === CONSOLE_TYPE);
 
 const byAttention = (one: SiteView, other: SiteView): number =>
   SITE_STATES.indexOf(one.state) - SITE_STATES.indexOf(other.state) ||
   Number(other.isDiskLow === true) - Number(one.isDiskLow === true) ||
   (other.waiting ?? 0) - (one.waiting ?? 0) ||
-  isConsole(one) - isConsole(other) ||
   byName(one, other);

@@ -74,7 +74,7 @@ export const SiteList = z
   .object({ atMs: z.number(), rosters: z.array(RosterView), sites: z.array(SiteView) })
   .openapi("SiteList");
 
-/** The sites of all rosters, without the retired ones. */
+/** The sites of all rosters, without the retired ones and the running consoles. */
 export const SiteTotals = z
   .object({
     listed: count,

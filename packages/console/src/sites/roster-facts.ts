@@ -1,6 +1,7 @@
 /** Pure functions that extract from a roster the figures for the alert rules and the health summary. */
 import type { Site } from "@meshwork/node";
 import type { RosterCopy } from "./roster-copy.js";
+import { countsAsSite } from "./site-views.js";
 
 export interface OverdueSite {
   readonly id: string;
@@ -20,7 +21,7 @@ export interface RosterFacts {
    */
   readonly unknownForMs: number | undefined;
   readonly ageMs: number;
-  /** Counts the sites that are not retired. */
+  /** Counts the sites without the retired ones and the running consoles. */
   readonly listed: number;
   readonly isFull: boolean;
   /** The sites that have been out of contact for too long, starting with the site that has been silent longest. */
@@ -55,7 +56,7 @@ function factsOf(copy: RosterCopy, nowMs: number): RosterFacts {
     mesh,
     unknownForMs: why === undefined ? undefined : Math.max(0, nowMs - copy.unknownSinceMs),
     ageMs: Math.max(0, nowMs - (answer?.atMs ?? nowMs)),
-    listed: sites.filter(({ state }) => state !== "retired").length,
+    listed: sites.filter(countsAsSite).length,
     isFull: answer?.list.isFull ?? false,
     silent: those(true),
     unchecked: those(false),

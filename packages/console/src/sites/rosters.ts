@@ -13,7 +13,7 @@ import type { LiveState } from "../live/live-state.js";
 import type { ConsoleClock } from "../ports/clock.js";
 import type { SiteTotals } from "../schemas/api-types.js";
 import { RosterCopy } from "./roster-copy.js";
-import { absenceOf, stateOf } from "./site-views.js";
+import { absenceOf, countsAsSite, stateOf } from "./site-views.js";
 
 /** If the console has no copy of a roster yet, an API request waits up to this long for a keeper to send it. */
 const FIRST_ANSWER_MS = 3_000;
@@ -86,6 +86,12 @@ export class Rosters {
    */
   leafNameOf(id: string): string | undefined {
     return this.#leaves.get(writerOf(id));
+  }
+
+  /** Counts the leaves that are known to be online. */
+  get onlineLeaves(): number {
+    return this.copies.flatMap((copy) => copy.sites.filter((site) => site.isLeaf && stateOf(site, copy) === "present"))
+      .length;
   }
 
   get size(): number {
@@ -237,8 +243,7 @@ export class Rosters {
     const nowMs = this.#clock.nowMs();
     const copies = this.copies.filter((copy) => copy.stateAt(nowMs) !== "none");
     if (copies.length === 0) return null;
-    const states = copies.flatMap((copy) => copy.sites.map((site) => stateOf(site, copy)));
-    const listed = states.filter((state) => state !== "retired");
+    const listed = copies.flatMap((copy) => copy.sites.filter(countsAsSite).map((site) => stateOf(site, copy)));
     const isKnown = copies.every(({ why }) => why === undefined);
     return {
       listed: listed.length,

@@ -70,6 +70,13 @@ test("a silent site is red, by its label, and a dismissed alert does not make th
   await expect.poll(shop.health, POLL).toMatchObject({ state: "good" });
 });
 
+test("the summary and the number of sites agree: a leaf counts, and the console does not", async () => {
+  const shop = await start([siteOf(0xffff), siteOf(1, { isLeaf: true }), siteOf(0xc0, { type: "console" })]);
+  await shop.list();
+  expect(await shop.cluster()).toMatchObject({ health: { text: "All 2 nodes are well" }, sites: { listed: 2 } });
+  expect(await shop.get("/api/overview")).toMatchObject({ meshes: [{ listed: 2, online: 2 }] });
+});
+
 test("retiring a site that has died also ends the alert about its death", async () => {
   const till = entryOf("mesh1", "till", 1);
   const { expectMs: _, ...withoutAllowance } = siteOf(1, { state: "away" });
