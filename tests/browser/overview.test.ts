@@ -64,7 +64,8 @@ test("the overview names the sites, shows their events arrive, and says up to wh
   await mesh.till.run("append", "sales", "--data", "cake");
   const soldAtMs = Date.now();
   const page = await openLive(mesh, undefined, DESK);
-  await untilText(page, "totals", /Sites online5 of 5.*Waiting0.*Failing.*Complete until\d\d:/);
+  await untilText(page, "totals", /Sites online4 of 4.*Waiting0.*Failing.*Complete until\d\d:/);
+  await untilText(page, "health", /All 4 nodes are well/);
   await untilText(page, `tile-${truck.name}`, /^Truck <b>1<\/b>online · last event .* ago$/);
   await page.locator(".flow-keepers").getByText("Head office").waitFor();
   await expect.poll(() => page.locator("[data-line=flowing]").count()).toBe(3);
@@ -106,7 +107,7 @@ test("a power cut holds the sales back, and the page says where, since when, and
   await mesh.cutPower();
   const cutAtMs = Date.now();
   await untilText(page, `tile-${mesh.till.node.name}`, /^Parisoffline since/);
-  await untilText(page, "totals", /Sites online3 of 4.*sales waits for Paris/);
+  await untilText(page, "totals", /Sites online2 of 3.*Paris is offline and not counted.*sales waits for Paris/);
   await untilText(page, "pulse-sales", /Waits for Paris, which has been offline since/);
   expect(await completeUntilMs(page)).toBeLessThan(cutAtMs);
   await expectPresentable(page, "overview-offline");

@@ -29,12 +29,14 @@ export interface Asker {
 
 const time = z.number().nonnegative();
 const Named = z.object({ id: z.string(), name: z.string(), label: z.string().optional() });
+type Named = z.infer<typeof Named>;
 
 const Check = z.object({
   isComplete: z.boolean(),
   untilMs: time,
   /** Keepers of earlier versions omit it. */
   completeUntilMs: time.optional(),
+  unconfirmedUntilMs: time.optional(),
   writers: time.int(),
   complete: time.int(),
   missing: z.array(
@@ -46,6 +48,8 @@ const Check = z.object({
     }),
   ),
   missingKeepers: z.array(Named.extend({ lastContactMs: time })),
+  absentKeepers: z.array(Named).optional(),
+  absentSites: z.array(Named).optional(),
   losses: z.array(z.object({ state: z.string(), events: time.int() })).default([]),
 });
 export type Check = z.infer<typeof Check>;
@@ -57,6 +61,15 @@ export function keepersBeside<T extends { readonly id: string }>(
 ): T[] {
   const listed = new Set(writers.map(({ id }) => writerOf(id)));
   return keepers.filter(({ id }) => !listed.has(writerOf(id)));
+}
+
+/** Lists the offline sites that may have events of the topic, and for which the check does not wait. */
+export function notCountedIn(check: {
+  readonly missing: readonly Named[];
+  readonly absentKeepers?: readonly Named[] | undefined;
+  readonly absentSites?: readonly Named[] | undefined;
+}): Named[] {
+  return [...(check.absentSites ?? []), ...keepersBeside(check.missing, check.absentKeepers ?? [])];
 }
 
 const History = z.object({

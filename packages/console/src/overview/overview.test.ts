@@ -1,9 +1,11 @@
 import type { CountAt } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { siteOf } from "../../test/fake-sites.js";
+import type { TopicView } from "../schemas/api-types.js";
 import { siteViewOf } from "../sites/site-views.js";
 import { arrivalsIn } from "./arrivals.js";
 import { meshFlowOf } from "./mesh-flow.js";
+import { keyOf, type RankedTopic, rankedTopics } from "./ranked-topics.js";
 import { checkPauseMs, completenessOf } from "./topic-pulses.js";
 
 const [MINUTE, HOUR] = [60_000, 3_600_000];
@@ -31,6 +33,7 @@ test("a large roster shows its keeper and the sites that need attention, and cou
     siteOf(1, { label: "Office", keeps: ["*"] }),
     siteOf(2, { label: "Zurich", state: "away" }),
     siteOf(3, { label: "Gone", state: "retired" }),
+    siteOf(4, { type: "console" }),
   ];
   const viewOf = (site: (typeof sites)[number]) => siteViewOf(site, { mesh: "mesh1", why: undefined }, 0, null);
   const flow = meshFlowOf({ mesh: "mesh1", sites, viewOf, topics: ["devices"], lastEvents: new Map(), wallMs: 0 });
@@ -67,4 +70,33 @@ test("a large mesh is checked rarely, except while the keeper has not yet asked 
   expect([pauseMs(0, 1), pauseMs(0, 2)]).toEqual([2_000, 4_000]);
   expect(pauseMs(NOW_MS - MINUTE, 1)).toBeGreaterThanOrEqual(MINUTE);
   expect(pauseMs(0, 2_000)).toBe(pauseMs(NOW_MS - MINUTE, 1));
+});
+
+test("a topic names the offline sites that it does not wait for, and has a time while a keeper is missing", () => {
+  const [hub, depot, oslo] = [siteOf(1), siteOf(2), siteOf(3, { label: "Oslo" })];
+  const check = { isComplete: false, untilMs: NOW_MS, writers: 1, complete: 0, losses: [], missingKeepers: [] };
+  const sites = { missing: [{ ...hub, reason: "silent" }], absentKeepers: [hub, depot], absentSites: [oslo] };
+  expect(completenessOf({ ...check, ...sites, completeUntilMs: 0, unconfirmedUntilMs: HOUR })).toMatchObject({
+    ...{ untilMs: null, unconfirmedUntilMs: HOUR },
+    notCounted: { count: 2, sites: [{ label: "Oslo" }, { name: depot.name }] },
+  });
+});
+
+test("a topic stays listed while its keeper is off, until the keeper is retired or no longer has the topic", () => {
+  const viewOf = (topic: string, events: number, keepers: object[], waiting: object[] = []) =>
+    ({ mesh: "mesh1", kind: "ordinary", topic, events, keepers, waiting }) as TopicView;
+  let shown: RankedTopic[] = [];
+  const rank = (views: TopicView[], depot: Parameters<typeof siteOf>[1], answered: string[]) => {
+    const rosters = [{ mesh: "mesh1", sites: [siteOf(1, depot)] }];
+    shown = rankedTopics({ views, shown, rosters, answeredKeeps: new Map([["mesh1", answered]]) });
+    return shown.map(keyOf).join(" ").replaceAll("mesh1/", "");
+  };
+  const [sales, stock] = [viewOf("sales", 5, [{}]), viewOf("stock", 9, [{}])];
+  expect(rank([sales, viewOf("orders", 1, [], [{}]), viewOf("old", 7, [])], {}, ["sales"])).toBe("orders sales");
+  expect(rank([sales], { state: "away", keeps: ["stock", "mesh.sites"] }, ["sales"])).toBe("sales stock");
+  expect(rank([sales, stock], { keeps: ["*"] }, ["*"])).toBe("stock sales");
+  expect(rank([sales], { state: "away", keeps: ["*"] }, ["sales"])).toBe("stock sales");
+  expect(rank([sales], { state: "retired", keeps: ["*"] }, ["sales"])).toBe("sales");
+  rank([sales, stock], { keeps: ["*"] }, ["*"]);
+  expect(rank([sales], { keeps: ["*"] }, ["*"])).toBe("sales");
 });

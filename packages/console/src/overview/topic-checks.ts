@@ -10,7 +10,7 @@ import type { ConsoleClock } from "../ports/clock.js";
 import type { TopicRef } from "../ports/repairs.js";
 import type { TopicCheck } from "../schemas/api-types.js";
 import type { Rosters } from "../sites/rosters.js";
-import { keepersBeside } from "./keeper-questions.js";
+import { keepersBeside, notCountedIn } from "./keeper-questions.js";
 import { firstAnswersOf, Refreshed } from "./refreshed.js";
 
 const MAX_CHECKS = 16;
@@ -69,7 +69,6 @@ export class TopicChecks {
 
 function resultOf(answer: Completeness) {
   const { isComplete, isLost, writers, complete, missing, missingKeepers, losses } = answer;
-  const absent = [...answer.absentKeepers, ...(answer.absentSites ?? [])];
   const unknown = { label: null, lastContactMs: null, events: null, deliveredUntilMs: null };
   const keepers = keepersBeside(missing, missingKeepers);
   const awaited = [
@@ -78,7 +77,9 @@ function resultOf(answer: Completeness) {
   ];
   return {
     ...{ isComplete, isLost, writers, complete, awaited: keepers.length + writers - complete },
-    notCounted: absent.slice(0, MAX_LISTED).map(({ name }) => name),
+    notCounted: notCountedIn(answer)
+      .slice(0, MAX_LISTED)
+      .map(({ name }) => name),
     waitsFor: awaited.slice(0, MAX_LISTED).map(({ name, label, reason, lastContactMs, events, deliveredUntilMs }) => {
       return { name, label, reason, lastContactMs, events, deliveredUntilMs };
     }),

@@ -9,14 +9,15 @@
  */
 import { writerOf } from "@meshwork/log";
 import type { MeshNode, Site } from "@meshwork/node";
-import { CHANGES_TOPIC, isLocalTopic, type TopicActivity } from "@meshwork/protocol";
+import type { TopicActivity } from "@meshwork/protocol";
 import type { ConsoleClock } from "../ports/clock.js";
 import type { DemoSwitch } from "../ports/supervisor-client.js";
-import type { TopicPulse, TopicView } from "../schemas/api-types.js";
+import type { TopicPulse } from "../schemas/api-types.js";
 import type { Rosters } from "../sites/rosters.js";
 import type { TopicOverview } from "../topics/topic-overview.js";
 import { arrivalsIn } from "./arrivals.js";
-import { askActivity, askCompleteness, type Check, keepersBeside } from "./keeper-questions.js";
+import { askActivity, askCompleteness, type Check, keepersBeside, notCountedIn } from "./keeper-questions.js";
+import { keyOf, type RankedTopic, rankedTopics } from "./ranked-topics.js";
 import { firstAnswersOf, Refreshed } from "./refreshed.js";
 
 const MAX_TOPICS = 6;
@@ -46,20 +47,10 @@ export interface PulseParts {
   readonly options: { readonly demo?: DemoSwitch | undefined };
 }
 
-/** A topic that people write. `view` is undefined if the topic is declared, but no node has reported it. */
-export interface RankedTopic {
-  readonly mesh: string;
-  readonly topic: string;
-  readonly isDeclared: boolean;
-  readonly view: TopicView | undefined;
-}
-
 interface Pulse extends RankedTopic {
   readonly check: Refreshed<Check>;
   readonly activity: Refreshed<readonly TopicActivity[]>;
 }
-
-const keyOf = ({ mesh, topic }: Pick<RankedTopic, "mesh" | "topic">) => `${mesh}/${topic}`;
 
 export class TopicPulses {
   readonly #parts: PulseParts;
@@ -75,22 +66,10 @@ export class TopicPulses {
     return this.#pulses.size;
   }
 
-  /** Lists the topics by importance: declared topics, then other streams of events, then tables. */
   ranked(): RankedTopic[] {
     const { rosters, topics } = this.#parts;
-    const all = new Map<string, RankedTopic>();
-    for (const view of topics.known() ?? []) {
-      const { mesh, topic, kind, keepers } = view;
-      if (topic === CHANGES_TOPIC) continue;
-      if (kind === "ordinary" && keepers.length > 0 && !topic.startsWith("@") && !isLocalTopic(topic))
-        all.set(keyOf(view), { mesh, topic, isDeclared: false, view });
-    }
-    for (const { mesh, sites } of rosters.copies)
-      for (const topic of new Set(sites.flatMap(({ state, writes }) => (state === "retired" ? [] : writes))))
-        all.set(keyOf({ mesh, topic }), { mesh, topic, isDeclared: true, view: all.get(keyOf({ mesh, topic }))?.view });
-    const rank = ({ isDeclared, view }: RankedTopic) => (isDeclared ? 0 : view?.compacts ? 2 : 1);
-    const eventsOf = ({ view }: RankedTopic) => view?.events ?? 0;
-    return [...all.values()].sort((one, other) => rank(one) - rank(other) || eventsOf(other) - eventsOf(one));
+    const [views, shown] = [topics.known() ?? [], [...this.#pulses.values()]];
+    return rankedTopics({ views, shown, rosters: rosters.copies, answeredKeeps: topics.answeredKeeps() });
   }
 
   /** Asks the keepers for what is outdated, and waits briefly for the first answers. */
@@ -186,8 +165,14 @@ export function completenessOf(check: Check) {
   const late = isUnexplained ? missing.filter(({ deliveredUntilMs }) => deliveredUntilMs === undefined) : held;
   const keepers = keepersBeside(late, missingKeepers);
   const awaited = [...keepers.map((keeper) => ({ ...keeper, reason: "keeper", events: undefined })), ...late];
+  const notCounted = notCountedIn(check);
   return {
     untilMs: reachedMs > 0 ? reachedMs : null,
+    unconfirmedUntilMs: check.unconfirmedUntilMs || null,
+    notCounted: {
+      count: notCounted.length,
+      sites: notCounted.slice(0, MAX_NAMED).map(({ name, label = null }) => ({ name, label })),
+    },
     writers,
     isLost: losses.some(({ state }) => state === "lost"),
     lostEvents: losses.reduce((sum, { state, events }) => sum + (state === "lost" ? events : 0), 0),

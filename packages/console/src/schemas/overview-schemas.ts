@@ -10,7 +10,7 @@ export const FlowSite = SiteView.extend({
   lastEventAgeMs: unknownOr(ageMs),
 }).openapi("FlowSite");
 
-/** The sites of one mesh, without the retired ones. */
+/** The sites of one mesh, without the retired ones and the running consoles. */
 export const MeshFlow = z
   .object({
     mesh: z.string(),
@@ -49,6 +49,11 @@ export const TopicPulse = z
       z.object({
         /** A keeper has all events up to this Unix time. Null if no such time is known. */
         untilMs: unknownOr(z.number()),
+        /**
+         * While a missing keeper leaves `untilMs` null, all known writers have delivered their events up to this Unix time.
+         * The missing keeper may have events of further writers.
+         */
+        unconfirmedUntilMs: unknownOr(z.number()),
         /** The number of sites whose events the check has looked for. */
         writers: count,
         /** The number of events that nobody has any more. */
@@ -59,6 +64,8 @@ export const TopicPulse = z
         awaited: count,
         /** The first three of these sites. */
         waitsFor: z.array(AwaitedSite),
+        /** The offline sites that may have events, and for which the topic does not wait. `sites` has the first three. */
+        notCounted: z.object({ count, sites: z.array(AwaitedSite.pick({ name: true, label: true })) }),
         ageMs,
       }),
     ),
@@ -77,7 +84,7 @@ export const Overview = z
     atMs: z.number(),
     rosters: z.array(RosterView),
     meshes: z.array(MeshFlow),
-    /** Up to 6 topics: those with declared writers, and then those with the most events. */
+    /** Up to 6 topics: those with declared writers, then those whose events wait for a keeper, then the largest. */
     topics: z.array(TopicPulse),
     /** The number of the mesh's further topics, without internal ones. */
     otherTopics: count,

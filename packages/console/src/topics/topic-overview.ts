@@ -56,6 +56,16 @@ export class TopicOverview {
     return this.#shared.views;
   }
 
+  /** Maps each mesh to the names and patterns that its nodes keep, counting only the nodes with a current answer. */
+  answeredKeeps(): Map<string, string[]> {
+    const { live } = this.#model;
+    const keeps = new Map<string, Set<string>>();
+    for (const { id, mesh } of this.#answersOf([...live.rows()]))
+      for (const name of live.rowOf(id)?.entry?.record.keeps ?? [])
+        keeps.set(mesh, (keeps.get(mesh) ?? new Set<string>()).add(name));
+    return new Map([...keeps].map(([mesh, names]) => [mesh, [...names]]));
+  }
+
   totals(): api.ClusterSummary["topics"] {
     return topicTotals(this.known());
   }

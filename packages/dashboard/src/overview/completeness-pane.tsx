@@ -5,7 +5,7 @@ import { capitalized, countedText, rateText, shortName, UNKNOWN, untilText } fro
 import { Pane, State } from "../parts/page.js";
 import { routeHash } from "../state/route.js";
 import { topicKey } from "../state/topic-routes.js";
-import { isKeeperMissing, lagsByRoutine, yesterdayOf } from "./completeness-words.js";
+import { isKeeperMissing, lagsByRoutine, notCountedText, shownUntilMs, yesterdayOf } from "./completeness-words.js";
 
 /** Returns a function that formats a topic's name. It includes the mesh if the topics belong to several meshes. */
 export function topicNamer(topics: readonly TopicPulse[]): (pulse: TopicPulse) => string {
@@ -50,7 +50,7 @@ interface PulseRowProps {
 
 function PulseRow({ pulse, name, atMs, hasRoster }: PulseRowProps) {
   const { completeness, why, eventsPerMinute } = pulse;
-  const untilMs = completeness?.untilMs ?? null;
+  const untilMs = completeness && shownUntilMs(completeness);
   const [tone, verdict] = completeness
     ? yesterdayOf(completeness, atMs)
     : [undefined, !hasRoster ? "Only a mesh with a roster can tell" : why === null ? "Checking…" : "Unknown"];
@@ -81,6 +81,9 @@ function PulseRow({ pulse, name, atMs, hasRoster }: PulseRowProps) {
       ))}
       {awaited > waitsFor.length && (
         <p className="muted small">It also waits for {countedText(awaited - waitsFor.length, "more site")}.</p>
+      )}
+      {completeness !== null && completeness.notCounted.count > 0 && (
+        <p className="muted small">{notCountedText(completeness.notCounted)}.</p>
       )}
     </li>
   );

@@ -18,7 +18,7 @@ import "../styles/overview.css";
 import "../styles/demo.css";
 import { ArrivalsPane } from "./arrivals-pane.js";
 import { CompletenessPane } from "./completeness-pane.js";
-import { completeTotalOf, isKeeperMissing } from "./completeness-words.js";
+import { completeTotalOf, isKeeperMissing, notCountedText, offlineSitesOf } from "./completeness-words.js";
 import { SiteFlow } from "./site-flow.js";
 
 /** The console answers from memory, and decides itself how often it asks the keepers. */
@@ -112,6 +112,7 @@ function totalsOf(overview: Overview, { sites, topics, alerts, health }: Cluster
           ? `${countText(piled)} at offline sites`
           : link(`${countText(unsent)} at online sites`, routeHash("topics"))}
         , {link(`${countText(work?.waiting)} for workers`, routeHash("work"))}
+        {isKnown && offline > 0 && piled === 0 && `; ${notCountedText(offlineSitesOf(meshes))}`}
       </>,
     ],
     [

@@ -3,8 +3,9 @@ import type { TopicCheck } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { useState } from "react";
 import { reasonText } from "../format/reason-text.js";
-import { capitalized, countedText, countText, minuteText, shortName, whenText } from "../format/texts.js";
+import { capitalized, countedText, minuteText, shortName, whenText } from "../format/texts.js";
 import { usePolledApi } from "../hooks/use-api.js";
+import { deliveredText } from "../overview/completeness-words.js";
 import { Button, Select } from "../parts/fields.js";
 import { Pane, State, type Tone } from "../parts/page.js";
 import { FailureNote } from "../parts/section.js";
@@ -27,7 +28,7 @@ function dayEndMs(nowMs: number, days: number): number {
 }
 
 function verdictOf({ isComplete, isLost, writers, complete, awaited }: Result): [Tone | undefined, string] {
-  const share = `${countText(complete)} of ${countedText(writers, "writer")} ${complete === 1 ? "has" : "have"} delivered everything`;
+  const share = deliveredText(complete, writers);
   if (isLost) return ["bad", "No. Events are lost."];
   if (isComplete) return ["good", writers === 0 ? "Yes. All writers are retired." : `Yes. ${share}.`];
   if (awaited === 0 && writers > 0) return ["warn", "Not confirmed, because a keeper does not answer."];

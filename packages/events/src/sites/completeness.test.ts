@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { listEachOther, restore, textsOf } from "../testing/topic-helpers.js";
 import { VirtualMesh } from "../testing/virtual-mesh.js";
 import type { VirtualNode } from "../testing/virtual-node.js";
+import type { RoutineAnswer } from "./verdict.js";
 
 const [MINUTE, HOUR] = [60_000, 3_600_000];
 const nowOf = (node: VirtualNode) => node.host.clock.wallMs();
@@ -551,4 +552,24 @@ test("a node that keeps a topic against its rule does not hold up the check whil
     expect(await ask(until, false, again)).toMatchObject({ isComplete: false, missingKeepers: [{ id: kiosk.id }] });
     mesh.signRules([{ topic: "*", keepers: ["office"] }], "office");
     expect(await ask(until, false, again)).toMatchObject({ isComplete: true, missingKeepers: [], absentKeepers: [] });
+  }));
+
+test("a routine check names the sites that it has not counted, and gives a time although a hub is missing", () =>
+  VirtualMesh.test(async (mesh) => {
+    const hub = mesh.start("hub", { keep: ["sales"] });
+    const { office } = await shop(mesh);
+    const routine = async (keeper: VirtualNode) => {
+      const request = Buffer.from(JSON.stringify({ ask: "complete", topic: "sales", untilMs: 1, isRoutine: true }));
+      return (await keeper.request(keeper.id, TOPIC_OPERATIONS.sites, request)).json<{ result: RoutineAnswer }>()
+        .result;
+    };
+    const oslo = await office.events.sites.add(mesh.machine("oslo").id, "paris");
+    expect(await routine(office)).toMatchObject({ absentSites: [{ id: oslo.id }] });
+    hub.crash();
+    await office.close();
+    const again = mesh.start("office", { keep: ["*"] });
+    await mesh.sleep(MINUTE);
+    const answer = await routine(again);
+    expect(answer).toMatchObject({ completeUntilMs: 0, missingKeepers: [{ id: hub.id }] });
+    expect(answer.unconfirmedUntilMs).toBe(answer.missingKeepers[0]!.lastContactMs);
   }));

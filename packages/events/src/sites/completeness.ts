@@ -181,7 +181,7 @@ async function judge(
     }
     const standing = standingOf(facts, asked);
     if (view !== undefined && standing === "expected") typesOfWriters.add(view.site.type);
-    if (view !== undefined && standing === "absent" && !isAbsent && !asked.isRoutine) absent.push(view.site);
+    if (view !== undefined && standing === "absent" && !isAbsent) absent.push(view.site);
     const isAwaited = standing === "expected" || standing === "checked";
     const own = known === undefined ? [] : lossesOf(known, facts, untilMs, offKeepers);
     losses.push(...own);
@@ -203,6 +203,8 @@ async function judge(
   const isAnswerable = isAsked && (writers > 0 || withEvents.size > 0);
   const isLost = losses.some(({ state }) => state === "lost");
   const isCertain = isAnswerable && !isLost && keepers.length === 0 && silentKeepers.size === 0;
+  const isUnconfirmed = asked.isRoutine && isAnswerable && !isLost && !isCertain;
+  const unconfirmedUntilMs = Math.floor(Math.min(reachedMs, ...keepers.map(({ lastContactMs }) => lastContactMs)));
   const rank = ({ state }: EventLoss) => ["lost", "waiting", "repairing", "accepted"].indexOf(state);
   return {
     ...{ isLost, losses: losses.sort((one, other) => rank(one) - rank(other)).slice(0, MAX_MISSING) },
@@ -213,6 +215,7 @@ async function judge(
       .map(({ id, name, label, type }) => ({ id, name, ...(label !== undefined && { label }), type })),
     isComplete: isCertain && complete === writers,
     ...(asked.isRoutine && { completeUntilMs: isCertain ? Math.floor(reachedMs) : 0 }),
+    ...(isUnconfirmed && { unconfirmedUntilMs }),
     position: positionToText(position),
     keeper: members.byId(self.id)?.name ?? self.id,
     atMs: Math.floor(clock.wallMs()),

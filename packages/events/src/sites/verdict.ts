@@ -33,6 +33,11 @@ export interface Asked {
 export interface RoutineAnswer extends Completeness {
   /** The topic is complete up to this Unix time, which may lie before `untilMs`. It is 0 if no such time is known. */
   readonly completeUntilMs?: number;
+  /**
+   * Present if only a missing keeper makes `completeUntilMs` 0. All known writers have delivered their events up to this
+   * Unix time. That is no promise, because the missing keeper may have events of further writers.
+   */
+  readonly unconfirmedUntilMs?: number;
 }
 
 /** The facts from which a keeper decides whether one writer has delivered all its events. */
