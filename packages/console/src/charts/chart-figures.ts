@@ -1,5 +1,5 @@
 /**
- * Sums up the events of one chart, without I/O. It holds no events, but two numbers for each step of at most
+ * Sums up the events of one chart, without I/O. It holds no events, but four numbers for each step of at most
  * `MAX_TRACKED` series, and the names of at most `MAX_FIELDS` fields and `MAX_KEYS` keys. The chart's request owns it.
  */
 import type { TopicEvent } from "@meshwork/node";
@@ -23,30 +23,22 @@ export interface ChartShape extends Pick<EventChart, "stat" | "by" | "edgesMs"> 
   readonly field: string | undefined;
 }
 
-/** Fractions that cancel each other out, as two sales and their refund do, would leave a rest such as 5e-17. */
-function add(one: number, other: number): number {
-  const sum = one + other;
-  return !Number.isInteger(sum) && Math.abs(sum) < 1e-13 * Math.abs(other) ? 0 : sum;
-}
-
-const COMBINE: Readonly<Record<Stat, typeof add>> = {
-  count: add,
-  sum: add,
-  average: add,
-  min: Math.min,
-  max: Math.max,
-};
-
 /** The values of one series. Each array has an element for each step, and a last element for the whole period. */
 class Series {
   readonly #stat: Stat;
   readonly #counts: Float64Array;
   readonly #values: Float64Array;
+  /** What the additions have rounded away from each sum (Neumaier's compensated summation). */
+  readonly #rests: Float64Array;
+  /** The sum of the absolute values of the added fractions. It says how many decimals of the sum are exact. */
+  readonly #fractions: Float64Array;
 
   constructor({ stat, edgesMs }: ChartShape) {
     this.#stat = stat;
     this.#counts = new Float64Array(edgesMs.length);
     this.#values = new Float64Array(edgesMs.length);
+    this.#rests = new Float64Array(edgesMs.length);
+    this.#fractions = new Float64Array(edgesMs.length);
   }
 
   get count(): number {
@@ -54,28 +46,51 @@ class Series {
   }
 
   add(step: number, value: number): void {
-    this.#combine(step, value, 1);
-    this.#combine(this.#counts.length - 1, value, 1);
+    const fractions = Number.isInteger(value) ? 0 : Math.abs(value);
+    this.#combine(step, value, 1, fractions);
+    this.#combine(this.#counts.length - 1, value, 1, fractions);
   }
 
   merge(other: Series): void {
-    for (const [at, count] of other.#counts.entries()) if (count > 0) this.#combine(at, other.#values[at]!, count);
+    for (const [at, count] of other.#counts.entries()) {
+      if (count > 0) this.#combine(at, other.#values[at]!, count, other.#fractions[at]!);
+      this.#rests[at]! += other.#rests[at]!;
+    }
   }
 
-  #combine(at: number, value: number, count: number): void {
-    this.#values[at] = this.#counts[at] === 0 ? value : COMBINE[this.#stat](this.#values[at]!, value);
+  #combine(at: number, value: number, count: number, fractions: number): void {
+    const before = this.#values[at]!;
+    if (this.#stat === "min" || this.#stat === "max") {
+      this.#values[at] = this.#counts[at] === 0 ? value : Math[this.#stat](before, value);
+    } else {
+      const sum = before + value;
+      this.#values[at] = sum;
+      this.#rests[at]! += Math.abs(before) >= Math.abs(value) ? before - sum + value : value - sum + before;
+      this.#fractions[at]! += fractions;
+    }
     this.#counts[at]! += count;
   }
 
   figures(): Pick<EventChart["series"][number], "values" | "overall"> {
     const values = Array.from(this.#counts, (count, at) => {
-      const value = this.#values[at]! / (this.#stat === "average" ? count : 1);
+      const total = withExactDecimals(this.#values[at]! + this.#rests[at]!, this.#fractions[at]!);
+      const value = total / (this.#stat === "average" ? count : 1);
       if (count === 0 || !Number.isFinite(value)) return null;
-      // Rounding removes the noise of binary fractions, as in 0.1 + 0.2.
-      return Number.isInteger(value) ? value : Number(value.toPrecision(14));
+      // A number has 15 exact digits. Further digits are noise, as in 0.3 / 3.
+      return Number.isInteger(value) ? value : Number(value.toPrecision(15));
     });
     return { overall: values.pop()!, values };
   }
+}
+
+/**
+ * A decimal fraction such as 0.1 is already inexact before it is added. These errors remain when fractions cancel each
+ * other out, as two sales and their refund do, so this function rounds the sum to the decimals that they cannot reach.
+ */
+function withExactDecimals(sum: number, fractions: number): number {
+  const decimals = Math.floor(-Math.log10(2 * Number.EPSILON * fractions));
+  // `toFixed` takes at most 100 decimals. Adding 0 turns -0 into 0.
+  return decimals > 100 ? sum : Number(sum.toFixed(Math.max(0, decimals))) + 0;
 }
 
 export class ChartFigures {

@@ -5,6 +5,7 @@ import type { ChartQuery } from "../schemas/api-types.js";
 import { conditionOf } from "../topics/event-filter.js";
 import { bodyValueOf, numberOf, numbersIn, valuesAt } from "../topics/event-values.js";
 import { matcherOf } from "../topics/pages.js";
+import { ChartFigures } from "./chart-figures.js";
 import { chartPlanOf } from "./chart-plan.js";
 import { EventCharts } from "./event-charts.js";
 
@@ -142,9 +143,18 @@ test("a chart puts a late event into its own step, and counts the events without
 test.each([
   [[0.1, 0.2, -0.3], 0],
   [[123_456_789_012_345, 1], 123_456_789_012_346],
+  [[1_000_000.1, -1_000_000], 0.1],
+  [[1e15, 0.01, -1e15], 0.01],
+  [[1e-120, 2e-120], 3e-120],
 ])("the sum of %j is %d", async (numbers, overall) => {
   const chart = chartsOf(numbers.map((number) => [0, "a", `${number}`]));
   expect((await chart({ field: ".", stat: "sum" })).series).toMatchObject([{ overall }]);
+});
+
+test("a long sum has no rounding noise, also where series are combined", () => {
+  const figures = new ChartFigures({ stat: "sum", by: "key", field: ".", edgesMs: [0, 1] });
+  for (let n = 0; n < 20_000; n++) figures.add({ key: `${n % 10}`, time: 0, text: () => "19.99" } as TopicEvent);
+  expect(figures.figures(String).series.map(({ overall }) => overall)).toEqual([...Array(8).fill(39_980), 79_960]);
 });
 
 test("the series that a chart cannot show are combined, so that the total stays right", async () => {
