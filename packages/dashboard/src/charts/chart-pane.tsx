@@ -24,6 +24,7 @@ import {
   spanText,
   titleOf,
   unreadFromMs,
+  zoneText,
 } from "./chart-words.js";
 
 /** This many fields are offered as buttons. The form's list has all of them. */
@@ -48,6 +49,8 @@ export function ChartPane({ topic, view, choices: { field, key }, chart }: Chart
   const [title, partly, unreadMs] = [titleOf(chart, field), limitText(chart), unreadFromMs(chart)];
   const hasLines = stat !== "count" && stat !== "sum";
   const period = `${minuteText(edgesMs[0]!)} to ${minuteText(Math.min(untilMs, atMs))}`;
+  const omissions = omissionsOf(chart, field, view);
+  const notes = partly === undefined ? omissions : [partly, ...omissions];
   const recent = recentSpanOf(chart);
   const aside = (
     <>
@@ -75,7 +78,7 @@ export function ChartPane({ topic, view, choices: { field, key }, chart }: Chart
           unreadFromMs={unreadMs}
         />
       )}
-      {omissionsOf(chart, field, view).map((text) => (
+      {omissions.map((text) => (
         <p key={text} className="muted small">
           {text}
         </p>
@@ -90,7 +93,7 @@ export function ChartPane({ topic, view, choices: { field, key }, chart }: Chart
           ))}
         </p>
       )}
-      {series.length > 0 && <ChartNumbers {...{ series, edgesMs, stat }} />}
+      {series.length > 0 && <ChartNumbers {...{ series, edgesMs, stat, notes }} />}
     </Pane>
   );
 }
@@ -100,20 +103,22 @@ function ChartNumbers({
   series,
   edgesMs,
   stat,
+  notes,
 }: {
   readonly series: readonly TimeSeries[];
   readonly edgesMs: readonly number[];
   readonly stat: EventChart["stat"];
+  readonly notes: string[];
 }) {
   const [isOpen, setOpen] = useState(false);
   const steps = edgesMs.slice(0, -1).flatMap((atMs, at) => {
     const values = series.map((each) => each.values[at] ?? null);
     const from = `${minuteText(atMs)}${clockText(atMs).slice(5, 8)}`;
-    return values.some((value) => value !== null) ? { atMs, from, values } : [];
+    return values.some((value) => value !== null) ? { atMs, from, zone: zoneText(atMs), values } : [];
   });
   const names = series.map(({ name }) => name);
-  const saved = () =>
-    steps.map(({ from, values }) => ({ value: savedRowOf(from, stat, names, values), receivedAtMs: 0 }));
+  const saved = () => steps.map((step) => ({ value: savedRowOf(step, stat, names, notes), receivedAtMs: 0 }));
+  const showsZones = steps.some(({ zone }) => zone !== steps[0]!.zone);
   return (
     <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary className="muted small">Numbers</summary>
@@ -124,9 +129,9 @@ function ChartNumbers({
           scrolls="Numbers of the chart"
           testId="chart-numbers"
         >
-          {steps.map(({ atMs, from, values }) => (
+          {steps.map(({ atMs, from, zone, values }) => (
             <tr key={atMs}>
-              <td>{from}</td>
+              <td>{showsZones ? `${from} ${zone}` : from}</td>
               {values.map((value, at) => (
                 <td key={names[at]} className="num">
                   {value}

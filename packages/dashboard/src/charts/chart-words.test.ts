@@ -1,10 +1,10 @@
 /** Tests the axes of charts, and what the pages say about limits. */
 import type { EventChart, TopicView } from "@meshwork/console/api-types";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { runsOf, ticksOf, valueText } from "../parts/chart-scales.js";
 import { csvOf, exportRow } from "../tables/save-buttons.js";
 import { briefKeptText, keptText } from "../topics/topic-terms.js";
-import { limitText, omissionsOf, savedRowOf, siteTextOf } from "./chart-words.js";
+import { limitText, omissionsOf, savedRowOf, siteTextOf, zoneText } from "./chart-words.js";
 
 test("the value axis encloses the values with round numbers", () => {
   const labels = (...values: number[]) =>
@@ -61,9 +61,26 @@ test("a saved chart has the time first, and then a column of numbers for each se
   const labels = new Map(Object.entries({ "shop.till.a1": "Paris", "shop.till.b2": "Paris", "shop.till.c3": "7" }));
   const chart = { series: [...labels.keys()].map((name) => ({ name })) } as unknown as EventChart;
   const names = [...labels.keys()].map((name) => siteTextOf(name, chart, labels));
-  const row = exportRow(savedRowOf("2026-01-02", "sum", names, [1, -1e-7, -18.5]), 0, 0);
+  const row = exportRow(
+    savedRowOf({ from: "2026-01-02", zone: "UTC+01:00", values: [1, -1e-7, -18.5] }, "sum", names, []),
+    0,
+    0,
+  );
   expect(csvOf([row]).trim().split("\r\n")).toEqual([
-    'From,"Paris, till a1 (sum)","Paris, till b2 (sum)",7 (sum)',
-    "2026-01-02,1,-1e-7,-18.5",
+    'From,Time zone,"Paris, till a1 (sum)","Paris, till b2 (sum)",7 (sum)',
+    "2026-01-02,UTC+01:00,1,-1e-7,-18.5",
+  ]);
+});
+
+test("a saved chart tells the repeated hour apart, and says what it leaves out", () => {
+  const offset = vi.spyOn(Date.prototype, "getTimezoneOffset");
+  onTestFinished(() => offset.mockRestore());
+  const rows = [-120, -60, 210].map((minutes) => {
+    offset.mockReturnValue(minutes);
+    return exportRow(savedRowOf({ from: "02:00", zone: zoneText(0), values: [1] }, "sum", ["a"], ["A part."]), 0, 0);
+  });
+  expect(csvOf(rows).trim().split("\r\n")).toEqual([
+    "From,Time zone,a (sum),Note",
+    ...["UTC+02:00", "UTC+01:00", "UTC-03:30"].map((zone) => `02:00,${zone},1,A part.`),
   ]);
 });

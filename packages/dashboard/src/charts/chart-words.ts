@@ -33,9 +33,26 @@ export function siteTextOf(name: string, { series }: EventChart, labels: Readonl
   return isShared ? `${label}, ${shortName(name)}` : label;
 }
 
-/** Returns a row of the saved file. A bare key such as `7` cannot name a column, because it would come before the time. */
-export const savedRowOf = (from: string, stat: EventChart["stat"], names: string[], values: (number | null)[]) =>
-  Object.fromEntries([["From", from], ...names.map((name, at) => [`${name} (${STATS[stat]})`, values[at]])]) as object;
+/** Names the user's time zone at a moment, as in `UTC+02:00`. It tells apart the two hours at the end of summer time. */
+export function zoneText(atMs: number): string {
+  const minutes = -new Date(atMs).getTimezoneOffset();
+  return `UTC${minutes < 0 ? "-" : "+"}${new Date(Math.abs(minutes) * UNITS.minute).toISOString().slice(11, 16)}`;
+}
+
+export interface ChartStep {
+  readonly from: string;
+  readonly zone: string;
+  readonly values: readonly (number | null)[];
+}
+
+/**
+ * Returns a row of the saved file. A bare key such as `7` cannot name a column, because it would come before the time.
+ * `notes` say what the chart leaves out. Each row has them, because people sort and filter the rows.
+ */
+export function savedRowOf(step: ChartStep, stat: EventChart["stat"], names: string[], notes: string[]): object {
+  const values = Object.fromEntries(names.map((name, at) => [`${name} (${STATS[stat]})`, step.values[at]]));
+  return { From: step.from, "Time zone": step.zone, ...values, ...(notes.length > 0 && { Note: notes.join(" ") }) };
+}
 
 /** If all values of a chart that ends now are recent, returns a much shorter period that contains them. */
 export function recentSpanOf({ series, edgesMs, atMs, untilMs }: EventChart): keyof typeof RECENT_MS | undefined {
