@@ -91,7 +91,10 @@ describe.each(PLACES)("a console of the %s", (place) => {
     expect([await read(), await read()]).toEqual([["tea", "milk", "rice"], []]);
     await poll(async () => (await groupOf(consoles[place], reader))?.done).toBe(3);
     const rewind = { ...SALES, group: reader, kind: "reader", sinceMs: 0 };
-    expect(await call("POST /api/groups/rewind", rewind)).toEqual({ status: 200, result: "done" });
+    expect(await call("POST /api/groups/rewind", rewind)).toEqual({
+      ...{ status: 200, result: "done" },
+      warnings: [{ code: "reader-may-run", message: expect.any(String) }],
+    });
     expect(await read()).toEqual(["tea", "milk", "rice"]);
     expect(await call("POST /api/groups/rewind", { ...rewind, group: "nobody" })).toMatchObject({ status: 400 });
   });
@@ -126,6 +129,9 @@ describe.each(PLACES)("a console of the %s", (place) => {
     await poll(() => retainedOf(`app-${place}`, `${place}/#`)).toEqual([`${place}/door`]);
     await lamp.publishAsync(`${place}/lamp`, "off", { qos: 1, retain: true });
     await poll(listed).toMatchObject([{}, { text: "off" }]);
+    await lamp.publishAsync(`long/${place}`, `${"x".repeat(300)} end of ${place}`, { qos: 1, retain: true });
+    const found = () => call(`GET /api/retained?${query({ ...hubs, contains: `end of ${place}` })}`);
+    await poll(found).toMatchObject({ matching: 1, messages: [{ text: "x".repeat(200) }] });
   });
 });
 

@@ -9,12 +9,14 @@ const failed = { headers: {}, key: undefined, time: 1, body: Buffer.from("tea") 
 const rights = { append: [], read: [], work: [], call: [], mqtt: ["home/#"], mqttPublish: [], mqttSubscribe: [] };
 
 export const fakeRepairs: Repairs = {
-  forEachFailed: async (_, onEvent) => onEvent(failed as unknown as TopicEvent),
+  async *failedEvents() {
+    yield failed as unknown as TopicEvent;
+  },
   settle: async () => 1,
   programsOf: async () => 0,
   rewind: async () => {},
   textsOf: () => ({ get: () => "1", entries: () => [["tea", "1"]], set: async () => {} }),
-  retained: async () => [{ name: "home/lamp", text: "on", bytes: 2, atMs: 1 }],
+  retained: async () => ({ retained: 1, messages: [{ name: "home/lamp", text: "on", bytes: 2, atMs: 1 }] }),
   deleteRetained: async () => true,
   answerClients: async () => ({
     addresses: [],

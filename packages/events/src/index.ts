@@ -50,6 +50,7 @@ export { changeConsumer } from "./programs/change-request.js";
 export { ClientReader, type ClientReaderOptions } from "./programs/client-reader.js";
 export type { KafkaProgress } from "./programs/kafka-progress.js";
 export { failedEvents, forEachFailed, forgetConsumer, rewindConsumer, settleFailed } from "./programs/operator.js";
+export { INCLUDE_EXPIRED } from "./programs/read.js";
 export { findEvent } from "./programs/refused-events.js";
 export { MAX_IDEMPOTENCY_KEY_CHARS, Repeats, type RequestName, requestHeaderOf, unquoted } from "./programs/repeats.js";
 export { Progress } from "./programs/request-progress.js";

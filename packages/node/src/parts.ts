@@ -4,6 +4,7 @@
  */
 
 export { openBucket } from "@meshwork/buckets";
+export { INCLUDE_EXPIRED } from "@meshwork/events";
 export { advertisedAddresses } from "./addresses/advertised-addresses.js";
 export { splitAddress } from "./addresses/host-lookup.js";
 export { isRedeemed } from "./admission/follow-authorities.js";

@@ -5,7 +5,7 @@
 
 import { MeshError } from "@meshwork/base";
 import type { Repairs } from "@meshwork/console";
-import { askForStatus, forEachFailed, textsOf } from "@meshwork/events";
+import { askForStatus, failedEvents, textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { changeGroup, copiesFor, type GroupRef, runtimeOf, targetOf } from "@meshwork/node/parts";
 import { keepsTopic, newestGroups, retainedTopicOf } from "@meshwork/protocol";
@@ -19,12 +19,12 @@ export function repairsOf(node: MeshNode): Repairs {
   // Returns whether the node serves HTTP, MQTT or Kafka clients. These counters exist only on nodes that do.
   const serves = () => ["httpClients", "mqttClients", "kafkaClients"].some((name) => name in node.stats().sizes);
   return {
-    forEachFailed: (ref, onEvent) => forEachFailed(node, targetOf(node, ref), onEvent),
+    failedEvents: (ref) => failedEvents(node, targetOf(node, ref)),
     settle: (action, ref, event) => changeGroup(node, ref, { action, kind: "group", event }),
     programsOf: (ref, kind) => programsOf(node, ref, kind),
     rewind: async (ref, kind, sinceMs) => void (await changeGroup(node, ref, { action: "rewind", kind, sinceMs })),
     textsOf,
-    retained: async (ref) => (await mqtt()).listRetained(events, ref),
+    retained: async (ref, matches) => (await mqtt()).listRetained(events, ref, matches),
     deleteRetained: async (ref, name) =>
       (await mqtt()).deleteRetained(events, ref, name, copiesFor(node, ref.mesh, retainedTopicOf(ref.topic))),
     answerClients: async (request) => {

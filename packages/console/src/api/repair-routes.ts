@@ -9,8 +9,9 @@ import type { Repairs, TopicRef } from "../ports/repairs.js";
 import { ConsoleError } from "../schemas/errors.js";
 import * as endpoints from "../schemas/repair-schemas.js";
 import { FailedJobsPage } from "../topics/failed-jobs.js";
-import { pageByKey } from "../topics/pages.js";
+import { matcherOf, pageByKey } from "../topics/pages.js";
 import { keepersOf } from "../topics/topic-keepers.js";
+import { takeInTime } from "../topics/topic-reading.js";
 import type { ApiContext } from "./context.js";
 
 const RETAINED_PAGE = 50;
@@ -18,6 +19,8 @@ const RETAINED_PAGE = 50;
  * How long a change to a table waits until a keeper has stored it. This time is shorter than the API client's timeout.
  */
 const COPY_MS = 5_000;
+/** The time limit for listing failed events. It includes loading the group's state, and ends before the client's timeout. */
+const FAILED_MS = 8_000;
 
 const resultOf = (isDone: boolean) => ({ result: isDone ? ("done" as const) : ("already" as const) });
 
@@ -40,14 +43,11 @@ export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   routes.openapi(endpoints.failedJobs, async (c) => {
     const query = c.req.valid("query");
     const page = new FailedJobsPage(query);
-    await repairsOf(query)
-      .forEachFailed(query, (event) => {
-        // Stop when the client disconnects, because a group can have very many failed events.
-        if (c.req.raw.signal.aborted) throw new MeshError("MESH_E_CANCELLED", "the client has left");
-        page.add(event);
-      })
-      .catch(explain);
-    return c.json(page.view(), 200);
+    const repairs = repairsOf(query);
+    const request = { topic: query.topic, signal: c.req.raw.signal, limitMs: FAILED_MS };
+    const read = () => repairs.failedEvents(query);
+    const end = await takeInTime(read, (event) => page.add(event), request).catch(explain);
+    return c.json(page.view(end), 200);
   });
 
   for (const [endpoint, action, done] of [
@@ -72,7 +72,12 @@ export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     if (programs > 0) throw new ConsoleError("MESH_E_GROUP_RUNS", ref.group);
     await repairsOf(ref).rewind(ref, kind, sinceMs).catch(explain);
     log("rewind", ref.mesh, `the ${kind} ${ref.group} of ${ref.topic} was moved to ${since}`);
-    return c.json(resultOf(true), 200);
+    // The mesh knows the workers of a group, but a named reader does not tell anybody that it runs.
+    const warnings = [
+      ...(sinceMs > model.clock.wallMs() ? (["since-ahead"] as const) : []),
+      ...(kind === "reader" ? (["reader-may-run"] as const) : []),
+    ].map((code) => ({ code, message: endpoints.REWIND_WARNINGS[code] }));
+    return c.json({ ...resultOf(true), ...(warnings.length > 0 && { warnings }) }, 200);
   });
 
   /**
@@ -109,10 +114,11 @@ export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
 
   routes.openapi(endpoints.retained, async (c) => {
     const query = c.req.valid("query");
-    const all = await repairsOf(query).retained(query).catch(explain);
-    const keyed = all.map((message) => [message.name, message.text, message] as const);
-    const { matching, rows } = pageByKey(keyed, query, RETAINED_PAGE);
-    return c.json({ retained: all.length, matching, messages: rows.map(([, , message]) => message) }, 200);
+    const matches = query.contains ? matcherOf(query.contains) : undefined;
+    const { retained, messages } = await repairsOf(query).retained(query, matches).catch(explain);
+    const keyed = messages.map((message) => [message.name, message.text, message] as const);
+    const { matching, rows } = pageByKey(keyed, { offset: query.offset }, RETAINED_PAGE);
+    return c.json({ retained, matching, messages: rows.map(([, , message]) => message) }, 200);
   });
 
   routes.openapi(endpoints.deleteRetained, async (c) => {

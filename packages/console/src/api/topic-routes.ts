@@ -10,10 +10,11 @@ import { ConsoleError } from "../schemas/errors.js";
 import { optionalFieldsOf } from "../schemas/event-fields.js";
 import * as endpoints from "../schemas/topic-schemas.js";
 import { eventMatcherOf } from "../topics/event-filter.js";
+import { firstEvents, newestEvents } from "../topics/event-list.js";
 import { pageByKey } from "../topics/pages.js";
 import { activityOf, keepersOf } from "../topics/topic-keepers.js";
 import { lookAt, READ_MS } from "../topics/topic-reading.js";
-import { FoundEvents, MAX_EVENTS, NEWEST, TopicSearches } from "../topics/topic-search.js";
+import { MAX_EVENTS, NEWEST, TopicSearches } from "../topics/topic-search.js";
 import type { ApiContext } from "./context.js";
 
 const MAX_TEXT = 2_000;
@@ -24,8 +25,8 @@ const MAX_POSITION = 8_000;
 
 export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   const { node } = model;
-  const searches = new TopicSearches(node);
-  const nameOf = ({ from }: TopicEvent) => from.name ?? model.rosters.siteOf(from.id)?.name;
+  const nameOf = ({ from }: TopicEvent) => from.name ?? model.rosters.nameOf(from.id);
+  const searches = new TopicSearches(node, nameOf);
   const named = (event: TopicEvent) => eventOf(event, nameOf(event));
   const textsOf = (table: Table) => model.options.repairs?.textsOf(table) ?? roundedTextsOf(table);
 
@@ -38,28 +39,20 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
 
   routes.openapi(endpoints.topicEvents, async (c) => {
     const { mesh, topic, key, since, until, after, contains = "", where, last = NEWEST } = c.req.valid("query");
-    const isOpen = (since ?? until ?? after) === undefined;
-    const range = {
-      ...{ key, since, until, after, signal: c.req.raw.signal },
-      ...(isOpen && { last: contains === "" && where === undefined ? MAX_EVENTS : last }),
-    };
-    const [found, matches] = [new FoundEvents(), eventMatcherOf({ contains, where }, nameOf)];
-    // `isOpen` means that the request has no time and no position, and so asks for the newest events. In that case,
-    // read to the end and keep the last matches. Any other request stops once it has found `MAX_EVENTS` events.
-    const isFull = () => !isOpen && found.events.length === MAX_EVENTS;
-    const { isCut } = await lookAt(node, { mesh, topic }, range, (event) => {
-      found.add(event, matches);
-      return isFull() ? "enough" : undefined;
-    });
-    // After a timeout, return the events found so far. The next call continues after the last event that was read.
-    const position = isFull() || isCut ? found.last?.position : undefined;
+    const range = { key, since, until, after, signal: c.req.raw.signal };
+    const request = { mesh, topic, range, matches: eventMatcherOf({ contains, where }, nameOf) };
+    const least = contains === "" && where === undefined ? MAX_EVENTS : last;
+    const { events, position, mayLackOlder } = await ((since ?? until ?? after) === undefined
+      ? newestEvents(node, request, { least, most: last })
+      : firstEvents(node, request));
     const next = position !== undefined && position.length <= MAX_POSITION ? position : null;
     const hasUnlisted = position !== undefined && next === null;
-    return c.json({ events: found.events.map(named), next, ...(hasUnlisted && { hasUnlisted }) }, 200);
+    const cautions = { ...(hasUnlisted && { hasUnlisted }), ...(mayLackOlder && { mayLackOlder }) };
+    return c.json({ events: events.map(named), next, ...cautions }, 200);
   });
 
   routes.openapi(endpoints.topicSearch, async (c) => {
-    const question = { ...c.req.valid("query"), nameOf };
+    const question = c.req.valid("query");
     keepersOf(node, question.mesh, question.topic);
     const { events, ...state } = await searches.ask(question);
     return c.json({ ...state, events: events.map(named) }, 200);

@@ -6,30 +6,27 @@
  */
 import { MeshError } from "@meshwork/base";
 import type { MeshNode, TopicEvent } from "@meshwork/node";
-import type { LiveState } from "../live/live-state.js";
 import type { ConsoleClock } from "../ports/clock.js";
 import type { ChartQuery, EventChart } from "../schemas/api-types.js";
 import type { Rosters } from "../sites/rosters.js";
-import { lookAt, READ_MS } from "../topics/topic-reading.js";
+import { lookAt, READ_LIMITS } from "../topics/topic-reading.js";
 import { ChartFigures } from "./chart-figures.js";
 import { chartPlanOf } from "./chart-plan.js";
 
 const MAX_RUNNING = 4;
-const LIMITS = { events: 500_000, bytes: 100e6, timeMs: READ_MS };
 
 interface ChartParts {
   readonly node: MeshNode;
   readonly clock: ConsoleClock;
-  readonly live: Pick<LiveState, "find">;
-  readonly rosters: Pick<Rosters, "siteOf">;
+  readonly rosters: Pick<Rosters, "nameOf">;
 }
 
 export class EventCharts {
   readonly #parts: ChartParts;
-  readonly #limits: typeof LIMITS;
+  readonly #limits: typeof READ_LIMITS;
   #running = 0;
 
-  constructor(parts: ChartParts, limits = LIMITS) {
+  constructor(parts: ChartParts, limits = READ_LIMITS) {
     this.#parts = parts;
     this.#limits = limits;
   }
@@ -50,15 +47,20 @@ export class EventCharts {
   }
 
   async #read(query: ChartQuery, request: AbortSignal): Promise<EventChart> {
-    const { node, clock, live, rosters } = this.#parts;
+    const { node, clock, rosters } = this.#parts;
     const [atMs, beganMs] = [Math.floor(clock.wallMs()), clock.nowMs()];
     const plan = chartPlanOf(query, atMs);
     const { stat, by, stepMs, edgesMs, untilMs, isMet } = plan;
     const figures = new ChartFigures(plan);
     const read = { events: 0, bytes: 0, missed: 0, untilMs: edgesMs[0]! };
     let limit: EventChart["limit"] = null;
+    // The field `missed` is always 0 with a key filter, and no event reveals the loss of a writer's last events. The read
+    // reports such losses at its end. Its count also includes gaps that `missed` has counted, so the two are not added.
+    const onLoss = ({ count, fromMs }: NonNullable<MeshError["lost"]>) => {
+      if (fromMs <= untilMs) read.missed = Math.max(read.missed, count);
+    };
     // The option `until` would hide the later events that the read passes, but they count towards the limits.
-    const range = { since: Math.max(0, edgesMs[0]!), key: query.key, signal: request };
+    const range = { since: Math.max(0, edgesMs[0]!), key: query.key, signal: request, onLoss };
     const take = (event: TopicEvent): "enough" | undefined => {
       limit = read.events >= this.#limits.events ? "events" : read.bytes >= this.#limits.bytes ? "bytes" : null;
       if (limit !== null) return "enough";
@@ -73,7 +75,7 @@ export class EventCharts {
     };
     const { isCut } = await lookAt(node, query, range, take, this.#limits.timeMs);
     if (isCut) limit ??= "time";
-    const nameOf = (id: string) => live.find(id).row?.name ?? rosters.siteOf(id)?.name ?? id;
+    const nameOf = (id: string) => rosters.nameOf(id) ?? id;
     return {
       ...{ atMs, stat, by, stepMs, edgesMs, untilMs, limit, ...figures.figures(nameOf) },
       read: { ...read, durationMs: Math.round(clock.nowMs() - beganMs) },

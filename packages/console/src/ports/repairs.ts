@@ -34,8 +34,8 @@ export interface TableTexts {
 }
 
 export interface Repairs {
-  /** Calls `onEvent` with each failed event that was neither retried nor discarded, oldest first. */
-  forEachFailed(group: GroupRef, onEvent: (event: TopicEvent) => void): Promise<void>;
+  /** Yields each failed event that was neither retried nor discarded, oldest first. */
+  failedEvents(group: GroupRef): AsyncIterable<TopicEvent>;
   /**
    * Retries or discards one failed event, or all of them if `event` is undefined. Resolves with the number of events.
    */
@@ -47,7 +47,11 @@ export interface Repairs {
   programsOf(group: GroupRef, kind: "group" | "reader"): Promise<number | undefined>;
   rewind(group: GroupRef, kind: "group" | "reader", sinceMs: number): Promise<void>;
   textsOf(table: Table): TableTexts;
-  retained(topic: TopicRef): Promise<readonly RetainedMessage[]>;
+  /** Counts all retained messages, and lists those that match. `matches` gets the whole payload. */
+  retained(
+    topic: TopicRef,
+    matches?: (name: string, payload: string) => boolean,
+  ): Promise<{ readonly retained: number; readonly messages: readonly RetainedMessage[] }>;
   /** Resolves with false if the MQTT topic has no retained message. */
   deleteRetained(topic: TopicRef, name: string): Promise<boolean>;
   /** Lists or changes the clients of the console's own node. The answer is like that of the operation `mesh.clients`. */

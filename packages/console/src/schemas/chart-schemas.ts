@@ -65,7 +65,7 @@ export const EventChart = z
       durationMs: count,
       /** The time of the newest event that was read. */
       untilMs: z.number(),
-      /** The number of events that the keepers lack between the period's events. It is always 0 with a key filter. */
+      /** The keepers lack at least this many events of the period or later. The lost events may have other keys. */
       missed: count,
     }),
   })

@@ -28,6 +28,8 @@ export const FailedJobs = z
         }),
       )
       .readonly(),
+    /** True if a limit has ended the read. All other fields then describe only the oldest failed events. */
+    isPartial: z.boolean().optional(),
   })
   .openapi("FailedJobs");
 
@@ -51,6 +53,16 @@ const settlement = { body: body(z.strictObject({ ...group, event: z.string().min
 const Settled = z.object({ events: count }).openapi("SettledJobs");
 /** The result `already` means that there was nothing to do. */
 export const Repaired = z.object({ result: z.enum(["done", "already"]) }).openapi("Repaired");
+export const REWIND_WARNINGS = {
+  "since-ahead":
+    "The time lies in the future, so all events that wait now are skipped. To undo that, rewind to an earlier time.",
+  "reader-may-run":
+    "The console cannot tell whether this reader runs. If a program uses it now, stop that program and rewind again.",
+} as const;
+const Rewound = Repaired.extend({
+  /** Absent if there is no warning. */
+  warnings: z.array(z.object({ code: z.enum(["since-ahead", "reader-may-run"]), message: z.string() })).optional(),
+}).openapi("Rewound");
 const MESH_CODES = fails(
   ...READ_CODES,
   "MESH_E_OVERLOADED",
@@ -62,7 +74,8 @@ const MESH_CODES = fails(
 );
 
 export const failedJobs = get("/api/groups/failed", FailedJobs, "The failed events of a group, with their errors", {
-  description: "`contains` looks at errors, keys and events.",
+  description:
+    "`contains` looks at errors, keys and events. The console reads at most 500,000 events or 100 MB, for at most 8 s.",
   request: { query: z.strictObject({ ...group, ...page }) },
   ...MESH_CODES,
 });
@@ -77,7 +90,7 @@ export const discard = post("/api/groups/discard", Settled, "How many failed eve
   ...MESH_CODES,
 });
 
-export const rewind = post("/api/groups/rewind", Repaired, "The group or named reader goes on at another time", {
+export const rewind = post("/api/groups/rewind", Rewound, "The group or named reader goes on at another time", {
   description: "`sinceMs` is a Unix time. Stop the programs of the group or reader first.",
   request: {
     body: body(z.strictObject({ ...group, kind: z.enum(["group", "reader"]), sinceMs: z.number().int().min(0) })),
@@ -102,7 +115,8 @@ export const deleteKey = del("/api/topics/table", Repaired, "The key has no valu
 });
 
 export const retained = get("/api/retained", RetainedMessages, "The retained MQTT messages", {
-  description: "`topic` is the kept topic of the hubs, usually `devices`. `contains` looks at MQTT topics and texts.",
+  description:
+    "`topic` is the kept topic of the hubs, usually `devices`. `contains` looks at MQTT topics and whole payloads.",
   request: { query: z.strictObject({ ...topic, ...page }) },
   ...MESH_CODES,
 });

@@ -286,6 +286,8 @@ export const TopicEvents = z
     next: unknownOr(z.string()),
     /** True if more events may follow, but the topic has too many writers for a position in an address. */
     hasUnlisted: z.boolean().optional(),
+    /** True if the list may lack older events, because so many of the newest events have expired. */
+    mayLackOlder: z.boolean().optional(),
   })
   .openapi("TopicEvents");
 
@@ -370,7 +372,7 @@ export const topicActivity = get(
 
 export const topicEvents = get("/api/topics/events", TopicEvents, "Up to 100 events of a topic", {
   description:
-    "Without `since`, `until` and `after`: the last ones. `contains` and `where` then look only at the last 10,000 events, or at `last` of them. `/api/topics/search` looks at all.",
+    "Without `since`, `until` and `after`: the last ones. The console then looks only at the last 10,000 events, including expired ones, or at `last` of them. `/api/topics/search` looks at all.",
   request: {
     query: z.strictObject({
       ...topic,

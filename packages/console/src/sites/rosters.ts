@@ -103,6 +103,11 @@ export class Rosters {
     return this.#sites.get(idOrName);
   }
 
+  /** Returns the name of the node with this id, even if the node is a leaf or the directory has forgotten it. */
+  nameOf(id: string): string | undefined {
+    return this.#live.rowOf(id)?.name ?? this.siteOf(id)?.name;
+  }
+
   isRetired(id: string): boolean {
     return this.siteOf(id)?.state === "retired";
   }

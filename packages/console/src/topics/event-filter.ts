@@ -33,12 +33,11 @@ export type WriterName = (event: TopicEvent) => string | undefined;
 /** Throws MESH_E_INVALID_INPUT if `where` is not a condition. */
 export function eventMatcherOf(
   { contains = "", where }: EventFilter,
-  nameOf?: WriterName,
+  nameOf: WriterName,
 ): (event: TopicEvent) => boolean {
   const [isContained, isMet] = [matcherOf(contains), where === undefined ? undefined : conditionOf(where)];
   return (event) =>
-    (contains === "" ||
-      isContained(nameOf?.(event) ?? event.from.name ?? event.from.id, event.key ?? "", event.text())) &&
+    (contains === "" || isContained(nameOf(event) ?? event.from.id, event.key ?? "", event.text())) &&
     (isMet?.(event.text()) ?? true);
 }
 

@@ -79,7 +79,7 @@ test("an event that is too long for the list can be read as a whole", async () =
 });
 
 test("an event has all its fields, and the list cuts long headers", async () => {
-  const fields = { headers: { note: "x".repeat(300) }, isDeletion: true, expires: 7, notBefore: 5 };
+  const fields = { headers: { note: "x".repeat(300) }, isDeletion: true, expires: 8e12, notBefore: 5 };
   const read = harness.node.read.bind(harness.node);
   harness.node.kept.set("sales", [""]);
   harness.node.read = async function* (topic) {
@@ -131,7 +131,7 @@ test("a request's read ends on time, whether the topic goes on delivering or sta
 
 test("a long search says how far it is, leaves time for other work, and ends when nobody asks any more", async () => {
   const { node, ended } = endless();
-  const searches = new TopicSearches(node, { answerMs: 20, forgottenMs: 200 });
+  const searches = new TopicSearches(node, () => undefined, { answerMs: 20, forgottenMs: 200 });
   const question = { mesh: "mesh1", topic: "sales", contains: "milk" };
   const first = await searches.ask(question);
   let later = first;
@@ -142,7 +142,7 @@ test("a long search says how far it is, leaves time for other work, and ends whe
 
 test("only some searches run at a time", async () => {
   const { node, ended } = endless();
-  const searches = new TopicSearches(node, { answerMs: 1, forgottenMs: 200 });
+  const searches = new TopicSearches(node, () => undefined, { answerMs: 1, forgottenMs: 200 });
   const ask = (contains: string) => searches.ask({ mesh: "mesh1", topic: "sales", contains });
   await Promise.all(["a", "b", "c", "d"].map(ask));
   await expect(ask("e")).rejects.toMatchObject({ code: "MESH_E_OVERLOADED" });

@@ -21,7 +21,7 @@ export const MAX_EVENTS = 100;
 export const NEWEST = 10_000;
 const MAX_SEARCHES = 4;
 
-type Matcher = ReturnType<typeof eventMatcherOf>;
+export type Matcher = ReturnType<typeof eventMatcherOf>;
 
 /** Collects the events that a search has found so far. */
 export class FoundEvents {
@@ -40,7 +40,6 @@ export class FoundEvents {
 }
 
 interface TopicQuestion extends EventFilter {
-  readonly nameOf?: WriterName;
   readonly mesh: string;
   readonly topic: string;
   /** Limits the search to the events that match this key filter. */
@@ -60,6 +59,7 @@ interface Search {
 
 export class TopicSearches {
   readonly #node: MeshNode;
+  readonly #nameOf: WriterName;
   readonly #times: {
     /** A request gets the partial result after this time if the search is still running. */
     readonly answerMs: number;
@@ -68,8 +68,9 @@ export class TopicSearches {
   };
   readonly #searches = new Map<string, Search>();
 
-  constructor(node: MeshNode, times = { answerMs: 1_000, forgottenMs: 10_000 }) {
+  constructor(node: MeshNode, nameOf: WriterName, times = { answerMs: 1_000, forgottenMs: 10_000 }) {
     this.#node = node;
+    this.#nameOf = nameOf;
     this.#times = times;
   }
 
@@ -104,7 +105,7 @@ export class TopicSearches {
       throw new MeshError("MESH_E_OVERLOADED", `${MAX_SEARCHES} searches through topics already run`);
     const [newest, others] = [new FoundEvents(), new FoundEvents()];
     const search: Search = { newest, others, askedAtMs: performance.now(), isDone: false, ended: Promise.resolve() };
-    const [matches, forgotten] = [eventMatcherOf(question, question.nameOf), new AbortController()];
+    const [matches, forgotten] = [eventMatcherOf(question, this.#nameOf), new AbortController()];
     // A read with `until` or `key` can pass many events without yielding one, so a timer has to end it.
     const watch = setInterval(() => this.#isForgotten(search) && forgotten.abort(), this.#times.answerMs).unref();
     search.ended = this.#run(question, search, matches, forgotten.signal).finally(() => {

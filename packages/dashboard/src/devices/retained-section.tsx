@@ -32,12 +32,7 @@ export function RetainedSection({ title, hubs, version }: RetainedSectionProps) 
   return (
     <Section title={title}>
       {data?.retained !== 0 && (
-        <Pager
-          paging={paging}
-          matching={data?.matching}
-          placeholder="Search topics and first 200 bytes"
-          testId="retained"
-        />
+        <Pager paging={paging} matching={data?.matching} placeholder="Search topics and payloads" testId="retained" />
       )}
       {note}
       <FailureNote failure={failure} what="Could not load the retained messages" />

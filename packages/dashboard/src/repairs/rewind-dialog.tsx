@@ -15,8 +15,10 @@ export function RewindDialog({ group: { mesh, topic, name, kind, programs }, ...
   const [since, setSince] = useState(() => localTime(Date.now() - HOUR_MS).slice(0, 16));
   const sinceMs = Date.parse(since);
   const repair: Repair = async (api) => {
-    await api.act("POST /api/groups/rewind", { body: { mesh, topic, group: name, kind, sinceMs } }, PATIENT);
-    return `The ${kind} ${name} goes on with the events since ${minuteText(sinceMs)}.`;
+    const body = { mesh, topic, group: name, kind, sinceMs };
+    const { warnings = [] } = await api.act("POST /api/groups/rewind", { body }, PATIENT);
+    const done = `The ${kind} ${name} goes on with the events since ${minuteText(sinceMs)}.`;
+    return [done, ...warnings.map(({ message }) => message)].join(" ");
   };
   return (
     <RepairDialog title={`Rewind ${name}`} verb="Rewind" isHarmful isReady={sinceMs >= 0} repair={repair} {...handlers}>
@@ -24,10 +26,11 @@ export function RewindDialog({ group: { mesh, topic, name, kind, programs }, ...
         The {kind} gets all events of <bdi>{topic}</bdi> from this time on, including those that it has already handled.
         It skips earlier events that it has not handled yet.
       </p>
-      <p className={programs > 0 ? "warn" : "muted"}>
+      <p className={programs > 0 || kind === "reader" ? "warn" : "muted"}>
         {programs > 0
           ? `${countText(programs)} ${programs === 1 ? "program takes" : "programs take"} part now. Stop all programs of the group first.`
           : `No program of the ${kind} may run while you rewind it.`}
+        {kind === "reader" && " The console cannot check that, so stop the program first."}
       </p>
       <div className="form-grid">
         <TextInput label="From (your time zone)" type="datetime-local" required value={since} onText={setSince} />

@@ -15,12 +15,13 @@ import type { ApiFailure } from "../state/api-client.js";
  */
 const FOLLOW_MS = 1_000;
 /**
- * If the user follows a topic live and has set a filter, the search for matches covers this many of the latest events.
+ * If the user follows a topic live, each query looks at no more than this many of the latest events.
  */
 const FOLLOWED_LAST = 1_000;
 const CAUTIONS = {
   follow: `Follow can miss matches if more than ${FOLLOWED_LAST} events arrive at once. Read searches all events.`,
   unlisted: "There may be later events. Choose a later time to see them.",
+  expired: "Many of the newest events have expired, and there may be older events. Choose a time to see them.",
 };
 const NONE: TopicEvents["events"] = [];
 
@@ -57,7 +58,7 @@ export function useTopicEvents(question: TopicQuestion, isFollowing: boolean, is
   const { since, until, ...filter } = sought;
   const hasFilter = (filter.contains ?? filter.where) !== undefined;
   const isSearch = hasFilter && !isFollowing;
-  const query = isFollowing ? { ...filter, ...(hasFilter && { last: FOLLOWED_LAST }) } : question;
+  const query = isFollowing ? { ...filter, last: FOLLOWED_LAST } : question;
   const list = useApi(isSearch ? null : targetOf("GET /api/topics/events", { query }));
   const search = useApi(isSearch ? targetOf("GET /api/topics/search", { query: sought }) : null);
 
@@ -86,8 +87,15 @@ export function useTopicEvents(question: TopicQuestion, isFollowing: boolean, is
   }
   const { receivedAtMs, failure, data } = list;
   const events = isFollowing && listed !== undefined ? held.current.events : (listed ?? null);
-  const caution = hasFilter ? CAUTIONS.follow : data?.hasUnlisted ? CAUTIONS.unlisted : undefined;
+  const caution = cautionOf(data, hasFilter);
   return { events, receivedAtMs, failure, next: data?.next ?? null, caution, search: null, refresh: askAgain };
+}
+
+/** A list has a filter only in follow mode, because a filter otherwise starts a search. */
+export function cautionOf(list: TopicEvents | null, hasFilter: boolean): string | undefined {
+  if (hasFilter) return CAUTIONS.follow;
+  if (list?.hasUnlisted) return CAUTIONS.unlisted;
+  return list?.mayLackOlder ? CAUTIONS.expired : undefined;
 }
 
 type Events = TopicEvents["events"];

@@ -27,7 +27,7 @@ function dayEndMs(nowMs: number, days: number): number {
   return new Date(now.getFullYear(), now.getMonth(), now.getDate() - days + 1).getTime() - 1;
 }
 
-function verdictOf({ isComplete, isLost, writers, complete, awaited }: Result): [Tone | undefined, string] {
+export function verdictOf({ isComplete, isLost, writers, complete, awaited }: Result): [Tone | undefined, string] {
   const share = deliveredText(complete, writers);
   if (isLost) return ["bad", "No. Events are lost."];
   if (isComplete) return ["good", writers === 0 ? "Yes. All writers are retired." : `Yes. ${share}.`];

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { verdictOf } from "./topic-check-pane.js";
 import { lagOf } from "./topic-detail.js";
 
 const at = (atMs: number, events: number) => ({ atMs, events });
@@ -16,4 +17,10 @@ test("a reader falls behind while it is away, and catches up", () => {
 
 test("what is unknown draws no line", () => {
   expect([lagOf([], [at(1, 2)]), lagOf([at(1, 2)], [])]).toEqual([[], []]);
+});
+
+test("a topic whose keeper does not answer is not called empty", () => {
+  const verdict = (writers: number) => verdictOf({ writers, complete: writers, awaited: 0 } as never);
+  expect(verdict(2)).toEqual(["warn", expect.stringContaining("a keeper does not answer")]);
+  expect(verdict(0)).toEqual([undefined, expect.stringContaining("no events")]);
 });

@@ -15,6 +15,7 @@ import { routeHash } from "../state/route.js";
 import { type GroupRef, topicKey } from "../state/topic-routes.js";
 import { ACTIONS_HEAD, ActionsCell, NumberCell, num, Table } from "../tables/table.js";
 import type { GroupRow } from "../topics/group-table.js";
+import "../styles/topics.css";
 
 type Job = FailedJobs["jobs"][number];
 
@@ -54,7 +55,7 @@ export function FailedJobsSection({ group, row, onChange }: FailedJobsProps) {
   // If the list of failed events could not be loaded, use the count that the keeper has reported, so that the buttons
   // still appear. The console's node may lack permission to read the failed events, but the keeper can still retry
   // them.
-  const failed = data?.failed ?? row?.failed ?? 0;
+  const failed = data?.isPartial ? Math.max(data.failed, row?.failed ?? 0) : (data?.failed ?? row?.failed ?? 0);
   const aside = mayRepair && failed > 0 && (
     <span className="row-actions">
       <Button className="primary" onClick={() => ask({ action: "retry" })}>
@@ -68,6 +69,12 @@ export function FailedJobsSection({ group, row, onChange }: FailedJobsProps) {
       {note}
       <FailureNote failure={failure} what="Could not load the failed events" />
       <FailureNote failure={retrying.failure} what="Could not retry the event" />
+      {data?.isPartial && (
+        <p className="note is-partial" role="status">
+          The list and its search cover only the oldest {countText(data.failed)} failed events, because the console has
+          reached its limit of time or size. <code>mesh groups failed</code> lists all of them.
+        </p>
+      )}
       {data !== null && data.failed > MANY && <ErrorCounts errors={data.errors} onChoose={paging.setText} />}
       {(failed > MANY || paging.text !== "") && (
         <Pager paging={paging} matching={data?.matching} placeholder="Search errors, keys and events" testId="failed" />

@@ -28,11 +28,14 @@ interface Newest {
   readonly changedAtMs: number;
   /** The beginning and the size of the payload. Undefined if the message was deleted or has expired. */
   readonly content: { readonly text: string; readonly bytes: number } | undefined;
+  readonly isMatch: boolean;
 }
+
+type Matcher = (name: string, payload: string) => boolean;
 
 type OfNode = Pick<Events, "clock" | "topic">;
 
-async function newestOf(events: OfNode, { mesh, topic }: RetainedQuery, large: LargeValues) {
+async function newestOf(events: OfNode, { mesh, topic }: RetainedQuery, large: LargeValues, matches?: Matcher) {
   const newest = new Map<string, Newest>();
   const query = { includeExpired: true, timeoutMs: TIMEOUT_MS };
   for await (const batch of events.topic(retainedTopicOf(topic), mesh).read(query))
@@ -44,14 +47,20 @@ async function newestOf(events: OfNode, { mesh, topic }: RetainedQuery, large: L
       if (known !== undefined && !isLaterChange({ changedAtMs, id }, known)) continue;
       const body = isExpired(labels!, events.clock) ? undefined : value.body;
       const content = body && { text: Buffer.from(body.subarray(0, TEXT_BYTES)).toString(), bytes: body.length };
-      newest.set(key, { id, changedAtMs, content });
+      const isMatch = body !== undefined && (matches?.(key, Buffer.from(body).toString()) ?? true);
+      newest.set(key, { id, changedAtMs, content, isMatch });
     }
   return newest;
 }
 
-export async function listRetained(events: OfNode, query: RetainedQuery) {
-  const newest = await newestOf(events, query, new LargeValues(""));
-  return [...newest].flatMap(([name, { content, changedAtMs: atMs }]) => (content ? { name, atMs, ...content } : []));
+/** Counts all retained messages, and lists those that match. `matches` gets the whole payload. */
+export async function listRetained(events: OfNode, query: RetainedQuery, matches?: Matcher) {
+  const newest = await newestOf(events, query, new LargeValues(""), matches);
+  const all = [...newest].filter(([, { content }]) => content !== undefined);
+  const messages = all.flatMap(([name, { content, isMatch, changedAtMs: atMs }]) =>
+    isMatch ? { name, atMs, ...content! } : [],
+  );
+  return { retained: all.length, messages };
 }
 
 /**
