@@ -161,7 +161,7 @@ export class FakeNode {
     },
     completeness: async (topic: string, { until }: { until: number }) => {
       this.rosterQuestions++;
-      const lists = { missing: [], missingKeepers: [], losses: [] };
+      const lists = { missing: [], missingKeepers: [], absentKeepers: [], losses: [] };
       return { topic, untilMs: until, isComplete: true, isLost: false, writers: 1, complete: 1, ...lists };
     },
     label: async (id: string, label: string, { mesh }: { mesh: string }) => this.#changeSite(mesh, id, { label }),
