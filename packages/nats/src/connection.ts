@@ -98,6 +98,8 @@ export function explained(address: Address, error: unknown): MeshError {
       `TLS fails: ${(error as { reason?: string }).reason ?? message}`,
       "check the parameters tlsca, tlscert, tlskey and tlsfirst",
     );
+  // The library uses these words for a connection that ends before the server's greeting.
+  if (message.includes("node provided an undefined error")) return unavailable("NATS has closed the connection", error);
   const detail = is(errors.TimeoutError) ? "NATS does not answer in time" : `NATS: ${message || code}`;
   return unavailable(detail, error);
 }
