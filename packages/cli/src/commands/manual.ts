@@ -21,35 +21,31 @@ export function addManual(program: Command, context: CommandContext): void {
     });
 }
 
-interface Page {
-  /** The page's path without its ending, such as `how-to/tables`. */
-  readonly name: string;
-  readonly title: string;
-  readonly text: string;
-}
-
 /** The manual's folders with their headings, in the order of the list. Only a checkout has `internals`. */
 const FOLDERS = { guide: "Guide", "how-to": "Tasks", reference: "Reference", internals: "For contributors" };
 /** Released versions had these pages for contributors in the package. */
 const INTERNAL_NAMES =
   "architecture chaos dependencies gossip interop lab membership releasing simulation soak testing topic-logs week";
 
-function pagesIn(directory: string): Page[] {
+/** Returns the paths of the pages without their ending, such as `how-to/tables`. */
+function namesIn(directory: string): string[] {
   if (!existsSync(directory))
     throw undecided(`the manual is missing from ${directory}`, "install the package again, or use `mesh help`");
-  const pages = readdirSync(directory, { recursive: true, encoding: "utf8" })
+  return readdirSync(directory, { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".md"))
     .sort()
-    .map((path) => {
-      const text = readFileSync(join(directory, path), "utf8");
-      return { name: path.slice(0, -".md".length).replaceAll(sep, "/"), title: /^# (.*)/.exec(text)?.[1] ?? "", text };
-    });
-  // A page with this title only keeps a link alive that a released version prints.
-  return pages.filter(({ title }) => title !== "Moved");
+    .map((path) => path.slice(0, -".md".length).replaceAll(sep, "/"));
+}
+
+/** Returns undefined for a page with the title "Moved", which only keeps a link alive that a released version prints. */
+function readPage(directory: string, name: string): { name: string; title: string; text: string } | undefined {
+  const text = readFileSync(join(directory, `${name}.md`), "utf8");
+  const title = /^# (.*)/.exec(text)?.[1] ?? "";
+  return title === "Moved" ? undefined : { name, title, text };
 }
 
 function contents(directory: string): string {
-  const pages = pagesIn(directory);
+  const pages = namesIn(directory).flatMap((name) => readPage(directory, name) ?? []);
   const width = Math.max(...pages.map(({ name }) => name.length));
   const sections = Object.entries(FOLDERS).flatMap(([folder, heading]) => {
     const own = pages.filter(({ name }) => name.startsWith(`${folder}/`));
@@ -63,9 +59,11 @@ function contents(directory: string): string {
 function pageText(directory: string, name: string): string {
   const path = name.replace(/^docs\//, "").replace(/(\.md)?(#.*)?$/, "");
   const wanted = lastPartOf(path.replace(/^(monitoring\/)?README$/, "monitoring"));
-  const pages = pagesIn(directory);
-  const page = pages.find((each) => each.name === path) ?? pages.find((each) => lastPartOf(each.name) === wanted);
-  if (page !== undefined) return page.text;
+  const names = namesIn(directory);
+  for (const each of [...names.filter((one) => one === path), ...names.filter((one) => lastPartOf(one) === wanted)]) {
+    const page = readPage(directory, each);
+    if (page !== undefined) return page.text;
+  }
   if (INTERNAL_NAMES.split(" ").includes(wanted))
     return `The page "${wanted}" is for contributors. It is in the folder docs of meshwork's source code.\n`;
   throw undecided(`the manual has no page "${name}"`, "`mesh manual` lists the pages");
