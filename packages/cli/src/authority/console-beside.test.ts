@@ -66,6 +66,25 @@ test("a new mesh is not joined through another one of the same name", async () =
   expect(await findSeeds(io, "mesh1", undefined)).toEqual([]);
 });
 
+test("a node with a ticket or a pass takes no seeds from another mesh of the same name", async () => {
+  const { gateway } = await gatewayAndConsole();
+  const elsewhere = mkdtempSync(join(tmpdir(), "meshwork-rvd-"));
+  onTestFinished(() => rmSync(elsewhere, { recursive: true }));
+  const file = join(elsewhere, "other.authority");
+  Authority.create(file, "mesh1", "closed");
+  const settings = { MESH_ID: "mesh1", MESH_NODE_TYPE: "office", MESH_DATA_DIR: join(elsewhere, "office") };
+  const office = await boot({ ...settings, MESH_AUTHORITY: file });
+  await expect.poll(() => office.admission.canInvite()).toBe(true);
+  const [own, foreign] = [gateway, office].map(({ admission }) => admission.invite({ type: "till" }));
+  await office.close();
+  rmSync(join(cwd, "mesh1.authority"));
+  const seedsOf = async (env: object, ...tickets: string[]) =>
+    (await chooseNode({ env, cwd, out: () => {}, err: () => {} } as never, { tickets }, () => {})).seeds;
+  expect(await seedsOf({}, own!)).toContain(gateway.seed);
+  expect(await seedsOf({}, foreign!)).toBeUndefined();
+  expect(await seedsOf(settings)).toBeUndefined();
+});
+
 test("mesh invite uses the gateway, not the console", async () => {
   const { gateway } = await gatewayAndConsole();
   const { out } = await mesh(["invite", "--mesh", "mesh1", "--json"], { cwd });

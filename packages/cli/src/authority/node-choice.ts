@@ -47,7 +47,8 @@ export async function chooseNode(io: Io, wish: Wish, note: (text: string) => voi
     const stored = onlyStoppedNode(io, root, isCheck);
     if (stored === undefined) return {};
     note(`starting ${stored.name} again`);
-    return { ...(stored.closedMesh && (await seedsFor(io, stored.closedMesh))), dataDir: stored.dataDir };
+    const { closedMesh, dataDir: place } = stored;
+    return { ...(closedMesh && (await seedsFor(io, closedMesh, rootIn(place, closedMesh)))), dataDir: place };
   }
   const resolved = ticketOptions(tickets, { ...given, dataDir });
   const { mesh, type } = resolved;
@@ -61,29 +62,33 @@ export async function chooseNode(io: Io, wish: Wish, note: (text: string) => voi
   const ticket = resolved.tickets.find((candidate) => candidate.mesh === mesh);
   if (ticket !== undefined) {
     const place = dataDir ?? directoryForTicket(kind, ticket, variable(io, "MESH_SECRET_KEY_FILE"));
-    return { ...names, ...(await seedsFor(io, mesh)), ticket: tickets, dataDir: place };
+    return { ...names, ...(await seedsFor(io, mesh, ticket.root)), ticket: tickets, dataDir: place };
   }
   const isChosen = variable(io, "MESH_AUTHORITY") !== undefined;
   const file = given.mesh === undefined || isChosen ? undefined : authorityHere(io.cwd, mesh);
   if (file !== undefined) note(`using ${mesh}.authority, so this node can invite others (--no-authority prevents it)`);
   const place = dataDir ?? freeDirectory(kind);
-  const wasAdmitted = readLocalNode(place)?.membership.meshes.has(mesh) ?? false;
+  const admittedBy = rootIn(place, mesh);
   return {
     ...names,
     ...(tickets.length === 0 ? {} : { ticket: tickets }),
     ...defined({ authority: file }),
-    ...(file === undefined && !wasAdmitted ? {} : await seedsFor(io, mesh)),
+    ...(file === undefined && admittedBy === undefined ? {} : await seedsFor(io, mesh, file ? undefined : admittedBy)),
     dataDir: place,
   };
 }
+
+/** Returns the authority that has admitted the node in this directory to the mesh. */
+const rootIn = (dataDir: string, mesh: string): string | undefined =>
+  readLocalNode(dataDir)?.membership.meshes.get(mesh)?.root;
 
 /**
  * Looks up current seeds on this machine, unless the user has given seeds. The addresses that the node has stored may
  * be out of date, because ports change with each restart.
  */
-async function seedsFor(io: Io, mesh: string): Promise<Choice> {
+async function seedsFor(io: Io, mesh: string, root: string | undefined): Promise<Choice> {
   if (variable(io, "MESH_SEED_NODES") !== undefined) return {};
-  const seeds = await findSeeds(io, mesh, undefined);
+  const seeds = await findSeeds(io, mesh, undefined, {}, root);
   return seeds.length === 0 ? {} : { seeds };
 }
 

@@ -159,7 +159,7 @@ function lastStartIn(dataDir: string, warn: (text: string) => void): LastStart |
  * seed may be out of date.
  */
 async function withLocalSeeds({ io, choice }: Chosen, dataDir: string): Promise<Choice> {
-  const mesh = attempt(() => readLocalNode(dataDir))?.membership.mesh;
-  const local = mesh === undefined ? [] : await findSeeds(io, mesh, undefined);
+  const { mesh, meshes } = attempt(() => readLocalNode(dataDir))?.membership ?? {};
+  const local = mesh === undefined ? [] : await findSeeds(io, mesh, undefined, {}, meshes?.get(mesh)?.root);
   return { ...choice, seeds: [...new Set([...listItems(io.env.MESH_SEED_NODES), ...local])].slice(0, MAX_SEEDS) };
 }

@@ -67,7 +67,8 @@ export async function entryOf(io: Io, flags: MeshFlags): Promise<Entry> {
   const named = flags.mesh ?? (ticket === undefined ? file?.mesh : parseTicket(ticket).mesh);
   const configured = flags.url === undefined ? io.env.MESH_ID?.trim() || configuredMesh(io) : undefined;
   const mesh = named ?? configured ?? (await meshOfConsole(io, flags));
-  const seeds = mesh === undefined ? [] : await findSeeds(io, mesh, flags.seed, flags);
+  const root = ticket === undefined ? file?.root : parseTicket(ticket).root;
+  const seeds = mesh === undefined ? [] : await findSeeds(io, mesh, flags.seed, flags, root);
   if (mesh === undefined || (seeds.length === 0 && ticket === undefined))
     throw undecided(
       mesh === undefined ? "no node runs here" : `no node of ${mesh} runs here`,
