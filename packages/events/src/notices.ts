@@ -30,6 +30,8 @@ export type Notice =
   | { kind: "unarchived-events"; error: MeshError }
   /** Objects of a topic are damaged or missing in its bucket. */
   | { kind: "damaged-archive"; topic: string; error: MeshError }
+  /** A keeper with an empty disk has taken over an archive, and cannot tell whether the newest objects are missing. */
+  | { kind: "unconfirmed-archive"; error: MeshError }
   /** A topic's archive belongs to another mesh of the same name. */
   | { kind: "foreign-archive"; error: MeshError }
   /** The node deletes less than its limits say, because it doubts its clock or runs without a topic's archive. */
@@ -40,6 +42,8 @@ export type Notice =
   | { kind: "cannot-tell-complete"; topic: string; error: MeshError }
   /** This keeper could not store records of the roster. */
   | { kind: "roster-not-written"; error: unknown }
+  /** The site with this name belonged to the mesh before the roster began, so the roster may lack other sites. */
+  | { kind: "young-roster"; site: string }
   /** An exchange with a keeper has failed, and will be retried. */
   | { kind: "replication-failed"; topic: string; keeper: string; error: unknown }
   /**

@@ -102,6 +102,11 @@ test("a service's backup has its units, credentials and console, and the restore
   expect([...Object.keys(files), "mesh.env"].filter((path) => !fs.existsSync(at(path)))).toEqual([]);
 });
 
+test("the restore of a node that follows rules warns of the topics that were deleted since", async () => {
+  const { run, piped } = await site({ ".mesh/office/membership.json": "{}" });
+  expect((await run("restore - new", inputOf(await piped()))).out).toMatch(/deleted a topic since.*can come back/);
+});
+
 test("every cut and every flipped bit of a backup is noticed", async () => {
   const tar = await (await site()).piped();
   const random = new Random(1, "backup");

@@ -18,6 +18,8 @@ const OLD_CLIENTS =
   "The clients are those of the backup. Repeat each `mesh client add` and `mesh client remove` that you have run since.";
 const OLD_ROSTER =
   "Unless another keeper has the roster, `mesh complete` overlooks the sites that have joined since the backup. Start them once, and repeat each later `mesh sites expect`.";
+const OLD_TOPICS =
+  "If you have deleted a topic since the backup, its events can come back. Before you start the node, see docs/how-to/backup.md#a-topic-that-was-deleted-since.";
 
 const quoted = (word: string): string => (/^[\w@+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 const command = (...words: string[]): string => words.map(quoted).join(" ");
@@ -35,6 +37,8 @@ export function nextSteps(about: About, directory: string): NextSteps {
   const notes = [
     ...(existsSync(join(directory, "clients.json")) ? [OLD_CLIENTS] : []),
     ...(hasRoster ? [OLD_ROSTER] : []),
+    // Only a mesh with an authority has rules, and only a rule deletes a topic.
+    ...(existsSync(topics) && existsSync(join(directory, "membership.json")) ? [OLD_TOPICS] : []),
     ...(saved.length > 0 ? [`The saved settings are in ${join(directory, SETTINGS_FOLDER)}.`] : []),
     ...differing.map(({ path }) => `${path} differs from its saved copy, and stays as it is.`),
   ];

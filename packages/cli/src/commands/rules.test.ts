@@ -54,7 +54,8 @@ test("a deletion asks once, and the name stays refused until the rule is cleared
   await mesh(["rules", "trial", "--delete"], { cwd, confirm });
   expect([signed(), questions.length]).toEqual([[{ topic: "trial", isDeleted: true }], 2]);
   expect((await rules("trial", "--days", "1")).err).toContain("mesh rules trial --clear");
-  expect((await rules("trial", "--clear")).out).toBe("shop has no rules\n");
+  const cleared = await rules("trial", "--clear");
+  expect(cleared).toMatchObject({ out: "shop has no rules\n", err: expect.stringContaining("backup") });
 });
 
 test("a mesh that is not closed gets days, but no lists of types", async () => {

@@ -267,7 +267,9 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
   if (after?.readers !== undefined && after.keepers === undefined && !after.isDeleted)
     io.err(`Without --keepers, any member can become a keeper of ${topic}, and then gets its new events.\n`);
   if (change.isCleared && before?.isDeleted)
-    io.err(`A node that has missed the deletion, or runs an earlier version, can now bring events of ${topic} back.\n`);
+    io.err(
+      `A node that has missed the deletion, or runs an earlier version, can now bring events of ${topic} back. So can a backup from before the deletion, so make new backups.\n`,
+    );
   const named = new Set([change.writers, change.readers, change.keepers].flatMap((types) => types ?? []));
   const absent = [...named].filter((name) => !fleet.nodes.some(({ type }) => type === name));
   // Before a second site has joined, nearly every type is absent, so an absent type does not suggest a typing error.

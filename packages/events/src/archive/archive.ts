@@ -33,6 +33,7 @@ import type { ArchiveContext, ArchiveOptions } from "./context.js";
 import { Expiry } from "./expiry.js";
 import { Fetcher } from "./fetcher.js";
 import { FreshRun } from "./fresh-run.js";
+import { Inheritance } from "./inheritance.js";
 import { ObjectStream } from "./object-stream.js";
 import { readObjectWith } from "./object-with.js";
 import { ForeignArchive } from "./ownership.js";
@@ -70,6 +71,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   readonly #uploader: Uploader;
   readonly #rescue: Rescue;
   readonly #expiry: Expiry;
+  readonly #inheritance: Inheritance;
   readonly #catchUps = new FreshRun(() => this.#catchUp());
   /**
    * This count is above 0 while the bucket may have events that the local log has not seen. It grows with each sign of
@@ -108,6 +110,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.repair = new Repair(this.context, this.catalog);
     this.readBack = new ReadBack(this.catalog, this.repair, options.log);
     this.#expiry = new Expiry(this.context, this.catalog);
+    this.#inheritance = new Inheritance(this.context, seen.writerCount === 0 && this.#file.state.highest === 0);
     options.bucket.watch?.(options.key);
     this.refresh();
   }
@@ -228,6 +231,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   #onLooked(isRepaired: boolean): void {
     const { host, key, everyMs, log, onSettled } = this.context;
     const { lossError: error, view } = this.catalog;
+    this.#inheritance.onLooked(view!);
     if (error === undefined) this.#reviewAtMs = NEVER;
     else if (this.#reviewAtMs === NEVER) {
       // If the archive's newest object is damaged, this keeper may still have the object's events on its disk. It then
@@ -398,6 +402,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     const { host, key } = this.context;
     this.#isClosing = true;
     this.#timer.cancel();
+    this.#inheritance.decide();
     const uploading = uploads ? this.#uploadRest().catch((error) => this.#fail(error)) : undefined;
     if (uploading !== undefined) await within(host.clock, CLOSING_MS, uploading);
     const { url, waiting } = this.figures;

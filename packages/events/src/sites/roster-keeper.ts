@@ -15,6 +15,7 @@ import { CaughtUp } from "./caught-up.js";
 import { applyChange } from "./changes.js";
 import { completenessOf, type RosterParts } from "./completeness.js";
 import type { SiteChange, SitesRequest } from "./requests.js";
+import { RosterAge } from "./roster-age.js";
 import { RosterStore } from "./roster-store.js";
 import { Rounds } from "./rounds.js";
 import { Watermarks } from "./watermarks.js";
@@ -46,6 +47,7 @@ export interface SitesPage extends SiteList {
 export class RosterKeeper {
   readonly #parts: RosterParts;
   readonly #rounds: Rounds;
+  readonly #age: RosterAge;
   readonly #stops: (() => void)[];
   #cancelUrgent: (() => void) | undefined;
   #isTicking = false;
@@ -57,14 +59,16 @@ export class RosterKeeper {
     await store.readDisk();
     signal.throwIfAborted();
     const caughtUp = new CaughtUp(topics, signal);
-    const witness = new Witness(topics.host, store, () => caughtUp.forgetAll());
+    const age = new RosterAge(topics.host, store);
+    const witness = new Witness(topics.host, store, () => caughtUp.forgetAll(), age.onNewSite.bind(age));
     const watermarks = new Watermarks(topics, store, signal);
-    return new RosterKeeper({ topics, store, witness, caughtUp, watermarks, signal });
+    return new RosterKeeper({ topics, store, witness, caughtUp, watermarks, signal }, age);
   }
 
-  private constructor(parts: RosterParts) {
+  private constructor(parts: RosterParts, age: RosterAge) {
     const { clock, members, self } = parts.topics.host;
     this.#parts = parts;
+    this.#age = age;
     this.#rounds = new Rounds(parts);
     this.#stops = [members.onChange((change) => this.#apply(change)), every(clock, TICK_MS, () => void this.#tick())];
     for (const { id } of members.entries(self.mesh)) this.#rounds.returned(id);
@@ -105,6 +109,7 @@ export class RosterKeeper {
     this.#cancelUrgent ??= topics.host.clock.inBackground(URGENT_MS, () => {
       this.#cancelUrgent = undefined;
       witness.storeUrgent().catch(() => {});
+      this.#age.check().catch(() => {});
       this.#checkKeepers();
     });
   }
@@ -117,6 +122,7 @@ export class RosterKeeper {
     this.#isTicking = true;
     try {
       if (++this.#ticks % TICKS_PER_MINUTE === 0) {
+        this.#age.check().catch(() => {});
         await store.readDisk();
         if (witness.isFull) witness.count();
         await witness.storeDue();

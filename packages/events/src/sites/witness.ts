@@ -52,7 +52,7 @@ const WAKING_MS = 60_000;
  * The earliest plausible time, 2025-01-01. A clock that shows an earlier time has not been set since its machine
  * started.
  */
-const EARLIEST_MS = 1_735_689_600_000;
+export const EARLIEST_MS = 1_735_689_600_000;
 
 export interface Admitted {
   readonly id: string;
@@ -70,6 +70,8 @@ const factsOf = (pass: Admitted["pass"]): Pick<Contact, "issuer" | "isTypeUnprov
 /** Whether the rules let a node of this type keep the topic. The type is undefined if the node's pass names none. */
 export type AllowsKeeper = (topic: string, type: string | undefined) => boolean;
 
+type OnNewSite = (entry: DirectoryEntry, pass: Pass | undefined) => void;
+
 const provenTypeOf = ({ type, isTypeUnproven }: Contact) => (isTypeUnproven ? undefined : type);
 
 export const isTemporary = ({ record }: DirectoryEntry): boolean => record.tags?.[SITE_TAG.temporary] !== undefined;
@@ -78,6 +80,7 @@ export class Witness {
   readonly #host: EventsHost;
   readonly #store: RosterStore;
   readonly #onCutOff: () => void;
+  readonly #onNewSite: OnNewSite;
   readonly #self: string;
   readonly #startedAtMs: number;
   readonly #viewpoint: Viewpoint;
@@ -103,9 +106,10 @@ export class Witness {
 
   /**
    * Call `store.readDisk` before constructing a witness. `onCutOff` is called when this keeper may have been
-   * disconnected from the mesh.
+   * disconnected from the mesh. `onNewSite` is called for each member that the roster does not list yet.
    */
-  constructor(host: EventsHost, store: RosterStore, onCutOff: () => void) {
+  constructor(host: EventsHost, store: RosterStore, onCutOff: () => void, onNewSite: OnNewSite) {
+    this.#onNewSite = onNewSite;
     this.#onCutOff = onCutOff;
     this.#host = host;
     this.#store = store;
@@ -219,6 +223,7 @@ export class Witness {
     const admission = this.#host.access.admissionOf(entry.mesh);
     const standing = admission?.standingOf({ id, role: "member", type, credential });
     const shown = standing?.admitted ? standing.pass : undefined;
+    if (known === undefined && !this.#store.roster.sites.has(site)) this.#onNewSite(entry, shown);
     const isIssuer = admission?.charter?.issuers.some((issuer) => issuer.id === id) === true;
     const pass = { ...factsOf(shown), isOperator: (shown && operates(shown, isIssuer)) || undefined };
     const retiredMs = this.#retiredMsOf(site);

@@ -52,6 +52,7 @@ export function showNotice(node: Reporter, notice: Notice): void {
       return void warn(new MeshError("MESH_E_EVENTS_LOST", why, { hint }));
     }
     case "keeper-ignores-delays":
+    case "unconfirmed-archive":
     case "foreign-archive":
       return void warnOnce(`${name} ${notice.error.message}`, notice.error);
     case "deletions-held":
@@ -87,6 +88,10 @@ export function showNotice(node: Reporter, notice: Notice): void {
     case "roster-not-written": {
       const why = `${name} cannot write the roster, so a restart loses the latest contacts and watermarks: ${notice.error}`;
       return void warnOnce(`roster ${name}`, new MeshError("MESH_E_NO_ROSTER", why, { cause: notice.error }));
+    }
+    case "young-roster": {
+      const why = `${notice.site} is older than the roster of ${name}, whose earlier disk may be lost; \`mesh complete\` does not wait for sites that have been off since the roster began, so start them once or list them with \`mesh sites add\`, and repeat each \`mesh sites expect\``;
+      return void warnOnce(name, new MeshError("MESH_E_NO_ROSTER", why, { summary: "the roster may lack sites" }));
     }
     case "replication-failed": {
       const { topic, keeper, error } = notice;

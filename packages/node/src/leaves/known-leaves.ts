@@ -29,6 +29,11 @@ export class KnownLeaves {
     return this.#stays.get(id)?.at(-1);
   }
 
+  /** Yields each leaf once for each home that lists it. */
+  *entriesAtAllHomes(): Generator<DirectoryEntry> {
+    for (const stays of this.#stays.values()) for (const { entry } of stays) yield entry;
+  }
+
   onChange(listener: (change: DirectoryChange) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

@@ -4,11 +4,14 @@
  *
  * `NodeRuntime` owns this object and ends it with `stop`.
  */
+import { MeshError } from "@meshwork/base";
 import type { EventsHost } from "@meshwork/events";
-import { type DirectoryChange, LEAF_OPERATIONS } from "@meshwork/protocol";
+import { type DirectoryChange, type DirectoryEntry, LEAF_OPERATIONS } from "@meshwork/protocol";
 import type { Handler } from "../api/types.js";
+import { peerWarnings } from "../logging/peer-warnings.js";
 import type { Handlers } from "../messages/handlers.js";
 import type { ByteStreams } from "../streams/byte-streams.js";
+import { CloneWatch } from "./clone-watch.js";
 import { Home } from "./home.js";
 import { KnownLeaves } from "./known-leaves.js";
 import { LeafCalls } from "./leaf-calls.js";
@@ -22,6 +25,7 @@ export class MemberLeaves {
   readonly calls: LeafCalls;
   readonly #parts: LeafParts;
   readonly #known = new KnownLeaves();
+  readonly #clones = new CloneWatch(this.#known, warnOfClone);
   #reporter: LeafReporter | undefined;
 
   constructor(parts: LeafParts) {
@@ -85,6 +89,7 @@ export class MemberLeaves {
     return {
       leaves: this.home.size,
       leavesKnown: this.#known.size,
+      leavesWatched: this.#clones.size,
       leafReports: this.#reporter?.size ?? 0,
       ...this.calls.sizes(),
     };
@@ -92,6 +97,12 @@ export class MemberLeaves {
 
   stop(): void {
     this.#reporter?.stop();
+    this.#clones.stop();
     this.home.stop();
   }
+}
+
+function warnOfClone({ name }: DirectoryEntry): void {
+  const why = `several machines run copies of the disk of the leaf ${name}; they count as one site, so \`mesh complete\` can overlook their events; let each copy deliver its events, and then give it an empty data directory and its own ticket`;
+  peerWarnings.warn("cloned leaf", new MeshError("MESH_E_DUPLICATE_IDENTITY", why));
 }

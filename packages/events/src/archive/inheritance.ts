@@ -1,0 +1,52 @@
+/**
+ * Warns when a keeper with an empty disk takes over an archive whose end nobody can confirm. No object refers to the
+ * newest objects, so an unfinished copy of a bucket looks like a whole archive. The keeper that has uploaded the last
+ * object knows where the archive ends, so no warning is needed while that keeper runs.
+ *
+ * An `Archive` owns one instance, which has at most one timer.
+ */
+import { MeshError } from "@meshwork/base";
+import type { View } from "./catalog.js";
+import type { ArchiveContext } from "./context.js";
+
+/** A keeper that has just started gets this long to find the other keepers. */
+const FIND_KEEPERS_MS = 10_000;
+
+export class Inheritance {
+  readonly #context: ArchiveContext;
+  #isNew: boolean;
+  #pending: { readonly view: View; readonly cancel: () => void } | undefined;
+
+  /** `isNew` says that the keeper's disk has neither events of the topic nor a record of its archive. */
+  constructor(context: ArchiveContext, isNew: boolean) {
+    this.#context = context;
+    this.#isNew = isNew;
+  }
+
+  /** Call this with each view of the bucket. Only the first view counts. */
+  onLooked(view: View): void {
+    if (this.#isNew && view.objects.length > 0 && !this.#hasUploader(view))
+      this.#pending = { view, cancel: this.#context.host.clock.inBackground(FIND_KEEPERS_MS, () => this.decide()) };
+    this.#isNew = false;
+  }
+
+  #hasUploader({ keeper }: View): boolean {
+    const { host, replicator } = this.#context;
+    return keeper !== host.self.id && replicator.keepers.some(({ id }) => id === keeper);
+  }
+
+  /** Ends the wait for the other keepers, and warns if that is due. Call this when the archive closes. */
+  decide(): void {
+    const pending = this.#pending;
+    this.#pending = undefined;
+    this.#isNew = false;
+    pending?.cancel();
+    if (pending === undefined || this.#hasUploader(pending.view)) return;
+    const { host, key, bucket } = this.#context;
+    const { objects, uploaded } = pending.view;
+    const events = `${uploaded.count} ${uploaded.count === 1 ? "event" : "events"}`;
+    const why = `this keeper has begun with an empty disk, and assumes that the archive of ${key} in ${bucket.url} ends with object ${objects.at(-1)!.number}, after ${events}; if the archive is still being copied, stop the keeper until the copy is finished`;
+    const error = new MeshError("MESH_E_ARCHIVE", why, { summary: "the end of an archive is not confirmed" });
+    host.report({ kind: "unconfirmed-archive", error });
+  }
+}
