@@ -16,6 +16,12 @@ const ACCOUNTS: Readonly<Record<string, object>> = {
 const FORM = `<!doctype html><title>Provider</title><link rel="icon" href="data:,">
 <form method="post"><label>Account <input name="account"></label><button>Sign in</button></form>`;
 
+interface Variant {
+  readonly isPublic?: boolean;
+  /** If this function is given, it answers at the UserInfo endpoint, and the ID token has all claims. */
+  readonly userInfo?: (response: ServerResponse) => void;
+}
+
 export async function startProvider() {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -26,8 +32,8 @@ export async function startProvider() {
     /** The console's settings. Anna is an operator, Ben is a viewer, and Eve has no role. */
     oidc: { issuer, ...CLIENT, operators: ["group:ops"], viewers: ["@example.org"] },
     /** Registers the console at this origin. Until then, the provider answers every request with status 503. */
-    register(origin: string, isPublic = false): void {
-      server.removeAllListeners("request").on("request", handlerOf(issuer, origin, isPublic));
+    register(origin: string, variant: Variant = {}): void {
+      server.removeAllListeners("request").on("request", handlerOf(issuer, origin, variant));
     },
     close(): void {
       server.close().closeAllConnections();
@@ -35,13 +41,14 @@ export async function startProvider() {
   };
 }
 
-function handlerOf(issuer: string, origin: string, isPublic: boolean) {
+function handlerOf(issuer: string, origin: string, { isPublic, userInfo }: Variant) {
   const login = isPublic ? { token_endpoint_auth_method: "none" } : { client_secret: CLIENT.clientSecret };
   const provider = new Provider(issuer, {
     clients: [{ client_id: CLIENT.clientId, redirect_uris: [`${origin}/login`], ...login }],
     jwks: { keys: [generateKeyPairSync("rsa", { modulusLength: 2_048 }).privateKey.export({ format: "jwk" })] },
     cookies: { keys: ["the key of the test's cookies"] },
     claims: { email: ["email", "email_verified"], profile: ["preferred_username", "groups"] },
+    conformIdTokenClaims: userInfo === undefined,
     ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
     // The provider's own pages load fonts from the internet.
     features: { devInteractions: { enabled: false } },
@@ -50,6 +57,7 @@ function handlerOf(issuer: string, origin: string, isPublic: boolean) {
   });
   const serve = provider.callback();
   return async (request: IncomingMessage, response: ServerResponse) => {
+    if (request.url === "/me" && userInfo !== undefined) return userInfo(response);
     if (!request.url?.startsWith("/interaction/")) return serve(request, response);
     if (request.method === "GET") return response.writeHead(200, { "content-type": "text/html" }).end(FORM);
     const accountId = new URLSearchParams(await text(request)).get("account");

@@ -8,7 +8,7 @@
  * `openid-client` is loaded at the first login. The console starts, and its tokens work, while the provider is down.
  */
 import { createHash, randomBytes } from "node:crypto";
-import { isLoopback, MeshError } from "@meshwork/base";
+import { attempt as attempted, isLoopback, MeshError } from "@meshwork/base";
 import { outgoingFetch } from "@meshwork/base/system";
 import type * as OpenId from "openid-client";
 import type { Person } from "../schemas/api-types.js";
@@ -102,7 +102,14 @@ export class OidcLogin {
       const claims = tokens.claims()!;
       // Many providers tell the address and the groups only at their UserInfo endpoint.
       if (config.serverMetadata().userinfo_endpoint === undefined) return [claims];
-      return [claims, await client.fetchUserInfo(config, tokens.access_token, claims.sub)];
+      try {
+        return [claims, await client.fetchUserInfo(config, tokens.access_token, claims.sub)];
+      } catch (error) {
+        // AD FS and Entra ID can refuse their own access token there, and put the claims into the ID token. Any other
+        // failure ends the login, because an operator might otherwise become a viewer for the day.
+        if (isRefusal(error) && hasRole(claims, this.#options)) return [claims];
+        throw error;
+      }
     });
     return personOf(sources, this.#options);
   }
@@ -155,6 +162,15 @@ export class OidcLogin {
 
 const derive = (purpose: string, attempt: string): string =>
   createHash("sha256").update(`${purpose} ${attempt}`).digest("base64url");
+
+const hasRole = (claims: Claims, roles: LoginRoles): boolean =>
+  attempted(() => personOf([claims], roles)) !== undefined;
+
+/** The library's error has the status if the answer has a challenge. Otherwise its cause is the answer. */
+function isRefusal(thrown: unknown): boolean {
+  const { status, cause } = thrown as { status?: number; cause?: { status?: number } };
+  return [401, 403].includes(status ?? cause?.status ?? 0);
+}
 
 /** Returns the provider's own words, or else the innermost message. None of the library's messages quotes a token. */
 function reasonOf(thrown: unknown): string {

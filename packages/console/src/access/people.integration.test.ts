@@ -146,12 +146,26 @@ test("the provider's answer works once, and only for the tab that has begun the 
   expect((await call("/api/login", { method: "POST", headers: { origin: "https://example.org" } })).status).toBe(403);
 });
 
+test("the ID token is enough if the UserInfo endpoint refuses the console, but not if it is down", async () => {
+  const { as, provider, console, logIn } = await startWithProvider();
+  const challenge = { "www-authenticate": 'Bearer error="invalid_token"' };
+  let status = 401;
+  provider.register(console.url, {
+    userInfo: (answer) => answer.writeHead(status, status === 401 ? challenge : {}).end(),
+  });
+  for (status of [401, 403])
+    expect((await as((await logIn("anna")).token, "GET /api/session")).person).toMatchObject({ role: "operator" });
+  expect((await logIn("eve")).message).toContain("HTTP 403");
+  status = 503;
+  expect((await logIn("anna")).message).toContain("HTTP 503");
+});
+
 test("a wrong secret is named, and a public client needs none", async () => {
   const wrong = await startWithProvider({ clientSecret: "an old secret" });
   wrong.provider.register(wrong.console.url);
   expect((await wrong.logIn("anna")).message).toContain("invalid_client");
   const open = await startWithProvider({ clientSecret: undefined });
-  open.provider.register(open.console.url, true);
+  open.provider.register(open.console.url, { isPublic: true });
   const tokens: string[] = [];
   for (let n = 0; n < 11; n++) tokens.push((await open.logIn("anna")).token);
   const answers = await Promise.all(tokens.map((token) => open.as(token, "GET /api/session")));
