@@ -38,7 +38,7 @@ export const EventChart = z
     edgesMs: z.array(z.number()).readonly(),
     /** The chart takes the events from the first edge up to and including this time. */
     untilMs: z.number(),
-    /** The 8 series with the most values, and one that combines all others. */
+    /** The 8 series with the most values among the first 200, and one that combines all others. */
     series: z.array(
       z.object({
         /** A key, or the name of a writer. Null for events without a key, and if the chart is not split. */
