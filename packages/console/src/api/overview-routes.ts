@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { MeshError } from "@meshwork/base";
 import type { Site } from "@meshwork/node";
+import { keepsTopic } from "@meshwork/protocol";
 import { isWell } from "../live/deaths.js";
 import { meshFlowOf } from "../overview/mesh-flow.js";
 import * as endpoints from "../schemas/overview-schemas.js";
@@ -49,10 +50,12 @@ export function overviewRoutes(routes: OpenAPIHono, { model }: ApiContext): void
       });
     const groups = model.topics.known()?.flatMap((topic) => topic.groups);
     const sumOf = (field: "waiting" | "failed") => groups!.reduce((sum, group) => sum + group[field], 0);
+    const [ranked, answeredKeeps] = [pulses.ranked(), model.topics.answeredKeeps()];
+    const uncountedTopics = ranked.filter(({ mesh, topic }) => !keepsTopic(answeredKeeps.get(mesh), topic)).length;
     const overview = {
       ...{ atMs: wallMs, rosters: rosters.copies.map((copy) => rosterViewOf(copy, nowMs)), meshes, topics },
-      otherTopics: Math.max(0, pulses.ranked().length - topics.length),
-      work: groups ? { waiting: sumOf("waiting"), failed: sumOf("failed") } : null,
+      otherTopics: Math.max(0, ranked.length - topics.length),
+      work: groups ? { waiting: sumOf("waiting"), failed: sumOf("failed"), uncountedTopics } : null,
     };
     return c.json(overview, 200);
   });

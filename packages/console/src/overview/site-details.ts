@@ -8,7 +8,13 @@
 import { forEachLimited, setNewest, timeLimit } from "@meshwork/base";
 import { writerOf } from "@meshwork/log";
 import type { Site } from "@meshwork/node";
-import { LEAF_OPERATIONS, TOPIC_OPERATIONS, type TopicActivity, type TopicFigures } from "@meshwork/protocol";
+import {
+  classifyName,
+  LEAF_OPERATIONS,
+  TOPIC_OPERATIONS,
+  type TopicActivity,
+  type TopicFigures,
+} from "@meshwork/protocol";
 import { isRevokedIn } from "../live/admission.js";
 import type { SiteDetail } from "../schemas/api-types.js";
 import { topicFiguresOf, Usage } from "../schemas/member-answers.js";
@@ -81,8 +87,11 @@ export class SiteDetails {
     if (site.state === "present") report.refresh(everyMs, () => askSite(asker, site));
     await Promise.all([pulses.askDue(), firstAnswersOf([outages, written, report], FIRST_ANSWERS_MS)]);
 
-    const figures = site.state === "present" ? report.value?.figures : undefined;
-    const topics = names.flatMap((topic) => {
+    const figures = site.state === "present" && report.why === undefined ? report.value?.figures : undefined;
+    // Only a leaf itself knows of a topic whose events have never reached a keeper.
+    const unsent =
+      figures?.filter(({ topic, waiting }) => waiting > 0 && classifyName(topic).kind === "ordinary") ?? [];
+    const topics = [...new Set([...names, ...unsent.map(({ topic }) => topic)])].flatMap((topic) => {
       const [writer, isDeclared] = [written.value?.get(topic), writes.includes(topic)];
       const waiting = figures && (figures.find((each) => each.topic === topic)?.waiting ?? 0);
       if (writer === undefined && !isDeclared && !waiting) return [];
@@ -103,6 +112,7 @@ export class SiteDetails {
       history: keeper && result && unobserved ? { keeper, ...result.site, unobserved } : null,
       topics,
       unsearchedTopics: names.length - searched.length,
+      unansweredTopics: searched.filter((topic) => !written.value?.has(topic)),
       report: report.value ? reportOf(report.value, { id, name, mesh }, clock.nowMs() - report.atMs) : null,
       isAsking: [outages, written, report].some(({ asking, hasSettled }) => asking !== undefined && !hasSettled),
     };

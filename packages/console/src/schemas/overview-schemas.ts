@@ -88,8 +88,11 @@ export const Overview = z
     topics: z.array(TopicPulse),
     /** The number of the mesh's further topics, without internal ones. */
     otherTopics: count,
-    /** The events that wait for a group or named reader, and the events that have failed, in all topics. */
-    work: unknownOr(z.object({ waiting: count, failed: count })),
+    /**
+     * The events that wait for a group or named reader, and the events that have failed. `uncountedTopics` is the number
+     * of topics that both figures leave out, because none of their keepers answers.
+     */
+    work: unknownOr(z.object({ waiting: count, failed: count, uncountedTopics: count })),
   })
   .openapi("Overview");
 
@@ -167,6 +170,8 @@ export const SiteDetail = z
     ),
     /** The number of topics in which the console has not looked for events of the site. It looks in up to 20. */
     unsearchedTopics: count,
+    /** The topics for which no keeper has said whether it has events of the site. */
+    unansweredTopics: z.array(z.string()),
     /** What the site itself has last reported. Null if it has not answered since the console has started. */
     report: unknownOr(
       z.object({

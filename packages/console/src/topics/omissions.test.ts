@@ -1,4 +1,5 @@
 /** Tests that an answer about a topic either is whole, or says what it leaves out. */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { MeshError } from "@meshwork/base";
 import type { TopicEvent } from "@meshwork/node";
 import { INCLUDE_EXPIRED } from "@meshwork/node/parts";
@@ -10,18 +11,19 @@ import { siteOf } from "../../test/fake-sites.js";
 import { HANG_LIMIT_MS, type Harness, startHarness } from "../../test/harness.js";
 import { SiteDetails } from "../overview/site-details.js";
 import { TopicChecks } from "../overview/topic-checks.js";
-import type { EventChart, TopicEvents } from "../schemas/api-types.js";
+import type { EventChart, Overview, TopicEvents } from "../schemas/api-types.js";
 import { FailedJobsPage } from "./failed-jobs.js";
 import { READ_LIMITS } from "./topic-reading.js";
 
 const SALES = { mesh: "mesh1", topic: "sales" };
-const paris = siteOf(7, { state: "away" });
+const paris = siteOf(7, { state: "away", keeps: ["stock"] });
 const clock = { nowMs: () => 0, wallMs: () => 0 };
 
 let harness: Harness;
 beforeAll(async () => {
   harness = await startHarness({ repairs: fakeRepairs });
   const office = entryOf("mesh1", "office", 2);
+  harness.node.answer = async () => Buffer.from("[]");
   harness.node.rosters.set("mesh1", { sites: [paris] });
   harness.node.join({ ...office, record: { ...office.record, keeps: ["sales", "mesh.sites"] } });
 });
@@ -104,21 +106,52 @@ test("a complete topic names the offline sites that were not counted", async () 
   const lists = { missing: [], missingKeepers: [], losses: [], absentKeepers: [siteOf(1)], absentSites: [paris] };
   const node = { sites: { completeness: async () => ({ isComplete: true, writers: 1, complete: 1, ...lists }) } };
   const { result } = await new TopicChecks({ node, clock, rosters: { size: 0 } } as never).of({ ...SALES, until: 1 });
-  expect(result).toMatchObject({ isComplete: true, notCounted: [siteOf(1).name, paris.name] });
+  expect(result).toMatchObject({ isComplete: true, notCounted: [paris.name, siteOf(1).name] });
 });
 
-test("an undeclared site with a backlog is not said to have delivered everything", async () => {
-  const sales = { topic: "sales", keeps: false, bytes: 9, events: 2, writers: 1, waiting: 2, damagedFiles: 0 };
+/** Returns the details of a site that reports two waiting events of `topic`. No keeper answers about the site. */
+function siteWithBacklog(topic: string) {
+  const figures = { topic, keeps: false, bytes: 9, events: 2, writers: 1, waiting: 2, damagedFiles: 0 };
   const node = {
-    request: async () => ({ json: () => [{ ...sales, forks: [], readers: [] }] }),
+    request: async () => ({ json: () => [{ ...figures, forks: [], readers: [] }] }),
     directory: { entries: () => [] },
     admission: harness.node.admission,
   };
-  const pulses = { ranked: () => [SALES], askDue: async () => {}, deliveredUntilMs: () => 5 };
-  const topicsOf = async (writes: string[]) => {
-    const details = new SiteDetails({ node, clock, pulses } as never);
-    return (await details.of(siteOf(1, { writes }), { mesh: "mesh1" } as never)).topics;
-  };
+  const ownClock = { ...clock };
+  const pulses = { ranked: () => [SALES], askDue: () => nextTurn(), deliveredUntilMs: () => 5 };
+  const details = new SiteDetails({ node, clock: ownClock, pulses } as never);
+  return { node, ownClock, of: (site = {}) => details.of(siteOf(1, site), { mesh: "mesh1" } as never) };
+}
+
+test("an undeclared site with a backlog is not said to have delivered everything", async () => {
+  const topicsOf = async (writes: string[]) => (await siteWithBacklog("sales").of({ writes })).topics;
   expect(await topicsOf([])).toMatchObject([{ waiting: 2, deliveredUntilMs: null }]);
   expect(await topicsOf(["sales"])).toMatchObject([{ waiting: 2, deliveredUntilMs: 5 }]);
+});
+
+test("a leaf's page lists the events that wait in a topic that no keeper has", async () => {
+  const { topics } = await siteWithBacklog("salez").of({ isLeaf: true });
+  expect(topics).toMatchObject([{ topic: "salez", waiting: 2, events: null }]);
+});
+
+test("a site's page names the topics about which no keeper has answered", async () => {
+  expect(await siteWithBacklog("sales").of({ state: "away" })).toMatchObject({
+    topics: [],
+    unansweredTopics: ["sales"],
+  });
+});
+
+test("a site that has stopped answering is not said to have no backlog", async () => {
+  const { node, ownClock, of } = siteWithBacklog("stock");
+  const waiting = async () => (await of({ writes: ["sales"] })).topics[0]?.waiting;
+  expect(await waiting()).toBe(0);
+  node.request = () => Promise.reject(new Error("no answer"));
+  ownClock.nowMs = () => 60_000;
+  expect(await waiting()).toBeNull();
+});
+
+test("the overview counts the topics whose groups no keeper reports", async () => {
+  const work = async () => (await harness.get<Overview>("/api/overview")).work;
+  await expect.poll(work, { timeout: HANG_LIMIT_MS }).not.toBeNull();
+  expect(await work()).toEqual({ waiting: 0, failed: 0, uncountedTopics: 1 });
 });

@@ -22,6 +22,10 @@ test.each([
     ["06:00", "warn", "not confirmed; sales waits for Paris"],
   ],
   [{ unconfirmedUntilMs: at(2, 8), awaited: 1, waitsFor: [PARIS] }, ["07:00", "warn", "not confirmed"]],
+  [
+    { untilMs: at(2, 8), notCounted: { count: 1, sites: [PARIS] } },
+    ["07:00", false, "yesterday is complete; Paris is offline and not counted"],
+  ],
   [{ isLost: true, lostEvents: 3 }, ["–", "bad", "3 events lost"]],
   [{ isLost: true }, ["–", "bad", "events are lost"]],
   [{ writers: 2 }, ["–", false, "yesterday is not confirmed yet"]],

@@ -67,11 +67,12 @@ export function completeTotalOf(pulses: readonly TopicPulse[], nowMs: number): T
     ...(failed.length > 0 ? [`without ${failed.join(", ")}, which cannot be checked`] : []),
   ];
   const notes = [...doubts, ...(site ? [`${last.topic} waits for ${titleOf(site)}`] : [])];
+  const uncounted = checked.find(({ notCounted }) => notCounted.count > 0)?.notCounted;
   return [
     label,
     untilMs === null ? UNKNOWN : untilText(untilMs, nowMs),
     tone === "bad" ? tone : (tone === "warn" || doubts.length > 0) && "warn",
-    notes.join("; ") || verdict.toLowerCase(),
+    (notes.join("; ") || verdict.toLowerCase()) + (uncounted ? `; ${notCountedText(uncounted)}` : ""),
   ];
 }
 

@@ -96,6 +96,9 @@ function totalsOf(overview: Overview, { sites, topics, alerts, health }: Cluster
     </a>
   );
   const ofOffline = `${countText(offline)} offline${silent > 0 ? `, ${countText(silent)} of them too long` : ""}`;
+  const uncounted = work?.uncountedTopics
+    ? `; not counting ${countedText(work.uncountedTopics, "topic")} for which no keeper answers`
+    : "";
   return [
     [
       "Sites online",
@@ -112,6 +115,7 @@ function totalsOf(overview: Overview, { sites, topics, alerts, health }: Cluster
           ? `${countText(piled)} at offline sites`
           : link(`${countText(unsent)} at online sites`, routeHash("topics"))}
         , {link(`${countText(work?.waiting)} for workers`, routeHash("work"))}
+        {uncounted}
         {isKnown && offline > 0 && piled === 0 && `; ${notCountedText(offlineSitesOf(meshes))}`}
       </>,
     ],
@@ -119,9 +123,12 @@ function totalsOf(overview: Overview, { sites, topics, alerts, health }: Cluster
       "Failing",
       countedText(alerts.open, "alert"),
       alerts.open + (work?.failed ?? 0) > 0 && (health.state === "bad" ? "bad" : "warn"),
-      work !== null && work.failed > 0
-        ? link(countedText(work.failed, "failed event"), routeHash("work"))
-        : link(work === null ? "failed events are unknown" : "no failed events", routeHash("alerts")),
+      <>
+        {work !== null && work.failed > 0
+          ? link(countedText(work.failed, "failed event"), routeHash("work"))
+          : link(work === null ? "failed events are unknown" : "no failed events", routeHash("alerts"))}
+        {uncounted}
+      </>,
     ],
     isKeeperMissing(overview)
       ? ["Complete until", UNKNOWN, "warn", "no keeper answers"]

@@ -174,11 +174,11 @@ const TOPIC_HEADS = [
   num("Waiting", "Events at the site that no keeper has yet"),
 ];
 
-function SiteTopics({ detail: { site, topics, unsearchedTopics, isAsking, atMs } }: DetailProps) {
+function SiteTopics({ detail: { site, topics, unsearchedTopics, unansweredTopics, isAsking, atMs } }: DetailProps) {
   return (
     <Section title="Events by topic">
       {topics.length === 0 ? (
-        <Empty title={isAsking ? "Asking the keepers…" : "No event of this site has reached a keeper"} />
+        <Empty title={isAsking ? "Asking the keepers…" : "The console has found no event of this site"} />
       ) : (
         <Table heads={TOPIC_HEADS} className="stacked" testId="site-topics">
           {topics.map(({ topic, events, lastEventAgeMs, deliveredUntilMs, waiting }) => (
@@ -201,6 +201,9 @@ function SiteTopics({ detail: { site, topics, unsearchedTopics, isAsking, atMs }
             </tr>
           ))}
         </Table>
+      )}
+      {unansweredTopics.length > 0 && !isAsking && (
+        <p className="muted">No keeper has said whether it has events of this site in {unansweredTopics.join(", ")}.</p>
       )}
       {unsearchedTopics > 0 && (
         <p className="muted">
