@@ -17,6 +17,8 @@ test.each([
   ["Brötchen", String.raw`{"item": "Br\u00f6tchen"}`],
   ["BRÖTCHEN", String.raw`12:00 sold {"item": "Bro\u0308tchen"`],
   ["Brötchen", String.raw`{"payload": "{\"item\": \"Br\\u00F6tchen\"}"}`],
+  ["ΚΩΣ", "ΚΩΣΤΑΣ"],
+  ["izmir", "İZMİR"],
   ["🥐 a/b", String.raw`"\ud83e\udd50 a\/b"`],
   [String.raw`C:\new`, String.raw`C:\new`],
   [String.raw`\u00f6`, String.raw`"\u00f6"`],

@@ -16,8 +16,12 @@ const unescaped = (text: string): string =>
     code === undefined ? (CONTROLS[sign] ?? sign) : String.fromCharCode(Number.parseInt(code, 16)),
   );
 
-/** Removes the differences that a search ignores: letter case, and the two ways in which Unicode writes an accent. */
-export const folded = (text: string): string => (/^[ -~]*$/.test(text) ? text : text.normalize()).toLowerCase();
+/**
+ * Removes the differences that a search ignores: letter case, and the two ways in which Unicode writes an accent.
+ * `toLowerCase` alone turns İ into two characters, and gives Σ another form at the end of a word.
+ */
+export const folded = (text: string): string =>
+  /^[ -~]*$/.test(text) ? text.toLowerCase() : text.normalize().replaceAll("İ", "i").toLowerCase().replaceAll("ς", "σ");
 
 /**
  * Returns a function that tests whether its arguments contain the string `contains`, ignoring case. It looks at them as
