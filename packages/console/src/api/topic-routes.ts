@@ -27,7 +27,7 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   const { node } = model;
   const nameOf = ({ from }: TopicEvent) => from.name ?? model.rosters.nameOf(from.id);
   const searches = new TopicSearches(node, nameOf);
-  const named = (event: TopicEvent) => eventOf(event, nameOf(event));
+  const named = (event: TopicEvent) => eventOf(event, nameOf(event), MAX_HEADER_CHARS);
   const textsOf = (table: Table) => model.options.repairs?.textsOf(table) ?? roundedTextsOf(table);
 
   routes.openapi(endpoints.topics, async (c) => c.json(await model.topics.list(), 200));
@@ -93,7 +93,7 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     if (event === undefined && isCut)
       throw new MeshError("MESH_E_TIMEOUT", `the console has not reached the event ${id} within ${READ_MS / 1_000} s`);
     if (event === undefined) throw new ConsoleError("MESH_E_NO_SUCH_EVENT", id);
-    const whole = { ...named(event), ...optionalFieldsOf(event) };
+    const whole = eventOf(event, nameOf(event), Number.POSITIVE_INFINITY);
     return c.json({ event: whole, base64: Buffer.from(event.body).toString("base64") }, 200);
   });
 }
@@ -110,10 +110,16 @@ function roundedTextsOf(table: Table): Pick<TableTexts, "get" | "entries"> {
   };
 }
 
-function eventOf(event: TopicEvent, writer: string | undefined): api.TopicEvents["events"][number] {
+function eventOf(
+  event: TopicEvent,
+  writer: string | undefined,
+  headerChars: number,
+): api.TopicEvents["events"][number] {
   const { id, time, from, key = null, n, missed, body } = event;
   const { headers, ...others } = optionalFieldsOf(event);
-  const shortHeaders = Object.entries(headers ?? {}).map(([name, value]) => [name, value.slice(0, MAX_HEADER_CHARS)]);
+  const shortHeaders = Object.entries(headers ?? {}).map(([name, value]) => [name, value.slice(0, headerChars)]);
+  const text = event.text();
+  const isCut = text.length > MAX_TEXT || Object.values(headers ?? {}).some(({ length }) => length > headerChars);
   return {
     id,
     atMs: time,
@@ -123,7 +129,8 @@ function eventOf(event: TopicEvent, writer: string | undefined): api.TopicEvents
     n,
     missed,
     bytes: body.length,
-    text: event.text().slice(0, MAX_TEXT),
+    text: text.slice(0, MAX_TEXT),
+    ...(isCut && { isCut }),
     error: event.headers[FAILED_HEADER.error]?.slice(0, MAX_TEXT) ?? null,
     ...(headers && { headers: Object.fromEntries(shortHeaders) }),
     ...others,

@@ -272,6 +272,8 @@ const TopicEvent = z
     bytes: count,
     /** The event's body as text, truncated to 2,000 characters. */
     text: z.string(),
+    /** True if `text` or the value of a header is truncated. */
+    isCut: z.boolean().optional(),
     /** Why the event failed, if a group has dead-lettered it. */
     error: unknownOr(z.string()),
     // In a list of events, each value of `headers` is cut after 200 characters.

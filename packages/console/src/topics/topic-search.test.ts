@@ -70,10 +70,11 @@ test("each event is listed once, and events before a time are left out", async (
 
 test("an event that is too long for the list can be read as a whole", async () => {
   harness.node.kept.set("sales", ["tea", "x".repeat(5_000)]);
-  const [, long] = (await harness.get<TopicEvents>(`/api/topics/events?${TOPIC}`)).events;
+  const [short, long] = (await harness.get<TopicEvents>(`/api/topics/events?${TOPIC}`)).events;
   const query = `${TOPIC}&id=${long!.id}&atMs=${long!.atMs}`;
   const { base64 } = await harness.get<TopicEventBody>(`/api/topics/event?${query}`);
   expect([long!.text.length, Buffer.from(base64, "base64").length]).toEqual([2_000, 5_000]);
+  expect([short!.isCut, long!.isCut]).toEqual([undefined, true]);
   const gone = await harness.call(`/api/topics/event?${TOPIC}&id=9&atMs=0`);
   expect([gone.status, await gone.json()]).toMatchObject([404, { code: "MESH_E_NO_SUCH_EVENT" }]);
 });
@@ -86,7 +87,7 @@ test("an event has all its fields, and the list cuts long headers", async () => 
     for await (const event of read(topic)) yield { ...event, ...fields };
   };
   const { events } = await harness.get<TopicEvents>(`/api/topics/events?${TOPIC}`);
-  expect(events).toMatchObject([{ ...fields, headers: { note: "x".repeat(200) } }]);
+  expect(events).toMatchObject([{ ...fields, headers: { note: "x".repeat(200) }, isCut: true }]);
   expect((await harness.get<TopicEventBody>(`/api/topics/event?${TOPIC}&id=1&atMs=0`)).event).toMatchObject(fields);
 });
 
