@@ -7,7 +7,7 @@ import { pipeline } from "node:stream/promises";
 import type { Command } from "commander";
 import { FILE_OPERATION } from "../inbox/inbox.js";
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
-import { usage } from "../terminal/failure.js";
+import { describeFailure, ReportedError, usage } from "../terminal/failure.js";
 import { bytes, duration } from "../terminal/format.js";
 import { Progress } from "../terminal/progress.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
@@ -46,11 +46,19 @@ ${examples(["mesh cp video.mp4 239dc9:", "mesh cp notes.txt home.drop.239dc9:mon
           progress.clear(),
         );
         return { file: name, bytes: size, durationMs: performance.now() - startMs, answer: await answer };
-      });
+      }).catch(explainMissingInbox);
       if (flags.json) printJson(context, result);
       else
         context.io.out(`${name}: ${rate(result.bytes, result.durationMs)}${result.answer && `; ${result.answer}`}\n`);
     });
+}
+
+/** A node without an inbox has no handler for files, and the general hint for that error would not help. */
+function explainMissingInbox(error: unknown): never {
+  const { code } = describeFailure(error);
+  if (code !== "MESH_E_NO_SUCH_OPERATION") throw error;
+  const hint = "run `mesh config set MESH_INBOX DIR` on its machine and restart it, or start it with `--inbox DIR`";
+  throw new ReportedError(code, "the node has no inbox, so it accepts no files", hint);
 }
 
 function sizeOf(file: string): number {
