@@ -1,6 +1,7 @@
 import { MeshError } from "@meshwork/base";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { PeerWarnings } from "./peer-warnings.js";
+import { warn } from "./warn.js";
 
 let nowMs: number;
 let shown: string[];
@@ -42,4 +43,13 @@ test("many identities use up no places, and a known one is not repeated", () => 
 test("the text of a peer begins no new line in the log", () => {
   warnings.warn("mismatch", error("a\n2026-01-01 error forged\u001b[2J"));
   expect(shown[0]).toContain("a 2026-01-01 error forged [2J");
+});
+
+test("a warning ends with the error's own hint, but not with the general hint of its code", () => {
+  const hinted = (summary: string) => new MeshError("MESH_E_TIMEOUT", "", { summary, hint: "start\nit" });
+  warn(hinted("it is off"));
+  warn(hinted("it is off, so start\nit"));
+  warn(new MeshError("MESH_E_TIMEOUT", "", { summary: "it is slow" }));
+  warnings.warn("off", hinted("it is off"));
+  expect(shown).toEqual(["it is off; start\nit", "it is off, so start\nit", "it is slow", "it is off; start it"]);
 });

@@ -7,7 +7,7 @@
  * kinds are constants in the code, and `warnOnce` remembers only the last 1,000 keys.
  */
 import { dropOldest, type MeshError } from "@meshwork/base";
-import { warn } from "./warn.js";
+import { warn, warningTextOf } from "./warn.js";
 
 const HOUR_MS = 3_600_000;
 const SHOWN = 3;
@@ -32,7 +32,7 @@ export class PeerWarnings {
     const { count } = seen;
     if (count > SHOWN && !/^10+$/.test(String(count))) return;
     const more = count > SHOWN ? ` (${count.toLocaleString("en")} warnings like this within an hour)` : "";
-    warn(error, thrown, `${error.message.replaceAll(/\p{Cc}+/gu, " ")}${more}`);
+    warn(error, thrown, `${warningTextOf(error).replaceAll(/\p{Cc}+/gu, " ")}${more}`);
   }
 
   /** Warns only once for each `key`. A key can warn again after `MAX_KEYS` newer keys have displaced it. */

@@ -1,4 +1,4 @@
-import type { MeshError } from "@meshwork/base";
+import { MESH_ERRORS, type MeshError } from "@meshwork/base";
 
 /**
  * The maximum number of distinct warnings per kind, because a faulty program could cause a new warning with every call.
@@ -12,8 +12,17 @@ const reported = new Map<string, Set<string>>();
  * code threw, and its stack is shown below the message. For errors that other nodes can cause, use `peerWarnings`
  * instead.
  */
-export function warn(error: MeshError, thrown?: unknown, message = error.message): void {
+export function warn(error: MeshError, thrown?: unknown, message = warningTextOf(error)): void {
   process.emitWarning(message, { code: error.code, ...stackOf(thrown) });
+}
+
+/**
+ * Returns the error's message, followed by the hint that was written for this error. The general hint of the error's code
+ * is left out, because it is meant for a call that has failed: "raise timeoutMs" does not help with a warning.
+ */
+export function warningTextOf({ code, message, hint }: MeshError): string {
+  if (!hint || hint === MESH_ERRORS[code]?.hint || message.includes(hint)) return message;
+  return `${message}${/^[A-Z]/.test(hint) ? "." : ";"} ${hint}`;
 }
 
 /**
