@@ -46,6 +46,7 @@ const SECTIONS = {
     "TopicControlOptions",
     "FailedChoice",
     "RewindOptions",
+    "RewindWarning",
     "FailedEvent",
     "AcceptedLoss",
   ],

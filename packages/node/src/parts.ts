@@ -53,4 +53,5 @@ export {
 } from "./topic-control/keepers.js";
 export { applyRepair, consumerFor, failedOf } from "./topic-control/repairs.js";
 export { surveyOf } from "./topic-control/report.js";
+export { rewindWarnings } from "./topic-control/rewind-warnings.js";
 export { topicControl } from "./topic-control/topic-control.js";

@@ -1,7 +1,7 @@
 /** The operator's commands for a group or named reader, such as `mesh groups retry sales fraud`. */
 
 import type { FailedEvent, GroupFigures, MeshNode } from "@meshwork/node";
-import { applyRepair, consumerFor, failedOf } from "@meshwork/node/parts";
+import { applyRepair, consumerFor, failedOf, rewindWarnings } from "@meshwork/node/parts";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
 import type { GivenMoment } from "../terminal/moment-option.js";
@@ -60,10 +60,9 @@ export async function runGroupCommand(context: CommandContext, node: MeshNode, m
     action === "failed"
       ? await listFailed(context, failedOf(at, group), json)
       : await applyRepair(at, group, { ...command, action });
-  if (command.sinceMs > Date.now())
-    context.io.err(
-      `warning: --since lies in the future, so ${group.name} skips all events that wait now; to undo that, rewind it to an earlier moment\n`,
-    );
+  if (action === "rewind")
+    for (const { message } of rewindWarnings(group, command.sinceMs, Date.now()))
+      context.io.err(`warning: ${message}\n`);
   const result = inWords(command, group, count);
   if (!json) context.io.err(`${result}\n`);
   else if (action !== "failed") printJson(context, { topic, result });

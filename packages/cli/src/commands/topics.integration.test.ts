@@ -150,20 +150,23 @@ test.concurrent.each(Object.entries(WAYS))("%s shows and repairs a group", async
   expect(await way.acceptLoss(topic)).toMatchObject({ topic, accepted: [] });
 });
 
-test("a rewind into the future warns in the library, over HTTP and in the command", async () => {
+test("a rewind of a reader, or into the future, warns in the library, over HTTP and in the command", async () => {
   const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   onTestFinished(() => warnings.mockRestore());
   const skips = expect.stringMatching(/lies in the future, so billing skips all events/);
+  const mayRun = expect.stringContaining("cannot tell whether the reader billing runs");
   await node.append("ahead", "tea");
   for await (const { done } of node.read("ahead", { reader: "billing", live: false })) await done();
   const warningAt = async (since: string) =>
     (await ask("POST", `ahead/consumers/billing/rewind?since=${since}`)).headers.get("mesh-warning");
-  expect(await warningAt("now")).toBeNull();
+  expect(await warningAt("now")).toBe("reader-may-run");
+  expect(warnings.mock.calls.flat()).toContainEqual(mayRun);
   expect(warnings.mock.calls.flat()).not.toContainEqual(skips);
   await node.topic("ahead").rewind("billing", { since: Date.now() + 3_600_000 });
   expect(warnings.mock.calls.flat()).toContainEqual(skips);
-  expect(await warningAt("2099-01-01")).toBe("since-ahead");
-  expect((await mesh(["groups", "rewind", "ahead", "billing", "--since", "2099-01-01"], {}, node)).err).toEqual(skips);
+  expect(await warningAt("2099-01-01")).toBe("since-ahead, reader-may-run");
+  const { err } = await mesh(["groups", "rewind", "ahead", "billing", "--since", "2099-01-01"], {}, node);
+  expect([err, err]).toEqual([skips, mayRun]);
 });
 
 test.concurrent("only --sinks makes the exit code depend on the sinks, and --wait waits for them", async () => {

@@ -86,11 +86,11 @@ export function manageRoutes(host: RealHost): readonly Route[] {
       about: "Moves a group without workers, or a named reader, to a time.",
       query: { since: { about: `The time: now, ${TIMES}.` } },
       answer: ["The consumer goes on with the events from that time on."],
-      answerHeaders: warningHeader("since-ahead"),
+      answerHeaders: warningHeader("since-ahead", "reader-may-run"),
       run: async (control, exchange) => {
         const since = timeOf(exchange, "since");
-        await control.rewind(exchange.params.consumer!, { since });
-        if (since > host.clock.wallMs()) setWarnings(exchange.response, ["since-ahead"]);
+        const codes = (await control.rewind(exchange.params.consumer!, { since })).map(({ code }) => code);
+        setWarnings(exchange.response, codes);
       },
     },
     {

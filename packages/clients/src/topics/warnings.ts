@@ -6,6 +6,7 @@ import type { ServerResponse } from "node:http";
 
 const WARNINGS = {
   "since-ahead": "The time lies in the future, so the consumer skips all events that wait now.",
+  "reader-may-run": "The node cannot tell whether the named reader runs. If it does, stop it and rewind again.",
   "keys-lost": "The node lacks some of its recent events and their idempotency keys, so a repeat may be stored twice.",
   "new-reader": "The node has found no cursor, so the reader begins now. If it has read before, it skips events.",
   "cursor-not-copied": "Not all running keepers have confirmed the reader's cursor. Stay with this node.",

@@ -4,6 +4,7 @@
  */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { MeshError } from "@meshwork/base";
+import { rewindWarnings } from "@meshwork/node/parts";
 import { CHANGES_TOPIC } from "@meshwork/protocol";
 import type { Repairs, TopicRef } from "../ports/repairs.js";
 import { ConsoleError } from "../schemas/errors.js";
@@ -72,11 +73,7 @@ export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     if (programs > 0) throw new ConsoleError("MESH_E_GROUP_RUNS", ref.group);
     await repairsOf(ref).rewind(ref, kind, sinceMs).catch(explain);
     log("rewind", ref.mesh, `the ${kind} ${ref.group} of ${ref.topic} was moved to ${since}`);
-    // The mesh knows the workers of a group, but a named reader does not tell anybody that it runs.
-    const warnings = [
-      ...(sinceMs > model.clock.wallMs() ? (["since-ahead"] as const) : []),
-      ...(kind === "reader" ? (["reader-may-run"] as const) : []),
-    ].map((code) => ({ code, message: endpoints.REWIND_WARNINGS[code] }));
+    const warnings = rewindWarnings({ name: ref.group, kind }, sinceMs, model.clock.wallMs());
     return c.json({ ...resultOf(true), ...(warnings.length > 0 && { warnings }) }, 200);
   });
 

@@ -53,12 +53,6 @@ const settlement = { body: body(z.strictObject({ ...group, event: z.string().min
 const Settled = z.object({ events: count }).openapi("SettledJobs");
 /** The result `already` means that there was nothing to do. */
 export const Repaired = z.object({ result: z.enum(["done", "already"]) }).openapi("Repaired");
-export const REWIND_WARNINGS = {
-  "since-ahead":
-    "The time lies in the future, so all events that wait now are skipped. To undo that, rewind to an earlier time.",
-  "reader-may-run":
-    "The console cannot tell whether this reader runs. If a program uses it now, stop that program and rewind again.",
-} as const;
 const Rewound = Repaired.extend({
   /** Absent if there is no warning. */
   warnings: z.array(z.object({ code: z.enum(["since-ahead", "reader-may-run"]), message: z.string() })).optional(),

@@ -1,6 +1,6 @@
 /** A dialog that makes a group or a named reader resume from a chosen point in time. */
 import { useState } from "react";
-import { countText, localTime, minuteText } from "../format/texts.js";
+import { capitalized, countText, localTime, minuteText } from "../format/texts.js";
 import { TextInput } from "../parts/fields.js";
 import type { TopicRef } from "../state/topic-routes.js";
 import { PATIENT, type Repair, RepairDialog, type RepairHandlers } from "./repair-dialog.js";
@@ -18,7 +18,7 @@ export function RewindDialog({ group: { mesh, topic, name, kind, programs }, ...
     const body = { mesh, topic, group: name, kind, sinceMs };
     const { warnings = [] } = await api.act("POST /api/groups/rewind", { body }, PATIENT);
     const done = `The ${kind} ${name} goes on with the events since ${minuteText(sinceMs)}.`;
-    return [done, ...warnings.map(({ message }) => message)].join(" ");
+    return [done, ...warnings.map(({ message }) => `${capitalized(message)}.`)].join(" ");
   };
   return (
     <RepairDialog title={`Rewind ${name}`} verb="Rewind" isHarmful isReady={sinceMs >= 0} repair={repair} {...handlers}>

@@ -27,8 +27,11 @@ export interface TopicControl {
   retry(group: string, options?: FailedChoice): Promise<number>;
   /** Gives the group's dead letters up, and resolves with their number. */
   discard(group: string, options?: FailedChoice): Promise<number>;
-  /** Moves a group or named reader to a time. Rejects with MESH_E_REFUSED while the group has workers. */
-  rewind(group: string, options: RewindOptions): Promise<void>;
+  /**
+   * Moves a group or named reader to a time. Resolves with the warnings about this rewind, and also emits them as process
+   * warnings. Rejects with MESH_E_REFUSED while the group has workers.
+   */
+  rewind(group: string, options: RewindOptions): Promise<RewindWarning[]>;
   /** Deletes a consumer's progress. Rejects with MESH_E_REFUSED while the group has workers, or while the sink runs. */
   forget(group: string): Promise<void>;
   /** Asks once whether the events up to a time have reached the keepers, and the consumers that the options name. */
@@ -104,6 +107,13 @@ export interface RewindOptions {
    * causes a warning.
    */
   readonly since: Date | number;
+}
+
+export interface RewindWarning {
+  /** The code is `since-ahead` for a time in the future, and `reader-may-run` for each rewind of a named reader. */
+  readonly code: "since-ahead" | "reader-may-run";
+  /** The message says what can go wrong, and what to do about it. */
+  readonly message: string;
 }
 
 export interface DeliveryOptions {

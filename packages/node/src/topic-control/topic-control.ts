@@ -11,6 +11,7 @@ import { notKept, refusal, type TopicAt } from "./keepers.js";
 import { acceptLoss } from "./losses.js";
 import { applyRepair, consumerFor, failedOf } from "./repairs.js";
 import { surveyOf } from "./report.js";
+import { rewindWarnings } from "./rewind-warnings.js";
 
 /** `checkOpen` throws if the node has closed. */
 export function topicControl(topic: TopicAt, checkOpen: () => void = () => {}): TopicControl {
@@ -35,11 +36,15 @@ export function topicControl(topic: TopicAt, checkOpen: () => void = () => {}): 
     discard: async (name, options) => change({ action: "discard", name, event: eventIn(options) }),
     async rewind(name, options) {
       const sinceMs = timeIn(options?.since);
-      await change({ action: "rewind", name, sinceMs });
-      if (sinceMs <= Date.now()) return;
-      const why = `since lies in the future, so ${name} skips all events of ${topic.topic} that wait now`;
-      const warning = refusal("MESH_E_BAD_OPTION", why, "to undo that, rewind it to an earlier time");
-      warnOnceFor("rewind")(`${topic.topic} ${name} ${sinceMs}`, warning);
+      const repair = { action: "rewind", name, sinceMs } as const;
+      const consumer = await consumerFor(at(), repair);
+      await applyRepair(topic, consumer, repair);
+      const warnings = rewindWarnings(consumer, sinceMs, Date.now());
+      for (const { code, message } of warnings) {
+        const warning = new MeshError("MESH_E_BAD_OPTION", message, { summary: `a rewind in ${topic.topic}` });
+        warnOnceFor(code)(`${topic.topic} ${name} ${sinceMs}`, warning);
+      }
+      return warnings;
     },
     forget: async (name) => void (await change({ action: "forget", name })),
     completeness: async (options) => completenessOf(at(), checked(options)),
