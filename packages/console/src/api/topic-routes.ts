@@ -54,7 +54,7 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   routes.openapi(endpoints.topicSearch, async (c) => {
     const question = c.req.valid("query");
     keepersOf(node, question.mesh, question.topic);
-    const { events, ...state } = await searches.ask(question);
+    const { events, ...state } = await searches.ask(question, c.req.raw.signal);
     return c.json({ ...state, events: events.map(named) }, 200);
   });
 

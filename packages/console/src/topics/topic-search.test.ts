@@ -1,6 +1,6 @@
 /** Tests that a search finds events anywhere in a topic, and does not block the console while it runs. */
 import type { MeshNode, TopicEvent } from "@meshwork/node";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { entryOf } from "../../test/fake-node.js";
 import { type Harness, startHarness } from "../../test/harness.js";
 import type { TopicEventBody, TopicEvents, TopicSearch } from "../schemas/api-types.js";
@@ -132,7 +132,7 @@ test("a request's read ends on time, whether the topic goes on delivering or sta
 
 test("a long search says how far it is, leaves time for other work, and ends when nobody asks any more", async () => {
   const { node, ended } = endless();
-  const searches = new TopicSearches(node, () => undefined, { answerMs: 20, forgottenMs: 200 });
+  const searches = new TopicSearches(node, () => undefined, { answerMs: 20, idleMs: 200, forgottenMs: 200 });
   const question = { mesh: "mesh1", topic: "sales", contains: "milk" };
   const first = await searches.ask(question);
   let later = first;
@@ -143,9 +143,31 @@ test("a long search says how far it is, leaves time for other work, and ends whe
 
 test("only some searches run at a time", async () => {
   const { node, ended } = endless();
-  const searches = new TopicSearches(node, () => undefined, { answerMs: 1, forgottenMs: 200 });
+  const searches = new TopicSearches(node, () => undefined, { answerMs: 1, idleMs: 200, forgottenMs: 200 });
   const ask = (contains: string) => searches.ask({ mesh: "mesh1", topic: "sales", contains });
   await Promise.all(["a", "b", "c", "d"].map(ask));
   await expect(ask("e")).rejects.toMatchObject({ code: "MESH_E_OVERLOADED" });
   await ended;
+});
+
+test("a new search takes the slot of a search whose client has left, but not of one that a client polls", async () => {
+  const now = vi.spyOn(performance, "now").mockReturnValue(0);
+  onTestFinished(() => now.mockRestore());
+  const reads: AbortSignal[] = [];
+  async function* read(_: string, { signal }: { signal: AbortSignal }) {
+    reads.push(signal);
+    yield await new Promise(() => {});
+  }
+  const times = { answerMs: 1, idleMs: 2_000, forgottenMs: 10_000 };
+  const searches = new TopicSearches({ read } as unknown as MeshNode, () => undefined, times);
+  const ask = (contains: string, signal?: AbortSignal) =>
+    searches.ask({ mesh: "mesh1", topic: "sales", contains }, signal);
+  const ended = () => reads.flatMap(({ aborted }, at) => (aborted ? at : []));
+  await Promise.all([ask("a"), ask("b"), ask("c", AbortSignal.abort()), ask("d")]);
+  await ask("e");
+  expect(ended()).toEqual([2]);
+  await expect(ask("f")).rejects.toMatchObject({ code: "MESH_E_OVERLOADED" });
+  now.mockReturnValue(2_001);
+  await Promise.all([ask("a"), ask("f")]);
+  expect(ended()).toEqual([1, 2]);
 });

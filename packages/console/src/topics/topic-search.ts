@@ -1,6 +1,6 @@
 /**
  * Searches a topic for events that pass a filter. A search continues in the background while clients poll it, and
- * ends if no client has polled for 10 s.
+ * ends if no client has polled for 10 s. It ends sooner if its client has left and a new search needs its slot.
  *
  * Keepers cannot send events backwards. To find recent matches quickly, a search first reads the last `NEWEST` events,
  * and then the whole topic from the beginning. A search with a key filter or a time reads only once.
@@ -52,7 +52,12 @@ interface TopicQuestion extends EventFilter {
 interface Search {
   readonly newest: FoundEvents;
   readonly others: FoundEvents;
+  readonly stop: AbortController;
+  /** The number of requests that wait for this search now. */
+  requests: number;
+  /** When the last request ended, and whether its client had aborted it. The page does that when the filter changes. */
   askedAtMs: number;
+  wasAborted: boolean;
   isDone: boolean;
   ended: Promise<void>;
 }
@@ -63,28 +68,34 @@ export class TopicSearches {
   readonly #times: {
     /** A request gets the partial result after this time if the search is still running. */
     readonly answerMs: number;
+    /** A new search may take the slot of a search that no client has polled for this long. */
+    readonly idleMs: number;
     /** A search ends if no client has polled it for this long. */
     readonly forgottenMs: number;
   };
   readonly #searches = new Map<string, Search>();
 
-  constructor(node: MeshNode, nameOf: WriterName, times = { answerMs: 1_000, forgottenMs: 10_000 }) {
+  constructor(node: MeshNode, nameOf: WriterName, times = { answerMs: 1_000, idleMs: 2_000, forgottenMs: 10_000 }) {
     this.#node = node;
     this.#nameOf = nameOf;
     this.#times = times;
   }
 
   /** Starts a search, or returns the progress of a running search. Throws if the search has failed. */
-  async ask(question: TopicQuestion) {
+  async ask(question: TopicQuestion, signal?: AbortSignal) {
     const key = JSON.stringify(question);
-    for (const [each, search] of this.#searches) if (this.#isForgotten(search)) this.#searches.delete(each);
+    for (const [each, search] of this.#searches) if (this.#isForgotten(search)) this.#end(each);
     const search = this.#searches.get(key) ?? this.#begin(key, question);
-    // Keep the search from expiring while this request waits for it.
-    search.askedAtMs = Number.POSITIVE_INFINITY;
+    search.requests++;
     try {
-      await Promise.race([search.ended, pause(this.#times.answerMs, undefined, { ref: false })]);
+      await Promise.race([
+        search.ended,
+        pause(this.#times.answerMs, undefined, { ref: false, signal }).catch(() => {}),
+      ]);
     } finally {
+      search.requests--;
       search.askedAtMs = performance.now();
+      search.wasAborted = signal?.aborted === true;
       // Forget a finished search, so that the next request starts a new one.
       if (search.isDone && this.#searches.get(key) === search) this.#searches.delete(key);
     }
@@ -101,14 +112,21 @@ export class TopicSearches {
   }
 
   #begin(key: string, question: TopicQuestion): Search {
-    if (this.#searches.size >= MAX_SEARCHES)
-      throw new MeshError("MESH_E_OVERLOADED", `${MAX_SEARCHES} searches through topics already run`);
-    const [newest, others] = [new FoundEvents(), new FoundEvents()];
-    const search: Search = { newest, others, askedAtMs: performance.now(), isDone: false, ended: Promise.resolve() };
-    const [matches, forgotten] = [eventMatcherOf(question, this.#nameOf), new AbortController()];
+    const matches = eventMatcherOf(question, this.#nameOf);
+    if (this.#searches.size >= MAX_SEARCHES) {
+      const [abandoned] = [...this.#searches].find(([, each]) => this.#isAbandoned(each)) ?? [];
+      if (abandoned === undefined)
+        throw new MeshError("MESH_E_OVERLOADED", `${MAX_SEARCHES} searches through topics already run`);
+      this.#end(abandoned);
+    }
+    const [newest, others, stop] = [new FoundEvents(), new FoundEvents(), new AbortController()];
+    const search: Search = {
+      ...{ newest, others, stop, requests: 0, askedAtMs: performance.now(), wasAborted: false },
+      ...{ isDone: false, ended: Promise.resolve() },
+    };
     // A read with `until` or `key` can pass many events without yielding one, so a timer has to end it.
-    const watch = setInterval(() => this.#isForgotten(search) && forgotten.abort(), this.#times.answerMs).unref();
-    search.ended = this.#run(question, search, matches, forgotten.signal).finally(() => {
+    const watch = setInterval(() => this.#isForgotten(search) && stop.abort(), this.#times.answerMs).unref();
+    search.ended = this.#run(question, search, matches, stop.signal).finally(() => {
       clearInterval(watch);
       search.isDone = true;
     });
@@ -128,7 +146,16 @@ export class TopicSearches {
     if (search.newest.events.length < MAX_EVENTS) await look(search.others, {});
   }
 
-  #isForgotten({ askedAtMs }: Search): boolean {
-    return performance.now() - askedAtMs > this.#times.forgottenMs;
+  #end(key: string): void {
+    this.#searches.get(key)?.stop.abort();
+    this.#searches.delete(key);
+  }
+
+  #isAbandoned({ requests, askedAtMs, wasAborted }: Search): boolean {
+    return requests === 0 && (wasAborted || performance.now() - askedAtMs > this.#times.idleMs);
+  }
+
+  #isForgotten({ requests, askedAtMs }: Search): boolean {
+    return requests === 0 && performance.now() - askedAtMs > this.#times.forgottenMs;
   }
 }
