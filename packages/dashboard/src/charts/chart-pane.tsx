@@ -20,7 +20,7 @@ import {
   recentSpanOf,
   STATS,
   savedRowOf,
-  siteTextOf,
+  seriesNamesOf,
   spanText,
   titleOf,
   unreadFromMs,
@@ -38,14 +38,9 @@ interface ChartPaneProps {
 }
 
 export function ChartPane({ topic, view, choices: { field, key }, chart }: ChartPaneProps) {
-  const { stat, by, edgesMs, untilMs, atMs, events, fields } = chart;
-  const labels = useLabels();
-  const series = chart.series.map(({ name, isOthers, ...figures }) => {
-    if (isOthers) return { ...figures, name: "all others" };
-    if (name === null)
-      return { ...figures, name: by === "key" && chart.series.length > 1 ? "no key" : key || topic.topic };
-    return { ...figures, name: by === "site" ? siteTextOf(name, chart, labels) : name };
-  });
+  const { stat, edgesMs, untilMs, atMs, events, fields } = chart;
+  const names = seriesNamesOf(chart, key || topic.topic, useLabels());
+  const series = chart.series.map(({ values, overall }, at) => ({ values, overall, name: names[at]! }));
   const [title, partly, unreadMs] = [titleOf(chart, field), limitText(chart), unreadFromMs(chart)];
   const hasLines = stat !== "count" && stat !== "sum";
   const period = `${minuteText(edgesMs[0]!)} to ${minuteText(Math.min(untilMs, atMs))}`;

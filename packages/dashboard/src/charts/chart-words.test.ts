@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { runsOf, ticksOf, valueText } from "../parts/chart-scales.js";
 import { csvOf, exportRow } from "../tables/save-buttons.js";
 import { briefKeptText, keptText } from "../topics/topic-terms.js";
-import { limitText, omissionsOf, savedRowOf, siteTextOf, zoneText } from "./chart-words.js";
+import { limitText, omissionsOf, savedRowOf, seriesNamesOf, zoneText } from "./chart-words.js";
 
 test("the value axis encloses the values with round numbers", () => {
   const labels = (...values: number[]) =>
@@ -55,12 +55,14 @@ test("a chart says what it leaves out", () => {
   expect(limitText({ ...chart, untilMs: 4 })).toMatch(/^This chart may show only a part.*delivered after/);
   expect(omissionsOf(chart, "", topicOf(keeper({ days: 2 })))).toEqual([expect.stringContaining("after 2 days")]);
   expect(omissionsOf(chart, "", topicOf(keeper({ days: 2 }), keeper({})))).toEqual([]);
+  const lossy = { ...chart, read: { ...chart.read, missed: 3 } };
+  expect(omissionsOf(lossy, "", undefined)).toEqual([expect.stringContaining("lack at least 3 events")]);
 });
 
 test("a saved chart has the time first, and then a column of numbers for each series", () => {
   const labels = new Map(Object.entries({ "shop.till.a1": "Paris", "shop.till.b2": "Paris", "shop.till.c3": "7" }));
-  const chart = { series: [...labels.keys()].map((name) => ({ name })) } as unknown as EventChart;
-  const names = [...labels.keys()].map((name) => siteTextOf(name, chart, labels));
+  const chart = { by: "site", series: [...labels.keys()].map((name) => ({ name })) } as unknown as EventChart;
+  const names = seriesNamesOf(chart, "sales", labels);
   const row = exportRow(
     savedRowOf({ from: "2026-01-02", zone: "UTC+01:00", values: [1, -1e-7, -18.5] }, "sum", names, []),
     0,
@@ -70,6 +72,13 @@ test("a saved chart has the time first, and then a column of numbers for each se
     'From,Time zone,"Paris, till a1 (sum)","Paris, till b2 (sum)",7 (sum)',
     "2026-01-02,UTC+01:00,1,-1e-7,-18.5",
   ]);
+});
+
+test("series with the same name get a column each", () => {
+  const keys = [null, "no key", "no key #2", "all others"];
+  const series = [...keys.map((name) => ({ name })), { name: null, isOthers: true }];
+  const names = seriesNamesOf({ by: "key", series } as EventChart, "sales", new Map());
+  expect(names).toEqual(["no key", "no key #3", "no key #2", "all others", "all others #2"]);
 });
 
 test("a saved chart tells the repeated hour apart, and says what it leaves out", () => {

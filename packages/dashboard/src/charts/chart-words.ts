@@ -26,11 +26,32 @@ export function titleOf({ stat, stepMs }: EventChart, field: string): string {
 }
 
 /** Returns the label of a site's series. A replaced machine may share its label with its successor, so it adds the id. */
-export function siteTextOf(name: string, { series }: EventChart, labels: ReadonlyMap<string, string>): string {
+function siteTextOf(name: string, { series }: EventChart, labels: ReadonlyMap<string, string>): string {
   const label = labels.get(name);
   if (label === undefined) return shortName(name);
   const isShared = series.some((other) => other.name !== name && labels.get(other.name ?? "") === label);
   return isShared ? `${label}, ${shortName(name)}` : label;
+}
+
+/**
+ * Returns a different name for each series, because the names are also the columns of the saved file. A key or a label
+ * can equal another name, such as "no key", so a repeated name gets a number. `whole` names a chart that is not split.
+ */
+export function seriesNamesOf(chart: EventChart, whole: string, labels: ReadonlyMap<string, string>): string[] {
+  const { series, by } = chart;
+  const wanted = series.map(({ name, isOthers }) => {
+    if (isOthers) return "all others";
+    if (name === null) return by === "key" && series.length > 1 ? "no key" : whole;
+    return by === "site" ? siteTextOf(name, chart, labels) : name;
+  });
+  const taken = new Set(wanted);
+  return wanted.map((name, at) => {
+    if (wanted.indexOf(name) === at) return name;
+    let number = 2;
+    while (taken.has(`${name} #${number}`)) number++;
+    taken.add(`${name} #${number}`);
+    return `${name} #${number}`;
+  });
 }
 
 /** Names the user's time zone at a moment, as in `UTC+02:00`. It tells apart the two hours at the end of summer time. */
@@ -87,7 +108,7 @@ export function omissionsOf(chart: EventChart, field: string, view: TopicView | 
   return [
     withoutNumber > 0 && `${without} no number${field === "." ? "" : ` in ${field}`}.`,
     read.missed > 0 &&
-      `The keepers lack ${countedText(read.missed, "event")} of this period or later, or have deleted them.`,
+      `The keepers lack at least ${countedText(read.missed, "event")} of this period or later, or have deleted them.`,
     view?.compacts === true &&
       "This topic is a table, so its keepers may have deleted all but the newest value of each key.",
     typeof days === "number" &&
