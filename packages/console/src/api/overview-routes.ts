@@ -56,6 +56,7 @@ export function overviewRoutes(routes: OpenAPIHono, { model }: ApiContext): void
       ...{ atMs: wallMs, rosters: rosters.copies.map((copy) => rosterViewOf(copy, nowMs)), meshes, topics },
       otherTopics: Math.max(0, ranked.length - topics.length),
       work: groups ? { waiting: sumOf("waiting"), failed: sumOf("failed"), uncountedTopics } : null,
+      gaps: model.topics.gaps(),
     };
     return c.json(overview, 200);
   });

@@ -23,6 +23,7 @@ function start(...ids: string[]) {
       }),
     askTopics: async (id) => {
       mesh.asked.push(id);
+      if (id === "old") return "unable";
       return mesh.silent.has(id) ? "silent" : [{ topic: "sales", waiting: mesh.waiting } as TopicFigures];
     },
     askStats: async (id) => {
@@ -139,4 +140,13 @@ test("the answer of a keeper that was away does not count when the keeper return
   mesh.silent.add("office");
   await pass(10_000);
   expect(poller.unchecked).toEqual([{ name: "office", forMs: 10_000 }]);
+});
+
+test("a member counts as unanswered until it has answered, unless it has no topics", async () => {
+  const { mesh, poller, pass } = start("office", "till", "kiosk", "old");
+  mesh.silent.add("kiosk");
+  await pass(10_000);
+  expect(poller.unanswered).toBe(3);
+  await pass(120_000);
+  expect(poller.unanswered).toBe(1);
 });

@@ -86,6 +86,8 @@ interface Schedule {
   askedAtMs: number;
   diskAskedAtMs: number;
   asking: Promise<void> | undefined;
+  /** True if the node does not know the query, because it has no topics. */
+  isUnable?: boolean;
 }
 
 const NEVER = Number.NEGATIVE_INFINITY;
@@ -163,6 +165,7 @@ export class NodePoller {
     const topics = await this.#options.askTopics(schedule.node.id, TIMEOUT_MS);
     this.#asking--;
     schedule.asking = undefined;
+    schedule.isUnable = topics === "unable";
     if (typeof topics === "object" && this.#schedules.has(schedule.node.id)) this.#take(schedule.node, topics);
   }
 
@@ -221,6 +224,14 @@ export class NodePoller {
       if (schedule !== undefined && schedule.asking === undefined) schedule.askedAtMs = askedAtMs;
     });
     return { answered, silent: silent.sort(), unasked: Math.max(0, nodes.length - MAX_HURRIED) };
+  }
+
+  /** The number of nodes that may have topics, and that have no current answer about them. */
+  get unanswered(): number {
+    const nowMs = this.#options.nowMs();
+    const lacksAnswer = ({ node, isUnable }: Schedule) =>
+      !isUnable && currentOf(node.status.answer, nowMs) === undefined;
+    return [...this.#schedules.values()].filter(lacksAnswer).length;
   }
 
   /**

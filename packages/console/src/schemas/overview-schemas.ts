@@ -93,6 +93,15 @@ export const Overview = z
      * of topics that both figures leave out, because none of their keepers answers.
      */
     work: unknownOr(z.object({ waiting: count, failed: count, uncountedTopics: count })),
+    /** Says what else `work`, and the number of events that wait at the sites, leave out. */
+    gaps: z.object({
+      /** The number of online members that do not answer, or that the console has not asked yet. */
+      unansweredMembers: count,
+      /** True if a node has reached its limit of 200 reported topics. */
+      areTopicsCut: z.boolean(),
+      /** True if a keeper has reached its limit of 50 reported groups in a topic. */
+      areGroupsCut: z.boolean(),
+    }),
   })
   .openapi("Overview");
 

@@ -16,6 +16,7 @@ import { FailedJobsPage } from "./failed-jobs.js";
 import { READ_LIMITS } from "./topic-reading.js";
 
 const SALES = { mesh: "mesh1", topic: "sales" };
+const FIRST_SECOND = "since=0&until=1970-01-01T00:00:00Z";
 const paris = siteOf(7, { state: "away", keeps: ["stock"] });
 const clock = { nowMs: () => 0, wallMs: () => 0 };
 
@@ -63,11 +64,11 @@ test("lists, searches and charts know the name of a site that is offline", async
   await expect.poll(sites, { timeout: HANG_LIMIT_MS }).toHaveLength(1);
   for (const path of ["events", "search"])
     expect(await ask(path, `contains=${paris.name}`)).toMatchObject({ events: [{ writer: paris.name }] });
-  expect(await ask("chart", "since=0&until=999&by=site")).toMatchObject({ series: [{ name: paris.name }] });
+  expect(await ask("chart", `${FIRST_SECOND}&by=site`)).toMatchObject({ series: [{ name: paris.name }] });
 });
 
 test("a chart reports a loss that no event reveals, and counts each lost event once", async () => {
-  const missed = async (query = "") => (await ask<EventChart>("chart", `since=0&until=999&${query}`)).read.missed;
+  const missed = async (query = "") => (await ask<EventChart>("chart", `${FIRST_SECOND}&${query}`)).read.missed;
   store(2, undefined, { count: 3, fromMs: 1, toMs: 2 });
   expect(await missed("key=fridge")).toBe(3);
   expect((await ask<TopicEvents>("events")).events).toHaveLength(2);
@@ -154,4 +155,18 @@ test("the overview counts the topics whose groups no keeper reports", async () =
   const work = async () => (await harness.get<Overview>("/api/overview")).work;
   await expect.poll(work, { timeout: HANG_LIMIT_MS }).not.toBeNull();
   expect(await work()).toEqual({ waiting: 0, failed: 0, uncountedTopics: 1 });
+});
+
+test("the overview says that nodes have reached their limits of topics and groups", async () => {
+  const gaps = async () => (await harness.get<Overview>("/api/overview")).gaps;
+  expect(await gaps()).toMatchObject({ areTopicsCut: false, areGroupsCut: false });
+  const plain = { keeps: true, bytes: 9, events: 2, writers: 1, waiting: 0, damagedFiles: 0, forks: [], readers: [] };
+  const group = { kind: "group", done: 0, running: 0, waiting: 0, failed: 0, members: 0, idleMs: 0 };
+  const groups = Array.from({ length: 50 }, (_, n) => ({ ...group, name: `g${n}` }));
+  const topics = Array.from({ length: 200 }, (_, n) => ({ ...plain, topic: `t${n}`, ...(n === 0 && { groups }) }));
+  harness.node.answer = async () => Buffer.from(JSON.stringify(topics));
+  // A rewind makes the next list of topics ask all nodes again.
+  await harness.post("/api/groups/rewind", { ...SALES, group: "billing", kind: "group", sinceMs: 0 });
+  await harness.get("/api/topics");
+  expect(await gaps()).toEqual({ unansweredMembers: 0, areTopicsCut: true, areGroupsCut: true });
 });

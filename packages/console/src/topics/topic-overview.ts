@@ -24,6 +24,8 @@ interface ModelParts {
   readonly rosters: Pick<Rosters, "leafNameOf">;
 }
 
+const isCut = ({ topics }: TopicsOfNode): boolean => topics.length >= MAX_FIGURES.topics;
+
 export class TopicOverview {
   readonly #model: ModelParts;
   #shared: { readonly atMs: number; readonly views: readonly api.TopicView[] | undefined } | undefined;
@@ -40,7 +42,7 @@ export class TopicOverview {
     this.#shared = undefined;
     const answers = this.#answersOf(answered.flatMap((id) => live.rowOf(id) ?? []));
     const nameOf = (id: string) => live.find(id).row?.name ?? rosters.leafNameOf(id);
-    const cutAt = answers.filter(({ topics }) => topics.length >= MAX_FIGURES.topics).map(({ name }) => name);
+    const cutAt = answers.filter(isCut).map(({ name }) => name);
     const gaps = { ...(cutAt.length > 0 && { cutAt: cutAt.sort() }), ...(unasked > 0 && { unasked }) };
     const topics = topicViews(answers, nameOf).map((view) => ({ ...view, rule: ruleOf(node, view) }));
     return { topics, silent, ...gaps };
@@ -64,6 +66,16 @@ export class TopicOverview {
       for (const name of live.rowOf(id)?.entry?.record.keeps ?? [])
         keeps.set(mesh, (keeps.get(mesh) ?? new Set<string>()).add(name));
     return new Map([...keeps].map(([mesh, names]) => [mesh, [...names]]));
+  }
+
+  /** Says what sums over the result of `known` leave out. */
+  gaps(): api.Overview["gaps"] {
+    const { live, poller } = this.#model;
+    return {
+      unansweredMembers: poller.unanswered,
+      areTopicsCut: this.#answersOf([...live.rows()]).some(isCut),
+      areGroupsCut: this.known()?.some(({ areGroupsCut }) => areGroupsCut) === true,
+    };
   }
 
   totals(): api.ClusterSummary["topics"] {

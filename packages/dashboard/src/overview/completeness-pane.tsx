@@ -5,7 +5,14 @@ import { capitalized, countedText, rateText, shortName, UNKNOWN, untilText } fro
 import { Pane, State } from "../parts/page.js";
 import { routeHash } from "../state/route.js";
 import { topicKey } from "../state/topic-routes.js";
-import { isKeeperMissing, lagsByRoutine, notCountedText, shownUntilMs, yesterdayOf } from "./completeness-words.js";
+import {
+  hasRoster,
+  isKeeperMissing,
+  lagsByRoutine,
+  notCountedText,
+  shownUntilMs,
+  yesterdayOf,
+} from "./completeness-words.js";
 
 /** Returns a function that formats a topic's name. It includes the mesh if the topics belong to several meshes. */
 export function topicNamer(topics: readonly TopicPulse[]): (pulse: TopicPulse) => string {
@@ -27,10 +34,14 @@ export function CompletenessPane({ overview }: { readonly overview: Overview }) 
         </p>
       )}
       <ul className="pulses">
-        {topics.map((pulse) => {
-          const hasRoster = rosters.some(({ mesh, state }) => mesh === pulse.mesh && state !== "none");
-          return <PulseRow key={topicKey(pulse)} {...{ pulse, atMs, hasRoster }} name={nameOf(pulse)} />;
-        })}
+        {topics.map((pulse) => (
+          <PulseRow
+            key={topicKey(pulse)}
+            {...{ pulse, atMs }}
+            hasRoster={hasRoster(rosters, pulse)}
+            name={nameOf(pulse)}
+          />
+        ))}
       </ul>
       {topics.some(({ completeness }) => completeness !== null && lagsByRoutine(completeness, atMs)) && (
         <p className="muted small">

@@ -1,9 +1,13 @@
-import type { MeshFlow, TopicPulse } from "@meshwork/console/api-types";
+import type { MeshFlow, Overview, TopicPulse } from "@meshwork/console/api-types";
 import { expect, test } from "vitest";
-import { completeTotalOf, deliveredText, notCountedText, offlineSitesOf } from "./completeness-words.js";
+import { completeTotalOf, deliveredText, notCountedText, offlineSitesOf, uncountedText } from "./completeness-words.js";
 
 const at = (day: number, hour: number) => new Date(2026, 0, day, hour).getTime();
 const PARIS = { name: "shop.till.053f94", label: "Paris", reason: "silent", lastContactMs: 0, events: null };
+const ROSTERS = [
+  { mesh: "shop", state: "known" },
+  { mesh: "lab", state: "none" },
+] as Overview["rosters"];
 
 function pulseOf(topic: string, check: Partial<NonNullable<TopicPulse["completeness"]>> | null): TopicPulse {
   const empty = { untilMs: null, writers: 0, isLost: false, lostEvents: 0, awaited: 0, waitsFor: [], ageMs: 0 };
@@ -32,12 +36,12 @@ test.each([
   [null, ["–", false, "sales is not checked yet"]],
 ])("the topic that is furthest behind speaks for all: %j", (check, expected) => {
   const pulses = [pulseOf("stock", { untilMs: at(2, 7) }), pulseOf("sales", check)];
-  expect(completeTotalOf(pulses, at(2, 9)).slice(1)).toEqual(expected);
+  expect(completeTotalOf(pulses, at(2, 9), ROSTERS).slice(1)).toEqual(expected);
 });
 
 test("a topic that has lost events comes before a topic that waits", () => {
   const pulses = [pulseOf("stock", { awaited: 1, waitsFor: [PARIS] }), pulseOf("sales", { isLost: true })];
-  expect(completeTotalOf(pulses, at(2, 9)).slice(2)).toEqual(["bad", "events are lost"]);
+  expect(completeTotalOf(pulses, at(2, 9), ROSTERS).slice(2)).toEqual(["bad", "events are lost"]);
 });
 
 test("a topic without a running keeper is named, and does not hide the time of the others", () => {
@@ -45,12 +49,30 @@ test("a topic without a running keeper is named, and does not hide the time of t
     { ...pulseOf("sales", null), why: "no keeper of sales answers" },
     pulseOf("stock", { untilMs: at(2, 7) }),
   ];
-  expect(completeTotalOf(pulses, at(2, 9)).slice(1)).toEqual([
+  expect(completeTotalOf(pulses, at(2, 9), ROSTERS).slice(1)).toEqual([
     "07:00",
     "warn",
     "without sales, which cannot be checked",
   ]);
-  expect(completeTotalOf(pulses.slice(0, 1), at(2, 9)).slice(1)).toEqual(["–", "warn", "sales cannot be checked"]);
+  expect(completeTotalOf(pulses.slice(0, 1), at(2, 9), ROSTERS).slice(1)).toEqual([
+    "–",
+    "warn",
+    "sales cannot be checked",
+  ]);
+});
+
+test("a mesh without a roster is named, and does not hide the time of the other meshes", () => {
+  const pulses = [{ ...pulseOf("samples", null), mesh: "lab" }, pulseOf("stock", { untilMs: at(2, 7) })];
+  const totalOf = (count: number) => completeTotalOf(pulses.slice(0, count), at(2, 9), ROSTERS).slice(1);
+  expect(totalOf(2)).toEqual(["07:00", false, "yesterday is complete; without lab, which has no roster"]);
+  expect(totalOf(1)).toEqual(["–", false, "only a mesh with a roster can tell"]);
+});
+
+test("a figure says which members, topics and groups it does not count", () => {
+  const none = { unansweredMembers: 0, areTopicsCut: false, areGroupsCut: false };
+  expect(uncountedText(none)).toBe("");
+  expect(uncountedText({ ...none, unansweredMembers: 1 })).toBe("; not counting 1 member that has not answered");
+  expect(uncountedText({ ...none, areTopicsCut: true, areGroupsCut: true }, 2)).toMatch(/2 topics.* 200 .* and .* 50 /);
 });
 
 test("offline sites are named as not counted, also if the drawing shows only some of them", () => {

@@ -1,4 +1,4 @@
-/** Pure functions that put the result of a completeness check into words. */
+/** Pure functions that put into words the result of a completeness check, and what the overview does not count. */
 import type { Overview, TopicPulse } from "@meshwork/console/api-types";
 import { countedText, countText, dayStartMs, shortName, UNKNOWN, untilText } from "../format/texts.js";
 import type { Tone, Total } from "../parts/page.js";
@@ -15,6 +15,9 @@ const titleOf = ({ name, label }: { readonly name: string; readonly label: strin
 
 /** While a roster's keeper does not answer, the console knows neither all topics nor all groups. */
 export const isKeeperMissing = ({ rosters }: Overview): boolean => rosters.some(({ state }) => state === "unknown");
+
+export const hasRoster = (rosters: Overview["rosters"], pulse: TopicPulse): boolean =>
+  rosters.some(({ mesh, state }) => mesh === pulse.mesh && state !== "none");
 
 const hasNoEvents = ({ untilMs, writers, awaited, isLost }: Completeness): boolean =>
   untilMs === null && writers + awaited === 0 && !isLost;
@@ -41,10 +44,16 @@ export const shownUntilMs = ({ untilMs, unconfirmedUntilMs }: Completeness): num
 
 /**
  * Sums up the topics by the one that is furthest behind. A topic without events does not count. A topic that no keeper
- * can check is named, and does not hide the time of the other topics.
+ * can check is named, and does not hide the time of the other topics. The same holds for a topic of a mesh without a
+ * roster, which is never checked.
  */
-export function completeTotalOf(pulses: readonly TopicPulse[], nowMs: number): Total {
+export function completeTotalOf(all: readonly TopicPulse[], nowMs: number, rosters: Overview["rosters"]): Total {
   const label = "Complete until";
+  const pulses = all.filter((pulse) => hasRoster(rosters, pulse));
+  if (pulses.length === 0 && all.length > 0) return [label, UNKNOWN, false, "only a mesh with a roster can tell"];
+  const meshes = [...new Set(all.flatMap((pulse) => (hasRoster(rosters, pulse) ? [] : pulse.mesh)))];
+  const verb = meshes.length === 1 ? "has" : "have";
+  const without = meshes.length > 0 ? `; without ${LIST.format(meshes)}, which ${verb} no roster` : "";
   const unchecked = pulses.find(({ completeness, why }) => completeness === null && why === null);
   if (unchecked !== undefined) return [label, UNKNOWN, false, `${unchecked.topic} is not checked yet`];
   const failed = pulses.flatMap(({ topic, completeness }) => (completeness === null ? topic : []));
@@ -59,8 +68,8 @@ export function completeTotalOf(pulses: readonly TopicPulse[], nowMs: number): T
   const [last] = checked;
   if (last === undefined)
     return failed.length > 0
-      ? [label, UNKNOWN, "warn", `${failed.join(", ")} cannot be checked`]
-      : [label, UNKNOWN, false, "no events yet"];
+      ? [label, UNKNOWN, "warn", `${failed.join(", ")} cannot be checked${without}`]
+      : [label, UNKNOWN, false, `no events yet${without}`];
   const [[tone, verdict], [site], untilMs] = [yesterdayOf(last, nowMs), last.waitsFor, shownUntilMs(last)];
   const doubts = [
     ...(checked.some(({ unconfirmedUntilMs }) => unconfirmedUntilMs !== null) ? ["not confirmed"] : []),
@@ -72,7 +81,7 @@ export function completeTotalOf(pulses: readonly TopicPulse[], nowMs: number): T
     label,
     untilMs === null ? UNKNOWN : untilText(untilMs, nowMs),
     tone === "bad" ? tone : (tone === "warn" || doubts.length > 0) && "warn",
-    (notes.join("; ") || verdict.toLowerCase()) + (uncounted ? `; ${notCountedText(uncounted)}` : ""),
+    (notes.join("; ") || verdict.toLowerCase()) + (uncounted ? `; ${notCountedText(uncounted)}` : "") + without,
   ];
 }
 
@@ -81,6 +90,18 @@ export function notCountedText({ count, sites }: Completeness["notCounted"]): st
   const names = sites.slice(0, MAX_NAMED).map(titleOf);
   const more = count > names.length ? [countedText(count - names.length, "more site")] : [];
   return `${LIST.format([...names, ...more])} ${count === 1 ? "is" : "are"} offline and not counted`;
+}
+
+/** Says what a figure leaves out, as an addition to the figure's note. */
+export function uncountedText(gaps: Overview["gaps"], uncountedTopics = 0): string {
+  const { unansweredMembers: members, areTopicsCut, areGroupsCut } = gaps;
+  const parts = [
+    members > 0 && `${countedText(members, "member")} that ${members === 1 ? "has" : "have"} not answered`,
+    uncountedTopics > 0 && `${countedText(uncountedTopics, "topic")} for which no keeper answers`,
+    areTopicsCut && "topics beyond the 200 that a node reports",
+    areGroupsCut && "groups beyond the first 50 of a topic",
+  ].filter((text) => text !== false);
+  return parts.length > 0 ? `; not counting ${LIST.format(parts)}` : "";
 }
 
 /** Returns the offline sites of all meshes. The console cannot ask them how many events wait there. */

@@ -18,7 +18,13 @@ import "../styles/overview.css";
 import "../styles/demo.css";
 import { ArrivalsPane } from "./arrivals-pane.js";
 import { CompletenessPane } from "./completeness-pane.js";
-import { completeTotalOf, isKeeperMissing, notCountedText, offlineSitesOf } from "./completeness-words.js";
+import {
+  completeTotalOf,
+  isKeeperMissing,
+  notCountedText,
+  offlineSitesOf,
+  uncountedText,
+} from "./completeness-words.js";
 import { SiteFlow } from "./site-flow.js";
 
 /** The console answers from memory, and decides itself how often it asks the keepers. */
@@ -84,7 +90,7 @@ export function OverviewTab({ data }: TabProps) {
 
 /** `piled` counts the sales at the demo's offline sites. The console of a real mesh cannot ask an offline site. */
 function totalsOf(overview: Overview, { sites, topics, alerts, health }: ClusterSummary, piled: number): Total[] {
-  const { meshes, rosters, topics: pulses, atMs } = overview;
+  const { meshes, rosters, topics: pulses, atMs, gaps } = overview;
   const work = isKeeperMissing(overview) ? null : overview.work;
   const sumOf = (field: "listed" | "online") => meshes.reduce((sum, flow) => sum + flow[field], 0);
   const [listed, offline] = [sumOf("listed"), sumOf("listed") - sumOf("online")];
@@ -96,9 +102,6 @@ function totalsOf(overview: Overview, { sites, topics, alerts, health }: Cluster
     </a>
   );
   const ofOffline = `${countText(offline)} offline${silent > 0 ? `, ${countText(silent)} of them too long` : ""}`;
-  const uncounted = work?.uncountedTopics
-    ? `; not counting ${countedText(work.uncountedTopics, "topic")} for which no keeper answers`
-    : "";
   return [
     [
       "Sites online",
@@ -115,7 +118,7 @@ function totalsOf(overview: Overview, { sites, topics, alerts, health }: Cluster
           ? `${countText(piled)} at offline sites`
           : link(`${countText(unsent)} at online sites`, routeHash("topics"))}
         , {link(`${countText(work?.waiting)} for workers`, routeHash("work"))}
-        {uncounted}
+        {uncountedText(gaps, work?.uncountedTopics)}
         {isKnown && offline > 0 && piled === 0 && `; ${notCountedText(offlineSitesOf(meshes))}`}
       </>,
     ],
@@ -127,11 +130,12 @@ function totalsOf(overview: Overview, { sites, topics, alerts, health }: Cluster
         {work !== null && work.failed > 0
           ? link(countedText(work.failed, "failed event"), routeHash("work"))
           : link(work === null ? "failed events are unknown" : "no failed events", routeHash("alerts"))}
-        {uncounted}
+        {/* Only keepers report failed events, so the other members do not matter here. */}
+        {uncountedText({ ...gaps, unansweredMembers: 0 }, work?.uncountedTopics)}
       </>,
     ],
     isKeeperMissing(overview)
       ? ["Complete until", UNKNOWN, "warn", "no keeper answers"]
-      : completeTotalOf(pulses, atMs),
+      : completeTotalOf(pulses, atMs, rosters),
   ];
 }
