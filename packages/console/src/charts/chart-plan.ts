@@ -9,8 +9,6 @@ import { edgesOf, MAX_STEPS, roundStepMs } from "./chart-steps.js";
 /** Without a given step, a chart has at most this many bars, or this many points in each line. */
 const USUAL_STEPS = { bars: 40, lines: 300 } as const;
 const DAY_MS = 86_400_000;
-/** The last millisecond of the year 9999. */
-const LATEST_MS = 253_402_300_799_999;
 
 export interface ChartPlan extends ChartShape {
   readonly stepMs: number;
@@ -30,7 +28,6 @@ export function chartPlanOf(query: ChartQuery, nowMs: number): ChartPlan {
   const momentOf = (parameter: "since" | "until") => {
     const text = query[parameter];
     if (text === undefined) return undefined;
-    if (/^\d+$/.test(text)) return Math.min(Number(text), LATEST_MS);
     const moment = readMoment(text, { nowMs, zone, isEnd: parameter === "until" });
     if ("wanted" in moment) throw invalid(parameter, `it must be ${moment.wanted}`);
     return moment.atMs;

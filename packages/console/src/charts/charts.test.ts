@@ -91,6 +91,13 @@ test("steps begin at round times of the user's zone", () => {
     expect(() => edges(query)).toThrow(`${"stat" in query ? "field" : Object.keys(query)[0]}: `);
 });
 
+test("a chart reads a number as every command does, and never takes a year or a date for Unix time", () => {
+  const untilOf = (until: string) => chartPlanOf({ ...sales, until }, NOW_MS).untilMs;
+  expect([`${NOW_MS}`, `${NOW_MS / 1_000}`].map(untilOf)).toEqual([NOW_MS, NOW_MS]);
+  for (const text of ["2026", "20261222", "2026122218", "202612221800"])
+    expect(() => untilOf(text), text).toThrow("until: it must be a moment such as");
+});
+
 type Stored = readonly [hoursAgo: number, key: string, body: string, missed?: number];
 
 function chartsOf(stored: Iterable<Stored>, limits = {}) {
