@@ -1,6 +1,6 @@
 /** Tests that the commands in the manual exist. `tests/integration/manual.full.test.ts` runs them. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { meshWith } from "@meshwork/cli/testing";
 import { TESTBED_COMMANDS } from "@meshwork/testbed";
@@ -63,6 +63,7 @@ test("commands in blocks, tables and sentences use commands, options and scripts
 
 test("programs of the manual compile with `strict`, as a reader copies them into a TypeScript file", () => {
   // The programs must lie inside the project, so that their imports resolve.
+  mkdirSync(join(ROOT, "out"), { recursive: true });
   const folder = mkdtempSync(join(ROOT, "out", "manual-programs-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const page of PAGES)
