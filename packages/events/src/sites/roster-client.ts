@@ -16,6 +16,7 @@ import { isCompleteness, isExpectation, isRoutineAnswer, isSite, isSitesPage } f
 import { lastWordsOf } from "./last-words.js";
 import { fieldsIn } from "./records.js";
 import { checkedRequest, type SitesRequest } from "./requests.js";
+import { withExpectSet } from "./site-view.js";
 import type { RoutineAnswer } from "./verdict.js";
 
 /** The timeout of a request. Before a keeper answers, it waits up to 15 seconds for other keepers and for writers. */
@@ -81,7 +82,7 @@ export class RosterClient {
       types.push(...page.types);
       next = page.next;
     }
-    return { ...list, sites, types };
+    return { ...list, sites: sites.map(withExpectSet), types };
   }
 
   async #completeness(topic: string, options: CompletenessOptions | undefined): Promise<Completeness> {

@@ -10,6 +10,12 @@ import type { Roster } from "./roster.js";
  */
 const DEFAULT_EXPECT_MS = 86_400_000;
 
+const defaultExpectOf = (label: string | undefined) => (label === undefined ? "never" : DEFAULT_EXPECT_MS);
+
+/** A keeper of an earlier version omits `isExpectSet`. Somebody must have set an allowance that is not the default. */
+export const withExpectSet = (site: Site): Site =>
+  (site.expectMs ?? "never") === defaultExpectOf(site.label) ? site : { ...site, isExpectSet: true };
+
 /**
  * The keeper's current in-memory view of the mesh. `viewOf` combines this view with the stored records to build a
  * `Site`.
@@ -69,7 +75,7 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
   const label = records?.label || suggestedLabel(latest.label);
   const [own, ofType] = [records?.expectation, roster.types.get(type)];
   const setMs = own?.withinMs ?? ofType?.withinMs;
-  const withinMs = setMs ?? (label === undefined ? "never" : DEFAULT_EXPECT_MS);
+  const withinMs = setMs ?? defaultExpectOf(label);
   const isOverdue = state !== "retired" && withinMs !== "never" && nowMs - lastContactMs > withinMs;
   const home = viewpoint.homeOf(id);
   const isLeaf = state === "present" ? home !== undefined : latest.isLeaf;
