@@ -98,7 +98,10 @@ export async function run({ log, options }) {
         checks.push({ id: `${name}: ${limit}`, ok: isKept(figures[name]) });
     }
   };
-  await Promise.all(Array.from({ length: LANES }, lane));
+  const lanes = Array.from({ length: LANES }, lane);
+  // If a scenario fails, the other scenarios must still remove their labs.
+  await Promise.allSettled(lanes);
+  await Promise.all(lanes);
   return { figures, checks };
 }
 

@@ -4,7 +4,11 @@
  * reported. The table shows which limits and goals were missed. With `--check`, the command fails if a limit is missed.
  * `--NAME VALUE` sets an option that a benchmark exports, such as `membership --kills 30`. The value is a whole number,
  * unless the benchmark's `optionTypes` says otherwise.
+ *
+ * Each benchmark runs in a process of its own, and the report is saved after each benchmark.
  */
+import { fork } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { commitOf, machineOf } from "@meshwork/chaos";
 import { parseReportFlags, Report } from "../scripts/lib/report.mjs";
@@ -83,15 +87,22 @@ for (const [option, word] of options) {
     (word === undefined ? undefined : type.parse(word)) ?? usage(`--${option} takes ${type.expected}`),
   );
 }
+// If the `--out` file exists, keep its results for the benchmarks that do not run this time. A report can thus be
+// updated one benchmark at a time.
+const former = flags.out !== undefined && existsSync(flags.out) ? JSON.parse(readFileSync(flags.out, "utf8")) : {};
+// Ask for the commit only once, because saving the report may change a file of the checkout.
+const commit = commitOf();
 for (const [name, benchmark] of benchmarks) {
   const own = Object.keys(benchmark.options ?? {}).filter((option) => options.has(option));
   report.log(`\n${benchmark.title}`);
   try {
-    const result = await benchmark.run({
-      log: (line) => report.log(`  ${line}`),
-      options: { ...benchmark.options, ...Object.fromEntries(own.map((option) => [option, options.get(option)])) },
-    });
-    measured[name] = { at: new Date().toISOString(), commit: commitOf(), cpu: machineOf().cpu, ...result };
+    const startMs = performance.now();
+    const chosen = Object.fromEntries(own.map((option) => [option, options.get(option)]));
+    const result = await runInChild(name, { ...benchmark.options, ...chosen });
+    const seconds = Math.round((performance.now() - startMs) / 1_000);
+    // A benchmark that was skipped as a whole has no figures, and must not replace its earlier results.
+    if (Object.keys(result.figures).length > 0)
+      measured[name] = { at: new Date().toISOString(), commit, cpu: machineOf().cpu, seconds, ...result };
     for (const [peer, version] of Object.entries(result.peers ?? {})) report.log(`  beside ${peer} ${version}`);
     if (benchmark.tableOf === undefined) table(result.figures);
     else for (const line of benchmark.tableOf(result.figures)) report.log(`  ${line}`);
@@ -104,17 +115,30 @@ for (const [name, benchmark] of benchmarks) {
     for (const { id, ok } of result.goals ?? []) report.log(`  ${ok ? "goal met" : "goal missed"}: ${id}`);
     if (result.checks.length === 0 || !check) report.pass(`${name}: measured`);
   } catch (error) {
-    report.fail(name, error.stack ?? String(error));
+    report.fail(name, error.message);
   }
+  report.save(allResults());
 }
-// If the `--out` file exists, keep its results for the benchmarks that did not run this time. A report can thus be
-// updated one benchmark at a time.
-const former = flags.out !== undefined && existsSync(flags.out) ? JSON.parse(readFileSync(flags.out, "utf8")) : {};
-const isPartial = Object.keys(former.measured ?? {}).some((name) => !(name in measured));
-process.exitCode = report.finish({
-  machine: isPartial ? former.machine : machineOf(),
-  measured: { ...former.measured, ...measured },
-});
+process.exitCode = report.finish(allResults());
+
+function allResults() {
+  const isPartial = Object.keys(former.measured ?? {}).some((name) => !(name in measured));
+  return { machine: isPartial ? former.machine : machineOf(), measured: { ...former.measured, ...measured } };
+}
+
+/** Resolves with the benchmark's result when its process has ended. */
+async function runInChild(name, options) {
+  const program = new URL("./lib/run-child.mjs", import.meta.url);
+  // Unlike JSON, this serialisation keeps figures such as `Infinity`.
+  const child = fork(program, [JSON.stringify({ name, options })], { serialization: "advanced" });
+  let outcome;
+  child.once("message", (message) => {
+    outcome = message;
+  });
+  const [code, signal] = await once(child, "close");
+  if (outcome?.result === undefined) throw new Error(outcome?.failure ?? `its process ended with ${signal ?? code}`);
+  return outcome.result;
+}
 
 function table(figures, prefix = "") {
   for (const [key, value] of Object.entries(figures)) {

@@ -55,8 +55,8 @@ export class Report {
     return this.results.filter((result) => result.outcome === outcome).length;
   }
 
-  /** Prints the summary, writes the report and returns the exit code. */
-  finish(extra = {}) {
+  /** Writes the report with the results so far, and returns their counts. */
+  save(extra = {}) {
     const summary = { passed: this.count("passed"), failed: this.count("failed"), skipped: this.count("skipped") };
     mkdirSync(dirname(this.out), { recursive: true });
     const report = {
@@ -69,6 +69,12 @@ export class Report {
       results: this.results,
     };
     writeFileSync(this.out, `${JSON.stringify(report, null, 2)}\n`);
+    return summary;
+  }
+
+  /** Prints the summary, writes the report and returns the exit code. */
+  finish(extra = {}) {
+    const summary = this.save(extra);
     if (this.json) process.stdout.write(`${JSON.stringify({ event: "summary", ...summary })}\n`);
     else {
       const skipped = summary.skipped > 0 ? `, ${summary.skipped} skipped` : "";
