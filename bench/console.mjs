@@ -40,7 +40,7 @@ export async function run({ log, options: { rounds, synthetic } }) {
   const bundleKB = bundleSize() / 1_024;
   const checks = [{ id: "dashboard bundle ≤ 250 kB gzip", ok: bundleKB <= 250 }];
   const figures = { bundleGzipKB: round(bundleKB, 1) };
-  const executable = findChromium();
+  const executable = findChromium({ isHeadless: true });
   if (executable === undefined) {
     const reason = "no Chromium (apt-get install chromium, or set MESH_CHROMIUM)";
     return { figures, checks, skipped: [{ id: "all that needs the page", reason }] };

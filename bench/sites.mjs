@@ -5,8 +5,9 @@
  * - the packets of one watermark query.
  */
 import { VirtualMesh } from "@meshwork/events/testing";
-import { encodeEvent, encodeTopicGive, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { encodeEvent, encodeTopicStatusRequest, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { startNode } from "meshwork";
+import { LOG_END } from "../packages/events/dist/topics/losses/messages.js";
 import { temporaryDirectory } from "../tests/kit/leftovers.mjs";
 import { cable, namespaceProblem } from "../tests/kit/namespaces.mjs";
 import { Hosts } from "../tests/kit/node-hosts.mjs";
@@ -44,7 +45,7 @@ async function busyDay(count, hours) {
     const disk = mesh.machine("office").drive.diskAt(`topics/shop/${SITES_TOPIC}`);
     const entries = Array.from({ length: count }, (_, at) => {
       const id = `f${at.toString(16).padStart(15, "0")}`.repeat(4);
-      const record = { id, version: "0.1.0", tags: { label: `Berlin, till ${at}` } };
+      const record = { ...office.entry.record, id, version: "0.1.0", keeps: [], tags: { label: `Berlin, till ${at}` } };
       return { ...office.entry, id, name: `till${at}`, type: "till", record };
     });
     for (let minute = 0; minute < hours * 60; minute += 5) {
@@ -107,7 +108,7 @@ async function countQuestion() {
       bind: `${addresses[1]}:0`,
     });
     await till.call("appendText", { topic: "sales", text: "tea" });
-    const body = [...encodeTopicGive({ topic: "sales", starts: Uint8Array.of(1) })];
+    const body = [...encodeTopicStatusRequest({ topic: "sales", logEnd: LOG_END.plain })];
     const ask = () => office.call("requestBytes", { to: till.id, operation: TOPIC_OPERATIONS.status, body });
     const bytesWhile = async (step) => {
       const before = traffic().bytes;

@@ -40,7 +40,7 @@ export async function measureBusyKeeper() {
     }
     await sleep(SETTLE_MS);
     const read = async () => {
-      const [{ events = 0 } = {}] = await keeper.call("topicFigures");
+      const { events } = (await keeper.call("topicFigures")).find(({ topic }) => topic === TOPIC);
       return { events, cpu: cpuSeconds(keeper.host.pid), atMs: performance.now() };
     };
     const before = await read();

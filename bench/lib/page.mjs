@@ -12,14 +12,14 @@ export function launchChromium(executablePath) {
   });
 }
 
-/** Opens the console's web page. `faults` collects the errors that the page throws. */
+/** Opens the map of the console's web page. `faults` collects the errors that the page throws. */
 export async function openConsole(browser, { url, token }) {
   const context = await browser.newContext({ viewport: VIEWPORT });
   const page = await context.newPage();
   const faults = [];
   page.on("pageerror", (error) => faults.push(error.message));
   await page.addInitScript(watchPage);
-  await page.goto(`${url}/#token=${token}`);
+  await page.goto(`${url}/#token=${token}&view=/topology`);
   return { page, faults, close: () => context.close() };
 }
 

@@ -14,6 +14,6 @@ process.on("disconnect", () => process.exit(0));
 process.on("message", () => {
   collectGarbage();
   const { heapUsed, external, rss } = process.memoryUsage();
-  process.send({ usedBytes: heapUsed + external, rssBytes: rss, dropped: relay.stats().dropped });
+  process.send({ usedBytes: heapUsed + external, rssBytes: rss, dropped: relay.stats().droppedDatagrams });
 });
 process.send({ port: relay.port });

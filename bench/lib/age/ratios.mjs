@@ -59,7 +59,7 @@ export function goalsOf(figures) {
     for (const factor of AGE_FACTORS.filter((each) => each in sizes))
       for (const cost of JUDGED.filter((each) => each in sizes.usual.costs))
         goals.push({
-          id: `a ${role} with ${GROWTH} × the ${factor} needs ≤ ${MAX_RATIO} × as much: ${LABELS[cost]}`,
+          id: `a ${role} with ${GROWTH} × the ${factor} (${LABELS[cost]}): a cost grows at most by the factor ${MAX_RATIO}`,
           ok: sizes[factor].ratios[cost] <= MAX_RATIO,
         });
   const { size, costs } = figures.keeper.events ?? figures.keeper.usual;
