@@ -70,7 +70,7 @@ export function kafkaMethod() {
     "TLS is version 1.3 with AES-128-GCM. The setup with two brokers has two replicas and `min.insync.replicas=2`, and also encrypts between the brokers.",
     "All programs write the same 4,000 invented sales again and again. In the rows with JSON, the writer turns an object into JSON, and the reader parses it. Java does both with Jackson.",
     "Every writer, reader, keeper and broker runs outside the benchmark's own process. meshwork warms up for four rounds. Kafka warms up until Java's compilers use less than a tenth of its CPU time, but for at most 24 turns of each measurement. A turn lasts about half a second, and the next turn begins when its processes are idle again. Kafka's processes are stopped during the turns that do not need them.",
-    "The rows of the Kafka port use one node that keeps the topic, and Kafka's Java client with the same settings as for Kafka. They compare the node's CPU time with that of a second such node, whose own program calls `appendAll` and `read`. Each fetch reads more events than the port's cache holds. The port's figures come from a run of their own, with only these rows.",
+    "The rows of the Kafka port use one node that keeps the topic, and Kafka's Java client with the same settings as for Kafka. They compare the node's CPU time with that of a second such node, whose own program calls `appendAll` and `read`. Each fetch reads more events than the port's cache holds.",
     "`--rows` and `--peers` select a part of the benchmark, as in `npm run bench -- kafka --rows copy-keys --peers release`.",
   ].join(" ");
 }
@@ -92,5 +92,4 @@ export const KAFKA_TARGETS = {
   "port-produce: the node's CPU time ≤ 1.5 × the library's": "producing with keys at the Kafka port takes at most 1.5 times the node's CPU time of `appendAll` with keys",
   "port-fetch: the node's CPU time ≤ 2 × the library's": "fetching at the Kafka port takes at most twice the node's CPU time of a read",
   "port-one: the rate ≥ that over HTTP": "a producer that waits for each record is at least as fast at the Kafka port as over HTTP",
-  // Only older reports have these goals.
 };

@@ -36,6 +36,15 @@ function pythonCpuRow(library, server, name) {
 }
 
 /**
+ * Returns a table row for the benchmark `ledger`, which shows the costs of one shape of batches.
+ * @returns {Row}
+ */
+function ledgerRow(label, shape) {
+  const paths = ["cpuUsPerEvent", "diskBytesPerEvent", "grownMiB"].map((cost) => `${shape}.${cost}`);
+  return [label, "% µs of CPU time and %2 B of pages for each event; the memory grows by %3 MiB", ...paths];
+}
+
+/**
  * The sections of the page. Each section has one table for each of its benchmarks.
  * @type {Record<string, Record<string, Table>>}
  */
@@ -66,6 +75,15 @@ export const SECTIONS = {
         ["Kafka's consumer at the Kafka port, with keys", "% events/s, with %2 times the node's CPU time of `read`", "perSecond.Kafka port, consume with keys", "port.port-fetch.cpu"],
         ["the same consumer at Kafka", "% events/s", "perSecond.Kafka, consume with keys"],
         ["Kafka's producer at the Kafka port, one event at a time", "% events/s, %2 times the rate of a Java program over HTTP", "perSecond.Kafka port, wait for each record", "port.port-one.rate"],
+      ],
+    },
+    ledger: {
+      title: "The Kafka port's ledger",
+      setup: "The ledger numbers 10.5 million events of 200 bytes from memory, and writes its pages to the disk. The growth of the memory counts from the first million events, and leaves out the cache of pages.",
+      rows: [
+        ledgerRow("one event in each batch, as from one append every 3 s for a year", "single"),
+        ledgerRow("600 events in each batch, in one partition", "bulk"),
+        ledgerRow("12 keys in each batch, in 64 partitions", "keyed"),
       ],
     },
     topics: {
@@ -110,7 +128,7 @@ export const SECTIONS = {
     },
     memory: {
       title: "A keeper's memory",
-      setup: "Each row shows this version and then the last release. For the compaction, a writer gives 100,000 keys three values each, and then pushes this backlog to a new keeper. For the topics, five writers append one event to each of 2,000 topics. The memory of a topic is the growth of the keeper's process since its start, divided by its topics.",
+      setup: "Each row shows this version and then version 0.5.0. For the compaction, a writer gives 100,000 keys three values each, and then pushes this backlog to a new keeper. For the topics, five writers append one event to each of 2,000 topics. The memory of a topic is the growth of the keeper's process since its start, divided by its topics.",
       rows: [
         ["peak resident memory while compacting keys that were written in bulk", "% MB; %2 MB", "this.bulk.peakMB", "beside.bulk.peakMB"],
         ["the same with one batch for each value", "% MB; %2 MB", "this.single.peakMB", "beside.single.peakMB"],
@@ -365,6 +383,7 @@ export const SECTIONS = {
     },
     nodes: {
       title: "Many nodes in a few processes",
+      setup: "The nodes share four processes, and all join through one seed node. One of these processes is then killed.",
       rows: [
         ["time until the nodes form one mesh", "%2 ms for #1 nodes", "nodes", "convergedMs"],
         ["memory of each additional node in a process", "% MB", "furtherNodeMB"],
@@ -382,8 +401,17 @@ export const SECTIONS = {
     },
     strangers: {
       title: "Unknown peers",
+      setup: "The measured process runs only a node's transport. The peers connect and leave one after another, each with a new key.",
       rows: [
-        ["memory (RSS) of a node while thousands of unknown peers connect and leave", "% MB after half of the peers, %2 MB after all", "rssHalfwayMB", "rssAfterMB"],
+        ["memory (RSS) while unknown peers connect and leave", "% MB after half of the peers, %2 MB after all #3", "rssHalfwayMB", "rssAfterMB", "strangers"],
+      ],
+    },
+    entrances: {
+      title: "Floods",
+      setup: "One user floods each route and operation of a node with its most costly inputs. The node has a memory budget of 512 MiB. [Testing](../internals/testing.md#every-entrance) describes the floods and their limits.",
+      rows: [
+        ["longest turn of the event loop, without garbage collections", "% ms of CPU time, in #2 kinds of floods", "longestTurnMs", "rows"],
+        ["largest growth of the heap and the buffers", "% MiB", "mostGrowthMiB"],
       ],
     },
     backbone: {

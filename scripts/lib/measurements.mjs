@@ -23,12 +23,20 @@ const VERSIONS = [
  */
 export function measurementsPage({ node, machine, measured }, networks) {
   const memoryGb = Math.round(machine.ramBytes / 2 ** 30);
+  const runs = Object.values(measured);
+  const origin =
+    new Set(runs.map(({ commit, cpu }) => `${commit} ${cpu}`)).size === 1
+      ? "They all ran [on the same version and processor](#repeat)."
+      : "They ran [on different days, versions and processors](#repeat), so compare figures only within one table.";
+  const minutes = runs.reduce((sum, { seconds }) => sum + seconds, 0) / 60;
+  // The sum is not a number if a saved result lacks its duration.
+  const duration = Number.isNaN(minutes) ? "" : `, which took ${twoDigits(minutes)} minutes`;
   return [
     "# Measurements",
     "",
     "This page shows how fast meshwork is, what it costs, and which [goals it misses](#missed). [Soak](../internals/soak.md) has the results of long runs with faults.",
     "",
-    `The benchmarks ran with Node ${node.slice(1)} on ${machine.cores} cores with ${memoryGb} GB of memory (${machine.system.split("-")[0]}). They ran [on different days, versions and processors](#repeat), so compare figures only within one table. Measured values are rounded to two digits.`,
+    `The benchmarks ran with Node ${node.slice(1)} on ${machine.cores} cores with ${memoryGb} GB of memory (${machine.system.split("-")[0]}). ${origin} Measured values are rounded to two digits.`,
     "",
     "- **p50** is the median, and **p99** is the value that 99 of 100 samples stay below.",
     "- **Core** is the unit of CPU load: 0.01 core is 1 % of one processor core.",
@@ -46,12 +54,12 @@ export function measurementsPage({ node, machine, measured }, networks) {
     "",
     ...comparisonLines(measured),
     "",
-    readFileSync(OTHER_FIGURES, "utf8"),
+    ...otherLines(measured),
     "## Missed",
     ...missedLines(measured),
     "",
     "## Repeat",
-    "`npm run bench -- all --out docs/reference/measurements.json` repeats all benchmarks. They take about 40 minutes, not counting `entrances`. To repeat one benchmark, give its name instead of `all`. Run nothing else on the machine meanwhile. Afterwards, `node scripts/generate-docs.mjs` writes this page.",
+    `\`npm run bench -- all --out docs/reference/measurements.json\` repeats all benchmarks${duration}. To repeat one benchmark, give its name instead of \`all\`. Run nothing else on the machine meanwhile. Afterwards, \`node scripts/generate-docs.mjs\` writes this page.`,
     "",
     ...sourceLines(measured, machine.cpu),
     "",
@@ -81,20 +89,30 @@ function tableLines(name, { title, setup, rows, details }, figures) {
   ];
 }
 
+/** Leaves out a row whose conditions begin with the command of a benchmark, if that benchmark has its own table. */
+function otherLines(measured) {
+  const hasTable = (line) => /\| `npm run bench -- ([\w-]+)`/.exec(line)?.[1] in measured;
+  const lines = readFileSync(OTHER_FIGURES, "utf8").split("\n");
+  return lines.filter((line) => !hasTable(line));
+}
+
 /**
  * Describes, for each benchmark, how the other systems in the comparison are configured. A description may be a
- * function of the benchmark's figures.
+ * function of the versions of these systems. What holds for only one run belongs in the field `remark` of its saved
+ * result, so that the next run removes it.
  */
 const COMPARISONS = {
   outage: OUTAGE_METHOD,
   wire: "`mosquitto_pub` uses TLS, QoS 1 and a keep-alive of 60 s, and may have 2,000 messages in flight. All devices run once and at the same time, each behind a NAT of its own. A month is extrapolated from a few minutes on an open connection, so it leaves out reconnections and what a leaf does hourly or daily.",
   kafka: kafkaMethod,
-  topics:
-    "JetStream has `sync_interval: always`. For 64 concurrent events, its figure is the best of three methods: single messages, and atomic batches of 32 or of 64 messages. A batch needs only one sync. Redis has `appendfsync always`; its rates are in [measurements.json](measurements.json). One round warms up all programs.",
+  topics: ({ Redis }) =>
+    `JetStream has \`sync_interval: always\`. For 64 concurrent events, its figure is the best of three methods: single messages, and atomic batches of 32 or of 64 messages. A batch needs only one sync.${Redis ? " Redis has `appendfsync always`; its rates are in [measurements.json](measurements.json)." : ""} One round warms up all programs.`,
   clients:
     "JetStream has `sync_interval: always`, and each Python program keeps one connection. Unmeasured rounds warm up all programs.",
   mqtt: "Mosquitto stores nothing, and has `set_tcp_nodelay`. One round warms up both brokers.",
-  sink: "In this run, the sink used TLS and committed every 20,000 rows, while `COPY` committed once. Both rates vary widely on this machine: other runs gave 30,000 to 66,000 rows a second for the sink, and 62,000 to 149,000 for `COPY`.",
+  nats: "The server has its default settings. The keeper, the copying node and the server each have their own process.",
+  parquet: "The keeper and the sink each have their own process. Like the sink, `COPY` writes one folder for each day.",
+  sink: "The sink commits up to 20,000 rows at a time, while `COPY` commits once. PostgreSQL syncs each commit.",
   transport:
     "js-libp2p uses TCP, Noise and yamux with their defaults, and `node:tls` comes from the same version of Node. Twenty seconds of requests warm up each program.",
 };
@@ -102,7 +120,10 @@ const COMPARISONS = {
 function comparisonLines(measured) {
   const compared = Object.entries(COMPARISONS).filter(([name]) => measured[name]?.peers !== undefined);
   const versionsOf = (name) => Object.entries(measured[name].peers).map((peer) => peer.join(" "));
-  const methodOf = (name, method) => (typeof method === "string" ? method : method(measured[name].figures));
+  const methodOf = (name, method) => {
+    const { peers, remark } = measured[name];
+    return `${typeof method === "string" ? method : method(peers)}${remark ? ` ${remark}` : ""}`;
+  };
   return [
     "## Comparisons",
     "The programs of a comparison take turns on one machine and share its disk. Each figure is the median of the rounds. Some ratios are medians of each round's ratio, so they can differ from the quotient of two figures. A writer of meshwork stores an event in its own process, while the clients of the other programs send it to a server. In the benchmarks with a keeper, meshwork also sends the event over the network, and so stores it twice.",
