@@ -422,6 +422,20 @@ test("each page of the list fits into a reply, however many topics are declared"
     expect([sites.length, types.length]).toEqual([502, 151]);
   }));
 
+test("a site's allowance counts as set, although a keeper of an earlier version does not say so", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = await started(mesh, "till", "van");
+    const { sites } = office.events;
+    for (const type of ["office", "van"]) await sites.label((await siteOf(office, type)).id, type);
+    await sites.expectType("till", { withinMs: 14 * HOUR });
+    await sites.expectType("van", { withinMs: "never" });
+    const request = till.network.request.bind(till.network);
+    till.network.request = async (...call) =>
+      Buffer.from(`${Buffer.from(await request(...call))}`.replaceAll('"isExpectSet":true,', ""));
+    const isSet = async (type: string) => (await siteOf(till, type)).isExpectSet;
+    expect([await isSet("office"), await isSet("till"), await isSet("van")]).toEqual([undefined, true, true]);
+  }));
+
 test("a change costs its user what it adds, and one user's types do not block those of another", () =>
   VirtualMesh.test(async (mesh) => {
     const [office, till] = await started(mesh, "till");
