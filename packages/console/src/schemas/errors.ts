@@ -211,7 +211,7 @@ export const CONSOLE_ERRORS = {
   MESH_E_NOT_OPERATOR: {
     status: 409,
     what: "only an operator of a closed mesh may change a site, and the console's node is not an operator",
-    hint: "give the console the authority's file in MESH_AUTHORITY, or a pass from `mesh admit --type console`. In an open mesh, run `mesh client` on the site's machine",
+    hint: "give the console the authority's file in MESH_AUTHORITY, or a pass from `mesh admit ID --type console`. In an open mesh, run `mesh client` on the site's machine",
   },
   MESH_E_NO_ISSUER: {
     status: 409,
