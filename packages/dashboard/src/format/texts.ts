@@ -222,3 +222,9 @@ export function localTime(atMs: number): string {
   const zoneMs = new Date(atMs).getTimezoneOffset() * 60_000;
   return new Date(atMs - zoneMs).toISOString().slice(0, 19);
 }
+
+/** Says how many of a topic's writers have delivered all their events. */
+export function deliveredText(complete: number, writers: number): string {
+  if (writers === 1) return `The only writer has ${complete === 1 ? "" : "not "}delivered everything`;
+  return `${countText(complete)} of ${countedText(writers, "writer")} ${complete === 1 ? "has" : "have"} delivered everything`;
+}

@@ -1,6 +1,7 @@
 import type { MeshFlow, Overview, TopicPulse } from "@meshwork/console/api-types";
 import { expect, test } from "vitest";
-import { completeTotalOf, deliveredText, notCountedText, offlineSitesOf, uncountedText } from "./completeness-words.js";
+import { deliveredText } from "../format/texts.js";
+import { completeTotalOf, notCountedText, offlineSitesOf, uncountedText } from "./completeness-words.js";
 
 const at = (day: number, hour: number) => new Date(2026, 0, day, hour).getTime();
 const PARIS = { name: "shop.till.053f94", label: "Paris", reason: "silent", lastContactMs: 0, events: null };

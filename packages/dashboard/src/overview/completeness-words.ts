@@ -1,6 +1,6 @@
 /** Pure functions that put into words the result of a completeness check, and what the overview does not count. */
 import type { Overview, TopicPulse } from "@meshwork/console/api-types";
-import { countedText, countText, dayStartMs, shortName, UNKNOWN, untilText } from "../format/texts.js";
+import { countedText, dayStartMs, shortName, UNKNOWN, untilText } from "../format/texts.js";
 import type { Tone, Total } from "../parts/page.js";
 
 type Completeness = NonNullable<TopicPulse["completeness"]>;
@@ -110,10 +110,4 @@ export function offlineSitesOf(meshes: Overview["meshes"]): Completeness["notCou
     count: meshes.reduce((sum, { listed, online }) => sum + listed - online, 0),
     sites: meshes.flatMap(({ sites, keepers }) => [...sites, ...keepers]).filter(({ state }) => state !== "present"),
   };
-}
-
-/** Says how many of a topic's writers have delivered all their events. */
-export function deliveredText(complete: number, writers: number): string {
-  if (writers === 1) return `The only writer has ${complete === 1 ? "" : "not "}delivered everything`;
-  return `${countText(complete)} of ${countedText(writers, "writer")} ${complete === 1 ? "has" : "have"} delivered everything`;
 }
