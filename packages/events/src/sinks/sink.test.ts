@@ -147,6 +147,21 @@ test("a spare sends no batches, and takes over when the other sink dies", () =>
     await mesh.until(() => target.content.ids.length === 21, 11_000);
   }));
 
+test("a spare lags hardly more than the sink that waits minutes for fuller batches", () =>
+  inShop(async (mesh, office, target) => {
+    const sinks = [200_000, 240_000].map((lingerMs, at) =>
+      startSink(mesh, target, `sink${at}`, { limits: { lingerMs } }),
+    );
+    await mesh.until(() => sinks.every(({ kinds }) => kinds().includes("caught-up")));
+    let mostMs = 0;
+    for (const n of numbers(50)) {
+      await mesh.sleep(20_000).then(() => office.append("sales", n));
+      for (const { behindMs } of await readersAt(office)) mostMs = Math.max(mostMs, behindMs);
+    }
+    expect(sinks[1]!.kinds().at(-1)).toBe("spare");
+    expect(mostMs).toBeLessThan(240_000);
+  }));
+
 test("while the database is down, the keeper sees the lag and the sink holds few events", () =>
   inShop(async (mesh, office, target) => {
     await office.append("sales", 0);

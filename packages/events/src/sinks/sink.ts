@@ -272,13 +272,20 @@ export class Sink {
     return this.#readAhead;
   }
 
+  /**
+   * Takes over if the other sink leaves events waiting for too long. That wait can last minutes, so the spare looks at
+   * the target meanwhile. Otherwise it would report events as waiting long after the other sink has stored them.
+   */
   async #standBy(readAhead: ReadAhead): Promise<void> {
     await readAhead.until(() => readAhead.size > 0, CHECK_MS);
     if (readAhead.size === 0) return;
-    await readAhead.until(() => false, CHECK_MS + this.#lingerMs);
-    if (readAhead.ended !== undefined) return;
-    const { position } = await this.#ask();
-    if (position === this.#expected!.position) this.#setSpare(false);
+    const patienceMs = CHECK_MS + this.#lingerMs;
+    const looks = Math.floor(patienceMs / CHECK_MS);
+    for (let look = 0; look < looks; look++) {
+      await readAhead.until(() => false, patienceMs / looks);
+      if (readAhead.ended !== undefined || (await this.#ask()).position !== this.#expected!.position) return;
+    }
+    this.#setSpare(false);
   }
 
   /**
