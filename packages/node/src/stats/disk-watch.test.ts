@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { NodeFolder } from "@meshwork/log";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { DiskWatch } from "./disk-watch.js";
 
@@ -40,6 +41,20 @@ test("after a failed write, nothing is free until the disk takes something again
   }
   renameSync(`${directory}-away`, directory);
   await vi.waitFor(() => expect(freeLater()).toBeGreaterThan(0));
+  await vi.waitFor(() => expect(readdirSync(directory)).toEqual([]));
+  rmSync(directory, { recursive: true });
+});
+
+test("after a failed write, the figures from before it never come back", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "meshwork-disk-"));
+  const space = vi.spyOn(NodeFolder.prototype, "space").mockResolvedValue({ freeBytes: 9e9, sizeBytes: 1e10 });
+  vi.spyOn(performance, "now").mockReturnValue(0);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const disk = new DiskWatch(directory);
+  await vi.waitFor(() => expect(disk.read()?.freeBytes).toBe(9e9));
+  space.mockResolvedValue({ freeBytes: 2e6, sizeBytes: 1e10 });
+  disk.failed();
+  expect(await vi.waitUntil(() => disk.read()?.freeBytes)).toBe(2e6);
   await vi.waitFor(() => expect(readdirSync(directory)).toEqual([]));
   rmSync(directory, { recursive: true });
 });

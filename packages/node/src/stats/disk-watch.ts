@@ -57,6 +57,8 @@ export class DiskWatch {
     const path = join(this.#directory, `trial-${process.pid}`);
     try {
       await writeFile(path, Buffer.alloc(TRIAL_BYTES), { mode: 0o600 });
+      // The cached figures may be from before the disk filled up.
+      await this.look();
       this.#hasFailed = false;
     } catch {
       // The test write has failed, so the free space is still reported as 0. A later call of `read` repeats the test.
