@@ -46,7 +46,8 @@ const WORK = {
     for (let i = 0; i < half; i++) {
       const [sender, receiver] = [clients[i], clients[half + i]];
       const datagram = Buffer.concat([Uint8Array.of(SEND), receiver.id, Buffer.alloc(DATAGRAM_BYTES)]);
-      const confirmation = Buffer.concat([Uint8Array.of(SEND), sender.id, Uint8Array.of(1)]);
+      // The first byte after the id is the ECN field, and the relay forwards no datagram without content.
+      const confirmation = Buffer.concat([Uint8Array.of(SEND), sender.id, Uint8Array.of(0, 1)]);
       const sendWindow = () => {
         // Send all `WINDOW` datagrams in one system call. Otherwise the clients would be the bottleneck, and not the
         // relay that is being measured.
