@@ -1,4 +1,4 @@
-/** Tests the warning of a keeper that takes over an archive whose end nobody can confirm. */
+/** Tests the warning of a keeper that cannot tell whether it has found the whole archive. */
 import { expect, test } from "vitest";
 import { VirtualMesh } from "../testing/virtual-mesh.js";
 import type { VirtualNode } from "../testing/virtual-node.js";
@@ -20,7 +20,7 @@ test("a keeper with an empty disk says where the archive ends, unless the last u
     const restarted = mesh.start("second");
     await mesh.sleep(20_000);
     await restarted.close();
-    expect([office, second, restarted].flatMap(warningsOf)).toEqual([]);
+    expect([second, restarted].flatMap(warningsOf)).toEqual([]);
 
     // The copy of the bucket still lacks the last object.
     const last = mesh.bucket.namesIn("shop/sales").findLast((name) => name.startsWith("0000000003"));
@@ -29,4 +29,22 @@ test("a keeper with an empty disk says where the archive ends, unless the last u
     await mesh.sleep(20_000);
     await successor.close();
     expect(warningsOf(successor)).toEqual([expect.stringMatching(/shop\/sales.* with object 2, after 2 events/)]);
+  }));
+
+test("a keeper with an empty disk says that it begins a new archive, as it does at a wrong address", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEPER);
+    await office.append("sales", "tea");
+    await mesh.sleep(5_000);
+    await office.close();
+    const restarted = mesh.start("office");
+    await mesh.sleep(20_000);
+    await restarted.close();
+    expect(warningsOf(restarted)).toEqual([]);
+
+    mesh.bucket.objects.clear();
+    const successor = mesh.start("successor", KEEPER);
+    await mesh.sleep(1_000);
+    for (const keeper of [office, successor])
+      expect(warningsOf(keeper)).toEqual([expect.stringMatching(/begins a new archive of shop\/sales/)]);
   }));

@@ -1,7 +1,8 @@
 /**
  * Warns when a keeper with an empty disk takes over an archive whose end nobody can confirm. No object refers to the
  * newest objects, so an unfinished copy of a bucket looks like a whole archive. The keeper that has uploaded the last
- * object knows where the archive ends, so no warning is needed while that keeper runs.
+ * object knows where the archive ends, so no warning is needed while that keeper runs. A folder without any object
+ * always gets a warning, because a wrong address or an empty mount point looks like a new archive.
  *
  * An `Archive` owns one instance, which has at most one timer.
  */
@@ -25,9 +26,16 @@ export class Inheritance {
 
   /** Call this with each view of the bucket. Only the first view counts. */
   onLooked(view: View): void {
-    if (this.#isNew && view.objects.length > 0 && !this.#hasUploader(view))
-      this.#pending = { view, cancel: this.#context.host.clock.inBackground(FIND_KEEPERS_MS, () => this.decide()) };
+    if (!this.#isNew) return;
     this.#isNew = false;
+    const { host, key, bucket } = this.#context;
+    if (view.objects.length === 0)
+      this.#warn(
+        "an archive is empty",
+        `this keeper begins a new archive of ${key} in ${bucket.url}; that is right for a new topic, but if the topic has an archive already, stop the keeper, and check the archive's address and that its disk is mounted`,
+      );
+    else if (!this.#hasUploader(view))
+      this.#pending = { view, cancel: host.clock.inBackground(FIND_KEEPERS_MS, () => this.decide()) };
   }
 
   #hasUploader({ keeper }: View): boolean {
@@ -42,11 +50,17 @@ export class Inheritance {
     this.#isNew = false;
     pending?.cancel();
     if (pending === undefined || this.#hasUploader(pending.view)) return;
-    const { host, key, bucket } = this.#context;
+    const { key, bucket } = this.#context;
     const { objects, uploaded } = pending.view;
     const events = `${uploaded.count} ${uploaded.count === 1 ? "event" : "events"}`;
     const why = `this keeper has begun with an empty disk, and assumes that the archive of ${key} in ${bucket.url} ends with object ${objects.at(-1)!.number}, after ${events}; if the archive is still being copied, stop the keeper until the copy is finished`;
-    const error = new MeshError("MESH_E_ARCHIVE", why, { summary: "the end of an archive is not confirmed" });
-    host.report({ kind: "unconfirmed-archive", error });
+    this.#warn("the end of an archive is not confirmed", why);
+  }
+
+  #warn(summary: string, why: string): void {
+    this.#context.host.report({
+      kind: "unconfirmed-archive",
+      error: new MeshError("MESH_E_ARCHIVE", why, { summary }),
+    });
   }
 }
