@@ -44,6 +44,7 @@ const LONG = [
   "outage",
   "overview",
   "parquet",
+  "parts",
   "relay",
   "sink",
   "sites",

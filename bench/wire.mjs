@@ -84,6 +84,8 @@ async function prepare(stage, mosquitto) {
   const behindNats = {
     member: (uplink) => idleMember(stage, uplink),
     leafIdle: (uplink) => steadyLeaf(stage, uplink),
+    leafWithoutNative: (uplink) => steadyLeaf(stage, uplink, { env: { MESH_IROH_BINDING: "npm" } }),
+    leafRelayed: (uplink) => steadyLeaf(stage, uplink, { isRelayed: true }),
     leafReadings: (uplink) => steadyLeaf(stage, uplink, READINGS),
     leafGathered: (uplink) => steadyLeaf(stage, uplink, { ...READINGS, sendEveryMs: 60_000 }),
     leafBacklog: (uplink) => leafBacklog(stage, uplink),

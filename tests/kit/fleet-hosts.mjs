@@ -20,8 +20,9 @@ const MIN_TMPFS_BYTES = 2e9;
 /**
  * @param {import("./node-hosts.mjs").Hosts} hosts
  * @param {string} [namespace]
+ * @param {Record<string, string>} [env]
  */
-export const spawnFleetHost = (hosts, namespace) => hosts.spawn({}, namespace, PROGRAM);
+export const spawnFleetHost = (hosts, namespace, env = {}) => hosts.spawn(env, namespace, PROGRAM);
 
 /** Creates a closed mesh, and returns the options of its first node. */
 export function newFleet() {

@@ -4,16 +4,17 @@
  */
 import { homeOf, memoryDirectory, newFleet, spawnFleetHost } from "../../../tests/kit/fleet-hosts.mjs";
 import { eventually, sleep } from "../../../tests/kit/wait.mjs";
+import { blockUdp, RELAY_PORT } from "../../../tests/networks/lab-mesh.mjs";
 
 const OTHER_MEMBERS = 4;
 const BACKLOG_LIMIT_MS = 300_000;
 
 /**
  * Measures the traffic of a leaf that has a table open. If `everyMs` is set, the leaf also appends an event at that
- * interval.
+ * interval. The other options are those of `startFleet`.
  */
-export async function steadyLeaf(stage, uplink, { everyMs = 0, sendEveryMs = 0 } = {}) {
-  const { keeper, leaf, arrived } = await startFleet(stage, uplink, { sendEveryMs });
+export async function steadyLeaf(stage, uplink, { everyMs = 0, sendEveryMs = 0, ...more } = {}) {
+  const { keeper, leaf, arrived } = await startFleet(stage, uplink, { sendEveryMs, ...more });
   const changeTable = async (key) => {
     await keeper.call("set", { key });
     await eventually("the leaf's table follows a change", () => leaf.call("has", { key }));
@@ -62,16 +63,22 @@ export async function idleMember({ hosts, cloud, settleMs, seconds }, uplink) {
 
 /**
  * Starts a leaf and two keepers. A leaf should talk only to its home, and any traffic to the second keeper would show
- * up in the measurement.
+ * up in the measurement. `env` has the leaf's variables. With `isRelayed`, the leaf's router blocks UDP, and the first
+ * keeper serves a relay.
  */
-async function startFleet({ hosts, cloud }, { box }, more) {
+async function startFleet({ hosts, cloud }, { box }, { env, isRelayed = false, ...more }) {
+  if (isRelayed) blockUdp(box.router);
   const office = await spawnFleetHost(hosts, cloud.namespace);
   const keeping = { type: "office", keep: ["readings", "settings"], bind: `${cloud.address}:0`, sharedProcess: true };
-  const first = await office.start({ ...keeping, ...newFleet() });
+  const first = await office.start({
+    ...keeping,
+    ...newFleet(),
+    ...(isRelayed && { relay: `${cloud.address}:${RELAY_PORT}` }),
+  });
   const second = await office.start({ ...keeping, ticket: await first.invite({ type: "office" }) });
   const ticket = await first.invite({ type: "truck" });
   const options = { ticket, type: "truck", leaf: true, bind: `${box.address}:0`, dataDir: memoryDirectory(), ...more };
-  const leaf = await (await spawnFleetHost(hosts, box.namespace)).start(options);
+  const leaf = await (await spawnFleetHost(hosts, box.namespace, env)).start(options);
   const keeper = (await homeOf(leaf)) === first.name ? first : second;
   await keeper.call("countReadings");
   return { keeper, leaf, options, arrived: async () => (await keeper.call("counts"))[leaf.id] ?? 0 };
