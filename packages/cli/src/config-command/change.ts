@@ -6,7 +6,7 @@ import { existsSync, readFileSync, realpathSync, rmSync, statSync } from "node:f
 import { dirname } from "node:path";
 import { attempt, listItems, readQuantity } from "@meshwork/base";
 import { createFile, replaceFile } from "@meshwork/log";
-import { makeDirectory } from "@meshwork/node";
+import { makeDirectory, readEnvironment } from "@meshwork/node";
 import { isRunning } from "@meshwork/telemetry/process";
 import { namesOf } from "../authority/rule-sentences.js";
 import { orCannotWrite } from "../init/new-file.js";
@@ -119,7 +119,10 @@ async function valuesOf(
 function changedList(verb: "add" | "remove", variable: string, value: string, old: Values): string | undefined {
   if (!isList(variable)) throw undecided(`${variable} is not a list`, "use `mesh config set` or `mesh config unset`");
   const [items, given] = [listItems(old[variable]), listItems(value)];
-  const missing = verb === "remove" ? given.find((item) => !items.includes(item)) : undefined;
+  // Items are compared as the node reads them, because `mesh init` writes `--keep sales=10GB` as `sales=10gb`.
+  const asRead = (item: string) => readEnvironment({ [variable]: item })[variable];
+  const isIn = (list: string[], item: string) => list.some((other) => asRead(other) === asRead(item));
+  const missing = verb === "remove" ? given.find((item) => !isIn(items, item)) : undefined;
   if (missing !== undefined)
     throw undecided(
       `${variable} does not contain ${isSecret(variable, missing) ? "this item" : missing}`,
@@ -128,7 +131,7 @@ function changedList(verb: "add" | "remove", variable: string, value: string, ol
   // Only a topic's last limit of each kind counts, so a new limit replaces the earlier ones.
   const limits = variable === "MESH_KEEP" ? given.flatMap((item) => kindOfLimit(item) ?? []) : [];
   const kept = items.filter((item) => given.includes(item) || !limits.includes(kindOfLimit(item) ?? ""));
-  const changed = verb === "add" ? [...new Set([...kept, ...given])] : items.filter((item) => !given.includes(item));
+  const changed = verb === "add" ? [...new Set([...kept, ...given])] : items.filter((item) => !isIn(given, item));
   return changed.length === 0 ? undefined : changed.join();
 }
 

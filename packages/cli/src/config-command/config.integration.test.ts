@@ -136,6 +136,12 @@ test("a limit that is added replaces the topic's limit of the same kind", async 
   expect(read()).toBe(`${NAMES}MESH_KEEP=sales=60d,sales=50GB,orders=7d\n`);
 });
 
+test("remove finds an item that `mesh init` has written in lower case", async () => {
+  write(`${NAMES}MESH_KEEP=*,sales=10gb\nMESH_FOLLOW=prices,menu\n`);
+  expect((await config("remove keep=sales=10GB follow=Menu")).exitCode).toBe(0);
+  expect(read()).toBe(`${NAMES}MESH_KEEP=*\nMESH_FOLLOW=prices\n`);
+});
+
 test("add and remove begin with the list that the node remembers from its last start", async () => {
   const settings = `${NAMES}MESH_DATA_DIR=data\n`;
   write(
