@@ -3,7 +3,7 @@
  * time that a node needs to stop.
  */
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, matchesGlob } from "node:path";
 import { CLOSE_MS, DRAIN_MS, STOP_GRACE_MS } from "@meshwork/node";
 import { expect, test } from "vitest";
 
@@ -18,6 +18,14 @@ const CONSOLE_MS = 1_000;
  * https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/#pod-termination
  */
 const KUBERNETES_DEFAULT_S = 30;
+
+test("the image's build gets the prebuilt native library, but not the keys of the manual's examples", () => {
+  const patterns = read(".dockerignore").match(/^[^#\n].*/gm) ?? [];
+  const isIgnored = (path: string) => patterns.some((glob) => matchesGlob(path, `{${glob},${glob}/**}`));
+  expect(isIgnored("packages/iroh-native/prebuilt/linux-x64-gnu.node")).toBe(false);
+  for (const path of ["mesh1.key", "seed.key", ".env", "packages/iroh-native/dist/linux-x64-gnu.node"])
+    expect([path, isIgnored(path)]).toEqual([path, true]);
+});
 
 // https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
 test("each pod keeps to the restricted standard", () => {
