@@ -1,10 +1,14 @@
 /** Tests `mesh init` on loopback, without systemd services (docs/how-to/close-a-mesh.md). */
 
 import { execFile } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, connect } from "node:net";
 import { join } from "node:path";
+import { createServer } from "node:tls";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
+import { freePort } from "../kit/free-port.mjs";
 import { MESH_BIN } from "../kit/mesh-command.mjs";
 import { runningCommand } from "../kit/running-command.mjs";
 import { emptyMachine, freeUdpAddress, startShop } from "../kit/shop.mjs";
@@ -135,6 +139,31 @@ test("a till waits for an office that is away, and needs its ticket only once", 
   rmSync(join(till.cwd, "mesh.env"));
   await till.run(...args);
   expect(await till.run("node", "--check")).toContain("Berlin, till #2");
+});
+
+test("a till without UDP redeems its ticket through a relay with a private certificate", async () => {
+  const pem = (name: string) => readFileSync(join(import.meta.dirname, "../native", name));
+  const port = await freePort();
+  const proxy = createServer({ key: pem("relay.pem"), cert: pem("relay.pem") }, (outer) => {
+    const inner = connect(port, "127.0.0.1");
+    for (const socket of [outer, inner]) socket.on("error", () => {});
+    outer.pipe(inner).pipe(outer);
+  });
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void proxy.close());
+  const [office, till] = [emptyMachine(), emptyMachine()];
+  for (const machine of [office, till]) write(machine, "ca.pem", pem("authority.pem"));
+  const trust = ["--relay-ca-file", "ca.pem"];
+  const url = `https://localhost:${(proxy.address() as AddressInfo).port}`;
+  // Nothing answers at the advertised address, as if the till's network blocked UDP.
+  const addresses = ["--bind", await freeUdpAddress(), "--advertise", await freeUdpAddress()];
+  await office.run("init", MESH, ...addresses, "--relay", `127.0.0.1:${port}`, "--relay-url", url, ...trust);
+  const node = await office.start("node");
+  onTestFinished(() => node.stop());
+  write(till, "ticket.txt", await office.run("invite", "--type", "till"));
+  // A node that listens only on loopback uses no relay.
+  await till.run("init", "--ticket-file", "ticket.txt", "--bind", "0.0.0.0:0", ...trust);
+  expect(read(till, "mesh.env")).toContain("MESH_RELAY_CA_FILE=ca.pem");
 });
 
 test("files that exist are never replaced", async () => {

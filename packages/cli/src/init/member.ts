@@ -4,11 +4,12 @@
  */
 import { realpathSync } from "node:fs";
 import { defined, MeshError } from "@meshwork/base";
-import { readMembership, Verifier } from "@meshwork/node";
+import { readMembership, relayCertificates, Verifier } from "@meshwork/node";
 import { isRedeemed, REMOVED_NODE, readStoredRules, replacePass, resolveOptions } from "@meshwork/node/parts";
 import { Admission, DEFAULT_MQTT_TOPIC, parseTicket, type Rule, rightsRuleFor } from "@meshwork/protocol";
 import type { Values } from "../settings/flags.js";
 import { saysLeaf, wasLeaf } from "../settings/last-start.js";
+import { withAbsolutePaths } from "../settings/settings.js";
 import { ReportedError, undecided } from "../terminal/failure.js";
 import { admitNode } from "./admit-node.js";
 import { allAnd, keepsAll } from "./first-rules.js";
@@ -33,9 +34,14 @@ export async function initMember(site: Site, text: string, values: Values): Prom
       "run `mesh config set MESH_LEAF 1`",
     );
   const leaf = earlier === undefined ? saysLeaf(values) || wasLeaf(dataDir) : saysLeaf(earlier);
+  const caFile = values.MESH_RELAY_CA_FILE ?? earlier?.MESH_RELAY_CA_FILE ?? "";
   const given = defined({
     bind: values.MESH_BIND_ADDR ?? earlier?.MESH_BIND_ADDR,
     secretKeyFile: earlier?.MESH_SECRET_KEY_FILE,
+    // Where the network blocks UDP, the ticket can be redeemed only through the relay.
+    relayCertificates: relayCertificates({
+      MESH_RELAY_CA_FILE: withAbsolutePaths("MESH_RELAY_CA_FILE", caFile, site.cwd),
+    }),
   });
   const options = { mesh, type, dataDir, ticket: text, leaf, ...given };
   try {

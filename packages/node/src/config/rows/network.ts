@@ -65,6 +65,9 @@ export const NETWORK = {
     about:
       "Your own CA certificates as PEM strings, which the node trusts for relays and pkarr servers. This needs the native library.",
     isFile: true,
+    flag: "--relay-ca-file <path>",
+    help: "file with your own CA certificates, which the node trusts for relays",
+    helpOrder: 345,
   },
   compress: {
     type: '"auto" | "on" | "off"',
