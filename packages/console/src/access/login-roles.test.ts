@@ -30,6 +30,11 @@ test.each([
   [{ groups: ["OPS", { ops: true }] }, "MESH_E_NO_ROLE"],
 ])("the claims %j give %s", (claims, role) => expect(roleOf(claims)).toBe(role));
 
+test("a refusal names a group once, although the ID token and the UserInfo endpoint both have it", () => {
+  const claims = { sub: "1", groups: ["/ops"] };
+  expect(() => personOf([claims, claims], ROLES)).toThrow("groups: /ops)");
+});
+
 test("groups may be in a nested claim, or in a claim whose name has dots", () => {
   expect(roleOf({ realm_access: { roles: ["ops"] } }, "realm_access.roles")).toBe("operator");
   expect(roleOf({ "https://example.org/groups": ["ops"] }, "https://example.org/groups")).toBe("operator");

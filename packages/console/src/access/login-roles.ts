@@ -31,7 +31,7 @@ export function personOf(sources: readonly [Claims, ...Claims[]], roles: LoginRo
   // Amazon Cognito sends the string "true".
   const [email] = strings(sources.filter((each) => `${each.email_verified}` === "true").map(({ email }) => email));
   const address = email === undefined ? undefined : lowerAscii(email);
-  const groups = strings(sources.flatMap((each) => claimAt(each, roles.groupsClaim ?? "groups")));
+  const groups = [...new Set(strings(sources.flatMap((each) => claimAt(each, roles.groupsClaim ?? "groups"))))];
   const entries = new Set([`sub:${subject}`, ...groups.map((group) => `group:${group}`)]);
   const matches = (entry: string): boolean =>
     /^(group|sub):/.test(entry)
