@@ -184,6 +184,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
         `printf 'MESH1_SEED=%s@mesh1-seed:4711\\nMESH2_SEED=%s@mesh2-seed:4711\\n' "$id1" "$id2" > .env`,
         "docker compose up -d --scale mesh1-compute=3",
         "docker compose exec console cat .mesh/console.json",
+        'id=$(docker run --rm -u "$(id -u)" -v "$PWD:/keys" --entrypoint mesh meshwork:0.6.0 key new /keys/seed.key)',
       ],
       [
         "needs Kubernetes",
