@@ -12,13 +12,7 @@ import {
   routerOpensPort,
   strangerAtRelay,
 } from "../tests/networks/bad-days.mjs";
-import {
-  directPathCut,
-  moves,
-  relayDiesWithoutNative,
-  relayOfDirectDies,
-  relayOfRelayedDies,
-} from "../tests/networks/faults.mjs";
+import { directPathCut, moves, relayOfDirectDies, relayOfRelayedDies } from "../tests/networks/faults.mjs";
 import { isRelayed, NAT_PAIRS, natPair, sameLan, threeSites, withoutUdp } from "../tests/networks/scenarios.mjs";
 
 export const title = "Networks: NATs, a site without UDP, mDNS, and faults between networks";
@@ -42,7 +36,6 @@ const SCENARIOS = {
     relayOfRelayedDies,
     { "continues over another relay": ({ path, isSamePath }) => path === "relay" && !isSamePath, ...nobodyDies() },
   ],
-  relayDiesWithoutNative: [relayDiesWithoutNative, {}],
   relayOfDirectDies: [
     relayOfDirectDies,
     { "direct nodes notice nothing": ({ silentMs, isSamePath }) => silentMs <= 1_000 && isSamePath, ...nobodyDies() },

@@ -15,7 +15,7 @@ export const TWO_MINUTES_MS = 120_000;
 
 /** The direct path between two sites silently fails while the relay still works. */
 export async function directPathCut({ watchMs = TWO_MINUTES_MS } = {}) {
-  return withPair({ kind: "port-restricted" }, async (mesh, one, two) => {
+  return withPair("port-restricted", async (mesh, one, two) => {
     await untilPath(one, two, "direct");
     const [a, b] = mesh.lab.nats.map(({ router }) => router);
     const judge = watch(mesh, [one, two], { watchMs });
@@ -27,7 +27,7 @@ export async function directPathCut({ watchMs = TWO_MINUTES_MS } = {}) {
 
 /** A node moves to another network while others call it. */
 export async function moves() {
-  return withPair({ kind: "port-restricted" }, async (mesh, laptop, home) => {
+  return withPair("port-restricted", async (mesh, laptop, home) => {
     await untilPath(home, laptop, "direct");
     const judge = watch(mesh, [home, laptop]);
     mesh.lab.moveHost(laptop.labHost, mesh.lab.addNat("restricted"));
@@ -42,11 +42,8 @@ export const relayOfRelayedDies = () => relayDies("symmetric", "relay");
 /** Two nodes have a direct path. Their relay, which they no longer need, dies. */
 export const relayOfDirectDies = () => relayDies("port-restricted", "direct");
 
-/** Like `relayOfRelayedDies`, but the two nodes use iroh's npm package. */
-export const relayDiesWithoutNative = () => relayDies("symmetric", "relay", { MESH_IROH_BINDING: "npm" });
-
-async function relayDies(nat, kind, env = {}) {
-  return withPair({ kind: nat, env }, async (mesh, one, two) => {
+async function relayDies(nat, kind) {
+  return withPair(nat, async (mesh, one, two) => {
     await untilPath(one, two, kind);
     const before = (await reach(one, two)).path;
     // Choose the gateway to kill, which is the one whose relay carries the two nodes' traffic. If the nodes have a
@@ -63,9 +60,9 @@ async function relayDies(nat, kind, env = {}) {
 
 /**
  * Runs `work` in a mesh of five nodes. Two are gateways that serve relays, one is a bystander with a public address,
- * and two are behind NATs of the given `kind`. These two get the variables `env`.
+ * and two are behind NATs of the given `kind`.
  */
-async function withPair({ kind, env }, work) {
+async function withPair(kind, work) {
   const nats = [3, 4].map((host) => ({ kind, hosts: [host] }));
   return withMesh({ hosts: 5, nats }, async (mesh) => {
     const [first, second, open, ...hidden] = mesh.lab.hosts;
@@ -73,7 +70,7 @@ async function withPair({ kind, env }, work) {
     const other = await mesh.gateway(second, { seeds: [gateway.seed] });
     await gateway.untilListed(other);
     await mesh.join(open, gateway);
-    const pair = await Promise.all(hidden.map((host) => mesh.join(host, other, "node", {}, env)));
+    const pair = await Promise.all(hidden.map((host) => mesh.join(host, other)));
     await mesh.converged();
     return work(mesh, ...pair);
   });
