@@ -35,6 +35,8 @@ const READINGS = { everyMs: 10_000 };
  */
 const LIMITS = [
   ["an idle leaf ≤ 20 MB a month", "leafIdle", "seconds", (box) => box.MBPerMonth <= 20],
+  // A leaf that keeps losing its connection needs several times as much.
+  ["an idle leaf behind a relay ≤ 500 MB a month", "leafRelayed", "seconds", (box) => box.MBPerMonth <= 500],
   ["a leaf with a reading every 10 s ≤ 120 MB a month", "leafReadings", "seconds", (box) => box.MBPerMonth <= 120],
   ["a leaf that sends every 60 s ≤ 70 MB a month", "leafGathered", "seconds", (box) => box.MBPerMonth <= 70],
   ["a backlog of 100,000 readings ≤ 26 MB", "leafBacklog", "backlog", (box) => box.MB <= 26],

@@ -356,6 +356,11 @@ export class Transport {
     return current && { ...current.link.stats(), unheardMs: current.lastUsedMs - current.lastHeardMs };
   }
 
+  /** Asks the peer's QUIC stack for an acknowledgement, which `countersOf` then counts. */
+  requestAck(peerId: string): void {
+    this.#registry.current(peerId)?.link.requestAck();
+  }
+
   /**
    * Returns the bytes that this node has sent and received on its connections. The totals include closed connections
    * only if the node is a leaf.

@@ -40,6 +40,7 @@ export class Uplink {
       const counters = transport.countersOf(id);
       const verdict = counters && watch.check(counters);
       if (verdict !== undefined) onVerdict(id, verdict);
+      else if (watch.needsAck) transport.requestAck(id);
     }
     const atMs = performance.now();
     if (this.#rateSince !== undefined || atMs - this.#startedAtMs < START_MS) return;

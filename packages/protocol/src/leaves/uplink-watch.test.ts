@@ -25,6 +25,18 @@ test.each<[string, (second: number) => Partial<UplinkCounters>, string | undefin
   expect(verdicts.find(Boolean)).toBe(expected);
 });
 
+test("vain attempts to find a direct path do not end a relayed connection", () => {
+  const watch = new UplinkWatch(25_000);
+  let acks = 0;
+  for (let second = 0; second < 600; second++) {
+    const receivedPackets = keepAlives(second) + acks;
+    const packets = { receivedPackets, sentPackets: receivedPackets + 4 * Math.ceil(second / 60) };
+    expect(watch.check({ ...packets, ...bytesOf(packets), unheardMs: 0 })).toBeUndefined();
+    if (watch.needsAck) acks++;
+  }
+  expect(acks).toBeLessThanOrEqual(10);
+});
+
 interface Outage {
   /** The leaf sends ten packets a second until this second. The peer stops answering after second 100. */
   readonly busyUntil: number;

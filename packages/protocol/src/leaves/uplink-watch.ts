@@ -1,5 +1,5 @@
 /**
- * Judges the health of a leaf's connection from its packet counters, so that monitoring sends no packets. The leaf
+ * Judges the health of a leaf's connection from its packet counters, so that monitoring rarely sends a packet. The leaf
  * calls `check` once a second, and timeouts are measured by counting these calls. No checks run while the leaf's own
  * process stalls, so a stall is not mistaken for a silent peer.
  *
@@ -32,6 +32,11 @@ const FADING = 0.9;
  * two unanswered packets could be acknowledgements, which need no answer.
  */
 const REPEATED_PACKETS = 3;
+/**
+ * The counters include packets that never reach a healthy peer, such as iroh's attempts to find a direct path beside a
+ * relay. After this many silent checks, the leaf therefore sends one packet that the peer has to answer.
+ */
+const ASK_AFTER_CHECKS = 5;
 /**
  * A leaf considers its home to be hung if the leaf has been sending frames for this long without receiving any. QUIC's
  * own acknowledgements do not count. A healthy home confirms the leaf's events in less time.
@@ -93,6 +98,11 @@ export class UplinkWatch {
   /** Whether the peer has been silent for so long that the leaf should not claim to be connected. */
   get isSilent(): boolean {
     return this.#silentChecks >= UNANSWERED_CHECKS;
+  }
+
+  /** Whether the leaf should ask the peer for an acknowledgement now. */
+  get needsAck(): boolean {
+    return this.#silentChecks === ASK_AFTER_CHECKS;
   }
 
   /** Call this when a node has answered a knock. */
