@@ -1,7 +1,7 @@
 /**
- * Connects a leaf to a member. The member's relay is used only if a direct UDP connection fails, because a relay adds
- * 100 MB of traffic a month. Once iroh knows a relay for a connection, it stays connected to that relay as long as the
- * connection lasts.
+ * Connects a leaf to a member. The member's relay is used only if a direct UDP connection fails, because a relay
+ * multiplies an idle leaf's traffic. Once iroh knows a relay for a connection, it stays connected to that relay as long
+ * as the connection lasts.
  *
  * `Leaf` owns this object, which stores the addresses of the leaf's seeds, and one entry for each running dial.
  */

@@ -91,7 +91,7 @@ export class Leaf {
 
   start(seeds: readonly Seed[]): void {
     if (this.#parts.transport.binding === "npm")
-      this.#warnOfCost("library", "without the native library, it uses over 200 MB a month while idle");
+      this.#warnOfCost("library", "without the native library, it uses over ten times as much data while idle");
     this.#withFile(() => this.#file.restore(this.#choice));
     const hasRunBefore = this.#choice.ids.length > 0;
     if (hasRunBefore)

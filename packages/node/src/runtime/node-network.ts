@@ -173,7 +173,7 @@ export class NodeNetwork {
     this.#ownRelay = await startOwnRelay(options, admissions, isKnown, () => this.#own.list());
     discovery.start(() => ({ addresses: this.addresses, relayUrl: this.relayUrl }), onMember);
     const { network } = transport;
-    // A leaf keeps no permanent connection to a relay, because that connection would cost 100 MB of traffic a month.
+    // A leaf keeps no permanent connection to a relay, because that connection would multiply its idle traffic.
     if (network === undefined || options.isLeaf) return;
     // Members name their relays in their records. Use such a relay only if the member's mesh is closed, or if
     // `allowOpen` is set. Without this check, anybody could choose this node's relays by joining an open mesh that this
