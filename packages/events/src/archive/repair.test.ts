@@ -11,6 +11,8 @@ import { isReplacement } from "./replacements.js";
 
 const FOLDER = "shop/sales";
 const ALL = Array.from({ length: 50 }, (_, at) => `${at}`);
+/** The first keeper of each test says that it begins a new archive. */
+const BEGUN = { kind: "unconfirmed-archive" };
 const keeping = (bytes: number) => ({
   keep: { sales: { archive: true, bytes } },
   fileBytes: 1_000,
@@ -140,11 +142,11 @@ test.each(["damaged", "missing", "back"])("accepted losses hide no new loss of a
     for (const number of state === "back" ? [3, 4, 5] : [3, 5])
       await (state === "damaged" ? accept(mesh, number) : giveUp(mesh, number));
     await archive!.catalog.review();
-    expect(office.notices).toEqual([]);
+    expect(office.notices).toMatchObject([BEGUN]);
     if (state === "missing") mesh.bucket.objects.delete(fourth!);
     else mesh.bucket.damage(fourth!);
     await textsOf(office, "sales").catch(() => {});
-    expect(office.notices).toMatchObject([{ kind: "damaged-archive" }]);
+    expect(office.notices).toMatchObject([BEGUN, { kind: "damaged-archive" }]);
   }),
 );
 
@@ -155,6 +157,6 @@ test("the oldest object is replaced after earlier objects have expired", () =>
     const { objects, readable } = await archive!.catalog.look();
     mesh.bucket.damage(`${FOLDER}/${objects[0]!.name}`);
     await archive!.readBack.object(objects[0]!);
-    expect(office.notices).toMatchObject([{ kind: "repaired" }]);
+    expect(office.notices).toMatchObject([BEGUN, { kind: "repaired" }]);
     expect(archive!.events!.count).toBe(readable.count);
   }));

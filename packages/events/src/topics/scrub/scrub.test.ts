@@ -84,7 +84,7 @@ test("the scrub replaces a damaged object with one download of each object in a 
     mesh.bucket.damage(`${KEY}/${objects[1]}`);
     const { get } = mesh.bucket.requests;
     await mesh.sleep(13 * 40_000);
-    expect(office!.notices).toMatchObject([{ kind: "repaired" }]);
+    expect(office!.notices).toMatchObject([{ kind: "unconfirmed-archive" }, { kind: "repaired" }]);
     expect(mesh.bucket.requests.get - get).toBeLessThan(objects.length + 8);
   }));
 
