@@ -110,7 +110,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.repair = new Repair(this.context, this.catalog);
     this.readBack = new ReadBack(this.catalog, this.repair, options.log);
     this.#expiry = new Expiry(this.context, this.catalog);
-    this.#inheritance = new Inheritance(this.context, seen.writerCount === 0 && this.#file.state.highest === 0);
+    this.#inheritance = new Inheritance(this.context, this.#doubts > 0 && this.#file.state.highest === 0);
     options.bucket.watch?.(options.key);
     this.refresh();
   }

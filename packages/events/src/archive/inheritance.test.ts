@@ -48,3 +48,18 @@ test("a keeper with an empty disk says that it begins a new archive, as it does 
     for (const keeper of [office, successor])
       expect(warningsOf(keeper)).toEqual([expect.stringMatching(/begins a new archive of shop\/sales/)]);
   }));
+
+test("a keeper that restarts before it has ever reached its bucket still says that it begins a new archive", () =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.bucket.outage = "refuses";
+    const office = mesh.start("office", KEEPER);
+    await office.append("sales", "tea");
+    await mesh.sleep(5_000);
+    await office.close();
+    expect(warningsOf(office)).toEqual([]);
+
+    mesh.bucket.outage = undefined;
+    const restarted = mesh.start("office");
+    await mesh.sleep(20_000);
+    expect(warningsOf(restarted)).toEqual([expect.stringMatching(/begins a new archive of shop\/sales/)]);
+  }));

@@ -18,7 +18,10 @@ export class Inheritance {
   #isNew: boolean;
   #pending: { readonly view: View; readonly cancel: () => void } | undefined;
 
-  /** `isNew` says that the keeper's disk has neither events of the topic nor a record of its archive. */
+  /**
+   * `isNew` says that the keeper has no record of an object in the archive, and has yet to catch up with the bucket.
+   * This still holds after a restart, if the keeper has stored events while its bucket was unreachable.
+   */
   constructor(context: ArchiveContext, isNew: boolean) {
     this.#context = context;
     this.#isNew = isNew;
@@ -53,7 +56,7 @@ export class Inheritance {
     const { key, bucket } = this.#context;
     const { objects, uploaded } = pending.view;
     const events = `${uploaded.count} ${uploaded.count === 1 ? "event" : "events"}`;
-    const why = `this keeper has begun with an empty disk, and assumes that the archive of ${key} in ${bucket.url} ends with object ${objects.at(-1)!.number}, after ${events}; if the archive is still being copied, stop the keeper until the copy is finished`;
+    const why = `this keeper has no record of the archive of ${key} in ${bucket.url}, and assumes that it ends with object ${objects.at(-1)!.number}, after ${events}; if the archive is still being copied, stop the keeper until the copy is finished`;
     this.#warn("the end of an archive is not confirmed", why);
   }
 
