@@ -130,8 +130,11 @@ function changedList(verb: "add" | "remove", variable: string, value: string, ol
     );
   // Only a topic's last limit of each kind counts, so a new limit replaces the earlier ones.
   const limits = variable === "MESH_KEEP" ? given.flatMap((item) => kindOfLimit(item) ?? []) : [];
-  const kept = items.filter((item) => given.includes(item) || !limits.includes(kindOfLimit(item) ?? ""));
-  const changed = verb === "add" ? [...new Set([...kept, ...given])] : items.filter((item) => !isIn(given, item));
+  const kept = items.filter((item) => isIn(given, item) || !limits.includes(kindOfLimit(item) ?? ""));
+  const changed =
+    verb === "add"
+      ? [...kept, ...given].filter((item, index, all) => !isIn(all.slice(0, index), item))
+      : items.filter((item) => !isIn(given, item));
   return changed.length === 0 ? undefined : changed.join();
 }
 

@@ -142,6 +142,12 @@ test("remove finds an item that `mesh init` has written in lower case", async ()
   expect(read()).toBe(`${NAMES}MESH_KEEP=*\nMESH_FOLLOW=prices\n`);
 });
 
+test("add does not repeat an item that the file has in another letter case", async () => {
+  write(`${NAMES}MESH_KEEP=*,sales=10gb\nMESH_FOLLOW=prices,menu\n`);
+  expect((await config("add keep=sales=10GB follow=Menu,stock")).exitCode).toBe(0);
+  expect(read()).toBe(`${NAMES}MESH_KEEP=*,sales=10gb\nMESH_FOLLOW=prices,menu,stock\n`);
+});
+
 test("add and remove begin with the list that the node remembers from its last start", async () => {
   const settings = `${NAMES}MESH_DATA_DIR=data\n`;
   write(
