@@ -76,7 +76,7 @@ async function clusterRound(end, note) {
   cluster.child.kill(end.split(" ")[0]);
   const isOver = () => !pids.some(isRunning);
   note("endedMs", await elapsed(() => eventually("every process is gone", isOver)), `all gone after ${end}`);
-  await Promise.allSettled(readers);
+  await Promise.all(readers);
   await cluster.stop();
 }
 
@@ -84,7 +84,8 @@ async function clusterRound(end, note) {
 async function streamReaders({ url, token }) {
   const open = () => fetch(new URL("/api/stream", url), { headers: { authorization: `Bearer ${token}` } });
   const responses = await Promise.all(Array.from({ length: STREAM_READERS }, open));
-  return responses.map((response) => response.text());
+  // A stream may end with an error, because a console that is killed cannot close it properly.
+  return responses.map((response) => response.text().catch(() => {}));
 }
 
 /**
