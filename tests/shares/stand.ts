@@ -221,10 +221,16 @@ export class Stand {
     const { mesh, charter } = authority;
     const pass = authority.issuePass(id, "member", ["greedy"], { isOperator: true });
     let link: LinkConnection;
-    // Wrap `connect` to get hold of the raw connection to the node under test. The transport performs the handshake,
-    // and the test then writes directly to the connection's streams.
-    const connect = endpoint.connect.bind(endpoint);
+    // Wrap `connect` and `accept` to get hold of the raw connection to the node under test. The transport performs the
+    // handshake, and the test then writes directly to the connection's streams. If a flood ends that connection, the
+    // node may be the one that dials the next connection.
+    const [connect, accept] = [endpoint.connect.bind(endpoint), endpoint.accept.bind(endpoint)];
     endpoint.connect = async (...dial) => (link = await connect(...dial));
+    endpoint.accept = async () => {
+      const accepted = await accept();
+      if (accepted?.remoteId === this.node.id) link = accepted;
+      return accepted;
+    };
     const hello = {
       ...{ protocolVersion: 1, bootNonce: randomBytes(8).toString("hex"), mesh, role: "member" as const },
       ...{ topics: isGuest ? [] : [SWARM], name: `${mesh}.greedy.${id.slice(0, 6)}` },
