@@ -41,7 +41,7 @@ function pythonCpuRow(library, server, name) {
  */
 function ledgerRow(label, shape) {
   const paths = ["cpuUsPerEvent", "diskBytesPerEvent", "grownMiB"].map((cost) => `${shape}.${cost}`);
-  return [label, "% µs of CPU time and %2 B of pages for each event; the memory grows by %3 MiB", ...paths];
+  return [label, "% µs of CPU time and %2 B of pages for each event; the memory changes by %3 MiB", ...paths];
 }
 
 /**
@@ -79,7 +79,7 @@ export const SECTIONS = {
     },
     ledger: {
       title: "The Kafka port's ledger",
-      setup: "The ledger numbers 10.5 million events of 200 bytes from memory, and writes its pages to the disk. The growth of the memory counts from the first million events, and leaves out the cache of pages.",
+      setup: "The ledger numbers 10.5 million events of 200 bytes from memory, and writes its pages to the disk. The change of the memory counts from the first million events, and leaves out the cache of pages.",
       rows: [
         ledgerRow("one event in each batch, as from one append every 3 s for a year", "single"),
         ledgerRow("600 events in each batch, in one partition", "bulk"),
@@ -143,7 +143,6 @@ export const SECTIONS = {
       setup: "This benchmark shows whether one tenant of a keeper slows down another. One linked mesh appends an event and waits for the keeper's confirmation, while a second linked mesh floods the keeper with events.",
       rows: [
         ["CPU time for each event, at 1,000 events a second", "% µs", "busy.microsecondsPerEvent"],
-        ["CPU time for one signature check with `node:crypto`, for comparison", "% µs", "busy.microsecondsPerSignature"],
         ["confirmation without a flood", "% ms p50, %2 ms p99", "tenants.alone.p50Ms", "tenants.alone.p99Ms"],
         ["confirmation while this keeper is flooded", "% ms p50, %2 ms p99", "tenants.flooded.p50Ms", "tenants.flooded.p99Ms"],
         ["confirmation while another keeper on the same disk is flooded", "% ms p50, %2 ms p99", "tenants.floodElsewhere.p50Ms", "tenants.floodElsewhere.p99Ms"],
@@ -152,7 +151,7 @@ export const SECTIONS = {
     },
     age: {
       title: "Long histories",
-      setup: "The baseline keeper has 2 million events of 200 bytes with 300 keys, from 300 writers that have restarted 100 times each. The baseline writer has 10,000 events and 100 restarts. The benchmark then makes one of these numbers ten times as large. Each factor is the cost with the larger number, divided by the cost of the baseline. The logs are in the page cache.",
+      setup: "The baseline keeper has 2 million events of 200 bytes with 300 keys, from 300 writers that have restarted 100 times each. The baseline writer has 10,000 events and 100 restarts. The benchmark then makes one of these numbers ten times as large. Each factor is the cost with the larger number, divided by the cost of the baseline. The logs are in the page cache. A keeper's start grows with writers and restarts, because the keeper reads and compares lists of all incarnations of its writers.",
       rows: [
         ageRow("keeper", "the keeper's memory after its start", "MB", "memoryMB"),
         ageRow("keeper", "time from the keeper's start until it answers a read", "ms", "startMs"),
@@ -268,7 +267,7 @@ export const SECTIONS = {
       title: "Wear of an SD card",
       setup: "These figures are the bytes written to an ext4 device for each message of 200 bytes. The MQTT hub gets ten messages a second with QoS 0, and the leaf appends a reading every 10 s.",
       rows: [
-        ["a keeper that appends one event after another", "% B and %2 flushes", "eachAppend.bytes", "eachAppend.flushes"],
+        ["a keeper that appends one event after another", "% B; flushes for each event: %2", "eachAppend.bytes", "eachAppend.flushes"],
         ["a hub, for an ordinary message", "% B", "bytesEach.plain"],
         ["a hub, for a retained message", "% B", "bytesEach.retained"],
         ["a leaf that syncs each reading at once", "% B", "leafBytesEach.eachAppend"],
@@ -418,6 +417,7 @@ export const SECTIONS = {
     },
     backbone: {
       title: "Linked meshes",
+      setup: "A node that offers something to a linked mesh greets that mesh about once a minute, so that the other mesh learns its address. Idle links therefore cause some traffic.",
       rows: [
         ["time until guests lose access after their link has ended", "% ms p50, %2 ms p99", "unlinked.p50Ms", "unlinked.p99Ms"],
         ["time until another mesh refuses a revoked node", "% ms p50, %2 ms p99", "removed.p50Ms", "removed.p99Ms"],
@@ -467,4 +467,29 @@ export const TARGETS = {
   "a linked mesh waits ≤ 2 × as long for a keeper that limits the flood of another one (p99)":
     "a confirmation takes at most twice as long during a limited flood as without a flood (p99)",
   "connected ≤ 1 s": "two nodes behind NATs connect within 1 s",
+  "boot ≤ 400 ms (median)": "a node starts within 400 ms (p50)",
+  "idle CPU per node ≤ 0.003 core (mean)": "an idle node uses at most 0.003 core on average",
+  "silent topics cost no idle CPU (≤ 1.05 ×)": "topics without events raise an idle node's CPU load by at most 5 %",
+  "idle traffic of a closed mesh ≤ 1.15 × that of an open one":
+    "an idle node has at most 15 % more payload in a closed mesh than in an open mesh",
+  "idle CPU of a closed mesh ≤ 1.05 × that of an open one":
+    "an idle node uses at most 5 % more CPU in a closed mesh than in an open mesh",
+  "a keeper with 10 × the restarts (start until a read answers, ms): a cost grows at most by the factor 2":
+    "a keeper's start takes at most twice as long if its writers have restarted ten times as often",
+  "a speaker's CPU with 100 meshes ≤ 0.003 core": "a speaker in a backbone of 100 meshes uses at most 0.003 core",
+  "nearby workers reach ≥ 0.95 × the release":
+    "workers on the keeper's machine reach 0.95 times the rate of version 0.5.0",
+  "18 nodes, page open: console ≤ 0.03 core": "the console of 18 nodes uses at most 0.03 core while its page is open",
+  "1000 members: first view ≤ 1.5 s": "the console's page shows 1,000 members within 1.5 s",
+  "an event of one of many sensors ≤ 0.6 × 957e41d9":
+    "an event from one of many sensors takes at most 0.6 times the CPU time that it took in version 0.3",
+  "a compacting keeper peaks at ≤ 150 MB (bulk)":
+    "a compacting keeper needs at most 150 MB for events that arrive in bulk",
+  "a compacting keeper peaks at ≤ 150 MB (single)":
+    "a compacting keeper needs at most 150 MB for events that arrive one by one",
+  "a topic takes ≤ 50 kB of resident memory at the peak (topics)": "a topic takes at most 50 kB of RSS at the peak",
+  "byte stream ≥ 0.9 × the native library": "a byte stream reaches 0.9 times the rate of the native library alone",
+  "a further node in one process ≤ 3 MB": "each further node in one process takes at most 3 MB",
+  "memory of an idle client ≤ 10 kB": "an idle client takes at most 10 kB of a relay's memory",
+  "idle node: RSS ≤ 1 × fc2857f": "an idle node has no more RSS than it had in the first release (`fc2857f`)",
 };

@@ -8,13 +8,7 @@ import { OUTAGE_METHOD } from "./outage-table.mjs";
 const OTHER_FIGURES = new URL("./other-measurements.txt", import.meta.url);
 
 /** When the work on each version began, newest first. */
-const VERSIONS = [
-  ["0.6.0", "2026-12-28T07:01:51Z"],
-  ["0.5.0", "2026-12-25T21:13:53Z"],
-  ["0.4", "2026-12-23T15:38:08Z"],
-  ["0.3", "2026-12-22T06:29:32Z"],
-  ["0.2", "2026-12-20T14:07:54Z"],
-];
+const VERSIONS = [["0.6.0", "2026-12-28T07:01:51Z"]];
 
 /**
  * @param {any} report The report that `npm run bench` writes.
@@ -24,13 +18,12 @@ const VERSIONS = [
 export function measurementsPage({ node, machine, measured }, networks) {
   const memoryGb = Math.round(machine.ramBytes / 2 ** 30);
   const runs = Object.values(measured);
+  const sources = sourcesOf(measured);
   const origin =
-    new Set(runs.map(({ commit, cpu }) => `${commit} ${cpu}`)).size === 1
-      ? "They all ran [on the same version and processor](#repeat)."
+    sources.size === 1
+      ? "They all ran [on the same day, version and processor](#repeat)."
       : "They ran [on different days, versions and processors](#repeat), so compare figures only within one table.";
   const minutes = runs.reduce((sum, { seconds }) => sum + seconds, 0) / 60;
-  // The sum is not a number if a saved result lacks its duration.
-  const duration = Number.isNaN(minutes) ? "" : `, which took ${twoDigits(minutes)} minutes`;
   return [
     "# Measurements",
     "",
@@ -54,14 +47,14 @@ export function measurementsPage({ node, machine, measured }, networks) {
     "",
     ...comparisonLines(measured),
     "",
-    ...otherLines(measured),
+    ...readFileSync(OTHER_FIGURES, "utf8").split("\n"),
     "## Missed",
     ...missedLines(measured),
     "",
     "## Repeat",
-    `\`npm run bench -- all --out docs/reference/measurements.json\` repeats all benchmarks${duration}. To repeat one benchmark, give its name instead of \`all\`. Run nothing else on the machine meanwhile. Afterwards, \`node scripts/generate-docs.mjs\` writes this page.`,
+    `\`npm run bench -- all --out docs/reference/measurements.json\` repeats all benchmarks, which took ${twoDigits(minutes)} minutes. To repeat one benchmark, give its name instead of \`all\`. Run nothing else on the machine meanwhile. Afterwards, \`node scripts/generate-docs.mjs\` writes this page.`,
     "",
-    ...sourceLines(measured, machine.cpu),
+    ...sourceLines(sources),
     "",
   ];
 }
@@ -89,17 +82,9 @@ function tableLines(name, { title, setup, rows, details }, figures) {
   ];
 }
 
-/** Leaves out a row whose conditions begin with the command of a benchmark, if that benchmark has its own table. */
-function otherLines(measured) {
-  const hasTable = (line) => /\| `npm run bench -- ([\w-]+)`/.exec(line)?.[1] in measured;
-  const lines = readFileSync(OTHER_FIGURES, "utf8").split("\n");
-  return lines.filter((line) => !hasTable(line));
-}
-
 /**
  * Describes, for each benchmark, how the other systems in the comparison are configured. A description may be a
- * function of the versions of these systems. What holds for only one run belongs in the field `remark` of its saved
- * result, so that the next run removes it.
+ * function of the versions of these systems.
  */
 const COMPARISONS = {
   outage: OUTAGE_METHOD,
@@ -120,10 +105,7 @@ const COMPARISONS = {
 function comparisonLines(measured) {
   const compared = Object.entries(COMPARISONS).filter(([name]) => measured[name]?.peers !== undefined);
   const versionsOf = (name) => Object.entries(measured[name].peers).map((peer) => peer.join(" "));
-  const methodOf = (name, method) => {
-    const { peers, remark } = measured[name];
-    return `${typeof method === "string" ? method : method(peers)}${remark ? ` ${remark}` : ""}`;
-  };
+  const methodOf = (name, method) => (typeof method === "string" ? method : method(measured[name].peers));
   return [
     "## Comparisons",
     "The programs of a comparison take turns on one machine and share its disk. Each figure is the median of the rounds. Some ratios are medians of each round's ratio, so they can differ from the quotient of two figures. A writer of meshwork stores an event in its own process, while the clients of the other programs send it to a server. In the benchmarks with a keeper, meshwork also sends the event over the network, and so stores it twice.",
@@ -163,20 +145,24 @@ export function filledIn(template, paths, figures) {
   });
 }
 
-/** Benchmarks that ran on the same day, version and processor share a row. */
-function sourceLines(measured, defaultCpu) {
+/** Groups the benchmarks' names by the day, version and processor of their run. */
+function sourcesOf(measured) {
   const groups = new Map();
-  for (const [name, { at, cpu = defaultCpu }] of Object.entries(measured)) {
+  for (const [name, { at, cpu }] of Object.entries(measured)) {
     const [version] = VERSIONS.find(([, beganAt]) => at > beganAt);
     const source = `${at.slice(0, 10)} | ${version} | ${cpu}`;
     groups.set(source, [...(groups.get(source) ?? []), `\`${name}\``]);
   }
+  return groups;
+}
+
+function sourceLines(sources) {
   return [
     "Each benchmark ran on a development build of the version below. [measurements.json](measurements.json) has the exact commits and the unrounded figures.",
     "",
     "| date | version | processor | benchmarks |",
     "|---|---|---|---|",
-    ...[...groups].map(([source, names]) => `| ${source} | ${names.join(", ")} |`).sort(),
+    ...[...sources].map(([source, names]) => `| ${source} | ${names.join(", ")} |`).sort(),
   ];
 }
 
