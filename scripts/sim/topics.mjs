@@ -6,7 +6,7 @@
  * `--omit RULE` disables one rule of the algorithm under test. `--trace` prints the faults of one seed. For `topics`,
  * `--trace MACHINE` also prints that machine's replication decisions.
  */
-import { runParallel } from "../../packages/simulator/dist/index.js";
+import { PromiseSummary, runParallel } from "../../packages/simulator/dist/index.js";
 
 const LOG_EVERY = 500;
 
@@ -17,6 +17,7 @@ export async function runTopicSeeds({ first, seeds }, report, { commit, workers,
   }));
   const sums = {};
   const faults = {};
+  const promises = new PromiseSummary();
   const again = omit === undefined ? "" : ` --omit ${omit}`;
   let done = 0;
   await runParallel(
@@ -33,6 +34,7 @@ export async function runTopicSeeds({ first, seeds }, report, { commit, workers,
         );
       if (++done % LOG_EVERY === 0) report.log(`[${done}/${seeds}]`);
       if (result === undefined) return;
+      promises.add(result);
       for (const [name, value] of Object.entries(result))
         if (typeof value === "number") sums[name] = (sums[name] ?? 0) + value;
       for (const [kind, count] of Object.entries(result.faults)) faults[kind] = (faults[kind] ?? 0) + count;
@@ -42,5 +44,6 @@ export async function runTopicSeeds({ first, seeds }, report, { commit, workers,
   const all = Object.values(faults).reduce((sum, count) => sum + count, 0);
   const counts = Object.entries(sums).map(([name, count]) => `${name}: ${count}`);
   report.log([...counts, `faults: ${all}`].join(", "));
-  return { ...sums, faults };
+  for (const line of promises.lines()) report.log(line);
+  return { ...sums, faults, promises };
 }

@@ -2,6 +2,7 @@ export { ARCHIVE_FAULTS, JOB_FAULTS, PLANTED_FAULTS } from "@meshwork/events/tes
 export { INVARIANTS } from "@meshwork/replicator";
 export { HEAL_MS, SETTLE_MS } from "./core/times.js";
 export { DISK_FAULTS } from "./disks/planted-faults.js";
+export { PromiseSummary } from "./excuses.js";
 export { isWhole, untilWhole } from "./measure/divergent.js";
 export { Histogram } from "./measure/histogram.js";
 export { MembershipWatch } from "./measure/membership-watch.js";

@@ -17,6 +17,12 @@ test("mesh manual lists the pages with their titles, and names their directory",
   expect(out).toMatch(/The files are in .*docs\n$/);
 });
 
+test("mesh manual prints the guarantees without their ids", async () => {
+  const { out } = await mesh(["manual", "guarantees"]);
+  expect(out).toContain("- A group skips events that have expired.\n");
+  expect(out).not.toContain("<!--");
+});
+
 const RELEASED_NAMES = `alerts api architecture archive-format buckets chaos commands concepts dependencies errors
   evidence/week gossip how-to/across-networks how-to/archive how-to/backup how-to/bridge how-to/clients
   how-to/close-a-mesh how-to/configuration how-to/connect-meshes how-to/console-api how-to/console how-to/deploy

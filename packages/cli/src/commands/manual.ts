@@ -26,6 +26,8 @@ const FOLDERS = { guide: "Guide", "how-to": "Tasks", reference: "Reference", int
 /** Released versions had these pages for contributors in the package. */
 const INTERNAL_NAMES =
   "architecture chaos dependencies gossip interop lab membership releasing simulation soak testing topic-logs week";
+/** Each promise and exception of the guarantees ends with an id, which only the tests need. */
+const HIDDEN_ID = / <!-- [a-z/-]+ -->$/gm;
 
 /** Returns the paths of the pages without their ending, such as `how-to/tables`. */
 function namesIn(directory: string): string[] {
@@ -62,7 +64,7 @@ function pageText(directory: string, name: string): string {
   const names = namesIn(directory);
   for (const each of [...names.filter((one) => one === path), ...names.filter((one) => lastPartOf(one) === wanted)]) {
     const page = readPage(directory, each);
-    if (page !== undefined) return page.text;
+    if (page !== undefined) return page.text.replaceAll(HIDDEN_ID, "");
   }
   if (INTERNAL_NAMES.split(" ").includes(wanted))
     return `The page "${wanted}" is for contributors. It is in the folder docs of meshwork's source code.\n`;

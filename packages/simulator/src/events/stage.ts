@@ -8,6 +8,7 @@ import type { Notice, TopicEvent } from "@meshwork/events";
 import { type MachineOptions, type VirtualMachine, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import type { Batch } from "@meshwork/log";
 import type { Random } from "@meshwork/protocol/testing";
+import { Cases } from "../excuses.js";
 import type { Finding, Verdict } from "./findings.js";
 import { History } from "./history.js";
 import type { Damage, Fault } from "./plan.js";
@@ -55,6 +56,7 @@ export abstract class Stage<Settings extends FaultPlan = FaultPlan> {
   readonly random: Random;
   readonly plan: Settings;
   readonly history: History;
+  readonly cases = new Cases();
   readonly workloads: Workload[] = [];
   /** The violations that the checks have found. Only the first violation of each kind is kept. */
   readonly findings: Finding[] = [];
@@ -134,6 +136,7 @@ export abstract class Stage<Settings extends FaultPlan = FaultPlan> {
   }
 
   protected noticed({ name }: VirtualNode, notice: Notice): void {
+    this.cases.raised(name, notice.kind);
     if (this.trace !== undefined) this.log(`${name} reports ${Object.values(notice).join(", ").slice(0, 200)}`);
   }
 
