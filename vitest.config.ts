@@ -5,7 +5,7 @@ import { SlowestFirst } from "./scripts/test/slowest-first.mjs";
 import { BUILT_PACKAGES, ownBuild } from "./tests/kit/built-packages.mjs";
 
 /**
- * Runs the unit and property tests that lie next to the code. Also runs `tests/scripts` and
+ * Runs the unit and property tests that lie next to the code. Also runs `tests/problems`, `tests/scripts` and
  * `tests/simulator`. A test lies there if it needs several packages that are not allowed to import each other. Tests on
  * real processes are elsewhere in `tests/` (see scripts/test.mjs).
  *
@@ -13,7 +13,7 @@ import { BUILT_PACKAGES, ownBuild } from "./tests/kit/built-packages.mjs";
  * property.
  */
 const isFull = process.env.MESH_TEST_FULL === "1";
-const places = ["packages/*/src/**", "tests/{scripts,simulator}"];
+const places = ["packages/*/src/**", "tests/{problems,scripts,simulator}"];
 
 /**
  * Most code runs only briefly in a test. With V8's defaults, optimising it takes almost a third of the processor time,

@@ -11,6 +11,8 @@ export { isLocalTarget } from "./local-target.js";
 export { isLoopback } from "./loopback.js";
 export * from "./moments.js";
 export { attempt, defined } from "./optional.js";
+export * from "./problem-kinds.js";
+export * from "./problems.js";
 export * from "./promises.js";
 export { exactly, type Misread, type Quantity, readQuantity, remarkOn } from "./quantities.js";
 export * from "./read-switch.js";

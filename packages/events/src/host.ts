@@ -3,7 +3,7 @@
  * simulator passes in virtual versions of them, and so runs the same code.
  */
 
-import type { Shares } from "@meshwork/base";
+import type { Problems, Shares } from "@meshwork/base";
 import type { Clock, Folder } from "@meshwork/log";
 import type { Admission, DirectoryChange, DirectoryEntry, MeshLinks, Rules, Verify } from "@meshwork/protocol";
 import type { Channel, Network } from "@meshwork/replicator";
@@ -40,6 +40,8 @@ export interface EventsHost {
    * then calls this function with the number of bytes copied. The host may then free those buffers.
    */
   readonly onBytesCopied?: (bytes: number) => void;
+  /** The open problems of the node. */
+  readonly problems: Problems;
   readonly report: (notice: Notice) => void;
 }
 

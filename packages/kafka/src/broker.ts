@@ -16,7 +16,7 @@ const WARN_AGAIN_MS = 60_000;
 const ANSWER_MS = 2_000;
 
 export function brokerHostOf(node: PartHost, settings: PortSettings): BrokerHost {
-  const { self, clock, random, diskAt, events, members, report } = node;
+  const { self, clock, random, diskAt, events, members, problems, report } = node;
   const warnings = new RepeatLimit(WARN_AGAIN_MS);
   const warn = (problem: string | Error) => {
     const { message, stack } = typeof problem === "string" ? { message: problem, stack: undefined } : problem;
@@ -24,7 +24,7 @@ export function brokerHostOf(node: PartHost, settings: PortSettings): BrokerHost
     const detail = problem instanceof MeshError ? undefined : stack;
     report({ kind: "warning", message: `Kafka port of ${self.name}: ${message}`, detail });
   };
-  return { self, clock, random, diskAt, events, members, report, settings, warn };
+  return { self, clock, random, diskAt, events, members, problems, report, settings, warn };
 }
 
 export class Broker {

@@ -3,7 +3,7 @@
  * same API.
  */
 
-import { MeshError, Shares } from "@meshwork/base";
+import { MeshError, type ProblemLine, Problems, Shares } from "@meshwork/base";
 import { testSign, testVerify, type VirtualClock } from "@meshwork/log/testing";
 import type { Admission, DirectoryEntry, NodeRecord, Rules } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
@@ -55,6 +55,8 @@ export class VirtualNode {
   readonly events: Events;
   readonly host: EventsHost;
   readonly notices: Notice[] = [];
+  /** The lines that an operator would read about this node's problems. */
+  readonly logged: ProblemLine[] = [];
   /** This node's entry in the directories of other nodes. */
   entry: DirectoryEntry;
   hasLeft = false;
@@ -134,6 +136,7 @@ export class VirtualNode {
       },
       tracing: { headers: () => ({}), begin: () => () => {} },
       onClientGone: () => {},
+      problems: new Problems(life.clock, (line) => this.logged.push(line)),
       report: (notice) => {
         this.notices.push(notice);
         this.onNotice?.(notice);
@@ -224,6 +227,7 @@ export class VirtualNode {
     await life.sleep(1);
     this.#isDrained = true;
     await events.close();
+    this.host.problems.close();
     // Give the programs' read loops a moment to notice that the node has closed, before counting what is left open.
     await life.sleep(1);
     const streams = network.openStreams;

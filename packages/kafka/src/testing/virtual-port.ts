@@ -18,13 +18,13 @@ export function virtualHost(
   lines: string[] = [],
   onLine?: OnLine,
 ): BrokerHost {
-  const { self, clock, random, diskAt, members } = node.host;
+  const { self, clock, random, diskAt, members, problems } = node.host;
   const report = ({ message, detail }: { message: string; detail?: string | undefined }) => {
     lines.push(message);
     onLine?.(message, detail);
   };
   return brokerHostOf(
-    { self: { ...self, name: node.name }, clock, random, diskAt, members, events: node.events, report },
+    { self: { ...self, name: node.name }, clock, random, diskAt, members, problems, events: node.events, report },
     { partitions: new Map(), copies: 0, isTestMode: false, ...settings },
   );
 }

@@ -37,6 +37,7 @@ import { usesRelays } from "../config/network-options.js";
 import { resolveOptions } from "../config/options.js";
 import type { Environment } from "../config/variables.js";
 import { NodeDiscovery } from "../discovery/node-discovery.js";
+import { HOST_CLOCK } from "../events/clock.js";
 import { awaitHandover } from "../identity/handover.js";
 import { type Identity, loadIdentity } from "../identity/identity.js";
 import { isReadable } from "../identity/is-readable.js";
@@ -45,6 +46,7 @@ import type { StoredMesh } from "../identity/stored-membership.js";
 import { Verifier } from "../identity/verifier.js";
 import { directFirst } from "../leaves/leaf-dialer.js";
 import { createShares } from "../limits/node-shares.js";
+import { NodeProblems } from "../logging/node-problems.js";
 import { PeerLiveness } from "../mesh/peer-liveness.js";
 import { mayStrangerCall } from "../network/opened-port.js";
 import { checkClosed } from "../network/own-relay.js";
@@ -93,6 +95,9 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   const resolved = resolveOptions(options, env);
   checkLeafOptions(resolved);
   const { isLeaf, archive } = resolved;
+  let name = `${resolved.mesh}.${resolved.type}`;
+  const processFromMs = resolved.sharedProcess ? Number.POSITIVE_INFINITY : calledAtMs;
+  const problems = new NodeProblems(HOST_CLOCK, { name: () => name, print: hooks.print }, processFromMs);
   // Open the archive's bucket only if this node keeps topics. A node that keeps none may have the same environment
   // variables as a keeper, but lack permission to read the file with the bucket's access key.
   const bucket = archive && resolved.keep.size > 0 ? watchedBucket(openBucket(archive, resolved.dataDir)) : undefined;
@@ -123,7 +128,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
     attributes: { [ATTR.meshId]: resolved.mesh, [ATTR.nodeType]: resolved.type },
   });
   const step = async (name: BootStepName) => hooks.onStep?.(name);
-  const undo: (() => Promise<void> | void)[] = [];
+  const undo: (() => Promise<void> | void)[] = [() => problems.close()];
   try {
     const keyPath = resolved.secretKeyFile ?? join(resolved.dataDir, "identity.json");
     const minted = resolved.secretKeyFile === undefined && ![keyPath, keyPath + COPY_SUFFIX].some(isReadable);
@@ -143,7 +148,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
     undo.push(() => identity.release());
     const leaveWorkerThread = enterWorkerThread(identity);
     undo.push(leaveWorkerThread);
-    const name = nodeName(resolved.mesh, resolved.type, identity.id);
+    name = nodeName(resolved.mesh, resolved.type, identity.id);
     identify({ id: identity.id, name });
     boot.setAttributes({ [ATTR.nodeId]: identity.id, [ATTR.nodeName]: name });
 
@@ -242,6 +247,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
           options: resolved,
           identity,
           name,
+          problems,
           transport,
           liveness: new PeerLiveness(transport),
           telemetry,

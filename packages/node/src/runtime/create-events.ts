@@ -104,6 +104,7 @@ function hostOf(parts: NodeComponents, links: EventsLinks): EventsHost {
     tracing: tracingOf(parts),
     onClientGone: onBrowserGone,
     onBytesCopied: new ReadGarbage().add,
+    problems: parts.problems,
     report: (notice) => showNotice(reporter, notice),
   };
 }

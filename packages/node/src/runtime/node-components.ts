@@ -1,5 +1,6 @@
 /** The components that `boot.ts` creates, and from which `NodeRuntime` builds a running node. */
 
+import type { Problems } from "@meshwork/base";
 import type { OpenedBucket } from "@meshwork/buckets";
 import type { Hello } from "@meshwork/protocol";
 import type { Telemetry } from "@meshwork/telemetry";
@@ -18,6 +19,7 @@ export interface NodeComponents {
   readonly options: ResolvedOptions;
   readonly identity: Identity;
   readonly name: string;
+  readonly problems: Problems;
   readonly transport: Transport;
   readonly liveness: PeerLiveness;
   readonly telemetry: Telemetry;

@@ -555,6 +555,7 @@ export class NodeRuntime implements MeshNode, PartRuntime {
     await partsClosed;
     await parts.release();
     identity.release();
+    this.#components.problems.close();
     this.#stopLog();
     // Reject waiting calls such as `node.joined()` only now, when all else is closed. If the program does not handle
     // such a rejection, the process ends. An earlier rejection could therefore cut the shutdown short.
@@ -643,6 +644,7 @@ export class NodeRuntime implements MeshNode, PartRuntime {
         ...this.#components.bucket?.sizes?.(),
         ...this.#remote.sizes(),
         ...(this.#leaf ?? this.#leaves).sizes(),
+        problems: this.#components.problems.size,
         handlers: this.#handlers.size,
         statsSubscribers: this.#statsServer.size,
         ...this.#telemetryForwarder.sizes(),

@@ -35,7 +35,7 @@ export interface PartPort {
 }
 
 /** The services that every part gets from its node. A simulated node can provide all of them. */
-export interface PartHost extends Pick<EventsHost, "clock" | "random" | "diskAt"> {
+export interface PartHost extends Pick<EventsHost, "clock" | "random" | "diskAt" | "problems"> {
   readonly self: { readonly id: string; readonly name: string; readonly mesh: string };
   readonly events: Events;
   readonly members: Pick<Members, "entries" | "onChange">;
