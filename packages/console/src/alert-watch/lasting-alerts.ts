@@ -7,15 +7,12 @@
  * - A site is offline within its allowance. Its alerts would otherwise end and return with each outage.
  */
 import { keepsTopic } from "@meshwork/protocol";
-import type { AlertCode } from "../alerts/catalogue.js";
+import { type AlertCode, hasTrait } from "../alerts/catalogue.js";
 import type { Verdict } from "../alerts/verdict.js";
 import { isWell } from "../live/deaths.js";
 import { CONSOLE_TYPE } from "../live/node-row.js";
 import type { ConsoleModel } from "../model/model.js";
 import { currentOf } from "../status/node-status.js";
-
-/** Other code decides how long these alerts about an absent site last. */
-const HELD_ELSEWHERE: readonly AlertCode[] = ["M012", "M019", "M027", "M035"];
 
 /**
  * A verdict is the result of evaluating an alert rule. This function supplies verdicts for open alerts that have none
@@ -43,7 +40,7 @@ function ofOfflineSites(
     !rosters.isRetired(name) &&
     currentOf(live.rowOf(rosters.siteOf(name)!.id)?.status.answer, clock.nowMs()) === undefined;
   return alerts.standing
-    .filter(({ code, node }) => !HELD_ELSEWHERE.includes(code) && node !== null && isUnheard(node))
+    .filter(({ code, node }) => !hasTrait(code, "own-end") && node !== null && isUnheard(node))
     .filter((last) => !judged.some(({ code, subject }) => code === last.code && subject === last.subject))
     .map((last) => ({ ...last, judgement: "unknown", value: null, figureAgeMs: null }));
 }

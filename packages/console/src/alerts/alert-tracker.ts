@@ -20,25 +20,13 @@ import type { AlertCounts, AlertRuleView, AlertView } from "../schemas/api-types
 import { ConsoleError } from "../schemas/errors.js";
 import { Removals, type VersionClock } from "../store/version-clock.js";
 import { type Alert, type PastAlert, pastOf, REASONS, type Resolution, raisedAlert, restoredAlert } from "./alert.js";
-import { ALERT_CODES, ALERT_RULES, type AlertCode } from "./catalogue.js";
+import type { AlertRule } from "./alert-rule.js";
+import { ALERT_CODES, ALERT_RULES, type AlertCode, hasTrait } from "./catalogue.js";
 import type { Verdict } from "./verdict.js";
 
 const MAX_OPEN = 256;
-/**
- * The limit of open alerts for each rule in `INVENTED`. Any member can invent names of calls and topics in its
- * telemetry, and alerts about these names must not crowd out other alerts.
- */
+/** The limit of open alerts for each rule with the trait `capped`. */
 const MAX_INVENTED = 32;
-const INVENTED: ReadonlySet<string> = new Set(
-  "M013 M014 M019 M020 M021 M022 M024 M025 M026 M028 M030 M031 M032 M034 M035 M037".split(" "),
-);
-/**
- * If a user dismisses an alert with one of these codes, the alert is raised again as soon as its measured value is
- * higher than at the dismissal.
- */
-const COUNTING: ReadonlySet<AlertCode> = new Set<AlertCode>(["M026", "M027", "M033", "M037"]);
-/** An alert with one of these codes counts sites or sinks, so a rise of its value is a further fault. */
-const SHARED: ReadonlySet<AlertCode> = new Set<AlertCode>(["M027", "M033", "M037"]);
 /** The pause between two notices of one alert. The sites of a large outage thus share a few notices. */
 const NOTICE_PAUSE_MS = 900_000;
 const MAX_RESOLVED = 128;
@@ -157,7 +145,10 @@ export class AlertTracker {
   }
 
   #hasRisen(key: string, { code, value }: Verdict): boolean {
-    return COUNTING.has(code) && (value ?? 0) > (this.#dismissed.get(key)?.verdict.value ?? Number.POSITIVE_INFINITY);
+    return (
+      hasTrait(code, "returns-on-rise") &&
+      (value ?? 0) > (this.#dismissed.get(key)?.verdict.value ?? Number.POSITIVE_INFINITY)
+    );
   }
 
   #endDismissal(key: string, nowMs: number): void {
@@ -190,7 +181,7 @@ export class AlertTracker {
   }
 
   #isFull(code: AlertCode): boolean {
-    if (!INVENTED.has(code)) return false;
+    if (!hasTrait(code, "capped")) return false;
     return [...this.#active.values()].filter(({ verdict }) => verdict.code === code).length >= MAX_INVENTED;
   }
 
@@ -203,7 +194,7 @@ export class AlertTracker {
       this.#resolve(key, alert, "cleared", nowMs);
       return;
     }
-    if (judgement === "bad" && SHARED.has(verdict.code)) this.#noticeRise(alert, verdict, nowMs);
+    if (judgement === "bad" && hasTrait(verdict.code, "posts-rise")) this.#noticeRise(alert, verdict, nowMs);
     const before = alert.verdict;
     const isDue = Math.floor(nowMs / TOLD_MS) > Math.floor(alert.judgedMs / TOLD_MS);
     // A verdict is the result of one check of the alert's rule. Only a `bad` verdict describes the cause of the
@@ -286,8 +277,7 @@ export class AlertTracker {
   /** Resolves all alerts about dead nodes, lost keepers and issuers. Called when the cluster is stopped on purpose. */
   endDeaths(): void {
     for (const [key, alert] of this.#active)
-      if (["M012", "M028", "M035", "M036"].includes(alert.verdict.code))
-        this.#resolve(key, alert, "gone", this.#clock.nowMs());
+      if (hasTrait(alert.verdict.code, "ends-at-stop")) this.#resolve(key, alert, "gone", this.#clock.nowMs());
   }
 
   #sweep(nowMs: number): void {
@@ -360,7 +350,10 @@ export class AlertTracker {
 
   rules(): AlertRuleView[] {
     const nothing = { judged: 0, unknown: 0 };
-    return ALERT_CODES.map((code) => ({ code, ...ALERT_RULES[code], ...(this.#coverage.get(code) ?? nothing) }));
+    return ALERT_CODES.map((code) => {
+      const { outage, traits, page, ...shown }: AlertRule = ALERT_RULES[code];
+      return { code, ...shown, ...(this.#coverage.get(code) ?? nothing) };
+    });
   }
 
   /** Alerts that changed after `sinceVersion`, newest first. */
@@ -391,7 +384,7 @@ const messageOf = ({ code, node, mesh }: Verdict, what: string): string =>
 function viewOf(alert: Alert, nowMs: number): AlertView {
   const { id, verdict, resolved, acknowledgedMs, raisedMs, badSinceMs, judgedMs } = alert;
   const { code, node, mesh, value, limit, figureAgeMs, cause, headline, call, about } = verdict;
-  const { title, severity, meaning, advice, unit } = ALERT_RULES[code];
+  const { title, severity, meaning, advice, unit, page }: AlertRule = ALERT_RULES[code];
   const since = (ms: number | undefined) => (ms === undefined ? null : Math.max(0, nowMs - ms));
   return {
     id,
@@ -418,5 +411,6 @@ function viewOf(alert: Alert, nowMs: number): AlertView {
     ...(headline !== undefined && { headline }),
     ...(call !== undefined && { call }),
     ...(about !== undefined && { about }),
+    ...(page !== undefined && { page }),
   };
 }

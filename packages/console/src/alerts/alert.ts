@@ -1,5 +1,5 @@
 /** Defines an alert, and the format in which the console stores alerts on disk, so that they survive its restart. */
-import type { AlertCode } from "./catalogue.js";
+import { type AlertCode, hasTrait } from "./catalogue.js";
 import type { Verdict } from "./verdict.js";
 
 /** The texts with which the console's event log explains why an alert was resolved. */
@@ -77,7 +77,7 @@ export function raisedAlert(id: number, verdict: Verdict, badSinceMs: number, no
 }
 
 function keptUntil(code: AlertCode, badSinceMs: number): number {
-  return code === "M012" || code === "M028" ? badSinceMs + DEATH_KEPT_MS : 0;
+  return hasTrait(code, "lasts-a-day") ? badSinceMs + DEATH_KEPT_MS : 0;
 }
 
 export function pastOf(

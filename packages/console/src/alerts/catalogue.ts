@@ -2,30 +2,7 @@
  * The catalogue of alert rules. Each rule has a stable code, an explanation and advice. Two delays say how long a
  * problem must last to raise the alert, and how long it must be gone to resolve the alert.
  */
-export interface AlertRule {
-  readonly title: string;
-  readonly severity: "warn" | "error";
-  readonly meaning: string;
-  readonly advice: string;
-  /** The unit of the value that the alert measures, and of the alert's threshold. */
-  readonly unit:
-    | "cores"
-    | "bytes"
-    | "peers"
-    | "connections"
-    | "per minute"
-    | "nodes"
-    | "ms"
-    | "spans"
-    | "calls"
-    | "messages"
-    | "events"
-    | "readers"
-    | "sites"
-    | "files";
-  readonly raiseAfterMs: number;
-  readonly clearAfterMs: number;
-}
+import type { AlertRule, AlertTrait } from "./alert-rule.js";
 
 export const ALERT_RULES = {
   M001: {
@@ -37,6 +14,9 @@ export const ALERT_RULES = {
     unit: "cores",
     raiseAfterMs: 10_000,
     clearAfterMs: 30_000,
+    outage: "no-excuse",
+    traits: [],
+    page: "profile",
   },
   M002: {
     title: "Node over its memory budget",
@@ -47,6 +27,8 @@ export const ALERT_RULES = {
     unit: "bytes",
     raiseAfterMs: 10_000,
     clearAfterMs: 30_000,
+    outage: "no-excuse",
+    traits: [],
   },
   M003: {
     title: "Node without peers",
@@ -57,6 +39,8 @@ export const ALERT_RULES = {
     unit: "peers",
     raiseAfterMs: 15_000,
     clearAfterMs: 10_000,
+    outage: "excuses",
+    traits: ["chaos"],
   },
   M004: {
     title: "Busy node without peers",
@@ -67,6 +51,9 @@ export const ALERT_RULES = {
     unit: "cores",
     raiseAfterMs: 15_000,
     clearAfterMs: 15_000,
+    outage: "excuses",
+    traits: [],
+    page: "profile",
   },
   M005: {
     title: "Duplicate connection",
@@ -79,6 +66,8 @@ export const ALERT_RULES = {
     // row show a duplicate connection.
     raiseAfterMs: 90_000,
     clearAfterMs: 15_000,
+    outage: "excuses",
+    traits: [],
   },
   M006: {
     title: "One-sided links",
@@ -90,6 +79,8 @@ export const ALERT_RULES = {
     unit: "peers",
     raiseAfterMs: 30_000,
     clearAfterMs: 30_000,
+    outage: "excuses",
+    traits: ["chaos"],
   },
   M007: {
     title: "Connection storm",
@@ -99,6 +90,8 @@ export const ALERT_RULES = {
     unit: "per minute",
     raiseAfterMs: 30_000,
     clearAfterMs: 60_000,
+    outage: "excuses",
+    traits: ["chaos"],
   },
   M008: {
     title: "Possible network split",
@@ -109,6 +102,9 @@ export const ALERT_RULES = {
     unit: "nodes",
     raiseAfterMs: 20_000,
     clearAfterMs: 20_000,
+    outage: "no-excuse",
+    traits: ["chaos"],
+    page: "directory",
   },
   M009: {
     title: "Record refresh late",
@@ -120,6 +116,8 @@ export const ALERT_RULES = {
     unit: "ms",
     raiseAfterMs: 5_000,
     clearAfterMs: 5_000,
+    outage: "excuses",
+    traits: ["chaos"],
   },
   M010: {
     title: "Telemetry dropped",
@@ -129,6 +127,8 @@ export const ALERT_RULES = {
     unit: "spans",
     raiseAfterMs: 0,
     clearAfterMs: 60_000,
+    outage: "excuses",
+    traits: [],
   },
   M011: {
     title: "Console lags",
@@ -138,6 +138,8 @@ export const ALERT_RULES = {
     unit: "ms",
     raiseAfterMs: 5_000,
     clearAfterMs: 15_000,
+    outage: "no-excuse",
+    traits: [],
   },
   M012: {
     title: "Node died",
@@ -149,6 +151,8 @@ export const ALERT_RULES = {
     unit: "nodes",
     raiseAfterMs: 3_000,
     clearAfterMs: 0,
+    outage: "asks-roster",
+    traits: ["own-end", "ends-at-stop", "lasts-a-day"],
   },
   M013: {
     title: "Calls fail",
@@ -159,6 +163,8 @@ export const ALERT_RULES = {
     unit: "calls",
     raiseAfterMs: 2_000,
     clearAfterMs: 5_000,
+    outage: "excuses",
+    traits: ["capped", "chaos"],
   },
   M014: {
     title: "Calls are slow",
@@ -169,6 +175,8 @@ export const ALERT_RULES = {
     unit: "ms",
     raiseAfterMs: 30_000,
     clearAfterMs: 5_000,
+    outage: "excuses",
+    traits: ["capped", "chaos"],
   },
   M015: {
     title: "Blocked event loop",
@@ -179,6 +187,8 @@ export const ALERT_RULES = {
     unit: "ms",
     raiseAfterMs: 10_000,
     clearAfterMs: 3_000,
+    outage: "excuses",
+    traits: ["chaos"],
   },
   M016: {
     title: "Full queue",
@@ -190,6 +200,8 @@ export const ALERT_RULES = {
     unit: "messages",
     raiseAfterMs: 0,
     clearAfterMs: 30_000,
+    outage: "excuses",
+    traits: ["about-data"],
   },
   M017: {
     title: "Disk nearly full",
@@ -201,6 +213,8 @@ export const ALERT_RULES = {
     unit: "bytes",
     raiseAfterMs: 0,
     clearAfterMs: 5_000,
+    outage: "no-excuse",
+    traits: ["about-data"],
   },
   M018: {
     title: "Webhook fails",
@@ -211,6 +225,8 @@ export const ALERT_RULES = {
     unit: "messages",
     raiseAfterMs: 5_000,
     clearAfterMs: 0,
+    outage: "no-excuse",
+    traits: [],
   },
   M019: {
     title: "Events wait for a keeper",
@@ -222,6 +238,8 @@ export const ALERT_RULES = {
     unit: "events",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "excuses",
+    traits: ["about-data", "capped", "own-end", "if-cut-off"],
   },
   M020: {
     title: "Keeper is behind",
@@ -231,6 +249,8 @@ export const ALERT_RULES = {
     unit: "events",
     raiseAfterMs: 120_000,
     clearAfterMs: 0,
+    outage: "excuses",
+    traits: ["capped"],
   },
   M021: {
     title: "Reader will lose events",
@@ -240,6 +260,8 @@ export const ALERT_RULES = {
     unit: "readers",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "no-excuse",
+    traits: ["about-data", "capped"],
   },
   M022: {
     title: "Stored events are damaged",
@@ -251,6 +273,8 @@ export const ALERT_RULES = {
     unit: "files",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "no-excuse",
+    traits: ["about-data", "capped"],
   },
   M023: {
     title: "Machine too busy",
@@ -261,6 +285,8 @@ export const ALERT_RULES = {
     unit: "ms",
     raiseAfterMs: 10_000,
     clearAfterMs: 8_000,
+    outage: "no-excuse",
+    traits: [],
   },
   M024: {
     title: "Reader is behind",
@@ -272,6 +298,8 @@ export const ALERT_RULES = {
     unit: "ms",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "excuses",
+    traits: ["capped"],
   },
   M025: {
     title: "Group stands still",
@@ -283,6 +311,8 @@ export const ALERT_RULES = {
     unit: "ms",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "excuses",
+    traits: ["capped"],
   },
   M026: {
     title: "Events have failed",
@@ -294,6 +324,8 @@ export const ALERT_RULES = {
     unit: "events",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "no-excuse",
+    traits: ["capped", "returns-on-rise"],
   },
   M027: {
     title: "Site is silent",
@@ -304,6 +336,9 @@ export const ALERT_RULES = {
     unit: "sites",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "no-excuse",
+    traits: ["about-data", "returns-on-rise", "posts-rise", "own-end"],
+    page: "sites",
   },
   M028: {
     title: "Topic has no keeper",
@@ -315,6 +350,8 @@ export const ALERT_RULES = {
     unit: "nodes",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "asks-roster",
+    traits: ["about-data", "capped", "ends-at-stop", "lasts-a-day", "if-cut-off", "chaos"],
   },
   M029: {
     title: "Roster is full",
@@ -326,6 +363,9 @@ export const ALERT_RULES = {
     unit: "sites",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "no-excuse",
+    traits: [],
+    page: "sites",
   },
   M030: {
     title: "Archive fails",
@@ -337,6 +377,8 @@ export const ALERT_RULES = {
     unit: "ms",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "excuses-target",
+    traits: ["about-data", "capped"],
   },
   M031: {
     title: "Archive is damaged",
@@ -348,6 +390,8 @@ export const ALERT_RULES = {
     unit: "files",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "no-excuse",
+    traits: ["about-data", "capped"],
   },
   M032: {
     title: "Keepers differ in their archive",
@@ -358,6 +402,8 @@ export const ALERT_RULES = {
     unit: "nodes",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "no-excuse",
+    traits: ["capped"],
   },
   M033: {
     title: "Disk of a leaf nearly full",
@@ -369,6 +415,9 @@ export const ALERT_RULES = {
     unit: "sites",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "no-excuse",
+    traits: ["about-data", "returns-on-rise", "posts-rise"],
+    page: "sites",
   },
   M034: {
     title: "A rule forbids a node's copy",
@@ -380,6 +429,8 @@ export const ALERT_RULES = {
     unit: "nodes",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "no-excuse",
+    traits: ["capped"],
   },
   M035: {
     title: "Fewer keepers than before",
@@ -391,6 +442,8 @@ export const ALERT_RULES = {
     unit: "nodes",
     raiseAfterMs: 30_000,
     clearAfterMs: 0,
+    outage: "asks-roster",
+    traits: ["about-data", "capped", "own-end", "ends-at-stop", "if-cut-off", "shown-at-once", "chaos"],
   },
   M036: {
     title: "No issuer runs",
@@ -402,6 +455,8 @@ export const ALERT_RULES = {
     unit: "nodes",
     raiseAfterMs: 30_000,
     clearAfterMs: 0,
+    outage: "no-excuse",
+    traits: ["ends-at-stop", "if-cut-off", "shown-at-once", "chaos"],
   },
   M037: {
     title: "Sink fails",
@@ -413,8 +468,14 @@ export const ALERT_RULES = {
     unit: "readers",
     raiseAfterMs: 0,
     clearAfterMs: 0,
+    outage: "excuses-target",
+    traits: ["about-data", "capped", "returns-on-rise", "posts-rise"],
   },
 } as const satisfies Record<string, AlertRule>;
 
 export type AlertCode = keyof typeof ALERT_RULES;
 export const ALERT_CODES = Object.keys(ALERT_RULES) as AlertCode[];
+
+const RULES: Readonly<Record<string, AlertRule | undefined>> = ALERT_RULES;
+
+export const hasTrait = (code: string, trait: AlertTrait): boolean => RULES[code]?.traits.includes(trait) === true;

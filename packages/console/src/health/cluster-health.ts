@@ -12,7 +12,7 @@
  * 4. A site that is offline within its allowance is no finding. The summary only lists it.
  */
 import type { Site } from "@meshwork/node";
-import { ALERT_RULES, type AlertCode } from "../alerts/catalogue.js";
+import { ALERT_RULES, hasTrait } from "../alerts/catalogue.js";
 import type { Verdict } from "../alerts/verdict.js";
 import type { DeathFacts } from "../live/deaths.js";
 import type { AlertView, ClusterHealth } from "../schemas/api-types.js";
@@ -68,45 +68,9 @@ const SUSPECTED_ADVICE = "Other nodes are checking. The mesh decides within seco
 const UNCHECKED_ADVICE =
   "Check whether the keeper is overloaded, is cut off from the console, or has more topics or groups than it can report.";
 const ALONE_ADVICE = "This node reaches no other node, so check its own connection first.";
-/**
- * The alerts about unreachable keepers. They do not prove that the keepers are down, because a node that is cut off
- * from the network raises them too.
- */
-const OF_LOST_KEEPERS: ReadonlySet<string> = new Set<AlertCode>(["M019", "M028", "M035", "M036"]);
-/** These alerts wait, so that a restart sends no message. Meanwhile the summary already warns of their problems. */
-const SHOWN_AT_ONCE: ReadonlySet<string> = new Set<AlertCode>(["M035", "M036"]);
 /** The summary names at most this many offline sites. The page Sites lists all of them. */
 const MAX_OFFLINE = 5;
 const CHAOS_ADVICE = "A chaos run causes this.";
-/** The alerts about events and messages that are lost, refused or at risk. */
-const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>([
-  "M016",
-  "M017",
-  "M019",
-  "M021",
-  "M022",
-  "M027",
-  "M028",
-  "M030",
-  "M031",
-  "M033",
-  "M035",
-  "M037",
-]);
-/** The alerts that the faults of a chaos run can cause, besides deaths and suspicions. */
-const OF_CHAOS: ReadonlySet<string> = new Set<AlertCode>([
-  "M003",
-  "M006",
-  "M007",
-  "M008",
-  "M009",
-  "M013",
-  "M014",
-  "M015",
-  "M028",
-  "M035",
-  "M036",
-] as const);
 
 export function healthOf(facts: HealthFacts): ClusterHealth {
   const { offline = [] } = facts;
@@ -152,7 +116,7 @@ function sentenceOf(facts: HealthFacts): ClusterHealth {
   const mayBeCutOff =
     facts.isAlone === true &&
     deaths.length + offline.length > 0 &&
-    (deaths.includes(worst) || OF_LOST_KEEPERS.has(worst.code ?? ""));
+    (deaths.includes(worst) || hasTrait(worst.code ?? "", "if-cut-off"));
   const labelled = names.filter((name) => facts.labels?.has(name)).map((name) => [name, facts.labels!.get(name)!]);
   return {
     text,
@@ -176,7 +140,7 @@ function allWell(nodes: number, offline: number): string {
 
 /** A console that has just started may not have seen a running issuer yet, so the verdict must name a node. */
 function earlyFindingOf({ code, node, headline, badForMs = 0 }: Verdict): Finding[] {
-  if (!SHOWN_AT_ONCE.has(code) || node === null) return [];
+  if (!hasTrait(code, "shown-at-once") || node === null) return [];
   const { title, advice } = ALERT_RULES[code];
   return [
     { code, advice, text: headline ?? title, names: [node], forMs: badForMs, state: "warn", isAcknowledged: false },
@@ -247,11 +211,11 @@ function findingOf(alert: AlertView): Finding {
 }
 
 const isOfChaos = ({ code, forMs }: Finding, chaosMs: number): boolean =>
-  chaosMs > 0 && forMs <= chaosMs && (code === undefined || OF_CHAOS.has(code));
+  chaosMs > 0 && forMs <= chaosMs && (code === undefined || hasTrait(code, "chaos"));
 
 function byUrgency(a: Finding, b: Finding): number {
   const order = ({ isAcknowledged, state, code = "" }: Finding) =>
-    4 * Number(isAcknowledged) + 2 * Number(state === "warn") + Number(!ABOUT_DATA.has(code));
+    4 * Number(isAcknowledged) + 2 * Number(state === "warn") + Number(!hasTrait(code, "about-data"));
   // One kind of problem only says that the console does not know the state of the sites. Rank it after concrete
   // problems of the same urgency, because one of those may be its cause.
   const isVague = ({ view, code }: Finding) => Number(view === "sites" && code === undefined);

@@ -9,7 +9,7 @@
  * `ConsoleModel` owns this object. It holds one entry for each site of the rosters that is offline or catches up.
  */
 import type { Site } from "@meshwork/node";
-import type { AlertCode } from "../alerts/catalogue.js";
+import { ALERT_RULES } from "../alerts/catalogue.js";
 import type { Verdict } from "../alerts/verdict.js";
 import { type DeathFacts, isWell } from "../live/deaths.js";
 import type { LiveState } from "../live/live-state.js";
@@ -22,14 +22,6 @@ import { hasAllowance } from "../sites/site-views.js";
  * of lost spans and full queues reach back five minutes.
  */
 const CATCH_UP_MS = 600_000;
-/** An outage can cause these alerts: neighbours, connections, telemetry, calls, backlogs, archives and sinks. */
-const OF_OUTAGE: ReadonlySet<string> = new Set(
-  "M003 M004 M005 M006 M007 M009 M010 M013 M014 M015 M016 M019 M020 M024 M025 M030 M037".split(" "),
-);
-/** A server that is back has no reason to fail at its bucket or its database, so these alerts do not wait for it. */
-const OF_TARGETS: ReadonlySet<string> = new Set<AlertCode>(["M030", "M037"]);
-/** The roster decides whether these alerts are raised. */
-const OF_ABSENCE: ReadonlySet<string> = new Set<AlertCode>(["M012", "M028", "M035"]);
 
 interface Outage {
   /** The last time at which the site was known to be offline. */
@@ -155,12 +147,14 @@ export class Outages {
   excuse({ parts, ...verdict }: Verdict): Verdict {
     const { code, node, mesh, judgement, badForMs } = verdict;
     if (judgement !== "bad") return verdict;
+    const { outage } = ALERT_RULES[code];
     const excuses = (name: string) =>
-      this.affects(name) && !(OF_TARGETS.has(code) && this.#isServer(name) && !this.isOffline(name));
+      this.affects(name) && !(outage === "excuses-target" && this.#isServer(name) && !this.isOffline(name));
     const isExplained = (nodes: readonly string[]) => nodes.some(excuses);
-    const isExcused = OF_ABSENCE.has(code)
-      ? badForMs !== undefined && this.#rosters.awaitsAnswer(mesh ?? "", this.#clock.nowMs() - badForMs)
-      : OF_OUTAGE.has(code) && (parts?.length ? parts : [[node ?? ""]]).every(isExplained);
+    const isExcused =
+      outage === "asks-roster"
+        ? badForMs !== undefined && this.#rosters.awaitsAnswer(mesh ?? "", this.#clock.nowMs() - badForMs)
+        : outage !== "no-excuse" && (parts?.length ? parts : [[node ?? ""]]).every(isExplained);
     return isExcused ? { ...verdict, judgement: "between" } : verdict;
   }
 }

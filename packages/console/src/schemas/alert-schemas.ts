@@ -32,6 +32,8 @@ export const AlertView = z
     call: z.string().optional(),
     /** The topic and group that the alert is about, if any. */
     about: About.optional(),
+    /** The page of the dashboard that helps to find the cause, if any. */
+    page: z.enum(["sites", "directory", "profile"]).optional(),
     meaning: z.string(),
     /** What the operator should do. */
     advice: z.string(),

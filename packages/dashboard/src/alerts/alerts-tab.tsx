@@ -124,9 +124,9 @@ function AlertCard({ alert, readOnly }: { readonly alert: Received<AlertView>; r
         )}
         {call !== undefined && <a href={routeHash("traces", call)}>Show the last one</a>}
         {about !== undefined && <a href={causeHash(about)}>Show the {about.group === undefined ? "topic" : "group"}</a>}
-        {node !== null && /^M00[14]$/.test(code) && <a href={routeHash("profile", node)}>Record CPU profile</a>}
-        {["M027", "M029", "M033"].includes(code) && <a href={routeHash("sites")}>Show the sites</a>}
-        {code === "M008" && <a href={routeHash("directory")}>Compare directories</a>}
+        {node !== null && view.page === "profile" && <a href={routeHash("profile", node)}>Record CPU profile</a>}
+        {view.page === "sites" && <a href={routeHash("sites")}>Show the sites</a>}
+        {view.page === "directory" && <a href={routeHash("directory")}>Compare directories</a>}
         {state === "open" && !readOnly && <AlertAction id={id} action="acknowledge" />}
         {!readOnly && <AlertAction id={id} action="dismiss" />}
       </div>
