@@ -14,7 +14,6 @@ import type { NodeRow } from "../live/node-row.js";
 import type { ConsoleModel } from "../model/model.js";
 import { sumOf } from "../status/figures.js";
 import { ageOf, currentOf, REPORT_CURRENT_MS, type Readers } from "../status/node-status.js";
-import { KeptTopics } from "./kept-topics.js";
 import { LostKeepers } from "./lost-keepers.js";
 import { TopicReports } from "./topic-reports.js";
 import { writtenTopics } from "./written-topics.js";
@@ -51,7 +50,6 @@ export class FactsCollector {
    */
   #newcomers: readonly NodeRow[] = [];
   readonly #topics = new TopicReports();
-  readonly #keptTopics = new KeptTopics();
   readonly #lostKeepers: LostKeepers;
   readonly #rejected = new CounterWindow(DROPPED_WINDOW_MS);
 
@@ -80,15 +78,7 @@ export class FactsCollector {
       meshes: this.#meshes(rows, nowMs),
       calls: this.#model.services.recentCalls(nowMs, this.#model.lastChaos()?.endedMs),
       topics: this.#topics.collect(rows, nowMs),
-      keptTopics: this.#keptTopics.collect(rows, node.directory.departed(), nowMs).map((kept) => ({
-        ...kept,
-        isExcused:
-          kept.lostForMs !== undefined &&
-          outages.isShop(kept.lastKeeper) &&
-          !isWritten(`${kept.mesh}/${kept.topic}`) &&
-          !rows.some(({ name }) => name === kept.lastKeeper),
-      })),
-      lostKeepers: this.#lostKeepers.collect(rows, isWritten, nowMs),
+      ...this.#lostKeepers.collect(rows, isWritten, nowMs),
       issuers: [node.mesh, ...node.observes].map((mesh) => this.#issuers(mesh, ids, nowMs)),
       console: {
         name: node.name,

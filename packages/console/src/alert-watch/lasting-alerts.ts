@@ -1,16 +1,13 @@
 /**
- * Keeps three kinds of alerts open when the console no longer has data about them. Normally, an alert resolves as soon as
- * its alert rule returns no result for it, neither good nor bad. In three cases, the rule returns no result although the
+ * Keeps two kinds of alerts open when the console no longer has data about them. Normally, an alert resolves as soon as
+ * its alert rule returns no result for it, neither good nor bad. In two cases, the rule returns no result although the
  * problem persists:
  * - A node does not answer, and has events on its disk that have not reached a keeper.
- * - A topic lost its keeper before the console restarted.
  * - A site is offline within its allowance. Its alerts would otherwise end and return with each outage.
  */
-import { keepsTopic } from "@meshwork/protocol";
-import { type AlertCode, hasTrait } from "../alerts/catalogue.js";
+import { hasTrait } from "../alerts/catalogue.js";
 import type { Verdict } from "../alerts/verdict.js";
 import { isWell } from "../live/deaths.js";
-import { CONSOLE_TYPE } from "../live/node-row.js";
 import type { ConsoleModel } from "../model/model.js";
 import { currentOf } from "../status/node-status.js";
 
@@ -19,15 +16,9 @@ import { currentOf } from "../status/node-status.js";
  * in `judged`.
  */
 export function lastingVerdicts(model: ConsoleModel, judged: readonly Verdict[]): Verdict[] {
-  const unjudged = (code: AlertCode) => {
-    const subjects = new Set(judged.filter((verdict) => verdict.code === code).map(({ subject }) => subject));
-    return model.alerts.unresolvedOf(code).filter(({ subject }) => !subjects.has(subject));
-  };
-  return [
-    ...unjudged("M019").flatMap((last) => stillWaiting(model, last)),
-    ...unjudged("M028").flatMap((last) => stillWithoutKeeper(model, last)),
-    ...ofOfflineSites(model, judged),
-  ];
+  const subjects = new Set(judged.filter(({ code }) => code === "M019").map(({ subject }) => subject));
+  const unjudged = model.alerts.unresolvedOf("M019").filter(({ subject }) => !subjects.has(subject));
+  return [...unjudged.flatMap((last) => stillWaiting(model, last)), ...ofOfflineSites(model, judged)];
 }
 
 /** A site that is back counts as offline here until it has answered the console's query about its topics. */
@@ -53,14 +44,4 @@ function stillWaiting({ live, clock, rosters }: ConsoleModel, last: Verdict): Ve
   // runs only if that answer did not list the alert's topic, so the node has no more events of that topic to send.
   if (currentOf(answer, clock.nowMs()) !== undefined) return [];
   return [{ ...last, judgement: "unknown", value: null, figureAgeMs: null }];
-}
-
-function stillWithoutKeeper({ live }: ConsoleModel, last: Verdict): Verdict[] {
-  const rows = [...live.rows()].filter((row) => row.mesh === last.mesh && isWell(row));
-  const topic = last.subject.slice(`${last.mesh}/`.length);
-  if (rows.some(({ entry }) => keepsTopic(entry?.record.keeps, topic)))
-    return [{ ...last, judgement: "good", value: 1 }];
-  // Keep the alert about the missing keeper open only while the mesh has a node that is not a console. A mesh that has
-  // only consoles needs no keeper.
-  return rows.some(({ type }) => type !== CONSOLE_TYPE) ? [{ ...last, judgement: "bad", value: 0 }] : [];
 }

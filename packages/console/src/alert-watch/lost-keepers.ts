@@ -1,6 +1,6 @@
 /**
- * Finds the keepers that their topics miss. A keeper is lost if it is not live, or if it runs without a topic that it
- * has kept before.
+ * Finds the keepers that their topics miss, and the topics that have no keeper left. A keeper is lost if it is not
+ * live, or if it runs without a topic that it has kept before.
  *
  * 1. A keeper that the roster lists is missed until it is back or retired.
  * 2. In the other cases, a topic misses a keeper until it has as many keepers as it had at most.
@@ -10,12 +10,15 @@
  * `FactsCollector` owns this object, which holds at most `MAX_KEEPERS` keepers. It forgets a departed keeper when no
  * topic misses that keeper any more.
  */
-import { keepsTopic, patternOf } from "@meshwork/protocol";
-import type { LostKeeperFacts } from "../alerts/facts.js";
+import { classifyName, keepsTopic, patternOf } from "@meshwork/protocol";
+import type { Facts, KeptTopicFacts, LostKeeperFacts } from "../alerts/facts.js";
+import { keptTopicOf } from "../alerts/keeper-rules.js";
 import { CONSOLE_TYPE, type NodeRow } from "../live/node-row.js";
 import type { ConsoleModel } from "../model/model.js";
 
 const MAX_KEEPERS = 4_000;
+/** One check judges at most this many topics, besides the topics that already have an alert. */
+const MAX_TOPICS = 1_000;
 /** A node's record lists at most this many topics. */
 const MAX_DROPPED = 64;
 /** A topic with this many keepers survives the loss of a disk. */
@@ -29,9 +32,14 @@ interface Keeper {
   keeps: readonly string[];
   /** The keeper has announced these topics earlier, and other keepers have not made up for them. */
   dropped: readonly string[];
+  /** The last time at which the keeper has dropped a topic. */
+  droppedAtMs?: number;
   /** The time since which the keeper is not live. */
   goneAtMs: number | undefined;
 }
+
+/** Whether a site that is online writes `mesh/topic`. */
+type IsWritten = (key: string) => boolean;
 
 export class LostKeepers {
   readonly #model: ConsoleModel;
@@ -50,19 +58,51 @@ export class LostKeepers {
     }
   }
 
-  /** `rows` are the live nodes. The result has two entries for each keeper: one for its absence, and one for its topics. */
-  collect(rows: readonly NodeRow[], isWritten: (key: string) => boolean, nowMs: number): LostKeeperFacts[] {
+  /** `rows` are the live nodes. */
+  collect(rows: readonly NodeRow[], isWritten: IsWritten, nowMs: number): Pick<Facts, "keptTopics" | "lostKeepers"> {
     const live = new Map(rows.map((row) => [row.id!, row]));
     const keepers = rows.filter(({ entry, type }) => entry?.record.keeps?.length && type !== CONSOLE_TYPE);
     for (const { id, name, mesh } of keepers)
       if (!this.#keepers.has(id!)) this.#add({ id: id!, name: name!, mesh }, []);
     const countOf = counterOf(keepers);
     this.#addAbsent(live, countOf, nowMs);
+    for (const keeper of this.#keepers.values()) this.#follow(keeper, live.get(keeper.id), nowMs);
+    const keptTopics = this.#topics(rows, isWritten, nowMs);
+    return { keptTopics, lostKeepers: this.#lost(countOf, isWritten, nowMs) };
+  }
+
+  /** Lists the topics that have or had a keeper, except the roster, whose loss the summary reports itself. */
+  #topics(rows: readonly NodeRow[], isWritten: IsWritten, nowMs: number): KeptTopicFacts[] {
+    const { alerts, outages } = this.#model;
+    // A mesh that has only consoles needs no keeper.
+    const running = new Set(rows.filter(({ type }) => type !== CONSOLE_TYPE).map(({ mesh }) => mesh));
+    const countOf = counterOf(rows.filter(({ entry }) => entry?.record.keeps?.length));
+    const topics = new Map<string, KeptTopicFacts>();
+    for (const { mesh, name, keeps, dropped, goneAtMs = nowMs, droppedAtMs = nowMs } of this.#keepers.values())
+      for (const topic of [...keeps, ...dropped].filter((each) => classifyName(each).kind !== "roster")) {
+        const lostForMs = Math.max(0, nowMs - (dropped.includes(topic) ? droppedAtMs : goneAtMs));
+        const known = topics.get(`${mesh}/${topic}`);
+        if (known === undefined ? topics.size < MAX_TOPICS : lostForMs < known.lostForMs!)
+          topics.set(`${mesh}/${topic}`, { mesh, topic, lastKeeper: name, lostForMs });
+      }
+    // Only its alert remembers a topic whose last keeper is retired, or was lost before the console restarted.
+    for (const last of alerts.standing)
+      if (last.code === "M028" && running.has(last.mesh!) && !topics.has(last.subject))
+        topics.set(last.subject, keptTopicOf(last));
+    return [...topics].map(([key, facts]) => {
+      const { mesh, lastKeeper } = facts;
+      if (countOf(key) > 0 || !running.has(mesh)) return { ...facts, lostForMs: undefined };
+      const isOfflineShop = outages.isShop(lastKeeper) && !rows.some(({ name }) => name === lastKeeper);
+      return { ...facts, isExcused: isOfflineShop && !isWritten(key) };
+    });
+  }
+
+  /** The result has two entries for each keeper: one for its absence, and one for its topics. */
+  #lost(countOf: Counter, isWritten: IsWritten, nowMs: number): LostKeeperFacts[] {
     const earlier = this.#most;
     this.#most = new Map();
     return [...this.#keepers.values()].flatMap((keeper) => {
       const { id, name, mesh } = keeper;
-      this.#follow(keeper, live.get(id), nowMs);
       for (const key of [...keeper.keeps, ...keeper.dropped].map((topic) => `${mesh}/${topic}`))
         this.#raise(key, Math.max(earlier.get(key) ?? 0, countOf(key)));
       const missing = (topics: readonly string[], isListed: boolean) =>
@@ -93,6 +133,7 @@ export class LostKeepers {
       return;
     }
     const keeps = row.entry?.record.keeps ?? [];
+    if (keeper.keeps.some((topic) => !keepsTopic(keeps, topic))) keeper.droppedAtMs = nowMs;
     const earlier = [...new Set([...keeper.keeps, ...keeper.dropped])];
     keeper.dropped = earlier.filter((topic) => !keepsTopic(keeps, topic)).slice(0, MAX_DROPPED);
     [keeper.keeps, keeper.goneAtMs] = [keeps, undefined];

@@ -3,15 +3,23 @@ import { SITES_TOPIC } from "@meshwork/protocol";
 import type { Facts, IssuerFacts, KeptTopicFacts, LostKeeperFacts } from "./facts.js";
 import { listOf, type Verdict, verdict } from "./verdict.js";
 
+const LAST_KEEPER = "; the last one was ";
+
 export function judgeKeptTopic({ mesh, topic, lastKeeper, lostForMs, isExcused }: KeptTopicFacts): Verdict {
   const isLost = lostForMs !== undefined;
   const headline = topic.endsWith("*") ? `No node keeps all topics (${topic})` : `No node keeps ${topic}`;
   const figure = { value: isLost ? 0 : 1, ageMs: 0 };
   const lack = topic === "*" ? "no node keeps all topics" : `${topic} has no keeper`;
-  const cause = `${lack}; the last one was ${lastKeeper}`;
+  const cause = `${lack}${LAST_KEEPER}${lastKeeper}`;
   const judgement = !isLost ? "good" : isExcused ? "between" : "bad";
   const judged = verdict("M028", `${mesh}/${topic}`, { name: null, mesh }, figure, 1, judgement, cause);
   return { ...judged, headline, badForMs: lostForMs ?? 0, ...(!topic.endsWith("*") && { about: { mesh, topic } }) };
+}
+
+/** Recovers the facts from a verdict of `judgeKeptTopic`, which is all that the console stores on its disk. */
+export function keptTopicOf({ mesh, subject, cause, badForMs = 0 }: Verdict): KeptTopicFacts {
+  const lastKeeper = cause.split(LAST_KEEPER).at(-1)!;
+  return { mesh: mesh!, topic: subject.slice(`${mesh}/`.length), lastKeeper, lostForMs: badForMs };
 }
 
 const NO_JOINING = "so no new node can join";
