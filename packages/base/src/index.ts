@@ -1,5 +1,6 @@
 /** Errors, shares, quantities and small helpers. Nothing here knows of meshes or uses an API of Node.js. */
 export { backOffMs } from "./back-off.js";
+export * from "./clock.js";
 export * from "./drop-oldest.js";
 export * from "./edit-distance.js";
 export * from "./errors.js";
@@ -30,5 +31,6 @@ export * from "./socket-address.js";
 export { inThreadPool } from "./thread-pool.js";
 export { timeLimit } from "./time-limit.js";
 export { TimeZone } from "./time-zone.js";
+export * from "./timers.js";
 export { TokenBuckets } from "./token-buckets.js";
 export * from "./tokens.js";

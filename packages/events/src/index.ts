@@ -67,7 +67,6 @@ export { isJson } from "./tables/is-json.js";
 export { withoutSpaces } from "./tables/json-text.js";
 export { textsOf } from "./tables/table-handle.js";
 export { TABLE_LIMITS } from "./tables/tables.js";
-export { every, pollUntil, sleep, within, withTimeout } from "./timers.js";
 export { askForStatus, type Requester } from "./topics/figures/ask-for-status.js";
 export { acceptTopicLoss } from "./topics/losses/accept.js";
 export type { ReadQuery } from "./topics/reading/query.js";

@@ -11,7 +11,7 @@
  * `Topics` owns the clock and ends it with `close`.
  */
 
-import { MeshError } from "@meshwork/base";
+import { backOffMs, MeshError } from "@meshwork/base";
 import { SmallFile } from "@meshwork/log";
 import type { EventsHost } from "./host.js";
 
@@ -63,7 +63,7 @@ export class RetentionClock {
    * The first write stores the trusted time at once. The pause between later writes doubles up to an hour, so that even
    * short runs that end in a crash count.
    */
-  #store = { atMs: Number.POSITIVE_INFINITY, pauseMs: 0 };
+  #store = { atMs: Number.POSITIVE_INFINITY, pauseMs: 0, writes: 0 };
 
   constructor(host: Pick<EventsHost, "clock" | "report" | "diskAt">) {
     this.#host = host;
@@ -175,9 +175,10 @@ export class RetentionClock {
   /** Call this every few seconds, so that the clock notices when a gap has closed. */
   tick(): void {
     this.#read();
-    const { atMs, pauseMs } = this.#store;
+    const { atMs, writes } = this.#store;
     if (this.#host.clock.nowMs() < atMs) return;
-    this.#store = { atMs: Number.POSITIVE_INFINITY, pauseMs: Math.min(HOUR_MS, 2 * pauseMs || FIRST_PAUSE_MS) };
+    const pauseMs = backOffMs(FIRST_PAUSE_MS, HOUR_MS, writes);
+    this.#store = { atMs: Number.POSITIVE_INFINITY, pauseMs, writes: writes + 1 };
     this.#write();
   }
 

@@ -1,6 +1,5 @@
 /** Composes the areas of the port on a node, which may be real or simulated. The broker opens no socket. */
-import { MeshError, RepeatLimit } from "@meshwork/base";
-import { pollUntil } from "@meshwork/events";
+import { MeshError, pollUntil, RepeatLimit } from "@meshwork/base";
 import type { PartHost } from "@meshwork/node/parts";
 import type { Area, BrokerHost, PortSettings } from "./call.js";
 import type { ClientList } from "./connection/login.js";

@@ -1,3 +1,4 @@
+export { type Clock, REAL_CLOCK } from "@meshwork/base";
 export type { FileCopy, OnUnreadable } from "./backup/file-copy.js";
 export { LogChecks, type LogsReport } from "./backup/log-checks.js";
 export { isLeftOut, Snapshot, type Tree } from "./backup/snapshot.js";
@@ -59,4 +60,3 @@ export { decodeChecked, withChecksum } from "./stored/checksum.js";
 export { smallFileAt } from "./stored/editable-file.js";
 export * from "./stored/kinds.js";
 export * from "./stored/small-file.js";
-export * from "./time/clock.js";

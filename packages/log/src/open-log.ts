@@ -1,6 +1,6 @@
 /** Defines the options of a log, fills in their defaults, and opens the log's files. */
 import { randomBytes } from "node:crypto";
-import { MeshError } from "@meshwork/base";
+import { MeshError, REAL_CLOCK } from "@meshwork/base";
 import type { Verify } from "@meshwork/protocol";
 import { type Batch, isDamaged, isSigned, signAgain, writerOf } from "./batches/batch.js";
 import { BadSectors } from "./disk/bad-sectors.js";
@@ -14,7 +14,6 @@ import { ZEROS_AFTER_WRITES } from "./files/zeros.js";
 import { IndexCache } from "./indexes/index-cache.js";
 import { Incarnations } from "./positions/incarnations.js";
 import { INCARNATION_BYTES } from "./positions/position-text.js";
-import { REAL_CLOCK } from "./time/clock.js";
 
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 /**

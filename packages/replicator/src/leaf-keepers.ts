@@ -13,7 +13,7 @@
  * `MAX_TROUBLES` keepers.
  */
 
-import { type MeshError, setNewest } from "@meshwork/base";
+import { backOffMs, type MeshError, setNewest } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
 import type { Keeper } from "./core-types.js";
 
@@ -30,7 +30,7 @@ const MAX_TROUBLES = 32;
 
 interface Trouble {
   failedPushes: number;
-  avoidMs: number;
+  timesAvoided: number;
   avoidedUntilMs: number;
   lastAtMs: number;
 }
@@ -90,8 +90,8 @@ export class LeafKeepers {
     const free = this.#free();
     if (free.length <= 1 || !free.some((keeper) => keeper.id === id)) return;
     const trouble = this.#troubleOf(id)!;
-    trouble.avoidedUntilMs = this.#options.clock.nowMs() + trouble.avoidMs;
-    trouble.avoidMs = Math.min(2 * trouble.avoidMs, MAX_AVOID_MS);
+    trouble.avoidedUntilMs =
+      this.#options.clock.nowMs() + backOffMs(FIRST_AVOID_MS, MAX_AVOID_MS, trouble.timesAvoided++);
     this.#choose();
   }
 
@@ -101,7 +101,7 @@ export class LeafKeepers {
     const lastAtMs = this.#options.clock.nowMs();
     const known = this.#troubles.get(runOf(keeper));
     const isRecent = known !== undefined && lastAtMs - known.lastAtMs < 2 * MAX_AVOID_MS;
-    const trouble = { failedPushes: 0, avoidMs: FIRST_AVOID_MS, avoidedUntilMs: 0, ...(isRecent && known), lastAtMs };
+    const trouble = { failedPushes: 0, timesAvoided: 0, avoidedUntilMs: 0, ...(isRecent && known), lastAtMs };
     setNewest(this.#troubles, runOf(keeper), trouble, MAX_TROUBLES);
     return trouble;
   }

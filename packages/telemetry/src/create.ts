@@ -7,6 +7,7 @@
  * owns its telemetry, and ends it with `shutdown`. Spans can still be created after that, but are counted as dropped.
  */
 import { randomBytes } from "node:crypto";
+import { allSettled, REAL_CLOCK, within } from "@meshwork/base";
 import {
   type Context,
   context,
@@ -179,7 +180,11 @@ export class Telemetry {
   async flush(timeoutMs: number): Promise<void> {
     if (this.#ended) return;
     this.#resource.release();
-    await within(timeoutMs, [...this.#sinks.map((sink) => sink.spans.forceFlush()), this.#meters?.forceFlush()]);
+    await within(
+      REAL_CLOCK,
+      timeoutMs,
+      allSettled([...this.#sinks.map((sink) => sink.spans.forceFlush()), this.#meters?.forceFlush()]),
+    );
   }
 
   /**
@@ -193,7 +198,11 @@ export class Telemetry {
 
   async #shutdown(timeoutMs: number): Promise<void> {
     this.#resource.release();
-    await within(timeoutMs, [...this.#sinks.map((sink) => sink.spans.shutdown()), this.#meters?.shutdown()]);
+    await within(
+      REAL_CLOCK,
+      timeoutMs,
+      allSettled([...this.#sinks.map((sink) => sink.spans.shutdown()), this.#meters?.shutdown()]),
+    );
     for (const sink of this.#sinks) {
       sink.spans.close();
       sink.metrics?.route.close();
@@ -216,16 +225,6 @@ export function markFailed(span: Span, error: unknown): void {
   span.setAttribute(ATTR.errorType, typeof code === "string" ? code : (name ?? failure.name));
   span.recordException(failure);
   span.setStatus({ code: SpanStatusCode.ERROR, message: failure.message });
-}
-
-/** Waits until all promises have settled or the time is over. The timer keeps the process alive until then. */
-async function within(timeoutMs: number, work: readonly (Promise<void> | undefined)[]): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const bound = new Promise<void>((resolve) => {
-    timer = setTimeout(resolve, timeoutMs);
-  });
-  await Promise.race([Promise.allSettled(work), bound]);
-  clearTimeout(timer);
 }
 
 /**

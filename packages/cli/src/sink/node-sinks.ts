@@ -7,8 +7,8 @@
  */
 
 import { hostname } from "node:os";
-import { allSettled, isLocalTarget } from "@meshwork/base";
-import { type Events, within } from "@meshwork/events";
+import { allSettled, isLocalTarget, within } from "@meshwork/base";
+import type { Events } from "@meshwork/events";
 import { Sink, type SinkOptions } from "@meshwork/events/sink";
 import type { AttachedPart } from "@meshwork/node/parts";
 import type { PlannedSink } from "./targets.js";

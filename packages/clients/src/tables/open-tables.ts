@@ -6,8 +6,8 @@
  * their memory. A table is also closed after `IDLE_MS` without use.
  */
 
-import type { MeshError, Share, User } from "@meshwork/base";
-import { type Events, every } from "@meshwork/events";
+import { every, type MeshError, type Share, type User } from "@meshwork/base";
+import type { Events } from "@meshwork/events";
 import type { TopicTable } from "@meshwork/node";
 import { ClientError } from "../errors.js";
 

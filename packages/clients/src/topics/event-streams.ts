@@ -8,8 +8,8 @@
 
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
-import { MeshError } from "@meshwork/base";
-import { every, type HostClock, pollUntil } from "@meshwork/events";
+import { every, MeshError, pollUntil } from "@meshwork/base";
+import type { HostClock } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { CLIENT_LEFT } from "../errors.js";
 import { COMMON_HEADERS } from "../http/answer.js";

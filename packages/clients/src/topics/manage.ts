@@ -1,5 +1,6 @@
 /** Offers the methods of `node.topic(name)` to the clients that have the right `manage` to a topic. */
-import { type HostClock, withTimeout } from "@meshwork/events";
+import { withTimeout } from "@meshwork/base";
+import type { HostClock } from "@meshwork/events";
 import type { TopicControl } from "@meshwork/node";
 import type { RealHost } from "@meshwork/node/parts";
 import { checkTopic } from "../access/permissions.js";

@@ -1,7 +1,7 @@
 /** Writes the events of a read to a client's stream, as fast as the client takes them. */
 
-import type { Share } from "@meshwork/base";
-import { type ReadEvent, sleep } from "@meshwork/events";
+import { type Share, sleep } from "@meshwork/base";
+import type { ReadEvent } from "@meshwork/events";
 import { Position } from "@meshwork/log";
 import type { TopicEvent } from "@meshwork/node";
 import type { EventCheck } from "../access/permissions.js";

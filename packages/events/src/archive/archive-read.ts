@@ -6,10 +6,9 @@
  * time.
  */
 
-import { MeshError } from "@meshwork/base";
+import { MeshError, unlessAborted } from "@meshwork/base";
 import { addSpan, type Batch, type HistoryOptions, type OwedEvents, Position } from "@meshwork/log";
 import { Unproven } from "@meshwork/replicator";
-import { unlessAborted } from "../timers.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { walk } from "./walk.js";

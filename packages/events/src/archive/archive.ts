@@ -11,7 +11,7 @@
  * the bucket are active at a time.
  */
 import { setMaxListeners } from "node:events";
-import { MeshError } from "@meshwork/base";
+import { MeshError, sleep, unlessAborted, within } from "@meshwork/base";
 import {
   addSpan,
   type Batch,
@@ -25,7 +25,6 @@ import {
 } from "@meshwork/log";
 import type { ArchiveFigures } from "@meshwork/protocol";
 import type { KeeperArchive } from "@meshwork/replicator";
-import { sleep, unlessAborted, within } from "../timers.js";
 import { ArchiveRead, type ReadSource } from "./archive-read.js";
 import { BeginningSearch } from "./beginning.js";
 import { Catalog } from "./catalog.js";

@@ -9,9 +9,8 @@
  * charged to the reader's share.
  */
 
-import { DecodeError, type Hold } from "@meshwork/base";
+import { DecodeError, every, type Hold } from "@meshwork/base";
 import { type Batch, type Pacing, ReadPace } from "@meshwork/log";
-import { every } from "../timers.js";
 import type { ArchiveContext } from "./context.js";
 import { type Downloads, MAX_WANTED_BYTES, type Requester, roomFor } from "./downloads.js";
 import type { ArchiveObject } from "./names.js";

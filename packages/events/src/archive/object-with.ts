@@ -1,6 +1,6 @@
 /** Finds and reads the archive object that holds one event, for a reader that knows events by their ids. */
+import { unlessAborted } from "@meshwork/base";
 import { type Batch, type EventId, isInBatch, type Pacing, Position } from "@meshwork/log";
-import { unlessAborted } from "../timers.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import type { ArchiveObject } from "./names.js";

@@ -10,8 +10,8 @@
  *
  * An `Archive` owns this class. It holds the batches of one object at a time, and two names for each hole.
  */
+import { within } from "@meshwork/base";
 import { addSpan, type Batch, Incarnations, Position } from "@meshwork/log";
-import { within } from "../timers.js";
 import { learnArchivedPasses } from "./archived-passes.js";
 import type { Catalog, View } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";

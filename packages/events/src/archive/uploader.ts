@@ -11,9 +11,8 @@
  * share.
  */
 
-import { MeshError } from "@meshwork/base";
+import { MeshError, within } from "@meshwork/base";
 import { addSpan, Incarnations, joined, type Position } from "@meshwork/log";
-import { within } from "../timers.js";
 import { learnArchivedPasses } from "./archived-passes.js";
 import type { Catalog, View } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";

@@ -2,9 +2,9 @@
  * Reads the archive's objects, starting at a given position, and verifies their batches (rule 8 of
  * docs/reference/archive-format.md).
  */
+import { unlessAborted } from "@meshwork/base";
 import type { Batch, Pacing, Position } from "@meshwork/log";
 import type { Unproven } from "@meshwork/replicator";
-import { unlessAborted } from "../timers.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import type { Requester } from "./downloads.js";

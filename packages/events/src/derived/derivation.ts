@@ -10,7 +10,7 @@
  * `DerivedTopics` owns each derivation and ends it with `close`. The callback processes one event at a time, and an
  * `Outbox` limits the buffered results.
  */
-import { isThenable, MeshError, RepeatLimit } from "@meshwork/base";
+import { backOffMs, isThenable, MeshError, pollUntil, RepeatLimit, sleep, unlessAborted } from "@meshwork/base";
 import { type Clock, encodePosition, MAX_EVENT_BYTES } from "@meshwork/log";
 import { type EventLabels, type EventSource, encodeEvent, labelsForHeaders, MAX_EARLIER } from "@meshwork/protocol";
 import type { DeriveFunction, DeriveOptions } from "../api/types.js";
@@ -18,7 +18,6 @@ import type { Groups } from "../groups/groups.js";
 import { acquireLease } from "../groups/lease.js";
 import type { Notice } from "../notices.js";
 import { PublishedProgress } from "../programs/published-progress.js";
-import { pollUntil, sleep, unlessAborted } from "../timers.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
@@ -247,14 +246,14 @@ export class Derivation {
    * it is retried until the signal aborts, so that no event is skipped.
    */
   async #resultOf(event: ReadEvent, progress: Progress, signal: AbortSignal): Promise<Uint8Array | undefined> {
-    for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
+    for (let retries = 0; ; retries++) {
       signal.throwIfAborted();
       try {
         return await this.#make(event, progress, signal);
       } catch (error) {
         signal.throwIfAborted();
         this.#reportStall(event.id, error);
-        await sleep(this.#options.topics.host.clock, pauseMs, signal);
+        await sleep(this.#options.topics.host.clock, backOffMs(FIRST_PAUSE_MS, MAX_PAUSE_MS, retries), signal);
       }
     }
   }

@@ -1,6 +1,6 @@
+import { sleep } from "@meshwork/base";
 import { expect, test } from "vitest";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
-import { sleep } from "../timers.js";
 import type { ImportReport, ImportSource } from "./import.js";
 
 const SEEDS = 3;

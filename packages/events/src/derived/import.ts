@@ -7,12 +7,11 @@
  *
  * The caller of `run` owns the import. An `Outbox` limits the buffered events.
  */
-import { backOffMs, MeshError } from "@meshwork/base";
+import { backOffMs, MeshError, sleep, unlessAborted } from "@meshwork/base";
 import { MAX_EVENT_BYTES } from "@meshwork/log";
 import { EVENT_LIMITS, encodeLabelled, labelsForHeaders } from "@meshwork/protocol";
 import type { Groups } from "../groups/groups.js";
 import { acquireLease, hasRoomForLease } from "../groups/lease.js";
-import { sleep, unlessAborted } from "../timers.js";
 import { checkWritable, type Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { IMPORT_HEADER, ImportProgress } from "./import-progress.js";

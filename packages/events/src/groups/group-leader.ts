@@ -11,13 +11,12 @@
  * `GroupLeaders` owns each leader, limits the number of its workers, and ends it with `stop`. `GroupMemory` limits the
  * memory of its jobs.
  */
-import { MeshError, type Share } from "@meshwork/base";
+import { MeshError, type Share, sleep } from "@meshwork/base";
 import { decodeResults, encodeJobs, FrameSplitter, type JoinGroup, WORK_LIMITS } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 import type { HostClock } from "../host.js";
 import type { WorkerRef } from "../state/record-format.js";
 import { SharedWrite } from "../state/shared-write.js";
-import { sleep } from "../timers.js";
 import type { GroupDecision, GroupEvent } from "./core-types.js";
 import { DeadLetters } from "./dead-letters.js";
 import { GroupCore } from "./group-core.js";

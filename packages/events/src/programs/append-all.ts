@@ -5,9 +5,8 @@
  * 2. After a failure, exactly the first n events are stored, and the error reports n.
  */
 
-import { MeshError } from "@meshwork/base";
+import { MeshError, unlessAborted } from "@meshwork/base";
 import type { AppendAllOptions } from "../api/types.js";
-import { unlessAborted } from "../timers.js";
 import { checkWritable } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { borrowedBody, checkedCopies, checkedDueTime, eventBody, reportUnknown } from "../values/arguments.js";

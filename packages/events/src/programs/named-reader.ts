@@ -10,7 +10,7 @@
  */
 
 import { once } from "node:events";
-import { MeshError } from "@meshwork/base";
+import { MeshError, unlessAborted } from "@meshwork/base";
 import { Position } from "@meshwork/log";
 import { groupsTopicOf } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/types.js";
@@ -18,7 +18,6 @@ import { checkGroupOf } from "../groups/groups.js";
 import { Cursor } from "../state/cursor.js";
 import { backOff } from "../state/follow.js";
 import type { RecordStore } from "../state/record-store.js";
-import { unlessAborted } from "../timers.js";
 import type { BatchIterator } from "../topics/reading/batch-iterator.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";

@@ -9,6 +9,7 @@
  * The consumer owns this object, which holds the position that was published last, and ends it with `close`.
  */
 import { createHash } from "node:crypto";
+import { within } from "@meshwork/base";
 import { Position } from "@meshwork/log";
 import { groupsTopicOf, isOperationName } from "@meshwork/protocol";
 import { fateOf } from "../groups/election.js";
@@ -17,7 +18,6 @@ import { type ConsumerAbout, MAX_NAME_CHARS, type WorkerRef } from "../state/rec
 import type { RecordStore } from "../state/record-store.js";
 import type { GroupRecord } from "../state/records.js";
 import { SharedWrite } from "../state/shared-write.js";
-import { within } from "../timers.js";
 import { tenantOf } from "../topic-keys.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";

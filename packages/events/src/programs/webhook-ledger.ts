@@ -9,7 +9,7 @@
  *
  * One connection of a sink owns the ledger, and ends it with its signal. It holds at most `RETRY_JOBS` dead letters.
  */
-import { MeshError } from "@meshwork/base";
+import { MeshError, within } from "@meshwork/base";
 import { Position, positionToText } from "@meshwork/log";
 import {
   type EventFacts,
@@ -31,7 +31,6 @@ import { GroupPosition } from "../state/group-position.js";
 import { MAX_NAME_CHARS, type WorkerRef } from "../state/record-format.js";
 import type { RecordStore } from "../state/record-store.js";
 import { type GroupRecord, GroupRecords } from "../state/records.js";
-import { within } from "../timers.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";

@@ -4,13 +4,12 @@
  */
 import { setMaxListeners } from "node:events";
 import { isDate } from "node:util/types";
-import { MeshError } from "@meshwork/base";
+import { MeshError, unlessAborted, within } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
 import { type Backoff, backoffOf, type GroupJob, type GroupResult, WORK_LIMITS } from "@meshwork/protocol";
 import type { GroupWork, WorkHandler, WorkOptions } from "../api/types.js";
 import type { Groups } from "../groups/groups.js";
 import type { EventsHost } from "../host.js";
-import { unlessAborted, within } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
 import { badOption, checkedFilter, checkGroupName, reportUnknown } from "../values/arguments.js";
 import { describe, textOf } from "../values/user-values.js";

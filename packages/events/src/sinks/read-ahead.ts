@@ -9,8 +9,8 @@
  * A live read follows one keeper, and passes over the events that this keeper has deleted. Another keeper may still
  * have them. Whenever there are new deletions, the read-ahead therefore catches up with a read that asks all keepers.
  */
+import { sleep, within } from "@meshwork/base";
 import type { Clock, Position } from "@meshwork/log";
-import { sleep, within } from "../timers.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";

@@ -16,10 +16,8 @@
  * @module @meshwork/events/sink
  */
 
-import type { MeshError } from "@meshwork/base";
-import { backOffMs } from "@meshwork/base";
+import { backOffMs, type MeshError, sleep } from "@meshwork/base";
 import { type Position, positionToText } from "@meshwork/log";
-import { sleep } from "../timers.js";
 import { type BeginningOptions, findBeginning } from "./beginning.js";
 import { BATCH_BYTES, BATCH_EVENTS, ReadAhead, type ReadAheadOptions } from "./read-ahead.js";
 import { type BatchLimits, type Checkpoint, type ConnectToTarget, TryLater } from "./target.js";

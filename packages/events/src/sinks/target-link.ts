@@ -5,9 +5,8 @@
  * A `Sink` owns this class, which has at most one connection open.
  */
 
-import { MeshError } from "@meshwork/base";
+import { MeshError, unlessAborted } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
-import { unlessAborted } from "../timers.js";
 import { type ConnectToTarget, type SinkConnection, TargetDown, TryLater } from "./target.js";
 
 const ANSWER_MS = 30_000;

@@ -7,9 +7,8 @@
  * `RosterKeeper` owns this object. The object holds at most one entry for each site of the roster. At most
  * `MAX_RUNNING` comparisons with other keepers run at once, and each holds one position.
  */
-import { backOffMs } from "@meshwork/base";
+import { backOffMs, sleep } from "@meshwork/base";
 import { SITES_TOPIC } from "@meshwork/protocol";
-import { sleep } from "../timers.js";
 import { nameOf } from "../topic-keys.js";
 import type { Topics } from "../topics/topics.js";
 import { isOfPrograms, positionAt } from "./holdings.js";

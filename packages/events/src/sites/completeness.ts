@@ -1,10 +1,9 @@
 /** Answers whether all writers of a topic have delivered their events up to a time. */
 
-import { MeshError, type Share } from "@meshwork/base";
+import { MeshError, type Share, sleep } from "@meshwork/base";
 import { Incarnations, type Position, positionToText, writerOf } from "@meshwork/log";
 import { SITES_TOPIC } from "@meshwork/protocol";
 import type { EventLoss, MissingKeeper, MissingWriter, Site } from "../api/site-types.js";
-import { sleep } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
 import type { CaughtUp } from "./caught-up.js";
 import { hasOwnLosses, positionsOfOthers, storedEventsOf } from "./holdings.js";

@@ -3,7 +3,7 @@
  * does not keep the topic itself, it asks the topic's keepers.
  */
 
-import { allSettled } from "@meshwork/base";
+import { allSettled, within } from "@meshwork/base";
 import { type Position, positionFromText } from "@meshwork/log";
 import {
   classifyName,
@@ -12,7 +12,6 @@ import {
   TOPIC_OPERATIONS,
   type TopicStatus,
 } from "@meshwork/protocol";
-import { within } from "../timers.js";
 import { meshOf, tenantOf } from "../topic-keys.js";
 import { reclaimedOf } from "../topics/losses/inquiry.js";
 import type { Topics } from "../topics/topics.js";

@@ -4,11 +4,10 @@
  * nobody is left.
  */
 
-import type { Share } from "@meshwork/base";
+import { type Share, within } from "@meshwork/base";
 import { Incarnations, joinLosses, type Loss, Position } from "@meshwork/log";
 import { TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { EventLoss, MissingKeeper } from "../api/site-types.js";
-import { within } from "../timers.js";
 import {
   encodeLossRequest,
   jsonIn,

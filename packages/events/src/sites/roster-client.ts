@@ -2,11 +2,10 @@
  * Implements `node.sites` and `node.complete`. Only the keepers of the roster have a copy of it, so each call sends a
  * request to one of those keepers.
  */
-import { isErrorCode, MeshError, siteTitle } from "@meshwork/base";
+import { isErrorCode, MeshError, siteTitle, sleep, unlessAborted, within } from "@meshwork/base";
 import { SITE_LIMITS, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { Completeness, CompletenessOptions, CompleteOptions, Sites, SitesOptions } from "../api/site-types.js";
 import type { PeerCall } from "../host.js";
-import { sleep, unlessAborted, within } from "../timers.js";
 import { meshOf } from "../topic-keys.js";
 import type { Replica } from "../topics/storage/replica.js";
 import type { Topics } from "../topics/topics.js";

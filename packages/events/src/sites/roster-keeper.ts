@@ -5,11 +5,10 @@
  * `SiteService` owns this class, and ends it by aborting the signal that it passes to `open`.
  */
 
-import { isNodeId, type Share } from "@meshwork/base";
+import { every, isNodeId, type Share } from "@meshwork/base";
 import { writerOf } from "@meshwork/log";
 import { type DirectoryChange, SITES_TOPIC } from "@meshwork/protocol";
 import type { Site, SiteList } from "../api/site-types.js";
-import { every } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
 import { CaughtUp } from "./caught-up.js";
 import { applyChange } from "./changes.js";

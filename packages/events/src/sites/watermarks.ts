@@ -17,9 +17,8 @@
  */
 
 import { setMaxListeners } from "node:events";
-import { type Hold, type MeshError, type Share, setNewest } from "@meshwork/base";
+import { type Hold, type MeshError, type Share, setNewest, sleep, within } from "@meshwork/base";
 import { type Position, positionToText, writerOf } from "@meshwork/log";
-import { sleep, within } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
 import { storedEventsOf } from "./holdings.js";
 import { askLogEnd, type LogEnd } from "./log-end.js";

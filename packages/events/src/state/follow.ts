@@ -1,8 +1,7 @@
 /** Reads a topic live for as long as its caller wants, and resumes after each failure. */
 
-import { isThenable, type MeshError } from "@meshwork/base";
+import { isThenable, type MeshError, sleep } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
-import { sleep } from "../timers.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";

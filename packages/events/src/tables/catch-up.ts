@@ -15,10 +15,9 @@
  *
  * An `OpenTable` owns this class and ends it through the abort signal. At most one attempt is active.
  */
-import { MeshError } from "@meshwork/base";
+import { backOffMs, every, MeshError, unlessAborted } from "@meshwork/base";
 import type { Position } from "@meshwork/log";
 import type { KeeperLoss } from "@meshwork/replicator";
-import { every, unlessAborted } from "../timers.js";
 import { meshOf } from "../topic-keys.js";
 import type { Topics } from "../topics/topics.js";
 import { KeeperContact } from "./keeper-contact.js";
@@ -89,7 +88,7 @@ export class CatchUp {
   #isReceiving = false;
   /** The time of the live read's last event. */
   #lastEventMs = 0;
-  #retryMs = FIRST_RETRY_MS;
+  #retries = 0;
   #cancelTimer: (() => void) | undefined;
 
   constructor(options: CatchUpOptions) {
@@ -126,7 +125,7 @@ export class CatchUp {
       const keepers = listKeepers();
       // A leaf reads only from the first keeper in the list. It therefore ignores changes in the rest of the list,
       // unless its last attempt to catch up has failed.
-      const isFirstOnly = isLeaf && this.#retryMs === FIRST_RETRY_MS;
+      const isFirstOnly = isLeaf && this.#retries === 0;
       const isSame = isFirstOnly ? keepers[0] === known[0] : keepers.join() === known.join();
       known = keepers;
       if (isSame) return;
@@ -237,14 +236,13 @@ export class CatchUp {
       this.#mustRead = false;
       if (mustRead) await this.read();
       await this.#checkLosses();
-      this.#retryMs = FIRST_RETRY_MS;
+      this.#retries = 0;
     } catch (error) {
       if (error instanceof MeshError && error.code === "MESH_E_NOT_ADMITTED") this.refusal = error;
       // Retry silently. The table's live read reports the errors that an operator can fix.
       this.#clearTimer();
-      this.#beginAfter(this.#retryMs);
       const maxMs = this.#options.topics.host.leaf === undefined ? MAX_RETRY_MS : MAX_LEAF_RETRY_MS;
-      this.#retryMs = Math.min(2 * this.#retryMs, maxMs);
+      this.#beginAfter(backOffMs(FIRST_RETRY_MS, maxMs, this.#retries++));
     }
   }
 

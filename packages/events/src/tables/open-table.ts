@@ -5,7 +5,7 @@
  * `Tables` owns this object, and calls `close` when the table has no handle and is not followed.
  */
 
-import { MeshError, type Share } from "@meshwork/base";
+import { MeshError, type Share, unlessAborted } from "@meshwork/base";
 import { type EventName, Position, positionFromText, positionToText } from "@meshwork/log";
 import { encodeEvent, isReservedKey } from "@meshwork/protocol";
 import type { TableOptions, TableSetOptions } from "../api/types.js";
@@ -13,7 +13,6 @@ import type { EventsHost } from "../host.js";
 import { AS_OPERATOR } from "../programs/operator.js";
 import { follow } from "../state/follow.js";
 import { SharedWrite } from "../state/shared-write.js";
-import { unlessAborted } from "../timers.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { appendTo, type Topic } from "../topics/topic.js";

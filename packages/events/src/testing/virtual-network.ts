@@ -3,13 +3,12 @@
  * between real nodes.
  */
 import { setMaxListeners } from "node:events";
-import { MeshError } from "@meshwork/base";
+import { MeshError, unlessAborted } from "@meshwork/base";
 import type { VirtualClock } from "@meshwork/log/testing";
 import type { Channel, Deflater, Network } from "@meshwork/replicator";
 import { ChannelEnd, type Link } from "@meshwork/replicator/testing";
 import type { Peer, PeerHandlers } from "../host.js";
 import { OpeningTimeouts } from "../opening-timeouts.js";
-import { unlessAborted } from "../timers.js";
 import { codeOf, textOf } from "../values/user-values.js";
 import { VirtualDeflater } from "./virtual-deflater.js";
 import type { VirtualProcess } from "./virtual-process.js";

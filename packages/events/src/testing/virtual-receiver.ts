@@ -1,7 +1,7 @@
 /** A simulated receiver of webhooks, and the sinks that send to it. */
+import { within } from "@meshwork/base";
 import { Sink, type SinkReport } from "../sinks/sink.js";
 import { type Post, type WebhookAnswer, webhookTarget } from "../sinks/webhook/webhook-target.js";
-import { within } from "../timers.js";
 import type { VirtualMesh } from "./virtual-mesh.js";
 import type { VirtualNode } from "./virtual-node.js";
 

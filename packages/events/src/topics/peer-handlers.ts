@@ -5,7 +5,7 @@
  * `Events` owns the handlers. The node (`EventsHost`) is responsible for ending the streams that the handlers serve.
  */
 
-import { MeshError, NotOffered, type Share } from "@meshwork/base";
+import { every, MeshError, NotOffered, type Share } from "@meshwork/base";
 import { type Batch, encodePosition, memoryOf, Position, writerOf } from "@meshwork/log";
 import {
   decodeEvent,
@@ -26,7 +26,6 @@ import {
 } from "@meshwork/protocol";
 import { agreesToFrames, type Channel, digestOf, expandedPush, type Receiver } from "@meshwork/replicator";
 import type { Peer } from "../host.js";
-import { every } from "../timers.js";
 import { meshOf, realmOf, tenantOf } from "../topic-keys.js";
 import { TopicRefusal } from "./access/refusal.js";
 import { figuresFor, historyFor } from "./figures/private-figures.js";

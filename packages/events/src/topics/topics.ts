@@ -7,7 +7,7 @@
  * `Events` owns this class and ends it with `close`.
  */
 
-import { type MeshError, type Share, setNewest } from "@meshwork/base";
+import { every, type MeshError, type Share, setNewest } from "@meshwork/base";
 import { IndexCache, isDiskFault } from "@meshwork/log";
 import { isLocalTopic } from "@meshwork/protocol";
 import { PartialBatches } from "@meshwork/replicator";
@@ -15,7 +15,6 @@ import type { KeepLimits } from "../api/types.js";
 import { hasArchived } from "../archive/state-file.js";
 import type { EventsHost } from "../host.js";
 import { RetentionClock } from "../retention-clock.js";
-import { every } from "../timers.js";
 import { meshOf, nameOf, realmOf } from "../topic-keys.js";
 import { LinkedTopics } from "./access/linked-topics.js";
 import { TopicRealms } from "./access/realms.js";

@@ -7,8 +7,8 @@
  *
  * `Topics` owns this object. An entry ends with its call or its reader.
  */
+import { pollUntil } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
-import { pollUntil } from "../timers.js";
 import type { Replicas } from "./storage/replicas.js";
 
 export interface StoppableReader {

@@ -3,8 +3,8 @@
  *
  * `Broker` owns the server and calls `close`. The listeners limit the number of connections.
  */
+import { every, within } from "@meshwork/base";
 import { LimitedLog } from "@meshwork/clients";
-import { every, within } from "@meshwork/events";
 import type { BrokerHost, Handlers } from "../call.js";
 import { API_VERSIONS } from "../wire/codec.js";
 import { ErrorCode } from "../wire/error-codes.js";

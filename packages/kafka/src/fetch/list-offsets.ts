@@ -1,5 +1,5 @@
 /** Answers the questions about offsets: ListOffsets and OffsetForLeaderEpoch. */
-import { within } from "@meshwork/events";
+import { within } from "@meshwork/base";
 import type { Call } from "../call.js";
 import { ErrorCode, Refusal } from "../wire/error-codes.js";
 import type { RequestOf, ResponseOf } from "../wire/messages.js";

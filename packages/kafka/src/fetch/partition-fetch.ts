@@ -1,5 +1,5 @@
 /** Collects the records that one Fetch returns for one partition. It keeps them while the request waits for more. */
-import { within } from "@meshwork/events";
+import { within } from "@meshwork/base";
 import type { BrokerHost, Call } from "../call.js";
 import { isInRange, meansBeginning } from "../ledger/ranges.js";
 import { NO_BYTES } from "../wire/bytes.js";

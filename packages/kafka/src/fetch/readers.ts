@@ -4,8 +4,7 @@
  * `Fetching` owns `Readers`, which has one `TopicReader` for each ledger that consumers use. A reader ends when its
  * ledger closes, or when nobody has used it for `IDLE_SWEEPS` sweeps.
  */
-import { allSettled, MeshError } from "@meshwork/base";
-import { every } from "@meshwork/events";
+import { allSettled, every, MeshError } from "@meshwork/base";
 import type { BrokerHost } from "../call.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { CLOCK_SLACK_MS } from "../records/future-keys.js";

@@ -5,7 +5,7 @@
  * A group belongs to its topics, which are those of its commits and of its members' subscriptions. A client can see and
  * use a group only if it may read all of them. A group without topics, such as Connect's, belongs to its members' login.
  */
-import { every } from "@meshwork/events";
+import { every } from "@meshwork/base";
 import { type Area, BROKER_ID, type BrokerHost, type Call, type Handlers } from "../call.js";
 import { nameOfClient, type SentOffset } from "../fetch/sent-offsets.js";
 import type { TopicSource } from "../topics/served-topic.js";

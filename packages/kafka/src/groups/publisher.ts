@@ -4,8 +4,8 @@
  *
  * The publisher caches the last position of each entry of `Commits`, as long as the entry's share has room for it.
  */
-import { forEachLimited, type Hold, type MeshError, RepeatLimit } from "@meshwork/base";
-import { type KafkaProgress, SharedWrite, within } from "@meshwork/events";
+import { forEachLimited, type Hold, type MeshError, RepeatLimit, within } from "@meshwork/base";
+import { type KafkaProgress, SharedWrite } from "@meshwork/events";
 import { memoryOf } from "@meshwork/log";
 import type { BrokerHost } from "../call.js";
 import type { Covered } from "../ledger/ledger.js";

@@ -5,7 +5,7 @@
  *
  * A `TopicLedger` owns the instance. One read runs at a time, and ends when the signal aborts.
  */
-import { sleep } from "@meshwork/events";
+import { sleep } from "@meshwork/base";
 import { type Batch, Position } from "@meshwork/log";
 import { hasAnyOf, type Numbering } from "./numbering.js";
 import { knownTo, type LedgerContext } from "./recovery.js";

@@ -6,8 +6,7 @@
  * 2. A keeper gets a batch only after this disk has it. So if the disk lacks a batch after a crash, every node does.
  * 3. An answer has an offset only if all records of the batch have consecutive offsets from there.
  */
-import { type Hold, MeshError } from "@meshwork/base";
-import { within } from "@meshwork/events";
+import { type Hold, MeshError, within } from "@meshwork/base";
 import type { EventName, PackedEvents } from "@meshwork/log";
 import { classifyName } from "@meshwork/protocol";
 import type { BrokerHost, Call } from "../call.js";

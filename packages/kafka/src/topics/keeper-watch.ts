@@ -4,8 +4,8 @@
  *
  * `ServedTopics` owns this class. Its sets hold only topics on this disk, so the pool `topics` limits them.
  */
-import { clientUser } from "@meshwork/base";
-import { every, type LocalTopic, within } from "@meshwork/events";
+import { clientUser, every, within } from "@meshwork/base";
+import type { LocalTopic } from "@meshwork/events";
 import { meshNameOf } from "@meshwork/protocol";
 import type { BrokerHost } from "../call.js";
 import type { TopicList } from "./topic-list.js";

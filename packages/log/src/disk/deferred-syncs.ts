@@ -11,7 +11,7 @@
  *
  * One log owns this disk and closes its files. The disk holds one timer for each open file with unsynced writes.
  */
-import type { Clock } from "../time/clock.js";
+import type { Clock } from "@meshwork/base";
 import type { BufferedFile, BufferingDisk, Disk, DiskFile, Written } from "./disk.js";
 
 export interface DeferredSyncOptions {

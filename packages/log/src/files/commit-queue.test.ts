@@ -1,5 +1,5 @@
+import { REAL_CLOCK } from "@meshwork/base";
 import { expect, test } from "vitest";
-import { REAL_CLOCK } from "../time/clock.js";
 import { Arrivals, CommitQueue, type Queued } from "./commit-queue.js";
 
 interface Item extends Queued {

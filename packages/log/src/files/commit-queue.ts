@@ -7,9 +7,8 @@
  *
  * Each log has one queue, which holds at most `maxWaitingBytes`.
  */
-import { MeshError, setNewest } from "@meshwork/base";
+import { type Clock, MeshError, setNewest } from "@meshwork/base";
 import type { BatchHead } from "../batches/batch.js";
-import type { Clock } from "../time/clock.js";
 
 /**
  * An item in the commit queue. The data and the callback share one object to save allocations, because programs append

@@ -16,12 +16,11 @@
  *       32      4  length of the first position
  *       36   rest  the position `events`, then the position `deleted`
  */
-import { DecodeError } from "@meshwork/base";
+import { type Clock, DecodeError } from "@meshwork/base";
 import { isDiskFault } from "../disk/bad-sectors.js";
 import { type BufferingDisk, type Disk, withFile } from "../disk/disk.js";
 import type { Position } from "../positions/position.js";
 import { decodePosition, encodePosition } from "../positions/position-text.js";
-import type { Clock } from "../time/clock.js";
 import { HASH_BYTES, hashOf } from "./log-file.js";
 
 const FIXED_BYTES = 36;

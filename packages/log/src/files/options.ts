@@ -1,9 +1,9 @@
 /** The options of `LogFiles`, which it passes on to the code that opens and deletes its files. */
+import type { Clock } from "@meshwork/base";
 import type { BadSectors } from "../disk/bad-sectors.js";
 import type { Disk } from "../disk/disk.js";
 import type { IndexCache } from "../indexes/index-cache.js";
 import type { Position } from "../positions/position.js";
-import type { Clock } from "../time/clock.js";
 import type { DeletionGuard } from "./deletion-guard.js";
 import type { BoundOptions } from "./end-bound.js";
 import type { Damage, LogDisk } from "./log-file.js";

@@ -4,9 +4,8 @@
  *
  * Each `Log` owns one instance. It holds one handle for each read, and a timer for each handle whose file was deleted.
  */
-import { allSettled } from "@meshwork/base";
+import { allSettled, type Clock } from "@meshwork/base";
 import type { Disk, DiskFile, Written } from "../disk/disk.js";
-import type { Clock } from "../time/clock.js";
 
 /** After a file is deleted, a reader that has it open gets this long to finish reading it. */
 export const DELETED_FILE_GRACE_MS = 5_000;

@@ -9,10 +9,9 @@
  *
  * `LogFiles` owns this object and calls `close`. It holds one timer, and one entry for each file with read errors.
  */
-import { LazyMap } from "@meshwork/base";
+import { backOffMs, type Clock, LazyMap } from "@meshwork/base";
 import type { BadSectors } from "../disk/bad-sectors.js";
 import { type Disk, withFile } from "../disk/disk.js";
-import type { Clock } from "../time/clock.js";
 
 const MARKER = ".unread";
 const FIRST_RETRY_MS = 1_000;
@@ -45,7 +44,7 @@ export class Rescue {
   readonly #clock: Clock;
   readonly #log: RescuedLog;
   readonly #entries = new LazyMap<string, Entry>();
-  #delayMs = FIRST_RETRY_MS;
+  #retries = 0;
   #cancel: (() => void) | undefined;
   #isClosed = false;
 
@@ -119,11 +118,11 @@ export class Rescue {
 
   /** Makes sure that an attempt follows soon. */
   schedule(): void {
-    if (this.#entries.size === 0) this.#delayMs = FIRST_RETRY_MS;
+    if (this.#entries.size === 0) this.#retries = 0;
     if (this.#entries.size === 0 || this.#cancel !== undefined || this.#isClosed) return;
-    this.#cancel = this.#clock.after(this.#delayMs, () => {
+    this.#cancel = this.#clock.after(backOffMs(FIRST_RETRY_MS, LAST_RETRY_MS, this.#retries), () => {
       this.#cancel = undefined;
-      this.#delayMs = Math.min(LAST_RETRY_MS, 2 * this.#delayMs);
+      this.#retries++;
       void this.attempt();
     });
   }

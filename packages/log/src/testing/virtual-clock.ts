@@ -3,8 +3,8 @@
  * callbacks that the timer has triggered run before the next timer fires.
  */
 
+import type { Clock } from "@meshwork/base";
 import { EventQueue } from "@meshwork/protocol/testing";
-import type { Clock } from "../time/clock.js";
 
 export class VirtualClock implements Clock {
   /** Called after each timer, once the promise callbacks that it triggered have run. */

@@ -4,7 +4,8 @@
  *
  * `Broker` owns this object and calls `close`.
  */
-import { every, type HostClock } from "@meshwork/events";
+import { every } from "@meshwork/base";
+import type { HostClock } from "@meshwork/events";
 
 const PATIENCE_MS = 10_000;
 

@@ -9,8 +9,8 @@
  * limits.
  */
 
-import { MeshError, type Shares } from "@meshwork/base";
-import { type HostClock, isExpired, Queue, type ReadEvent, sleep, type Topic } from "@meshwork/events";
+import { MeshError, type Shares, sleep } from "@meshwork/base";
+import { type HostClock, isExpired, Queue, type ReadEvent, type Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { writerOfId } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";

@@ -6,8 +6,8 @@
  */
 
 import { crc32 } from "node:zlib";
-import { setNewest } from "@meshwork/base";
-import { type HostClock, sleep, type Topic } from "@meshwork/events";
+import { setNewest, sleep } from "@meshwork/base";
+import type { HostClock, Topic } from "@meshwork/events";
 import { decodeEvent, headersForHub, LARGE_KEY } from "@meshwork/protocol";
 import type { ReceivedMessage, Session } from "../sessions/session.js";
 import type { SessionStore } from "../sessions/session-store.js";

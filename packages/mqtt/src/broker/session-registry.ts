@@ -4,8 +4,8 @@
  * `Broker` owns the registry and calls `stop`. The registry holds one session for each connection.
  */
 
-import type { MeshError, Shares } from "@meshwork/base";
-import { every, type HostClock, pollUntil, SharedWrite } from "@meshwork/events";
+import { every, type MeshError, pollUntil, type Shares } from "@meshwork/base";
+import { type HostClock, SharedWrite } from "@meshwork/events";
 import { Incarnations, Position, positionFromText, positionToText } from "@meshwork/log";
 import { type HubLimits, noRoom } from "../limits.js";
 import { parseShared } from "../packets/filters.js";

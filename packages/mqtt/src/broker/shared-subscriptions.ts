@@ -9,16 +9,8 @@
  * when the group's last subscriber at this hub has gone.
  */
 
-import type { Hold, Share } from "@meshwork/base";
-import {
-  type Groups,
-  type HostClock,
-  type Joining,
-  type Membership,
-  sleep,
-  type Topic,
-  withTimeout,
-} from "@meshwork/events";
+import { type Hold, type Share, sleep, withTimeout } from "@meshwork/base";
+import type { Groups, HostClock, Joining, Membership, Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { type GroupJob, type GroupResult, headersForHub, LARGE_KEY, WORK_LIMITS } from "@meshwork/protocol";
 import { LimitError, noRoom } from "../limits.js";

@@ -7,8 +7,8 @@
  * looks for unused groups.
  */
 
-import { MeshError } from "@meshwork/base";
-import { type Events, every, type HostClock } from "@meshwork/events";
+import { every, MeshError } from "@meshwork/base";
+import type { Events, HostClock } from "@meshwork/events";
 import type { SharedBacklog } from "./shared-backlog.js";
 import { isSharedGroup, sharedFilters } from "./shared-groups.js";
 

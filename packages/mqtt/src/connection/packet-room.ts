@@ -3,8 +3,7 @@
  * instead of disconnecting them.
  */
 
-import type { Hold, Share } from "@meshwork/base";
-import { withTimeout } from "@meshwork/events";
+import { type Hold, type Share, withTimeout } from "@meshwork/base";
 import type { Broker } from "../broker/broker.js";
 
 /**

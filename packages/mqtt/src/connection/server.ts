@@ -6,9 +6,8 @@
  * accept them.
  */
 
-import { addressUser, setNewest } from "@meshwork/base";
+import { addressUser, every, setNewest } from "@meshwork/base";
 import { withoutTokens } from "@meshwork/clients";
-import { every } from "@meshwork/events";
 import { clientOfAddress } from "@meshwork/node/parts";
 import type { MqttFigures } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";

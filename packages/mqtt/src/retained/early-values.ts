@@ -10,7 +10,8 @@
  * `RetainedMessages` owns this object and calls `close`. If the waiting values exceed `MAX_VALUES` or `MAX_BYTES`, the
  * oldest values are sent at once.
  */
-import { every, type HostClock } from "@meshwork/events";
+import { every } from "@meshwork/base";
+import type { HostClock } from "@meshwork/events";
 import { writerOfId } from "@meshwork/protocol";
 import type { Value } from "../topics/stored-values.js";
 

@@ -4,7 +4,7 @@
  *
  * `Broker` owns this object and calls `close`. It holds a fixed list of topics, plus one topic for each known hub.
  */
-import { every } from "@meshwork/events";
+import { every } from "@meshwork/base";
 import type { NodeDirectory } from "@meshwork/node";
 import { keyMatcher } from "@meshwork/protocol";
 import { readRecord } from "../sessions/session-record.js";

@@ -1,7 +1,7 @@
 /** A hub and its MQTT clients for tests, in one process and without ports. A test can make the hub's disk full. */
 import { duplexPair } from "node:stream";
-import { addressUser } from "@meshwork/base";
-import { appendTo, type Events, type KeepLimits, sleep, type Topic } from "@meshwork/events";
+import { addressUser, sleep } from "@meshwork/base";
+import { appendTo, type Events, type KeepLimits, type Topic } from "@meshwork/events";
 import type { Clock } from "@meshwork/log";
 import { encodeEvent, type LabelledEvent } from "@meshwork/protocol";
 import { Broker, type BrokerOptions } from "../broker/broker.js";

@@ -12,7 +12,7 @@
  * `NodeDiscovery` owns this object, which has two timers. It remembers at most `MAX_NODES` nodes, and runs at most
  * `MAX_LOOK_UPS` lookups at a time.
  */
-import { setNewest } from "@meshwork/base";
+import { backOffMs, setNewest } from "@meshwork/base";
 import type { Packet } from "dns-packet";
 import type { Discovery, Member, Reach } from "./discovery.js";
 import {
@@ -65,7 +65,7 @@ export class MdnsDiscovery implements Discovery {
   readonly #lookUps = new Set<LookUp>();
   #socket: MdnsSocket | undefined;
   #own: Reach | undefined;
-  #askMs = FIRST_ASK_MS;
+  #questions = 0;
   #askedAtMs = Number.NEGATIVE_INFINITY;
   #askTimer: NodeJS.Timeout | undefined;
   #answerTimer: NodeJS.Timeout | undefined;
@@ -126,7 +126,7 @@ export class MdnsDiscovery implements Discovery {
 
   /** Sends an mDNS query now, or as soon as a second has passed since the last query. */
   #startAsking(): void {
-    this.#askMs = FIRST_ASK_MS;
+    this.#questions = 0;
     clearTimeout(this.#askTimer);
     const pauseMs = this.#askedAtMs + FIRST_ASK_MS - performance.now();
     if (pauseMs <= 0) this.#ask();
@@ -144,8 +144,7 @@ export class MdnsDiscovery implements Discovery {
     this.#askedAtMs = performance.now();
     this.#socket?.send({ questions: [{ type: "PTR", name: SERVICE, class: "IN" }] });
     for (const [id, heard] of this.#heard) if (!isValid(heard)) this.#heard.delete(id);
-    this.#askTimer = setTimeout(() => this.#ask(), this.#askMs).unref();
-    this.#askMs = Math.min(2 * this.#askMs, MAX_ASK_MS);
+    this.#askTimer = setTimeout(() => this.#ask(), backOffMs(FIRST_ASK_MS, MAX_ASK_MS, this.#questions++)).unref();
   }
 
   /**

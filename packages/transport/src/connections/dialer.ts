@@ -24,7 +24,7 @@
  * `Transport` owns the dialer. The dialer tracks only the newest dial to each peer, until that dial succeeds or fails.
  * A dial lasts at most twice `dialTimeoutMaxMs`, plus the timeouts of the look-up and the handshake.
  */
-import { MeshError, setNewest } from "@meshwork/base";
+import { backOffMs, MeshError, setNewest } from "@meshwork/base";
 import { DialTimes } from "@meshwork/protocol";
 import { isRefusal } from "../admission/refusals.js";
 import { type Clock, Deferred } from "../clock.js";
@@ -76,7 +76,7 @@ interface Target extends Wanted {
 /** Records that a dial failed because one side did not admit the other. The dialer tries again only after `untilMs`. */
 interface Refusal {
   readonly error: MeshError;
-  readonly pauseMs: number;
+  readonly retries: number;
   readonly untilMs: number;
 }
 
@@ -268,11 +268,11 @@ export class Dialer {
    */
   #refused(peerId: string, error: MeshError, forCalls: boolean): void {
     const before = forCalls ? undefined : this.#refusals.get(peerId);
-    const pauseMs = before === undefined ? FIRST_PAUSE_MS : Math.min(2 * before.pauseMs, MAX_PAUSE_MS);
+    const retries = before === undefined ? 0 : before.retries + 1;
     setNewest(
       this.#refusals,
       peerId,
-      { error, pauseMs, untilMs: this.#options.clock.now() + pauseMs },
+      { error, retries, untilMs: this.#options.clock.now() + backOffMs(FIRST_PAUSE_MS, MAX_PAUSE_MS, retries) },
       this.#options.limits.maxForeign,
     );
   }

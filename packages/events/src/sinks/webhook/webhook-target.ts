@@ -10,12 +10,11 @@
  * @module @meshwork/events/webhook
  */
 import { createHash } from "node:crypto";
-import { MeshError, RepeatLimit } from "@meshwork/base";
+import { MeshError, RepeatLimit, unlessAborted, withTimeout } from "@meshwork/base";
 import { jobOf } from "../../groups/jobs.js";
 import type { LeaderJob } from "../../groups/source.js";
 import { WEBHOOK_PREFIX } from "../../groups/webhook-name.js";
 import type { SentEvent, WebhookLedger } from "../../programs/webhook-ledger.js";
-import { unlessAborted, withTimeout } from "../../timers.js";
 import {
   type Checkpoint,
   type PlannedTarget,

@@ -11,12 +11,11 @@
  * `Topics` owns this class. It caches at most `MAX_OWN` names, and holds no other state except for the waiting calls.
  */
 
-import { dropOldest, MeshError } from "@meshwork/base";
+import { dropOldest, MeshError, sleep } from "@meshwork/base";
 import { encodePosition, Incarnations, Position } from "@meshwork/log";
 import { encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { readHas } from "@meshwork/replicator";
 import type { EventsHost, KeeperRef } from "../../host.js";
-import { sleep } from "../../timers.js";
 import { meshOf, nameOf } from "../../topic-keys.js";
 import type { TopicFolders } from "../storage/topic-folders.js";
 import type { TopicRealms } from "./realms.js";

@@ -6,11 +6,10 @@
  * writes wait.
  */
 
-import { MeshError, Semaphore } from "@meshwork/base";
+import { MeshError, Semaphore, sleep, unlessAborted } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
 import type { KeepLimits } from "../../api/types.js";
 import type { EventsHost } from "../../host.js";
-import { sleep, unlessAborted } from "../../timers.js";
 import { realmOf, tenantOf } from "../../topic-keys.js";
 import type { TopicFolders } from "../storage/topic-folders.js";
 import type { TopicRealms } from "./realms.js";

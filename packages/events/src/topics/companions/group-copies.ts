@@ -18,7 +18,7 @@
  * time for each topic.
  */
 import { setMaxListeners } from "node:events";
-import { MeshError, type Share, setNewest } from "@meshwork/base";
+import { every, MeshError, type Share, setNewest, unlessAborted, within } from "@meshwork/base";
 import { classifyName, groupsTopicOf, keptWith } from "@meshwork/protocol";
 import { adoptIncarnationsOf, digestOf } from "@meshwork/replicator";
 import type { Bucket } from "../../archive/bucket.js";
@@ -34,7 +34,6 @@ import {
   type RecordsCopy,
 } from "../../archive/records-copy.js";
 import type { EventsHost } from "../../host.js";
-import { every, unlessAborted, within } from "../../timers.js";
 import type { WriterPasses } from "../access/writer-passes.js";
 import type { KeptSet } from "../kept-set.js";
 import type { ArchiveSearches } from "../storage/archive-searches.js";

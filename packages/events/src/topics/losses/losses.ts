@@ -10,7 +10,7 @@
  * `Topics` owns this class. Its state for a topic ends with that topic's replica.
  */
 
-import { MeshError, NotOffered, type Share } from "@meshwork/base";
+import { backOffMs, MeshError, NotOffered, type Share } from "@meshwork/base";
 import { type Loss, Position, writerOf } from "@meshwork/log";
 import { decodeTopicLosses, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { askKeeper } from "@meshwork/replicator";
@@ -57,7 +57,7 @@ interface Rounds {
   /** Describes the keepers and the losses at the last round. Any change makes the next round due at once. */
   situation: string;
   dueMs: number;
-  pauseMs: number;
+  retries: number;
   isRunning: boolean;
   inquiry?: Inquiry;
 }
@@ -80,20 +80,20 @@ export class Losses {
     if (counts.every((count) => count === 0)) return;
     const rounds = this.#roundsOf(replica);
     const situation = `${counts} ${replicator.keepers.map(({ id, boot }) => id + boot)}`;
-    if (isUrgent || situation !== rounds.situation) Object.assign(rounds, { situation, dueMs: 0, pauseMs: 0 });
+    if (isUrgent || situation !== rounds.situation) Object.assign(rounds, { situation, dueMs: 0, retries: 0 });
     if (rounds.isRunning || host.clock.nowMs() < rounds.dueMs) return;
     Object.assign(rounds, { isRunning: true, dueMs: Number.POSITIVE_INFINITY });
     const ended = (isSettled: boolean) => {
       rounds.isRunning = false;
       if (rounds.dueMs === 0) return this.check(replica);
-      rounds.pauseMs = Math.min(2 * rounds.pauseMs || FIRST_PAUSE_MS, MAX_PAUSE_MS[host.leaf ? "leaf" : "member"]);
-      if (!isSettled) rounds.dueMs = host.clock.nowMs() + rounds.pauseMs;
+      const pauseMs = backOffMs(FIRST_PAUSE_MS, MAX_PAUSE_MS[host.leaf ? "leaf" : "member"], rounds.retries++);
+      if (!isSettled) rounds.dueMs = host.clock.nowMs() + pauseMs;
     };
     void (limits ? this.#keeperRound(replica) : this.#writerRound(replica)).then(ended, () => ended(false));
   }
 
   #roundsOf(replica: Replica): Rounds {
-    const rounds = this.#rounds.get(replica) ?? { situation: "", dueMs: 0, pauseMs: 0, isRunning: false };
+    const rounds = this.#rounds.get(replica) ?? { situation: "", dueMs: 0, retries: 0, isRunning: false };
     this.#rounds.set(replica, rounds);
     return rounds;
   }

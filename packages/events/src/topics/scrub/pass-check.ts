@@ -7,12 +7,11 @@
  * checked again.
  */
 
-import { MeshError } from "@meshwork/base";
+import { MeshError, within } from "@meshwork/base";
 import { Incarnations, type Log, writerOf } from "@meshwork/log";
 import { learnArchivedPasses } from "../../archive/archived-passes.js";
 import { FreshRun } from "../../archive/fresh-run.js";
 import type { EventsHost } from "../../host.js";
-import { within } from "../../timers.js";
 import { realmOf } from "../../topic-keys.js";
 import type { TopicRealms } from "../access/realms.js";
 import type { WriterPasses } from "../access/writer-passes.js";

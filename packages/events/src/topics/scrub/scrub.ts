@@ -7,12 +7,11 @@
  * findings of the check commands. It holds one counter for each topic in which it has found damage.
  */
 import { join } from "node:path";
-import { MeshError } from "@meshwork/base";
+import { MeshError, sleep, unlessAborted } from "@meshwork/base";
 import { SmallFile } from "@meshwork/log";
 import type { ScrubFigures } from "@meshwork/protocol";
 import { isIn } from "../../archive/chain.js";
 import { FreshRun } from "../../archive/fresh-run.js";
-import { sleep, unlessAborted } from "../../timers.js";
 import { textOf } from "../../values/user-values.js";
 import type { KeptSet } from "../kept-set.js";
 import type { Removals } from "../storage/removals.js";

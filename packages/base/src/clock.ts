@@ -1,4 +1,4 @@
-/** Logs and replicators get their time from a clock, so that the simulator can give them a virtual one. */
+/** Code gets its time from a clock, so that the simulator can give it a virtual one. */
 export interface Clock {
   /** Returns monotonic milliseconds. */
   readonly nowMs: () => number;
@@ -6,6 +6,7 @@ export interface Clock {
   readonly after: (ms: number, run: () => void) => () => void;
 }
 
+// biome-ignore-start lint/style/noRestrictedGlobals: Hosts pass this clock to the code that may not use these globals.
 export const REAL_CLOCK: Clock = {
   nowMs: () => performance.now(),
   after: (ms, run) => {
@@ -13,3 +14,4 @@ export const REAL_CLOCK: Clock = {
     return () => clearTimeout(timer);
   },
 };
+// biome-ignore-end lint/style/noRestrictedGlobals: The real clock ends here.

@@ -1,6 +1,10 @@
-/** Helpers for sleeping, repeating and timing out, based on the host's clock. */
-import type { Clock } from "@meshwork/log";
-import type { HostClock } from "./host.js";
+/** Helpers for sleeping, repeating and timing out, based on the caller's clock. */
+import type { Clock } from "./clock.js";
+
+interface BackgroundClock {
+  /** Like `Clock.after`, but the timer does not keep the process alive. */
+  readonly inBackground: Clock["after"];
+}
 
 /** Resolves after `ms`, or as soon as the signal aborts. */
 export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<void> {
@@ -17,7 +21,7 @@ export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<v
 }
 
 /** Calls `run` at an interval, without keeping the process alive. Returns a function that ends the calls. */
-export function every(clock: HostClock, intervalMs: number, run: () => void): () => void {
+export function every(clock: BackgroundClock, intervalMs: number, run: () => void): () => void {
   const tick = () => {
     cancel = clock.inBackground(intervalMs, tick);
     run();
@@ -46,7 +50,7 @@ export async function pollUntil(clock: Clock, ms: number, condition: () => boole
 
 /** Runs `work` with a signal that aborts after `ms`, like that of `AbortSignal.timeout`. */
 export async function withTimeout<T>(
-  clock: HostClock,
+  clock: BackgroundClock,
   ms: number,
   work: (signal: AbortSignal) => T | Promise<T>,
 ): Promise<T> {
