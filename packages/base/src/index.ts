@@ -20,6 +20,7 @@ export * from "./read-switch.js";
 export { RepeatLimit } from "./repeat-limit.js";
 export { sameBytes } from "./same-bytes.js";
 export * from "./semaphore.js";
+export { Serial } from "./serial.js";
 export { Hold } from "./shares/hold.js";
 export * from "./shares/pool.js";
 export * from "./shares/pools.js";

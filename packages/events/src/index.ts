@@ -62,7 +62,6 @@ export { CursorFiles, type CursorName, MAX_POSITION_CHARS } from "./state/cursor
 export { backOff, follow } from "./state/follow.js";
 export { LatestValues } from "./state/latest-values.js";
 export { recordKey } from "./state/records.js";
-export { SharedWrite } from "./state/shared-write.js";
 export { isJson } from "./tables/is-json.js";
 export { withoutSpaces } from "./tables/json-text.js";
 export { textsOf } from "./tables/table-handle.js";

@@ -6,7 +6,7 @@
  * Each `TopicServer` owns one instance. At most one round runs and one round waits, and both end when the replicator
  * stops.
  */
-import { MeshError } from "@meshwork/base";
+import { MeshError, Serial } from "@meshwork/base";
 import type { Replicator } from "./replicator.js";
 
 /**
@@ -22,8 +22,7 @@ const CHECK_MS = 250;
 
 export class LeafPulls {
   readonly #replicator: Replicator;
-  #last: Promise<void> = Promise.resolve();
-  #waiting: Promise<void> | undefined;
+  readonly #rounds = new Serial(() => this.#round());
 
   constructor(replicator: Replicator) {
     this.#replicator = replicator;
@@ -31,16 +30,12 @@ export class LeafPulls {
 
   /** Resolves when this keeper has all events that the other keepers have now. */
   pull(): Promise<void> {
-    if (this.#waiting !== undefined) return this.#waiting;
-    this.#waiting = this.#last.then(() => this.#round());
-    this.#last = this.#waiting.catch(() => {});
-    return this.#waiting;
+    return this.#rounds.request();
   }
 
   async #round(): Promise<void> {
     const replicator = this.#replicator;
     const { clock, name, mayFindKeepers } = replicator.options;
-    this.#waiting = undefined;
     for (const untilMs = clock.nowMs() + ROUND_MS; clock.nowMs() < untilMs; ) {
       const knowsKeepers = !mayFindKeepers();
       if (!(await replicator.wait({ kind: "everything", untilMs })).isMet) break;

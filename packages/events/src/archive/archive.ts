@@ -11,7 +11,7 @@
  * the bucket are active at a time.
  */
 import { setMaxListeners } from "node:events";
-import { MeshError, sleep, unlessAborted, within } from "@meshwork/base";
+import { MeshError, Serial, sleep, unlessAborted, within } from "@meshwork/base";
 import {
   addSpan,
   type Batch,
@@ -31,7 +31,6 @@ import { Catalog } from "./catalog.js";
 import type { ArchiveContext, ArchiveOptions } from "./context.js";
 import { Expiry } from "./expiry.js";
 import { Fetcher } from "./fetcher.js";
-import { FreshRun } from "./fresh-run.js";
 import { Inheritance } from "./inheritance.js";
 import { ObjectStream } from "./object-stream.js";
 import { readObjectWith } from "./object-with.js";
@@ -71,7 +70,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   readonly #rescue: Rescue;
   readonly #expiry: Expiry;
   readonly #inheritance: Inheritance;
-  readonly #catchUps = new FreshRun(() => this.#catchUp());
+  readonly #catchUps = new Serial(() => this.#catchUp());
   /**
    * This count is above 0 while the bucket may have events that the local log has not seen. It grows with each sign of
    * such events, for example a received batch that follows a gap. Catching up with the bucket resets the count.
@@ -204,7 +203,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
 
   async catchUp(): Promise<void> {
     try {
-      await this.#catchUps.run();
+      await this.#catchUps.request();
     } catch (error) {
       this.#fail(error);
       throw error;
@@ -291,7 +290,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         // Interrupt running reads, because they may have skipped a lost object that has now been restored.
         this.context.log.interruptReads();
       }
-      const catchingUp = this.#catchUps.run();
+      const catchingUp = this.#catchUps.request();
       // If catching up with the bucket fails because of an error on this machine, upload anyway. The disk may be full,
       // and the keeper can delete local files only after it has uploaded them.
       await catchingUp.catch((error: MeshError) => (error.code === "MESH_E_ARCHIVE" ? catchingUp : undefined));

@@ -9,13 +9,12 @@
  * objects.
  */
 
-import { MeshError } from "@meshwork/base";
+import { MeshError, Serial } from "@meshwork/base";
 import { Incarnations, Position } from "@meshwork/log";
 import { parseTopicKey } from "@meshwork/protocol";
 import { Chain, type Hole, isIn } from "./chain.js";
 import type { ArchiveContext } from "./context.js";
 import { Downloads, type Requester, roomFor } from "./downloads.js";
-import { FreshRun } from "./fresh-run.js";
 import { removeLostMarker } from "./lost-markers.js";
 import { type ArchiveObject, NO_PARENT, numberText } from "./names.js";
 import { batchesIn } from "./object-format.js";
@@ -95,7 +94,7 @@ export class Catalog {
   repairs = 0;
   readonly #context: ArchiveContext;
   readonly #onLooked: (isRepaired: boolean) => void;
-  readonly #looks = new FreshRun(() => this.#look());
+  readonly #looks = new Serial(() => this.#look());
   /**
    * For each range of lost objects, caches a position that lists their events. The map's key consists of the names of
    * the intact objects before and after the range.
@@ -128,7 +127,7 @@ export class Catalog {
 
   /** Lists the newest objects of the bucket, and resolves with an updated snapshot of the archive. */
   async look(): Promise<View> {
-    await this.#looks.run();
+    await this.#looks.request();
     return this.view!;
   }
 

@@ -10,13 +10,12 @@
  *
  * An `Archive` owns this class. It holds the batches of one object at a time, and two names for each hole.
  */
-import { within } from "@meshwork/base";
+import { Serial, within } from "@meshwork/base";
 import { addSpan, type Batch, Incarnations, Position } from "@meshwork/log";
 import { learnArchivedPasses } from "./archived-passes.js";
 import type { Catalog, View } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { roomFor } from "./downloads.js";
-import { FreshRun } from "./fresh-run.js";
 import { markLost } from "./lost-markers.js";
 import { NO_PARENT } from "./names.js";
 import { addIfNew } from "./new-batches.js";
@@ -34,7 +33,7 @@ const nameOf = ({ previous, next }: Loss): string => `${previous?.name} ${next?.
 export class Repair {
   readonly #context: ArchiveContext;
   readonly #catalog: Catalog;
-  readonly #runs = new FreshRun(() => this.#run());
+  readonly #runs = new Serial(() => this.#run());
   /** The holes whose deleted events this keeper has asked for. An entry is removed when its hole is gone. */
   readonly #asked = new Set<string>();
   /** Counts the attempts to replace each hole. An entry is removed when its hole is gone. */
@@ -85,7 +84,7 @@ export class Repair {
   }
 
   run(): Promise<void> {
-    return this.#runs.run();
+    return this.#runs.request();
   }
 
   idle(): Promise<void> {

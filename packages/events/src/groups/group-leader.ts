@@ -11,12 +11,11 @@
  * `GroupLeaders` owns each leader, limits the number of its workers, and ends it with `stop`. `GroupMemory` limits the
  * memory of its jobs.
  */
-import { MeshError, type Share, sleep } from "@meshwork/base";
+import { MeshError, Serial, type Share, sleep } from "@meshwork/base";
 import { decodeResults, encodeJobs, FrameSplitter, type JoinGroup, WORK_LIMITS } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 import type { HostClock } from "../host.js";
 import type { WorkerRef } from "../state/record-format.js";
-import { SharedWrite } from "../state/shared-write.js";
 import type { GroupDecision, GroupEvent } from "./core-types.js";
 import { DeadLetters } from "./dead-letters.js";
 import { GroupCore } from "./group-core.js";
@@ -78,7 +77,7 @@ export class GroupLeader {
   readonly #sessions = new Map<string, WorkerSession>();
   readonly #timers = new Set<() => void>();
   readonly #ready: Promise<void>;
-  readonly #write = new SharedWrite(() => this.#writeState().catch((error) => this.#fail(error)));
+  readonly #write = new Serial(() => this.#writeState().catch((error) => this.#fail(error)));
   /** The writes to the dead-letter topic that are still in progress. */
   readonly #storing = new Set<Promise<void>>();
   readonly #memory: GroupMemory;

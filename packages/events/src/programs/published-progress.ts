@@ -9,7 +9,7 @@
  * The consumer owns this object, which holds the position that was published last, and ends it with `close`.
  */
 import { createHash } from "node:crypto";
-import { within } from "@meshwork/base";
+import { Serial, within } from "@meshwork/base";
 import { Position } from "@meshwork/log";
 import { groupsTopicOf, isOperationName } from "@meshwork/protocol";
 import { fateOf } from "../groups/election.js";
@@ -17,7 +17,6 @@ import { GroupPosition } from "../state/group-position.js";
 import { type ConsumerAbout, MAX_NAME_CHARS, type WorkerRef } from "../state/record-format.js";
 import type { RecordStore } from "../state/record-store.js";
 import type { GroupRecord } from "../state/records.js";
-import { SharedWrite } from "../state/shared-write.js";
 import { tenantOf } from "../topic-keys.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
@@ -51,7 +50,7 @@ export class PublishedProgress {
   readonly #topics: Topics;
   readonly #topic: Topic;
   readonly #publication: Publication;
-  readonly #writes = new SharedWrite(() => this.#write());
+  readonly #writes = new Serial(() => this.#write());
   readonly #end = new AbortController();
   #current: (() => Promise<Progress | undefined>) | undefined;
   #store: RecordStore | undefined;

@@ -9,9 +9,8 @@
  * Each reader owns its cursor, which holds a single position.
  */
 
-import { DecodeError } from "@meshwork/base";
+import { DecodeError, Serial } from "@meshwork/base";
 import { Incarnations, Position } from "@meshwork/log";
-import { SharedWrite } from "./shared-write.js";
 
 /** `RecordStore` stores a cursor in the mesh, and `CursorFiles` stores it on this node. */
 export interface CursorStore {
@@ -21,7 +20,7 @@ export interface CursorStore {
 }
 
 export class Cursor {
-  readonly #write: SharedWrite;
+  readonly #write: Serial;
   /** The confirmed events. Undefined after a reset, until the next confirmation. */
   #position: Position | undefined;
   /**
@@ -33,7 +32,7 @@ export class Cursor {
 
   constructor(store: CursorStore, position = new Position()) {
     this.#position = position;
-    this.#write = new SharedWrite(async () => {
+    this.#write = new Serial(async () => {
       const [resets, position] = [this.#resets, this.#position];
       if (resets > this.#storedResets) await store.remove();
       this.#storedResets = resets;

@@ -5,14 +5,13 @@
  * `Tables` owns this object, and calls `close` when the table has no handle and is not followed.
  */
 
-import { MeshError, type Share, unlessAborted } from "@meshwork/base";
+import { MeshError, Serial, type Share, unlessAborted } from "@meshwork/base";
 import { type EventName, Position, positionFromText, positionToText } from "@meshwork/log";
 import { encodeEvent, isReservedKey } from "@meshwork/protocol";
 import type { TableOptions, TableSetOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
 import { AS_OPERATOR } from "../programs/operator.js";
 import { follow } from "../state/follow.js";
-import { SharedWrite } from "../state/shared-write.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { appendTo, type Topic } from "../topics/topic.js";
@@ -45,7 +44,7 @@ export class OpenTable {
   /** Each change has an entry until it is on the disk or has failed. */
   readonly #unstored = new Set<Promise<void>>();
   /** Applies the events on this node's disk. Appends wait for this read, so a client's share must not slow it down. */
-  readonly #diskRead = new SharedWrite(() => this.#read({ from: "disk", share: undefined }));
+  readonly #diskRead = new Serial(() => this.#read({ from: "disk", share: undefined }));
   /** The table's in-memory values include all changes up to this position. */
   #position = new Position();
   /** Whether the table has ever caught up with the keepers. */

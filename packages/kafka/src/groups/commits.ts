@@ -5,8 +5,8 @@
  * The pool `kafkaCommits` bounds the entries. An entry is charged to the client that has changed it last, also after a
  * restart. `Groups` removes an entry when its group is deleted or has not used it for a long time.
  */
-import { clientUser, type Hold, type Share } from "@meshwork/base";
-import { type Moment, SharedWrite } from "@meshwork/events";
+import { clientUser, type Hold, Serial, type Share } from "@meshwork/base";
+import type { Moment } from "@meshwork/events";
 import { type BrokerHost, PORT_FOLDER } from "../call.js";
 import { CommitFiles } from "./commit-files.js";
 
@@ -57,7 +57,7 @@ export class Commits {
   /** The changes that no write has taken yet. After a failed write, the files ask for all entries. */
   readonly #changes = new Map<string, TopicCommits | null>();
   #isStored = true;
-  readonly #write = new SharedWrite(async () => {
+  readonly #write = new Serial(async () => {
     if (this.#isStored) return;
     const changes = [...this.#changes];
     this.#changes.clear();

@@ -4,8 +4,8 @@
  *
  * The publisher caches the last position of each entry of `Commits`, as long as the entry's share has room for it.
  */
-import { forEachLimited, type Hold, type MeshError, RepeatLimit, within } from "@meshwork/base";
-import { type KafkaProgress, SharedWrite } from "@meshwork/events";
+import { forEachLimited, type Hold, type MeshError, RepeatLimit, Serial, within } from "@meshwork/base";
+import type { KafkaProgress } from "@meshwork/events";
 import { memoryOf } from "@meshwork/log";
 import type { BrokerHost } from "../call.js";
 import type { Covered } from "../ledger/ledger.js";
@@ -48,7 +48,7 @@ export class Publisher {
   /** The deleted entries whose records the mesh still has. Such a record is no sign of lost commits. */
   readonly #deleted = new Set<string>();
   readonly #cache = new Map<string, Cached>();
-  readonly #rounds = new SharedWrite(() => this.#round());
+  readonly #rounds = new Serial(() => this.#round());
   readonly #longNames = new RepeatLimit(WARN_AGAIN_MS);
   /** The number of entries that have left `#due`, and are being published now. */
   #publishing = 0;

@@ -5,11 +5,10 @@
  *
  * A `TopicLedger` owns the instance. One read runs at a time, and ends when the signal aborts.
  */
-import { sleep } from "@meshwork/base";
+import { type Serial, sleep } from "@meshwork/base";
 import { type Batch, Position } from "@meshwork/log";
 import { hasAnyOf, type Numbering } from "./numbering.js";
 import { knownTo, type LedgerContext } from "./recovery.js";
-import type { Turns } from "./turns.js";
 
 /** Deletions wait while the log is read, so one turn reads at most this much. */
 const TURN_BYTES = 64 * 1024 * 1024;
@@ -21,7 +20,7 @@ export interface CatchUpOptions {
   readonly context: LedgerContext;
   readonly numbering: Numbering;
   /** Removals of log files take these turns too. */
-  readonly turns: Turns;
+  readonly turns: Serial;
   readonly signal: AbortSignal;
   /** The writers that were behind at the last checkpoint. */
   readonly behind: readonly string[];

@@ -7,11 +7,11 @@
  *
  * A `TopicLedger` owns the instance, and ends it with `close`. It has one timer, and writes one checkpoint at a time.
  */
+import { Serial } from "@meshwork/base";
 import type { Position, SmallFile } from "@meshwork/log";
 import { type Checkpoint, checkpointFileOf, encodeEvents, FORMAT } from "./checkpoint.js";
 import type { NumberingState } from "./numbering.js";
 import type { LedgerContext } from "./recovery.js";
-import { Turns } from "./turns.js";
 
 /** After a crash, a ledger reads at most about this much of the log again. */
 const UNSTORED_LOG_BYTES = 16 * 1024 * 1024;
@@ -35,7 +35,7 @@ export class Checkpoints {
   forgone: Position | undefined;
   readonly #options: CheckpointsOptions;
   readonly #file: SmallFile;
-  readonly #turns = new Turns();
+  readonly #turns = new Serial(() => this.#write());
   /** The ends that clients may learn, while they are held. */
   #heldEnds: readonly number[] | undefined;
   #holds = 0;
@@ -94,10 +94,10 @@ export class Checkpoints {
 
   /** Resolves when a checkpoint holds all that is numbered now. */
   store(): Promise<void> {
-    return this.#turns.share(this.#write);
+    return this.#turns.request();
   }
 
-  readonly #write = async (): Promise<void> => {
+  async #write(): Promise<void> {
     const { context, state, onStored, onFailed } = this.#options;
     const { log } = context.topic;
     const { pages } = state;
@@ -130,7 +130,7 @@ export class Checkpoints {
     }
     if (log.writtenBytes > writtenBytes) this.onArrival();
     onStored();
-  };
+  }
 
   #snapshot(): Checkpoint {
     const { context, state, behind } = this.#options;

@@ -9,7 +9,7 @@
  *
  * `Ledgers` owns the instance. It ends with `close`, which the log also calls when it closes.
  */
-import { MeshError } from "@meshwork/base";
+import { MeshError, Serial } from "@meshwork/base";
 import { type Batch, type EventName, type LogFollower, Position, writerOf } from "@meshwork/log";
 import type { ProducerStates } from "../records/producer-states.js";
 import { CatchUp } from "./catch-up.js";
@@ -22,7 +22,6 @@ import { sequenceOf } from "./page.js";
 import { LedgerDamage, PAGES_PREFIX } from "./pages.js";
 import { emptyPages, type LedgerContext, type Recovered, recover } from "./recovery.js";
 import { moveStarts, needsRewrite, rewrite } from "./shrink.js";
-import { Turns } from "./turns.js";
 
 /** A ledger whose checkpoints keep failing closes when this much of its pages waits in memory. */
 const MAX_UNWRITTEN_BYTES = 16 * 1024 * 1024;
@@ -35,8 +34,8 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
   readonly #checkpoints: Checkpoints;
   readonly #catchUp: CatchUp;
   /** Removals of log files take turns with the reads that must not miss a file. */
-  readonly #turns = new Turns();
-  readonly #shrinking = new Turns();
+  readonly #turns = new Serial();
+  readonly #shrinking = new Serial(() => this.#shrink());
   readonly #listeners = new Set<(batches: readonly Batch[]) => void>();
   readonly #stop = new AbortController();
   readonly #self: string;
@@ -201,7 +200,7 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
 
   #shrinkSoon(): void {
     if (this.isClosed) return;
-    this.#shrinking.share(this.#shrink).catch((error) => this.isClosed || this.#onFailed(error));
+    this.#shrinking.request().catch((error) => this.isClosed || this.#onFailed(error));
   }
 
   /** Resolves with the events that are gone. They are taken between two removals, so that no crash brings them back. */
@@ -212,7 +211,7 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
     return gone;
   }
 
-  readonly #shrink = async (): Promise<void> => {
+  async #shrink(): Promise<void> {
     const { context, state } = this;
     const gone = await this.#moveStarts();
     if (await needsRewrite(state, gone)) {
@@ -227,7 +226,7 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
     // An event may have come back while it was being taken out.
     this.#catchUp.review();
     await this.#removeOldPages();
-  };
+  }
 
   async #removeOldPages(): Promise<void> {
     const { folder } = this.context.topic;
@@ -312,7 +311,7 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
     this.#stop.abort();
     this.#stopWatching();
     this.#lastCheckpoint = this.#checkpoints.close(damage);
-    const ended = [this.#lastCheckpoint, this.#catchUp.running, this.#shrinking.idle, this.#turns.idle];
+    const ended = [this.#lastCheckpoint, this.#catchUp.running, this.#shrinking.idle(), this.#turns.idle()];
     this.#closed = Promise.all(ended).then(() => this.context.topic.log.following.detach(this));
     this.#notify([]);
     this.#listeners.clear();

@@ -7,7 +7,7 @@
  * Each `LogFiles` owns one instance.
  */
 
-import { invariant } from "@meshwork/base";
+import { invariant, Serial } from "@meshwork/base";
 import type { Batch } from "../batches/batch.js";
 import { addSpan } from "../indexes/spans.js";
 import { Incarnations } from "../positions/incarnations.js";
@@ -82,12 +82,12 @@ export class Deletions {
   readonly #options: LogFilesOptions;
   readonly #log: DeletingLog;
   /**
-   * This promise chain serializes the deletions by size and by age. They may wait for the bucket, so they enter
+   * This queue serializes the deletions by size and by age. They may wait for the bucket, so they enter
    * `#deleting` only to remove a file.
    */
-  #deciding: Promise<unknown> = Promise.resolve();
-  /** This promise chain serializes the operations that change the list of files or of deleted events. */
-  #deleting: Promise<unknown> = Promise.resolve();
+  readonly #deciding = new Serial();
+  /** This queue serializes the operations that change the list of files or of deleted events. */
+  readonly #deleting = new Serial();
   /**
    * The files that still have to be removed. These are old files that a compaction has replaced, listed from newest to
    * oldest, and new files that a failed compaction has left behind. The next compaction begins only when all these
@@ -124,7 +124,7 @@ export class Deletions {
    * with the number of deleted files.
    */
   trim(maxBytes: number, elsewhere: Elsewhere): Promise<number> {
-    return this.#inTurn(async () => {
+    return this.#deciding.run(async () => {
       for (let deleted = 0; ; deleted++) {
         const size = { reason: "size", bytes: this.#bytes, maxBytes } as const;
         if (size.bytes <= maxBytes || !(await this.#deleteOldest(this.#log.files()[0]!, size, elsewhere)))
@@ -146,7 +146,7 @@ export class Deletions {
    * With `delays`, the age of a delayed event counts from its due time.
    */
   expire(maxAgeMs: number, elsewhere: Elsewhere, delays?: DelayLimits): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#deciding.run(async () => {
       const { disk, now, guard } = this.#options;
       const { keeper } = elsewhere;
       const nowMs = now();
@@ -220,7 +220,7 @@ export class Deletions {
     }
     let isDeleted = false;
     await deleteEvents({ proofs, needsArchive: guard.needsArchive() }, () =>
-      this.#delete(async () => {
+      this.#deleting.run(async () => {
         const reading = guard.beforeDeleting?.(() => this.#eventsOfOldest());
         if (reading !== undefined) await reading;
         if ((confirmed ?? settled) && isOldest() && (await this.#holdsMissingEvents(name))) return;
@@ -261,22 +261,6 @@ export class Deletions {
     return position.rebasedOn(new Incarnations(this.#log.seen.incarnations));
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#deciding.then(work);
-    this.#deciding = done.catch(() => {});
-    return done;
-  }
-
-  /**
-   * Queues work that deletes files. `close` waits for this work, because another process may open the log as soon as it
-   * is closed.
-   */
-  #delete<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#deleting.then(work);
-    this.#deleting = done.catch(() => {});
-    return done;
-  }
-
   /**
    * Treats these events as if the log had stored and then deleted them, so that the node does not pull them. Events
    * that the log has already seen are not affected.
@@ -295,7 +279,7 @@ export class Deletions {
         this.#log.seen.merge(unseen);
         this.interruptions++;
       });
-    return this.#delete(() => this.#log.following.guard(forgo, events));
+    return this.#deleting.run(() => this.#log.following.guard(forgo, events));
   }
 
   /** The total size of the files that compactions have written. */
@@ -308,7 +292,7 @@ export class Deletions {
    * newer event has the same key. The newest file is never changed.
    */
   compact(minAgeMs: number, roomBytes: number): Promise<number> {
-    return this.#delete(() => this.#compact(minAgeMs, roomBytes));
+    return this.#deleting.run(() => this.#compact(minAgeMs, roomBytes));
   }
 
   async #compact(minAgeMs: number, roomBytes: number): Promise<number> {
@@ -395,10 +379,10 @@ export class Deletions {
     await removing;
   }
 
-  /** Resolves when the queued deletions have ended. */
+  /** Resolves when the queued deletions have ended. Only then may another process open the log. */
   async idle(): Promise<void> {
-    await this.#deciding;
-    await this.#deleting;
+    await this.#deciding.idle();
+    await this.#deleting.idle();
   }
 }
 

@@ -11,7 +11,7 @@
  * `LogFiles` owns this object and calls `close`. The object holds the header of each file's index, and at most
  * `MAX_UNSTORED` indexes that could not be stored. Other index data is cached in an `IndexCache`.
  */
-import { LazyMap, MeshError } from "@meshwork/base";
+import { LazyMap, MeshError, Serial } from "@meshwork/base";
 import type { Batch } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
 import type { Blocks, FileIndex } from "../indexes/file-index.js";
@@ -56,8 +56,8 @@ export class Indexes {
   /** The names of the files whose indexes are only in memory, because the disk was too full to store them. */
   readonly #unstored: string[] = [];
   readonly #building = new LazyMap<string, Promise<FileIndex>>();
-  /** This promise chain ensures that only one index at a time is built, written or removed. */
-  #working: Promise<unknown> = Promise.resolve();
+  /** This queue ensures that only one index at a time is built, written or removed. */
+  readonly #working = new Serial();
   #isClosed = false;
 
   constructor(options: IndexesOptions) {
@@ -105,7 +105,7 @@ export class Indexes {
     const { name, builder } = current;
     const inMemory = Promise.resolve(builder.snapshot());
     this.#known.set(name, inMemory);
-    void this.#inTurn(async () => {
+    void this.#working.run(async () => {
       if (this.#known.get(name) !== inMemory) return;
       const header = await this.#store(name, builder.head, builder.content, size);
       if (this.#known.get(name) === inMemory) this.#remember({ name, size }, header, builder.snapshot());
@@ -123,7 +123,9 @@ export class Indexes {
     const blocks = all.slice(0, -CHECKED_BLOCKS);
     if (blocks.length < current.storedBlocks + CHECKED_BLOCKS / 4) return;
     current.storedBlocks = blocks.length;
-    void this.#inTurn(() => this.#store(current.name, current.builder.head, { authors, blocks }, blocks.at(-1)!.end));
+    void this.#working.run(() =>
+      this.#store(current.name, current.builder.head, { authors, blocks }, blocks.at(-1)!.end),
+    );
   }
 
   /**
@@ -149,7 +151,7 @@ export class Indexes {
 
   #build(file: LogFile): Promise<FileIndex> {
     const { name } = file;
-    const building = this.#building.get(name) ?? this.#inTurn(() => this.#read(file));
+    const building = this.#building.get(name) ?? this.#working.run(() => this.#read(file));
     this.#building.set(name, building);
     return building.finally(() => this.#building.get(name) === building && this.#building.delete(name));
   }
@@ -214,7 +216,7 @@ export class Indexes {
   remove(name: string): Promise<void> {
     if (this.#current?.name === name) this.#current = undefined;
     this.#forget(name);
-    return this.#inTurn(async () => {
+    return this.#working.run(async () => {
       await this.#options.disk.remove(indexNameOf(name)).catch(() => {});
       this.#forget(name);
     });
@@ -227,16 +229,10 @@ export class Indexes {
       if (name.endsWith(".index") && !wanted.has(name)) await this.#options.disk.remove(name).catch(() => {});
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#working.then(work);
-    this.#working = done.catch(() => {});
-    return done;
-  }
-
   async close(): Promise<void> {
     this.checkpoint();
     this.#isClosed = true;
-    await this.#working;
+    await this.#working.idle();
     for (const name of [...this.#known.keys()]) this.#forget(name);
   }
 }

@@ -4,8 +4,8 @@
  * `Broker` owns the registry and calls `stop`. The registry holds one session for each connection.
  */
 
-import { every, type MeshError, pollUntil, type Shares } from "@meshwork/base";
-import { type HostClock, SharedWrite } from "@meshwork/events";
+import { every, type MeshError, pollUntil, Serial, type Shares } from "@meshwork/base";
+import type { HostClock } from "@meshwork/events";
 import { Incarnations, Position, positionFromText, positionToText } from "@meshwork/log";
 import { type HubLimits, noRoom } from "../limits.js";
 import { parseShared } from "../packets/filters.js";
@@ -309,7 +309,7 @@ export class SessionRegistry {
 
   /** Resolves when the session's current state is on disk. One disk write can serve several calls. */
   saved(session: Session): Promise<void> {
-    session.write ??= new SharedWrite(
+    session.write ??= new Serial(
       () => new Promise((resolve, reject) => this.#save(session, (error) => (error ? reject(error) : resolve()))),
     );
     return session.write.request();

@@ -13,8 +13,8 @@
  * memory.
  */
 
-import { invariant, type Share } from "@meshwork/base";
-import type { HostClock, ReadEvent, SharedWrite } from "@meshwork/events";
+import { invariant, type Serial, type Share } from "@meshwork/base";
+import type { HostClock, ReadEvent } from "@meshwork/events";
 import { type Position, positionToText } from "@meshwork/log";
 import { type Fault, type HubLimits, LimitError } from "../limits.js";
 import { FilterTree } from "../packets/filters.js";
@@ -111,7 +111,7 @@ export class Session {
    * Writes the session to disk, and lets several callers share one write. `SessionRegistry` sets this field the first
    * time that a caller waits for the session to be stored.
    */
-  write: SharedWrite | undefined;
+  write: Serial | undefined;
   /** The number of QoS 0 messages that were dropped because the client's queue was full. */
   dropped = 0;
   /** The number of messages that the client has published, and the topic and time of the newest message. */

@@ -4,11 +4,11 @@
  *
  * `WriterPasses` has one instance for each realm.
  */
+import { Serial } from "@meshwork/base";
 import type { Folder } from "@meshwork/log";
-import { FreshRun } from "../../archive/fresh-run.js";
 
 export class PassesFlush {
-  readonly #runs: FreshRun;
+  readonly #runs: Serial;
   /**
    * The latest sync of the file `.passes` to disk, or undefined if the file needs a sync. It starts undefined, because
    * the node's previous process may have been killed before it synced the file.
@@ -16,7 +16,7 @@ export class PassesFlush {
   #flushed: Promise<void> | undefined;
 
   constructor(folder: Folder, name: string) {
-    this.#runs = new FreshRun(() => folder.flushText(name));
+    this.#runs = new Serial(() => folder.flushText(name));
   }
 
   onChanged(): void {
@@ -24,7 +24,7 @@ export class PassesFlush {
   }
 
   run(): Promise<void> {
-    this.#flushed ??= this.#runs.run().catch((error: NodeJS.ErrnoException) => {
+    this.#flushed ??= this.#runs.request().catch((error: NodeJS.ErrnoException) => {
       // Ignore a missing file, so that a keeper keeps running after somebody has deleted its files.
       if (error.code === "ENOENT") return;
       this.#flushed = undefined;

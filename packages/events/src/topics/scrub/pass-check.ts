@@ -7,10 +7,9 @@
  * checked again.
  */
 
-import { MeshError, within } from "@meshwork/base";
+import { MeshError, Serial, within } from "@meshwork/base";
 import { Incarnations, type Log, writerOf } from "@meshwork/log";
 import { learnArchivedPasses } from "../../archive/archived-passes.js";
-import { FreshRun } from "../../archive/fresh-run.js";
 import type { EventsHost } from "../../host.js";
 import { realmOf } from "../../topic-keys.js";
 import type { TopicRealms } from "../access/realms.js";
@@ -36,7 +35,7 @@ export class PassCheck {
   readonly #checked = new WeakMap<Replica, { readonly lacking: readonly string[]; readonly keepers: string }>();
   /** The time at which the file of each realm was last read. */
   readonly #readAtMs = new Map<string, number>();
-  readonly #runs = new FreshRun(async () => {
+  readonly #runs = new Serial(async () => {
     // The next tick tries again, and the next round reports a disk that keeps failing.
     for (const replica of this.#topics.replicas.opened)
       if (this.#isDue(replica)) await this.run(replica).catch(() => {});
@@ -76,7 +75,9 @@ export class PassCheck {
 
   /** Checks the open topics that are due. Never rejects. */
   runDue(): Promise<void> {
-    return this.#topics.replicas.opened.some((replica) => this.#isDue(replica)) ? this.#runs.run() : Promise.resolve();
+    return this.#topics.replicas.opened.some((replica) => this.#isDue(replica))
+      ? this.#runs.request()
+      : Promise.resolve();
   }
 
   idle(): Promise<void> {

@@ -7,11 +7,10 @@
  * findings of the check commands. It holds one counter for each topic in which it has found damage.
  */
 import { join } from "node:path";
-import { MeshError, sleep, unlessAborted } from "@meshwork/base";
+import { MeshError, Serial, sleep, unlessAborted } from "@meshwork/base";
 import { SmallFile } from "@meshwork/log";
 import type { ScrubFigures } from "@meshwork/protocol";
 import { isIn } from "../../archive/chain.js";
-import { FreshRun } from "../../archive/fresh-run.js";
 import { textOf } from "../../values/user-values.js";
 import type { KeptSet } from "../kept-set.js";
 import type { Removals } from "../storage/removals.js";
@@ -62,7 +61,7 @@ export class Scrub {
   readonly #file: SmallFile;
   readonly #findings: FindingsFile;
   readonly #found = new Map<string, number>();
-  readonly #chores = new FreshRun(() => this.#doChores());
+  readonly #chores = new Serial(() => this.#doChores());
   /** The rounds and the repairs that are running. */
   readonly #running = new Set<Promise<unknown>>();
   /** Undefined until the start, and if the scrub is off. */
@@ -155,7 +154,7 @@ export class Scrub {
     const isDue = nowMs >= this.#saveAtMs;
     if (isDue) this.#saveAtMs = nowMs + Math.min(DAY_MS, nowMs - this.#startedAtMs);
     if (isDue || !isSame(this.#damagedObjects, this.#savedFindings)) this.#save();
-    this.#chores.run().catch(() => {});
+    this.#chores.request().catch(() => {});
     void this.#passes.runDue();
   }
 

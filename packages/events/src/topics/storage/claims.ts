@@ -6,37 +6,35 @@
  * `Topics` owns the claims. There is at most one claim for each stream on which another node sends results, and one for
  * each derivation that runs on this node.
  */
-import { MeshError } from "@meshwork/base";
+import { MeshError, Serial } from "@meshwork/base";
 
 export class Claim {
   readonly #onReplaced: (error: MeshError) => void;
   readonly #onReleased: () => void;
   /**
-   * A claim is the exclusive right to write a derived topic's results. This promise resolves when all writes under this
-   * claim and under earlier claims have ended.
+   * A claim is the exclusive right to write a derived topic's results. All claims to one topic share this
+   * queue of writes.
    */
-  #idle: Promise<unknown>;
+  readonly #writes: Serial;
   #ended: MeshError | undefined;
 
   constructor(previous: Claim | undefined, onReplaced: (error: MeshError) => void, onReleased: () => void) {
     this.#onReplaced = onReplaced;
     this.#onReleased = onReleased;
-    this.#idle = previous === undefined ? Promise.resolve() : previous.#replace();
+    this.#writes = previous === undefined ? new Serial() : previous.#replace();
   }
 
-  #replace(): Promise<unknown> {
+  #replace(): Serial {
     if (this.#ended === undefined) {
       this.#ended = new MeshError("MESH_E_REFUSED", "another node derives this topic now");
       this.#onReplaced(this.#ended);
     }
-    return this.#idle;
+    return this.#writes;
   }
 
   /** Runs the write after all earlier ones. Rejects without running it if the claim has ended by then. */
   write<T>(write: () => Promise<T>): Promise<T> {
-    const written = this.#idle.then(() => (this.#ended === undefined ? write() : Promise.reject(this.#ended)));
-    this.#idle = written.catch(() => {});
-    return written;
+    return this.#writes.run(() => (this.#ended === undefined ? write() : Promise.reject(this.#ended)));
   }
 
   /**
@@ -49,7 +47,7 @@ export class Claim {
 
   release(): void {
     this.#ended ??= new MeshError("MESH_E_CANCELLED", "the derivation has ended");
-    void this.#idle.then(this.#onReleased);
+    void this.#writes.idle().then(this.#onReleased);
   }
 }
 

@@ -1,8 +1,17 @@
-import { VirtualClock } from "@meshwork/log/testing";
-import { expect, test } from "vitest";
-import { SharedWrite } from "./shared-write.js";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { REAL_CLOCK } from "./clock.js";
+import { Serial } from "./serial.js";
+import { sleep } from "./timers.js";
 
 const WRITE_MS = 10;
+
+beforeEach(() => void vi.useFakeTimers({ now: 0 }));
+afterEach(() => void vi.useRealTimers());
+
+async function finish<T>(work: Promise<T>): Promise<T> {
+  await vi.runAllTimersAsync();
+  return work;
+}
 
 test.each([
   { rule: "a single request starts a write at once", requests: [0], writes: [0], answers: ["stored at 10"] },
@@ -32,29 +41,28 @@ test.each([
     answers: ["stored at 10", "failed at 20", "failed at 20", "stored at 30"],
   },
 ])("$rule", async ({ requests, failsAtMs, writes, answers }) => {
-  const clock = new VirtualClock();
   const begunAtMs: number[] = [];
-  const shared = new SharedWrite(async () => {
-    begunAtMs.push(clock.nowMs());
-    await clock.sleep(WRITE_MS);
+  const shared = new Serial(async () => {
+    begunAtMs.push(Date.now());
+    await sleep(REAL_CLOCK, WRITE_MS);
     if (begunAtMs.at(-1) === failsAtMs) throw new Error("the disk is full");
   });
   const request = async (atMs: number) => {
-    await clock.sleep(atMs);
+    await sleep(REAL_CLOCK, atMs);
     const outcome = await shared.request().then(
       () => "stored",
       () => "failed",
     );
-    return `${outcome} at ${clock.nowMs()}`;
+    return `${outcome} at ${Date.now()}`;
   };
-  expect(await clock.runUntil(Promise.all(requests.map(request)), 100)).toEqual(answers);
+  expect(await finish(Promise.all(requests.map(request)))).toEqual(answers);
   expect(begunAtMs).toEqual(writes);
 });
 
 test("requests of the same turn share one write, which sees the last state", async () => {
   let state = 0;
   const stored: number[] = [];
-  const shared = new SharedWrite(async () => void stored.push(state));
+  const shared = new Serial(async () => void stored.push(state));
   const change = () => {
     state++;
     return shared.request();
@@ -64,12 +72,18 @@ test("requests of the same turn share one write, which sees the last state", asy
 });
 
 test("idle waits for the running write and the next one, and resolves although they fail", async () => {
-  const clock = new VirtualClock();
-  const shared = new SharedWrite(() => clock.sleep(WRITE_MS).then(() => Promise.reject(new Error("the disk is full"))));
+  const shared = new Serial(() =>
+    sleep(REAL_CLOCK, WRITE_MS).then(() => Promise.reject(new Error("the disk is full"))),
+  );
   await shared.idle();
   shared.request().catch(() => {});
-  await clock.run(1);
+  await vi.advanceTimersByTimeAsync(1);
   shared.request().catch(() => {});
-  await clock.runUntil(shared.idle(), 100);
-  expect(clock.nowMs()).toBe(2 * WRITE_MS);
+  expect(await finish(shared.idle().then(() => Date.now()))).toBe(2 * WRITE_MS);
+});
+
+test("other tasks wait in the same queue as the shared task", async () => {
+  const serial = new Serial(() => sleep(REAL_CLOCK, WRITE_MS));
+  const tasks = [serial.run(() => Date.now()), serial.request(), serial.run(() => Date.now())];
+  expect(await finish(Promise.all(tasks))).toEqual([0, undefined, WRITE_MS]);
 });
