@@ -37,7 +37,7 @@ export type ProblemRow = CommonColumns &
         readonly policy: "mistake" | "incident";
       }
     | {
-        /** A `condition`, such as a full disk, lasts until the code that has raised it clears it. */
+        /** A `condition`, such as a full disk, lasts until it is cleared, or until its function `lasts` says no. */
         readonly policy: "condition";
         /** Completes the sentence "It ends when …". */
         readonly ends: string;

@@ -47,6 +47,22 @@ test("a condition is logged when it begins, daily, when it ends and when it retu
   ]);
 });
 
+test("a condition with a function lasts ends by itself, but not because its owner stops", () => {
+  const { problems, lines, pass } = setUp();
+  let isFull = true;
+  const raise = () => problems.raise(full, "", "no room", { lasts: () => isFull });
+  raise();
+  pass(1);
+  isFull = false;
+  pass(1);
+  expect(lines).toEqual(["no room", "the problem full has ended"]);
+  raise();
+  expect(problems.list()).toEqual([]);
+  raise();
+  problems.close();
+  expect([problems.list().length, lines.at(-1)]).toEqual([1, "no room"]);
+});
+
 test("a problem is logged again when it grows, but not when it shrinks", () => {
   const { problems, lines } = setUp();
   for (const extent of [2, 2, 5, 3]) problems.raise(full, "", `${extent} lost`, { extent });

@@ -17,6 +17,7 @@ import { withoutTokens } from "./tokens.js";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
+const CHECK_MS = 10_000;
 const LINES_PER_HOUR = 100;
 /** Clients can make up any number of subjects. A kind that has more forgets its oldest problem. */
 const MAX_SUBJECTS = 1_000;
@@ -66,6 +67,8 @@ export interface RaiseOptions {
   readonly thrown?: unknown;
   /** The size of the harm, such as a number of lost events. A problem that has grown is logged again. */
   readonly extent?: number | undefined;
+  /** Ends a condition without a call of `clear`. It is asked every ten seconds, and before the problem is listed. */
+  readonly lasts?: (() => boolean) | undefined;
 }
 
 interface Entry {
@@ -76,6 +79,7 @@ interface Entry {
   readonly extent: number;
   readonly code: string;
   readonly message: string;
+  readonly lasts: RaiseOptions["lasts"];
   loggedAtMs: number | undefined;
 }
 
@@ -90,6 +94,7 @@ export class Problems {
   readonly #write: (line: ProblemLine) => void;
   readonly #kinds = new Map<string, KindState>();
   #cancelReview: (() => void) | undefined;
+  #cancelCheck: (() => void) | undefined;
   #isClosed = false;
 
   constructor(clock: ProblemClock, write: (line: ProblemLine) => void) {
@@ -107,6 +112,7 @@ export class Problems {
     const state = this.#kinds.get(kind.name) ?? { kind, open: new Map(), hour: { sinceMs: nowMs, lines: 0 } };
     this.#kinds.set(kind.name, state);
     const key = printable(subject, MAX_SUBJECT_CHARS);
+    this.#check(state, key);
     const found: Entry | undefined = state.open.get(key);
     const before = found && !isOver(kind, found, nowMs) ? found : undefined;
     const entry: Entry = {
@@ -114,6 +120,7 @@ export class Problems {
       raisedAtMs: nowMs,
       count: (before?.count ?? 0) + 1,
       extent: options.extent ?? 0,
+      lasts: options.lasts,
       code: typeof error === "string" ? kind.code : error.code,
       message: printable(typeof error === "string" ? error : warningTextOf(error), MAX_MESSAGE_CHARS),
     };
@@ -121,6 +128,7 @@ export class Problems {
     if (before === undefined || entry.extent > before.extent) this.#log(state, key, entry, options.thrown);
     else if (kind.policy === "incident" && isPowerOfTen(entry.count)) this.#log(state, key, entry);
     if (kind.policy !== "mistake") this.#planReview();
+    if (entry.lasts !== undefined) this.#planCheck();
   }
 
   /** Ends a problem, so that its next beginning is logged. While the kind has no problem, this costs one lookup. */
@@ -140,6 +148,7 @@ export class Problems {
   /** Returns the open problems that were last raised at or after `fromMs` of the monotonic clock. */
   list(fromMs = Number.NEGATIVE_INFINITY): OpenProblem[] {
     const nowMs = this.#clock.nowMs();
+    this.#checkAll();
     const listed: OpenProblem[] = [];
     for (const { kind, open } of this.#kinds.values()) {
       const { name, severity, policy, advice, alert } = kind;
@@ -155,21 +164,48 @@ export class Problems {
 
   /** Forgets all problems without a line, as a restart does. */
   forget(): void {
-    this.#cancelReview?.();
-    this.#cancelReview = undefined;
+    this.#cancelTimers();
     this.#kinds.clear();
   }
 
-  /** A problem that is raised after this call is still logged, but sets no timer. */
+  /**
+   * Call this when the owner begins to stop. Problems are still logged after that, but none is said to have ended,
+   * because stopping does not remove a cause.
+   */
   close(): void {
     this.#isClosed = true;
-    this.forget();
+    this.#cancelTimers();
+  }
+
+  #cancelTimers(): void {
+    this.#cancelReview?.();
+    this.#cancelCheck?.();
+    this.#cancelReview = this.#cancelCheck = undefined;
+  }
+
+  #planCheck(): void {
+    if (this.#isClosed) return;
+    this.#cancelCheck ??= this.#clock.inBackground(CHECK_MS, () => {
+      this.#cancelCheck = undefined;
+      this.#checkAll();
+    });
+  }
+
+  #checkAll(): void {
+    for (const state of this.#kinds.values()) for (const subject of state.open.keys()) this.#check(state, subject);
+  }
+
+  #check(state: KindState, subject: string): void {
+    const lasts = state.open.get(subject)?.lasts;
+    if (lasts === undefined || this.#isClosed) return;
+    if (lasts()) this.#planCheck();
+    else this.#end(state, subject);
   }
 
   #end({ kind, open }: KindState, subject: string): void {
     const entry = open.get(subject);
     open.delete(subject);
-    if (entry?.loggedAtMs === undefined || kind.policy !== "condition") return;
+    if (entry?.loggedAtMs === undefined || kind.policy !== "condition" || this.#isClosed) return;
     const text = `the problem ${kind.name}${subject && ` of ${subject}`} has ended`;
     this.#write({ kind, subject, code: entry.code, text, hasEnded: true });
   }

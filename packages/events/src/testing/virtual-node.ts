@@ -212,6 +212,7 @@ export class VirtualNode {
 
   async #close(drainMs: number): Promise<Leftovers> {
     const { events, network, life } = this;
+    this.host.problems.close();
     this.drainMs = drainMs;
     this.#resolveClosing();
     const drainedAtMs = life.clock.nowMs() + drainMs;
@@ -227,7 +228,6 @@ export class VirtualNode {
     await life.sleep(1);
     this.#isDrained = true;
     await events.close();
-    this.host.problems.close();
     // Give the programs' read loops a moment to notice that the node has closed, before counting what is left open.
     await life.sleep(1);
     const streams = network.openStreams;

@@ -512,7 +512,8 @@ export class NodeRuntime implements MeshNode, PartRuntime {
   }
 
   async #close(reason: string, drainMs: number): Promise<void> {
-    const { telemetry, transport, identity, spool } = this.#components;
+    const { telemetry, transport, identity, spool, problems } = this.#components;
+    problems.close();
     const startedAtMs = performance.now();
     // First let this node's consumers and its parts, such as the HTTP server, finish their work in progress. Close
     // the parts only afterwards, because a client that works in a group needs the server in order to confirm its
@@ -555,7 +556,7 @@ export class NodeRuntime implements MeshNode, PartRuntime {
     await partsClosed;
     await parts.release();
     identity.release();
-    this.#components.problems.close();
+    problems.forget();
     this.#stopLog();
     // Reject waiting calls such as `node.joined()` only now, when all else is closed. If the program does not handle
     // such a rejection, the process ends. An earlier rejection could therefore cut the shutdown short.
