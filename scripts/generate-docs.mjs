@@ -16,6 +16,7 @@ import { metricsPage } from "./lib/metrics-page.mjs";
 import { networksSection } from "./lib/networks-section.mjs";
 import { nodeOptionsSource } from "./lib/node-options.mjs";
 import { withOutage } from "./lib/outage-table.mjs";
+import { problemsPage } from "./lib/problems-page.mjs";
 
 const commands = await commandReference();
 const nodeOptions = nodeOptionsSource();
@@ -35,6 +36,7 @@ for (const [path, lines] of [
   ["docs/reference/errors.md", errorsPage()],
   ["docs/reference/configuration.md", configurationPage()],
   ["docs/reference/metrics.md", metricsPage()],
+  ["docs/reference/problems.md", problemsPage()],
   ["docs/reference/measurements.md", measurementsPage(report, networksSection(report.measured.networks))],
   ["README.md", readme],
 ]) {
