@@ -25,6 +25,7 @@ import { Incarnations, type Log, Position } from "@meshwork/log";
 import { DiskReader } from "./disk-reader.js";
 import { archiveErrorIn } from "./keeper-archive.js";
 import { KeeperStreams } from "./keeper-streams.js";
+import { KeeperWatch } from "./keeper-watch.js";
 import { ReadAttempts } from "./read-attempts.js";
 import {
   afterAnswer,
@@ -48,6 +49,7 @@ export class TopicReader<T> {
   readonly #disk: DiskReader<T>;
   readonly #streams: KeeperStreams<T>;
   readonly #attempts: ReadAttempts<T>;
+  #watch: KeeperWatch<T> | undefined;
   #leafKeepers = "";
 
   constructor(options: TopicReaderOptions<T>) {
@@ -64,7 +66,7 @@ export class TopicReader<T> {
 
   /** Called when a leaf has chosen its keepers. If they have changed, all paused reads retry at once. */
   #onChosen(): void {
-    this.leaveFormerKeepers();
+    this.#streams.leaveFormerKeepers();
     const { keepers, leafKeepers } = this.#replicator;
     const current = [...keepers.slice(0, 1), ...leafKeepers!.listed].map(({ id, boot }) => `${id} ${boot}`).join();
     if (current === this.#leafKeepers) return;
@@ -72,8 +74,9 @@ export class TopicReader<T> {
     this.#attempts.endPauses();
   }
 
-  leaveFormerKeepers(): void {
+  rulesChanged(): void {
     this.#streams.leaveFormerKeepers();
+    this.#watch?.update();
   }
 
   read(reading: Reading): AsyncGenerator<readonly T[]> {
@@ -104,7 +107,8 @@ export class TopicReader<T> {
 
   #read(reading: Reading): AsyncGenerator<readonly T[]> {
     const last = reading.beginning?.last;
-    if (readsAsKeeper(this.#options) && (reading.live || this.#hasEnough(last))) return this.#readKept(reading);
+    const usesLog = reading.viaDisk ? this.#replicator.options.keeps : readsAsKeeper(this.#options);
+    if (usesLog && (reading.live || this.#hasEnough(last))) return this.#readKept(reading);
     return reading.live ? this.#follow(reading) : this.#readFromKeepers(reading);
   }
 
@@ -132,11 +136,21 @@ export class TopicReader<T> {
       return;
     }
     const stop = this.#options.server.readLive();
+    const stopWatching = reading.viaDisk ? this.#watchKeepers() : undefined;
     try {
       yield* this.#disk.follow(reading);
     } finally {
       stop();
+      stopWatching?.();
     }
+  }
+
+  #watchKeepers(): () => void {
+    this.#watch ??= new KeeperWatch(this.#options, {
+      follow: (reading) => this.#follow(reading),
+      pause: (signal) => this.#attempts.pause(signal),
+    });
+    return this.#watch.addReader();
   }
 
   /** Pulls from the other keepers, then reads the local disk. */

@@ -104,7 +104,7 @@ export class History {
     const { topic, directory } = this.#options;
     const members = () => directory.entries({ mesh: topic.mesh }).map(({ id }) => id);
     const before = new Set(members());
-    for await (const _ of topic.read({ last: 0, signal: this.#end.signal }));
+    for await (const _ of topic.read({ last: 0, viaDisk: true, signal: this.#end.signal }));
     return members().filter((id) => before.has(id));
   }
 

@@ -2,6 +2,9 @@
  * The feed is the hub's single live read of its topic. It passes each event once to the `Dispatcher`, which delivers
  * events to subscribers, so that all clients see the same order.
  *
+ * The feed passes on only events that are on this disk, in the disk's order. Sessions that are behind rely on that: they
+ * read the disk, and take an event that the feed has passed and the disk lacks for a deleted event.
+ *
  * `Dispatcher` owns the feed, and stops it on close. The feed also holds callbacks that wait until an event has been
  * dispatched (`afterOwn`), at most two for each unacknowledged message of a client.
  */
@@ -46,7 +49,7 @@ export class Feed {
     this.#ownN = Math.max(0, ...position.endsOf(writerOf(options.self)).map(({ n }) => n));
     const takeAll = (events: readonly ReadEvent[]) => inSlices(clock, events, this.#take, () => !signal.aborted);
     const onBatch = (events: readonly ReadEvent[]) => prepare(events)?.then(() => takeAll(events)) ?? takeAll(events);
-    const query = { after: position, includeExpired: true, signal, what: "the MQTT broker" };
+    const query = { after: position, viaDisk: true, includeExpired: true, signal, what: "the MQTT broker" };
     this.ended = follow(topic, query, onBatch, { clock, onError, retriesRefusals: true });
   }
 

@@ -152,7 +152,8 @@ export class StoredValues {
   }
 
   get #query() {
-    return { key: this.#options.filter, includeExpired: true, signal: this.#end.signal, what: "the MQTT broker" };
+    const { signal } = this.#end;
+    return { key: this.#options.filter, viaDisk: true, includeExpired: true, signal, what: "the MQTT broker" };
   }
 
   /**

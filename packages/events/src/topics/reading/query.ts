@@ -25,6 +25,11 @@ export interface ReadQuery extends Pacing {
   readonly live?: boolean | undefined;
   /** With "disk", the read asks no other node. */
   readonly from?: "disk" | undefined;
+  /**
+   * A node that keeps a topic against a rule normally reads from the keepers, so the read runs ahead of its disk. With
+   * this option, the node stores the events first. Use it if the reader later looks for the same events on the disk.
+   */
+  readonly viaDisk?: boolean | undefined;
   /** A read that is not live fails if a keeper that may have more events stays silent for this long. */
   readonly timeoutMs?: number | undefined;
   /** If this is set, keepers list the read among the topic's readers, and report its progress. */

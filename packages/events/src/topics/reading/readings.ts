@@ -195,6 +195,7 @@ export class Readings {
         key: query.key,
         onChunk: query.onChunk,
         includeExpired: query.includeExpired,
+        viaDisk: query.viaDisk,
         isLazy: query.isLazy,
         offset: query.offset,
         share: query.share,

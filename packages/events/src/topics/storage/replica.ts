@@ -230,7 +230,7 @@ export class Replica {
   applyRights(): void {
     this.setKeepers(this.#context.keepers.of(this.key));
     this.replicator.rulesChanged();
-    this.#reader?.leaveFormerKeepers();
+    this.#reader?.rulesChanged();
   }
 
   /** Set while this node keeps the topic without the archive that it had. */
