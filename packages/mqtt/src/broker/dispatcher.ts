@@ -25,7 +25,7 @@ import type { Lifetimes } from "../topics/lifetimes.js";
 import { isRetained, type Message, messageOf } from "../topics/message.js";
 import type { Value } from "../topics/stored-values.js";
 import { beyond, CatchUps, includes } from "./catch-ups.js";
-import { Mailboxes, type Missed } from "./mailboxes.js";
+import { Mailboxes, type Missed, type Recipient } from "./mailboxes.js";
 import { type Origin, Subscriptions } from "./subscriptions.js";
 
 /**
@@ -45,7 +45,7 @@ export interface DispatcherOptions {
   readonly limits: HubLimits;
   readonly shares: Shares;
   readonly lifetimes: Lifetimes;
-  readonly history: Pick<History, "has" | "covers" | "pull" | "warnOfSkipping">;
+  readonly history: Pick<History, "disk" | "has" | "covers" | "pull" | "warnOfSkipping">;
   /** Returns the hub's own topics below `$SYS` that match the filter. */
   readonly systemTopics: (filter: string) => readonly Message[];
   /** Whether a rule has deleted the topic. */
@@ -102,6 +102,10 @@ export class Dispatcher {
       prepare: (events) => this.#contents.load(events),
       match: (event, readers, offer) => this.#matchRead(event, readers, offer),
     });
+  }
+
+  get disk(): number | undefined {
+    return this.#options.history.disk;
   }
 
   get signal(): AbortSignal {
@@ -189,7 +193,7 @@ export class Dispatcher {
     const { from, time, changedAtMs } = event;
     const isOwn = from.id === this.#options.self;
     if (isOwn && this.#wasPassedOn(event.n)) return;
-    if (this.#options.history.has(event)) return void this.#skipHistory(event);
+    if (this.#options.history.has(event)) return void this.#offerHistory(event, isOwn);
     if (!isOwn) this.retained.early.eventArrived(from.id, time);
     const content = this.#contents.take(event);
     let message = messageOf(content);
@@ -198,8 +202,8 @@ export class Dispatcher {
     if (message?.qos === 0 && !message.retain && (isOwn || (this.#missing && event.isIn(this.#missing)))) return;
     const knownSince = message?.retain ? this.retained.knownSince(message.topic, event) : undefined;
     if (message?.retain) message = this.retained.take(message, retainedValue(content, changedAtMs, event.id));
-    message &&= this.lifetimes.limit(message, time);
-    if (message === undefined || (event.labels !== undefined && isExpired(event.labels, this.#options.clock))) return;
+    message &&= this.#unlessExpired(message, event);
+    if (message === undefined) return;
     const origin = { isOwn, event };
     this.#offer(message, origin, knownSince);
     if (message.qos === 0) return;
@@ -207,11 +211,29 @@ export class Dispatcher {
     this.mailboxes.offer(message, origin, event);
   };
 
-  #skipHistory(event: ReadEvent): void {
+  #unlessExpired(message: Message, { labels, time }: ReadEvent): Message | undefined {
+    if (labels !== undefined && isExpired(labels, this.#options.clock)) return undefined;
+    return this.lifetimes.limit(message, time);
+  }
+
+  readonly #isOlderThanDisk = ({ disk }: Recipient): boolean => disk !== this.disk;
+
+  /** Offers an event from before the hub's first start with this disk, but only to the sessions of an earlier disk. */
+  #offerHistory(event: ReadEvent, isOwn: boolean): void {
     const content = this.#contents.take(event);
     const { key = "" } = content;
-    const isWanted = this.subscriptions.isWanted(key) || this.mailboxes.subscriptions.isWanted(key);
-    if (isWanted && messageOf(content)?.qos) this.#options.history.warnOfSkipping(event);
+    const isWanted = (test?: (recipient: Recipient) => boolean) =>
+      this.subscriptions.isWanted(key, test) || this.mailboxes.subscriptions.isWanted(key, test);
+    const found = isWanted() ? messageOf(content) : undefined;
+    if (!found?.qos) return;
+    if (isWanted((each) => !this.#isOlderThanDisk(each))) this.#options.history.warnOfSkipping(event);
+    const message = this.#unlessExpired(found, event);
+    if (message === undefined) return;
+    const origin = { isOwn, event };
+    this.mailboxes.offer(message, origin, event, this.#isOlderThanDisk);
+    if (this.isReplaced(message, event.id, event.changedAtMs)) return;
+    const knownSince = message.retain ? this.retained.knownSince(key, event) : undefined;
+    this.#offer(message, origin, knownSince, (session, { qos }) => qos > 0 && this.#isOlderThanDisk(session));
   }
 
   /**
@@ -229,11 +251,16 @@ export class Dispatcher {
   }
 
   /** `knownSince` is set if the message's retained value, or a later value, has arrived before the message. */
-  #offer(message: Message, origin: Origin, knownSince?: number): void {
+  #offer(
+    message: Message,
+    origin: Origin,
+    knownSince?: number,
+    isFor?: (session: Session, delivery: Delivery) => boolean,
+  ): void {
     this.subscriptions.match(message, origin, (session, delivery) => {
       // A closed session's subscriptions can still match until the client's next connection takes them over. Skip the
       // closed session. The message is not lost, because the class `Mailboxes` buffers messages for offline clients.
-      if (session.isClosed) return;
+      if (session.isClosed || isFor?.(session, delivery) === false) return;
       if (knownSince !== undefined && this.#hasValue(session, message.topic, knownSince))
         return void (session.behind && addEvent(session.behind, origin.event!.id));
       session.offer(delivery, origin.event);
@@ -260,16 +287,17 @@ export class Dispatcher {
     if (!this.subscriptions.isWanted(content.key ?? "", (session) => readers.has(session))) return;
     const found = messageOf(content);
     const { history } = this.#options;
-    if (history.has(event)) {
-      const lacksEvent = (session: Session) => readers.has(session) && !event.isIn(session.behind!);
+    const isHistory = history.has(event);
+    const skips = (session: Session) => isHistory && !this.#isOlderThanDisk(session);
+    if (isHistory) {
+      const lacksEvent = (session: Session) => readers.has(session) && skips(session) && !event.isIn(session.behind!);
       if (found?.qos && this.subscriptions.isWanted(found.topic, lacksEvent)) history.warnOfSkipping(event);
-      return;
     }
     const message = found && this.lifetimes.limit(found, time);
     if (message === undefined) return;
     const isReplaced = this.isReplaced(message, event.id, changedAtMs);
     this.subscriptions.match(message, { isOwn: from.id === this.#options.self, event }, (session, delivery) => {
-      if (delivery.qos === 0 || !readers.has(session)) return;
+      if (delivery.qos === 0 || !readers.has(session) || skips(session)) return;
       if (!isReplaced) offer(session, delivery);
       else if (!event.isIn(session.behind!)) this.#offerReplacement(session, message.topic);
     });

@@ -18,7 +18,7 @@ import { Incarnations, Position, positionFromText } from "@meshwork/log";
 import { parseShared } from "../packets/filters.js";
 import { userOf } from "../sessions/client-id.js";
 import { bytesOf, type Delivery, hasEvent } from "../sessions/delivery.js";
-import type { StoredSubscription } from "../sessions/session-record.js";
+import type { SessionRecord, StoredSubscription } from "../sessions/session-record.js";
 import { memoryOfFilter, type Subscribed } from "../sessions/subscription-set.js";
 import type { Message } from "../topics/message.js";
 import { type Origin, Subscriptions } from "./subscriptions.js";
@@ -39,8 +39,9 @@ export interface Letter {
   readonly changedAtMs: number | undefined;
 }
 
-interface Mailbox {
-  readonly clientId: string;
+export type Recipient = Pick<SessionRecord, "clientId" | "disk">;
+
+interface Mailbox extends Recipient {
   readonly subscriptions: readonly Subscribed[];
   /** The mailbox has collected the matching messages after this position. */
   readonly since: Position;
@@ -122,7 +123,8 @@ export class Mailboxes {
    * Starts buffering messages for an offline client. `followed` is the position up to which the hub has dispatched
    * events. `leftovers` lists the dispatched messages that the client has not acknowledged.
    */
-  open(clientId: string, all: readonly Subscribed[], followed: Position, leftovers?: readonly Delivery[]): void {
+  open(owner: Recipient, all: readonly Subscribed[], followed: Position, leftovers?: readonly Delivery[]): void {
+    const { clientId, disk } = owner;
     const subscriptions = all.filter(letsMessagesWait);
     const bytes = leftovers?.reduce((sum, each) => sum + bytesOf(each), 0) ?? 0;
     const ofFilters = subscriptions.reduce((sum, { filter }) => sum + memoryOfFilter(filter), 0);
@@ -133,17 +135,18 @@ export class Mailboxes {
     const letters = (hasLeftovers ? leftovers : []).map((each) => letterOf(each, copyOf(each.message), undefined));
     if (subscriptions.length + letters.length === 0) return;
     const content = { letters, hasLeftovers, memory, bytes: hasLeftovers ? bytes : 0 };
-    const box: Mailbox = { clientId, subscriptions, since: followed, until: undefined, ...content };
+    const box: Mailbox = { clientId, disk, subscriptions, since: followed, until: undefined, ...content };
     this.#bytes += box.bytes;
     this.#boxes.set(clientId, box);
     this.#index();
     this.#unindexed = box;
   }
 
-  offer(message: Message, origin: Origin, event: ReadEvent): void {
+  /** If `isFor` is given, only the mailboxes that pass this test take the message. */
+  offer(message: Message, origin: Origin, event: ReadEvent, isFor?: (box: Recipient) => boolean): void {
     let copy: Message | undefined;
     this.subscriptions.match(message, origin, (box, delivery) => {
-      if (delivery.qos === 0) return;
+      if (delivery.qos === 0 || isFor?.(box) === false) return;
       invariant(box.until === undefined, "a full mailbox takes no further MQTT message");
       const bytes = bytesOf(delivery);
       const fits = box.bytes + bytes <= ONE_BOX_BYTES && box.memory.tryResize(box.memory.amount + bytes + LETTER_BYTES);

@@ -52,7 +52,7 @@ export interface SessionRegistryOptions {
   readonly onError: (error: unknown) => void;
 }
 
-export interface Opening extends Omit<SessionOptions, "record" | "feed" | "limits" | "clock"> {
+export interface Opening extends Omit<SessionOptions, "record" | "disk" | "feed" | "limits" | "clock"> {
   readonly cleanStart: boolean;
   /** Checks each stored subscription again, because the client may have lost rights. */
   readonly maySubscribe: (filter: string) => boolean;
@@ -90,8 +90,7 @@ export class SessionRegistry {
     for (const record of store.records()) {
       dispatched.merge(positionFromText(record.position));
       const subscriptions = (store.pagesOf(record) ?? []).flat().map(subscribedOf);
-      if (store.isResumable(record))
-        dispatcher.mailboxes.open(record.clientId, subscriptions, dispatcher.feed.position);
+      if (store.isResumable(record)) dispatcher.mailboxes.open(record, subscriptions, dispatcher.feed.position);
     }
     this.#lost = beyond(dispatched, dispatcher.feed.position);
     this.#stopCheckpoints = every(this.#options.clock, CHECKPOINT_MS, () => this.#checkpoint());
@@ -136,7 +135,7 @@ export class SessionRegistry {
     const unstored = this.#unstoredWills.get(clientId);
     if (unstored !== undefined) unstored.remove = store.keepWill(unstored.last);
     this.#unstoredWills.delete(clientId);
-    const session = new Session({ ...options, clock, limits, record, feed: dispatcher.feed });
+    const session = new Session({ ...options, clock, limits, record, disk: dispatcher.disk, feed: dispatcher.feed });
     session.ahead = this.#lost;
     this.connected.add(session);
     this.#handover.accept(pages);
@@ -271,7 +270,7 @@ export class SessionRegistry {
     if (isLasting) {
       const shares = [...pinned].map(([packetId, delivery]) => sharePart(packetId, delivery));
       store.save(session.record(store.nowMs), settle, new Map([...changedPages(session), ...shares]));
-      dispatcher.mailboxes.open(clientId, subscriptions, dispatcher.feed.position, session.leftovers);
+      dispatcher.mailboxes.open(session, subscriptions, dispatcher.feed.position, session.leftovers);
     } else {
       if (last === undefined) store.forget(clientId);
       else store.save({ ...session.record(store.nowMs), subscriptions: [], shares: undefined });

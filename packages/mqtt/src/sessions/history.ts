@@ -2,6 +2,10 @@
  * Decides which messages were published before this hub first ran with its current disk. Such messages are called
  * history here, and are not delivered to the hub's clients.
  *
+ * A session can be older than the disk, because a hub that has lost its logs gets its sessions back from other nodes.
+ * Nothing is history for such a session, whose position says what it has missed. Each session therefore stores the
+ * `disk` on which it began.
+ *
  * At first, the decision is based on timestamps. But another hub's clock may be far behind, and its new messages must
  * not be mistaken for history. So when this hub completes its first pull from a node, it records which of that node's
  * events it now holds. Events of that node that arrive later are never history.
@@ -27,6 +31,7 @@ const MAX_MET = 1_000;
 interface Note {
   readonly version: 1;
   readonly begunMs: number;
+  readonly disk?: number | undefined;
   readonly history?: string | undefined;
   /**
    * The ids of the nodes whose existing events the hub has recorded in the position `history`. Any other event of these
@@ -45,6 +50,8 @@ export interface HistoryOptions {
 }
 
 export class History {
+  /** Identifies this disk by the time of the hub's first start with it. Undefined if that was before version 0.7.0. */
+  disk: number | undefined;
   readonly #options: HistoryOptions;
   readonly #end = new AbortController();
   readonly #startedAtMs: number;
@@ -75,6 +82,7 @@ export class History {
     const hasServed = note !== undefined || store.count > 0 || stored.endsOf(writerOf(self)).length > 0;
     const isKnown = hasServed && (stored.count > 0 || (note !== undefined && store.isOfThisDisk));
     this.#events = new Position(new Incarnations(stored.incarnations));
+    this.disk = isKnown ? note?.disk : clock.wallMs();
     if (isKnown) this.#begunMs = note?.begunMs ?? 0;
     else this.#begin(clock.wallMs() - CLOCKS_MS);
     if (isKnown && note?.history !== undefined && isPosition(note.history)) {
@@ -95,7 +103,8 @@ export class History {
 
   #begin(begunMs: number): void {
     this.#begunMs = begunMs;
-    const note: Note = { version: 1, begunMs, history: positionToText(this.#events), met: [...this.#met] };
+    const { disk } = this;
+    const note: Note = { version: 1, begunMs, disk, history: positionToText(this.#events), met: [...this.#met] };
     this.#options.store.writeNote(BEGUN, note);
   }
 

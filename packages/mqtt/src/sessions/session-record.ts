@@ -65,6 +65,8 @@ export interface SessionRecord {
    * the client has not subscribed to them.
    */
   readonly position: string;
+  /** The disk on which the session began (`History.disk`). */
+  readonly disk?: number | undefined;
   readonly packetIds: readonly SentEvent[];
   /** The QoS 2 packet ids for which the client has sent a PUBREC, but no PUBCOMP. */
   readonly unreleased: readonly number[];

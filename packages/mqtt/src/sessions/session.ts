@@ -78,12 +78,16 @@ export interface SessionOptions {
   readonly limits: HubLimits;
   /** The stored session to resume, if any. */
   readonly record: SessionRecord | undefined;
+  /** The hub's current disk (`History.disk`). */
+  readonly disk?: number | undefined;
   readonly feed: { readonly position: Position; readonly ownN: number };
 }
 
 export class Session {
   readonly clientId: string;
   readonly client: SessionClient;
+  /** The disk on which the session began. */
+  readonly disk: number | undefined;
   readonly outbox: Outbox;
   readonly share: Share;
   readonly subscriptions: SubscriptionSet;
@@ -124,6 +128,7 @@ export class Session {
     const { clock, clientId, expirySeconds, will, receiveMaximum, client, share, limits, record, feed } = options;
     this.clientId = clientId;
     this.client = client;
+    this.disk = (record ?? options).disk;
     this.share = share;
     this.subscriptions = new SubscriptionSet(share.count("overhead"));
     this.expirySeconds = expirySeconds;
@@ -330,6 +335,7 @@ export class Session {
       subscriptions: this.subscriptions.page(0),
       ...(pages > 0 && { pages, subscriptionCount: this.subscriptions.size }),
       position: positionToText(position),
+      disk: this.disk,
       packetIds,
       unreleased,
       lastPacketId: lastId,
