@@ -75,8 +75,8 @@ function meshTable({ idle, membership, request, transport, wire }, { plain, week
     `| request and response of 200 bytes, p50 | ${short(request.figures.traced.p50Ms)} ms |`,
     `| bulk data on one stream | ${short(transport.figures.bulk.native)} MB/s |`,
     `| idle node | ${short(idleCoresMean)} core; in a mesh of 6, ${short(bytesPerSecond)} B/s on the wire, or ${GBPerMonth} GB a month |`,
-    `| memory of a node | ${short(pssMBMean)} MB if many nodes on one machine share memory pages; plan ${Math.ceil(rssMBMax / 10) * 10} MB for a container |`,
-    `| an hour of injected faults and churn, 18 nodes | ${soakResult(plain.state.messages)} |`,
+    `| memory of an idle node | ${short(rssMBMax)} MB, or ${short(pssMBMean)} MB if many nodes on one machine share memory pages |`,
+    `| an hour of faults and churn among 18 nodes, with an early version that stored no events | ${soakResult(plain.state.messages)} |`,
     `| an hour of faults in a production mesh with shops, leaves, a bucket and PostgreSQL | ${weekResult(week)} |`,
   ];
 }
