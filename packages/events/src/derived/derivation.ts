@@ -15,7 +15,6 @@ import { type Clock, encodePosition, MAX_EVENT_BYTES } from "@meshwork/log";
 import { type EventLabels, type EventSource, encodeEvent, labelsForHeaders, MAX_EARLIER } from "@meshwork/protocol";
 import type { DeriveFunction, DeriveOptions } from "../api/types.js";
 import type { Groups } from "../groups/groups.js";
-import { acquireLease } from "../groups/lease.js";
 import type { Notice } from "../notices.js";
 import { PublishedProgress } from "../programs/published-progress.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
@@ -24,10 +23,9 @@ import type { Topics } from "../topics/topics.js";
 import { checkedLabels } from "../values/arguments.js";
 import { Checkpoints } from "./checkpoints.js";
 import { DELETION } from "./deletion.js";
-import { LostResults } from "./lost-results.js";
+import { type FencedWriter, withFencedWriter } from "./fenced-writer.js";
 import { Outbox } from "./outbox.js";
 import { Progress } from "./progress.js";
-import { KeepersChanged, ResultWriter } from "./result-writer.js";
 import { bodyOfResult, Ties } from "./table-results.js";
 
 export interface DerivationOptions {
@@ -39,8 +37,6 @@ export interface DerivationOptions {
   readonly result: DeriveFunction;
 }
 
-const FIRST_PAUSE_MS = 100;
-const MAX_PAUSE_MS = 30_000;
 /**
  * The minimum time between two reports of the same kind of problem. Without this limit, a callback that fails for every
  * event would cause a flood of reports.
@@ -60,21 +56,7 @@ const SETTLE_SHARE = 0.1;
 const SETTLE_MS = 3_600_000;
 /** An event takes about this many bytes besides its body. */
 const HEAD_BYTES = 100;
-/** If the derivation has run for this long before it fails, the pause before the next retry is reset to its minimum. */
-const STEADY_MS = 5_000;
-/**
- * When this node stops deriving the topic, it waits this long for keepers to confirm its last results. The node that
- * takes over recomputes any missing results.
- */
-const CLOSE_MS = 2_000;
-
-interface Signals {
-  readonly lease: AbortSignal;
-  /** Aborts when results can no longer be stored. */
-  readonly failure: AbortSignal;
-  /** Aborts when `lease` or `failure` aborts, or when `close` is called. */
-  readonly signal: AbortSignal;
-}
+const PAUSES = { firstMs: 100, maxMs: 30_000, quietRetries: 6, steadyMs: 5_000 };
 
 export class Derivation {
   /** Resolves when the topic is being derived, here or on another node. Rejects if `close` comes first. */
@@ -92,7 +74,6 @@ export class Derivation {
   /** Undefined if the source cannot store the progress. Its keepers then track the read instead. */
   readonly #published: PublishedProgress | undefined;
   readonly #ties = new Ties();
-  readonly #losses = new LostResults();
   readonly #reports = new RepeatLimit(REPORT_EVERY_MS);
 
   constructor(options: DerivationOptions) {
@@ -127,70 +108,33 @@ export class Derivation {
     await this.#running;
   }
 
-  async #run(): Promise<void> {
+  #run(): Promise<void> {
     const { topics, groups, from, to } = this.#options;
-    const { clock } = topics.host;
-    const { signal } = this.#stop;
-    const leasing = { groups, clock, topic: to, purpose: from.key, onBusy: this.#resolveReady };
-    for (let pauseMs = FIRST_PAUSE_MS; !signal.aborted; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
-      const startedAtMs = clock.nowMs();
-      const finished = new AbortController();
-      let lease: AbortSignal | undefined;
-      try {
-        lease = await unlessAborted(acquireLease({ ...leasing, signal: finished.signal }), signal);
-        await this.#withWriter(lease);
-      } catch (error) {
-        const isNormal = lease?.aborted || (error instanceof KeepersChanged && pauseMs < STEADY_MS);
-        if (!signal.aborted && !isNormal) this.#reportStall(undefined, error);
-      }
-      // Release the lease, which is the exclusive right to derive the topic. Otherwise this node's next attempt to
-      // derive the topic would wait for a lease that the node itself still holds.
-      finished.abort();
-      if (clock.nowMs() - startedAtMs >= STEADY_MS) pauseMs = FIRST_PAUSE_MS;
-      const longPause = signal.aborted ? undefined : this.#losses.takePause();
-      const stall = { kind: "derive-stalled", topic: to.key, source: from.key, eventId: undefined } as const;
-      if (longPause !== undefined) topics.host.report({ ...stall, error: longPause.error });
-      await sleep(clock, longPause?.ms ?? pauseMs, signal);
-    }
+    const stall = { kind: "derive-stalled", topic: to.key, source: from.key, eventId: undefined } as const;
+    return withFencedWriter(
+      {
+        ...{ topics, groups, from, to, stopped: this.#stop.signal, pauses: PAUSES },
+        onAsked: () => this.#resolveReady(),
+        onFailed: (error) => this.#reportStall(undefined, error),
+        onLongPause: (error) => topics.host.report({ ...stall, error }),
+      },
+      (writer) => this.#write(writer),
+    );
   }
 
   /**
    * Runs the derivation. Resolves when `close` is called, or when this node loses its lease, which is the exclusive
    * right to derive the topic. Rejects if the derivation fails.
    */
-  async #withWriter(lease: AbortSignal): Promise<void> {
+  async #write(writer: FencedWriter): Promise<void> {
     const { topics, from, to } = this.#options;
-    const failure = new AbortController();
-    const ended = AbortSignal.any([lease, this.#stop.signal]);
-    const signal = AbortSignal.any([ended, failure.signal]);
-    const onFailed = (error: unknown) => failure.abort(error);
-    const replica = await topics.replicas.open(to.key);
-    signal.throwIfAborted();
-    const writer = new ResultWriter({ topics, from, replica, losses: this.#losses, onFailed });
-    let cancel = () => {};
-    const closeSoon = () => {
-      cancel = topics.host.clock.after(CLOSE_MS, () => writer.close());
-    };
-    signal.addEventListener("abort", closeSoon);
-    try {
-      // Wait until the keepers refuse results from nodes that ran the derivation earlier. `writer.claimed` also
-      // resolves if a keeper is unreachable, and `writer.check` below then throws. Call `progress.load` before that
-      // check, because `load` waits for the unreachable keeper and fails with a clearer error.
-      await unlessAborted(writer.claimed(), ended);
-      const progress = new Progress(topics, from, to);
-      await progress.load(ended);
-      writer.check();
-      const outbox = new Outbox((results) => writer.store(results), onFailed);
-      await this.#derive(progress, outbox, { lease, failure: failure.signal, signal }).catch(onFailed);
-      failure.signal.throwIfAborted();
-    } finally {
-      signal.removeEventListener("abort", closeSoon);
-      cancel();
-      writer.close();
-    }
+    const progress = new Progress(topics, from, to);
+    await writer.load(progress, AbortSignal.any([writer.lease, this.#stop.signal]));
+    await this.#derive(progress, new Outbox(writer.store, writer.fail), writer).catch(writer.fail);
+    writer.failure.throwIfAborted();
   }
 
-  async #derive(progress: Progress, outbox: Outbox, { lease, failure, signal }: Signals): Promise<void> {
+  async #derive(progress: Progress, outbox: Outbox, { lease, failure, signal }: FencedWriter): Promise<void> {
     const { topics, from } = this.#options;
     const { clock } = topics.host;
     this.#outbox = outbox;
@@ -253,7 +197,7 @@ export class Derivation {
       } catch (error) {
         signal.throwIfAborted();
         this.#reportStall(event.id, error);
-        await sleep(this.#options.topics.host.clock, backOffMs(FIRST_PAUSE_MS, MAX_PAUSE_MS, retries), signal);
+        await sleep(this.#options.topics.host.clock, backOffMs(PAUSES.firstMs, PAUSES.maxMs, retries), signal);
       }
     }
   }

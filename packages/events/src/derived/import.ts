@@ -7,22 +7,19 @@
  *
  * The caller of `run` owns the import. An `Outbox` limits the buffered events.
  */
-import { backOffMs, MeshError, sleep, unlessAborted } from "@meshwork/base";
+import { MeshError } from "@meshwork/base";
 import { MAX_EVENT_BYTES } from "@meshwork/log";
 import { EVENT_LIMITS, encodeLabelled, labelsForHeaders } from "@meshwork/protocol";
 import type { Groups } from "../groups/groups.js";
-import { acquireLease, hasRoomForLease } from "../groups/lease.js";
+import { hasRoomForLease } from "../groups/lease.js";
 import { checkWritable, type Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
+import { type FencedWriter, withFencedWriter } from "./fenced-writer.js";
 import { IMPORT_HEADER, ImportProgress } from "./import-progress.js";
-import { LostResults } from "./lost-results.js";
 import { Outbox } from "./outbox.js";
-import { KeepersChanged, ResultWriter } from "./result-writer.js";
 
-const [FIRST_PAUSE_MS, MAX_PAUSE_MS] = [250, 10_000];
+const PAUSES = { firstMs: 250, maxMs: 10_000, quietRetries: 3 };
 const CHECKPOINT_MS = 1_000;
-/** An import that stops waits this long for keepers to confirm its last events. Its successor copies the rest. */
-const CLOSE_MS = 2_000;
 /** Each batch waits for two disks in turn, so it is larger than that of a derivation. */
 const BATCH = { events: 5_000, bytes: 2 * 1024 * 1024 };
 const MAX_NAME_CHARS = 200;
@@ -83,8 +80,6 @@ export class Import {
   /** No topic has a name of this form, so it cannot collide with the source of a derivation. */
   readonly #name: string;
   #hasStarted = false;
-  readonly #losses = new LostResults();
-  #failures = 0;
   #outbox: Outbox | undefined;
 
   /** Throws if this node cannot fill the topic. */
@@ -111,65 +106,40 @@ export class Import {
   }
 
   /** Copies until the signal aborts, and then resolves. */
-  async run(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#topics.host;
+  run(signal: AbortSignal): Promise<void> {
+    const [topics, to] = [this.#topics, this.#to];
     const { report, isFatal } = this.#options;
-    while (!signal.aborted) {
-      const finished = new AbortController();
-      let lease: AbortSignal | undefined;
-      const onBusy = () => void (lease === undefined && report({ kind: "spare" }));
-      try {
-        this.#topics.removals.check(this.#to.key);
-        const leasing = { groups: this.#groups, clock, topic: this.#to, purpose: this.#name, onBusy };
-        lease = await unlessAborted(acquireLease({ ...leasing, signal: finished.signal }), signal);
-        await this.#withWriter(lease, signal);
-      } catch (error) {
-        if (signal.aborted) return;
-        if (isFatal?.(error, this.#hasStarted)) throw error;
-        const isNormal = lease?.aborted || (error instanceof KeepersChanged && this.#failures < 3);
-        if (!isNormal) report({ kind: "failed", error });
-      } finally {
-        finished.abort();
-      }
-      const longPause = signal.aborted ? undefined : this.#losses.takePause();
-      if (longPause !== undefined) report({ kind: "failed", error: longPause.error });
-      await sleep(clock, longPause?.ms ?? backOffMs(FIRST_PAUSE_MS, MAX_PAUSE_MS, this.#failures++), signal);
-    }
+    const onFailed = (error: unknown) => report({ kind: "failed", error });
+    return withFencedWriter(
+      {
+        ...{ topics, groups: this.#groups, from: { key: this.#name }, to, stopped: signal, pauses: PAUSES },
+        check: () => topics.removals.check(to.key),
+        isFatal: (error) => isFatal?.(error, this.#hasStarted),
+        onAsked: (hasLease) => hasLease || report({ kind: "spare" }),
+        onFailed,
+        onLongPause: onFailed,
+      },
+      (writer, resetPauses) => this.#write(writer, resetPauses),
+    );
   }
 
-  async #withWriter(lease: AbortSignal, stopped: AbortSignal): Promise<void> {
-    const [topics, to] = [this.#topics, this.#to];
-    const failure = new AbortController();
-    const onFailed = (error: unknown) => failure.abort(error);
-    const signal = AbortSignal.any([lease, stopped, failure.signal]);
-    const replica = await topics.replicas.open(to.key);
-    signal.throwIfAborted();
-    const writer = new ResultWriter({ topics, from: { key: this.#name }, replica, losses: this.#losses, onFailed });
-    let cancel = () => {};
-    const closeSoon = () => {
-      cancel = topics.host.clock.after(CLOSE_MS, () => writer.close());
-    };
-    signal.addEventListener("abort", closeSoon);
-    const outbox = new Outbox((events) => writer.store(events), onFailed, BATCH);
-    const progress = new ImportProgress(topics, to, this.#name);
+  async #write(writer: FencedWriter, onSaved: () => void): Promise<void> {
+    const { lease, failure, signal } = writer;
+    const outbox = new Outbox(writer.store, writer.fail, BATCH);
+    const progress = new ImportProgress(this.#topics, this.#to, this.#name);
     this.#outbox = outbox;
     try {
-      await unlessAborted(writer.claimed(), signal);
-      await progress.load(signal);
-      writer.check();
-      await this.#copy(progress, outbox, lease, signal).finally(() =>
-        lease.aborted || failure.signal.aborted ? outbox.discard() : progress.save(outbox, lease),
+      await writer.load(progress, signal);
+      await this.#copy(progress, outbox, writer, onSaved).finally(() =>
+        lease.aborted || failure.aborted ? outbox.discard() : progress.save(outbox, lease),
       );
     } catch (error) {
-      throw failure.signal.aborted ? failure.signal.reason : error;
-    } finally {
-      signal.removeEventListener("abort", closeSoon);
-      cancel();
-      writer.close();
+      throw failure.aborted ? failure.reason : error;
     }
   }
 
-  async #copy(progress: ImportProgress, outbox: Outbox, lease: AbortSignal, signal: AbortSignal): Promise<void> {
+  async #copy(progress: ImportProgress, outbox: Outbox, writer: FencedWriter, onSaved: () => void): Promise<void> {
+    const { lease, signal } = writer;
     const { source, report } = this.#options;
     const { clock } = this.#topics.host;
     const warn = (message: string) => report({ kind: "notice", message });
@@ -191,7 +161,8 @@ export class Import {
       signal.throwIfAborted();
       if (clock.nowMs() - savedAtMs < CHECKPOINT_MS) continue;
       await progress.save(outbox, lease);
-      [savedAtMs, this.#failures] = [clock.nowMs(), 0];
+      savedAtMs = clock.nowMs();
+      onSaved();
       if (progress.count > reported) report({ kind: "progress", items: progress.count });
       reported = progress.count;
     }
