@@ -9,14 +9,13 @@ import { createHash } from "node:crypto";
 import type { Position } from "@meshwork/log";
 import { groupsTopicOf, isOperationName } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
-import { GroupPosition } from "../state/group-position.js";
 import { type KafkaGroup, MAX_NAME_CHARS, type WorkerRef } from "../state/record-format.js";
 import type { RecordStore } from "../state/record-store.js";
 import type { GroupRecord } from "../state/records.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
-import { loadReader } from "./reader-store.js";
+import { loadReader, replaceProgress } from "./reader-store.js";
 
 export type ProgressQuery = Pick<ReadQuery, "from" | "timeoutMs" | "signal" | "share">;
 
@@ -71,12 +70,11 @@ export class KafkaProgress {
     const { group, topic } = this.#names;
     const kafka = { group: shown(group), topic, node: shown(node), members: count, isConstant, partitions };
     const [before, members] = [this.#published, [this.#port]];
-    const isForward = before === undefined || done.contains(before.done);
-    const isSame = JSON.stringify([before?.kafka, before?.members]) === JSON.stringify([kafka, members]);
-    if (isSame && isForward && before!.running === ahead && before!.done.contains(done)) return;
-    if (!isForward) this.#store.rewind();
-    await this.#store.saveGroup({ position: new GroupPosition(done), running: ahead, members, kafka });
-    this.#published = { done, running: ahead, members, kafka };
+    const isSame =
+      JSON.stringify([before?.kafka, before?.members, before?.running]) === JSON.stringify([kafka, members, ahead]);
+    const progress = { done, running: ahead, members, kafka };
+    await replaceProgress(this.#store, progress, before?.done, isSame);
+    this.#published = progress;
   }
 
   /** The record names the port as its only worker, from which keepers can tell whether the port still runs. */

@@ -13,7 +13,6 @@ import { Serial, within } from "@meshwork/base";
 import { Position } from "@meshwork/log";
 import { groupsTopicOf, isOperationName } from "@meshwork/protocol";
 import { fateOf } from "../groups/election.js";
-import { GroupPosition } from "../state/group-position.js";
 import { type ConsumerAbout, MAX_NAME_CHARS, type WorkerRef } from "../state/record-format.js";
 import type { RecordStore } from "../state/record-store.js";
 import type { GroupRecord } from "../state/records.js";
@@ -21,7 +20,7 @@ import { tenantOf } from "../topic-keys.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { shown } from "./kafka-progress.js";
-import { loadReader } from "./reader-store.js";
+import { loadReader, replaceProgress } from "./reader-store.js";
 
 /** The least pause between two writes. It grows by a millisecond for each byte, which allows 86 MB a day. */
 const PAUSE_MS = 1_000;
@@ -121,12 +120,10 @@ export class PublishedProgress {
         node,
         isFailing,
       };
-      const isForward = before === undefined || done.contains(before.done);
+      if (this.#end.signal.aborted) return;
       const isSame = textOf(before) === textOf({ members, about });
-      if (this.#end.signal.aborted || (isSame && isForward && before!.done.contains(done))) return;
-      if (!isForward) store.rewind();
       store.about = about;
-      this.#pauseMs = await store.saveGroup({ position: new GroupPosition(done), members });
+      this.#pauseMs = (await replaceProgress(store, { done, members }, before?.done, isSame)) ?? this.#pauseMs;
       this.#published = { done, members, about };
     } catch {
       [this.#store, this.#isDue, this.#pauseMs] = [undefined, true, RETRY_MS];

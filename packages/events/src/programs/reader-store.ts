@@ -1,6 +1,9 @@
 /** Loads the cursor that the mesh stores for a named reader. The readers of programs and of HTTP clients both use it. */
+import type { Position } from "@meshwork/log";
 import { groupsTopicOf } from "@meshwork/protocol";
+import { GroupPosition } from "../state/group-position.js";
 import { othersReadIncrements } from "../state/increments.js";
+import type { RecordDraft } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
 import { type GroupRecord, recordKey } from "../state/records.js";
 import type { ReadQuery } from "../topics/reading/query.js";
@@ -42,4 +45,20 @@ export async function loadReader(
     mayIncrement: () => othersReadIncrements(topics.host),
   });
   return { store, known: await store.load(query) };
+}
+
+/**
+ * Stores the progress of a consumer that has its real position elsewhere, and may therefore also move back. `before` is
+ * the stored position, and `isRestSame` says whether the record's other fields are unchanged. Resolves with the bytes
+ * that were written, or with undefined if nothing has changed.
+ */
+export async function replaceProgress(
+  store: RecordStore,
+  { done, ...rest }: Omit<RecordDraft, "position"> & { readonly done: Position },
+  before: Position | undefined,
+  isRestSame: boolean,
+): Promise<number | undefined> {
+  if (before !== undefined && !done.contains(before)) store.rewind();
+  else if (isRestSame && before?.contains(done)) return undefined;
+  return store.saveGroup({ position: new GroupPosition(done), ...rest });
 }
