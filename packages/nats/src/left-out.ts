@@ -2,6 +2,7 @@
  * The events that were too large for the stream, and got an empty message. The sink lists them in its progress, and
  * sends each of them whole when the stream's limit has been raised.
  */
+import { listed } from "@meshwork/base";
 import type { ReadEvent, Topic } from "@meshwork/events";
 import { HEADER } from "./event-headers.js";
 
@@ -36,15 +37,14 @@ export async function isOutdated(topic: Topic, { id, key }: ReadEvent, signal: A
   return lastId !== id;
 }
 
-/** `listed` is the number of events that were left out before. */
-export function describeLeftOut(events: readonly LeftOut[], maxBytes: number, listed: number): string {
-  const named = events.slice(0, MAX_NAMED).map(({ id, bytes }) => `${id} (${bytes.toLocaleString("en")} bytes)`);
-  const more = events.length > MAX_NAMED ? ` and ${events.length - MAX_NAMED} more` : "";
+/** `earlier` is the number of events that were left out before. */
+export function describeLeftOut(events: readonly LeftOut[], maxBytes: number, earlier: number): string {
+  const named = events.map(({ id, bytes }) => `${id} (${bytes.toLocaleString("en")} bytes)`);
   const limit = `NATS takes ${maxBytes.toLocaleString("en")} bytes in a message, of which 64 KiB may be headers`;
   const cure = "Raise the server's max_payload and the stream's max_msg_size to 2MB, and restart the sink";
   const then =
-    listed + events.length <= MAX_LEFT_OUT
+    earlier + events.length <= MAX_LEFT_OUT
       ? "It then sends the whole event"
       : `It then sends only the first ${MAX_LEFT_OUT} such events, so delete the stream to get them all`;
-  return `too large for the stream: event ${named.join(", ")}${more}. ${limit}. The stream gets an empty message with the header ${HEADER.tooLarge} instead. ${cure}. ${then}`;
+  return `too large for the stream: event ${listed(named, MAX_NAMED)}. ${limit}. The stream gets an empty message with the header ${HEADER.tooLarge} instead. ${cure}. ${then}`;
 }

@@ -3,7 +3,7 @@
  * six digits of its id. If several nodes match, the error lists their longer names. If no node matches, the error lists
  * similar names. The code never guesses a node.
  */
-import { editDistance, MeshError } from "@meshwork/base";
+import { editDistance, listed, MeshError } from "@meshwork/base";
 import { longerName, NAME_ID_DIGITS, parseName } from "./names.js";
 
 export interface Named {
@@ -111,9 +111,7 @@ function ambiguousName(matches: readonly Named[], text: string): MeshError {
     return longerName(entry.mesh, entry.type, entry.id, Math.max(NAME_ID_DIGITS, shared + 1));
   });
   names.sort();
-  const listed = names.slice(0, MAX_LISTED).join(", ");
-  const more = names.length > MAX_LISTED ? ` and ${names.length - MAX_LISTED} more` : "";
-  return new MeshError("MESH_E_AMBIGUOUS_NAME", `${quoted(text)} is one of ${listed}${more}`);
+  return new MeshError("MESH_E_AMBIGUOUS_NAME", `${quoted(text)} is one of ${listed(names, MAX_LISTED)}`);
 }
 
 function unknownName(entries: Iterable<Named>, text: string): MeshError {

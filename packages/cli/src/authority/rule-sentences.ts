@@ -1,5 +1,5 @@
 /** Puts into words what a change of the rules does, and which members lack the rules. */
-import { siteTitle } from "@meshwork/base";
+import { listed, siteTitle } from "@meshwork/base";
 import { classifyName, type Rule } from "@meshwork/protocol";
 import {
   type Affected,
@@ -15,10 +15,7 @@ import type { Lacking } from "./rules-delivery.js";
 /** When the command prints a list of members, it names at most this many. With `--json`, it names all of them. */
 const MAX_NAMED = 10;
 
-export function namesOf(names: readonly string[]): string {
-  const rest = names.length - MAX_NAMED;
-  return names.slice(0, MAX_NAMED).join(", ") + (rest > 0 ? ` and ${rest} more` : "");
-}
+export const namesOf = (names: readonly string[]): string => listed(names, MAX_NAMED);
 
 const titleOf = (node: Affected): string => `${siteTitle(node)}${node.isRetired ? " (retired)" : ""}`;
 

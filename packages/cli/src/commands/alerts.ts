@@ -5,6 +5,7 @@ import { type ClientOptions, clientOf, withConsole } from "../console-client/con
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
 import { ReportedError } from "../terminal/failure.js";
 import { Moments } from "../terminal/moments.js";
+import { routed } from "../terminal/routing.js";
 import { pairs } from "../terminal/table.js";
 import { rosterFor, type Titles, titlesIn } from "./support/site-names.js";
 
@@ -21,8 +22,7 @@ const CHANGES = {
 } as const;
 
 export function addAlerts(program: Command, context: CommandContext): void {
-  const alerts = program
-    .command("alerts")
+  const alerts = routed(program.command("alerts"), { isRepeatable: true })
     .description("list what is wrong and what to do about it, and acknowledge or dismiss alerts")
     .addHelpText("after", examples(["mesh alerts", "mesh alerts --all"]));
   withConsole(alerts.command("list", { isDefault: true }), "history")

@@ -9,6 +9,7 @@ import { type CommandContext, examples, printJson, quantity } from "../terminal/
 import { describeFailure, EXIT, ReportedError, undecided, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { momentOption } from "../terminal/moment-option.js";
+import { type Routing, routed } from "../terminal/routing.js";
 import { type BodyFlags, bodyOf, bodyPartsOf, checkBodyFlags } from "./support/body-flags.js";
 import { InputLines } from "./support/input-lines.js";
 import { checkKnows, type NodeFlags, withNode } from "./support/node-access.js";
@@ -21,8 +22,19 @@ interface AppendFlags extends NodeFlags, BodyFlags, EventFlags {
   readonly idempotencyKey?: string;
 }
 
+const ROUTING: Routing = {
+  changes: "mesh",
+  // Each node remembers its own idempotency keys.
+  changesWith: { idempotencyKey: "node" },
+  takesLinkedTopics: true,
+};
+
 export function addAppend(program: Command, context: CommandContext): void {
-  withNode(program.command("append").description("store events in a topic, from which readers get them now or later"))
+  withNode(
+    routed(program.command("append"), ROUTING).description(
+      "store events in a topic, from which readers get them now or later",
+    ),
+  )
     .argument("<topic>", "name of the topic")
     .option("--data <text>", "the event as text")
     .option("--file <path>", "file with the event; - for standard input")

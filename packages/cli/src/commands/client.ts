@@ -12,6 +12,7 @@ import { type CommandContext, collect, examples, jsonOption, printJson, quantity
 import { undecided, usage } from "../terminal/failure.js";
 import { minuteOf } from "../terminal/format.js";
 import { withMeshFlags } from "../terminal/mesh-flags.js";
+import { type Routing, routed } from "../terminal/routing.js";
 import { table } from "../terminal/table.js";
 
 const MAX_LIFE_MS = 100 * 365 * 86_400_000;
@@ -37,8 +38,10 @@ export function addClient(program: Command, context: CommandContext): void {
   const client = program
     .command("client")
     .description("manage the programs and devices that use this node over HTTP, MQTT or Kafka's protocol");
-  const addPart = (name: string, description: string) =>
-    withMeshFlags(client.command(name), "this node").description(description).addOption(jsonOption());
+  const addPart = (name: string, description: string, routing: Routing = { changes: "node" }) =>
+    withMeshFlags(routed(client.command(name), routing), "this node")
+      .description(description)
+      .addOption(jsonOption());
 
   const withRights = (command: Command) =>
     command
@@ -90,7 +93,7 @@ export function addClient(program: Command, context: CommandContext): void {
         collect,
       );
 
-  withRights(addPart("add", "add a client, and print its token"))
+  withRights(addPart("add", "add a client, and print its token", { changes: "node", printsSecret: true }))
     .option("--new-token", "replace the token and the password of a client that exists")
     .option(
       "--expires <time>",
@@ -140,7 +143,7 @@ export function addClient(program: Command, context: CommandContext): void {
       else context.io.err(`${name} may do that now\n`);
     });
 
-  addPart("list", "list the clients of this node, and what they may do").action(async ({ json }: RightFlags) => {
+  addPart("list", "list the clients of this node, and what they may do", {}).action(async ({ json }: RightFlags) => {
     const { hasExpired, listClients } = await import("@meshwork/clients");
     const clients = listClients(nodeOf(context).dataDir).map(({ token: _, password: __, ...client }) => client);
     if (json) return printJson(context, clients);

@@ -2,6 +2,7 @@
 import type { Command } from "commander";
 import { type CommandContext, collect, examples } from "../terminal/command.js";
 import { momentOption } from "../terminal/moment-option.js";
+import { routed } from "../terminal/routing.js";
 import { type NodeFlags, withNode } from "./support/node-access.js";
 import { useTopic } from "./support/topic-hints.js";
 import { type CompleteFlags, completeCommandIn, showComplete } from "./topic-complete.js";
@@ -24,7 +25,7 @@ export function withCompleteOptions(command: Command, context: CommandContext): 
 }
 
 export function addComplete(program: Command, context: CommandContext): void {
-  withCompleteOptions(withNode(program.command("complete")), context)
+  withCompleteOptions(withNode(routed(program.command("complete"), { isRepeatable: true })), context)
     .description("tell whether all writers of a topic have delivered their events, or wait until they have")
     .argument("<topic>", "name of the topic")
     .addHelpText(
@@ -41,7 +42,7 @@ ${examples(["mesh complete sales --until 18:00", "mesh complete sales --until ye
 }
 
 export function addAcceptLoss(program: Command, context: CommandContext): void {
-  withNode(program.command("accept-loss"))
+  withNode(routed(program.command("accept-loss"), { changes: "mesh" }))
     .description("give up a topic's events that no node has any more, so that checks and reads succeed again")
     .argument("<topic>", "name of the topic")
     .addHelpText("after", examples(["mesh accept-loss sales"]))

@@ -6,11 +6,14 @@ import { type ClientOptions, clientOf, withConsole } from "../console-client/con
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
 import { cores, duration, memory, number, pathLine, relayName, text, UNKNOWN } from "../terminal/format.js";
 import { ownLines } from "../terminal/plain-text.js";
+import { routed } from "../terminal/routing.js";
 import { pairs, table } from "../terminal/table.js";
 import { rosterFor, type Titles, titlesIn, withNodeNamed } from "./support/site-names.js";
 
 export function addDescribe(program: Command, context: CommandContext): void {
-  withConsole(program.command("describe").description("show everything known about one node"))
+  withConsole(
+    routed(program.command("describe"), { isRepeatable: true }).description("show everything known about one node"),
+  )
     .argument("<name>", "label, full name, node id or a unique prefix of a name or id")
     .addHelpText("after", examples(["mesh describe mesh1.broker.239dc9", "mesh describe 239dc9 --json"]))
     .action(async (typed: string, options: ClientOptions) => {

@@ -12,6 +12,7 @@ import { describeFailure, ReportedError } from "../terminal/failure.js";
 import { text, timeOf } from "../terminal/format.js";
 import { type GivenMoment, momentOption } from "../terminal/moment-option.js";
 import { zoneOf } from "../terminal/moments.js";
+import { routed } from "../terminal/routing.js";
 import { EventFollower, type EventQuery, fetchEvents } from "./support/event-follower.js";
 import { rosterFor, type Titles, titlesIn, withNodeNamed } from "./support/site-names.js";
 
@@ -38,7 +39,9 @@ const TRANSIENT_CODES = new Set(["MESH_E_NO_CONSOLE", "MESH_E_TIMEOUT", "MESH_E_
 
 export function addEvents(program: Command, context: CommandContext): void {
   withConsole(
-    program.command("events").description("show events of members and processes: joined, suspected, dead…"),
+    routed(program.command("events"), { isRepeatable: true }).description(
+      "show events of members and processes: joined, suspected, dead…",
+    ),
     "history",
   )
     .option("--follow", "keep printing new events until Ctrl+C; reconnect if the console restarts")

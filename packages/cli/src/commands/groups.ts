@@ -7,6 +7,7 @@ import type { Command, Option } from "commander";
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
 import { EXIT } from "../terminal/failure.js";
 import { momentOption } from "../terminal/moment-option.js";
+import { routed } from "../terminal/routing.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
 import { figuresAt, useTopic } from "./support/topic-hints.js";
 import { type GroupFlags, groupCommandIn, runGroupCommand } from "./topic-group-changes.js";
@@ -31,8 +32,7 @@ export const sinceOption = (context: CommandContext): Option =>
   });
 
 export function addGroups(program: Command, context: CommandContext): void {
-  const groups = program
-    .command("groups")
+  const groups = routed(program.command("groups"), { isRepeatable: true })
     .description("show how far groups, named readers and sinks have come, retry failed jobs, or run events again")
     .addHelpText(
       "after",
@@ -51,7 +51,7 @@ export function addGroups(program: Command, context: CommandContext): void {
       return topic === undefined ? useNode(context, flags, work) : useTopic(context, flags, topic, work);
     });
   for (const [action, description] of Object.entries(ACTIONS)) {
-    const part = withNode(groups.command(action))
+    const part = withNode(routed(groups.command(action), { changes: action === "failed" ? undefined : "mesh" }))
       .description(description)
       .argument("<topic>", "name of the topic")
       .argument("<group>", "name of the group, named reader or sink, as `mesh groups` prints it")

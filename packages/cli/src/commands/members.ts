@@ -5,6 +5,7 @@ import { isLive } from "../authority/members.js";
 import { type ClientOptions, clientOf, withConsole } from "../console-client/console-client.js";
 import { type CommandContext, collectOf, examples, printJson } from "../terminal/command.js";
 import { cores, duration, memory, number, pathKind, text, UNKNOWN } from "../terminal/format.js";
+import { routed } from "../terminal/routing.js";
 import { type Column, table } from "../terminal/table.js";
 import { rosterFor, titlesIn, withNodeNamed } from "./support/site-names.js";
 
@@ -50,7 +51,11 @@ const SHOWN_MS = 900_000;
 const GONE = new Set(["left", "dead", "expired", "exited"]);
 
 export function addMembers(program: Command, context: CommandContext): void {
-  withConsole(program.command("members").description("list the members with their state, location and load"))
+  withConsole(
+    routed(program.command("members"), { isRepeatable: true }).description(
+      "list the members with their state, location and load",
+    ),
+  )
     .option("--mesh <mesh>", "only members of this mesh")
     .option("--type <type>", "only members of this type")
     .option("--state <state,…>", `only members in these states: ${STATES.join(", ")}`, collectOf(STATES))

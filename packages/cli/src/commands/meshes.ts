@@ -9,6 +9,7 @@ import { type CommandContext, examples, jsonOption, printJson } from "../termina
 import { undecided } from "../terminal/failure.js";
 import { duration, text } from "../terminal/format.js";
 import { withMeshFlags } from "../terminal/mesh-flags.js";
+import { routed } from "../terminal/routing.js";
 import { type Column, table } from "../terminal/table.js";
 
 const COLUMNS: readonly Column<CallableMesh>[] = [
@@ -24,7 +25,7 @@ const COLUMNS: readonly Column<CallableMesh>[] = [
 ];
 
 export function addMeshes(program: Command, context: CommandContext): void {
-  withMeshFlags(program.command("meshes"), "this node")
+  withMeshFlags(routed(program.command("meshes"), { isRepeatable: true }), "this node")
     .description("list the meshes that a node can call, and when it last called each of them")
     .addOption(jsonOption())
     .addHelpText(

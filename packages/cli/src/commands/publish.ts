@@ -4,14 +4,15 @@ import type { MeshNode } from "@meshwork/node";
 import { keepsTopic } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
+import { routed } from "../terminal/routing.js";
 import { type BodyFlags, bodyOf } from "./support/body-flags.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
 
 export function addPublish(program: Command, context: CommandContext): void {
   withNode(
-    program
-      .command("publish")
-      .description("send a message to the nodes that subscribe to a topic now; it is not stored"),
+    routed(program.command("publish"), { changes: "mesh" }).description(
+      "send a message to the nodes that subscribe to a topic now; it is not stored",
+    ),
   )
     .argument("<topic>", "name of the topic")
     .option("--data <text>", "the message as text")

@@ -8,6 +8,7 @@ import { type CommandContext, examples, quantity } from "../terminal/command.js"
 import { undecided, usage } from "../terminal/failure.js";
 import { type GivenMoment, momentOption } from "../terminal/moment-option.js";
 import { plainColumn } from "../terminal/plain-text.js";
+import { routed } from "../terminal/routing.js";
 import { EventPrinter } from "./support/event-printer.js";
 import { GapNotices, nameOf } from "./support/gap-notices.js";
 import { type NodeFlags, withNode } from "./support/node-access.js";
@@ -34,7 +35,11 @@ interface ReadFlags extends NodeFlags {
 }
 
 export function addRead(program: Command, context: CommandContext): void {
-  withNode(program.command("read").description("print the stored events of a topic"))
+  withNode(
+    routed(program.command("read"), { isRepeatable: true, takesLinkedTopics: true }).description(
+      "print the stored events of a topic",
+    ),
+  )
     .argument("<topic>", "name of the topic")
     .option(
       "-n, --last <events>",

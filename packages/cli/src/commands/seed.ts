@@ -4,10 +4,15 @@ import type { Command } from "commander";
 import { type ClientOptions, clientOf, withConsole } from "../console-client/console-client.js";
 import { pickSeeds, seedOf } from "../console-client/pick-seeds.js";
 import { type CommandContext, collect, examples, printJson, quantity } from "../terminal/command.js";
+import { routed } from "../terminal/routing.js";
 import { rosterFor, withNodeNamed } from "./support/site-names.js";
 
 export function addSeed(program: Command, context: CommandContext): void {
-  withConsole(program.command("seed").description("print a seed: the address that `mesh node --seed` needs to join"))
+  withConsole(
+    routed(program.command("seed"), { isRepeatable: true }).description(
+      "print a seed: the address that `mesh node --seed` needs to join",
+    ),
+  )
     .argument("[name]", "label or name of the node to join through (default: chosen from the mesh)")
     .option(
       "--mesh <mesh>",

@@ -5,6 +5,7 @@ import { untilKept } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type CommandContext, examples } from "../terminal/command.js";
 import { type GivenMoment, momentOption } from "../terminal/moment-option.js";
+import { routed } from "../terminal/routing.js";
 import { type NodeFlags, withNode } from "./support/node-access.js";
 import { useTopic } from "./support/topic-hints.js";
 
@@ -13,7 +14,11 @@ interface SinkFlags extends NodeFlags, TargetOptions {
 }
 
 export function addSink(program: Command, context: CommandContext): void {
-  withNode(program.command("sink").description("copy a topic to PostgreSQL, a webhook, Parquet files or NATS"))
+  withNode(
+    routed(program.command("sink"), { takesLinkedTopics: true }).description(
+      "copy a topic to PostgreSQL, a webhook, Parquet files or NATS",
+    ),
+  )
     .argument("<topic>", "name of the topic")
     .argument(
       "<url>",

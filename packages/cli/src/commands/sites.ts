@@ -9,6 +9,7 @@ import { untilHome } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type CommandContext, collect, examples, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
+import { routed } from "../terminal/routing.js";
 import { type ListFlags, showSites } from "./site-list.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
 
@@ -25,7 +26,9 @@ export function addSites(program: Command, context: CommandContext): void {
     .command("sites")
     .description("list all sites of a mesh, including offline sites, and set how long they may be silent");
   const addPart = (name: string, description: string, lines: readonly string[], isDefault = false) =>
-    withNode(sites.command(name, { isDefault }).description(description)).addHelpText("after", examples(lines));
+    withNode(routed(sites.command(name, { isDefault }), { changes: name === "list" ? undefined : "mesh" }))
+      .description(description)
+      .addHelpText("after", examples(lines));
   sites.addHelpText("after", examples(["mesh sites", "mesh sites label 053f94 Paris", "mesh sites expect Paris 3d"]));
 
   addPart("list", "list the sites with their state and last contact", ["mesh sites", "mesh sites --missing"], true)

@@ -4,6 +4,7 @@ import type { MeshNode } from "@meshwork/node";
 import { untilKept } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { type CommandContext, examples } from "../terminal/command.js";
+import { routed } from "../terminal/routing.js";
 import { type NodeFlags, withNode } from "./support/node-access.js";
 import { useTopic } from "./support/topic-hints.js";
 
@@ -13,7 +14,11 @@ interface SourceFlags extends NodeFlags {
 }
 
 export function addSource(program: Command, context: CommandContext): void {
-  withNode(program.command("source").description("copy a stream of NATS JetStream into a topic, each message once"))
+  withNode(
+    routed(program.command("source"), { changes: "mesh" }).description(
+      "copy a stream of NATS JetStream into a topic, each message once",
+    ),
+  )
     .argument("<topic>", "name of the topic")
     .argument("<url>", "the stream: nats://HOST:PORT/STREAM")
     .option("--name <name>", "the name under which the topic stores the position (default: the stream's name)")

@@ -6,6 +6,7 @@ import { type ClientOptions, clientOf, withConsole } from "../console-client/con
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
 import { bytes, duration, number, UNKNOWN } from "../terminal/format.js";
 import { Moments } from "../terminal/moments.js";
+import { routed } from "../terminal/routing.js";
 import { pairs } from "../terminal/table.js";
 import { showLeaf } from "./leaf-status.js";
 import { rosterFor } from "./support/site-names.js";
@@ -21,7 +22,7 @@ interface StatusFlags extends ClientOptions {
 }
 
 export function addStatus(program: Command, context: CommandContext): void {
-  withConsole(program.command("status"), "history")
+  withConsole(routed(program.command("status"), { isRepeatable: true }), "history")
     .description("say whether all is well, and sum up the alerts, sites and topics; on a leaf, show its data usage")
     .option("--all", "also show the figures of the network and of the console itself")
     .addHelpText(

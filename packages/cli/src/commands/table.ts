@@ -7,6 +7,7 @@ import type { Command } from "commander";
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
 import { plainJson } from "../terminal/plain-text.js";
+import { type Routing, routed } from "../terminal/routing.js";
 import { type Column, table } from "../terminal/table.js";
 import { checkKnows, type NodeFlags, useNode, withNode } from "./support/node-access.js";
 import { useTopic } from "./support/topic-hints.js";
@@ -23,9 +24,17 @@ interface TableFlags extends NodeFlags, ImportFlags {
   readonly ifId?: string;
 }
 
+const ROUTING: Routing = {
+  // Each node checks an id against its own copy of the table.
+  changesWith: { ifId: "node", set: "mesh", delete: "mesh", import: "mesh", forget: "mesh" },
+  takesLinkedTopics: true,
+};
+
 export function addTable(program: Command, context: CommandContext): void {
   const command = withNode(
-    program.command("table").description("print the newest value of each key of a topic, or change one"),
+    routed(program.command("table"), ROUTING).description(
+      "print the newest value of each key of a topic, or change one",
+    ),
   )
     .argument("<topic>", "name of the topic")
     .argument("[key]", "only the value of this key")

@@ -6,6 +6,7 @@ import { kafkaNameOf, keepsTopic, SITES_TOPIC } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { topicsAt } from "../authority/topic-use.js";
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
+import { type Routing, routed } from "../terminal/routing.js";
 import { type Column, table } from "../terminal/table.js";
 import { type NodeFlags, useNode, withNode } from "./support/node-access.js";
 import { rosterAt, titlesIn } from "./support/site-names.js";
@@ -21,8 +22,13 @@ interface TopicRow {
   readonly subscribers: string[];
 }
 
+const ROUTING: Routing = {
+  isRepeatable: true,
+  changesWith: { retry: "mesh", discard: "mesh", rewind: "mesh", forget: "mesh", acceptLoss: "mesh" },
+};
+
 export function addTopics(program: Command, context: CommandContext): void {
-  const topics = withNode(program.command("topics"))
+  const topics = withNode(routed(program.command("topics"), ROUTING))
     .description("list the topics of a mesh with their keepers, or show the state of one topic")
     .usage("[options] [topic]")
     .argument(

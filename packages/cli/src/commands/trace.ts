@@ -11,6 +11,7 @@ import { type ClientOptions, clientOf, withConsole } from "../console-client/con
 import { type CommandContext, examples, printJson, quantity } from "../terminal/command.js";
 import { duration, text } from "../terminal/format.js";
 import { ownLines } from "../terminal/plain-text.js";
+import { routed } from "../terminal/routing.js";
 import { table } from "../terminal/table.js";
 import { rosterFor, withNodeNamed } from "./support/site-names.js";
 import { type WaterfallRow, waterfall } from "./support/waterfall.js";
@@ -19,9 +20,9 @@ const DEFAULT_COLUMNS = 120;
 
 export function addTrace(program: Command, context: CommandContext): void {
   withConsole(
-    program
-      .command("trace")
-      .description("show a trace or a node's boot as a waterfall; without an argument, list the newest traces"),
+    routed(program.command("trace"), { isRepeatable: true }).description(
+      "show a trace or a node's boot as a waterfall; without an argument, list the newest traces",
+    ),
     "history",
   )
     .argument("[name-or-id]", "trace id (32 hex digits), or a node's label or name for its boot trace")

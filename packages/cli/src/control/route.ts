@@ -15,52 +15,14 @@ import { isOfOtherUser } from "../console-client/file-owner.js";
 import type { Beside, CommandContext, StartConsole } from "../terminal/command.js";
 import { undecided, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
-import { callsConsole, hasMeshFlag, type MeshFlags, meshUseOf, wordsOf } from "../terminal/mesh-flags.js";
+import { callsConsole, hasMeshFlag, type MeshFlags, meshUseOf } from "../terminal/mesh-flags.js";
 import { withOwnZone } from "../terminal/moment-option.js";
+import { routingOf } from "../terminal/routing.js";
 import { askNode, NodeEnded } from "./ask-node.js";
 import { installedConsole, meshesOf, serves } from "./choose-console.js";
 import { checkLeafCommand } from "./leaf-commands.js";
-import { findNode, type NodeChoice } from "./running-nodes.js";
+import { findNode } from "./running-nodes.js";
 import { socketOf } from "./socket.js";
-
-/**
- * The read-only commands. If a node stops while it runs one of them, for example during an upgrade, another node can
- * repeat the command.
- */
-const ONLY_READS = [
-  "members",
-  "meshes",
-  "events",
-  "describe",
-  "status",
-  "seed",
-  "trace",
-  "topics",
-  "read",
-  "groups",
-  "alerts",
-  "complete",
-];
-const CHANGING = ["append", "publish", "source", "accept-loss", "retry", "discard", "rewind", "forget"];
-/** Flags with which `mesh table` and `mesh topics` change data. */
-const CHANGING_FLAGS = ["set", "delete", "import", "retry", "discard", "rewind", "forget", "acceptLoss"];
-/** The commands that accept a topic of a linked mesh, in addition to the topics of the node's own mesh. */
-const OF_TOPICS = ["read", "append", "table", "sink"];
-
-/**
- * Returns whether a command changes a single node, the whole mesh, or nothing. A command that changes something may run
- * only if it is clear which node or mesh the user means. `mesh cp` and `mesh send` count as changing nothing: they name
- * their receiver, so it does not matter which node runs them.
- */
-function changesOf(command: Command): NodeChoice["changes"] {
-  if (command.parent?.name() === "client") return command.name() === "list" ? undefined : "node";
-  if (command.parent?.name() === "sites") return command.name() === "list" ? undefined : "mesh";
-  const flags = command.opts<Record<string, unknown>>();
-  // Each node remembers its own idempotency keys, and checks its own copy of a table.
-  if (flags.idempotencyKey !== undefined || flags.ifId !== undefined) return "node";
-  const changes = CHANGING.includes(command.name()) || CHANGING_FLAGS.some((name) => flags[name] !== undefined);
-  return changes ? "mesh" : undefined;
-}
 
 /** Thrown to end a command after a node has run it. */
 export class AnsweredByNode extends Error {
@@ -150,24 +112,19 @@ async function askRunningNode(
 ): Promise<void> {
   // Extract the target's mesh from the last argument, as in `mesh cp notes.txt home.drop.239dc9:`.
   const [, targetMesh] = /^([^.:]+)\..*:/.exec(command.args.at(-1) ?? "") ?? [];
-  const choice = {
-    node,
-    mesh: mesh ?? (io.env.MESH_ID?.trim() || undefined),
-    targetMesh,
-    changes: changesOf(command),
-  };
-  const mayRepeat = node === undefined && ONLY_READS.includes(wordsOf(command)[0]!) && choice.changes === undefined;
+  const { changes, isRepeatable = false, takesLinkedTopics, printsSecret } = routingOf(command);
+  const choice = { node, mesh: mesh ?? (io.env.MESH_ID?.trim() || undefined), targetMesh, changes };
+  const mayRepeat = node === undefined && isRepeatable && changes === undefined;
   const ended = new Set<string>();
   let failure: NodeEnded | undefined;
   for (;;) {
     const member = await findNode(io, { ...choice, except: ended });
-    const mayBeLinked = member === undefined && mesh !== undefined && OF_TOPICS.includes(command.name());
+    const mayBeLinked = member === undefined && mesh !== undefined && takesLinkedTopics;
     const found = mayBeLinked ? await findNode(io, { ...choice, except: ended, isLinked: true }) : member;
     if (found === undefined && failure !== undefined) throw failure;
     if (found === undefined) return;
-    // `mesh client add` prints a secret token. If the output is redirected to a file, make that file private here,
-    // because the node's process cannot do so.
-    if (command.parent?.name() === "client" && command.name() === "add") io.keepPrivate?.();
+    // If a secret is redirected to a file, make that file private here, because the node's process cannot do so.
+    if (printsSecret) io.keepPrivate?.();
     const exitCode = await askNode(found, args, withOwnZone(io, command), mayRepeat).catch((error: unknown) => {
       if (!(error instanceof NodeEnded)) throw error;
       failure = error;

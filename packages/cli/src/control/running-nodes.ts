@@ -23,7 +23,7 @@ import { setMaxListeners } from "node:events";
 import { existsSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { resolve } from "node:path";
-import { MeshError } from "@meshwork/base";
+import { listed, MeshError } from "@meshwork/base";
 import { readVariable } from "@meshwork/node/parts";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
@@ -199,10 +199,7 @@ export async function runningNodes(io: Io) {
   return { running, silent, closed };
 }
 
-function listOf(names: readonly string[]): string {
-  const further = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : "";
-  return names.slice(0, MAX_NAMED).join(", ") + further;
-}
+const listOf = (names: readonly string[]): string => listed(names, MAX_NAMED);
 
 const describeRunning = ({ greeting }: Conversation) => `${greeting.name} in ${greeting.dataDir}`;
 

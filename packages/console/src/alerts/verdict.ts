@@ -1,4 +1,5 @@
 /** A verdict is the result of evaluating one alert rule for one subject, such as a node or a topic. */
+import { listed } from "@meshwork/base";
 import type { AlertCode } from "./catalogue.js";
 import type { Figure, LostKeeperFacts } from "./facts.js";
 
@@ -84,7 +85,4 @@ export function verdict(
 /** The maximum number of names that the text of one alert lists. */
 export const MAX_NAMED = 5;
 
-export function listOf(names: readonly string[]): string {
-  const shown = names.slice(0, MAX_NAMED).join(", ");
-  return names.length > MAX_NAMED ? `${shown} and ${names.length - MAX_NAMED} more` : shown;
-}
+export const listOf = (names: readonly string[]): string => listed(names, MAX_NAMED);

@@ -4,6 +4,7 @@
  * that state, and compute how long those members took to notice it.
  */
 
+import { listed } from "@meshwork/base";
 import type { SeenView } from "@meshwork/console/api-types";
 import { groupsOf } from "../format/groups.js";
 import type { NodeActionKind } from "./action-controller.js";
@@ -84,8 +85,7 @@ export function seenText(kind: NodeActionKind, { seen, asked, afterMs }: SeenSoF
  * state.
  */
 export function othersText({ others, unanswered }: SeenSoFar): string {
-  const named = (names: readonly string[]) =>
-    names.length <= 3 ? names.join(", ") : `${names.slice(0, 3).join(", ")} and ${names.length - 3} more`;
+  const named = (names: readonly string[]) => listed(names, 3);
   const parts = [...groupsOf(others, ({ state }) => state)].map(
     ([state, by]) => `${state} according to ${named(by.map(({ observer }) => observer))}`,
   );

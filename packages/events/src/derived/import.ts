@@ -7,7 +7,7 @@
  *
  * The caller of `run` owns the import. An `Outbox` limits the buffered events.
  */
-import { MeshError } from "@meshwork/base";
+import { listed, MeshError } from "@meshwork/base";
 import { MAX_EVENT_BYTES } from "@meshwork/log";
 import { EVENT_LIMITS, encodeLabelled, labelsForHeaders } from "@meshwork/protocol";
 import type { Groups } from "../groups/groups.js";
@@ -186,7 +186,6 @@ function encoded({ key, headers, body }: ImportedEvent, header: string): Uint8Ar
 }
 
 function describeRefused({ name }: ImportSource, numbers: readonly number[]): string {
-  const named = numbers.slice(0, 10).join(", ") + (numbers.length > 10 ? ` and ${numbers.length - 10} more` : "");
   const limits = `an event has at most 1 MiB, and ${EVENT_LIMITS.headers} headers of ${EVENT_LIMITS.headerBytes / 1024} KiB`;
-  return `message ${named} of ${name} is left out, because ${limits}`;
+  return `message ${listed(numbers, 10)} of ${name} is left out, because ${limits}`;
 }

@@ -1,5 +1,5 @@
 /** Asks a topic's keepers to give up the events that no running node has, and those that its consumers have missed. */
-import { MeshError, siteTitle } from "@meshwork/base";
+import { listed, MeshError, siteTitle } from "@meshwork/base";
 import { acceptTopicLoss, askForStatus, storedConsumers } from "@meshwork/events";
 import { writerOf } from "@meshwork/log";
 import { keepsTopic } from "@meshwork/protocol";
@@ -46,9 +46,8 @@ export async function acceptLoss(at: TopicAt): Promise<AcceptedLoss> {
 async function checkNoCopyIsOff({ node, mesh, topic }: TopicAt): Promise<void> {
   const answer = await node.sites.completeness(topic, { mesh, until: Date.now() - 1 }).catch(() => undefined);
   const holders = (answer?.losses ?? []).flatMap(({ state, mayHave }) => (state === "waiting" ? mayHave : []));
-  const [first, ...others] = new Set(holders.map(siteTitle));
-  if (first === undefined) return;
-  const who = others.length === 0 ? first : `${first} and ${others.length} more`;
+  if (holders.length === 0) return;
+  const who = listed([...new Set(holders.map(siteTitle))], 1);
   throw new MeshError("MESH_E_REFUSED", `the offline ${who} may have the only copy of missing events of ${topic}`, {
     hint: `start the nodes that \`mesh complete ${topic}\` names. If one is gone for good: \`mesh sites retire NAME\``,
   });
