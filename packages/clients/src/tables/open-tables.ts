@@ -58,10 +58,11 @@ export class OpenTables {
     this.#open.set(key, open);
     open.usedAtMs = this.#events.clock.nowMs();
     open.users++;
+    const wasOpen = !open.isOpening;
     let table: TopicTable;
     try {
       table = await (open.isOpening ? request.unlessClosed(open.table) : open.table);
-      // Reading `size` throws if the table has exceeded its limits. Such a table must be opened again.
+      // Reading `size` throws if the table has failed, for example because it has exceeded its limits.
       void table.size;
     } catch (error) {
       open.users--;
@@ -70,6 +71,9 @@ export class OpenTables {
       // become reachable or the table has shrunk.
       await this.#close(open);
       const { code, message } = error as MeshError;
+      // The table has failed before this request, and the cause may have ended since. A rule may have freed the name of
+      // a deleted topic, for example. So only a new attempt can answer the request.
+      if (wasOpen) return this.use(request, topic, mesh, work);
       if (WITHOUT_KEEPER.includes(code)) throw new ClientError("MESH_E_NO_COPY", message);
       const isOwn = open.share.user.name === user.name;
       if (code !== "MESH_E_OVERLOADED" || (isOwn && !this.#closeOldestOf(user))) throw error;
