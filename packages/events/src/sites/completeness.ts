@@ -60,11 +60,11 @@ interface Survey {
 
 export async function completenessOf(parts: RosterParts, given: Asked, share: Share): Promise<RoutineAnswer> {
   const { topics, store, watermarks, signal } = parts;
-  const { clock, members, self } = topics.host;
+  const { clock, self } = topics.host;
   // A routine check means "now", by this keeper's clock.
   const asked = given.isRoutine ? { ...given, untilMs: Math.floor(clock.wallMs()) - 1 } : given;
   const { topic, untilMs } = asked;
-  if (!members.knows(self.mesh))
+  if (!parts.witness.knowsMembers)
     throw new MeshError("MESH_E_NO_ROSTER", "it has just started, and does not know the members yet");
   const [others, silentRosters] = await Promise.all([positionsOfOthers(topics, topic), readRoster(parts)]);
   const positions = [await stored(topics, topic), ...others.positions];

@@ -84,6 +84,8 @@ export class Witness {
   readonly #self: string;
   readonly #startedAtMs: number;
   readonly #viewpoint: Viewpoint;
+  /** Whether the stored roster shows that this keeper has seen another site in an earlier run. */
+  readonly #hasMetOthers: boolean;
   readonly #unstored = new Map<string, Contact>();
   /** The sites that this keeper has seen as members at any time since it started. */
   readonly #seen = new Set<string>();
@@ -115,6 +117,9 @@ export class Witness {
     this.#store = store;
     this.#self = writerOf(host.self.id);
     this.#startedAtMs = host.clock.nowMs();
+    this.#hasMetOthers = [...store.roster.sites.keys()].some(
+      (site) => site !== this.#self && (this.#storedOf(site)?.state ?? "invited") !== "invited",
+    );
     this.#viewpoint = this.#newViewpoint();
     let storedMs = store.roster.heartbeats.get(this.#self)?.atMs ?? 0;
     for (const site of store.roster.sites.keys()) storedMs = Math.max(storedMs, this.#storedOf(site)?.lastMs ?? 0);
@@ -145,6 +150,15 @@ export class Witness {
     return this.#unstored.size;
   }
 
+  /**
+   * Whether this keeper can tell which sites are present. Normally another member tells it. If all other members stay
+   * off, the keeper relies on its roster, as it would if it had kept running. A keeper with a new disk cannot do that.
+   */
+  get knowsMembers(): boolean {
+    const { members, self, clock } = this.#host;
+    return members.knows(self.mesh) || (this.#hasMetOthers && clock.nowMs() - this.#startedAtMs >= RECONNECT_MS);
+  }
+
   get isFull(): boolean {
     return this.#count >= SITE_LIMITS.sites || this.#store.roster.bytes >= SITES_BYTES;
   }
@@ -164,7 +178,7 @@ export class Witness {
       mesh: self.mesh,
       witness: this.#self,
       nowMs: () => Math.floor(clock.wallMs()),
-      knowsMembers: () => members.knows(self.mesh),
+      knowsMembers: () => this.knowsMembers,
       contactOf: (site) => this.#contactOf(site),
       isMember: (id) => members.byId(id)?.mesh === self.mesh,
       homeOf: (id) => {
