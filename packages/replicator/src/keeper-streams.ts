@@ -19,6 +19,7 @@ import { offerOf } from "./compression.js";
 import type { DiskReader } from "./disk-reader.js";
 import type { KeeperLoss } from "./losses.js";
 import { openedUnlessAborted } from "./opening.js";
+import { PassFound, PassSearch } from "./pass-search.js";
 import { countEvents, inPortions, portionsOf } from "./portions.js";
 import type { LossAnswer } from "./read-losses.js";
 import {
@@ -127,8 +128,12 @@ export class KeeperStreams<T> {
     const opening = network.open(keeper, TOPIC_OPERATIONS.read, body, reading.hasOtherKeepers);
     const channel = await openedUnlessAborted(opening, signal);
     let stop = () => channel.destroy();
-    const onAbort = () => stop();
-    signal.addEventListener("abort", onAbort);
+    let search: PassSearch | undefined;
+    const end = () => {
+      search?.close();
+      stop();
+    };
+    signal.addEventListener("abort", end);
     if (signal.aborted) stop();
     if (live) this.#streams.set(channel, keeper);
     let rest = reading;
@@ -173,6 +178,9 @@ export class KeeperStreams<T> {
       for (let batches = await chunks.next(); batches !== undefined; batches = await chunks.next()) {
         const admitted = await this.#options.prove(keeper, batches);
         if (admitted.length < batches.length) reading.unproven?.add(this.#replicator.nameOf(keeper), batches, admitted);
+        if (live && !signal.aborted && admitted.length < batches.length)
+          search ??= new PassSearch(this.#options, (found) => chunks.fail(found));
+        search?.check(batches, admitted);
         for (const proven of portionsOf(admitted)) {
           learnIncarnations(position, seen, proven);
           if (reading.share === undefined) yield deliver(proven);
@@ -182,16 +190,16 @@ export class KeeperStreams<T> {
     } catch (error) {
       // A keeper ends the stream with this code if its losses have changed. Its next answer describes them.
       const hasNewLosses = (error as MeshError | undefined)?.handlerCode === "MESH_E_EVENTS_LOST";
-      const goesOn = hasNewLosses || error instanceof BeginningGone;
+      const goesOn = hasNewLosses || error instanceof BeginningGone || error instanceof PassFound;
       if (!goesOn && !(unchecked && error instanceof DecodeError)) throw error;
       this.#hasSeenDamage ||= !goesOn;
-      stop();
+      end();
       channel.destroy();
       yield* this.read(keeper, goesOn ? rest : reading, onAnswer, travelMs);
     } finally {
       this.#streams.delete(channel);
-      signal.removeEventListener("abort", onAbort);
-      stop();
+      signal.removeEventListener("abort", end);
+      end();
     }
   }
 

@@ -84,6 +84,8 @@ export interface TopicReaderOptions<T> {
   readonly numberOf?: (event: T) => number;
   /** Returns the batches without those that the keeper cannot prove to be authentic. */
   readonly prove: (keeper: string, batches: readonly Batch[]) => Promise<readonly Batch[]>;
+  /** Asks the keeper for the writer's pass, unless this node has it. Resolves with whether this node has it then. */
+  readonly findPass?: (keeper: string, writer: string) => Promise<boolean>;
   /** Tells whether this node knows the members of the mesh, and whether it is the only member. */
   readonly mesh: () => { readonly isKnown: boolean; readonly isAlone: boolean };
   /** Called repeatedly while the topic has no keeper, once a live reader has waited for longer than `NO_KEEPER_MS`. */

@@ -1,6 +1,6 @@
 /**
  * Tests that a read with `live: false` fails instead of ending normally if it had to drop events that it could not
- * verify.
+ * verify, and that a live read gets those events when their proof returns.
  */
 import { expect, test } from "vitest";
 import { backUp, listEachOther, restore, textsOf } from "../../testing/topic-helpers.js";
@@ -89,4 +89,50 @@ test("a read fails if the files of another topic were restored, because their si
     await restore(mesh, "office", "sales", await backUp(mesh, "office", "visits"));
     mesh.start("office");
     await expect(textsOf(mesh.start("page"), "sales")).rejects.toThrow("and no signature");
+  }));
+
+type Consume = (node: VirtualNode, got: string[]) => unknown;
+
+const reads =
+  (options: Parameters<VirtualNode["read"]>[1]): Consume =>
+  (node, got) =>
+    void (async () => {
+      for await (const event of node.read("sales", options)) got.push(event.text());
+    })().catch(() => {});
+
+test.each<[string, Consume]>([
+  ["a live read", reads({})],
+  ["a live read of a key", reads({ key: "a" })],
+  ["a live read of the last events", reads({ last: 5 })],
+  ["a named reader", (node, got) => reads({ reader: node.name })(node, got)],
+  [
+    "an open table",
+    async (node, got) => (await node.table("sales", { from: "disk" })).onChange((_, value) => got.push(`${value}`)),
+  ],
+])("%s gets the dropped event once, when a keeper with the pass returns", (_, consume) =>
+  VirtualMesh.test(async (mesh) => {
+    await loseThePass(mesh, "branch");
+    const nodes = [mesh.start("page"), mesh.start("truck", { leaf: {} }), mesh.start("new", { keep })];
+    const got = nodes.map((): string[] => []);
+    for (const [at, node] of nodes.entries()) await consume(node, got[at]!);
+    await mesh.sleep(20_000);
+    expect(got.flat()).not.toContain("1");
+    mesh.start("branch");
+    await mesh.sleep(120_000);
+    expect(got.map((texts) => texts.filter((text) => text === "1"))).toEqual([["1"], ["1"], ["1"]]);
+  }),
+);
+
+test("a live read delivers the other writers meanwhile, and a returning writer's events in order", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = await loseThePass(mesh);
+    const got: string[] = [];
+    reads({})(mesh.start("page"), got);
+    await mesh.sleep(20_000);
+    await office.append("sales", 3);
+    await mesh.sleep(1_000);
+    expect(got).toEqual(["2", "3"]);
+    await mesh.start("till").append("sales", 4, { copies: 1 });
+    await mesh.sleep(1_000);
+    expect(got).toEqual(["2", "3", "1", "4"]);
   }));

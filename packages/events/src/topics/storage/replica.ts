@@ -355,6 +355,8 @@ export class Replica {
       timeOf: ({ time }) => time,
       numberOf: ({ n }) => n,
       prove: (keeper, batches) => passes.readable(key, this.#keeperRef(keeper), batches),
+      findPass: (keeper, writer) =>
+        passes.askForMissing(key, this.#keeperRef(keeper), [writer]).then(() => !passes.lacks(key, writer)),
       mesh: () => {
         // For a topic of a linked mesh (`isRemote`), act as if this node already had that mesh's directory. The
         // directory never arrives, and the node finds that mesh's keepers by a search instead.
