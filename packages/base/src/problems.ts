@@ -67,6 +67,8 @@ export interface RaiseOptions {
   readonly thrown?: unknown;
   /** The size of the harm, such as a number of lost events. A problem that has grown is logged again. */
   readonly extent?: number | undefined;
+  /** Logs the problem even if it is open already, for example because its cause has changed. */
+  readonly isNews?: boolean;
   /** Ends a condition without a call of `clear`. It is asked every ten seconds, and before the problem is listed. */
   readonly lasts?: (() => boolean) | undefined;
 }
@@ -93,6 +95,8 @@ export class Problems {
   readonly #clock: ProblemClock;
   readonly #write: (line: ProblemLine) => void;
   readonly #kinds = new Map<string, KindState>();
+  /** The included lists, each with the name of its owner. The owner removes its list when it ends. */
+  readonly #parts = new Map<Problems, string>();
   #cancelReview: (() => void) | undefined;
   #cancelCheck: (() => void) | undefined;
   #isClosed = false;
@@ -103,7 +107,17 @@ export class Problems {
   }
 
   get size(): number {
-    return [...this.#kinds.values()].reduce((sum, { open }) => sum + open.size, 0);
+    const own = [...this.#kinds.values()].map(({ open }) => open);
+    return [...own, ...this.#parts.keys()].reduce((sum, { size }) => sum + size, 0);
+  }
+
+  /**
+   * Also lists the problems of a part that writes its own lines, such as a sink. Their subjects then begin with `owner`.
+   * Returns a function that removes them.
+   */
+  include(part: Problems, owner = ""): () => void {
+    this.#parts.set(part, owner);
+    return () => void this.#parts.delete(part);
   }
 
   /** Begins a problem, or updates its message. A string as `error` gets the code of the kind. */
@@ -125,7 +139,7 @@ export class Problems {
       message: printable(typeof error === "string" ? error : warningTextOf(error), MAX_MESSAGE_CHARS),
     };
     dropOldest(state.open.set(key, entry), MAX_SUBJECTS);
-    if (before === undefined || entry.extent > before.extent) this.#log(state, key, entry, options.thrown);
+    if (before === undefined || options.isNews || entry.extent > before.extent) this.#log(state, key, entry, options.thrown);
     else if (kind.policy === "incident" && isPowerOfTen(entry.count)) this.#log(state, key, entry);
     if (kind.policy !== "mistake") this.#planReview();
     if (entry.lasts !== undefined) this.#planCheck();
@@ -159,7 +173,9 @@ export class Problems {
         listed.push({ kind: name, subject, severity, policy, code, message, advice, sinceMs, ...(alert && { alert }) });
       }
     }
-    return listed.sort(byUrgency);
+    for (const [part, owner] of this.#parts)
+ for (const problem of part.list(fromMs)) listed.push({ ...problem, subject: `${owner} ${problem.subject}`.trim() });
+ return listed.sort(byUrgency);
   }
 
   /** Forgets all problems without a line, as a restart does. */
@@ -174,6 +190,7 @@ export class Problems {
    */
   close(): void {
     this.#isClosed = true;
+this.#parts.clear();
     this.#cancelTimers();
   }
 

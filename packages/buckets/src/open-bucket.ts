@@ -30,7 +30,7 @@ export function openBucket({ url, keyFile }: BucketOptions, dataDir?: string): O
       throw bad(
         `the archive ${address.url} needs a key file; name it in archive.keyFile, --archive-key-file or MESH_ARCHIVE_KEY_FILE`,
       );
-    return new S3Bucket({ address, keyFile: new SecretFile("the archive's key file", keyFile), onVersions });
+    return new S3Bucket({ address, keyFile: new SecretFile("the archive's key file", keyFile) });
   }
   if (keyFile !== undefined)
     throw bad("the archive's address is a directory, which needs no key file; a bucket's address begins with https://");
@@ -54,7 +54,7 @@ export function openSinkBucket({ url, keyFile, cwd, keyFileOption }: SinkBucketO
     if (directory !== undefined) return new DirectoryBucket(directory, undefined);
     const address = parseS3Address(url);
     if (!keyFile) throw bad(`the bucket ${address.url} needs a key file; name it in ${keyFileOption}`);
-    return new S3Bucket({ address, keyFile: new SecretFile("the bucket's key file", keyFile, cwd), onVersions });
+    return new S3Bucket({ address, keyFile: new SecretFile("the bucket's key file", keyFile, cwd) });
   } catch (error) {
     if (!(error instanceof MeshError)) throw error;
     throw new MeshError(error.code, error.detail.replace(/^the archive's/, "the bucket's"), { hint: error.hint });
@@ -75,7 +75,6 @@ function directoryOf(url: string, cwd = "."): string | undefined {
   }
 }
 
-/** The archive still works, so the warning omits the words of its error code. */
-const onVersions = (warning: MeshError): void => process.emitWarning(warning.detail, { code: warning.code });
+
 
 const bad = (why: string): MeshError => new MeshError("MESH_E_BAD_OPTION", why);

@@ -18,6 +18,8 @@ import {
 import { encodeSegment } from "./s3-address.js";
 import type { S3Client, S3Request, S3Settings } from "./s3-client.js";
 import { type Page, parsePage } from "./s3-xml.js";
+import { BUCKETS_PROBLEMS } from "./problem-table.js";
+import { processProblems } from "@meshwork/base/system";
 
 const MAX_XML_BYTES = 8 << 20;
 /**
@@ -31,7 +33,6 @@ export class S3Bucket implements OpenedBucket {
   readonly #firstKey: AccessKey;
   /** For each running S3 request, this set holds the function that aborts the request. */
   readonly #running = new Set<() => void>();
-  readonly #warned = new Set<"PUT" | "DELETE">();
   #client: S3Client | undefined;
   #isClosed = false;
 
@@ -61,15 +62,13 @@ export class S3Bucket implements OpenedBucket {
   #checkVersions(method: "PUT" | "DELETE", { headers }: Answer): void {
     const hasVersion = (headers["x-amz-version-id"] ?? "null") !== "null";
     const isShown = method === "PUT" ? hasVersion : headers["x-amz-delete-marker"] === "true";
-    if (!isShown || this.#warned.has(method)) return;
-    this.#warned.add(method);
+    if (!isShown) return;
     const seen =
       method === "PUT"
         ? "gives each upload a version id. If versioning is on, the bucket keeps deleted objects as old versions"
         : "has answered a deletion with a delete marker. The bucket keeps deleted objects as old versions";
     const remedy = "unless a lifecycle rule expires noncurrent versions; see `mesh manual buckets`";
-    this.#settings.onVersions?.(
-      archiveError(`${this.url} ${seen}, and neither erases their events nor frees their space ${remedy}`),
+    processProblems.raise(BUCKETS_PROBLEMS["bucket-keeps-versions"], `${method} ${this.url}`, (`${this.url} ${seen}, and neither erases their events nor frees their space ${remedy}`),
     );
   }
 

@@ -18,8 +18,6 @@ import { parseError } from "./s3-xml.js";
 export interface S3Settings {
   readonly address: S3Address;
   readonly keyFile: SecretFile;
-  /** Called when an answer shows that the bucket keeps versions, at most once for uploads and once for deletions. */
-  readonly onVersions?: ((warning: MeshError) => void) | undefined;
   /** A request fails if no byte moves for this long. */
   readonly stallMs?: number;
   /**

@@ -5,21 +5,18 @@
  * - A refusal is reported at once, because its batch is lost.
  * - A collector that is silent or busy is reported only after half a minute, because it may just be restarting. Spans
  *   are queued meanwhile.
- * - A lasting failure is reported only once. If the collector recovers or fails differently in between, the same cause
- *   can be reported again, but at most once an hour.
+ * - Only changes are reported: the first failure, a failure with another cause, and the recovery.
  *
- * Each `CollectorRoute` owns one `ExportHealth`, so a collector has one for traces and one for metrics. The object
- * stores one timestamp for each cause of failure, such as a particular HTTP status.
+ * Each `CollectorRoute` owns one `ExportHealth`, so a collector has one for traces and one for metrics.
  */
 
-import { RepeatLimit } from "@meshwork/base";
 import type { OtlpOutcome } from "./otlp-client.js";
 import { publicUrl } from "./public-url.js";
 import type { ExportReport } from "./types.js";
 
 const MAX_WHY_CHARS = 200;
 const PATIENCE_MS = 30_000;
-const REPEAT_MS = 3_600_000;
+
 
 /** How many spans or metric points a collector rejected from a request that it otherwise accepted, and why. */
 export interface Rejected {
@@ -54,7 +51,7 @@ export interface ExportHealthOptions extends Pick<ExportReport, "sink" | "signal
 export class ExportHealth {
   readonly #options: ExportHealthOptions;
   #failsSinceMs: number | undefined;
-  readonly #reports = new RepeatLimit(REPEAT_MS);
+  
   /**
    * The cause of the failure that was last reported to the operator. Undefined if no failure has been reported since
    * the last recovery.
@@ -88,7 +85,6 @@ export class ExportHealth {
     const nowMs = performance.now();
     this.#failsSinceMs ??= nowMs;
     if (cause === this.#knownCause || nowMs - this.#failsSinceMs < patienceMs) return;
-    if (!this.#reports.allows(cause, nowMs)) return;
     this.#knownCause = cause;
     this.#report({ works: false, why, status });
   }

@@ -19,6 +19,7 @@ import * as files from "./file-rows.js";
 import { loseSales, marked, planted, row, withZeros } from "./mesh-rows.js";
 import { find, type Row, search } from "./row.js";
 import { type Answers, type Large, recordShop } from "./shop.js";
+import { processProblems } from "@meshwork/base/system";
 
 const SALES = "office/topics/shop/sales";
 const LOST = { prepare: loseSales, isOnlyCopy: true } as const;
@@ -188,6 +189,7 @@ export function testCells(cells: readonly Cell[]): void {
   /** Also returns the warnings meanwhile. */
   async function ask(row: Row, hasCopy: boolean): Promise<Asked> {
     warnings.mockClear();
+processProblems.forget();
     const answers = await row.ask(work, hasCopy).catch((error: Error) => error);
     return { answers, warnings: [...warnings.mock.calls.map(([text]) => String(text)), ...logged.splice(0)] };
   }

@@ -1,7 +1,7 @@
 /** Small helpers that use the APIs of Node.js. */
 export { outgoingAgent, outgoingRequest, outgoingSocket } from "./outgoing.js";
 export { outgoingFetch } from "./outgoing-fetch.js";
-export { processProblems, warnProcess } from "./process-problems.js";
+export { PROCESS_CLOCK, processProblems, warnProcess } from "./process-problems.js";
 export { SecretFile } from "./secret-file.js";
 export { decoderFor, decodeText, readTextFile } from "./text-file.js";
 export { authorityList, pathList, userPath } from "./user-paths.js";

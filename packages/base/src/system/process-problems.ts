@@ -1,7 +1,7 @@
 /** Shows problems as warnings of the process. No other file may call `process.emitWarning`. */
 import { type ProblemClock, type ProblemLine, Problems } from "../problems.js";
 
-const PROCESS_CLOCK: ProblemClock = {
+export const PROCESS_CLOCK: ProblemClock = {
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),
   inBackground: (ms, run) => {

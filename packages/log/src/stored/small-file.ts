@@ -15,6 +15,8 @@ import { isDiskFault } from "../disk/bad-sectors.js";
 import type { Folder } from "../disk/folder.js";
 import { canonicalJson, decodeChecked, withChecksum } from "./checksum.js";
 import { COPY_SUFFIX, STORED_KINDS, type StoredKind, type StoredKindRow } from "./kinds.js";
+import { LOG_PROBLEMS } from "../problem-table.js";
+import { processProblems } from "@meshwork/base/system";
 
 const DAMAGED_SUFFIX = ".damaged";
 const SUMMARY = "a stored file was not as it had been written";
@@ -45,7 +47,8 @@ type Found<T> = Intact<T> | Damaged | { readonly state: "missing" };
 
 const MISSING = { state: "missing" } as const;
 
-const emitWarning = (error: MeshError): void => process.emitWarning(error.message, { code: error.code });
+const raiseInProcess = (error: MeshError, path: string): void =>
+processProblems.raise(LOG_PROBLEMS["small-file-damaged"], path, error, { isNews: true });
 
 export class SmallFile {
   readonly folder: Folder;
@@ -57,13 +60,13 @@ export class SmallFile {
   isLost = false;
   readonly #row: StoredKindRow;
   readonly #copyName: string;
-  readonly #warn: (error: MeshError) => void;
+  readonly #warn: (error: MeshError, path: string) => void;
   /** The revision of the last `writeAsync`. */
   #revision = 0;
   /** Whether the last `writeAsync` has synced both the file and its copy. */
   #areBothWritten = false;
 
-  constructor(folder: Folder, kind: StoredKind, name: string, warn = emitWarning) {
+  constructor(folder: Folder, kind: StoredKind, name: string, warn = raiseInProcess) {
     this.folder = folder;
     this.name = name;
     this.#row = STORED_KINDS[kind];
@@ -209,7 +212,7 @@ export class SmallFile {
   }
 
   #tell(what: string, hint: string): void {
-    this.#warn(new MeshError("MESH_E_DATA_DIR", `${this.path} ${what}; ${hint}`, { summary: SUMMARY, hint }));
+    this.#warn(new MeshError("MESH_E_DATA_DIR", `${this.path} ${what}; ${hint}`, { summary: SUMMARY, hint }), this.path);
   }
 
   #isBare(name: string): boolean {

@@ -7,10 +7,12 @@ import type { Identity } from "../identity/identity.js";
 import type { StoredMesh } from "../identity/stored-membership.js";
 import type { Calls } from "../messages/calls.js";
 import type { MeshAdmissions } from "./mesh-admissions.js";
+import { type Problems } from "@meshwork/base";
 
 /** The dependencies that the node passes to all its admission components. */
 export interface AdmissionParts {
   readonly name: string;
+  readonly problems: Problems;
   readonly options: ResolvedOptions;
   readonly identity: Identity;
   /** The meshes that this node takes part in, starting with its own mesh. */

@@ -21,10 +21,10 @@ import type { Swarm } from "../config/meshes.js";
 import { warnOfDisk } from "../identity/identity.js";
 import { RetriedWrite } from "../identity/retried-write.js";
 import { type StoredMesh, writeMembership } from "../identity/stored-membership.js";
-import { peerWarnings } from "../logging/peer-warnings.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { DocumentExchange } from "./document-exchange.js";
 import { RulesKeeper } from "./rules-keeper.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 /** How many members a node remembers as seeds for its next start. */
 const MAX_SEEDS = 8;
@@ -62,7 +62,7 @@ export class CharterKeeper {
     const lasting = "charter and pass are kept in memory until they can be written";
     this.#save = new RetriedWrite(
       () => this.#write(),
-      (error) => warnOfDisk(error, lasting),
+      parts.problems, "membership.json", () => lasting,
     );
     for (const { mesh } of swarms) {
       const admission = admissions.of(mesh);
@@ -131,8 +131,7 @@ export class CharterKeeper {
     const outcome = this.#parts.admissions.offer(mesh.mesh, content);
     if (outcome === "applied") this.#apply(mesh, content);
     else if (outcome === "conflict") {
-      peerWarnings.warn(
-        "conflicting documents",
+      this.#parts.problems.raise(NODE_PROBLEMS["conflicting-documents"], `${content[0] === LINKS_LEAD ? "links" : "charter"} of ${mesh.mesh}`,
         new MeshError(
           "MESH_E_AUTHORITY",
           `two different ${content[0] === LINKS_LEAD ? "lists of links" : "charters"} of ${mesh.mesh} have the same serial; sign a new one`,

@@ -8,19 +8,19 @@
  * 3. Otherwise the node uses the pass in its data directory, provided that this pass is from the same authority.
  */
 
-import { isNodeId, MeshError } from "@meshwork/base";
+import { isNodeId, MeshError, type Problems } from "@meshwork/base";
 import { isUnwritable } from "@meshwork/log";
 import { MAX_ISSUERS, type Ticket } from "@meshwork/protocol";
 import type { Swarm } from "../config/meshes.js";
 import type { ResolvedOptions } from "../config/options.js";
 import { readMembership, type StoredMesh, writeMembership } from "../identity/stored-membership.js";
 import { readStoredRules } from "../identity/stored-rules.js";
-import { warn } from "../logging/warn.js";
 import { Authority } from "./authority.js";
 import { hashOfSecret } from "./invitations.js";
 import { LinksFile } from "./links-file.js";
 import { type AskIssuer, redeemTicket } from "./redeem-client.js";
 import { RulesFile } from "./rules-file.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 /**
  * Finds the authority and this node's pass for each mesh that has an authority. Saves them in the data directory, and
@@ -30,7 +30,7 @@ export async function followAuthorities(
   options: ResolvedOptions,
   self: string,
   swarms: readonly Swarm[],
-  ask: AskIssuer,
+  ask: AskIssuer, problems: Problems,
 ): Promise<ReadonlyMap<string, StoredMesh>> {
   const { mesh: ownMesh, type, dataDir, tickets, authorities } = options;
   const stored = readMembership(dataDir, { repairs: true })?.meshes ?? new Map<string, StoredMesh>();
@@ -50,7 +50,7 @@ export async function followAuthorities(
       const mayBeOld = options.seeds.some(({ id }) => id !== self) || (known?.seeds.length ?? 0) > 0;
       followed.set(mesh, enrol(file, self, role, type, known, mayBeOld));
     } else if (ticket !== undefined && !isRedeemed(ticket, known)) {
-      const redeemed = await redeemTicket(ticket, type, ask).catch((error) => keepPass(known, error));
+      const redeemed = await redeemTicket(ticket, type, ask).catch((error) => keepPass(problems, mesh, known, error));
       followed.set(mesh, {
         ...redeemed,
         links: known?.links,
@@ -127,8 +127,8 @@ export function isRedeemed({ grant }: Ticket, known: StoredMesh | undefined): bo
 }
 
 /** Falls back to the stored pass with a warning if the new ticket cannot be used. Rethrows if there is no pass. */
-function keepPass(known: StoredMesh | undefined, error: unknown): StoredMesh {
+function keepPass(problems: Problems, mesh: string, known: StoredMesh | undefined, error: unknown): StoredMesh {
   if (known?.pass === undefined || !(error instanceof MeshError)) throw error;
-  warn(error);
+  problems.raise(NODE_PROBLEMS["ticket-unusable"], mesh, error);
   return known;
 }

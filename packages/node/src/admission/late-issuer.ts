@@ -9,19 +9,14 @@
 import { isNodeId, MeshError } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import { MAX_ISSUERS, type SignedCharter } from "@meshwork/protocol";
-import { warn } from "../logging/warn.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { Authority } from "./authority.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 export class LateIssuer {
   readonly #parts: AdmissionParts;
   readonly #publish: (page: Uint8Array) => void;
   readonly #files: readonly string[];
-  /**
-   * The paths of the authority files with which this node's last attempt to become an issuer failed. While a path is in
-   * this set, the node does not warn about it again.
-   */
-  readonly #failed = new Set<string>();
   /** The newest charter of each mesh. A mesh has an entry only after this node has had a neighbour there. */
   readonly #newest = new Map<string, SignedCharter>();
 
@@ -40,8 +35,9 @@ export class LateIssuer {
    * answers in time, this method is called with `isAlone`, and is called again once a member answers.
    */
   joined(mesh: string, isAlone = false): void {
-    const { admissions } = this.#parts;
-    if (!admissions.canIssue(mesh)) this.#enrol(mesh);
+    const { admissions, problems } = this.#parts;
+if (!admissions.canIssue(mesh)) this.#enrol(mesh);
+else for (const path of this.#files) problems.clear(NODE_PROBLEMS["cannot-invite"], `${mesh} ${path}`);
     const charter = admissions.of(mesh)?.charter;
     if (!isAlone && charter !== undefined) this.#newest.set(mesh, charter);
   }
@@ -61,11 +57,15 @@ export class LateIssuer {
   }
 
   #enrol(mesh: string, replaced?: SignedCharter): void {
-    const { identity, name, admissions } = this.#parts;
+    const { identity, name, admissions, problems } = this.#parts;
     for (const path of this.#files) {
+const subject = `${mesh} ${path}`;
       try {
         const authority = Authority.open(path);
-        if (authority.mesh !== mesh) continue;
+        if (authority.mesh !== mesh) {
+problems.clear(NODE_PROBLEMS["cannot-invite"], subject);
+continue;
+}
         authority.revocations.adopt(admissions.rulesDocuments(mesh).map(({ bytes }) => bytes));
         if (replaced !== undefined) authority.adopt(replaced.bytes);
         const inForce = admissions.of(mesh)?.charter;
@@ -76,13 +76,12 @@ export class LateIssuer {
         // signed pages. Publish the last two pages, because merging the charters above may have added revocations to
         // them.
         for (const { bytes } of authority.revocations.pages.slice(-2)) this.#publish(bytes);
-        this.#failed.delete(path);
+        problems.clear(NODE_PROBLEMS["cannot-invite"], subject);
       } catch (error) {
         // Only warn. The node tries again to become an issuer when the next neighbour joins, and the authority's file
         // may be usable by then.
-        if (!this.#failed.has(path))
-          warn(new MeshError("MESH_E_AUTHORITY", `${name} cannot invite others to ${mesh}: ${textOf(error)}`));
-        this.#failed.add(path);
+        const why = `${name} cannot invite others to ${mesh}: ${textOf(error)}`;
+problems.raise(NODE_PROBLEMS["cannot-invite"], subject, new MeshError("MESH_E_AUTHORITY", why));
       }
     }
   }

@@ -43,7 +43,6 @@ import {
 } from "@meshwork/transport";
 import type { Swarm } from "../config/meshes.js";
 import type { RulesSeen, StoredMesh } from "../identity/stored-membership.js";
-import { warn } from "../logging/warn.js";
 import { bringsRevocations, LinkedMeshes } from "./linked-meshes.js";
 
 export interface MeshAdmissionsOptions {
@@ -90,7 +89,6 @@ export class MeshAdmissions implements Gatekeeper {
     }
     this.links = new LinkedMeshes(swarms[0]?.mesh ?? "", followed, verify, (mesh) => this.of(mesh));
     for (const [mesh, { rules = [] }] of followed) for (const document of rules) this.#restore(mesh, document);
-    for (const mesh of followed.keys()) if (this.awaitsRules(mesh)) warnOfLostRules(mesh);
   }
 
   /**
@@ -336,7 +334,4 @@ function typeOf(hello: Hello | undefined): string | undefined {
   return hello === undefined ? undefined : parseName(hello.name)?.type;
 }
 
-function warnOfLostRules(mesh: string): void {
-  const why = `rules.json is damaged, old or missing, so this node exchanges no events of ${mesh} until a member has supplied the rules`;
-  warn(new MeshError("MESH_E_DATA_DIR", why));
-}
+

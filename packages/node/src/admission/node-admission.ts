@@ -8,7 +8,6 @@ import { formatSeed, REFUSAL_CODE, type Refusal, RULES_OPERATION } from "@meshwo
 import { CloseCode, type InboundStream, type TransportEvent } from "@meshwork/transport";
 import type { AdmissionControl, Handler } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";
-import { peerWarnings } from "../logging/peer-warnings.js";
 import type { Handlers } from "../messages/handlers.js";
 import { admissionControl } from "./admission-control.js";
 import type { AdmissionParts } from "./admission-parts.js";
@@ -16,6 +15,7 @@ import { CharterKeeper } from "./charter-keeper.js";
 import { LateIssuer } from "./late-issuer.js";
 import { admissionHandlers } from "./operations.js";
 import { redeemServer } from "./redeem-server.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 /**
  * A starting node may have missed revocations. It therefore waits to hear from another member before it admits guests
@@ -30,8 +30,8 @@ export class NodeAdmission {
   readonly #parts: AdmissionParts;
   readonly #issuer: LateIssuer;
   /**
-   * The error codes with which peers have refused this node. Each code is reported to the operator only once. The set
-   * is cleared when the mesh admits the node again.
+   * The error codes with which peers have refused this node. The option `onRefused` gets each code only once.
+   * The set is cleared when the mesh admits the node again.
    */
   readonly #refusals = new Set<MeshErrorCode>();
   #alone: NodeJS.Timeout | undefined;
@@ -84,19 +84,20 @@ export class NodeAdmission {
 
   /** Reports to the operator that a peer has refused this node. */
   #refused(peerId: string, why: Refusal): void {
-    const { name, options, directories } = this.#parts;
+    const { name, options, directories, problems } = this.#parts;
     const code = REFUSAL_CODE[why];
-    if (this.#refusals.has(code)) return;
-    this.#refusals.add(code);
     const peer = directories.byId(peerId)?.name ?? peerId;
     const error = new MeshError(code, `${peer} refused ${name}; ${MESH_ERRORS[code].hint}`);
-    if (options.onRefused === undefined) peerWarnings.warn(`refused: ${code}`, error);
-    else options.onRefused(error);
+    if (options.onRefused === undefined) return void problems.raise(NODE_PROBLEMS["node-refused"], why, error);
+if (this.#refusals.has(code)) return;
+this.#refusals.add(code);
+options.onRefused(error);
   }
 
   /** Called when the node has a neighbour in this mesh, which proves that the mesh admits it. */
   admitted(mesh: string): void {
     this.#refusals.clear();
+this.#parts.problems.clearWhere((kind) => kind === NODE_PROBLEMS["node-refused"]);
     this.#issuer.joined(mesh);
   }
 

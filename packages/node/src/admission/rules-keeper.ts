@@ -8,7 +8,7 @@
  * `CharterKeeper` owns this object and ends it with `stop`. At most `MAX_PULLS` pulls run at once, and at most one push
  * for each link. The object remembers the last `MAX_ASKED` pulls and pushes, so that it does not repeat them too soon.
  */
-import { MeshError, setNewest } from "@meshwork/base";
+import { MeshError, setNewest, type Problems } from "@meshwork/base";
 import {
   decodeRulesExchange,
   digestOfDocuments,
@@ -27,10 +27,10 @@ import type { Swarm } from "../config/meshes.js";
 import { warnOfDisk } from "../identity/identity.js";
 import { RetriedWrite } from "../identity/retried-write.js";
 import { writeStoredRules } from "../identity/stored-rules.js";
-import { peerWarnings } from "../logging/peer-warnings.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { bringsRevocations } from "./linked-meshes.js";
 import { pushRules } from "./push-rules.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 /**
  * The maximum number of simultaneous requests for missing rules and revocations. Several are allowed so that one slow
@@ -68,9 +68,16 @@ export class RulesKeeper {
     const lasting = "rules and revocations are kept in memory until they can be written";
     this.#save = new RetriedWrite(
       () => this.#write(),
-      (error) => warnOfDisk(error, lasting),
-    );
-  }
+      parts.problems, "rules.json", () => lasting);
+for (const mesh of parts.followed.keys()) this.#reportLoss(mesh);
+}
+
+#reportLoss(mesh: string): void {
+const { admissions, problems } = this.#parts;
+const why = `rules.json is damaged, old or missing, so this node exchanges no events of ${mesh} until a member has supplied the rules`;
+if (admissions.awaitsRules(mesh)) problems.raise(NODE_PROBLEMS["rules-lost"], mesh, new MeshError("MESH_E_DATA_DIR", why));
+else problems.clear(NODE_PROBLEMS["rules-lost"], mesh);
+}
 
   /**
    * Saves the rules and revocations that the node received at startup, from its issuer or from the authority's files.
@@ -105,15 +112,16 @@ export class RulesKeeper {
       const outcome = admissions.offerRules(swarm.mesh, copy);
       if (outcome === "invalid") break;
       if (outcome === "applied") news.push(copy);
-      if (outcome === "conflict") warnOfConflict(swarm.mesh);
+      if (outcome === "conflict") warnOfConflict(this.#parts.problems, swarm.mesh);
     }
     if (news.length === 0) return news;
     if (!this.#isStopped) this.#save.run();
     transport.setHello({ ...hello, credentials: admissions.credentials() });
     if (news.some(isRevocationPage)) this.#onRevoked(swarm);
     const rules = admissions.of(swarm.mesh)?.rules;
-    if (rules !== before && rules?.serial === before?.serial) warnOfConflict(swarm.mesh);
-    if (rules !== before || wasWaiting) admissions.rulesChanged();
+    if (rules !== before && rules?.serial === before?.serial) warnOfConflict(this.#parts.problems, swarm.mesh);
+    if (wasWaiting) this.#reportLoss(swarm.mesh);
+if (rules !== before || wasWaiting) admissions.rulesChanged();
     return news;
   }
 
@@ -221,7 +229,7 @@ export class RulesKeeper {
   }
 }
 
-function warnOfConflict(mesh: string): void {
+function warnOfConflict(problems: Problems, mesh: string): void {
   const why = `two different lists of rules of ${mesh} have the same serial, and only one of them applies; check it with: mesh rules`;
-  peerWarnings.warn("conflicting rules", new MeshError("MESH_E_AUTHORITY", why));
+  problems.raise(NODE_PROBLEMS["conflicting-documents"], `rules of ${mesh}`, new MeshError("MESH_E_AUTHORITY", why));
 }

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { type Rule, signRules } from "@meshwork/protocol";
 import { afterEach, expect, test, vi } from "vitest";
 import type { MeshNode } from "../api/types.js";
-import { peerWarnings } from "../logging/peer-warnings.js";
 import { RulesFile } from "./rules-file.js";
 import { ClosedMesh, listEachOther } from "./testing/closed-mesh.js";
 
@@ -48,7 +47,7 @@ test("a node that follows an authority in mode open gets the rules from a member
 
 test("of two lists with the same serial the same one wins everywhere, with a warning, and forged rules never apply", async () => {
   mesh = new ClosedMesh();
-  const warned = vi.spyOn(peerWarnings, "warn").mockImplementation(() => {});
+  const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   const { authority } = mesh;
   const signed = (days: number, serial = 1, sign = (message: Uint8Array) => authority.sign(message)) =>
     signRules({ mesh: "m", root: authority.root, serial, rules: [{ topic: "sales", days }] }, sign).bytes;
@@ -59,7 +58,7 @@ test("of two lists with the same serial the same one wins everywhere, with a war
   issuer.admission.publish(signed(2));
   till.admission.publish(signed(1));
   await expect.poll(() => issuer.admission.rulesOf()?.rules).toEqual(till.admission.rulesOf()?.rules);
-  await expect.poll(() => warned.mock.calls.map(([key]) => key)).toContain("conflicting rules");
+  await expect.poll(() => warned.mock.calls.join()).toContain("two different lists of rules");
   expect(issuer.admission.rulesOf()).toEqual(till.admission.rulesOf());
   warned.mockRestore();
 });

@@ -7,14 +7,14 @@
  * timer and one `CharterNews`, which passes new charters on.
  */
 import { join } from "node:path";
-import { MeshError } from "@meshwork/base";
+import { MeshError, type Problems } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import type { MeshNode, NodeOptions } from "../api/types.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { Environment } from "../config/variables.js";
 import { homeTags } from "../directory/speaker-home.js";
-import { peerWarnings } from "../logging/peer-warnings.js";
 import { CharterNews } from "./charter-news.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 const CHECK_MS = 500;
 const RETRY_MS = 10_000;
@@ -26,6 +26,7 @@ const SHARED_VARIABLES = ["MESH_RELAY_URLS", "MESH_RELAY_CA_FILE", "MESH_ALLOW_O
 
 export interface SpeakerOptions {
   readonly home: MeshNode;
+  readonly problems: Problems;
   readonly options: ResolvedOptions & { readonly backbone: string };
   /** The options that the program passed to `startNode`. */
   readonly given: NodeOptions;
@@ -39,7 +40,6 @@ export class Speaker {
   #starting: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
-  #hasFailed = false;
   #news: CharterNews | undefined;
   /**
    * The serial (version number) of this mesh's charter at the time when the speaker started. The speaker sends only
@@ -68,12 +68,9 @@ export class Speaker {
     this.#starting = this.#start().then(
       () => this.#check(),
       (error: unknown) => {
-        if (!this.#hasFailed)
-          peerWarnings.warn(
-            "backbone",
+        this.#options.problems.raise(NODE_PROBLEMS["backbone-not-joined"], "",
             error instanceof MeshError ? error : new MeshError("MESH_E_UNREACHABLE", `the backbone: ${textOf(error)}`),
           );
-        this.#hasFailed = true;
         this.#later(RETRY_MS, () => this.#begin());
       },
     );
@@ -102,7 +99,8 @@ export class Speaker {
       },
       Object.fromEntries(shared),
     );
-    this.#news = new CharterNews(home, this.#second, this.#homeSerial);
+    this.#options.problems.clear(NODE_PROBLEMS["backbone-not-joined"], "");
+this.#news = new CharterNews(home, this.#second, this.#homeSerial);
   }
 
   #check(): void {

@@ -6,9 +6,10 @@
  */
 import { MeshError, readQuantity } from "@meshwork/base";
 import { publicUrl, type TelemetrySink } from "@meshwork/telemetry";
-import { warnOnce } from "../logging/warn.js";
 import { quantityOf } from "./settings.js";
 import { type Environment, NODE_VARIABLES, type NodeVariable, readVariable } from "./variables.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
+import { processProblems } from "@meshwork/base/system";
 
 /**
  * The supported values of OTEL_TRACES_SAMPLER. A sampler without `ratio` reads its ratio from OTEL_TRACES_SAMPLER_ARG.
@@ -142,5 +143,5 @@ function warnOfValue(name: NodeVariable, value: string, expected: string): void 
 }
 
 function warnOf(text: string): void {
-  warnOnce(text, new MeshError("MESH_E_BAD_OPTION", text));
+  processProblems.raise(NODE_PROBLEMS["bad-telemetry-variable"], text, new MeshError("MESH_E_BAD_OPTION", text));
 }

@@ -6,9 +6,10 @@ import type { Directory } from "@meshwork/protocol";
 import { expect, test, vi } from "vitest";
 import { declareDead, directoryOf, idOf, signedRecord } from "../testing/directory.js";
 import { Directories } from "./directories.js";
+import { processProblems } from "@meshwork/base/system";
 
 function over(...machines: readonly Directory[]) {
-  const directories = new Directories("n", idOf(0), new Map(machines.map((machine) => [machine.mesh, machine])));
+  const directories = new Directories("n", idOf(0), new Map(machines.map((machine) => [machine.mesh, machine])), processProblems);
   const carry = () => {
     for (const machine of machines) for (const change of machine.takeChanges()) directories.changed(change);
   };

@@ -4,7 +4,7 @@
  * `changed`. This class owns the listeners and the index of names.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { MeshError } from "@meshwork/base";
+import { MeshError, type Problems } from "@meshwork/base";
 import { describe, textOf } from "@meshwork/events/values";
 import {
   type Departure,
@@ -17,10 +17,10 @@ import {
 } from "@meshwork/protocol";
 import type { DirectoryFilter, NodeDirectory, Target } from "../api/types.js";
 import { BoundedChannel } from "../limits/bounded-channel.js";
-import { peerWarnings } from "../logging/peer-warnings.js";
 import { checkFunction, checkTarget } from "../values/arguments.js";
 import { inOwnScope } from "../values/own-scope.js";
 import { hasTags } from "./remote-directory.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 type Selection = Exclude<Target, string>;
 
@@ -31,6 +31,7 @@ const MAX_LISTENERS = 256;
 export class Directories implements NodeDirectory {
   readonly #node: string;
   readonly #self: string;
+readonly #problems: Problems;
   /** The node's own mesh. */
   readonly #mesh: string;
   readonly #byMesh: ReadonlyMap<string, Directory>;
@@ -41,7 +42,8 @@ export class Directories implements NodeDirectory {
   #stopped = false;
 
   /** `node` is the node's name, for warnings. `byMesh` must start with the node's own mesh. */
-  constructor(node: string, self: string, byMesh: ReadonlyMap<string, Directory>) {
+  constructor(node: string, self: string, byMesh: ReadonlyMap<string, Directory>, problems: Problems) {
+this.#problems = problems;
     this.#node = node;
     this.#self = self;
     this.#byMesh = byMesh;
@@ -66,7 +68,7 @@ export class Directories implements NodeDirectory {
     // so that the listeners do not inherit the context of that call.
     if (this.#listeners.size > 0)
       this.#inOwnContext(() => {
-        for (const listener of this.#listeners) void inOwnScope(() => notify(this.#node, listener, change));
+        for (const listener of this.#listeners) void inOwnScope(() => notify(this.#problems, this.#node, listener, change));
       });
     for (const channel of this.#channels) channel.push(change);
   }
@@ -216,7 +218,7 @@ function matches({ type, record }: DirectoryEntry, filter: DirectoryFilter | und
  * Calls a listener, and turns an exception or a rejection into a warning, so that the node and other listeners are
  * unaffected.
  */
-async function notify(
+async function notify(problems: Problems,
   node: string,
   listener: (change: DirectoryChange) => void,
   change: DirectoryChange,
@@ -224,10 +226,8 @@ async function notify(
   try {
     await listener(change);
   } catch (error) {
-    // Rate-limit this warning. Any member can cause directory changes, and each change calls the failing listener
-    // again.
     const failure = new MeshError("MESH_E_LISTENER_FAILED", `${node}: directory.onChange: ${textOf(error)}`);
-    peerWarnings.warn("directory listener", failure, error);
+    problems.raise(NODE_PROBLEMS["listener-failed"], "directory.onChange", failure, { thrown: error });
   }
 }
 

@@ -27,7 +27,7 @@ runDiscoveryAcceptance("memory", true, async () => {
 // The tests send mDNS only on loopback, and use a separate port so that the machine's mDNS service does not receive
 // their packets.
 let port = 20_000 + (process.pid % 20_000);
-const mdns = { interfaces: [LOOPBACK], onFailed: (message: string) => expect.unreachable(message) };
+const mdns = { interfaces: [LOOPBACK], onOutcome: (_: string, why?: string) => expect(why).toBeUndefined() };
 for (const [name, bind] of [["", {}] as const, [", bound as on macOS and Windows", { bind: "0.0.0.0" }] as const])
   runDiscoveryAcceptance(`mDNS${name}`, true, async () => {
     const own = { port: ++port, ...bind, ...mdns };

@@ -21,6 +21,8 @@ import { allInterfaces, LOOPBACK } from "./mdns-interfaces.js";
 const GROUP = "224.0.0.251";
 const MDNS_PORT = 5353;
 const MAX_WAITING = 8;
+/** `multicast-dns` retries a failed join every five seconds, and reports no success. This much silence counts as one. */
+const JOINED_MS = 12_000;
 /**
  * On Linux, the socket binds to the multicast address, so that it does not intercept unicast packets for the machine's
  * own mDNS service. Other systems cannot send from a socket that is bound to a multicast address. The port must be
@@ -34,8 +36,8 @@ export interface MdnsSocketOptions {
   readonly port?: number;
   /** The address to bind to. Default: the multicast group on Linux, and 0.0.0.0 on other systems. */
   readonly bind?: string;
-  /** Called when sending on an interface begins to fail. It is also called once if an interface cannot receive. */
-  readonly onFailed: (message: string) => void;
+  /** Called after each attempt to send on an interface or to receive. `why` is undefined if the step works. */
+readonly onOutcome: (step: string, why: string | undefined) => void;
 }
 
 export type Message =
@@ -47,7 +49,8 @@ export class MdnsSocket {
   readonly #socket: Socket;
   readonly #mdns: multicastDns.MulticastDNS;
   #sending: Promise<void> = Promise.resolve();
-  readonly #onFailed: (message: string) => void;
+  readonly #onOutcome: MdnsSocketOptions["onOutcome"];
+#deafTimer: NodeJS.Timeout | undefined;
   /** Interfaces that could not send the last message. */
   #mute: ReadonlySet<string> = new Set();
   #failedSends = 0;
@@ -55,12 +58,12 @@ export class MdnsSocket {
   #closed: Promise<void> | undefined;
 
   private constructor(
-    { interfaces, port = MDNS_PORT, bind = BIND, onFailed }: MdnsSocketOptions,
+    { interfaces, port = MDNS_PORT, bind = BIND, onOutcome }: MdnsSocketOptions,
     onPacket: (packet: Packet) => void,
     onInterface: () => void,
   ) {
     this.#interfaces = interfaces;
-    this.#onFailed = onFailed;
+    this.#onOutcome = onOutcome;
     this.#socket = createSocket({ type: "udp4", reuseAddr: true });
     this.#mdns = multicastDns({
       socket: this.#socket,
@@ -76,13 +79,12 @@ export class MdnsSocket {
       if (!isLocal || isLoopback(from.address)) onPacket(packet);
     });
     this.#mdns.on("networkInterface", onInterface);
-    let isDeaf = false;
     this.#mdns.on("warning", (error: NodeJS.ErrnoException) => {
-      // Report only the first failure to join the multicast group, because `multicast-dns` retries every five seconds.
       // The library's other warnings are about packets that are not DNS messages.
-      if (error.syscall !== "addMembership" || isDeaf) return;
-      isDeaf = true;
-      onFailed(`an interface cannot receive: ${textOf(error)}`);
+      if (error.syscall !== "addMembership") return;
+onOutcome("receiving", `an interface cannot receive: ${textOf(error)}`);
+clearTimeout(this.#deafTimer);
+this.#deafTimer = setTimeout(() => onOutcome("receiving", undefined), JOINED_MS).unref();
     });
   }
 
@@ -116,15 +118,17 @@ export class MdnsSocket {
         if (error === undefined || this.#closed !== undefined) continue;
         mute.add(address);
         this.#failedSends++;
-        if (!this.#mute.has(address)) this.#onFailed(`${address} cannot send: ${textOf(error)}`);
+        this.#onOutcome(`sending on ${address}`, `${address} cannot send: ${textOf(error)}`);
       }
-      this.#mute = mute;
+      for (const address of this.#mute) if (!mute.has(address)) this.#onOutcome(`sending on ${address}`, undefined);
+this.#mute = mute;
       this.#waiting--;
     });
   }
 
   close(): Promise<void> {
-    this.#closed ??= new Promise((resolve) => this.#mdns.destroy(resolve));
+    clearTimeout(this.#deafTimer);
+this.#closed ??= new Promise((resolve) => this.#mdns.destroy(resolve));
     return this.#closed;
   }
 

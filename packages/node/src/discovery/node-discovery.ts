@@ -10,7 +10,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { allSettled, isLoopback, setNewest, timeLimit } from "@meshwork/base";
+import { allSettled, isLoopback, setNewest, timeLimit, type Problems } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import { type DiscoverySetting, staysOnMachine } from "../config/discovery-settings.js";
 import { isLocalNode } from "../config/network-options.js";
@@ -20,6 +20,7 @@ import type { Discovery, Member, Reach } from "./discovery.js";
 import { isMeshToken, meshToken, type TokenKey } from "./mesh-token.js";
 import { Publisher } from "./publisher.js";
 import type { NodeKey } from "./signed-packet.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 const LOOK_MS = 2_000;
 /**
@@ -35,8 +36,7 @@ const MAX_MISSES = 256;
 export interface NodeDiscoveryOptions extends NodeKey {
   /** CA certificates (PEM) to trust in addition to the public CAs. */
   readonly certificates: readonly string[];
-  /** Name of the node, for its log. */
-  readonly node: string;
+  readonly problems: Problems;
   readonly settings: readonly DiscoverySetting[];
   /** The node's option `bind`: the addresses on which it listens. */
   readonly bind: string | undefined;
@@ -51,8 +51,6 @@ interface Running {
   readonly publisher: Publisher;
   readonly isLocal: boolean;
   readonly kind: DiscoverySetting["kind"];
-  /** Whether the last look-up failed. */
-  isFailing: boolean;
 }
 
 export class NodeDiscovery {
@@ -73,12 +71,12 @@ export class NodeDiscovery {
    * without that method.
    */
   start(reach: () => Reach, onMember: (member: Member) => void): void {
-    const { settings, node } = this.#options;
+    const { settings, problems } = this.#options;
     if (settings.length === 0) return;
     for (const setting of settings) {
       this.#start(setting, onMember).then(
         () => this.#publish(reach()),
-        (error) => log("error", node, () => `discovery by ${setting.kind} does not work: ${textOf(error)}`),
+        (error) => problems.raise(NODE_PROBLEMS["discovery-not-started"], setting.kind, `discovery by ${setting.kind} does not work: ${textOf(error)}`),
       );
     }
     this.#timer = setInterval(() => this.#publish(reach()), LOOK_MS).unref();
@@ -124,18 +122,16 @@ export class NodeDiscovery {
   }
 
   async #start(setting: DiscoverySetting, onMember: (member: Member) => void): Promise<void> {
-    const { bind, node } = this.#options;
+    const { bind } = this.#options;
     const discovery = await this.#open(setting, onMember);
     if (this.#stopping.signal.aborted) return discovery.close();
-    const publisher = new Publisher(discovery, (error) =>
-      log("warn", node, () => `the addresses could not be published by ${setting.kind}: ${textOf(error)}`),
-    );
+    const publisher = new Publisher(discovery, (why) => this.#report(`publishing by ${setting.kind}`, `the addresses could not be published by ${setting.kind}`, why));
     const isLocal = staysOnMachine(setting, isLocalNode(bind));
-    this.#running.push({ discovery, publisher, isLocal, kind: setting.kind, isFailing: false });
+    this.#running.push({ discovery, publisher, isLocal, kind: setting.kind });
   }
 
   async #open(setting: DiscoverySetting, onMember: (member: Member) => void): Promise<Discovery> {
-    const { id, bind, meshes, sign, verify, node } = this.#options;
+    const { id, bind, meshes, sign, verify, problems } = this.#options;
     switch (setting.kind) {
       case "mdns": {
         const [{ MdnsDiscovery }, { mdnsInterfaces }] = await Promise.all([
@@ -148,7 +144,7 @@ export class NodeDiscovery {
           onMember,
           userData: meshes[0] === undefined ? undefined : meshToken(meshes[0], id),
           isMember: (other, text) => isMeshToken(text, meshes, other),
-          onFailed: (message) => log("warn", node, () => `mDNS: ${message}`),
+          onOutcome: (step, why) => this.#report(`mDNS ${step}`, "mDNS", why),
         });
       }
       case "pkarr": {
@@ -162,7 +158,7 @@ export class NodeDiscovery {
       case "dht": {
         const { DhtDiscovery } = await import("./dht-discovery.js");
         const listenOn = staysOnMachine(setting, isLocalNode(bind)) ? "127.0.0.1" : undefined;
-        const onWarning = (error: Error) => log("warn", node, () => `DHT: ${error.message}`);
+        const onWarning = (error: Error) => problems.raise(NODE_PROBLEMS["dht-error"], "", `DHT: ${error.message}`);
         return DhtDiscovery.start({ id, bootstrap: setting.bootstrap, bind: listenOn, sign, verify, onWarning });
       }
     }
@@ -192,17 +188,23 @@ export class NodeDiscovery {
     return Promise.any(news).catch(() => []);
   }
 
-  /** Looks up an id with one discovery method. A failing method is logged only once, until it works again. */
+  /** Records the outcome of one step of a method. `why` is undefined if the step has succeeded. */
+#report(step: string, failure: string, why: string | undefined): void {
+if (this.#stopping.signal.aborted) return;
+if (why === undefined) this.#options.problems.clear(NODE_PROBLEMS["discovery-fails"], step);
+else this.#options.problems.raise(NODE_PROBLEMS["discovery-fails"], step, `${failure}: ${why}`);
+}
+
+/** Looks up an id with one discovery method. */
   async #ask(running: Running, id: string, signal: AbortSignal): Promise<Reach | undefined> {
     const { kind, discovery } = running;
+const report = (why?: string) => this.#report(`lookups by ${kind}`, `nodes cannot be looked up by ${kind}`, why);
     try {
       const found = await discovery.lookUp(id, signal);
-      if (!signal.aborted) running.isFailing = false;
+      if (!signal.aborted) report();
       return found;
     } catch (error) {
-      if (!running.isFailing)
-        log("warn", this.#options.node, () => `nodes cannot be looked up by ${kind}: ${textOf(error)}`);
-      running.isFailing = true;
+      report(textOf(error));
       throw error;
     }
   }

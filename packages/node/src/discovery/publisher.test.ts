@@ -15,7 +15,7 @@ test("addresses are published when they change, periodically, and again after a 
     if (fails) throw new Error("planted");
   };
   const onFailed = vi.fn();
-  const publisher = new Publisher({ publish, republishMs: 60_000 }, onFailed);
+  const publisher = new Publisher({ publish, republishMs: 60_000 }, (why) => why && onFailed());
   publisher.publish(reach(1));
   publisher.publish(reach(1));
   publisher.publish(reach(2));

@@ -7,22 +7,24 @@
  */
 import { backOffMs } from "@meshwork/base";
 import type { Discovery, Reach } from "./discovery.js";
+import { textOf } from "@meshwork/events/values";
 
 const FIRST_RETRY_MS = 2_000;
 const MAX_RETRY_MS = 300_000;
 
 export class Publisher {
   readonly #discovery: Discovery;
-  readonly #onFailed: (error: unknown) => void;
+  readonly #onOutcome: (why: string | undefined) => void;
   #wanted: Reach | undefined;
   #isPublishing = false;
   #failures = 0;
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
-  constructor(discovery: Discovery, onFailed: (error: unknown) => void) {
+  /** After each attempt, `onOutcome` gets the reason of the failure, or undefined. */
+constructor(discovery: Discovery, onOutcome: (why: string | undefined) => void) {
     this.#discovery = discovery;
-    this.#onFailed = onFailed;
+    this.#onOutcome = onOutcome;
   }
 
   /**
@@ -49,10 +51,11 @@ export class Publisher {
     let nextMs = this.#discovery.republishMs;
     try {
       await this.#discovery.publish(reach);
+this.#onOutcome(undefined);
       this.#failures = 0;
     } catch (error) {
       nextMs = backOffMs(FIRST_RETRY_MS, MAX_RETRY_MS, this.#failures++);
-      if (!this.#isStopped) this.#onFailed(error);
+      if (!this.#isStopped) this.#onOutcome(textOf(error));
     }
     this.#isPublishing = false;
     if (this.#isStopped) return;

@@ -1,12 +1,12 @@
 /** Opens a folder inside the node's data directory, in which the node stores events, tables or cursors. */
 import { basename, join, relative } from "node:path";
-import { MeshError } from "@meshwork/base";
+import { MeshError, type Problems } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import { DeferredFolder, type Folder, NodeFolder, syncLog, type Text } from "@meshwork/log";
-import { warn } from "../logging/warn.js";
 import { HOST_CLOCK } from "./clock.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
-export function dataFolder(dataDir: string, directory: string, syncEveryMs: number): Folder {
+export function dataFolder(dataDir: string, directory: string, syncEveryMs: number, problems: Problems): Folder {
   // `join` returns a tree of partial strings that is four times as large as the path. Each topic keeps five folders.
   const path = Buffer.from(join(dataDir, directory)).toString();
   // The cursors of HTTP readers are always synced, because the node answers a confirmation only when it is durable.
@@ -15,7 +15,7 @@ export function dataFolder(dataDir: string, directory: string, syncEveryMs: numb
     return new TablesFolder(path, join(dataDir, "topics", relative("tables", directory)));
   const onFailed = (cause: unknown) => {
     const why = `a sync of ${path} has failed, so the disk may lack the events of the last ${syncEveryMs / 1_000} s`;
-    warn(new MeshError("MESH_E_DATA_DIR", `${why}: ${textOf(cause)}`, { cause }));
+    problems.raise(NODE_PROBLEMS["sync-failed"], path, new MeshError("MESH_E_DATA_DIR", `${why}: ${textOf(cause)}`, { cause }));
   };
   return new DeferredFolder(path, { everyMs: syncEveryMs, clock: HOST_CLOCK, onFailed });
 }

@@ -20,14 +20,15 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { access } from "node:fs/promises";
 import { join } from "node:path";
-import { allSettled, MeshError } from "@meshwork/base";
+import { allSettled, MeshError, type Problems } from "@meshwork/base";
 import { BOUNDS_FOLDER, isUnwritable, makeDirectory, overwriteFile, RESTORING, withChecksum } from "@meshwork/log";
-import { warn } from "../logging/warn.js";
 import { takeLock } from "./directory-lock.js";
-import { RetriedWrite } from "./retried-write.js";
+import { RetriedWrite, diskError } from "./retried-write.js";
 import { privateKeyOf, publicIdOf } from "./secret-key.js";
 import { signerOf } from "./signatures.js";
 import { hasStaleBounds, storedIdentity } from "./stored-identity.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
+import { processProblems } from "@meshwork/base/system";
 
 export type Identity = ReturnType<typeof loadIdentity>;
 
@@ -44,7 +45,7 @@ function removeStaleBounds(dataDir: string): void {
 }
 
 /** `keyFile` names a file with the secret key, which is used instead of the key in the data directory. */
-export function loadIdentity(dataDir: string, keyFile?: string) {
+export function loadIdentity(dataDir: string, keyFile?: string, problems: Problems = processProblems) {
   withDataDir(dataDir, () => makeDirectory(dataDir, 0o700));
   // The folder is empty if the restore was killed after it had moved all files.
   const restoring = join(dataDir, RESTORING);
@@ -67,8 +68,7 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
         if (!lock.isHeld()) lock = takeLock(dataDir);
         file.write(stored.contentOf(generation));
       });
-    const later = new RetriedWrite(write, (error) =>
-      warnOfDisk(error, `key and generation ${generation} are kept in memory until they can be written`),
+    const later = new RetriedWrite(write, problems, path, () => (`key and generation ${generation} are kept in memory until they can be written`),
     );
     try {
       write();
@@ -88,7 +88,7 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
       const found = await allSettled([access(path), access(lock.path)]);
       const isMissing = found.some((look) => look.status === "rejected" && look.reason.code === "ENOENT");
       if (isMissing && !isReleased && !later.isPending && later.run())
-        warnOfDisk(`files were missing in ${dataDir}`, "the node has written them again");
+        problems.raise(NODE_PROBLEMS["files-were-missing"], dataDir, diskError(`files were missing in ${dataDir}`, "the node has written them again"));
     }, LOOK_MS).unref();
     return {
       /** The node's id, as 64 lower-case hex digits. */
@@ -125,7 +125,7 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
         try {
           withDataDir(dataDir, () => lock.release());
         } catch (error) {
-          warnOfDisk(error, "the lock file could not be removed");
+          problems.raise(NODE_PROBLEMS["lock-not-removed"], dataDir, diskError(error, "the lock file could not be removed"));
         }
       },
     };
@@ -144,8 +144,4 @@ function withDataDir<T>(dataDir: string, work: () => T): T {
   }
 }
 
-/** Warns that a file in the data directory cannot be written, and says what follows from that. */
-export function warnOfDisk(error: unknown, consequence: string): void {
-  const detail = error instanceof MeshError ? error.detail : String(error);
-  warn(new MeshError("MESH_E_DATA_DIR", `${detail}; ${consequence}`, { cause: error }));
-}
+

@@ -3,18 +3,31 @@
  * after 5 s, after 15 s, and then every minute. The object has at most one timer. The retries stop when a write
  * succeeds or the owner calls `end`.
  */
+import { NODE_PROBLEMS } from "../problem-table.js";
+import { type Problems, MeshError } from "@meshwork/base";
+
 const RETRY_MS = [5_000, 15_000, 60_000] as const;
+
+/** Describes a fault of a file in the data directory, and says what follows from it. */
+export function diskError(error: unknown, consequence: string): MeshError {
+  const detail = error instanceof MeshError ? error.detail : String(error);
+  return new MeshError("MESH_E_DATA_DIR", `${detail}; ${consequence}`, { cause: error });
+}
 
 export class RetriedWrite {
   readonly #write: () => void;
-  readonly #onFailed: (error: unknown) => void;
+  readonly #problems: Problems;
+readonly #subject: string;
+readonly #consequence: () => string;
   #failures = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `onFailed` is called only for the first failure after a success. */
-  constructor(write: () => void, onFailed: (error: unknown) => void) {
+  /** While the write fails, `subject` has a problem, whose message ends with `consequence`. */
+constructor(write: () => void, problems: Problems, subject: string, consequence: () => string) {
     this.#write = write;
-    this.#onFailed = onFailed;
+    this.#problems = problems;
+this.#subject = subject;
+this.#consequence = consequence;
   }
 
   /** Whether a failed write waits for its next try. */
@@ -29,12 +42,13 @@ export class RetriedWrite {
     try {
       this.#write();
       this.#failures = 0;
-      return true;
+      this.#problems.clear(NODE_PROBLEMS["file-not-written"], this.#subject);
+return true;
     } catch (error) {
       const pauseMs = RETRY_MS[Math.min(this.#failures, RETRY_MS.length - 1)];
       this.#failures += 1;
       this.#timer = setTimeout(() => this.run(), pauseMs).unref();
-      if (this.#failures === 1) this.#onFailed(error);
+      this.#problems.raise(NODE_PROBLEMS["file-not-written"], this.#subject, diskError(error, this.#consequence()));
       return false;
     }
   }

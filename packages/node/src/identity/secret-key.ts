@@ -8,9 +8,9 @@
  */
 import { createPrivateKey, createPublicKey, hash, type KeyObject, randomBytes } from "node:crypto";
 import { MeshError } from "@meshwork/base";
-import { readTextFile } from "@meshwork/base/system";
+import { readTextFile, processProblems } from "@meshwork/base/system";
 import { createFile } from "@meshwork/log";
-import { warn } from "../logging/warn.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 /** The ASN.1 header that turns the 32 bytes of an Ed25519 secret key into a PKCS #8 key (RFC 8410 §7). */
 const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
@@ -82,7 +82,7 @@ export function readSecretKey(path: string, lastId?: string): Uint8Array {
     const repaired = neighboursOf(text).map(keyIn).find(isLast);
     if (repaired !== undefined) {
       const detail = `a bit of ${path} has flipped, and the node corrects it in memory; restore the file from a backup`;
-      warn(new MeshError("MESH_E_SECRET_KEY", detail, { summary: "the secret key file is damaged" }));
+      processProblems.raise(NODE_PROBLEMS["key-file-damaged"], path, new MeshError("MESH_E_SECRET_KEY", detail, { summary: "the secret key file is damaged" }));
       return repaired;
     }
   }

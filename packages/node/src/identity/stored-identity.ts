@@ -17,11 +17,12 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isNodeId, MeshError } from "@meshwork/base";
 import { decodeChecked, type SmallFile, smallFileAt } from "@meshwork/log";
-import { warn } from "../logging/warn.js";
 import { SOCKETS_FILE } from "./last-sockets.js";
 import { hexField, readPrivateJson } from "./private-json.js";
 import { idOfKey, mintSecret, readSecretKey } from "./secret-key.js";
 import { MEMBERSHIP_FILE } from "./stored-membership.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
+import { processProblems } from "@meshwork/base/system";
 
 /** Only a node that had a key can have written these files. */
 const SIGNS_OF_A_NODE = [SOCKETS_FILE, MEMBERSHIP_FILE, "generation.json"];
@@ -85,7 +86,7 @@ function ownKey(dataDir: string): StoredIdentity {
   const existing = readIdentity(file, false);
   const secretKey = existing?.secretKey ?? mintSecret();
   if (existing === undefined && SIGNS_OF_A_NODE.some((name) => existsSync(join(dataDir, name))))
-    warnOfNewName(`${file.path} is missing, although a node has used this directory`);
+    warnOfNewName(dataDir, `${file.path} is missing, although a node has used this directory`);
   return {
     file,
     secretKey,
@@ -104,7 +105,7 @@ function mountedKey(dataDir: string, keyFile: string): StoredIdentity {
   const last = readMounted(dataDir);
   const secretKey = readSecretKey(keyFile, last?.id);
   const id = idOfKey(secretKey);
-  if (last !== undefined && last.id !== id) warnOfNewName(`${keyFile} has another key than at the last start`);
+  if (last !== undefined && last.id !== id) warnOfNewName(dataDir, `${keyFile} has another key than at the last start`);
   return {
     file: generationFile(dataDir),
     secretKey,
@@ -115,9 +116,9 @@ function mountedKey(dataDir: string, keyFile: string): StoredIdentity {
   };
 }
 
-function warnOfNewName(why: string): void {
+function warnOfNewName(dataDir: string, why: string): void {
   const detail = `${why}. If that is a mistake, stop the node and restore its key from a backup`;
-  warn(new MeshError("MESH_E_IDENTITY_CORRUPT", detail, { summary: "this node has a new name" }));
+  processProblems.raise(NODE_PROBLEMS["new-name"], dataDir, new MeshError("MESH_E_IDENTITY_CORRUPT", detail, { summary: "this node has a new name" }));
 }
 
 /**

@@ -2,6 +2,8 @@ import type { DirectoryEntry } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { CloneWatch } from "./clone-watch.js";
 import { KnownLeaves } from "./known-leaves.js";
+import { Problems } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 
 const MINUTE = 60_000;
 let known: KnownLeaves;
@@ -11,7 +13,7 @@ let clones: string[];
 beforeEach(() => {
   vi.useFakeTimers();
   [known, clones] = [new KnownLeaves(), []];
-  watch = new CloneWatch(known, ({ name }) => clones.push(name));
+  watch = new CloneWatch(known, new Problems(PROCESS_CLOCK, ({ subject }) => clones.push(subject)));
 });
 afterEach(() => {
   watch.stop();

@@ -11,12 +11,14 @@ import type { OwnLabels } from "../mesh/own-labels.js";
 import type { PeerLiveness } from "../mesh/peer-liveness.js";
 import type { Calls } from "../messages/calls.js";
 import { outsideTraces } from "../telemetry/outside-traces.js";
+import { type Problems } from "@meshwork/base";
 
 /** A leaf and its home wait this long for each other's answers. */
 export const ANSWER_MS = 15_000;
 
 export interface LeafParts {
   readonly name: string;
+  readonly problems: Problems;
   readonly options: ResolvedOptions;
   readonly identity: Identity;
   readonly verifier: Verifier;

@@ -7,7 +7,7 @@
  * `NodeRuntime` owns this object and ends it with `stop`. `HomeChoice` limits the number of known keepers.
  */
 
-import { MeshError } from "@meshwork/base";
+import { MeshError, type ProblemKind } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import type { Folder } from "@meshwork/log";
 import {
@@ -25,7 +25,6 @@ import { CloseCode, type TransportEvent } from "@meshwork/transport";
 import type { NodeAdmission } from "../admission/node-admission.js";
 import type { LeafStats } from "../api/stats-types.js";
 import { log } from "../logging/log.js";
-import { warnOnce } from "../logging/warn.js";
 import { hasReadOnlyDisk } from "../stats/read-only-disk.js";
 import { sample } from "../values/sample.js";
 import { CROSS_CHECK_MS, CROSS_CHECK_RETRY_MS, crossCheckDelayMs } from "./cross-check.js";
@@ -37,6 +36,7 @@ import { LeafMembers } from "./leaf-members.js";
 import { ask, type LeafParts } from "./leaf-parts.js";
 import { presenceAt } from "./proofs.js";
 import { Uplink } from "./uplink.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 const HOUR_MS = 3_600_000;
 /**
@@ -91,7 +91,7 @@ export class Leaf {
 
   start(seeds: readonly Seed[]): void {
     if (this.#parts.transport.binding === "npm")
-      this.#warnOfCost("library", "without the native library, it uses over ten times as much data while idle");
+      this.#warnOfCost(NODE_PROBLEMS["leaf-without-library"], "without the native library, it uses over ten times as much data while idle");
     this.#withFile(() => this.#file.restore(this.#choice));
     const hasRunBefore = this.#choice.ids.length > 0;
     if (hasRunBefore)
@@ -212,9 +212,10 @@ export class Leaf {
     this.#admission.admitted(options.mesh);
     const peer = transport.peer(id);
     log("info", name, () => `the home of this leaf is ${peer?.hello?.name}`);
-    if (!peer?.isQuiet)
+    if (peer?.isQuiet) this.#parts.problems.clear(NODE_PROBLEMS["outdated-home"], "");
+else
       this.#warnOfCost(
-        "earlier",
+        NODE_PROBLEMS["outdated-home"],
         `its home ${peer?.hello?.name} runs an earlier version; until the leaf has moved to an upgraded keeper, it uses up to 440 MB a month while idle, and other nodes cannot list or call it`,
       );
   }
@@ -247,9 +248,9 @@ export class Leaf {
     this.#lastFailure = `the connection to its home has ended (${event.reason})`;
     log("info", this.#parts.name, () => `this leaf has lost its home (${event.reason})`);
     this.#replacements = wasReplaced ? this.#replacements + 1 : 0;
-    if (this.#replacements === SUSPICIOUS_REPLACEMENTS) {
+    if (this.#replacements >= SUSPICIOUS_REPLACEMENTS) {
       const why = `the home of ${this.#parts.name} keeps replacing its connection; another machine may run a copy of its disk`;
-      warnOnce("cloned leaf", new MeshError("MESH_E_DUPLICATE_IDENTITY", why));
+      this.#parts.problems.raise(NODE_PROBLEMS["leaf-displaced"], "", new MeshError("MESH_E_DUPLICATE_IDENTITY", why));
     }
     this.#lost(event.peerId, wasReplaced);
   }
@@ -267,7 +268,7 @@ export class Leaf {
     else if (verdict === "doubtful") this.#knock(id);
     else if (verdict === "forgetful-nat")
       this.#warnOfCost(
-        "nat",
+        NODE_PROBLEMS["forgetful-nat"],
         `its NAT forgets the port within ${options.keepAliveMs / 1_000} s, which also delays calls; lower keepAliveMs (--keep-alive)`,
       );
     else if (id === this.home) this.visitAgain();
@@ -281,8 +282,8 @@ export class Leaf {
     this.#uplink.knock(silentId, nodes);
   }
 
-  #warnOfCost(kind: string, why: string): void {
-    warnOnce(`uplink ${kind}`, new MeshError("MESH_E_COSTLY_UPLINK", `${this.#parts.name}: ${why}`));
+  #warnOfCost(kind: ProblemKind, why: string): void {
+    this.#parts.problems.raise(kind, "", new MeshError("MESH_E_COSTLY_UPLINK", `${this.#parts.name}: ${why}`));
   }
 
   /**
@@ -293,9 +294,9 @@ export class Leaf {
   #withFile(work: () => void): void {
     try {
       work();
+this.#parts.problems.clear(NODE_PROBLEMS["file-not-written"], "homes.json");
     } catch (error) {
-      warnOnce(
-        "homes file",
+      this.#parts.problems.raise(NODE_PROBLEMS["file-not-written"], "homes.json",
         new MeshError("MESH_E_DATA_DIR", `the leaf goes on without its stored list of keepers: ${textOf(error)}`),
       );
     }

@@ -8,7 +8,6 @@ import { MeshError } from "@meshwork/base";
 import type { EventsHost } from "@meshwork/events";
 import { type DirectoryChange, type DirectoryEntry, LEAF_OPERATIONS } from "@meshwork/protocol";
 import type { Handler } from "../api/types.js";
-import { peerWarnings } from "../logging/peer-warnings.js";
 import type { Handlers } from "../messages/handlers.js";
 import type { ByteStreams } from "../streams/byte-streams.js";
 import { CloneWatch } from "./clone-watch.js";
@@ -25,11 +24,12 @@ export class MemberLeaves {
   readonly calls: LeafCalls;
   readonly #parts: LeafParts;
   readonly #known = new KnownLeaves();
-  readonly #clones = new CloneWatch(this.#known, warnOfClone);
+  readonly #clones: CloneWatch;
   #reporter: LeafReporter | undefined;
 
   constructor(parts: LeafParts) {
     this.#parts = parts;
+this.#clones = new CloneWatch(this.#known, parts.problems);
     this.home = new Home(parts, this.#known);
     this.calls = new LeafCalls(parts, this.#known, this.home);
   }
@@ -102,7 +102,4 @@ export class MemberLeaves {
   }
 }
 
-function warnOfClone({ name }: DirectoryEntry): void {
-  const why = `several machines run copies of the disk of the leaf ${name}; they count as one site, so \`mesh complete\` can overlook their events; let each copy deliver its events, and then give it an empty data directory and its own ticket`;
-  peerWarnings.warn("cloned leaf", new MeshError("MESH_E_DUPLICATE_IDENTITY", why));
-}
+

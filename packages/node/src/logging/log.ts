@@ -1,7 +1,7 @@
 /**
  * The diagnostic log of a running node. Entries are published on a channel of `node:diagnostics_channel`, so logging
- * costs nothing while nobody listens. Errors that an operator has to act on do not appear in this log. They are emitted
- * as process warnings instead (warn.ts).
+ * costs nothing while nobody listens. Errors that an operator has to act on do not appear in this log. They are
+ * problems, which normally become process warnings (node-problems.ts).
  */
 import { channel, subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Logger } from "../api/types.js";

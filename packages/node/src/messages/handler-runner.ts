@@ -3,7 +3,7 @@
  * return value or error is converted into the outcome of the reply.
  */
 
-import { isThenable, MeshError, NotOffered } from "@meshwork/base";
+import { isThenable, MeshError, NotOffered, type Problems } from "@meshwork/base";
 import { codeOf, describe, readersOf, textOf } from "@meshwork/events/values";
 import { type Hello, MAX_BODY_BYTES, nodeName, type OneWayFrame, parseName, type ReplyFrame } from "@meshwork/protocol";
 import { ATTR, SPAN, type Telemetry } from "@meshwork/telemetry";
@@ -11,7 +11,6 @@ import type { LinkedPeer, Transport } from "@meshwork/transport";
 import { type Attributes, context, SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
 import type { Handler, IncomingRequest } from "../api/types.js";
 import type { Directories } from "../directory/directories.js";
-import { warnOnce } from "../logging/warn.js";
 import { BusyTime } from "../telemetry/busy-time.js";
 import { notOffered } from "../values/not-offered.js";
 import { inOwnScope } from "../values/own-scope.js";
@@ -20,6 +19,7 @@ import { NOT_TOLD, tellsGuests } from "../values/told-to-guests.js";
 import type { Handlers } from "./handlers.js";
 import { HELD_FROM_MS } from "./request-client.js";
 import type { HandlerRun } from "./running-handlers.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 /** Callers see at most this much of an error's message, and never its stack. */
 const MAX_ERROR_CHARS = 512;
@@ -40,6 +40,7 @@ export interface HandlerCall {
 export interface HandlerRunnerOptions {
   /** Name of this node, for warnings. */
   readonly node: string;
+  readonly problems: Problems;
   readonly transport: Transport;
   readonly telemetry: Telemetry;
   readonly directories: Directories;
@@ -121,7 +122,7 @@ export class HandlerRunner {
     if (handler === undefined) return { outcome: "no_such_operation", message: message.operation };
     try {
       const returned: unknown = handler(new IncomingCall(message, from, run, deadlineAtMs));
-      return isThenable(returned) ? this.#settled(call, from, returned) : outcomeOf(this.#options.node, call, returned);
+      return isThenable(returned) ? this.#settled(call, from, returned) : outcomeOf(this.#options, call, returned);
     } catch (error) {
       return this.#failed(call, from, error);
     }
@@ -133,7 +134,7 @@ export class HandlerRunner {
     returned: PromiseLike<unknown>,
   ): Promise<ReplyOutcome> {
     try {
-      return outcomeOf(this.#options.node, call, await returned);
+      return outcomeOf(this.#options, call, await returned);
     } catch (error) {
       return this.#failed(call, from, error);
     }
@@ -146,10 +147,8 @@ export class HandlerRunner {
     if (failure.outcome === "handler_failed") this.#options.onFailed(operation, from, error);
     // Warn this node's operator, because the sender of a one-way message is not told of the failure.
     if (!expectsReply)
-      warnOnce(
-        `handler ${this.#options.node} ${operation}`,
-        new MeshError("MESH_E_HANDLER_FAILED", `${this.#options.node}: ${operation}: ${failure.message}`),
-        error,
+      this.#options.problems.raise(NODE_PROBLEMS["handler-failed"], operation,
+        new MeshError("MESH_E_HANDLER_FAILED", `${this.#options.node}: ${operation}: ${failure.message}`), { thrown: error },
       );
     return failure;
   }
@@ -222,15 +221,15 @@ function toldToGuest(operation: string, outcome: ReplyOutcome): ReplyOutcome {
   return isError && !isTold ? { ...outcome, message: NOT_TOLD } : outcome;
 }
 
-function outcomeOf(node: string, { message, run, expectsReply }: HandlerCall, returned: unknown): ReplyOutcome {
+function outcomeOf(options: HandlerRunnerOptions, { message, run, expectsReply }: HandlerCall, returned: unknown): ReplyOutcome {
   if (run.abortReason !== undefined) return abortedOutcome(run.abortReason);
   if (!expectsReply) return { outcome: "ok" };
-  warnOfDropped(node, message.operation, returned);
+  warnOfDropped(options, message.operation, returned);
   return replyOf(returned);
 }
 
 /** Warns if a handler returns `{ body }` with further fields, which are silently dropped from the reply. */
-function warnOfDropped(node: string, operation: string, returned: unknown): void {
+function warnOfDropped({ node, problems }: HandlerRunnerOptions, operation: string, returned: unknown): void {
   if (typeof returned !== "object" || returned === null || !("body" in returned)) return;
   // This check also recognises plain objects that were created in another JavaScript context (`node:vm`).
   const prototype: unknown = Object.getPrototypeOf(returned);
@@ -238,7 +237,7 @@ function warnOfDropped(node: string, operation: string, returned: unknown): void
   const others = isPlain ? Object.keys(returned) : [];
   if (others.length < 2) return;
   const why = `${node}: ${operation}: of an object with the field body, only the body is the reply; return { body: … } around ${describe(returned)}`;
-  warnOnce(`reply ${node} ${operation}`, new MeshError("MESH_E_BAD_ARGUMENT", why));
+  problems.raise(NODE_PROBLEMS["reply-drops-fields"], operation, new MeshError("MESH_E_BAD_ARGUMENT", why));
 }
 
 function replyOf(returned: unknown): ReplyOutcome {

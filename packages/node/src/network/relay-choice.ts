@@ -11,12 +11,15 @@ import { relayUrl } from "@meshwork/protocol";
 import type { LinkNetwork } from "@meshwork/transport";
 import { log } from "../logging/log.js";
 import { RelayHealth } from "./relay-health.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
+import { type Problems } from "@meshwork/base";
 
 /** A node uses at most three relays: its home relay, through which peers reach it, and two fallbacks. */
 const MAX_RELAYS = 3;
 
 export interface RelayChoiceOptions {
   readonly node: string;
+  readonly problems: Problems;
   readonly network: LinkNetwork;
   /** The relays in the node's settings. If undefined, the node uses the relays of seeds and members. */
   readonly configured: readonly string[] | undefined;
@@ -90,15 +93,16 @@ export class RelayChoice {
   }
 
   #update(): void {
-    const { network, own, isAllowed, onHomeChanged, node } = this.#options;
+    const { network, own, isAllowed, onHomeChanged, node, problems } = this.#options;
     const relays = isAllowed() ? this.#choose() : [];
     const used = relays.join();
-    if (used !== this.#used) {
+    if (used === "") problems.clear(NODE_PROBLEMS["relays-not-set"], "");
+if (used !== this.#used) {
       this.#used = used;
       log("info", node, () => (used === "" ? "uses no relay" : `uses ${relays.length} relays: ${relays.join(", ")}`));
-      network.setRelays(relays, own()).catch((error) => {
+      network.setRelays(relays, own()).then(() => problems.clear(NODE_PROBLEMS["relays-not-set"], ""), (error) => {
         this.#used = "";
-        log("warn", node, () => `the relays could not be set: ${textOf(error)}`);
+        if (!this.#isStopped) problems.raise(NODE_PROBLEMS["relays-not-set"], "", `the relays could not be set: ${textOf(error)}`);
       });
     }
     // The node publishes the URL of its home relay, through which peers reach it. Normally, iroh chooses that relay. A

@@ -121,7 +121,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
     resourceAttributes: { ...resolved.resourceAttributes, [ATTR.nodeType]: resolved.type },
     metricsIntervalMs: resolved.metricsIntervalMs,
     tracerProvider: resolved.tracerProvider,
-    onExportReport: reportCollector,
+    onExportReport: (report) => reportCollector(problems, report),
   });
   const boot = new BootTrace({
     telemetry,
@@ -142,7 +142,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
         await step("identity_loaded");
         await awaitHandover(resolved.dataDir);
         if (minted) await hooks.onNewIdentity?.();
-        return loadIdentity(resolved.dataDir, resolved.secretKeyFile);
+        return loadIdentity(resolved.dataDir, resolved.secretKeyFile, problems);
       },
     );
     undo.push(() => identity.release());
@@ -195,7 +195,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
         askAsGuest(endpoint, systemClock, { id, addresses }, request, timeoutMs);
       const followed =
         hooks.follow?.(identity.id) ??
-        (await followAuthorities(resolved, identity.id, swarms, isLeaf ? directFirst(ask) : ask));
+        (await followAuthorities(resolved, identity.id, swarms, isLeaf ? directFirst(ask) : ask, problems));
       const admissions = new MeshAdmissions({
         self: identity.id,
         type: resolved.type,
@@ -213,7 +213,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
         );
       const discovery = new NodeDiscovery({
         id: identity.id,
-        node: name,
+        problems,
         settings: resolved.network.discovery,
         certificates: resolved.network.relayCertificates,
         bind: resolved.bind,
@@ -289,7 +289,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
       const start = (second: NodeOptions, of: Environment) =>
         bootNode(second, { env: of, ...(bindEndpoint && { bindEndpoint }) });
       runtime.attach(
-        new Speaker({ home: runtime, options: { ...resolved, backbone }, given: options, env, boot: start }),
+        new Speaker({ home: runtime, problems, options: { ...resolved, backbone }, given: options, env, boot: start }),
       );
     });
     return runtime;

@@ -94,7 +94,7 @@ function hostOf(parts: NodeComponents, links: EventsLinks): EventsHost {
     self: { id: identity.id, type, mesh, sign: (message) => identity.sign(message), verify: verifier.verify },
     clock: HOST_CLOCK,
     random: { next: Math.random, bytes: randomBytes },
-    diskAt: (directory) => dataFolder(dataDir, directory, options.syncEveryMs),
+    diskAt: (directory) => dataFolder(dataDir, directory, options.syncEveryMs, parts.problems),
     ...(parts.bucket && { bucket: parts.bucket }),
     network: networkOf(parts, links, members),
     shares: parts.transport.shares,

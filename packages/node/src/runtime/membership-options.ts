@@ -6,13 +6,13 @@ import { MeshError } from "@meshwork/base";
 import type { MembershipOptions, RecordDescription } from "@meshwork/protocol";
 import { VERSION } from "../api/version.js";
 import type { Swarm } from "../config/meshes.js";
-import { warn } from "../logging/warn.js";
 import { neighborRole } from "../mesh/gossip-driver.js";
 import type { OwnLabels } from "../mesh/own-labels.js";
 import type { ProcessLoad } from "../stats/load-sampler.js";
 import { totals } from "../stats/node-stats.js";
 import type { NodeComponents } from "./node-components.js";
 import type { NodeNetwork } from "./node-network.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 /** The changing state that a node publishes in its record. `MeshMember` provides it. */
 interface MemberState {
@@ -26,7 +26,7 @@ export function membershipOptions(
   labels: OwnLabels,
   member: MemberState,
 ): (topic: Swarm) => MembershipOptions {
-  const { name, identity, hello, options, hash, transport, verifier, admissions } = parts;
+  const { name, identity, hello, options, hash, transport, verifier, admissions, problems } = parts;
   const own = {
     bootNonce: hello.bootNonce,
     generation: identity.generation,
@@ -37,8 +37,9 @@ export function membershipOptions(
     // so warn the operator.
     unpublishable: (error: unknown) => {
       if (!(error instanceof MeshError)) throw error;
-      warn(new MeshError(error.code, `${name}: ${error.detail}`, { cause: error }));
+      problems.raise(NODE_PROBLEMS["record-too-large"], "", new MeshError(error.code, `${name}: ${error.detail}`, { cause: error }));
     },
+onSigned: () => problems.clear(NODE_PROBLEMS["record-too-large"], ""),
   };
   return ({ mesh, role }) => {
     const admission = admissions.of(mesh);

@@ -95,8 +95,8 @@ export class MeshMember {
       events,
     });
     labels.onChanged = () => this.#membership.tellAll({ kind: "changed" });
-    this.directories = new Directories(parts.name, transport.id, this.#membership.directories());
-    this.#reports = new NodeReports(parts.telemetry, parts.name, this.directories);
+    this.directories = new Directories(parts.name, transport.id, this.#membership.directories(), parts.problems);
+    this.#reports = new NodeReports(parts.telemetry, parts.name, this.directories, parts.problems);
     this.network = new NodeNetwork(parts, this, calls, {
       member: (member) => this.#discovered(member),
       pathChanged: (id, path) => this.#reports.pathChanged(id, path),

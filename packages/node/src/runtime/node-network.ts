@@ -180,7 +180,7 @@ export class NodeNetwork {
     // node observes.
     const mayUseRelaysOf = (name: string) => settings.allowOpen || admissions.modeOf(name) === "closed";
     this.#relays = new RelayChoice({
-      node: name,
+      node: name, problems: this.#parts.problems,
       network,
       configured: settings.relays,
       onHomeChanged,

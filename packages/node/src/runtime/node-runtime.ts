@@ -63,7 +63,6 @@ import { leafHandlers } from "../leaves/leaf-handlers.js";
 import { MemberLeaves } from "../leaves/member-leaves.js";
 import { log, logTo } from "../logging/log.js";
 import { stackOf } from "../logging/stack-of.js";
-import { warnOnce } from "../logging/warn.js";
 import { OwnLabels } from "../mesh/own-labels.js";
 import { Calls } from "../messages/calls.js";
 import { HandlerRunner } from "../messages/handler-runner.js";
@@ -94,6 +93,7 @@ import { MeshMember } from "./mesh-member.js";
 import type { NodeComponents } from "./node-components.js";
 import type { AttachedPart, NodePart, PartRuntime, RealHost } from "./part.js";
 import { createPartHost } from "./part-host.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 const LOAD_SAMPLE_INTERVAL_MS = 10_000;
 
@@ -190,7 +190,7 @@ export class NodeRuntime implements MeshNode, PartRuntime {
 
     // Create the servers for incoming calls.
     const incoming = {
-      node: name,
+      node: name, problems: components.problems,
       transport,
       telemetry,
       directories,
@@ -605,7 +605,7 @@ export class NodeRuntime implements MeshNode, PartRuntime {
 
   #onListenerFailed(topic: string, error: unknown): void {
     const failure = new MeshError("MESH_E_LISTENER_FAILED", `${this.name}: the topic ${topic}: ${textOf(error)}`);
-    warnOnce(`topic ${this.name} ${topic}`, failure, error);
+    this.#components.problems.raise(NODE_PROBLEMS["listener-failed"], topic, failure, { thrown: error });
     log("error", this.name, () => `a listener of the topic ${topic} failed: ${stackOf(error)}`);
   }
 

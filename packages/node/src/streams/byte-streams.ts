@@ -20,7 +20,6 @@ import { ATTR, SPAN } from "@meshwork/telemetry";
 import { type FramedWriter, type InboundStream, StreamTag } from "@meshwork/transport";
 import { context, type Span, SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
 import type { StreamHandler } from "../api/stream-types.js";
-import { warnOnce } from "../logging/warn.js";
 import type { Callee } from "../messages/calls.js";
 import type { HandlerRunner, HandlerRunnerOptions, ReplyOutcome } from "../messages/handler-runner.js";
 import { Handlers } from "../messages/handlers.js";
@@ -30,6 +29,7 @@ import type { CallLimits } from "../values/arguments.js";
 import { codeOfReply, notOffered } from "../values/not-offered.js";
 import { BUFFER_BYTES, ByteStream, isRefusal } from "./byte-stream.js";
 import { OpenStreams } from "./open-streams.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 const OPENING_ID = 1;
 /**
@@ -294,7 +294,7 @@ export class ByteStreams {
       if (!isThenable(handled)) return;
       await handled;
       await stream.endAfterSources();
-      reportLateWrites(stream, operation, this.#options.node);
+      reportLateWrites(stream, operation, this.#options);
     } catch (error) {
       fail(error);
     }
@@ -338,12 +338,12 @@ function isAbort(error: unknown, signal: AbortSignal): boolean {
  * Warns this node's operator if a handler writes after its stream has ended. The caller cannot be told, because it
  * already considers the stream complete.
  */
-function reportLateWrites(stream: ByteStream, operation: string, node: string): void {
+function reportLateWrites(stream: ByteStream, operation: string, { node, problems }: HandlerRunnerOptions): void {
   const { write, end } = stream;
   const reporting = (method: typeof write | typeof end) =>
     function (this: ByteStream, ...given: unknown[]): unknown {
       const why = `${node}: ${operation}: the handler wrote to its stream after its promise had resolved, so the caller missed it; await the work`;
-      if (given.length > 0) warnOnce(`stream ${node} ${operation}`, new MeshError("MESH_E_HANDLER_FAILED", why));
+      if (given.length > 0) problems.raise(NODE_PROBLEMS["late-stream-write"], operation, new MeshError("MESH_E_HANDLER_FAILED", why));
       return Reflect.apply(method, this, given);
     };
   Object.assign(stream, { write: reporting(write), end: reporting(end) });

@@ -2,9 +2,9 @@
  * Tells the operator which collector does not accept telemetry, and what to check. The fault would otherwise stay
  * unnoticed until the traces are needed.
  */
-import { MeshError } from "@meshwork/base";
+import { MeshError, type Problems } from "@meshwork/base";
 import type { ExportReport } from "@meshwork/telemetry";
-import { warn } from "../logging/warn.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 /**
  * Maps each telemetry destination to the variables that configure its URL and its credentials. The destinations' names
@@ -15,10 +15,11 @@ const SETTINGS: Readonly<Record<string, { readonly url: string; readonly key: st
   otlp: { url: "OTEL_EXPORTER_OTLP_ENDPOINT", key: "OTEL_EXPORTER_OTLP_HEADERS" },
 };
 
-export function reportCollector(report: ExportReport): void {
+export function reportCollector(problems: Problems, report: ExportReport): void {
   const { url, signal, works, why } = report;
-  if (works) process.emitWarning(`the collector takes ${signal} again: ${url}`, { code: "MESH_E_TELEMETRY" });
-  else warn(new MeshError("MESH_E_TELEMETRY", `${signal} for ${url}: ${why}; ${adviceFor(report)}`));
+  const [kind, subject] = [NODE_PROBLEMS["collector-fails"], `${signal} for ${url}`];
+if (works) problems.clear(kind, subject);
+else problems.raise(kind, subject, new MeshError(kind.code, `${subject}: ${why}; ${adviceFor(report)}`), { isNews: true });
 }
 
 function adviceFor({ sink, signal, status }: ExportReport): string {

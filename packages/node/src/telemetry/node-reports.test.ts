@@ -3,6 +3,7 @@ import type { Telemetry } from "@meshwork/telemetry";
 import { expect, test } from "vitest";
 import type { Directories } from "../directory/directories.js";
 import { NodeReports } from "./node-reports.js";
+import { processProblems } from "@meshwork/base/system";
 
 /** Creates a `NodeReports` with fake telemetry, which passes each span to `onSpan`. */
 function reporting(onSpan: (name: string, attributes: object) => unknown): NodeReports {
@@ -11,7 +12,7 @@ function reporting(onSpan: (name: string, attributes: object) => unknown): NodeR
     return { end: () => {}, setStatus: () => {} };
   };
   const directories = { byId: () => undefined } as unknown as Directories;
-  return new NodeReports({ startSpan } as unknown as Telemetry, "m.broker.a", directories);
+  return new NodeReports({ startSpan } as unknown as Telemetry, "m.broker.a", directories, processProblems);
 }
 
 const entry = { id: "b", name: "m.broker.b", mesh: "m" } as DirectoryEntry;

@@ -3,7 +3,7 @@
  * also a process warning if the operator has to act. The spans have no duration. They only record when something
  * happened and why.
  */
-import { isLoopback, MeshError } from "@meshwork/base";
+import { isLoopback, MeshError, type Problems } from "@meshwork/base";
 import { type DirectoryChange, formatSeed, type Seed } from "@meshwork/protocol";
 import { ATTR, SPAN, type Telemetry } from "@meshwork/telemetry";
 import type { PeerInfo, TransportEvent } from "@meshwork/transport";
@@ -13,19 +13,20 @@ import type { NetworkPath } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";
 import type { Directories } from "../directory/directories.js";
 import { log } from "../logging/log.js";
-import { peerWarnings } from "../logging/peer-warnings.js";
-import { warn } from "../logging/warn.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 export class NodeReports {
   readonly #telemetry: Telemetry;
   readonly #node: string;
   readonly #directories: Directories;
+readonly #problems: Problems;
   readonly #members = new LineLimit((line) => log("info", this.#node, () => line));
   /** The addresses and the relay that the node published last. */
   #addresses: readonly string[] | undefined;
   #relayUrl: string | undefined;
 
-  constructor(telemetry: Telemetry, node: string, directories: Directories) {
+  constructor(telemetry: Telemetry, node: string, directories: Directories, problems: Problems) {
+this.#problems = problems;
     this.#telemetry = telemetry;
     this.#node = node;
     this.#directories = directories;
@@ -70,14 +71,15 @@ export class NodeReports {
   }
 
   seedGivenUp(seed: Seed, attempts: number, reason: string): void {
-    log("warn", this.#node, () => `seed ${formatSeed(seed)}: ${attempts} attempts failed: ${reason}`);
+    const isAlone = this.#directories.entries().every(({ name }) => name === this.#node);
+this.#problems.raise(NODE_PROBLEMS[isAlone ? "no-seed-answers" : "seed-given-up"], formatSeed(seed), `seed ${formatSeed(seed)}: ${attempts} attempts failed: ${reason}`);
     this.#event(SPAN.seedGiveup, { [ATTR.seed]: formatSeed(seed), [ATTR.attempt]: attempts }, reason);
   }
 
   seedMismatch(seed: Seed, error: MeshError): void {
     const attributes = { [ATTR.seed]: formatSeed(seed), [ATTR.reason]: "mesh_mismatch" };
     this.#event(SPAN.seedGiveup, attributes, error.message);
-    peerWarnings.warn("seed of another mesh", error);
+    this.#problems.raise(NODE_PROBLEMS["peer-of-other-mesh"], seed.id, error);
   }
 
   /** Reports that a seed or former member answers again after being unreachable, but now belongs to another mesh. */
@@ -89,7 +91,7 @@ export class NodeReports {
     );
     const attributes = { [ATTR.peerId]: peerId, [ATTR.meshId]: topic.mesh, [ATTR.reason]: "mesh_mismatch" };
     this.#event(SPAN.seedGiveup, attributes, error.message);
-    peerWarnings.warn("contact in another mesh", error);
+    this.#problems.raise(NODE_PROBLEMS["peer-of-other-mesh"], peerId, error);
   }
 
   synced(mesh: string, entries: number, durationMs: number): void {
@@ -104,6 +106,7 @@ export class NodeReports {
   changed(change: DirectoryChange, isBack: boolean): void {
     if (change.kind === "lagged") return;
     const { id, name, mesh } = change.entry;
+if (change.kind === "joined") this.#problems.clearWhere((kind) => kind === NODE_PROBLEMS["no-seed-answers"]);
     if (change.kind !== "updated") {
       const isRoutine = change.kind === "suspected" || change.kind === "refuted";
       if (isRoutine) log("debug", this.#node, () => `${name}: ${change.kind}`);
@@ -155,7 +158,7 @@ export class NodeReports {
    */
   reachableAt(bound: readonly string[], advertised: readonly string[], isOpen: boolean): void {
     const isLocal = bound.every(isLoopback);
-    if (!isLocal && isOpen) warn(new MeshError("MESH_E_OPEN_MESH", this.#node));
+    if (!isLocal && isOpen) this.#problems.raise(NODE_PROBLEMS["open-mesh"], "", new MeshError("MESH_E_OPEN_MESH", this.#node));
     // Warn if the node advertises an external address but listens only on loopback. This mistake is common in
     // containers with a published port, and nobody could reach the node.
     const outward = advertised.find(
@@ -163,7 +166,7 @@ export class NodeReports {
     );
     if (!isLocal || outward === undefined) return;
     const detail = `${this.#node} advertises ${outward}, but listens only on ${bound.join(" and ")}; set MESH_BIND_ADDR, for example to 0.0.0.0:4711`;
-    warn(new MeshError("MESH_E_BAD_ADDRESS", detail));
+    this.#problems.raise(NODE_PROBLEMS["unreachable-address"], outward, new MeshError("MESH_E_BAD_ADDRESS", detail));
   }
 
   /** Reports that another process uses the same identity and started earlier. */
@@ -172,7 +175,7 @@ export class NodeReports {
       "MESH_E_DUPLICATE_IDENTITY",
       `${this.#node} also runs with the boot nonce ${bootNonce}`,
     );
-    warn(error);
+    this.#problems.raise(NODE_PROBLEMS["duplicate-identity"], "", error);
     return error;
   }
 }

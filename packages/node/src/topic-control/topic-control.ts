@@ -5,13 +5,14 @@
 import { MeshError } from "@meshwork/base";
 import { describe } from "@meshwork/events/values";
 import type { FailedChoice, TopicControl } from "../api/types.js";
-import { warnOnceFor } from "../logging/warn.js";
 import { completenessOf, untilComplete } from "./delivery.js";
 import { notKept, refusal, type TopicAt } from "./keepers.js";
 import { acceptLoss } from "./losses.js";
 import { applyRepair, consumerFor, failedOf } from "./repairs.js";
 import { surveyOf } from "./report.js";
 import { rewindWarnings } from "./rewind-warnings.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
+import { processProblems } from "@meshwork/base/system";
 
 /** `checkOpen` throws if the node has closed. */
 export function topicControl(topic: TopicAt, checkOpen: () => void = () => {}): TopicControl {
@@ -42,7 +43,7 @@ export function topicControl(topic: TopicAt, checkOpen: () => void = () => {}): 
       const warnings = rewindWarnings(consumer, sinceMs, Date.now());
       for (const { code, message } of warnings) {
         const warning = new MeshError("MESH_E_BAD_OPTION", message, { summary: `a rewind in ${topic.topic}` });
-        warnOnceFor(code)(`${topic.topic} ${name} ${sinceMs}`, warning);
+        processProblems.raise(NODE_PROBLEMS["doubtful-rewind"], `${code} ${topic.topic} ${name} ${sinceMs}`, warning);
       }
       return warnings;
     },

@@ -1,6 +1,7 @@
 /** Warns about unknown options and environment variables. A misspelt name would otherwise be silently ignored. */
 import { MeshError, nearestWord } from "@meshwork/base";
-import { warnOnce } from "../logging/warn.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
+import { processProblems } from "@meshwork/base/system";
 
 /** Strips the common prefix, which would make all variables look similar. */
 const withoutPrefix = (name: string): string => name.replace(/^MESH_/, "");
@@ -33,5 +34,5 @@ export function warnOfUnknown(where: string, names: Iterable<string>, known: rea
   const unknown = unknownNames(names, known);
   if (unknown === undefined) return;
   const text = `${where}: ${unknown}`;
-  warnOnce(text, new MeshError("MESH_E_UNKNOWN_OPTION", text));
+  processProblems.raise(NODE_PROBLEMS["unknown-option"], text, new MeshError("MESH_E_UNKNOWN_OPTION", text));
 }

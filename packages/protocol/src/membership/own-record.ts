@@ -38,6 +38,8 @@ export interface OwnRecordOptions extends PublicationOptions {
   readonly sign: (message: Uint8Array) => Uint8Array;
   /** Called if this node's new record cannot be published. The other members then keep its previous record. */
   readonly unpublishable: (error: unknown) => void;
+  /** Called for each record that can be published. */
+  readonly onSigned?: () => void;
 }
 
 const CONFLICTS_TO_STOP = 3;
@@ -150,7 +152,9 @@ export class OwnRecord {
     this.#published = { generation: record.generation, sequence: record.sequence };
     this.publication.published(nowMs);
     try {
-      return signRecord(record, sign);
+      const signed = signRecord(record, sign);
+this.#options.onSigned?.();
+return signed;
     } catch (error) {
       unpublishable(error);
       return undefined;
